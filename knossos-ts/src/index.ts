@@ -53,9 +53,9 @@ export { readRecordedFile, type RecordedFile } from './formats/recorded-file.ts'
 export type { CasResult, EventType, HistoryEvent, Operation, Value } from './history/operation.ts';
 export { overlappingCalls } from './history/markers.ts';
 export type { TieRule } from './intake/time-ties.ts';
-export { nemesisEventsIn, operationsByKey, operationsIn, keyedOperations } from './history/operations-in.ts';
-export { pairOperations } from './history/pair-operations.ts';
-export { RecordedHistory } from './history/recorded-history.ts';
+export { nemesisEventsIn, operationsByKey, operationsIn, keyedOperations } from './intake/operations-in.ts';
+export { pairOperations } from './intake/pair-operations.ts';
+export { RecordedHistory } from './intake/recorded-history.ts';
 export {
   checkDataType,
   /** @deprecated Use `checkDataType`. */
@@ -100,7 +100,7 @@ export type {
   TransactionVerdict,
 } from './transactions/analysis.ts';
 export { checkTransactions } from './transactions/check-transactions.ts';
-export type { IsolationAnalysis, IsolationAnomaly } from './transactions/isolation/levels.ts';
+export type { IsolationAnalysis, IsolationAnomaly } from './transactions/levels.ts';
 export {
   impliesLevel,
   isolationLevels,
@@ -108,7 +108,7 @@ export {
   weakestAnomalies,
   type IsolationLevel,
   type LevelVerdict,
-} from './transactions/isolation/levels.ts';
+} from './transactions/levels.ts';
 export { transactionModels, type TransactionModel } from './transactions/models.ts';
 export type { Evidence, ViolationKind } from './evidence.ts';
 export type {

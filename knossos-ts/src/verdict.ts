@@ -4,7 +4,7 @@
 import type { Evidence, ViolationKind } from './evidence.ts';
 import type { Value } from './history/operation.ts';
 import type { Anomaly } from './transactions/anomalies.ts';
-import type { IsolationLevel } from './transactions/isolation/levels.ts';
+import type { IsolationLevel } from './transactions/levels.ts';
 
 export type Verdict =
   /**

@@ -7,7 +7,7 @@
 import { checkSync } from '../../src/check-history.ts';
 import { stalenessOf } from '../../src/consistency/staleness/staleness.ts';
 import type { ConsistencyModel } from '../../src/consistency/models.ts';
-import { pairOperations } from '../../src/history/pair-operations.ts';
+import { pairOperations } from '../../src/intake/pair-operations.ts';
 import { laggingStore, violations, type Lag } from './lagging-store.ts';
 
 const shape: Omit<Lag, 'seed' | 'violation'> = {

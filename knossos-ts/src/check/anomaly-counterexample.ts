@@ -1,6 +1,6 @@
 /** Converts transaction anomalies to linearizability counterexamples. */
 import type { Value } from '../history/operation.ts';
-import type { IsolationAnomaly } from '../transactions/isolation/levels.ts';
+import type { IsolationAnomaly } from '../transactions/levels.ts';
 import type { Counterexample } from '../verdict.ts';
 import { pickWording } from '../evidence.ts';
 import { classifyAnomaly } from '../transactions/anomalies.ts';

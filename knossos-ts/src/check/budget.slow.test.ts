@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { searchFor } from '../search/search.ts';
 import type { HistoryEvent } from '../history/operation.ts';
-import { pairOperations } from '../history/pair-operations.ts';
+import { pairOperations } from '../intake/pair-operations.ts';
 import { casRegister } from '../data-types/register.ts';
 import { allPairs } from '../testing/all-pairs.ts';
 import { Script } from '../testing/script.ts';

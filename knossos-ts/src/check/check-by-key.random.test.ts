@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { check } from '../check-history.ts';
 import { dataTypeNames } from '../data-types/catalogue.ts';
-import { RecordedHistory } from '../history/recorded-history.ts';
+import { RecordedHistory } from '../intake/recorded-history.ts';
 import { toEvents } from '../testing/to-events.ts';
 import { randomHistory } from '../testing/random-history.ts';
 import { sampleSize } from '../testing/sample-size.ts';

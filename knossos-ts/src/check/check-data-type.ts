@@ -5,7 +5,7 @@
 import type { DataType } from '../data-types/data-type.ts';
 import type { Part } from '../data-types/parts.ts';
 import type { HistoryEvent } from '../history/operation.ts';
-import { pairWithTies } from '../history/pair-operations.ts';
+import { pairWithTies } from '../intake/pair-operations.ts';
 import type { Analysis, Verdict } from '../verdict.ts';
 import { confirmWithoutKey, probe } from './data-type-mistakes.ts';
 import { partsWithUnreadable } from './interpret-operations.ts';

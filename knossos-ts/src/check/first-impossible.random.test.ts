@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { dataTypeNames, dataTypes } from '../data-types/catalogue.ts';
 import { partition } from '../data-types/parts.ts';
 import { hasLegalOrder } from '../explain/brute-force.ts';
-import { pairOperations } from '../history/pair-operations.ts';
+import { pairOperations } from '../intake/pair-operations.ts';
 import { pending } from '../history/prefix.ts';
 import { toEvents } from '../testing/to-events.ts';
 import { isFirstViolation } from '../testing/legal-order.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { pairOperations } from '../history/pair-operations.ts';
+import { pairOperations } from '../intake/pair-operations.ts';
 import type { Operation } from '../history/operation.ts';
 import { busyHistory } from '../testing/busy-history.ts';
 import { Script } from '../testing/script.ts';

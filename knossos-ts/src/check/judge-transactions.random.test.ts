@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { dataTypes } from '../data-types/catalogue.ts';
 import type { HistoryEvent, Operation, Value } from '../history/operation.ts';
-import { pairOperations } from '../history/pair-operations.ts';
+import { pairOperations } from '../intake/pair-operations.ts';
 import { mustBeLegalOrder } from '../testing/legal-order.ts';
 import { sampleSize } from '../testing/sample-size.ts';
 import { below, seeded, type Random } from '../testing/seeded.ts';

@@ -7,7 +7,7 @@ import type { Cell, Cells } from '../data-types/cells.ts';
 import { inSteps, Rejection, type DataType } from '../data-types/data-type.ts';
 import { renamer, vocabularies } from '../data-types/function-names.ts';
 import type { Operation, Value } from '../history/operation.ts';
-import { pairOperations } from '../history/pair-operations.ts';
+import { pairOperations } from '../intake/pair-operations.ts';
 import { pending, until } from '../history/prefix.ts';
 import { valueKey, type ValueKey } from '../history/value.ts';
 import type { KeyVerdict, OrderStep, Verdict } from '../verdict.ts';

@@ -6,7 +6,7 @@ import { unlessTimeUp, createWatch, TimeUp } from '../check/watch.ts';
 import { withoutCycle } from '../evidence.ts';
 import { hasOverlappingCalls, marksNoRealTime, needsRealTime } from '../history/markers.ts';
 import type { HistoryEvent, Operation } from '../history/operation.ts';
-import { pairWithTies } from '../history/pair-operations.ts';
+import { pairWithTies } from '../intake/pair-operations.ts';
 import { isList } from '../history/value.ts';
 import type { TieRule } from '../intake/time-ties.ts';
 import type { TransactionAnalysis } from '../transactions/analysis.ts';

@@ -1,5 +1,5 @@
 /** Finds the first operation that violates a consistency model. */
-import { firstRefuted, type Refuted } from '../explain/first-violated.ts';
+import { firstRefuted, type Refuted } from '../history/first-violated.ts';
 import type { Operation, Value } from '../history/operation.ts';
 import { TimeUp, createWatch } from '../check/watch.ts';
 import { Deciders } from './deciders.ts';

@@ -12,7 +12,7 @@ import {
   rankOf,
   usesRealTime,
   type IsolationLevel,
-} from '../transactions/isolation/levels.ts';
+} from '../transactions/levels.ts';
 import { withoutCycle } from '../evidence.ts';
 import { notForTransactions } from './transactional.ts';
 import { type IsolationVerdict, type LevelCounterexample, type ModelsAnalysis, Verdicts } from './verdict.ts';

@@ -2,7 +2,7 @@
 import type { Budget } from '../check/options.ts';
 import type { Value } from '../history/operation.ts';
 import type { TieRule } from '../intake/time-ties.ts';
-import { allLevels, impliesLevel, type IsolationLevel } from '../transactions/isolation/levels.ts';
+import { allLevels, impliesLevel, type IsolationLevel } from '../transactions/levels.ts';
 import { checkedModelName, describeUnsupportedModel, type ModelAlias } from './model-names.ts';
 import { consistencyModels, realTimeModels, type ConsistencyModel } from './models.ts';
 

@@ -9,7 +9,7 @@ import type { HistoryEvent } from '../history/operation.ts';
 import type { TransactionAnalysis, TransactionOptions, TransactionVerdict } from '../transactions/analysis.ts';
 import { checkIsolation, checkTransactions } from '../transactions/check-transactions.ts';
 import { hasCompare, peek } from '../transactions/history-kind.ts';
-import { isolationLevels } from '../transactions/isolation/levels.ts';
+import { isolationLevels } from '../transactions/levels.ts';
 import { withoutCycle } from '../evidence.ts';
 import type { ConsistencyModel } from './models.ts';
 import { requestedLevels, requestedModels, type ModelsOptions } from './options.ts';

@@ -1,6 +1,6 @@
 /** The results of checking consistency models. */
 import type { TransactionAnalysis } from '../transactions/analysis.ts';
-import type { IsolationAnomaly, IsolationLevel } from '../transactions/isolation/levels.ts';
+import type { IsolationAnomaly, IsolationLevel } from '../transactions/levels.ts';
 import type { Analysis, UnknownReason } from '../verdict.ts';
 import type { ModelCounterexample, Edge } from './evidence/edges.ts';
 import { type ConsistencyModel, consistencyModels, maximal, weakerThan, weakest } from './models.ts';

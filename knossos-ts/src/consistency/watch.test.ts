@@ -1,7 +1,7 @@
 /** Long checks poll the clock regularly, so they barely overrun their time limit. */
 import { describe, expect, test } from 'vitest';
 import { Script } from '../testing/script.ts';
-import { pairWithTies, pairOperations } from '../history/pair-operations.ts';
+import { pairWithTies, pairOperations } from '../intake/pair-operations.ts';
 import { Deciders } from './deciders.ts';
 import { buildIndex } from './index/build-index.ts';
 import { unlessTimeUp, createWatch } from '../check/watch.ts';

@@ -1,7 +1,7 @@
 /** KNOSSOS_SEED repeats a run. */
 import { expect, test } from 'vitest';
 import { searchFor } from '../search/search.ts';
-import { pairOperations } from '../history/pair-operations.ts';
+import { pairOperations } from '../intake/pair-operations.ts';
 import { busyText } from '../testing/busy-text.ts';
 import { mustBeLegalOrder } from '../testing/legal-order.ts';
 import { sampleSize } from '../testing/sample-size.ts';

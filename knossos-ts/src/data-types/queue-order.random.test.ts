@@ -4,7 +4,7 @@ import { hasLegalOrder } from '../explain/brute-force.ts';
 import { checkSync } from '../check/check.ts';
 import { findDirectViolation } from '../explain/direct/find-violation.ts';
 import type { HistoryEvent, Operation } from '../history/operation.ts';
-import { pairOperations } from '../history/pair-operations.ts';
+import { pairOperations } from '../intake/pair-operations.ts';
 import { valueKey } from '../history/value.ts';
 import { busyQueue } from '../testing/busy-queue.ts';
 import { randomHistory } from '../testing/random-history.ts';

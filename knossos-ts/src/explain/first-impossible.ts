@@ -9,7 +9,7 @@ import type { Operation } from '../history/operation.ts';
 import { completed, pending, until } from '../history/prefix.ts';
 import { findDirectViolation } from './direct/find-violation.ts';
 import type { DirectViolation } from './direct/violation.ts';
-import { firstViolated, type Violated } from './first-violated.ts';
+import { firstViolated, type Violated } from '../history/first-violated.ts';
 
 /** Known bounds on the position of a violation. */
 export interface Bounds {

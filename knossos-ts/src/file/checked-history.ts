@@ -1,7 +1,7 @@
 /** Loads the history of a file that has been checked, so that a program can display it next to the verdict. */
 import type { DataTypeName } from '../data-types/catalogue.ts';
 import type { HistoryEvent, Operation, Value } from '../history/operation.ts';
-import { pairWithTies } from '../history/pair-operations.ts';
+import { pairWithTies } from '../intake/pair-operations.ts';
 import type { TieRule } from '../intake/time-ties.ts';
 import { isInvariant } from '../invariants/catalogue.ts';
 import { scanInOrder } from './check-in-order.ts';

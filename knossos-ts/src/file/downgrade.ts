@@ -16,7 +16,7 @@ import {
   usesRealTime,
   type IsolationLevel,
   type LevelVerdict,
-} from '../transactions/isolation/levels.ts';
+} from '../transactions/levels.ts';
 import type { Analysis, KeyVerdict, Verdict } from '../verdict.ts';
 import type { Doubt } from './check-in-order.ts';
 import type { FileAnalysis } from './file-options.ts';

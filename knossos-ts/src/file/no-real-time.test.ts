@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { writeFile, run } from '../cli/testing/run-command.ts';
 import { readHistory } from '../formats/read-history.ts';
-import { pairOperations } from '../history/pair-operations.ts';
+import { pairOperations } from '../intake/pair-operations.ts';
 import { checkFile } from './check-file.ts';
 
 const lines = (...all: readonly string[]): string => `${all.join('\n')}\n`;

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { writeFile, run } from '../cli/testing/run-command.ts';
-import { pairOperations } from '../history/pair-operations.ts';
+import { pairOperations } from '../intake/pair-operations.ts';
 import { readHistory } from './read-history.ts';
 import { formatHistory } from './catalogue.ts';
 

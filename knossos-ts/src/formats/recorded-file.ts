@@ -1,6 +1,6 @@
 /** Reads a history that a program wrote with `formatJsonLine`, of any length. */
 import type { HistoryEvent } from '../history/operation.ts';
-import { RecordedHistory } from '../history/recorded-history.ts';
+import { RecordedHistory } from '../intake/recorded-history.ts';
 import { filePieces } from './history-file.ts';
 import { JsonLinesReader, OwnEvents } from './json-lines.ts';
 

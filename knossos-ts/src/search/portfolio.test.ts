@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { Rejection, type DataType } from '../data-types/data-type.ts';
 import { unorderedQueue } from '../data-types/unordered-queue.ts';
 import type { Operation, Value } from '../history/operation.ts';
-import { pairOperations } from '../history/pair-operations.ts';
+import { pairOperations } from '../intake/pair-operations.ts';
 import { mustBeLegalOrder } from '../testing/legal-order.ts';
 import { Script } from '../testing/script.ts';
 import { searchFor } from './search.ts';

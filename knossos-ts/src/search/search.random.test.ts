@@ -6,7 +6,7 @@ import { fifoQueue } from '../data-types/fifo-queue.ts';
 import { casRegister, putIfAbsent } from '../data-types/register.ts';
 import { hasLegalOrder } from '../explain/brute-force.ts';
 import type { Operation } from '../history/operation.ts';
-import { pairOperations } from '../history/pair-operations.ts';
+import { pairOperations } from '../intake/pair-operations.ts';
 import { busyHistory } from '../testing/busy-history.ts';
 import { mustBeLegalOrder } from '../testing/legal-order.ts';
 import { sampleSize } from '../testing/sample-size.ts';

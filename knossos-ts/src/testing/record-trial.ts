@@ -9,7 +9,7 @@ import { asJepsen, withInvocations } from '../formats/jepsen-output.ts';
 import { readHistory } from '../formats/read-history.ts';
 import { formatHistory } from '../formats/catalogue.ts';
 import type { HistoryEvent, Operation } from '../history/operation.ts';
-import { isolationLevels, levelAt, rankOf } from '../transactions/isolation/levels.ts';
+import { isolationLevels, levelAt, rankOf } from '../transactions/levels.ts';
 import { isAllowed } from '../transactions/isolation/testing/level-trial.ts';
 import { tinyHistory, type Shape, type TinyHistory } from '../transactions/isolation/testing/tiny-histories.ts';
 import { toEvents } from './to-events.ts';

@@ -4,7 +4,7 @@
  */
 import { checkSync } from '../check/check.ts';
 import { hasLegalOrder } from '../explain/brute-force.ts';
-import { pairOperations } from '../history/pair-operations.ts';
+import { pairOperations } from '../intake/pair-operations.ts';
 import type { HistoryEvent, Operation, Value } from '../history/operation.ts';
 import { dataTypes, type DataTypeName } from '../data-types/catalogue.ts';
 import { must, mustBeLegalOrder } from './legal-order.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { pairWithTies, pairOperations } from '../history/pair-operations.ts';
+import { pairWithTies, pairOperations } from '../intake/pair-operations.ts';
 import { Script } from '../testing/script.ts';
 import { drawLanes, operationLabel } from './lanes.ts';
 

@@ -9,7 +9,7 @@ import type { ModelsFileAnalysis } from '../file/check-models-file.ts';
 import { describeFields } from '../formats/ignored-fields.ts';
 import { printable } from '../history/printable.ts';
 import type { TransactionEdge } from '../transactions/anomalies.ts';
-import { weakestAnomalies, type IsolationAnalysis, type IsolationLevel } from '../transactions/isolation/levels.ts';
+import { weakestAnomalies, type IsolationAnalysis, type IsolationLevel } from '../transactions/levels.ts';
 import { formatElapsed, listed, pluralize } from '../wording.ts';
 
 const maxEdges = 12;

@@ -10,7 +10,7 @@ import { abridged, isRecord, showKey, showValue } from '../history/value.ts';
 import type { TieRule } from '../intake/time-ties.ts';
 import { invariants, isInvariant, type FileModel } from '../invariants/catalogue.ts';
 import { minQuietPeriod } from '../invariants/final-phase.ts';
-import { usesRealTime } from '../transactions/isolation/levels.ts';
+import { usesRealTime } from '../transactions/levels.ts';
 import { initFlag } from './analysis-text.ts';
 
 type FileFacts = Pick<

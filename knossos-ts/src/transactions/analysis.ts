@@ -3,7 +3,7 @@ import { needsRealTime } from '../history/markers.ts';
 import type { Value } from '../history/operation.ts';
 import type { TieRule } from '../intake/time-ties.ts';
 import type { TransactionCounterexample } from './anomalies.ts';
-import { type IsolationAnalysis, withLevels, type IsolationLevel, usesRealTime } from './isolation/levels.ts';
+import { type IsolationAnalysis, withLevels, type IsolationLevel, usesRealTime } from './levels.ts';
 import type { TransactionModel } from './models.ts';
 
 export interface TransactionOptions {

@@ -3,7 +3,7 @@ import type { HistoryEvent } from '../history/operation.ts';
 import { EventColumns } from '../intake/event-columns.ts';
 import { withoutRealTime, type TransactionAnalysis, type TransactionOptions } from './analysis.ts';
 import { peek, type Peeked } from './history-kind.ts';
-import { isolationLevels } from './isolation/levels.ts';
+import { isolationLevels } from './levels.ts';
 import { checkListColumns } from './isolation/lists/check-lists.ts';
 import { ListTransactions } from './isolation/lists/list-transactions.ts';
 import { withReadAtomic } from './isolation/read-atomic/read-atomic.ts';

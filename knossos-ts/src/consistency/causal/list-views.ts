@@ -4,12 +4,12 @@
  * order. These requirements translate directly into edges; for lists, no further edges have to be derived. The view
  * exists if and only if these edges, together with the model's base order (see view.ts), form no cycle.
  */
+import type { Edge } from '../evidence/edges.ts';
 import { DerivedEdges, buildGraph, topologicalSort } from '../index/graph.ts';
-import { countSessions, type HistoryIndex } from '../index/history-index.ts';
+import { type HistoryIndex, countSessions } from '../index/history-index.ts';
 import { shortestCycle } from '../evidence/shortest-cycle.ts';
 import { Explainer } from '../evidence/explainer.ts';
 import { holds, type Outcome } from '../verdict.ts';
-import { findReadOfOwnFuture } from '../sessions/lists.ts';
 import { unwatched, type Watch } from '../../check/watch.ts';
 import { elementsIn } from './lists.ts';
 
@@ -86,4 +86,25 @@ function addDifferenceEdges(index: HistoryIndex, first: number, second: number, 
   const after = elementsIn(index, source[second] as number);
   for (const append of after) if (!before.has(append)) edges.add(first, append, first, 'not-in-list');
   for (const append of before) if (!after.has(append)) edges.add(second, append, second, 'not-in-list');
+}
+
+export const explainerFor = (index: HistoryIndex, observer?: number): Explainer =>
+  new Explainer(index, buildGraph(index, undefined, observer), undefined, false);
+
+/** Finds a read that contains an element that the same process appended later. */
+export function findReadOfOwnFuture(index: HistoryIndex, of: number): Edge[] | undefined {
+  const { sessionStart, source, operations, versions, session } = index;
+  const visited = new Set<number>();
+  for (let read = sessionStart[of] as number; read < (sessionStart[of + 1] as number); read++) {
+    for (let at = source[read] as number; at >= operations.length && !visited.has(at);) {
+      visited.add(at);
+      const element = versions.element[at - operations.length] as number;
+      if (session[element] === of && element > read) {
+        const explainer = explainerFor(index, of);
+        return [...(explainer.path(element, read) ?? []), ...(explainer.path(read, element) ?? [])];
+      }
+      at = versions.parent[at - operations.length] as number;
+    }
+  }
+  return undefined;
 }

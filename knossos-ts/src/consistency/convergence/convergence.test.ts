@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Value } from '../../history/operation.ts';
-import { pairOperations } from '../../history/pair-operations.ts';
+import { pairOperations } from '../../intake/pair-operations.ts';
 import { Script } from '../../testing/script.ts';
 import { CatchingUp, type Peek, judgeConvergence } from './convergence.ts';
 

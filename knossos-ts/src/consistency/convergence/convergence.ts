@@ -9,7 +9,7 @@
  */
 import { attemptedValue, observedValue, producedValue } from '../../data-types/register-values.ts';
 import type { Operation, Value } from '../../history/operation.ts';
-import { operationsByKey } from '../../history/operations-in.ts';
+import { operationsByKey } from '../../intake/operations-in.ts';
 import { isList, sameValue, showKey, showValue, valueKey, type ValueKey } from '../../history/value.ts';
 
 export type ConvergenceVerdict =

@@ -6,7 +6,7 @@
 import type { Watch } from '../../check/watch.ts';
 import { observedValue, producedValue } from '../../data-types/register-values.ts';
 import type { Operation, Value } from '../../history/operation.ts';
-import { operationsByKey } from '../../history/operations-in.ts';
+import { operationsByKey } from '../../intake/operations-in.ts';
 import { valueKey } from '../../history/value.ts';
 import type { Source } from '../index/history-index.ts';
 import type { Candidate } from './choices.ts';

@@ -1,7 +1,7 @@
 /** Tests the verifiers of cycles and of single impossible operations. */
 import { expect, test } from 'vitest';
 import type { Operation, Value } from '../../history/operation.ts';
-import { pairOperations } from '../../history/pair-operations.ts';
+import { pairOperations } from '../../intake/pair-operations.ts';
 import { isList, sameValue } from '../../history/value.ts';
 import { Script } from '../../testing/script.ts';
 import { pick, seeded, type Random } from '../../testing/seeded.ts';

@@ -3,7 +3,7 @@
  */
 import { expect, test } from 'vitest';
 import { laggingStore } from '../../../bench/consistency/lagging-store.ts';
-import { pairOperations } from '../../history/pair-operations.ts';
+import { pairOperations } from '../../intake/pair-operations.ts';
 import type { Operation } from '../../history/operation.ts';
 import { must } from '../../testing/legal-order.ts';
 import { seeded } from '../../testing/seeded.ts';

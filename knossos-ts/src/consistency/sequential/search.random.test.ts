@@ -1,7 +1,7 @@
 /** Saturation leaves little work for the search, so these tests run the search without it. */
 import { describe, expect, test } from 'vitest';
 import { showKey } from '../../history/value.ts';
-import { pairOperations } from '../../history/pair-operations.ts';
+import { pairOperations } from '../../intake/pair-operations.ts';
 import { must } from '../../testing/legal-order.ts';
 import { sampleSize } from '../../testing/sample-size.ts';
 import { seeded } from '../../testing/seeded.ts';

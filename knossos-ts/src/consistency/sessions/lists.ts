@@ -8,7 +8,7 @@
  * - Writes follow reads: each append is preceded by everything that its session had read before it, transitively and
  *   across all keys.
  */
-import { buildGraph } from '../index/graph.ts';
+import { explainerFor, findReadOfOwnFuture } from '../causal/list-views.ts';
 import type { HistoryIndex } from '../index/history-index.ts';
 import { elementsIn, readerOfVersions } from '../causal/lists.ts';
 import type { Edge } from '../evidence/edges.ts';
@@ -17,9 +17,6 @@ import { holds, type Outcome } from '../verdict.ts';
 import { unwatched, type Watch } from '../../check/watch.ts';
 
 const violation = (cycle: readonly Edge[]): Outcome => ({ valid: false, cycle });
-
-const explainerFor = (index: HistoryIndex, observer?: number): Explainer =>
-  new Explainer(index, buildGraph(index, undefined, observer), undefined, false);
 
 /** Returns the appends of a version in list order. */
 const listed = (index: HistoryIndex, version: number): number[] => [...elementsIn(index, version)].toReversed();
@@ -110,24 +107,6 @@ export function checkReadYourWritesOfLists(index: HistoryIndex, watch: Watch = u
     }
   }
   return holds;
-}
-
-/** Finds a read that contains an element that the same process appended later. */
-export function findReadOfOwnFuture(index: HistoryIndex, of: number): Edge[] | undefined {
-  const { sessionStart, source, operations, versions, session } = index;
-  const visited = new Set<number>();
-  for (let read = sessionStart[of] as number; read < (sessionStart[of + 1] as number); read++) {
-    for (let at = source[read] as number; at >= operations.length && !visited.has(at);) {
-      visited.add(at);
-      const element = versions.element[at - operations.length] as number;
-      if (session[element] === of && element > read) {
-        const explainer = explainerFor(index, of);
-        return [...(explainer.path(element, read) ?? []), ...(explainer.path(read, element) ?? [])];
-      }
-      at = versions.parent[at - operations.length] as number;
-    }
-  }
-  return undefined;
 }
 
 function checkOwnAppends(

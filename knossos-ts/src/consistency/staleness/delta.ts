@@ -6,7 +6,7 @@
  */
 import { producedValue } from '../../data-types/register-values.ts';
 import type { Operation, Value } from '../../history/operation.ts';
-import { operationsByKey } from '../../history/operations-in.ts';
+import { operationsByKey } from '../../intake/operations-in.ts';
 
 /**
  * Decides whether the operations are linearizable. Returns undefined if that cannot be decided. Implementations must

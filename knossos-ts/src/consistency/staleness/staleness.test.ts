@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { checkSync } from '../../check/check.ts';
 import type { HistoryEvent, Operation, Value } from '../../history/operation.ts';
-import { pairOperations } from '../../history/pair-operations.ts';
+import { pairOperations } from '../../intake/pair-operations.ts';
 import { Script } from '../../testing/script.ts';
 import { below, seeded } from '../../testing/seeded.ts';
 import { linearizability } from '../linearizability.ts';

@@ -9,7 +9,7 @@
 import { findFirstIndex } from '../../binary-search.ts';
 import { observedValue, producedValue } from '../../data-types/register-values.ts';
 import type { Operation, Value } from '../../history/operation.ts';
-import { operationsByKey } from '../../history/operations-in.ts';
+import { operationsByKey } from '../../intake/operations-in.ts';
 import { isList, valueKey, type ValueKey } from '../../history/value.ts';
 
 type ReadVisitor = (operation: Operation, k: number, t: number) => void;

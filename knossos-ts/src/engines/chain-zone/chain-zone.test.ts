@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { checkSync } from '../../check/check.ts';
 import { hasLegalOrder } from '../../explain/brute-force.ts';
 import type { HistoryEvent, Operation } from '../../history/operation.ts';
-import { pairOperations } from '../../history/pair-operations.ts';
+import { pairOperations } from '../../intake/pair-operations.ts';
 import { casRegister } from '../../data-types/register.ts';
 import { busyHistory } from '../../testing/busy-history.ts';
 import { toEvents } from '../../testing/to-events.ts';

@@ -5,7 +5,7 @@
  */
 import type { DataType } from '../../data-types/data-type.ts';
 import { explainFirst, searchEarlier } from '../../explain/explain.ts';
-import { firstViolated, type Violated } from '../../explain/first-violated.ts';
+import { firstViolated, type Violated } from '../../history/first-violated.ts';
 import type { Operation, Value } from '../../history/operation.ts';
 import type { Counterexample } from '../../verdict.ts';
 import type { GreedySearch } from '../greedy/greedy-search.ts';

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { checkSync } from '../../check/check.ts';
 import { hasLegalOrder } from '../../explain/brute-force.ts';
 import type { Operation, Value } from '../../history/operation.ts';
-import { pairOperations } from '../../history/pair-operations.ts';
+import { pairOperations } from '../../intake/pair-operations.ts';
 import { dataTypes, type DataTypeName } from '../../data-types/catalogue.ts';
 import { casRegister } from '../../data-types/register.ts';
 import type { DataType } from '../../data-types/data-type.ts';

@@ -1,6 +1,6 @@
 /** Checks the history of one list for linearizability. */
 import { searchEarlier } from '../../explain/explain.ts';
-import { firstViolated, type Violated } from '../../explain/first-violated.ts';
+import { firstViolated, type Violated } from '../../history/first-violated.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { Counterexample } from '../../verdict.ts';
 import type { Judgement, Violation } from '../judgement.ts';

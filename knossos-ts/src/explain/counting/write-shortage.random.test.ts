@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { checkSync } from '../../check/check.ts';
 import { registerDataType } from '../../data-types/register.ts';
-import { pairWithTies } from '../../history/pair-operations.ts';
+import { pairWithTies } from '../../intake/pair-operations.ts';
 import { randomHistory, type Drawn } from '../../testing/random-history.ts';
 import { runToCompletion } from '../../testing/run-to-completion.ts';
 import { sampleSize } from '../../testing/sample-size.ts';

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { checkDataType } from '../../check/check-data-type.ts';
 import { checkSync } from '../../check/check.ts';
 import { casRegister } from '../../data-types/register.ts';
-import { pairOperations } from '../../history/pair-operations.ts';
+import { pairOperations } from '../../intake/pair-operations.ts';
 import { Script } from '../../testing/script.ts';
 import { analysisText } from '../../text/analysis-text.ts';
 import { verifyShortage } from './verify.ts';

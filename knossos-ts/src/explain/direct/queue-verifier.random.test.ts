@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { checkSync } from '../../check/check.ts';
 import type { HistoryEvent, Operation } from '../../history/operation.ts';
-import { pairOperations } from '../../history/pair-operations.ts';
+import { pairOperations } from '../../intake/pair-operations.ts';
 import { fifoQueue } from '../../data-types/fifo-queue.ts';
 import { dataTypes } from '../../data-types/catalogue.ts';
 import { busyQueue } from '../../testing/busy-queue.ts';

@@ -6,7 +6,7 @@ import { findShortestCycle, type Step, findSuspects, isAcyclic, type Rules, type
 import { dataDependencies, Dependency } from '../graph/dependency-graph.ts';
 import type { FindingName } from './findings.ts';
 import type { KnownHistory } from './known-history.ts';
-import { isolationLevels, levelAt, rankOf, type IsolationLevel, type LevelVerdict } from './levels.ts';
+import { isolationLevels, levelAt, rankOf, type IsolationLevel, type LevelVerdict } from '../levels.ts';
 import type { VersionGraph } from './version-graph.ts';
 
 export interface LevelCycle {
@@ -33,7 +33,7 @@ const bases: readonly Rules[] = [
 
 /**
  * Returns the additional dependencies that each form of a level must respect, as `Dependency` masks. The forms are
- * plain, strong-session and strong (see levels.ts).
+ * plain, strong-session and strong (see ../levels.ts).
  */
 export const formDependencies = ({ strong }: KnownHistory): readonly number[] => [0, Dependency.process, strong];
 

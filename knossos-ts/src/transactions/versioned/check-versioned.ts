@@ -7,10 +7,10 @@
  * is specific to this folder. Versioned transactions compare version numbers, can be rejected with the current
  * versions, and do not see their own writes. `TransactionColumns` cannot represent any of these features.
  */
-import { firstRefuted, type Refuted } from '../../explain/first-violated.ts';
+import { firstRefuted, type Refuted } from '../../history/first-violated.ts';
 import { marksNoRealTime } from '../../history/markers.ts';
 import type { HistoryEvent, Operation, Value } from '../../history/operation.ts';
-import { pairWithTies } from '../../history/pair-operations.ts';
+import { pairWithTies } from '../../intake/pair-operations.ts';
 import {
   offenderSearchTimeout,
   timeLimitReached,

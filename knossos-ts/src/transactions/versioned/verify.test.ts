@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { pairOperations } from '../../history/pair-operations.ts';
+import { pairOperations } from '../../intake/pair-operations.ts';
 import type { Value } from '../../history/operation.ts';
 import { Script } from '../../testing/script.ts';
 import type { TransactionEdge } from '../anomalies.ts';

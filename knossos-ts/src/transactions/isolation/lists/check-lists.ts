@@ -2,7 +2,7 @@
  * Checks which isolation levels a history of list-append transactions satisfies, and finds the anomalies that rule out
  * the others. Every anomaly is verified independently from the operations.
  */
-import { firstViolated, type Violated } from '../../../explain/first-violated.ts';
+import { firstViolated, type Violated } from '../../../history/first-violated.ts';
 import { groupIndices } from '../../../grouping.ts';
 import { HistoryError } from '../../../history/history-error.ts';
 import type { Value } from '../../../history/operation.ts';
@@ -28,7 +28,7 @@ import {
   type LevelVerdict,
   levelOf,
   impliesLevel,
-} from '../levels.ts';
+} from '../../levels.ts';
 import { ListProofs, type Proof } from './list-proofs.ts';
 import { type ListHistory, streamedLists, type ListTransactions } from './list-transactions.ts';
 import { inferListVersions } from './list-versions.ts';

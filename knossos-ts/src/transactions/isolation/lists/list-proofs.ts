@@ -9,7 +9,7 @@ import { missing, Dependency } from '../../graph/dependency-graph.ts';
 import { type Finding, describeListFinding } from '../findings.ts';
 import { weakestRuledOut, type LevelCycle } from '../judge-levels.ts';
 import type { KnownHistory } from '../known-history.ts';
-import { type IsolationAnomaly, isSerializable, levelAt } from '../levels.ts';
+import { type IsolationAnomaly, isSerializable, levelAt } from '../../levels.ts';
 import type { ListTransactions } from './list-transactions.ts';
 import type { ListVersions } from './list-versions.ts';
 

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { HistoryEvent, Value } from '../../../history/operation.ts';
 import type { Anomaly } from '../../anomalies.ts';
 import { checkTransactions } from '../../check-transactions.ts';
-import type { IsolationLevel } from '../levels.ts';
+import type { IsolationLevel } from '../../levels.ts';
 
 type Part = readonly [f: string, key: string, value: Value];
 type Transaction = readonly [process: number, parts: readonly Part[], type?: 'ok' | 'fail' | 'info'];

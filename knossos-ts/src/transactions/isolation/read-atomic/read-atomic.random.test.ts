@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { isLargeSample, sampleSize } from '../../../testing/sample-size.ts';
 import { seeded } from '../../../testing/seeded.ts';
 import { checkTransactions } from '../../check-transactions.ts';
-import { allLevels } from '../levels.ts';
+import { allLevels } from '../../levels.ts';
 import { isReadAtomic } from '../testing/level-oracle.ts';
 import { tinyHistory } from '../testing/tiny-histories.ts';
 

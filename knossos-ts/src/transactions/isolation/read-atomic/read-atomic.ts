@@ -21,7 +21,7 @@ import {
   type IsolationAnalysis,
   type IsolationAnomaly,
   type LevelVerdict,
-} from '../levels.ts';
+} from '../../levels.ts';
 import { isFracturedRead } from './verify-read-atomic.ts';
 
 export interface AtomicityInput {

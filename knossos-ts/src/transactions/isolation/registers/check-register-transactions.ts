@@ -15,7 +15,7 @@ import {
   isolationLevels,
   levelOf,
   type IsolationLevel,
-} from '../levels.ts';
+} from '../../levels.ts';
 import { judgeRegisters } from './judge-registers.ts';
 import { RegisterAnomalies } from './register-anomalies.ts';
 import { RegisterOrders } from './register-orders.ts';

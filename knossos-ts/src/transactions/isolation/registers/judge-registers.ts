@@ -10,7 +10,7 @@ import {
   type IsolationLevel,
   type LevelVerdict,
   type Rank,
-} from '../levels.ts';
+} from '../../levels.ts';
 import { type RegisterOrders, smallestContradiction } from './register-orders.ts';
 import { findWriteCycle } from './write-cycles.ts';
 
@@ -81,7 +81,7 @@ class LevelJudge {
   }
 
   /**
-   * Decides one form of read uncommitted (see levels.ts). There is nothing to do if the same form of read committed
+   * Decides one form of read uncommitted (see ../../levels.ts). Does nothing if the same form of read committed
    * holds, because that implies it.
    */
   #judgeUncommitted(form: number): void {

@@ -22,7 +22,7 @@ import {
   rankOf,
   isSerializable,
   type IsolationLevel,
-} from '../levels.ts';
+} from '../../levels.ts';
 import type { RegisterProof } from './judge-registers.ts';
 import { hasNoOrder, isDependency, isShown, parseParts, type Precedes } from './verify-registers.ts';
 import { type RegisterSources, initialValue } from './register-sources.ts';

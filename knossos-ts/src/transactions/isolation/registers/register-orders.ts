@@ -8,7 +8,7 @@ import { Ties } from '../../../data-types/parts.ts';
 import { findSuspects, isAcyclic, type Rules } from '../../graph/cycles.ts';
 import { Dependency } from '../../graph/dependency-graph.ts';
 import { processSuccessors, type KnownHistory } from '../known-history.ts';
-import type { LevelVerdict } from '../levels.ts';
+import type { LevelVerdict } from '../../levels.ts';
 import { type TransactionColumns, Outcome } from '../transaction-columns.ts';
 import { RegisterBlocks } from './register-blocks.ts';
 import { RegisterGraph } from './register-graph.ts';

@@ -9,7 +9,7 @@ import {
   findProof,
   type Offense,
 } from '../lists/check-lists.ts';
-import { type IsolationAnomaly, impliesLevel, isolationLevels, rankOf, type IsolationLevel } from '../levels.ts';
+import { type IsolationAnomaly, impliesLevel, isolationLevels, rankOf, type IsolationLevel } from '../../levels.ts';
 import { streamedLists, ListTransactions } from '../lists/list-transactions.ts';
 import { isCommitted, isSerializable, isSnapshotIsolated } from './level-oracle.ts';
 import { tinyHistory, type Shape, type TinyHistory, type TinyTransaction } from './tiny-histories.ts';

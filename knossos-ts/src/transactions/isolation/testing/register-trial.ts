@@ -1,7 +1,7 @@
 /** Compares the isolation checker with brute force on one tiny register history. */
 import { checkSync } from '../../../check/check.ts';
 import type { Random } from '../../../testing/seeded.ts';
-import { isolationLevels, isSerializable } from '../levels.ts';
+import { isolationLevels, isSerializable } from '../../levels.ts';
 import { checkTransactions } from '../../check-transactions.ts';
 import { isAllowed } from './level-trial.ts';
 import { tinyHistory } from './tiny-histories.ts';

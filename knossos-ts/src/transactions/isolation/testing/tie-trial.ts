@@ -4,7 +4,7 @@
  */
 import { checkModelsSync } from '../../../consistency/check-models.ts';
 import { pick, type Random } from '../../../testing/seeded.ts';
-import { isolationLevels } from '../levels.ts';
+import { isolationLevels } from '../../levels.ts';
 import { isAllowed } from './level-trial.ts';
 import { tinyHistory, withTies } from './tiny-histories.ts';
 

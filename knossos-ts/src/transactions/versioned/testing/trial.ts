@@ -2,7 +2,7 @@
  * Compares the checker with brute force on one random history. `npm test` runs thousands of trials, and the fuzzer runs
  * a million.
  */
-import { pairOperations } from '../../../history/pair-operations.ts';
+import { pairOperations } from '../../../intake/pair-operations.ts';
 import { showKey, showValue } from '../../../history/value.ts';
 import type { Operation } from '../../../history/operation.ts';
 import type { Random } from '../../../testing/seeded.ts';

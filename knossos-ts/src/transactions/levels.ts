@@ -5,9 +5,9 @@
  * serializability. Read atomic lies between read committed and snapshot isolation, and has only the plain form.
  */
 
-import type { Evidence } from '../../evidence.ts';
-import type { Anomaly, TransactionEdge } from '../anomalies.ts';
-import type { TransactionModel } from '../models.ts';
+import type { Evidence } from '../evidence.ts';
+import type { Anomaly, TransactionEdge } from './anomalies.ts';
+import type { TransactionModel } from './models.ts';
 
 /** The base levels, weakest first. */
 const bases = ['read-uncommitted', 'read-committed', 'snapshot-isolation', 'serializable'] as const;

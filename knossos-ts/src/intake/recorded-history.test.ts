@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { seeded } from '../testing/seeded.ts';
-import type { HistoryEvent, Value } from './operation.ts';
+import type { HistoryEvent, Value } from '../history/operation.ts';
 import { keyedOperations, nemesisEventsIn, operationsByKey, operationsIn } from './operations-in.ts';
 import { RecordedHistory } from './recorded-history.ts';
 

@@ -3,10 +3,10 @@
  * history are created on each access, so iterate over them instead of collecting them.
  */
 import { groupBy } from '../grouping.ts';
-import { type GroupedOperations, longHistoryOf } from '../intake/long-history.ts';
-import type { HistoryEvent, Operation, Value } from './operation.ts';
+import { type GroupedOperations, longHistoryOf } from './long-history.ts';
+import type { HistoryEvent, Operation, Value } from '../history/operation.ts';
 import { pairOperations } from './pair-operations.ts';
-import { valueKey, type ValueKey } from './value.ts';
+import { valueKey, type ValueKey } from '../history/value.ts';
 
 /**
  * Returns the operations in invocation order, like `pairOperations`.

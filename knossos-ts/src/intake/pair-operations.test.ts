@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { Script } from '../testing/script.ts';
-import { HistoryError } from './history-error.ts';
+import { HistoryError } from '../history/history-error.ts';
 import { pairOperations } from './pair-operations.ts';
 
 const thrown = (script: Script): unknown => {

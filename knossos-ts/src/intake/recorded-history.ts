@@ -2,8 +2,8 @@
  * An append-only history of any length. A short history is an array of events. A long one is stored in columns, which
  * take about 25 bytes per event instead of 150, and can still be read like an array.
  */
-import { LongHistory } from '../intake/long-history.ts';
-import type { HistoryEvent } from './operation.ts';
+import { LongHistory } from './long-history.ts';
+import type { HistoryEvent } from '../history/operation.ts';
 
 /** Histories up to this length stay as objects, which are faster to write and read. */
 const defaultMaxUnpacked = 100_000;

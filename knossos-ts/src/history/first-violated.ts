@@ -1,5 +1,5 @@
-import type { Operation } from '../history/operation.ts';
-import { completed, knownAt } from '../history/prefix.ts';
+import type { Operation } from './operation.ts';
+import { completed, knownAt } from './prefix.ts';
 
 /**
  * Finds the shortest violated prefix of a history, that is, the shortest prefix without a legal order. Every extension

@@ -1,7 +1,7 @@
 /** Converts a history to a list of operations, for display and analysis; the checkers themselves work on columns. */
-import { EventColumns } from '../intake/event-columns.ts';
-import type { TieRule } from '../intake/time-ties.ts';
-import type { HistoryEvent, Operation } from './operation.ts';
+import { EventColumns } from './event-columns.ts';
+import type { TieRule } from './time-ties.ts';
+import type { HistoryEvent, Operation } from '../history/operation.ts';
 
 /**
  * Returns the operations ordered by invocation. Nemesis events are skipped, and an operation that never completed is
