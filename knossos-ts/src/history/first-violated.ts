@@ -65,10 +65,7 @@ export function* firstRefuted<Counterexample extends Shown>(
 ): Generator<void, Counterexample> {
   const ends = completed(history);
   const indices = new Map<number | 'initial', number>(ends.map(({ id }, index) => [id, index]));
-  /**
-   * Returns the index of the shortest prefix that contains the whole violation, or the last index if the operations
-   * involved are unknown.
-   */
+  /** Returns the end of the shortest prefix that contains the violation, or the last end if `involved` is unknown. */
   const completionIndex = ({ involved }: Refuted<Counterexample>): number =>
     involved?.reduce<number>((last, id) => Math.max(last, indices.get(id) ?? 0), 0) ?? ends.length - 1;
   let first: Refuted<Counterexample> = { involved: found.operations.map(({ id }) => id), explain: () => found };
@@ -86,10 +83,7 @@ export function* firstRefuted<Counterexample extends Shown>(
   return impossible === undefined ? found : markOffending(impossible, first.explain(), history);
 }
 
-/**
- * Replaces the counterexample's operations with their recorded versions, and marks `impossible` as the offending
- * operation.
- */
+/** Restores the counterexample's operations from `history`, and marks `impossible` as the offending operation. */
 function markOffending<Counterexample extends Shown>(
   impossible: Operation,
   found: Counterexample,

@@ -18,7 +18,7 @@ import { reachedAt } from './plan.ts';
 import { Repair } from './repair.ts';
 import { reconstructOrder } from './witness.ts';
 
-/** The turns after the search got stuck, and the work of the first. They repeat, and get longer. */
+/** The exploration orders that a stuck search cycles through, and the work budget of the first turn. */
 export interface Turns {
   readonly orders: readonly ('depth' | 'repair' | 'breadth')[];
   readonly work: number;
@@ -43,7 +43,7 @@ export class BestFirst implements Search {
   #repair: Repair | undefined;
   /** The configuration that depth first has just added, or 0. */
   #latest = 0;
-  /** The furthest event, and the work since it was reached. */
+  /** The furthest event reached, and the work done since then. */
   #stuckAt = -1;
   #stuckFor = 0;
   #turn = 0;
@@ -89,7 +89,7 @@ export class BestFirst implements Search {
     }
     const order = this.#turns.orders[this.#turn % this.#turns.orders.length];
     if (order === 'repair' && (this.#repair ??= new Repair(this.#moves)).step()) return;
-    // Breadth first works at the other end of the history, so its turn must be long enough to pay for the way there.
+    // Breadth first must rewind the timeline, so run it only once the turns are long enough to amortize that cost.
     const isBroad = order === 'breadth' && this.#stuckFor > 4 * this.#stuckAt;
     const frontier = isBroad ? this.#shallowest : this.#deepest;
     const configuration = frontier.first();
@@ -101,8 +101,8 @@ export class BestFirst implements Search {
   }
 
   /**
-   * Makes up to `most` of the configuration's next moves, as long as they have the same penalty. Stops at the first that
-   * adds a configuration, and returns that. Returns no positive number otherwise.
+   * Tries up to `most` of the configuration's next moves, as long as they have the same penalty. Returns the first new
+   * configuration, or a number <= 0 if no move added one.
    */
   #expand(configuration: number, most: number): number {
     const moves = this.#moves;
@@ -132,7 +132,7 @@ export class BestFirst implements Search {
   }
 }
 
-/** The configurations that have untried moves, ordered by a function of their event and the penalty of their next move. */
+/** A priority queue of the configurations with untried moves, ranked by event and by the next move's penalty. */
 class Frontier {
   readonly #moves: Moves;
   readonly #rankOf: (event: number, penalty: number) => number;

@@ -12,10 +12,7 @@ import { Rejection, type DataType, type Lookahead } from '../data-types/data-typ
  */
 export const maxGuessedOperations = 1_000_000;
 
-/**
- * The work charged per step, in the units of the search's `Meter`. A step costs more than one unit because some steps
- * copy a large state.
- */
+/** The work charged per step, in `Meter` units. It exceeds 1 because some steps copy a large state. */
 const workPerStep = 10;
 
 /**

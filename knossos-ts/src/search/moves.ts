@@ -34,7 +34,7 @@ import { States } from './states.ts';
 import { Timeline } from './timeline.ts';
 import { UsedClasses } from './used-classes.ts';
 
-/** What all searches of one plan share. */
+/** The data that all searches of one plan share. */
 export interface Shared {
   readonly plan: Plan;
   readonly overwrites: boolean;
@@ -52,8 +52,8 @@ export function sharedFor(dataType: DataType<unknown>, plan: Plan): Shared {
 }
 
 /**
- * The penalties of moves, in multiples of the number of concurrent operations: for a move that only serves to linearize a
- * probable read, for an indeterminate operation, and for each doubling of its age.
+ * Move penalties, in multiples of the concurrency. `read` applies to a move that only linearizes a probable read,
+ * `indeterminate` to an indeterminate operation, and `age` to each doubling of that operation's age.
  */
 const penalties = { read: 4, indeterminate: 0.5, age: 0.5 };
 

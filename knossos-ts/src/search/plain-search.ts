@@ -1,6 +1,6 @@
 /**
  * The search of Wing & Gong with the memoization of Lowe, as in Porcupine: it tries the operations in the order of their
- * calls, and prunes only configurations that it has visited before. It bounds the damage of a heuristic in the other
+ * calls, and prunes only configurations that it has visited before. It limits the cost of a bad guess in the other
  * searches. Its steps are also several times cheaper, and its code is so small that it decides an easy history before
  * the other searches would have been compiled.
  *
@@ -108,7 +108,7 @@ export class PlainSearch implements Search {
     this.#isDone[operation] = 1;
     for (let rival = visited[slot] as number; rival !== 0; rival = visited[slot] as number) {
       if (nodes[rival + hashAt] === hash && nodes[rival + stateAt] === state && this.#hasDoneOperations(rival)) {
-        // This path is as good as the rival's, and shortens later comparisons with the rival's descendants.
+        // Both paths reach the same configuration. Reparent the old node, to shorten comparisons with its descendants.
         nodes[rival + parentAt] = this.#node;
         nodes[rival + operationAt] = operation;
         this.#isDone[operation] = 0;

@@ -17,11 +17,11 @@ import { Windows } from './windows.ts';
 
 /** Without hints for pruning, the plain search runs alone for as long as its work stays within this limit. */
 const plainAlone = { atLeast: 1_000, perReturn: 10, perReturnPassed: 100 };
-/** The work of the first turn of the best-first search, which is ample if it rarely backtracks. */
+/** The work budget of the best-first search's first turn. A search that rarely backtracks finishes within it. */
 const firstTurn = { withHints: 100_000, perReturn: 60 };
-/** A later turn gets this share of the work so far, within the limits. */
+/** The work budget of each later turn: a fraction of the work so far, clamped to these limits. */
 const laterTurn = { share: 0.125, atLeast: 1_000, atMost: 50_000 };
-/** The factor for the turns of the plain search, which is rarely the best if the data type has hints for pruning. */
+/** Scales the plain search's turns. They are shorter with pruning hints, which favor the best-first search. */
 const plainFactor = { withHints: 0.3, without: 3 };
 
 const turns = ['best-first', 'incomplete', 'plain'] as const;
@@ -94,8 +94,8 @@ export class PortfolioSearch implements Search {
   }
 
   /**
-   * Lookahead may have pruned a state at the point where the search got stuck because of a later operation. The
-   * violation is then reported at the last operation to return.
+   * Lookahead may prune a state because of a later operation, so the search can get stuck before the actual violation.
+   * With lookahead, the violation is therefore reported at the last operation to return.
    */
   #violation(at: Operation): SearchResult {
     const { returns, operations, lookahead } = this.#shared.plan;

@@ -16,20 +16,20 @@ interface Branch {
   readonly configuration: number;
   /** The index in the path of the next move to replay. */
   readonly step: number;
-  /** How unlikely it is that the repair starts here, as a logarithm. */
+  /** The branch's priority, on a logarithmic scale. Cheaper branches are tried first. */
   readonly cost: number;
   /** The move that was tried last. */
   via: number | undefined;
 }
 
-/** The cost of each further change. Further changes are made only this near to the start of a replay, or to its early end. */
+/** The cost of changing another move in a replay, and its maximum distance from where the replay starts or fails. */
 const furtherChange = { cost: 2, within: 4 };
 
 export class Repair {
   readonly #moves: Moves;
   /** The configurations from the start to the furthest one. */
   readonly #path: number[] = [];
-  /** The number of configurations at the start of the path that are no branches yet. */
+  /** The length of the path's prefix whose configurations have not been opened as branches. */
   #unopened = 0;
   readonly #visited = new Set<number>();
   readonly #branches: Branch[] = [];

@@ -23,10 +23,7 @@ export interface Search {
   order(work?: number): Operation[] | undefined;
 }
 
-/**
- * The progress of a search. It has found a legal order for the first `events` return events, out of a total of `of`.
- * `next` is the operation that returns next.
- */
+/** A search's progress: `events` out of `of` return events have a legal order, and `next` returns next. */
 export interface Reached {
   readonly events: number;
   readonly of: number;

@@ -13,10 +13,7 @@ import { buildPlan } from './plan.ts';
 import { tryGuessedOrder } from './guessed-order.ts';
 import type { SearchResult, Search, Reached } from './resumable-search.ts';
 
-/**
- * Creates a search. Set `isCustom` for a user-defined data type, because such a type may omit hints (such as
- * `readOnly`) that apply to it.
- */
+/** Creates a search. Set `isCustom` for a user-defined data type, whose hints (such as `readOnly`) may be missing. */
 export function searchFor<S>(dataType: DataType<S>, history: readonly Operation[], isCustom: boolean = false): Search {
   // The search treats states as opaque, so the state type `S` can be dropped here.
   return new LazySearch(prepare(history, dataType, isCustom));

@@ -5,7 +5,7 @@ import { Rejection, type DataType } from '../data-types/data-type.ts';
 import type { Meter } from './configurations.ts';
 import { Hint, type Plan } from './plan.ts';
 
-/** A function is tested for no-ops until it has changed the state this many times per no-op (see `isNoOp`). */
+/** Testing a function for no-ops stops after this many state changes per no-op found (see `isNoOp`). */
 const changesPerNoOp = 16;
 /** The entries of `#tested`. */
 const [undecided, yes, no] = [0, 1, 2];
@@ -25,7 +25,7 @@ export class States {
   readonly #shift: number;
   /** The state that each operation produces, plus 1, for data types whose mutators overwrite the state. */
   #left: Int32Array | undefined;
-  /** For each function, the number of changes of the state that remain until it is no longer tested for no-ops. */
+  /** For each function, the number of state changes left before testing for no-ops stops. */
   readonly #tests = new Map<string, number>();
   /** For each operation, whether it is tested for being a no-op. */
   readonly #tested: Uint8Array;

@@ -20,7 +20,7 @@ export function reconstructOrder(moves: Moves, work: number): Operation[] | unde
   const used: number[] = [];
   let waiting: number[] = [];
   let [state, called, spent] = [states.initial, 0, 0];
-  /** Moves the waiting operations that fit into the order. */
+  /** Appends to the order each waiting operation that fits at this position. */
   const place = (fits: (operation: number) => boolean): void => {
     spent += waiting.length + 1;
     waiting = waiting.filter((operation) => !(fits(operation) && order.push(operation) > 0));

@@ -41,10 +41,7 @@ export const rankOf: ReadonlyMap<IsolationLevel, Rank> = new Map(ranks).set('rea
 /** The levels that every check decides, strongest first. Each level comes after all levels that imply it. */
 export const isolationLevels: readonly IsolationLevel[] = ranks.map(([level]) => level).toReversed();
 
-/**
- * All levels: `isolationLevels` plus `read-atomic`. The latter needs a separate pass, and is therefore decided only on
- * request.
- */
+/** `isolationLevels` plus `read-atomic`, which needs a separate pass and is decided only on request. */
 export const allLevels: readonly IsolationLevel[] = isolationLevels.toSpliced(
   isolationLevels.indexOf('read-committed'),
   0,

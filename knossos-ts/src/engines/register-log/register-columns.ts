@@ -12,10 +12,7 @@ import { noValue, ValueCodes } from '../../intake/value-codes.ts';
 export const Kind = {
   /** Took effect and wrote `produced`. If `observed` is set, the operation also observed that value first. */
   mutator: 0,
-  /**
-   * Observed the value `observed` and changed nothing. For a failed cas, `produced` is the value that the cas tried to
-   * write.
-   */
+  /** Observed `observed` and changed nothing. For a failed cas, `produced` is the value that it tried to write. */
   observer: 1,
   /** Indeterminate. If it took effect, it behaves like a mutator. */
   info: 2,

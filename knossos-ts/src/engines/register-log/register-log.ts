@@ -1,5 +1,5 @@
 /**
- * The operations of one register, in the form that the chain-zone engine uses. Times are positions in the history, and
+ * The operations of one register, as input to the chain-zone and greedy engines. Times are positions in the history, and
  * the register's values are numbered from 0. One log is reused for all keys, so memory use depends only on the largest
  * key.
  *
