@@ -12,11 +12,8 @@ import { FinalPhaseFinder, type FinalPhase } from './final-phase.ts';
 import { invariants, type InvariantName } from './catalogue.ts';
 import { undecided, type InvariantOptions, type KeyChecker } from './invariant.ts';
 
-interface Options {
-  readonly initial?: Value;
+interface Options extends Partial<Omit<InvariantOptions, 'precedes'>> {
   readonly ties?: TieRule;
-  readonly allowNegativeBalances?: boolean;
-  readonly needsPriorEnqueue?: boolean;
   readonly finalReads?: boolean;
 }
 
@@ -24,10 +21,11 @@ const maxWarnings = 3;
 
 /**
  * Checks at-least-once delivery for a caller that recorded the events itself, in order. The queues start empty, and a
- * failed enqueue must have had no effect.
+ * failed enqueue must have had no effect. With `advice: false`, an unknown verdict omits the advice on draining.
  */
-export function checkTotalQueue(events: Iterable<HistoryEvent>): Analysis {
-  const check = new InvariantCheck('total-queue', { ties: 'ordered', needsPriorEnqueue: true });
+export function checkTotalQueue(events: Iterable<HistoryEvent>, options?: { readonly advice?: boolean }): Analysis {
+  const advice = options?.advice !== false;
+  const check = new InvariantCheck('total-queue', { ties: 'ordered', needsPriorEnqueue: true, advice });
   for (const event of events) check.add(event);
   return check.judge();
 }
@@ -47,16 +45,14 @@ export class InvariantCheck {
   readonly #assumesFinalReads: boolean;
   #position = 0;
 
-  constructor(
-    name: InvariantName,
-    { initial = null, ties, allowNegativeBalances = false, needsPriorEnqueue = false, finalReads = false }: Options,
-  ) {
+  constructor(name: InvariantName, options: Options) {
+    const { initial = null, ties, allowNegativeBalances = false, needsPriorEnqueue = false, advice = true } = options;
     this.#name = name;
-    this.#assumesFinalReads = finalReads;
+    this.#assumesFinalReads = options.finalReads ?? false;
     this.#rename = renamer(invariants[name].vocabulary);
     const precedes = (one: Operation, other: Operation): boolean =>
       one.returned < other.called && (ties === 'ordered' || one.completedAt !== other.invokedAt);
-    this.#options = { initial, allowNegativeBalances, needsPriorEnqueue, precedes };
+    this.#options = { initial, allowNegativeBalances, needsPriorEnqueue, advice, precedes };
   }
 
   /** Adds an event. Events must be well formed, as `readHistory` guarantees. */

@@ -29,6 +29,8 @@ export interface InvariantOptions {
    * not fail. Default: false.
    */
   readonly needsPriorEnqueue?: boolean;
+  /** Whether the verdict on an undrained queue suggests how to end the test. Default: true. */
+  readonly advice?: boolean;
   /** Whether `one` certainly completed before `other` was invoked. */
   readonly precedes: (one: Operation, other: Operation) => boolean;
 }

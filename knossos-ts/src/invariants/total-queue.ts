@@ -22,6 +22,9 @@ export const totalQueue: Invariant = {
   checker: (options) => new TotalQueue(options),
 };
 
+const drainAdvice =
+  'end the test with a drain, or use --final-reads if it ends with a dequeue that shows that no value is left';
+
 interface Item {
   readonly value: Value;
   /** The number of copies that the queue started with. */
@@ -137,15 +140,13 @@ class TotalQueue implements KeyChecker {
   }
 
   #reportMissing(missing: readonly Item[], end: Operation | undefined): Verdict {
-    const { precedes } = this.#options;
+    const { precedes, advice = true } = this.#options;
     const isDue = (enqueue: Operation): boolean => end !== undefined && precedes(enqueue, end);
     const lost = missing.filter((item) => countMissing(item, isDue) > 0);
     const [first] = lost;
     const problem = `${pluralize(missing.length, 'value')} ${describeShortfall(missing)}`;
     if (end === undefined || first === undefined)
-      return undecided(
-        `${problem}, but the queue was not drained afterward; end the test with a drain, or use --final-reads if it ends with a dequeue that shows that no value is left`,
-      );
+      return undecided(`${problem}, but the queue was not drained afterward${advice ? `; ${drainAdvice}` : ''}`);
     const total = lost.reduce((sum, item) => sum + countMissing(item, isDue), 0);
     const capacity = this.#indeterminate.reduce(
       (sum, { f }) => sum + (f === 'drain' || this.#hasBatches ? Infinity : 1),

@@ -4,14 +4,13 @@ import { type ModelResult, held, refuted, undecided } from './model-result.ts';
 import { valueId } from '../../facts/value-id.ts';
 
 export function checkDelivery(events: readonly HistoryEvent[]): ModelResult {
-  const { keys } = checkTotalQueue(events);
+  const { keys } = checkTotalQueue(events, { advice: false });
   for (const { verdict } of keys) if (verdict.valid === false) return describeViolation(verdict.counterexample);
   // A queue without an acknowledged enqueue has nothing to lose.
   const filled = new Set(events.flatMap(({ type, f, key }) => (type === 'ok' && f === 'enqueue' ? valueId(key) : [])));
   for (const { key, verdict } of keys)
     if (verdict.valid === 'unknown' && filled.has(valueId(key)))
-      // The part after the semicolon is advice for history files.
-      return undecided(`in the queue ${valueId(key)}, ${verdict.detail.replace(/;.*/, '')}`);
+      return undecided(`in the queue ${valueId(key)}, ${verdict.detail}`);
   return filled.size === 0 ? undecided('no enqueue was acknowledged') : held('no value was lost or unexpected');
 }
 
