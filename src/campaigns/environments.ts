@@ -3,7 +3,7 @@ import { catalogue } from '../catalogue/built-in.ts';
 import type { EnvironmentName } from '../core/environment-traits.ts';
 import { UsageError, UnsupportedError, invariant } from '../core/errors.ts';
 import type { DockerOptions } from '../environments/docker/docker.ts';
-import type { Engine } from '../environments/docker/engine.ts';
+import type { Engine } from '../environments/container-engine/engine.ts';
 import type { PullPolicy } from '../environments/docker/images/pull-policy.ts';
 import type { NodeLimits } from '../environments/docker/parts.ts';
 import type { Environment } from '../environments/environment.ts';
@@ -66,7 +66,7 @@ export async function chooseEnvironment(
   const reason = `--env ${name} was given`;
   if (name === 'sim') return toChoice(simulation(), reason, limits);
   if (name === 'local') return await chooseLocal(reason, limits);
-  const { requireEngine } = await import('../environments/docker/engine.ts');
+  const { requireEngine } = await import('../environments/container-engine/engine.ts');
   return await chooseDocker(await requireEngine(), reason, limits);
 }
 
@@ -118,7 +118,7 @@ async function openKubernetes(source: Source | undefined): Promise<Environment> 
 }
 
 async function chooseDefault(limits: Partial<NodeLimits>): Promise<EnvironmentChoice> {
-  const { probeEngine } = await import('../environments/docker/engine.ts');
+  const { probeEngine } = await import('../environments/container-engine/engine.ts');
   const probe = await probeEngine();
   if (!probe.available)
     return await chooseLocal(`no --env was given and Docker is not available: ${probe.reason}`, limits);

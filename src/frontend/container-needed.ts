@@ -1,6 +1,6 @@
 /** The request to continue a command in the control container. It has its own file, because every command loads it. */
 import type { PullOption, StoreOption } from '../campaigns/options.ts';
-import type { Engine } from '../environments/docker/engine.ts';
+import type { Engine } from '../environments/container-engine/engine.ts';
 import type { SupervisedKind } from '../environments/supervisor/limitations.ts';
 import type { System } from '../protocol/system.ts';
 import type { Source } from '../run/plan/plan.ts';

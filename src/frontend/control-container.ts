@@ -9,7 +9,7 @@ import { ensureControlImage } from '../environments/control/image.ts';
 import { planMounts } from '../environments/control/mounts.ts';
 import type { Ending, HostHandlers, Job } from '../environments/control/protocol.ts';
 import { readProject } from '../environments/docker/compose/read-project.ts';
-import type { Engine } from '../environments/docker/engine.ts';
+import type { Engine } from '../environments/container-engine/engine.ts';
 import type { BuildOptions } from '../environments/docker/images/build.ts';
 import { resolvePullPolicy } from '../environments/docker/images/pull-policy.ts';
 import { toGoArchitecture } from '../environments/os/architecture.ts';

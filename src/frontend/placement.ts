@@ -11,7 +11,7 @@ import type { Definitions } from '../catalogue/configuration.ts';
 import type { FileOptions, Selection } from '../catalogue/selection.ts';
 import { UnsupportedError, UsageError } from '../core/errors.ts';
 import { isInControlContainer } from '../environments/control-handover.ts';
-import type { Engine } from '../environments/docker/engine.ts';
+import type { Engine } from '../environments/container-engine/engine.ts';
 import { type SupervisedKind, findLimitation } from '../environments/supervisor/limitations.ts';
 import type { Limitation } from '../environments/supervisor/supervisor-build.ts';
 import { labName } from '../protocol/maelstrom/lab-system.ts';
@@ -43,7 +43,7 @@ export async function choosePlacement(needs: SupervisedKind): Promise<Placement>
   };
   if (isWindows()) return refuse('Run harness inside WSL2: wsl --install');
   if (mode === 'never') return refuse(`To continue in a Linux container, unset ${switchVariable}.`);
-  const engine = await (await import('../environments/docker/engine.ts')).probeEngine();
+  const engine = await (await import('../environments/container-engine/engine.ts')).probeEngine();
   const needed = 'harness would continue in a Linux container, but';
   if (!engine.available) return refuse(`${needed} ${engine.reason}. ${engine.advice}`);
   if (engine.facts.remote)

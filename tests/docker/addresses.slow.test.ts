@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { type NodeId, nodeNames } from '../../src/core/ids.ts';
 import type { DockerCluster } from '../../src/environments/docker/docker-cluster.ts';
 import { openDocker } from '../../src/environments/docker/docker.ts';
-import type { Engine } from '../../src/environments/docker/engine.ts';
+import type { Engine } from '../../src/environments/container-engine/engine.ts';
 import type { Environment } from '../../src/environments/environment.ts';
 import { needs } from '../../src/environments/testing/needs.ts';
 import { translateAddress } from '../../src/protocol/store-node.ts';

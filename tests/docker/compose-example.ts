@@ -2,7 +2,7 @@
 import { cpSync, symlinkSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { expect } from 'vitest';
-import { requireEngine } from '../../src/environments/docker/engine.ts';
+import { requireEngine } from '../../src/environments/container-engine/engine.ts';
 import { type CommandResult, TempProject } from '../integration/temp-project.ts';
 import { exampleImage } from './compose-images.ts';
 

@@ -1,6 +1,6 @@
 /** Builds the images of examples/compose from this machine's programs, so that the tests need no registry. */
 import { realpathSync } from 'node:fs';
-import type { Engine } from '../../src/environments/docker/engine.ts';
+import type { Engine } from '../../src/environments/container-engine/engine.ts';
 import { ensureImage } from '../../src/environments/docker/images/build.ts';
 import { findProgram, hostNode, inImage, withLibraries } from '../../src/environments/docker/images/host-programs.ts';
 import type { ContextEntry } from '../../src/environments/docker/images/recipe.ts';

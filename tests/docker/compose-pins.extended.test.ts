@@ -7,7 +7,7 @@ import { cpSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
 import { execa } from 'execa';
 import { expect, it } from 'vitest';
-import { requireEngine } from '../../src/environments/docker/engine.ts';
+import { requireEngine } from '../../src/environments/container-engine/engine.ts';
 import { TempProject, program } from '../integration/temp-project.ts';
 import { exampleImage } from './compose-images.ts';
 

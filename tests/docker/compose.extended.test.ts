@@ -11,7 +11,7 @@ import { nodeNames } from '../../src/core/ids.ts';
 import { openDocker } from '../../src/environments/docker/docker.ts';
 import { ledgerNode } from '../local/programs.ts';
 import { runCompose } from '../../src/environments/docker/compose/program.ts';
-import { requireEngine } from '../../src/environments/docker/engine.ts';
+import { requireEngine } from '../../src/environments/container-engine/engine.ts';
 import { type TempProject, program } from '../integration/temp-project.ts';
 import {
   composeFlags,

@@ -4,7 +4,7 @@ import { cpSync, existsSync, mkdirSync, readFileSync, readdirSync, statSync, wri
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, test } from 'vitest';
-import { requireEngine } from '../../src/environments/docker/engine.ts';
+import { requireEngine } from '../../src/environments/container-engine/engine.ts';
 import { broadcastNode, flags, writeProgram } from '../integration/gossip-program.ts';
 import { LabProject } from '../integration/lab-project.ts';
 import { setNode } from '../integration/set-program.ts';

@@ -1,7 +1,7 @@
 /** The Docker engine for these tests, or the reason to skip them. */
 import { UsageError } from '../../src/core/errors.ts';
 import { openDocker } from '../../src/environments/docker/docker.ts';
-import { type Engine, requireEngine } from '../../src/environments/docker/engine.ts';
+import { type Engine, requireEngine } from '../../src/environments/container-engine/engine.ts';
 import type { Environment } from '../../src/environments/environment.ts';
 import { ledgerNode } from '../local/programs.ts';
 

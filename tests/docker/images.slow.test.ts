@@ -2,10 +2,10 @@
 import { on } from 'node:events';
 import { describe, expect, test } from 'vitest';
 import { dockerCapabilities } from '../../src/environments/docker/docker-capabilities.ts';
-import { engineMessage } from '../../src/environments/docker/engine-failure.ts';
-import type { Engine } from '../../src/environments/docker/engine.ts';
+import { engineMessage } from '../../src/environments/container-engine/engine-failure.ts';
+import type { Engine } from '../../src/environments/container-engine/engine.ts';
 import { dataDirectory, ensureImages, imageSizes } from '../../src/environments/docker/images/images.ts';
-import { runLabels, currentOwner, findRuns, removeRun } from '../../src/environments/docker/leftovers.ts';
+import { runLabels, currentOwner, findRuns, removeRun } from '../../src/environments/container-engine/leftovers.ts';
 import { needs } from '../../src/environments/testing/needs.ts';
 import { systems } from '../../systems/index.ts';
 import { engine, whyNoEngine } from './engine.ts';

@@ -2,7 +2,7 @@
 import { cpSync, mkdirSync, statSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { execa, execaSync } from 'execa';
-import { requireEngine } from '../../src/environments/docker/engine.ts';
+import { requireEngine } from '../../src/environments/container-engine/engine.ts';
 import { findProgram } from '../../src/environments/docker/images/host-programs.ts';
 import { buildSupervisor } from '../../src/environments/supervisor/supervisor-build.ts';
 import { prepareNodeMount } from '../integration/mounted-node.ts';

@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { nodeNames } from '../../src/core/ids.ts';
 import { openDocker } from '../../src/environments/docker/docker.ts';
-import { type Engine, requireEngine } from '../../src/environments/docker/engine.ts';
+import { type Engine, requireEngine } from '../../src/environments/container-engine/engine.ts';
 import type { Environment } from '../../src/environments/environment.ts';
 import { needs } from '../../src/environments/testing/needs.ts';
 import { clusterFixture } from '../contract/test-cluster.ts';

@@ -4,7 +4,7 @@ import { describe, expect, test, vi } from 'vitest';
 import type { NodeId } from '../../src/core/ids.ts';
 import { nodeNames } from '../../src/core/ids.ts';
 import { openDocker } from '../../src/environments/docker/docker.ts';
-import { type Engine, requireEngine } from '../../src/environments/docker/engine.ts';
+import { type Engine, requireEngine } from '../../src/environments/container-engine/engine.ts';
 import { Sidecar } from '../../src/environments/docker/sidecar/sidecar.ts';
 import { TunnelListener } from '../../src/environments/docker/sidecar/tunnel-listener.ts';
 import type { Environment } from '../../src/environments/environment.ts';

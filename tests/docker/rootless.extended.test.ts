@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { catalogue } from '../../src/catalogue/built-in.ts';
 import { openDocker } from '../../src/environments/docker/docker.ts';
-import { type Engine, requireEngine } from '../../src/environments/docker/engine.ts';
+import { type Engine, requireEngine } from '../../src/environments/container-engine/engine.ts';
 import { needs } from '../../src/environments/testing/needs.ts';
 import { expand } from '../../src/run/plan/expand.ts';
 import { splittingProxy } from '../fixtures/splitting-proxy.ts';

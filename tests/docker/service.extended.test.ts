@@ -8,7 +8,7 @@ import { type NodeId, nodeNames } from '../../src/core/ids.ts';
 import { UsageError } from '../../src/core/errors.ts';
 import type { DockerCluster } from '../../src/environments/docker/docker-cluster.ts';
 import { openDocker } from '../../src/environments/docker/docker.ts';
-import { type Engine, whyNoLimit } from '../../src/environments/docker/engine.ts';
+import { type Engine, whyNoLimit } from '../../src/environments/container-engine/engine.ts';
 import { findProgram, withLibraries } from '../../src/environments/docker/images/host-programs.ts';
 import type { Cluster, Environment } from '../../src/environments/environment.ts';
 import type { Link } from '../../src/environments/faults.ts';

@@ -3,7 +3,7 @@ import { cpSync, mkdirSync, readFileSync, readdirSync, writeFileSync } from 'nod
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { findChangedBinaries } from '../../src/campaigns/replay/changed-binaries.ts';
-import { requireEngine } from '../../src/environments/docker/engine.ts';
+import { requireEngine } from '../../src/environments/container-engine/engine.ts';
 import { hashImage } from '../../src/environments/docker/images/build.ts';
 import { replaceText, simulate } from '../integration/simulated-stores.ts';
 import { TempProject } from '../integration/temp-project.ts';

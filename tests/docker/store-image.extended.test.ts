@@ -1,7 +1,7 @@
 /** Tests a store image whose /data belongs to its own user, as in the official Redis, Valkey and ZooKeeper images. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import type { Engine } from '../../src/environments/docker/engine.ts';
+import type { Engine } from '../../src/environments/container-engine/engine.ts';
 import { ensureImage } from '../../src/environments/docker/images/build.ts';
 import { ensureImages } from '../../src/environments/docker/images/images.ts';
 import { needs } from '../../src/environments/testing/needs.ts';

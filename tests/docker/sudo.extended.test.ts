@@ -1,7 +1,7 @@
 import { cpSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { requireEngine } from '../../src/environments/docker/engine.ts';
+import { requireEngine } from '../../src/environments/container-engine/engine.ts';
 import { needs } from '../../src/environments/testing/needs.ts';
 import { type StoreRun, replaceText, simulate } from '../integration/simulated-stores.ts';
 import { SudoProject, whyNoSudo } from '../integration/sudo-project.ts';

@@ -4,7 +4,7 @@ import { execa } from 'execa';
 import { afterEach, describe, expect, test } from 'vitest';
 import { nodeNames } from '../../src/core/ids.ts';
 import type { DockerCluster } from '../../src/environments/docker/docker-cluster.ts';
-import type { Engine } from '../../src/environments/docker/engine.ts';
+import type { Engine } from '../../src/environments/container-engine/engine.ts';
 import { ensureImages } from '../../src/environments/docker/images/images.ts';
 import {
   runLabels,
@@ -13,7 +13,7 @@ import {
   findRuns,
   reapDeadRuns,
   removeRun,
-} from '../../src/environments/docker/leftovers.ts';
+} from '../../src/environments/container-engine/leftovers.ts';
 import type { Environment } from '../../src/environments/environment.ts';
 import { needs } from '../../src/environments/testing/needs.ts';
 import { ledger } from '../fixtures/ledger.ts';

@@ -9,7 +9,7 @@ import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { type Owner, currentOwner } from '../../src/environments/docker/leftovers.ts';
+import { type Owner, currentOwner } from '../../src/environments/container-engine/leftovers.ts';
 import { TempProject } from './temp-project.ts';
 
 const preload = `--import ${new URL('../fixtures/other-system.js', import.meta.url).href}`;
@@ -30,7 +30,7 @@ describe('a second harness', () => {
   /** Evaluates the expression in a new process on the imitated platform. */
   async function on<T>(system: string, expression: string, variables: object = {}): Promise<T> {
     const script = `
-      import { checkOwner, currentOwner } from '${compiled('docker/leftovers.js')}';
+      import { checkOwner, currentOwner } from '${compiled('container-engine/leftovers.js')}';
       import { identify, pidScope } from '${compiled('real/process-table.js')}';
       console.log(JSON.stringify(${expression}));`;
     const PATH = `${project.path('bin')}:${process.env['PATH']}`;

@@ -65,6 +65,11 @@ const canaries: readonly (readonly [path: string, code: string, expected: string
     'src/environments/supervisor may not import src/environments/simulation/a.ts',
   ],
   [
+    'src/environments/container-engine/x.ts',
+    "import { a } from '../docker/a.ts';",
+    'src/environments/container-engine may not import src/environments/docker/a.ts',
+  ],
+  [
     'src/environments/janitor/x.ts',
     "import { a } from '../local/a.ts';",
     'src/environments/janitor may not import src/environments/local/a.ts',

@@ -37,6 +37,8 @@ const discovery = 'src/environments/discovery';
 /** The code shared by the clusters that harness has not started. */
 const running = 'src/environments/running';
 const supervisor = 'src/environments/supervisor';
+/** The connection to Docker or Podman, and the removal of leftover containers. */
+const containerEngine = 'src/environments/container-engine';
 const janitor = 'src/environments/janitor';
 const unpackedImages = 'src/environments/unpacked-images';
 const control = 'src/environments/control';
@@ -60,6 +62,7 @@ const belowCampaigns = [
   'src/run',
   'src/environments',
   ...implementations,
+  containerEngine,
   unpackedImages,
   supervisor,
   'src/store-api',
@@ -97,22 +100,24 @@ export const layers: readonly Layer[] = [
       supervisor,
       janitor,
       ...(path.endsWith('simulation') ? [unpackedImages] : [real, nodeRuntime, discovery, running]),
+      ...(path.endsWith('docker') ? [containerEngine] : []),
       `${path}/program-cluster.ts`,
     ],
     external: true,
   })),
   {
     path: unpackedImages,
-    allowed: ['src/core', 'src/protocol', 'src/environments', 'src/environments/docker'],
+    allowed: ['src/core', 'src/protocol', 'src/environments', 'src/environments/docker', containerEngine],
     external: true,
   },
   {
     path: control,
-    allowed: ['src/core', 'src/environments', 'src/environments/docker'],
+    allowed: ['src/core', 'src/environments', 'src/environments/docker', containerEngine],
     types: [supervisor, unpackedImages],
     external: true,
   },
-  { path: janitor, allowed: ['src/environments/os', real, 'src/environments/docker'], external: true },
+  { path: janitor, allowed: ['src/environments/os', real, containerEngine], external: true },
+  { path: containerEngine, allowed: ['src/core', 'src/environments/os', real], external: true },
   // Node programs on real time use the simulated network.
   {
     path: 'src/environments/local/program-cluster.ts',

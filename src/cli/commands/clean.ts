@@ -5,9 +5,9 @@
 import { readTarget } from '../../campaigns/kubernetes-target.ts';
 import { unknownName } from '../../core/suggest.ts';
 import { removeControlCache } from '../../environments/control/container.ts';
-import { requireEngine } from '../../environments/docker/engine.ts';
+import { requireEngine } from '../../environments/container-engine/engine.ts';
 import { removeImages } from '../../environments/docker/images/images.ts';
-import { type RunResources, reapDeadRuns } from '../../environments/docker/leftovers.ts';
+import { type RunResources, reapDeadRuns } from '../../environments/container-engine/leftovers.ts';
 import { removeUnpackedImages } from '../../environments/unpacked-images/image-cache.ts';
 import { type FlagValues, readOptions } from '../../frontend/options/flag.ts';
 import { kubernetes } from '../../frontend/options/shared-flags.ts';

@@ -1,6 +1,6 @@
 /** `harness images`: builds the images of the docker environment before the first run needs them. */
 import { UsageError } from '../../core/errors.ts';
-import { requireEngine } from '../../environments/docker/engine.ts';
+import { requireEngine } from '../../environments/container-engine/engine.ts';
 import { imageSizes, ensureImages } from '../../environments/docker/images/images.ts';
 import { resolvePullPolicy } from '../../environments/docker/images/pull-policy.ts';
 import type { FlagValues } from '../../frontend/options/flag.ts';

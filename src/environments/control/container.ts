@@ -5,9 +5,9 @@ import type Docker from 'dockerode';
 import { Interruption, UsageError, ignoreErrors, messageOf } from '../../core/errors.ts';
 import { MachineError } from '../../core/machine-error.ts';
 import { type ContainerStreams, attach, attachedStdio } from '../docker/container-streams.ts';
-import { engineMessage } from '../docker/engine-failure.ts';
-import type { Engine } from '../docker/engine.ts';
-import { currentOwner, reapDeadRuns, removeRun, runLabels } from '../docker/leftovers.ts';
+import { engineMessage } from '../container-engine/engine-failure.ts';
+import type { Engine } from '../container-engine/engine.ts';
+import { currentOwner, reapDeadRuns, removeRun, runLabels } from '../container-engine/leftovers.ts';
 import { type Mount, selectVariables } from './mounts.ts';
 import {
   type ContainerMessage,

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { UsageError, clauseOf } from '../../core/errors.ts';
 import { packagesVariable } from '../control-handover.ts';
-import type { Engine } from '../docker/engine.ts';
+import type { Engine } from '../container-engine/engine.ts';
 import { hostNodeEntry, registryImage, requireSamePlatform } from '../docker/images/bases.ts';
 import { type BuildOptions, ensureImage, hashImage } from '../docker/images/build.ts';
 import { ensureDebian } from '../docker/images/debootstrap.ts';
@@ -14,7 +14,7 @@ import { ensurePulled } from '../docker/images/pull.ts';
 import type { ContextEntry, Recipe } from '../docker/images/recipe.ts';
 import { packagesRecipe } from '../docker/images/store-image.ts';
 import { provideFirst } from '../docker/images/sources.ts';
-import { temporaryFolder } from '../docker/leftovers.ts';
+import { temporaryFolder } from '../container-engine/leftovers.ts';
 
 const tools = ['gcc', 'libc6-dev', 'python3', 'gdb-minimal', 'tini'];
 

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { nodeNames } from '../../core/ids.ts';
 import { ContainerFactory } from './container-factory.ts';
 import type { RunContext } from './node-containers.ts';
-import { createSidecar } from './sidecar/create-sidecar.ts';
+import { createSidecar } from './create-sidecar.ts';
 
 test("creates a node's volume explicitly before mounting it, so that its labels are not dropped", async () => {
   const orders: unknown[] = [];

@@ -2,7 +2,7 @@
 import { Duplex, PassThrough, type Readable } from 'node:stream';
 import type Docker from 'dockerode';
 import { HarnessError } from '../../core/errors.ts';
-import { emptyBody } from './engine-client.ts';
+import { emptyBody } from '../container-engine/engine-client.ts';
 
 export interface ContainerStreams {
   /** The container's standard input. It is closed when this stream is ended or when this process dies. */

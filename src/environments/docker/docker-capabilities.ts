@@ -5,11 +5,11 @@
 import { MachineError } from '../../core/machine-error.ts';
 import { type Capabilities, type FaultSupport, supported, unsupported, unusable } from '../capabilities.ts';
 import { dial } from '../real/tcp-probes.ts';
-import { engineMessage } from './engine-failure.ts';
-import { type Engine, type EngineFacts, probeEngine, abortable, pauseAdvice } from './engine.ts';
+import { engineMessage } from '../container-engine/engine-failure.ts';
+import { type Engine, type EngineFacts, probeEngine, abortable, pauseAdvice } from '../container-engine/engine.ts';
 import { type Images, ensureImages } from './images/images.ts';
 import type { PullPolicy } from './images/pull-policy.ts';
-import { reapDeadRuns } from './leftovers.ts';
+import { reapDeadRuns } from '../container-engine/leftovers.ts';
 import { trialPort, Trial, type CommandResult } from './trial.ts';
 
 export interface CapabilityOptions {

@@ -1,7 +1,7 @@
 import { createSocket } from 'node:dgram';
 import { HarnessError, UsageError, messageOf } from '../../core/errors.ts';
 import { type AddressRange, formatAddress, freeSubnets, hostRanges, parseRange } from '../real/subnet.ts';
-import type { Labels } from './leftovers.ts';
+import type { Labels } from '../container-engine/leftovers.ts';
 import type Docker from 'dockerode';
 
 export interface RunNetwork {

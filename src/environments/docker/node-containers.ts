@@ -7,7 +7,7 @@ import type { NodePlatform } from '../real/real-cluster.ts';
 import type { NodeLauncher } from '../real/real-node.ts';
 import type { ContainerOptions } from './container-launcher.ts';
 import type { Launch } from './launch.ts';
-import type { Labels } from './leftovers.ts';
+import type { Labels } from '../container-engine/leftovers.ts';
 import type { NetworkOptions, RunNetwork } from './network.ts';
 import type { DockerParts } from './parts.ts';
 import type { DataFolder } from './save-data.ts';

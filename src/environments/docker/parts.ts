@@ -1,6 +1,6 @@
 /** The settings and resources that all clusters of a Docker environment share. */
 import type { FaultKind } from '../faults.ts';
-import type { Engine } from './engine.ts';
+import type { Engine } from '../container-engine/engine.ts';
 import type { Images } from './images/images.ts';
 import type { PullPolicy } from './images/pull-policy.ts';
 

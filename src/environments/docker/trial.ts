@@ -8,9 +8,9 @@ import type Docker from 'dockerode';
 import { PassThrough } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { clockVariables } from '../real/faketime.ts';
-import { type Engine, abortable } from './engine.ts';
+import { type Engine, abortable } from '../container-engine/engine.ts';
 import { type Images, dataDirectory } from './images/images.ts';
-import { runLabels, currentOwner, removeRun } from './leftovers.ts';
+import { runLabels, currentOwner, removeRun } from '../container-engine/leftovers.ts';
 
 export interface CommandResult {
   readonly code: number;

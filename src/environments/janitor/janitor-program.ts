@@ -63,8 +63,8 @@ async function removeCgroup({ path }: Of<'cgroup'>): Promise<void> {
 
 async function removeContainers({ run, location }: Of<'containers'>): Promise<void> {
   // Import lazily: loading these modules takes half a second of CPU time, which would slow down the cluster's start.
-  const { probeEngine } = await import('../docker/engine.ts');
-  const { removeRun } = await import('../docker/leftovers.ts');
+  const { probeEngine } = await import('../container-engine/engine.ts');
+  const { removeRun } = await import('../container-engine/leftovers.ts');
   const engine = await probeEngine({ locations: [location] });
   if (!engine.available) return;
   // Repeat the removal, because resources that the engine was still creating when the harness died appear a little

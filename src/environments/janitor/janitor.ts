@@ -1,6 +1,6 @@
 import { execa } from 'execa';
 import { bundledPath } from '../os/compiled-path.ts';
-import type { EngineLocation } from '../docker/engine-location.ts';
+import type { EngineLocation } from '../container-engine/engine-location.ts';
 import { withTimeout } from '../os/timeouts.ts';
 import type { ProcessIdentity } from '../real/process-table.ts';
 

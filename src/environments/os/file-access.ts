@@ -1,4 +1,5 @@
 import { type PathLike, accessSync, chmodSync, constants, lstatSync } from 'node:fs';
+import { access } from 'node:fs/promises';
 
 /** Whether this user may access the path. `mode` is a mask such as `constants.X_OK`. */
 export function canAccess(path: string, mode: number): boolean {
@@ -26,3 +27,9 @@ export function withOwnerAccess<Result>(path: PathLike, use: () => Result): Resu
     chmodSync(path, status.mode);
   }
 }
+
+export const pathExists = (path: string): Promise<boolean> =>
+  access(path).then(
+    () => true,
+    () => false,
+  );

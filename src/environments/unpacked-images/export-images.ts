@@ -4,10 +4,10 @@ import { type Readable, addAbortSignal } from 'node:stream';
 import type Docker from 'dockerode';
 import { UnsupportedError, UsageError } from '../../core/errors.ts';
 import { projectImages } from '../docker/compose/images.ts';
-import { type Engine, probeEngine } from '../docker/engine.ts';
+import { type Engine, probeEngine } from '../container-engine/engine.ts';
 import { type BuildOptions, hashContent } from '../docker/images/build.ts';
 import { storeImage } from '../docker/images/store-image.ts';
-import { currentOwner, reapDeadRuns, runLabels } from '../docker/leftovers.ts';
+import { currentOwner, reapDeadRuns, runLabels } from '../container-engine/leftovers.ts';
 import { toGoArchitecture } from '../os/architecture.ts';
 import type { ImageArchives, ImageDescription, ImageRequest } from './unpacked-image.ts';
 

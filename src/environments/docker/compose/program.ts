@@ -1,7 +1,7 @@
 /** Finds and runs Docker Compose, as a plugin of `docker` or as a standalone program. */
 import { execa } from 'execa';
 import { UsageError } from '../../../core/errors.ts';
-import { type EngineCommand, runEngineCommand } from '../engine-command.ts';
+import { type EngineCommand, runEngineCommand } from '../../container-engine/engine-command.ts';
 
 const candidates = [['docker', 'compose'], ['docker-compose']] as const;
 

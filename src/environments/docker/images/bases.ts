@@ -10,7 +10,7 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { findFaketime } from '../../real/faketime.ts';
-import type { Engine } from '../engine.ts';
+import type { Engine } from '../../container-engine/engine.ts';
 import { hashImage } from './build.ts';
 import { ensureDebian } from './debootstrap.ts';
 import { hostNode, hostTools, script, inImage } from './host-programs.ts';

@@ -4,7 +4,7 @@ import { stripVTControlCharacters } from 'node:util';
 import type Docker from 'dockerode';
 import { UsageError } from '../../../core/errors.ts';
 import { waitingFor } from '../../../core/waits.ts';
-import { engineMessage } from '../engine-failure.ts';
+import { engineMessage } from '../../container-engine/engine-failure.ts';
 import type { PullPolicy } from './pull-policy.ts';
 import { type Recipe, buildContext, imageLabels, imageName } from './recipe.ts';
 

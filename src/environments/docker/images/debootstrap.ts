@@ -1,8 +1,8 @@
 /** Builds a Debian image with debootstrap, for machines that can reach a package mirror but no registry. */
 import { rm } from 'node:fs/promises';
 import { execa } from 'execa';
-import type { Engine } from '../engine.ts';
-import { systemFolder, temporaryFolder } from '../leftovers.ts';
+import type { Engine } from '../../container-engine/engine.ts';
+import { systemFolder, temporaryFolder } from '../../container-engine/leftovers.ts';
 import { type BuildOptions, hashImage } from './build.ts';
 import { findProgram } from './host-programs.ts';
 import { imageLabel } from './recipe.ts';

@@ -6,7 +6,7 @@
 import { realpath, stat, readFile } from 'node:fs/promises';
 import { delimiter, dirname, join, basename } from 'node:path';
 import { execa } from 'execa';
-import { pathExists } from './package-root.ts';
+import { pathExists } from '../../os/file-access.ts';
 import type { ContextEntry } from './recipe.ts';
 
 /** The folder in the build context that becomes the root of the image. */

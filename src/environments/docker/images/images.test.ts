@@ -1,6 +1,6 @@
 import type Docker from 'dockerode';
 import { describe, expect, it } from 'vitest';
-import type { Engine } from '../engine.ts';
+import type { Engine } from '../../container-engine/engine.ts';
 import { removeImages } from './images.ts';
 
 interface MockImage {

@@ -2,7 +2,7 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { UsageError } from '../../../core/errors.ts';
-import type { Engine } from '../engine.ts';
+import type { Engine } from '../../container-engine/engine.ts';
 import { type BaseRecipes, findPreviousBase, registryImage, baseSources } from './bases.ts';
 import { type BuildOptions, ensureImage } from './build.ts';
 import { packageRoot } from './package-root.ts';

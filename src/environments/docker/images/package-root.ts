@@ -1,7 +1,7 @@
-import { access } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { HarnessError } from '../../../core/errors.ts';
+import { pathExists } from '../../os/file-access.ts';
 
 /**
  * Returns the root folder of the package, which contains `docker/`, `dist/` and `node_modules/`. Works both from the
@@ -15,9 +15,3 @@ export async function packageRoot(): Promise<string> {
     `This installation of harness is incomplete: there is no docker/ folder above ${here}. Reinstall harness.`,
   );
 }
-
-export const pathExists = (path: string): Promise<boolean> =>
-  access(path).then(
-    () => true,
-    () => false,
-  );

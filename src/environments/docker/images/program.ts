@@ -9,7 +9,7 @@ import { dirname, join, relative, sep } from 'node:path';
 import { createRequire, isBuiltin } from 'node:module';
 import { HarnessError } from '../../../core/errors.ts';
 import { compiledPath } from '../../os/compiled-path.ts';
-import { pathExists } from './package-root.ts';
+import { pathExists } from '../../os/file-access.ts';
 import type { ContextEntry } from './recipe.ts';
 
 /** The bundled node program with all built-in systems, relative to the package root. */

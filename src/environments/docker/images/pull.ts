@@ -1,7 +1,7 @@
 /** Pulls images with the user's credentials. */
 import { execa } from 'execa';
-import { runEngineCommand } from '../engine-command.ts';
-import type { Engine } from '../engine.ts';
+import { runEngineCommand } from '../../container-engine/engine-command.ts';
+import type { Engine } from '../../container-engine/engine.ts';
 import { type BuildOptions, followProgress, hashImage } from './build.ts';
 import type { PullPolicy } from './pull-policy.ts';
 import { waitingFor } from '../../../core/waits.ts';

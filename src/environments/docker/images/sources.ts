@@ -1,7 +1,7 @@
 /** Chooses among the ways to obtain an image. */
 import { UsageError } from '../../../core/errors.ts';
-import { engineMessage } from '../engine-failure.ts';
-import type { Engine } from '../engine.ts';
+import { engineMessage } from '../../container-engine/engine-failure.ts';
+import type { Engine } from '../../container-engine/engine.ts';
 import { type BuildOptions, hashImage } from './build.ts';
 import { pullAdvice } from './pull.ts';
 

@@ -7,7 +7,7 @@ import { existsSync, readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import * as v from 'valibot';
 import { ignoreErrors, UsageError } from '../../core/errors.ts';
-import { pathExists } from './images/package-root.ts';
+import { pathExists } from '../os/file-access.ts';
 import { homeFolder } from '../os/home-folder.ts';
 
 /** Where and how to connect to an engine. It is plain data, so that it can be sent to the janitor process. */

@@ -2,21 +2,21 @@
 import { setMaxListeners } from 'node:events';
 import { cpSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { UsageError, ignoreErrors, isUsageError, messageOf } from '../../../core/errors.ts';
-import { inSeconds } from '../../../core/time.ts';
-import { type WaitStatus, waitingFor } from '../../../core/waits.ts';
-import { membersOf, projectOf } from '../../../protocol/store-accessors.ts';
-import { StoreTiming } from '../../../protocol/store-timing.ts';
-import type { StoreSystem } from '../../../protocol/system.ts';
-import { Prober, type RunningMembers } from '../../discovery/prober.ts';
-import { type WatchOptions, watchProject } from '../../discovery/watch-project.ts';
-import type { Discovery, DiscoveryRequest } from '../../environment.ts';
-import { bypassProxy } from '../../real/proxy-bypass.ts';
-import { requireTcp } from '../../stores/store-channel.ts';
-import { startTimeoutOf } from '../../stores/store-start.ts';
-import { ContainerPlatform } from '../docker-cluster.ts';
-import type { DockerParts } from '../parts.ts';
-import type { ComposeContainers } from './compose-containers.ts';
+import { UsageError, ignoreErrors, isUsageError, messageOf } from '../../core/errors.ts';
+import { inSeconds } from '../../core/time.ts';
+import { type WaitStatus, waitingFor } from '../../core/waits.ts';
+import { membersOf, projectOf } from '../../protocol/store-accessors.ts';
+import { StoreTiming } from '../../protocol/store-timing.ts';
+import type { StoreSystem } from '../../protocol/system.ts';
+import { Prober, type RunningMembers } from '../discovery/prober.ts';
+import { type WatchOptions, watchProject } from '../discovery/watch-project.ts';
+import type { Discovery, DiscoveryRequest } from '../environment.ts';
+import { bypassProxy } from '../real/proxy-bypass.ts';
+import { requireTcp } from '../stores/store-channel.ts';
+import { startTimeoutOf } from '../stores/store-start.ts';
+import { ContainerPlatform } from './docker-cluster.ts';
+import type { DockerParts } from './parts.ts';
+import type { ComposeContainers } from './compose/compose-containers.ts';
 
 /** @throws UsageError if the project does not start, or if its nodes are unclear. */
 export async function discover(request: DiscoveryRequest, parts: DockerParts, signal: AbortSignal): Promise<Discovery> {

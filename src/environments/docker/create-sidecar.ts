@@ -1,9 +1,9 @@
-import type { NodeId } from '../../../core/ids.ts';
-import { attachedStdio, confinement } from '../container-streams.ts';
-import { clockFile } from '../launch.ts';
-import type { NodeContainers, RunContext } from '../node-containers.ts';
-import type { Reach } from '../parts.ts';
-import { Sidecar, sidecarEntrypoint } from './sidecar.ts';
+import type { NodeId } from '../../core/ids.ts';
+import { attachedStdio, confinement } from './container-streams.ts';
+import { clockFile } from './launch.ts';
+import type { NodeContainers, RunContext } from './node-containers.ts';
+import type { Reach } from './parts.ts';
+import { Sidecar, sidecarEntrypoint } from './sidecar/sidecar.ts';
 
 /** Creates the network sidecar of a node without starting it. */
 export async function createSidecar(
