@@ -20,7 +20,7 @@ import { SimulatedNetwork, reliableProfile } from '../../src/environments/simula
 import { Timeline } from '../../src/environments/simulation/runtime/timeline.ts';
 import { AuxiliaryService } from '../../src/environments/simulation/server/container/auxiliary-service.ts';
 import { Container, type ContainerSettings } from '../../src/environments/simulation/server/container/container.ts';
-import { ScratchFolder } from '../../src/environments/simulation/server/scratch-folder.ts';
+import { ScratchFolder } from '../../src/environments/simulation/disk/scratch-folder.ts';
 import { Streams } from '../../src/environments/simulation/server/streams.ts';
 import { whyNoServers } from '../../src/environments/supervisor/testing/facilities.ts';
 

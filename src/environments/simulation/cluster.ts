@@ -47,7 +47,7 @@ import { Membership } from '../membership.ts';
 import { TriggerDetector } from './triggers.ts';
 import { StaleMessages } from './stale-messages.ts';
 import { Echoes, ScriptedEchoes } from './echoes.ts';
-import { SimulatedFaults } from './faults.ts';
+import { SimulatedFaults } from './faults/faults.ts';
 import { InputCount } from './input-count.ts';
 import { InputWaiter } from './input-waiter.ts';
 import { MessageLog } from './message-log.ts';

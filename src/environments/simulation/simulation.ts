@@ -8,7 +8,7 @@ import type { StepObserver } from './runtime/timeline.ts';
 import { type Capabilities, supported, unsupported } from '../capabilities.ts';
 import type { Environment } from '../environment.ts';
 import { SimulatedCluster } from './cluster.ts';
-import { simulatedFaultKinds } from './faults.ts';
+import { simulatedFaultKinds } from './faults/faults.ts';
 import type { ProgramLauncher } from './program/programs.ts';
 import { defaultStepLimitMs } from './runaway.ts';
 import { defaultStormLimit } from './storm.ts';

@@ -19,9 +19,8 @@ import type { ProgramLaunch, ProgramProcess } from '../../program-process.ts';
 import type { NodeState } from '../runtime/node.ts';
 import type { ClusterDebugger, ProgramLine } from '../../environment.ts';
 import type { ProcessDisk } from '../../supervisor/supervised-process.ts';
-import type { NodeDisks } from '../parts.ts';
-import { ServerDisk, type ServerDiskOptions } from '../server/server-disk.ts';
-import { ScratchFolder } from '../server/scratch-folder.ts';
+import { type NodeDisks, ServerDisk, type ServerDiskOptions } from '../disk/server-disk.ts';
+import { ScratchFolder } from '../disk/scratch-folder.ts';
 
 /** Starts the processes of programs, either supervised or on real time. */
 export interface ProgramLauncher {

@@ -4,7 +4,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { startSupervised } from '../../supervisor/supervised-process.ts';
 import { whyNoSupervisor } from '../../supervisor/testing/facilities.ts';
 import { needs } from '../../testing/needs.ts';
-import { ScratchFolder } from '../server/scratch-folder.ts';
+import { ScratchFolder } from '../disk/scratch-folder.ts';
 import { restoresSavedState } from './saved-state.ts';
 
 test.each([

@@ -12,7 +12,7 @@ import { whyNoServers } from '../../supervisor/testing/facilities.ts';
 import { needs } from '../../testing/needs.ts';
 import { SimulatedNetwork, reliableProfile } from '../runtime/network.ts';
 import { Timeline } from '../runtime/timeline.ts';
-import { ServerDisk } from './server-disk.ts';
+import { ServerDisk } from '../disk/server-disk.ts';
 import { Streams } from './streams.ts';
 import { SupervisedHost } from './testing/supervised-host.ts';
 

@@ -8,7 +8,7 @@ import { needs } from '../../testing/needs.ts';
 import { SimulatedNetwork, reliableProfile } from '../runtime/network.ts';
 import { Timeline } from '../runtime/timeline.ts';
 import type { StreamHost } from './host-links.ts';
-import { ScratchFolder } from './scratch-folder.ts';
+import { ScratchFolder } from '../disk/scratch-folder.ts';
 import { Streams } from './streams.ts';
 import { SupervisedHost } from './testing/supervised-host.ts';
 

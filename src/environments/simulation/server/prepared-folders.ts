@@ -10,8 +10,8 @@ import { MachineError } from '../../../core/machine-error.ts';
 import type { Instant } from '../../../core/time.ts';
 import { projectOf } from '../../../protocol/store-accessors.ts';
 import type { Deployment } from '../../environment.ts';
-import type { FolderSnapshot } from './folder-snapshot.ts';
-import type { SavedDisk } from './server-disk.ts';
+import type { FolderSnapshot } from '../disk/folder-snapshot.ts';
+import type { SavedDisk } from '../disk/server-disk.ts';
 
 export interface PreparedFolders {
   /** Each node's saved disk, and the number of times that the node started while the folders were prepared. */

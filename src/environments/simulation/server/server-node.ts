@@ -15,7 +15,7 @@ import type { Supervisor } from '../../supervisor/supervised-process.ts';
 import { type RequestEvent, eventKinds, standardStreams } from '../../supervisor/supervisor-channel.ts';
 import type { Timeline } from '../runtime/timeline.ts';
 import { describeDiagnosis } from './server-diagnosis.ts';
-import type { ServerDisk } from './server-disk.ts';
+import type { ServerDisk } from '../disk/server-disk.ts';
 import type { StreamHost } from './host-links.ts';
 import type { Sockets, Streams } from './streams.ts';
 

@@ -17,8 +17,8 @@ import { type Cancel, type Instant, instant, milliseconds, nanoseconds, seconds 
 import { type Done, type FaultId, type StallWatch, type ThreadStall, failure, success } from '../../faults.ts';
 import type { ProgramError } from '../../program-error.ts';
 import type { Timeline } from '../runtime/timeline.ts';
-import { readStack } from './call-stack.ts';
-import { generalizePath } from './call-watch.ts';
+import { readStack } from '../disk/call-stack.ts';
+import { generalizePath } from '../disk/call-watch.ts';
 import { classifyReaction, isAssertion } from './server-end.ts';
 
 /** How long an injected fault waits for its site. */

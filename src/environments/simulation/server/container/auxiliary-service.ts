@@ -8,7 +8,7 @@ import { type Supervisor, supervise } from '../../../supervisor/supervised-proce
 import { type RequestEvent, eventKinds, standardStreams } from '../../../supervisor/supervisor-channel.ts';
 import { ProgramLog } from '../../program/program-log.ts';
 import type { Timeline } from '../../runtime/timeline.ts';
-import { ServerDisk } from '../server-disk.ts';
+import { ServerDisk } from '../../disk/server-disk.ts';
 import { describeDiagnosis } from '../server-diagnosis.ts';
 import type { StreamHost } from '../host-links.ts';
 import type { Sockets, Streams } from '../streams.ts';

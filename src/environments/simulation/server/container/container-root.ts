@@ -18,7 +18,8 @@ import {
 import { dirname, join, posix, relative } from 'node:path';
 import { withOwnerAccess } from '../../../os/file-access.ts';
 import { type RequestEvent, eventKinds, mountKinds } from '../../../supervisor/supervisor-channel.ts';
-import { MountCopy, findStatus } from './mount-copy.ts';
+import { findStatus } from '../../disk/copied-files.ts';
+import { MountCopy } from './mount-copy.ts';
 
 export type MountKind = keyof typeof mountKinds;
 

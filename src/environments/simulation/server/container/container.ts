@@ -17,7 +17,7 @@ import type { ProgramLaunch } from '../../../program-process.ts';
 import { StoreStartError } from '../../../stores/store-start.ts';
 import { type RequestEvent, eventKinds } from '../../../supervisor/supervisor-channel.ts';
 import type { UnpackedImage } from '../../../unpacked-images/unpacked-image.ts';
-import type { ScratchFolder } from '../scratch-folder.ts';
+import type { ScratchFolder } from '../../disk/scratch-folder.ts';
 import type { StreamHost } from '../host-links.ts';
 import { ContainerRoot } from './container-root.ts';
 import { type StoreImages, imageFolder } from './store-images.ts';

@@ -10,7 +10,8 @@ import * as fs from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { ignoreErrors } from '../../../../core/errors.ts';
 import { listCaches } from '../../../unpacked-images/image-cache.ts';
-import { realPath, unlockDirectories } from '../power-loss.ts';
+import { findStatus, markAsCopy, removeEntry } from '../../disk/copied-files.ts';
+import { unlockDirectories } from '../../disk/power-loss.ts';
 
 export interface CopyOptions {
   /** A real path on this machine. It is never changed. */
@@ -42,9 +43,6 @@ const maxCopied = { bytes: 2 ** 30, files: 100_000 };
 /** Only the size of a larger file is hashed. */
 const maxHashedBytes = 2 ** 20;
 const minCachedFiles = 1_000;
-
-/** The modification time of copied files: the start of the simulated clock. */
-const copyTime = new Date('2025-01-01');
 /** The modification time of copied folders, in seconds. `root-inodes.c` hides a time that is no whole millisecond. */
 const folderTime = 0.0005;
 
@@ -161,14 +159,6 @@ export class MountCopy {
   }
 }
 
-/** Whether a file of the disk is a copy that the server has not changed. */
-export const isUnchangedCopy = (path: string | Buffer): boolean => fs.lstatSync(path).mtimeMs === copyTime.getTime();
-
-export const markAsCopy = (path: string | Buffer): void => fs.utimesSync(path, copyTime, copyTime);
-
-export const findStatus = (path: string | Buffer): fs.Stats | undefined =>
-  fs.lstatSync(path, { throwIfNoEntry: false });
-
 /** Identifies a version of a file. Every change sets the status change time, and no program can set that time back. */
 const stampOf = (status: fs.Stats | undefined): string =>
   status === undefined ? '' : `${status.ino} ${status.ctimeMs} ${status.mtimeMs} ${status.size}`;
@@ -176,12 +166,5 @@ const stampOf = (status: fs.Stats | undefined): string =>
 const hashText = (text: string): string => createHash('sha256').update(text).digest('hex');
 
 const move = (from: string, to: string): boolean => ignoreErrors(() => (fs.renameSync(from, to), true)) === true;
-
-/** Removes an entry of a folder, whatever modes a server has left there. `name` has its bytes decoded as Latin-1. */
-export function removeEntry(folder: string, name: string): void {
-  if (findStatus(realPath(folder, name)) === undefined) return;
-  unlockDirectories(folder, name);
-  fs.rmSync(realPath(folder, name), { recursive: true });
-}
 
 const remove = (path: string): void => removeEntry(dirname(path), Buffer.from(basename(path)).toString('latin1'));

@@ -16,7 +16,7 @@ import { type Activity, CrashLoopError, type CrashLoops } from '../../../stores/
 import { StoreStartError, addStuckServices } from '../../../stores/store-start.ts';
 import { type StartFailure, isTimeout } from '../../../stores/start-failure.ts';
 import type { Timeline } from '../../runtime/timeline.ts';
-import { type FolderSnapshot, restoreSnapshot, takeSnapshot } from '../folder-snapshot.ts';
+import { type FolderSnapshot, restoreSnapshot, takeSnapshot } from '../../disk/folder-snapshot.ts';
 import type { PreparedFolders } from '../prepared-folders.ts';
 import { explainServerEnd, toFailure } from '../server-end.ts';
 import type { StreamHost } from '../host-links.ts';

@@ -5,7 +5,7 @@ import { type Supervisor, supervise } from '../../../supervisor/supervised-proce
 import { type RequestEvent, eventKinds, standardStreams } from '../../../supervisor/supervisor-channel.ts';
 import type { Timeline } from '../../runtime/timeline.ts';
 import type { StreamHost } from '../host-links.ts';
-import type { ServerDisk } from '../server-disk.ts';
+import type { ServerDisk } from '../../disk/server-disk.ts';
 import type { Sockets, Streams } from '../streams.ts';
 
 interface Options {

@@ -2,11 +2,11 @@
  * Clock steps and drift. A fault is confirmed by comparing the node's clocks with the control clock before, during and
  * after it. Clocks belong to the machine rather than the process, so they can be read while the node is down or paused.
  */
-import { formatElapsed } from '../../core/time-format.ts';
-import type { NodeId } from '../../core/ids.ts';
-import { type Cancel, type Duration, type Instant, milliseconds, nanoseconds } from '../../core/time.ts';
-import type { SimulatedClocks } from './runtime/clocks.ts';
-import type { Result, ClockSkew, Done, Fault, FaultId } from '../faults.ts';
+import { formatElapsed } from '../../../core/time-format.ts';
+import type { NodeId } from '../../../core/ids.ts';
+import { type Cancel, type Duration, type Instant, milliseconds, nanoseconds } from '../../../core/time.ts';
+import type { SimulatedClocks } from '../runtime/clocks.ts';
+import type { Result, ClockSkew, Done, Fault, FaultId } from '../../faults.ts';
 import { type FaultHandler, collectResults, getNode, type SimulatedParts } from './parts.ts';
 
 type ClockFault = Extract<Fault, { kind: 'clock' }>;

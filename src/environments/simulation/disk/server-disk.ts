@@ -2,6 +2,7 @@
  * The disk of a supervised server or node program: a real folder that outlives the server's incarnations. This class
  * decides how long writes and syncs take, and whether they fail. A write takes effect once its latency has elapsed.
  */
+import type { NodeId } from '../../../core/ids.ts';
 import type { Observation } from '../../../core/observations.ts';
 import { constants } from 'node:os';
 import type { ObservedCall } from '../../../core/disk-calls.ts';
@@ -409,3 +410,10 @@ export function findUnusedVolumes(disks: readonly ServerDisk[]): readonly Observ
 }
 
 const answer = (thread: number, data: string): RequestEvent => ({ kind: eventKinds.disk, number: thread, data });
+
+/** The disks of servers or node programs. */
+export interface NodeDisks {
+  disk(node: NodeId): ServerDisk;
+  /** Must be called before the kill of a power loss. */
+  powerOff?(node: NodeId): void;
+}

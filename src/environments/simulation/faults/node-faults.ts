@@ -3,12 +3,12 @@
  * A node stays down or paused until the last fault that affects it is healed. A fault is confirmed
  * when the node neither responds to a request nor receives a frame from a peer. The check is repeated before healing.
  */
-import type { NodeId } from '../../core/ids.ts';
-import { type Duration, inMilliseconds, microseconds, milliseconds } from '../../core/time.ts';
-import { describePowerLosses, listDataLosses } from './server/power-loss.ts';
-import type { SimulatedNode } from './runtime/node.ts';
-import { type Done, type Fault, type FaultId, combineResults, failure, success, upgradedNodes } from '../faults.ts';
-import { encodeFrame } from '../../protocol/wire.ts';
+import type { NodeId } from '../../../core/ids.ts';
+import { type Duration, inMilliseconds, microseconds, milliseconds } from '../../../core/time.ts';
+import { describePowerLosses, listDataLosses } from '../disk/power-loss.ts';
+import type { SimulatedNode } from '../runtime/node.ts';
+import { type Done, type Fault, type FaultId, combineResults, failure, success, upgradedNodes } from '../../faults.ts';
+import { encodeFrame } from '../../../protocol/wire.ts';
 import { collectResults, endedEarly, type FaultHandler, getNode, type SimulatedParts } from './parts.ts';
 
 type NodeFault = Extract<Fault, { kind: 'kill' | 'pause' | 'corrupt' }>;

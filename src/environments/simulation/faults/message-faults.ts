@@ -9,10 +9,10 @@ import { redact } from '../../../core/secrets.ts';
 import { formatElapsed } from '../../../core/time-format.ts';
 import { nanoseconds, seconds } from '../../../core/time.ts';
 import { type Done, type FaultId, type MessageFault, failure, success } from '../../faults.ts';
-import type { NodeFaults } from '../node-faults.ts';
-import type { FaultHandler } from '../parts.ts';
+import type { NodeFaults } from './node-faults.ts';
+import type { FaultHandler } from './parts.ts';
 import type { Timeline } from '../runtime/timeline.ts';
-import type { Servers } from './servers.ts';
+import type { Servers } from '../server/servers.ts';
 
 /** How long a fault waits for its message. */
 const timeout = seconds(5);

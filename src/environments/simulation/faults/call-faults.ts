@@ -8,11 +8,12 @@ import { formatElapsed } from '../../../core/time-format.ts';
 import { type Cancel, nanoseconds, seconds } from '../../../core/time.ts';
 import { type CallEffect, isCrashEffect } from '../../../core/disk-calls.ts';
 import { type DiskProblem, type Done, type Fault, type FaultId, failure, success } from '../../faults.ts';
-import type { NodeFaults } from '../node-faults.ts';
-import { type NodeDisks, type SimulatedParts, getNode } from '../parts.ts';
+import type { NodeDisks } from '../disk/server-disk.ts';
+import type { NodeFaults } from './node-faults.ts';
+import { type SimulatedParts, getNode } from './parts.ts';
 import { interveneAtCall, limitSpace } from './call-interventions.ts';
-import { describePowerLosses, listDataLosses } from './power-loss.ts';
-import { type Exit, classifyReaction } from './server-end.ts';
+import { describePowerLosses, listDataLosses } from '../disk/power-loss.ts';
+import { type Exit, classifyReaction } from '../server/server-end.ts';
 import type { FaultEffect } from '../../../core/fault-effects.ts';
 
 export type CallFault = Extract<Fault, { kind: 'disk' }> & {

@@ -3,12 +3,12 @@
  * and after it. Random effects are detected statistically, with enough probes to distinguish the fault from the normal
  * behavior of the network.
  */
-import { formatElapsed } from '../../core/time-format.ts';
-import { seeded } from '../../core/random.ts';
-import { type Duration, microseconds, milliseconds, nanoseconds, seconds } from '../../core/time.ts';
-import { type LinkFault, noLinkFault } from './runtime/link-fault.ts';
-import type { SimulatedProfile } from './runtime/network.ts';
-import type { Result, Done, Fault, FaultId, Link, PacketInterference, MessageFilter } from '../faults.ts';
+import { formatElapsed } from '../../../core/time-format.ts';
+import { seeded } from '../../../core/random.ts';
+import { type Duration, microseconds, milliseconds, nanoseconds, seconds } from '../../../core/time.ts';
+import { type LinkFault, noLinkFault } from '../runtime/link-fault.ts';
+import type { SimulatedProfile } from '../runtime/network.ts';
+import type { Result, Done, Fault, FaultId, Link, PacketInterference, MessageFilter } from '../../faults.ts';
 import {
   faultFreeArrivalTime,
   maxArrivalTime,

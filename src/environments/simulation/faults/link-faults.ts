@@ -3,10 +3,10 @@
  * repeated before healing, and afterwards probes must arrive again. Probes travel like frames but do not involve the
  * nodes, so the check also works while nodes are down or paused.
  */
-import type { NodeId } from '../../core/ids.ts';
-import { type Duration, microseconds, nanoseconds } from '../../core/time.ts';
-import type { Done, Fault, FaultId, Link } from '../faults.ts';
-import { confirmHealed, confirmCut, openLinks } from '../link-evidence.ts';
+import type { NodeId } from '../../../core/ids.ts';
+import { type Duration, microseconds, nanoseconds } from '../../../core/time.ts';
+import type { Done, Fault, FaultId, Link } from '../../faults.ts';
+import { confirmHealed, confirmCut, openLinks } from '../../link-evidence.ts';
 import { faultFreeArrivalTime, LinkProbes, type ProbePlan } from './link-probes.ts';
 import { endedEarly, type FaultHandler, type SimulatedParts } from './parts.ts';
 

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
-import { clusterFixture, ok } from '../../../tests/contract/test-cluster.ts';
-import { type NodeId, nodeNames } from '../../core/ids.ts';
-import { milliseconds, seconds } from '../../core/time.ts';
-import type { Fault } from '../faults.ts';
-import { simulation } from './simulation.ts';
+import { clusterFixture, ok } from '../../../../tests/contract/test-cluster.ts';
+import { type NodeId, nodeNames } from '../../../core/ids.ts';
+import { milliseconds, seconds } from '../../../core/time.ts';
+import type { Fault } from '../../faults.ts';
+import { simulation } from '../simulation.ts';
 
 const [n1, n2] = nodeNames(2) as [NodeId, NodeId];
 

@@ -1,7 +1,7 @@
 /** An in-memory copy of a node's folder. A copy in the temporary folder would be left behind if harness were killed. */
 import * as fs from 'node:fs';
 import { withOwnerAccess } from '../../os/file-access.ts';
-import { findStatus, isUnchangedCopy, markAsCopy, removeEntry } from './container/mount-copy.ts';
+import { findStatus, isUnchangedCopy, markAsCopy, removeEntry } from './copied-files.ts';
 
 type Contents =
   | { readonly kind: 'directory' }

@@ -1,21 +1,14 @@
 /** The parts of a simulated cluster that faults act on. */
-import type { NodeId } from '../../core/ids.ts';
-import type { SimulatedClients } from './runtime/clients.ts';
-import type { SimulatedNetwork } from './runtime/network.ts';
-import type { SimulatedNode } from './runtime/node.ts';
-import type { Timeline } from './runtime/timeline.ts';
-import { combineResults, type Result, type Done, type Fault, type FaultId } from '../faults.ts';
-import type { InputWaiter } from './input-waiter.ts';
-import type { ServerDisk } from './server/server-disk.ts';
-import type { Servers } from './server/servers.ts';
-import type { TriggerDetector } from './triggers.ts';
-
-/** The disks of servers or node programs. */
-export interface NodeDisks {
-  disk(node: NodeId): ServerDisk;
-  /** Must be called before the kill of a power loss. */
-  powerOff?(node: NodeId): void;
-}
+import type { NodeId } from '../../../core/ids.ts';
+import type { SimulatedClients } from '../runtime/clients.ts';
+import type { SimulatedNetwork } from '../runtime/network.ts';
+import type { SimulatedNode } from '../runtime/node.ts';
+import type { Timeline } from '../runtime/timeline.ts';
+import { combineResults, type Result, type Done, type Fault, type FaultId } from '../../faults.ts';
+import type { InputWaiter } from '../input-waiter.ts';
+import type { NodeDisks } from '../disk/server-disk.ts';
+import type { Servers } from '../server/servers.ts';
+import type { TriggerDetector } from '../triggers.ts';
 
 export interface SimulatedParts {
   readonly timeline: Timeline;

@@ -1,9 +1,9 @@
 /** Connects the membership changes of a store to its simulated nodes. */
 import type { NodeId } from '../../../core/ids.ts';
 import { StoreMembership } from '../../stores/store-membership.ts';
-import type { NodeFaults } from '../node-faults.ts';
-import type { SimulatedParts } from '../parts.ts';
-import type { Servers } from './servers.ts';
+import type { NodeFaults } from './node-faults.ts';
+import type { SimulatedParts } from './parts.ts';
+import type { Servers } from '../server/servers.ts';
 
 /** Keeps a removed node down. A change can outlast its fault, so it has an id that no fault has. */
 const removal = -1;

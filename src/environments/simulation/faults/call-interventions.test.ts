@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { CallProblem, CallSite, DiskCall } from '../../../core/disk-calls.ts';
 import { interveneAtCall, limitSpace } from './call-interventions.ts';
-import { generalizePath } from './call-watch.ts';
+import { generalizePath } from '../disk/call-watch.ts';
 
 const site: CallSite = { call: 'write', file: '*.log', stack: 'a', code: 'v1', functions: ['append'], previous: '' };
 

@@ -2,13 +2,13 @@
  * Dispatches the simulation's faults by kind. A fault is confirmed by observing its effect, not by checking the
  * injector's own state. The evidence is lost probes, an unanswered request, or a comparison with the control clock.
  */
-import type { Inspection } from '../../core/inspection.ts';
-import type { NodeId } from '../../core/ids.ts';
-import type { Observation } from '../../core/observations.ts';
-import type { Random } from '../../core/random.ts';
-import { milliseconds, nanoseconds } from '../../core/time.ts';
-import type { Json } from '../../core/json.ts';
-import type { SimulatedNode } from './runtime/node.ts';
+import type { Inspection } from '../../../core/inspection.ts';
+import type { NodeId } from '../../../core/ids.ts';
+import type { Observation } from '../../../core/observations.ts';
+import type { Random } from '../../../core/random.ts';
+import { milliseconds, nanoseconds } from '../../../core/time.ts';
+import type { Json } from '../../../core/json.ts';
+import type { SimulatedNode } from '../runtime/node.ts';
 import {
   type Countdown,
   type Trigger,
@@ -21,22 +21,22 @@ import {
   failure,
   isMessageFault,
   isThreadStall,
-} from '../faults.ts';
-import { ActiveFaults } from '../active-faults.ts';
-import type { Membership } from '../membership.ts';
-import { AdminCalls } from '../stores/admin-calls.ts';
-import type { StoreMembership } from '../stores/store-membership.ts';
+} from '../../faults.ts';
+import { ActiveFaults } from '../../active-faults.ts';
+import type { Membership } from '../../membership.ts';
+import { AdminCalls } from '../../stores/admin-calls.ts';
+import type { StoreMembership } from '../../stores/store-membership.ts';
 import { ClockFaults } from './clock-faults.ts';
 import { DiskFaults } from './disk-faults.ts';
 import { LinkFaults } from './link-faults.ts';
 import { NodeFaults } from './node-faults.ts';
 import { PacketFaults } from './packet-faults.ts';
 import type { FaultHandler, SimulatedParts } from './parts.ts';
-import type { ProgramError } from '../program-error.ts';
-import { MessageFaults } from './server/message-faults.ts';
-import { ServerDiskFaults } from './server/server-disk-faults.ts';
-import { createServerMembership } from './server/server-membership.ts';
-import { CallFaults, isCallFault } from './server/call-faults.ts';
+import type { ProgramError } from '../../program-error.ts';
+import { MessageFaults } from './message-faults.ts';
+import { ServerDiskFaults } from './server-disk-faults.ts';
+import { createServerMembership } from './server-membership.ts';
+import { CallFaults, isCallFault } from './call-faults.ts';
 
 type Handlers = { readonly [K in FaultKind]: FaultHandler<Extract<Fault, { kind: K }>> };
 

@@ -12,7 +12,7 @@ import {
   nameCall,
   nameFunctions,
 } from '../../../core/disk-calls.ts';
-import type { CallWatcher, Intervention } from './call-watch.ts';
+import type { CallWatcher, Intervention } from '../disk/call-watch.ts';
 
 /** Receives a sentence such as ``n2's write to `1.cpd` failed with ENOSPC, in `makeupDiff` ``, once. */
 type OnFired = (evidence: string) => void;

@@ -3,13 +3,13 @@
  * failed write crashes the node, but the host does not count the crash as a finding. When the fault is healed, the node
  * restarts from the contents of its disk. Only a full disk affects more than one write.
  */
-import { formatElapsed } from '../../core/time-format.ts';
-import { pluralize } from '../../core/format.ts';
-import type { NodeId } from '../../core/ids.ts';
-import { type Cancel, type Duration, milliseconds, seconds } from '../../core/time.ts';
-import { readRecords } from '../../protocol/record-log.ts';
-import type { SimulatedNode } from './runtime/node.ts';
-import type { Result, Done, Fault, FaultId } from '../faults.ts';
+import { formatElapsed } from '../../../core/time-format.ts';
+import { pluralize } from '../../../core/format.ts';
+import type { NodeId } from '../../../core/ids.ts';
+import { type Cancel, type Duration, milliseconds, seconds } from '../../../core/time.ts';
+import { readRecords } from '../../../protocol/record-log.ts';
+import type { SimulatedNode } from '../runtime/node.ts';
+import type { Result, Done, Fault, FaultId } from '../../faults.ts';
 import type { NodeFaults } from './node-faults.ts';
 import { type FaultHandler, collectResults, getNode, type SimulatedParts, endedEarly } from './parts.ts';
 

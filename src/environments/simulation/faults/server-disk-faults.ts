@@ -11,19 +11,12 @@ import type { NodeId } from '../../../core/ids.ts';
 import type { Observation } from '../../../core/observations.ts';
 import { redact } from '../../../core/secrets.ts';
 import { type Cancel, type Duration, milliseconds, nanoseconds, seconds } from '../../../core/time.ts';
-import { describePowerLosses, listDataLosses } from './power-loss.ts';
-import { type TimedCall, syncTime } from './server-disk.ts';
+import { describePowerLosses, listDataLosses } from '../disk/power-loss.ts';
+import { type NodeDisks, type TimedCall, syncTime } from '../disk/server-disk.ts';
 import { type DiskProblem, type Done, type Fault, type FaultId, failure, success } from '../../faults.ts';
-import type { NodeFaults } from '../node-faults.ts';
-import {
-  type FaultHandler,
-  type NodeDisks,
-  type SimulatedParts,
-  collectResults,
-  endedEarly,
-  getNode,
-} from '../parts.ts';
-import { classifyReaction } from './server-end.ts';
+import type { NodeFaults } from './node-faults.ts';
+import { type FaultHandler, type SimulatedParts, collectResults, endedEarly, getNode } from './parts.ts';
+import { classifyReaction } from '../server/server-end.ts';
 
 type DiskFault = Extract<Fault, { kind: 'disk' }>;
 

@@ -1,6 +1,6 @@
 /** Sends probes over links as if they were frames, and counts the outcomes. */
-import { type Duration, milliseconds, seconds } from '../../core/time.ts';
-import type { Link } from '../faults.ts';
+import { type Duration, milliseconds, seconds } from '../../../core/time.ts';
+import type { Link } from '../../faults.ts';
 import type { SimulatedParts } from './parts.ts';
 
 /** The number of probes per link and the interval between them. */
