@@ -17,17 +17,29 @@ import { type ProgramEnd, maxOutputBytes } from './program-process.ts';
 export class ProgramError extends Error {
   override readonly name: string = 'ProgramError';
   readonly kind: 'protocol' | 'exit' | 'unsupported' | 'spin';
-  /** Whether the program has exited with code 0. */
-  readonly isClean: boolean;
-  /** The line of a server's output that explains its exit. */
-  readonly causeLine: string;
+  /** Set if `kind` is `exit`. */
+  readonly exit: ProgramExit | undefined;
 
-  constructor(kind: ProgramError['kind'], message: string, isClean = false, causeLine = '') {
+  constructor(kind: ProgramError['kind'], message: string, exit?: ProgramExit) {
     super(message);
-    this.causeLine = causeLine;
-    this.isClean = isClean;
+    this.exit = exit;
     this.kind = kind;
   }
+}
+
+/** The facts about a program that has ended by itself, or could not be started. */
+export interface ProgramExit {
+  readonly end: OwnEnd;
+  /** Completes the sentence "n2 ...": `exited with code 70`. */
+  readonly how: string;
+  /** The program's last error, as `quoteCause` formats it. Null if none was found. */
+  readonly cause: string | null;
+  /** The start of the program's crash report, or else the end of its output. */
+  readonly lines: readonly string[];
+  /** The complete line of output that explains the exit. Set only for servers. */
+  readonly causeLine?: string;
+  /** Whether the log is empty. Set only for servers. */
+  readonly isSilent?: boolean;
 }
 
 const maxQuoteLength = 300;
@@ -75,9 +87,15 @@ export function withOutput(sentence: string, log: string, isExplained = false): 
   ].join('\n');
 }
 
+type OwnEnd = Extract<ProgramEnd, { kind: 'exit' | 'exec' }>;
+
+/** Like `summarizeEnd`, but adds advice if the program could not be started. */
+export const describeEnd = (end: OwnEnd): string =>
+  `${summarizeEnd(end)}${end.kind === 'exec' ? '. Check that the program runs in a shell' : ''}`;
+
 /** Completes the sentence "n2 ...". */
-export function describeEnd(end: Extract<ProgramEnd, { kind: 'exit' | 'exec' }>): string {
-  if (end.kind === 'exec') return `could not be started (${end.code}). Check that the program runs in a shell`;
+export function summarizeEnd(end: OwnEnd): string {
+  if (end.kind === 'exec') return `could not be started (${end.code})`;
   return end.signal === null ? `exited with code ${end.code}` : `was ended by ${end.signal}`;
 }
 
@@ -99,7 +117,12 @@ export function explainEnd(
       );
     }
     case 'exec':
-      return new ProgramError('exit', `${node} ${describeEnd(end)}.`);
+      return new ProgramError('exit', `${node} ${describeEnd(end)}.`, {
+        end,
+        how: summarizeEnd(end),
+        cause: null,
+        lines: [],
+      });
     case 'flood':
       return new ProgramError(
         'protocol',
@@ -115,6 +138,8 @@ export function explainEnd(
   }
   const advice = end.code === 0 ? '; a node must keep reading standard input until it is stopped' : '';
   const crash = findCrash(stderr, quotedErrorLines);
-  const ending = crash.frame === undefined ? `${advice}.` : `: ${quoteCause(crash)}`;
-  return new ProgramError('exit', `${node} ${describeEnd(end)}${ending}${quoteErrors(stderr)}`);
+  const cause = crash.frame === undefined ? null : quoteCause(crash);
+  const how = `${describeEnd(end)}${cause === null ? advice : ''}`;
+  const message = `${node} ${how}${cause === null ? '.' : `: ${cause}`}${quoteErrors(stderr)}`;
+  return new ProgramError('exit', message, { end, how, cause, lines: crash.lines });
 }

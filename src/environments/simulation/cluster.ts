@@ -525,8 +525,8 @@ export class SimulatedCluster implements Cluster, Diagnostics, Simulation {
     this.#clients.reset(node);
     const at = this.#timeline.now();
     if (error instanceof ProgramError) {
-      if (error.kind === 'exit' && this.faults.excuseExit(node, error)) return this.#checkRestart(node);
-      const { kind, message } = error;
+      const { kind, message, exit } = error;
+      if (exit !== undefined && this.faults.excuseExit(node, exit, message)) return this.#checkRestart(node);
       if (kind !== 'unsupported' && kind !== 'spin') this.#findings.push({ kind, node, at, text: message });
       else if (this.#failure === undefined)
         this.#fail(kind === 'spin' ? { kind, node, message } : { kind: 'environment-error', message });

@@ -8,6 +8,7 @@ import { formatElapsed } from '../../../core/time-format.ts';
 import { type Cancel, nanoseconds, seconds } from '../../../core/time.ts';
 import { type CallEffect, isCrashEffect } from '../../../core/disk-calls.ts';
 import { type DiskProblem, type Done, type Fault, type FaultId, failure, success } from '../../faults.ts';
+import type { ProgramExit } from '../../program-error.ts';
 import type { NodeDisks } from '../disk/server-disk.ts';
 import type { NodeFaults } from './node-faults.ts';
 import { type SimulatedParts, getNode } from './parts.ts';
@@ -118,10 +119,10 @@ export class CallFaults {
     );
   }
 
-  /** Must be called when a node has exited after an error. `text` says how, and ends with the node's last output. */
-  exited(node: NodeId, text: string): void {
+  /** Must be called when a node has exited after an error. */
+  exited(node: NodeId, exit: ProgramExit): void {
     for (const { evidence, exits } of [...this.#armed.values(), ...this.#early.values()])
-      if (evidence.has(node) && !exits.has(node)) exits.set(node, classifyReaction(text));
+      if (evidence.has(node) && !exits.has(node)) exits.set(node, classifyReaction(exit));
   }
 
   #arm(id: FaultId, { nodes, trouble }: CallFault): ArmedFault {

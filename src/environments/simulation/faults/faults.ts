@@ -8,6 +8,7 @@ import type { Observation } from '../../../core/observations.ts';
 import type { Random } from '../../../core/random.ts';
 import { milliseconds, nanoseconds } from '../../../core/time.ts';
 import type { Json } from '../../../core/json.ts';
+import type { ProgramExit } from '../../program-error.ts';
 import type { SimulatedNode } from '../runtime/node.ts';
 import {
   type Countdown,
@@ -32,7 +33,6 @@ import { LinkFaults } from './link-faults.ts';
 import { NodeFaults } from './node-faults.ts';
 import { PacketFaults } from './packet-faults.ts';
 import type { FaultHandler, SimulatedParts } from './parts.ts';
-import type { ProgramError } from '../../program-error.ts';
 import { MessageFaults } from './message-faults.ts';
 import { ServerDiskFaults } from './server-disk-faults.ts';
 import { createServerMembership } from './server-membership.ts';
@@ -127,13 +127,12 @@ export class SimulatedFaults implements Faults {
    * Must be called when a node's program has exited. Returns true if the node will restart, because a fault explains
    * the exit or a restart policy covers it.
    */
-  excuseExit(node: NodeId, error: ProgramError): boolean {
-    const { message: text, isClean } = error;
-    this.#calls?.exited(node, text);
-    this.#messages?.exited(node, text, isClean);
+  excuseExit(node: NodeId, exit: ProgramExit, message: string): boolean {
+    this.#calls?.exited(node, exit);
+    this.#messages?.exited(node, message, exit.end.kind === 'exit' && exit.end.code === 0);
     if (this.#serverMembers?.mayExit(node) === true) return true;
-    if (this.#serverDisks?.excuseExit(node, text) === true) return true;
-    const afterStall = this.#parts.servers?.stalls.judgeExit(node, error);
+    if (this.#serverDisks?.excuseExit(node, exit) === true) return true;
+    const afterStall = this.#parts.servers?.stalls.judgeExit(node, exit);
     if (afterStall === 'bug') return false;
     if (afterStall === 'excused') this.#parts.servers?.expectRecovery(node);
     const delay = this.#parts.servers?.restartDelay(node, this.#active.size > 0) ?? null;

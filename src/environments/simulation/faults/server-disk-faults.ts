@@ -11,6 +11,7 @@ import type { NodeId } from '../../../core/ids.ts';
 import type { Observation } from '../../../core/observations.ts';
 import { redact } from '../../../core/secrets.ts';
 import { type Cancel, type Duration, milliseconds, nanoseconds, seconds } from '../../../core/time.ts';
+import type { ProgramExit } from '../../program-error.ts';
 import { describePowerLosses, listDataLosses } from '../disk/power-loss.ts';
 import { type NodeDisks, type TimedCall, syncTime } from '../disk/server-disk.ts';
 import { type DiskProblem, type Done, type Fault, type FaultId, failure, success } from '../../faults.ts';
@@ -73,10 +74,10 @@ export class ServerDiskFaults implements FaultHandler<DiskFault> {
   }
 
   /** Must be called when a server has exited. If a fault explains the exit, schedules a restart and returns true. */
-  excuseExit(node: NodeId, message: string): boolean {
+  excuseExit(node: NodeId, exit: ProgramExit): boolean {
     const id = this.#causes.get(node);
     if (id === undefined || !this.#disks.disk(node).hasFailed) return false;
-    const { kind, text: how } = classifyReaction(message);
+    const { kind, text: how } = classifyReaction(exit);
     if (kind === 'crashed' && !this.crashes.has(node))
       this.crashes.set(node, {
         kind: 'crash-after-disk-error',

@@ -2,7 +2,16 @@
 import type { Reaction } from '../../../core/fault-effects.ts';
 import type { NodeId } from '../../../core/ids.ts';
 import { findCrash } from '../../crash-excerpt.ts';
-import { ProgramError, describeEnd, explainEnd, quotedLogLines } from '../../program-error.ts';
+import {
+  ProgramError,
+  type ProgramExit,
+  describeEnd,
+  explainEnd,
+  quoteCause,
+  quoteLine,
+  quotedLogLines,
+  summarizeEnd,
+} from '../../program-error.ts';
 import { type ProgramEnd, maxOutputBytes } from '../../program-process.ts';
 import { type StartFailure, classifyExit, describeProblem } from '../../stores/start-failure.ts';
 
@@ -10,22 +19,28 @@ import { type StartFailure, classifyExit, describeProblem } from '../../stores/s
 export function toFailure(node: NodeId, end: ProgramEnd, log: string, isInImage: boolean): StartFailure | null {
   if (end.kind === 'exit') return { node, problem: classifyExit({ code: end.code, how: describeEnd(end) }), log };
   if (end.kind !== 'exec') return null;
-  const why = end.code === 'ENOENT' ? 'or its interpreter is not in the image' : `cannot be executed (${end.code})`;
-  const how = isInImage ? `did not start, because its program ${why}` : describeEnd(end);
+  const how = isInImage ? describeImageError(end.code) : describeEnd(end);
   return { node, problem: classifyExit({ code: null, how, launchError: end.code }), log: null };
+}
+
+function describeImageError(code: string): string {
+  const why = code === 'ENOENT' ? 'or its interpreter is not in the image' : `cannot be executed (${code})`;
+  return `did not start, because its program ${why}`;
 }
 
 export function explainServerEnd(node: NodeId, end: ProgramEnd, output: string, isInImage: boolean): ProgramError {
   const failure = toFailure(node, end, output, isInImage);
-  if (failure !== null) {
-    const isClean = end.kind === 'exit' && end.code === 0;
+  if (failure !== null && (end.kind === 'exit' || end.kind === 'exec')) {
+    const crash = findCrash(failure.log ?? '', quotedLogLines);
     const { cause, heading = '' } = findCrash(output, quotedLogLines);
-    return new ProgramError(
-      'exit',
-      describeProblem(node, failure),
-      isClean,
-      isAssertion(heading) ? heading : (cause ?? ''),
-    );
+    return new ProgramError('exit', describeProblem(node, failure), {
+      end,
+      how: end.kind === 'exec' && isInImage ? describeImageError(end.code) : summarizeEnd(end),
+      cause: crash.cause === null ? null : quoteCause(crash),
+      lines: crash.lines,
+      causeLine: isAssertion(heading) ? heading : (cause ?? ''),
+      isSilent: output.trim() === '',
+    });
   }
   // Report too much log output as a limitation of the simulation, and not as a protocol violation.
   const reason = `it wrote more than ${maxOutputBytes / 2 ** 20} MiB of output within a second`;
@@ -46,16 +61,20 @@ export interface Exit {
 /** The signs of an invalid memory access or an unhandled null, as opposed to a deliberate exit or panic. */
 const crashSigns = /\bSIG(?:SEGV|BUS|ILL|FPE)\b|runtime error: |NullPointerException/;
 
-/**
- * Classifies a node's exit as a crash or a deliberate exit. `message` describes the exit, and it is a crash if the
- * signal or the program's output in `message` matches `crashSigns`. The returned text quotes a part of `message`.
- */
-export function classifyReaction(message: string): Exit {
-  const sign = crashSigns.exec(message);
-  if (sign === null) return { kind: 'exited', text: /^\S+ (.*?)(?:[.:]|$)/m.exec(message)?.[1] ?? 'exited' };
-  const [line = ''] = message.slice(sign.index).split('\n', 1);
-  return { kind: 'crashed', text: `crashed (${line.replace(/[.:]? ?$/, '')})` };
+/** Classifies an exit as a crash if its signal or the program's output matches `crashSigns`, and else as deliberate. */
+export function classifyReaction({ end, how, cause, lines, isSilent }: ProgramExit): Exit {
+  if (end.kind === 'exit' && end.signal !== null && crashSigns.test(end.signal)) {
+    if (isSilent === true) return crashed(`${end.signal}. It printed nothing`);
+    return crashed(cause === null ? end.signal : `${end.signal}: ${cause}`);
+  }
+  const line = [cause ?? '', ...lines.map(quoteLine)].find((one) => crashSigns.test(one));
+  return line === undefined ? { kind: 'exited', text: how } : crashed(line.slice(line.search(crashSigns)));
 }
+
+const crashed = (evidence: string): Exit => ({
+  kind: 'crashed',
+  text: `crashed (${evidence.replace(/[.:]? ?$/, '')})`,
+});
 
 /** The first lines of a failed assertion or a panic in C, Go, Rust and Java. */
 const assertionSigns = [

@@ -4,6 +4,7 @@ import { milliseconds, nanoseconds } from '../../../core/time.ts';
 import type { StallSite } from '../../../core/thread-stalls.ts';
 import type { Result, StallCandidate, ThreadStall } from '../../faults.ts';
 import { Timeline } from '../runtime/timeline.ts';
+import type { ProgramExit } from '../../program-error.ts';
 import { explainServerEnd } from './server-end.ts';
 import { ThreadStalls } from './thread-stalls.ts';
 
@@ -59,8 +60,9 @@ class Servers {
     return this;
   }
 
-  exit(node: string, how = 'exited with code 1'): boolean {
-    return this.stalls.judgeExit(nodeId(node), { message: `${node} ${how}.`, causeLine: '' }) === 'excused';
+  exit(node: string, code: number | null = 1, signal: string | null = null): boolean {
+    const { exit } = explainServerEnd(nodeId(node), { kind: 'exit', code, signal }, '', false);
+    return this.stalls.judgeExit(nodeId(node), exit as ProgramExit) === 'excused';
   }
 
   #log(text: string): void {
@@ -260,7 +262,7 @@ it('adds no event to the order of the cluster, so that a script and a watch give
 describe('the exit of a node', () => {
   it('is excused with a warning while its thread is stalled, and the healing reports the first exit', () => {
     const servers = withStalledThread();
-    expect([servers.at(20).exit('n1'), servers.at(30).exit('n1', 'exited with code 2')]).toEqual([true, true]);
+    expect([servers.at(20).exit('n1'), servers.at(30).exit('n1', 2)]).toEqual([true, true]);
     expect(servers.heal().at(200).events.at(-1)).toBe('130 healed: n1 exited with code 1');
     expect([...servers.stalls.warnings]).toMatchInlineSnapshot(`
       [
@@ -307,7 +309,7 @@ describe('the exit of a node', () => {
 
   it('is not excused if it is a crash, or if another node has stalled', () => {
     const servers = withStalledThread();
-    expect([servers.exit('n1', 'was killed by SIGSEGV'), servers.exit('n2')]).toEqual([false, false]);
+    expect([servers.exit('n1', null, 'SIGSEGV'), servers.exit('n2')]).toEqual([false, false]);
     expect([servers.heal().at(500).exit('n2'), servers.stalls.warnings.size]).toEqual([false, 0]);
   });
 
@@ -315,7 +317,7 @@ describe('the exit of a node', () => {
   const judgeOutput = ({ stalls }: Servers, output: string) =>
     stalls.judgeExit(
       nodeId('n1'),
-      explainServerEnd(nodeId('n1'), { kind: 'exit', code: 2, signal: null }, output, false),
+      explainServerEnd(nodeId('n1'), { kind: 'exit', code: 2, signal: null }, output, false).exit as ProgramExit,
     );
 
   it.each([

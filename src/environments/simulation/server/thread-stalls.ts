@@ -15,7 +15,7 @@ import { type StallSite, describeStallSite, generalizeLine, identifyStallSite } 
 import { formatElapsed } from '../../../core/time-format.ts';
 import { type Cancel, type Instant, instant, milliseconds, nanoseconds, seconds } from '../../../core/time.ts';
 import { type Done, type FaultId, type StallWatch, type ThreadStall, failure, success } from '../../faults.ts';
-import type { ProgramError } from '../../program-error.ts';
+import type { ProgramExit } from '../../program-error.ts';
 import type { Timeline } from '../runtime/timeline.ts';
 import { readStack } from '../disk/call-stack.ts';
 import { generalizePath } from '../disk/call-watch.ts';
@@ -160,12 +160,10 @@ export class ThreadStalls {
    * have a watchdog. A failed assertion or a panic is a `bug` instead, unless the definition says that it is intended.
    * Returns null if the exit has nothing to do with a stall, or is a crash.
    */
-  judgeExit(
-    node: NodeId,
-    { message, causeLine }: Pick<ProgramError, 'message' | 'causeLine'>,
-  ): 'excused' | 'bug' | null {
+  judgeExit(node: NodeId, exit: ProgramExit): 'excused' | 'bug' | null {
     const stall = [...this.#stalls.values()].find(({ held }) => held?.node === node);
-    const { kind, text } = classifyReaction(message);
+    const { kind, text } = classifyReaction(exit);
+    const { causeLine = '' } = exit;
     const at = this.#timeline.now();
     const isRecent = stall !== undefined || at < (this.#releasedAt.get(node) ?? -Infinity) + shutdownTime;
     if (kind !== 'exited' || !isRecent) return null;
