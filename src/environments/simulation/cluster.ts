@@ -44,6 +44,7 @@ import type {
   World,
 } from '../environment.ts';
 import { Membership } from '../membership.ts';
+import type { ServersOptions } from './server/server-parts.ts';
 import { TriggerDetector } from './triggers.ts';
 import { StaleMessages } from './stale-messages.ts';
 import { Echoes, ScriptedEchoes } from './echoes.ts';
@@ -58,7 +59,7 @@ import { RoleLog } from './role-log.ts';
 import { RunawayDetector } from './runaway.ts';
 import { provideImages } from './server/container/store-images.ts';
 import { type PreparedFolders, provideFolders } from './server/prepared-folders.ts';
-import { Servers, type ServersOptions } from './server/servers.ts';
+import { Servers } from './server/servers.ts';
 import { StormDetector } from './storm.ts';
 import { SetupError } from '../stores/store-start.ts';
 
@@ -152,7 +153,7 @@ export class SimulatedCluster implements Cluster, Diagnostics, Simulation {
     const [servers, running] = [cluster.#servers as Servers, new Set(first.nodes)];
     // Close the clients first, because a server may not shut down until its clients have disconnected.
     servers.control.close();
-    for (const node of first.nodes) servers.terminate(node, () => running.delete(node));
+    for (const node of first.nodes) servers.faults.terminate(node, () => running.delete(node));
     await cluster.#runUntil(() => running.size === 0 || signal.aborted);
     cluster.#requireRunning(signal);
     const [finding] = cluster.#findings;
@@ -210,7 +211,7 @@ export class SimulatedCluster implements Cluster, Diagnostics, Simulation {
         clients,
         nodes: this.#nodes,
         servers,
-        disks: servers ?? (deployment.hasDiskFaults === true ? this.#programs : undefined),
+        disks: servers?.faults ?? (deployment.hasDiskFaults === true ? this.#programs : undefined),
         startFaults: deployment.startFaults,
         inputWaiter,
         triggers,
@@ -262,7 +263,7 @@ export class SimulatedCluster implements Cluster, Diagnostics, Simulation {
   }
 
   executables(): readonly Executable[] | undefined {
-    return this.#servers?.executables();
+    return this.#servers?.launcher.executables();
   }
 
   stabilizeNetwork(): void {
@@ -301,7 +302,7 @@ export class SimulatedCluster implements Cluster, Diagnostics, Simulation {
     return {
       facts: async () => this.#storeFacts,
       declareLeaderless: (group) => void servers.control.leaderless.add(group),
-      recoveringNodes: () => [...servers.pendingRestarts(), ...servers.unstartedNodes()],
+      recoveringNodes: () => [...servers.pendingRestarts(), ...servers.recoveries.unstartedNodes()],
     };
   }
 
@@ -413,7 +414,7 @@ export class SimulatedCluster implements Cluster, Diagnostics, Simulation {
   /** Rethrows the error, unless a fault has disturbed the start. That failure is the result of the run. */
   #judgeFailedStart(error: unknown): null {
     const { affectedAtStart } = this.faults;
-    const node = this.#servers?.unstartedNodes().find(({ exits }) => exits > 0)?.node ?? affectedAtStart[0];
+    const node = this.#servers?.recoveries.unstartedNodes().find(({ exits }) => exits > 0)?.node ?? affectedAtStart[0];
     if (node === undefined || !(error instanceof StartupError)) throw error;
     // The setup is the definition's code, which need not survive a fault.
     if (error.cause instanceof SetupError) this.#fail({ kind: 'environment-error', message: error.message });
@@ -516,7 +517,7 @@ export class SimulatedCluster implements Cluster, Diagnostics, Simulation {
   /** Ends the run if a stalled thread has made a node exit, and the store need not survive its restart. */
   #checkRestart(node: NodeId): void {
     const exit = this.#servers?.stalls.warnings.get(node);
-    if (exit === undefined || this.#servers?.survivesKills !== false || this.#failure !== undefined) return;
+    if (exit === undefined || this.#servers?.recoveries.survivesKills !== false || this.#failure !== undefined) return;
     const message = `${exit.text} The run ends here, because the store's definition does not guarantee a recovery from a crash.`;
     this.#fail({ kind: 'environment-error', message });
   }

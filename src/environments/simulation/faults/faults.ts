@@ -134,8 +134,8 @@ export class SimulatedFaults implements Faults {
     if (this.#serverDisks?.excuseExit(node, exit) === true) return true;
     const afterStall = this.#parts.servers?.stalls.judgeExit(node, exit);
     if (afterStall === 'bug') return false;
-    if (afterStall === 'excused') this.#parts.servers?.expectRecovery(node);
-    const delay = this.#parts.servers?.restartDelay(node, this.#active.size > 0) ?? null;
+    if (afterStall === 'excused') this.#parts.servers?.recoveries.expectRecovery(node);
+    const delay = this.#parts.servers?.recoveries.restartDelay(node, this.#active.size > 0) ?? null;
     if (delay !== null) this.#nodes.restartAfter(delay, node);
     return delay !== null;
   }

@@ -34,7 +34,7 @@ export class LinkFaults implements FaultHandler<Partition> {
   inject(id: FaultId, { cut, severs }: Partition, done: Done<string>): void {
     for (const [from, to] of severs === true ? cut : []) {
       this.#parts.network.sever(from, to);
-      this.#parts.servers?.resetConnections(from, to);
+      this.#parts.servers?.faults.resetConnections(from, to);
     }
     this.#active.set(id, cut);
     for (const [from, to] of cut) this.#parts.network.cut(from, to);

@@ -45,12 +45,12 @@ export class MessageFaults implements FaultHandler<MessageFault> {
       done(success(`${describeMessageProblem(problem)} (${details})`, [{ kind: 'affected-call', node }]));
     };
     if (site.id === allConnections.id)
-      return confirm(links[0]?.[0] as NodeId, `${servers.resetAllConnections()} of them`);
+      return confirm(links[0]?.[0] as NodeId, `${servers.faults.resetAllConnections()} of them`);
     const cancel = timeline.after(timeout, () => {
       stop();
       done(failure(`no such message was sent within ${formatElapsed(timeout)}`));
     });
-    const stop = servers.watchMessages(({ sites, link, from, to }, send) => {
+    const stop = servers.faults.watchMessages(({ sites, link, from, to }, send) => {
       if (!sites.some((one) => isSite(one, site.id)) || !links.some((one) => one.join() === link?.join()))
         return 'send';
       stop();
@@ -78,7 +78,7 @@ export class MessageFaults implements FaultHandler<MessageFault> {
    */
   exited(node: NodeId, exit: string, isClean: boolean): void {
     if (this.#last === null) return;
-    this.#servers.expectRecovery(node);
+    this.#servers.recoveries.expectRecovery(node);
     const key = `${this.#last} ${node}` as const;
     if (!this.#exits.has(key))
       this.#exits.set(key, {

@@ -59,13 +59,13 @@ export class NodeFaults implements FaultHandler<NodeFault> {
       const results = nodes.map((node) => {
         this.kill(id, node);
         this.#corrupted.add(node);
-        return this.#parts.servers?.corrupt(node, fault) ?? failure('only stores have this fault');
+        return this.#parts.servers?.faults.corrupt(node, fault) ?? failure('only stores have this fault');
       });
       return done(combineResults(results));
     }
     if (fault.kind === 'kill') {
       const { disks, servers } = this.#parts;
-      for (const node of upgradedNodes(fault)) servers?.upgrade(node);
+      for (const node of upgradedNodes(fault)) servers?.launcher.upgrade(node);
       if (fault.graceful === true) return this.#terminate(id, nodes, done);
       if (fault.power === true) for (const node of nodes) disks?.powerOff?.(node);
       for (const node of nodes) this.kill(id, node);
@@ -95,7 +95,7 @@ export class NodeFaults implements FaultHandler<NodeFault> {
     );
     for (const node of nodes) {
       this.keepDown(id, node);
-      servers.terminate(node, (outcome) => {
+      servers.faults.terminate(node, (outcome) => {
         this.kill(id, node);
         report(success(`${node} ${outcome}`));
       });
@@ -131,7 +131,7 @@ export class NodeFaults implements FaultHandler<NodeFault> {
   /** Prevents the node from restarting while the fault is active. The caller must take the node down. */
   keepDown(id: FaultId, node: NodeId): void {
     this.#down.add(node, id);
-    if (!this.#corrupted.has(node)) this.#parts.servers?.expectRecovery(node);
+    if (!this.#corrupted.has(node)) this.#parts.servers?.recoveries.expectRecovery(node);
   }
 
   /** Undoes `keepDown`. The nodes restart after a short delay, unless another fault keeps them down. */
@@ -193,7 +193,8 @@ export class NodeFaults implements FaultHandler<NodeFault> {
     if (expected.length === 0) return done({ ok: true, value: `${ids.join(', ')} still affected by another fault` });
     this.#inspectAll(expected, (responded) => {
       // A server that exits at its start is judged at the end of the run.
-      const exiting = this.#parts.servers?.unstartedNodes().flatMap(({ node, exits }) => (exits > 0 ? node : [])) ?? [];
+      const exiting =
+        this.#parts.servers?.recoveries.unstartedNodes().flatMap(({ node, exits }) => (exits > 0 ? node : [])) ?? [];
       const silent = expected.filter((id) => ![...responded, ...exiting, ...this.#corrupted].includes(id) && free(id));
       if (silent.length === 0) done({ ok: true, value: `${expected.join(', ')} ${words}` });
       else if (left > 1) this.confirmResponding(ids, words, done, left - 1);

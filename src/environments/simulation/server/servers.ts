@@ -1,157 +1,79 @@
 /** Runs the nodes of a simulated cluster as the supervised servers of a store, together with its clients. */
 import type { Observation, ObservationOf } from '../../../core/observations.ts';
-import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { rmSync } from 'node:fs';
 import type { NodeWarning } from '../../../core/node-warnings.ts';
 import { chosenStream } from '../../../core/choices.ts';
-import { StartupError, messageOf, assertSimulation } from '../../../core/errors.ts';
+import { messageOf } from '../../../core/errors.ts';
 import type { NodeId } from '../../../core/ids.ts';
 import type { Inspection } from '../../../core/inspection.ts';
 import { type Json, sameJson } from '../../../core/json.ts';
 import { testClients } from '../../../core/messages.ts';
-import type { Random } from '../../../core/random.ts';
-import { type Cancel, type Duration, milliseconds, nanoseconds, seconds } from '../../../core/time.ts';
+import { nanoseconds } from '../../../core/time.ts';
 import { hasMembers } from '../../../protocol/origin.ts';
 import type { NodeContext, Protocol, ProtocolTypes } from '../../../protocol/protocol.ts';
-import { isStateless, portsOf, projectOf } from '../../../protocol/store-accessors.ts';
-import type { NodeLaunch, NodeAddresses } from '../../../protocol/store-node.ts';
-import type { StoreSystem } from '../../../protocol/system.ts';
+import { isStateless, projectOf } from '../../../protocol/store-accessors.ts';
+import type { NodeAddresses } from '../../../protocol/store-node.ts';
 import { isUnchangedCopy } from '../disk/copied-files.ts';
 import { ProgramLog } from '../program/program-log.ts';
-import { wakeTimer } from '../program/program-node.ts';
-import { supervise } from '../../supervisor/supervised-process.ts';
-import { eventKinds } from '../../supervisor/supervisor-channel.ts';
 import { unlockDirectories } from '../disk/power-loss.ts';
 import type { PreparedFolders } from './prepared-folders.ts';
 import { ServerDisk, findUnusedVolumes } from '../disk/server-disk.ts';
+import { ServerFaults } from './server-faults.ts';
+import { ServerLauncher } from './server-launcher.ts';
 import { ServerNode } from './server-node.ts';
 import type { StreamHost } from './host-links.ts';
+import type { Server, ServerParts, ServersOptions } from './server-parts.ts';
+import { ServerRecoveries } from './server-recoveries.ts';
+import { explainFailedSetup, startServer } from './server-start.ts';
 import { Streams } from './streams.ts';
-import type { MessageObserver } from '../runtime/message-observer.ts';
-import type { SimulatedNetwork } from '../runtime/network.ts';
-import type { NodeState, SimulatedNode } from '../runtime/node.ts';
-import type { Timeline } from '../runtime/timeline.ts';
-import type { Deployment, Executable, StoreFacts, World } from '../../environment.ts';
-import { type Corruption, type Done, type Result, defaultStop, describeStop, failure, success } from '../../faults.ts';
-import { corruptFolder } from '../../corruption.ts';
+import type { NodeState } from '../runtime/node.ts';
+import type { StoreFacts, World } from '../../environment.ts';
+import { type Done, type Result, failure, success } from '../../faults.ts';
 import { Control } from '../../stores/control.ts';
 import { CrashLoops } from '../../stores/crash-loops.ts';
-import { withOutput } from '../../program-error.ts';
 import { RestartHook } from '../../stores/restart-hook.ts';
-import { SetupError, explainStartFailure, queryStore, startStore, startTimeoutOf } from '../../stores/store-start.ts';
-import { NodeStartError, type StartFailure, classifyTimeout } from '../../stores/start-failure.ts';
-import type { NodeStep, StepWatcher } from '../node-step.ts';
-import { type Container, type ServerLaunch, createContainers, toContainerSettings } from './container/container.ts';
+import { queryStore, startStore, startTimeoutOf } from '../../stores/store-start.ts';
+import type { NodeStep } from '../node-step.ts';
+import { type Container, createContainers } from './container/container.ts';
 import { SimulatedProject } from './container/simulated-project.ts';
-import { type StoreImages, imageFolder, listImageFiles } from './container/store-images.ts';
 import { assignAddresses, describeServer } from './server-addresses.ts';
-import { explainServerEnd, toFailure } from './server-end.ts';
 import { ScratchFolder } from '../disk/scratch-folder.ts';
-import { listBinaries, scriptName, toProgramLaunch } from './server-command.ts';
 import { StatusPoller } from './status-poller.ts';
 import { StoreClients } from './store-clients.ts';
 import { ThreadStalls } from './thread-stalls.ts';
 
-export interface ServersOptions {
-  readonly system: StoreSystem;
-  readonly deployment: Deployment;
-  readonly images: StoreImages;
-  /** If set, the nodes start from these folders, as after a restart. */
-  readonly prepared: PreparedFolders | undefined;
-  readonly timeline: Timeline;
-  readonly network: SimulatedNetwork;
-  readonly messages: MessageObserver | undefined;
-  readonly random: Random;
-  /** The clock of the control node. */
-  readonly clock: Omit<World, 'connect'>;
-  readonly node: (id: NodeId) => SimulatedNode;
-  /** Observers of the servers' steps. The steps are named `write`, `sync`, `reply`, `message` and `status`. */
-  readonly watchers: readonly StepWatcher[];
-  readonly logClient: ((line: string) => void) | undefined;
-  /** Receives the output of the Compose services that are not nodes. */
-  readonly logService: ((name: string, line: string) => void) | undefined;
-  readonly onRefusal: (node: string, call: string) => void;
-  /** Called with a whole sentence if the clients or such a service can no longer run. */
-  readonly onFailure: (failure: Observation) => void;
-  /** Whether a fault has hit a node during its first start. */
-  readonly isStartDisturbed: () => boolean;
-}
-
-interface Server {
-  readonly host: StreamHost;
-  /** Undefined if the node runs this machine's programs. */
-  readonly container: Container | undefined;
-  readonly folder: string;
-  readonly disk: ServerDisk;
-  /** The members that the node has rejoined, if it has been removed before. */
-  readonly joined?: readonly NodeId[];
-  /** Whether the node has not been launched with this folder yet. */
-  isFresh: boolean;
-  /** The real paths of the files that were written from `files`. */
-  readonly provided: Set<string>;
-  /** The output of the latest incarnation. */
-  log: ProgramLog;
-  /** Null while the node is down. */
-  machine: ServerNode | null;
-  /** The role that the current incarnation has last reported. */
-  role: Inspection;
-  /** Why the last incarnation exited on its own. */
-  exit: string | null;
-  /** The same exit as in `exit`, as structured data. */
-  failure: StartFailure | null;
-  /** Whether the restart policy has covered the last exit. */
-  isRestarted: boolean;
-  /** Set from a crash or a disk error until the node is ready again. */
-  recovery: { exits: number; isReached: boolean } | null;
-}
-
 const unknownRole: Inspection = { role: 'up' };
 /** The name of the folder for the volumes that several services mount, in the run's folder and in its results. */
 const sharedVolumes = 'shared-volumes';
-const readinessInterval = milliseconds(200);
-
-/**
- * The choices for how often an incarnation's threads are preempted. A value of n means at one in n system calls, and 0
- * means never.
- */
-const preemptionPeriods = [0, 0, 200, 20];
 
 export class Servers {
   readonly protocol: Protocol<ProtocolTypes>;
   readonly world: World;
   readonly control: Control;
   readonly stalls: ThreadStalls;
-  /** The real paths of the executables that the servers have started. */
-  readonly #executed = new Set<string>();
-  /** The arguments of all commands. */
-  readonly #arguments = new Set<string>();
-  /** The scripts among the files of the nodes, by path. */
-  readonly #scripts = new Map<string, Executable>();
+  readonly launcher: ServerLauncher;
+  readonly recoveries: ServerRecoveries;
+  readonly faults: ServerFaults;
+  readonly #parts: ServerParts;
   readonly #options: ServersOptions;
   readonly scratch: ScratchFolder = new ScratchFolder();
   readonly #servers: Map<NodeId, Server>;
   /** All disks of the run, including those of nodes that were replaced. */
   readonly #disks: ServerDisk[] = [];
-  readonly #streams: Streams;
-  readonly #clientHost: StreamHost;
   readonly #clients: StoreClients;
   readonly #restartHook: RestartHook;
   readonly #poller: StatusPoller;
   readonly #project: SimulatedProject | undefined;
-  /** A warning for each node that has exited during a recovery, and has started after all. */
-  readonly #lateStarts = new Map<NodeId, Observation>();
-  readonly #upgraded = new Set<NodeId>();
   #hasStarted = false;
 
   constructor(options: ServersOptions) {
     const { system, deployment, timeline, network, messages, random, clock } = options;
     this.#options = options;
     this.stalls = new ThreadStalls(timeline, system.intendedExits);
-    for (const path of options.prepared?.executed ?? []) this.#executed.add(path);
     const project = projectOf(system);
     const { nodes, hasMessageFaults, onTcpMessage } = deployment;
     const addresses = assignAddresses(nodes.length, project);
-    const clientHost = (this.#clientHost = { name: testClients, address: addresses.clients, isNode: false });
+    const clientHost = { name: testClients, address: addresses.clients, isNode: false };
     const hosts = addresses.servers.map((address, index) => ({
       name: nodes[index] ?? project?.services[index]?.name ?? '',
       address,
@@ -164,7 +86,7 @@ export class Servers {
     this.#servers = new Map(
       nodes.map((node, index) => [node, this.#createServer(hosts[index] as StreamHost, containers[index])]),
     );
-    this.#streams = new Streams({
+    const streams = new Streams({
       hosts: [clientHost, ...hosts],
       timeline,
       network,
@@ -172,7 +94,7 @@ export class Servers {
       onData: (stage, from, to) => this.#onData(stage, from, to),
       serviceOf: hasMessageFaults === true || onTcpMessage !== undefined ? serviceOf : undefined,
     });
-    if (onTcpMessage !== undefined) this.#streams.watch((message) => (onTcpMessage(message), 'send'));
+    if (onTcpMessage !== undefined) streams.watch((message) => (onTcpMessage(message), 'send'));
     this.#project =
       project &&
       new SimulatedProject({
@@ -181,13 +103,13 @@ export class Servers {
         hosts,
         containers,
         sharedFolder: this.scratch.subfolder(sharedVolumes),
-        streams: this.#streams,
+        streams,
         startTimeout: startTimeoutOf(system),
         loops: new CrashLoops(system, { start: deployment.timing?.current.start, now: () => timeline.now() }),
       });
     this.#clients = new StoreClients({
       host: clientHost,
-      streams: this.#streams,
+      streams,
       timeline,
       messages,
       seed: random.fork('store clients').below(2 ** 32),
@@ -206,6 +128,10 @@ export class Servers {
     this.#restartHook = new RestartHook(this.world, (node) => this.#server(node).machine !== null);
     this.#poller = new StatusPoller(timeline, this.control, isStateless(system), (node) => this.#onStatus(node));
     this.protocol = { name: system.name, start: (_now, context) => this.#startIncarnation(context) };
+    this.#parts = this.#collectParts(streams, clientHost);
+    this.launcher = new ServerLauncher(this.#parts);
+    this.recoveries = new ServerRecoveries(this.#parts);
+    this.faults = new ServerFaults(this.#parts);
   }
 
   /**
@@ -218,8 +144,9 @@ export class Servers {
     const addresses = Object.fromEntries([...this.#servers].map(([node, { host }]) => [node, host.address]));
     const members = hasMembers(system.origin) ? system.origin : undefined;
     this.#clients.load({ system: system.name, source, members, options, addresses });
+    const launch = (node: NodeId): Promise<void> => startServer(this.#parts, this.launcher, node);
     const startNode = (node: NodeId): Promise<void> =>
-      this.#project?.startNode(node, () => this.#startNode(node)) ?? this.#startNode(node);
+      this.#project?.startNode(node, () => launch(node)) ?? launch(node);
     const isRestart = prepared !== undefined;
     if (isRestart) {
       await new Promise<void>((resume) => void timeline.after(nanoseconds(prepared.stoppedAt), resume));
@@ -228,7 +155,7 @@ export class Servers {
     const first = isRestart ? [] : (system.startFirst ?? []);
     const start = { system, nodes, first, isRestart, world: this.world, control: this.control, startNode };
     await startStore(start, signal).catch((error: unknown) => {
-      const explained = this.#explainFailedSetup(error);
+      const explained = explainFailedSetup(this.#parts, error);
       throw this.#project?.explainFailedStart(explained) ?? explained;
     });
     const facts = await queryStore(system, this.control, nodes, signal);
@@ -255,24 +182,6 @@ export class Servers {
     this.#poller.follow(node, state === 'running' && server.machine !== null);
   }
 
-  /** Stops the node gracefully, and reports the outcome as the end of the sentence "n2 ...". */
-  terminate(node: NodeId, done: (outcome: string) => void): void {
-    const [{ timeline }, server] = [this.#options, this.#server(node)];
-    const { machine } = server;
-    if (machine === null) return done('was already down');
-    let cancel: Cancel | undefined;
-    const finishAfter = (delay: Duration, hasExited: boolean): void => {
-      cancel?.();
-      cancel = timeline.after(delay, () => {
-        if (server.machine !== machine) return done('was killed by another fault after SIGTERM');
-        this.#options.node(node).stop(describeStop(hasExited));
-        done(describeStop(hasExited));
-      });
-    };
-    finishAfter(defaultStop.gracePeriod, false);
-    machine.terminate(() => finishAfter(seconds(0), true));
-  }
-
   /** Copies the folders for a prepared run. All nodes must be down. */
   saveFolders(): PreparedFolders {
     const { node, timeline } = this.#options;
@@ -280,17 +189,12 @@ export class Servers {
       ([id, { disk }]) => [id, { disk: disk.save(), incarnations: node(id).incarnation }] as const,
     );
     const shared = this.#project?.saveSharedVolumes() ?? new Map();
-    return { nodes: new Map(nodes), sharedVolumes: shared, stoppedAt: timeline.now(), executed: [...this.#executed] };
-  }
-
-  /** Makes the node run the new version from its next start on. */
-  upgrade(node: NodeId): void {
-    this.#upgraded.add(node);
-  }
-
-  /** Must be called before the kill of a power loss, so that the node's connections are left half-open. */
-  powerOff(node: NodeId): void {
-    this.#streams.powerOff(this.#server(node).host);
+    return {
+      nodes: new Map(nodes),
+      sharedVolumes: shared,
+      stoppedAt: timeline.now(),
+      executed: [...this.launcher.executed],
+    };
   }
 
   describeNodes(): readonly NodeAddresses[] {
@@ -306,43 +210,7 @@ export class Servers {
     this.#servers.set(node, { ...this.#createServer(host, replacement), log, joined: members });
   }
 
-  /** Damages a file of a node that is down. */
-  corrupt(node: NodeId, corruption: Corruption): Result<string> {
-    const { folder, disk, container, provided, machine } = this.#server(node);
-    assertSimulation(machine === null, () => `a file of ${node} is corrupted while the node is running`);
-    const isData = (path: string): boolean =>
-      !provided.has(path) && (container === undefined || !isUnchangedCopy(path));
-    this.#server(node).recovery = null;
-    // Flush first, so that no later power loss undoes writes to the damaged file.
-    disk.flush();
-    if (container !== undefined) unlockDirectories(folder);
-    try {
-      const { evidence } = corruptFolder(folder, corruption, (path) => isData(join(folder, path)));
-      this.#options.timeline.trace(node, 'corrupt', evidence);
-      return success(`${node}: ${evidence}`);
-    } catch (error) {
-      return failure(messageOf(error));
-    }
-  }
-
-  resetConnections(one: NodeId, other: NodeId): void {
-    this.#streams.resetBetween(this.#server(one).host, this.#server(other).host);
-  }
-
-  /** Resets all connections except those of the clients, and returns their number. */
-  resetAllConnections(): number {
-    return this.#streams.resetServices(this.#clientHost);
-  }
-
-  watchMessages(...[watcher]: Parameters<Streams['watch']>): Cancel {
-    return this.#streams.watch(watcher);
-  }
-
-  disk(node: NodeId): ServerDisk {
-    return this.#server(node).disk;
-  }
-
-  /** Returns the result of the last poll. */
+  /** Returns the result of the last status poll. */
   status(node: NodeId): Result<Inspection> {
     return this.#poller.status(node);
   }
@@ -355,15 +223,6 @@ export class Servers {
     );
   }
 
-  executables(): readonly Executable[] {
-    return [
-      ...listBinaries(this.#executed, this.#arguments, process.env['PATH'] ?? ''),
-      ...this.#scripts.values(),
-      ...listImageFiles(this.#options.images, projectOf(this.#options.system)),
-      ...(this.#project?.mountedFolders() ?? []),
-    ];
-  }
-
   finalObservations(): readonly Observation[] {
     // Keep one observation of each kind, because the others differ only in the file that they give as an example. The
     // disks are reversed so that the first node's observation wins in the map.
@@ -371,47 +230,14 @@ export class Servers {
     return [
       ...new Map(untracked.map((one) => [one.kind, one])).values(),
       ...findUnusedVolumes(this.#options.images.size === 0 ? [] : this.#disks),
-      ...this.#lateStarts.values(),
+      ...this.recoveries.lateStarts.values(),
       ...(this.#project?.finalObservations() ?? []),
-      ...this.#findSilentNode(),
+      ...this.recoveries.findSilentNode(),
     ];
-  }
-
-  /** Reports the first node that is running, but does not listen for clients or has failed its last status poll. */
-  #findSilentNode(): readonly Observation[] {
-    for (const [node, { machine }] of this.#servers)
-      if (machine !== null && !(this.status(node).ok && this.#listensForClients(node))) {
-        const state = this.#describeSilence(node, `${node} did not respond at the end of the run`);
-        return [{ kind: 'silent-node', node, state }];
-      }
-    return [];
   }
 
   takeStacks(node: NodeId): Promise<string> | undefined {
     return this.#server(node).machine?.takeStacks();
-  }
-
-  /** Must be called when a fault takes the node down. */
-  expectRecovery(node: NodeId): void {
-    const server = this.#server(node);
-    server.recovery ??= { exits: 0, isReached: false };
-    server.isRestarted = true;
-  }
-
-  unstartedNodes(): readonly ObservationOf<'unstarted'>[] {
-    return [...this.#servers].flatMap(([node, { recovery, exit, log }]) => {
-      const status = this.status(node);
-      if (recovery === null || status.ok) return [];
-      const { exits, isReached } = recovery;
-      const state = exits > 0 ? (exit ?? '') : withOutput(`It is not ready (${status.error})`, log.tail, true);
-      return { kind: 'unstarted', node, exits, state, isClientStuck: !isReached && this.#listensForClients(node) };
-    });
-  }
-
-  /** Whether a killed node must start again by itself, with its data. */
-  get survivesKills(): boolean {
-    const { system, deployment } = this.#options;
-    return system.mayNeedRepair !== true && system.survives?.(deployment.options) !== 'nothing';
   }
 
   nodeWarnings(): readonly NodeWarning[] {
@@ -428,26 +254,6 @@ export class Servers {
     return this.#project?.isLooping === true;
   }
 
-  /**
-   * Must be called when a server has exited. Returns the delay after which it restarts, or null. A recovering server is
-   * retried even without a restart policy, because it may have to wait for a peer or for a lease to expire.
-   */
-  restartDelay(node: NodeId, hasFaults: boolean): Duration | null {
-    const server = this.#server(node);
-    const { recovery } = server;
-    if (recovery !== null) recovery.exits = hasFaults ? 1 : recovery.exits + 1;
-    const exit = {
-      isSuccess: server.failure?.problem.kind === 'exited' && server.failure.problem.code === 0,
-      hasFaults: hasFaults || recovery !== null,
-      text: server.exit ?? '',
-    };
-    if (server.failure !== null) this.#project?.onExit(node, server.failure);
-    const backoff = recovery && seconds(Math.min(20, 1.5 ** (recovery.exits - 1)));
-    const delay = this.#project?.restartDelay(node, exit) ?? backoff;
-    server.isRestarted = delay !== null;
-    return delay;
-  }
-
   /** Must be called after all nodes are down. */
   close(): void {
     this.#clients.stop();
@@ -461,13 +267,23 @@ export class Servers {
     );
   }
 
-  #server(node: NodeId): Server {
-    return this.#servers.get(node) as Server;
+  #collectParts(streams: Streams, clientHost: StreamHost): ServerParts {
+    return {
+      ...this.#options,
+      servers: this.#servers,
+      server: (node) => this.#server(node),
+      streams,
+      clientHost,
+      clients: this.#clients,
+      control: this.control,
+      poller: this.#poller,
+      stalls: this.stalls,
+      project: this.#project,
+    };
   }
 
-  #listensForClients(node: NodeId): boolean {
-    const port = `:${portsOf(this.#options.system, node).clients}`;
-    return this.#streams.listeners(this.#server(node).host).some((one) => one.endsWith(port));
+  #server(node: NodeId): Server {
+    return this.#servers.get(node) as Server;
   }
 
   #createServer(host: StreamHost, container: Container | undefined): Server {
@@ -503,134 +319,9 @@ export class Servers {
     };
   }
 
-  async #startNode(node: NodeId): Promise<void> {
-    const { system, timeline } = this.#options;
-    const server = this.#server(node);
-    const within = startTimeoutOf(system);
-    const deadline = timeline.now() + within;
-    // Build the command before the node starts, so that a mistake in the definition is not reported as a crash of the
-    // node.
-    if (this.#project === undefined) {
-      const launch = this.#launch(node, 1);
-      server.container?.create(toContainerSettings(launch));
-    }
-    this.#options.node(node).start();
-    const isAlive = (): boolean => server.exit === null || server.isRestarted;
-    let why: string | null = '';
-    while (why !== null && isAlive() && timeline.now() < deadline) {
-      await new Promise<void>((resume) => void timeline.after(readinessInterval, resume));
-      why = await this.control.ready(node).then(() => null, messageOf);
-      if (this.#clients.mistake !== null) throw this.#clients.mistake;
-      if (why !== null) this.#project?.requireNoCrashLoop();
-    }
-    if (why === null && isAlive()) return;
-    const error = new NodeStartError(
-      server.failure ?? {
-        node,
-        problem: classifyTimeout(within, why ?? ''),
-        log: server.log.tail,
-        notes: this.#diagnose(node),
-      },
-    );
-    // A server that does not even listen may hang because of the simulation, so do not guess at another cause.
-    const mayHang = server.exit === null && this.#streams.listeners(server.host).length === 0;
-    const address = { kind: 'tcp', host: server.host.address, port: portsOf(system, node).clients } as const;
-    const message = mayHang ? error.message : explainStartFailure(error.failure, address, system, true);
-    throw new StartupError(message, { cause: error });
-  }
-
-  /**
-   * Returns lines for an error message that say which addresses a running server listens on, and what it is waiting
-   * for.
-   */
-  #diagnose(node: NodeId): readonly string[] {
-    const { host, machine } = this.#server(node);
-    return [`It listens on ${this.#streams.listeners(host).join(', ') || 'no port'}.`, ...(machine?.diagnose() ?? [])];
-  }
-
-  #describeSilence(node: NodeId, sentence: string): string {
-    return [withOutput(sentence, this.#server(node).log.tail), ...this.#diagnose(node)].join('\n');
-  }
-
-  /** Adds the exit of a node to a failed setup, or else the state of the node that was called. */
-  #explainFailedSetup(error: unknown): unknown {
-    if (!(error instanceof SetupError)) return error;
-    const exit = [...this.#servers.values()].find((server) => server.exit !== null && !server.isRestarted)?.exit;
-    const details = exit ?? this.#describeSilence(error.node, `${error.node} is still running`);
-    return new StartupError(`${error.message}\n${details}`, { cause: error });
-  }
-
-  #launch(node: NodeId, life: number): NodeLaunch {
-    const { container, joined } = this.#server(node);
-    const upgradeFrom = this.#upgraded.has(node) ? undefined : this.#options.deployment.upgradeFrom;
-    return this.#clients.launch({ node, life, folder: container && imageFolder, joined, upgradeFrom });
-  }
-
-  #prepareLaunch(node: NodeId, life: number): ServerLaunch {
-    const server = this.#server(node);
-    const { container, folder, joined, isFresh } = server;
-    server.isFresh = false;
-    if (container !== undefined && this.#project !== undefined) return container.launch(this.#project.service(node));
-    const launch = this.#launch(node, life);
-    if (isFresh && joined !== undefined) container?.create(toContainerSettings(launch));
-    const files = isFresh ? Object.entries(launch.files ?? {}) : [];
-    for (const [path] of files)
-      server.provided.add(container?.root.locate(`${imageFolder}/${path}`) ?? join(folder, path));
-    for (const [path, text] of files) if (scriptName.test(path)) this.#scripts.set(path, { path, text });
-    if (container !== undefined) return container.launch(toContainerSettings(launch));
-    for (const [path, text] of files) {
-      mkdirSync(dirname(join(folder, path)), { recursive: true });
-      writeFileSync(join(folder, path), text);
-    }
-    for (const argument of launch.command.map(String)) this.#arguments.add(argument);
-    return { launch: toProgramLaunch(launch, folder), events: [] };
-  }
-
   #startIncarnation(context: NodeContext): ServerNode {
-    const { self, nodes, random } = context;
-    const prepared = this.#options.prepared?.nodes.get(self);
-    const life = context.life + (prepared?.incarnations ?? 0);
-    const server = this.#server(self);
-    const { host, container, disk } = server;
-    const { launch, events } = this.#prepareLaunch(self, life);
-    if (prepared !== undefined && context.life === 1) disk.restore(prepared.disk);
-    const seeds = { random: random.below(2 ** 32), pid: 100 * (life % 100) + nodes.indexOf(self) };
-    const preemption = preemptionPeriods[seeds.random % preemptionPeriods.length] ?? 0;
-    const network = {
-      kind: eventKinds.network,
-      number: preemption,
-      data: this.#streams.settings(host, container?.hostname),
-    };
-    const onRefusal = (call: string): void => this.#options.onRefusal(self, call);
-    server.log = new ProgramLog(server.log, () => this.#options.timeline.now());
-    const { deployment } = this.#options;
-    const release = (thread: number): void =>
-      void (server.machine === machine && machine.send({ kind: eventKinds.stalls, number: thread, data: '' }));
-    const shouldStall =
-      deployment.hasThreadStalls === true
-        ? (question: Buffer) => this.stalls.answer(self, question, release)
-        : undefined;
-    const hooks = { onRefusal, shouldStall, debugger: deployment.debugger?.forNode(self) };
-    const machine: ServerNode = new ServerNode(context, {
-      supervisor: supervise({ ...launch, ...hooks }, seeds, [network, ...events, ...disk.attach()]),
-      host,
-      disk,
-      log: server.log,
-      streams: this.#streams,
-      timeline: this.#options.timeline,
-      wake: () => this.#options.node(self).fire(wakeTimer),
-      inspect: () => server.role,
-      onExecuted: (path) => void this.#executed.add(path),
-      explainEnd: (end, output, diagnosis) => {
-        const error = explainServerEnd(self, end, output, container !== undefined);
-        error.message = [error.message, ...diagnosis].join('\n');
-        server.exit = error.message;
-        const ended = toFailure(self, end, output, container !== undefined);
-        server.failure = ended && { ...ended, notes: diagnosis };
-        return error;
-      },
-    });
-    server.machine = machine;
+    const { self } = context;
+    const machine = this.launcher.launch(context);
     this.#poller.follow(self, true);
     this.#restartHook.started(self);
     this.#project?.onStart(self);
@@ -640,9 +331,7 @@ export class Servers {
 
   #onStatus(node: NodeId): void {
     const [server, status] = [this.#server(node), this.status(node)];
-    if (status.ok && (server.recovery?.exits ?? 0) > 0)
-      this.#lateStarts.set(node, { kind: 'late-start', node, exit: server.exit?.split('\n')[0] ?? '' });
-    if (status.ok) server.recovery = null;
+    this.recoveries.onStatus(node);
     const before = server.role;
     server.role = status.ok && status.value.role !== 'node' ? status.value : unknownRole;
     if (sameJson(before as Json, server.role as Json)) return;
@@ -657,7 +346,7 @@ export class Servers {
     if (!from.isNode || from === to) return;
     const sender = from.name as NodeId;
     if (stage === 'sent' && !to.isNode) {
-      if (this.#hasStarted) this.disk(sender).startServing();
+      if (this.#hasStarted) this.#server(sender).disk.startServing();
       this.#announce(sender, 'reply');
     }
     if (stage === 'delivered' && to.isNode)
