@@ -29,7 +29,7 @@ export class CallWatch {
     this.#onFailure = onFailure;
   }
 
-  /** The argument for the supervisor's next step. */
+  /** The callback that answers the supervisor before each disk call. Undefined if no calls are watched. */
   get answerer(): Answerer | undefined {
     return this.#watchers.size === 0 && this.#onCall === undefined ? undefined : (question) => this.#answer(question);
   }

@@ -19,7 +19,7 @@ export interface Write {
   readonly offset: number;
   readonly length: number;
   readonly digest: number;
-  /** For a write through a shared mapping, which the supervisor finds later: the longest time that may have passed. */
+  /** The maximum age of a write through a shared mapping. The supervisor detects such writes only afterwards. */
   readonly age?: Duration;
   /** Set for a write with O_DIRECT, which bypasses the page cache but not the cache of the device. */
   readonly isDirect?: true;

@@ -79,7 +79,7 @@ interface DiskUse {
   hadFault: boolean;
   wasWritten: boolean;
   wasSynced: boolean;
-  /** A file outside the disk that the server has synced, or else written. */
+  /** A file outside the disk that the server has synced or, if it has synced none, written. */
   outsidePath: string | null;
   /** A file in a shared volume that the server has written or synced. */
   sharedPath: string | null;
@@ -133,7 +133,7 @@ export class ServerDisk {
     }, options.onCall);
   }
 
-  /** The argument for the supervisor's next step. */
+  /** The callback that answers the supervisor before each disk call. Undefined if no calls are watched. */
   get answerer(): Answerer | undefined {
     return this.#calls.answerer;
   }
@@ -248,7 +248,7 @@ export class ServerDisk {
   }
 
   /**
-   * Loses the blocks that failed syncs have not written. A server whose call has failed must be down. Returns the
+   * Discards the blocks that failed syncs left unwritten. A server whose call has failed must be down. Returns the
    * evidence of all such losses since the last call.
    */
   dropCache(): string | null {

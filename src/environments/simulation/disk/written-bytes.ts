@@ -1,4 +1,4 @@
-/** Reads back what a server has written, so that two runs that differ in a write can show how. */
+/** Reads back the bytes of a server's write, so that a comparison of two runs can show where their writes differ. */
 import { closeSync, lstatSync, openSync, readSync } from 'node:fs';
 import { maxDetailBytes } from '../runtime/timeline.ts';
 import { type FileEvent, displayPath } from './disk-events.ts';

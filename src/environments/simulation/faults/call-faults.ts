@@ -24,10 +24,10 @@ export type CallFault = Extract<Fault, { kind: 'disk' }> & {
 export const isCallFault = (fault: Fault): fault is CallFault =>
   fault.kind === 'disk' && (fault.trouble.type === 'call' || fault.trouble.type === 'nearly-full');
 
-/** How long a fault waits for a given site, and for any call. */
+/** How long a fault waits for a call: `site` if it targets one call site, and otherwise `any`. */
 const timeouts = { site: seconds(5), any: seconds(1) };
 
-/** The id of the faults at the first start, until the schedule injects them. */
+/** The provisional id of a fault that is armed for the first start. The schedule assigns the real id later. */
 const startId: FaultId = -1;
 
 interface ArmedFault {
@@ -47,10 +47,10 @@ export class CallFaults {
   readonly #nodes: NodeFaults;
   readonly #onError: (id: FaultId, node: NodeId) => void;
   readonly #armed = new Map<FaultId, ArmedFault>();
-  /** The faults at the first start, by their JSON. */
+  /** The faults that were armed before the nodes first started, keyed by their JSON. */
   readonly #early = new Map<string, ArmedFault>();
 
-  /** `onError` is called when a fault has first failed a call of a node. */
+  /** `onError` is called the first time that a fault makes one of a node's calls fail. */
   constructor(
     parts: SimulatedParts,
     disks: NodeDisks,
@@ -155,7 +155,7 @@ export class CallFaults {
     if (effect !== 'kill') this.#disks.powerOff?.(node);
     this.#nodes.kill(id, node);
     const loss = effect === 'kill' ? null : this.#disks.disk(node).losePower(effect === 'power' ? 'all' : 'data');
-    // The start cannot wait for the schedule, and a fault may have been healed during the call.
+    // Restart the node now if no healing will: the fault hit the first start, or was healed during the call.
     if (!this.#armed.has(id)) this.#nodes.release(id, [node], () => {});
     const own = when.replace(`${node}'s`, 'its');
     if (loss === null) return `${node} was killed ${own}`;

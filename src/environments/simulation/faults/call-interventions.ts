@@ -14,7 +14,7 @@ import {
 } from '../../../core/disk-calls.ts';
 import type { CallWatcher, Intervention } from '../disk/call-watch.ts';
 
-/** Receives a sentence such as ``n2's write to `1.cpd` failed with ENOSPC, in `makeupDiff` ``, once. */
+/** Called once, with evidence such as ``n2's write to `1.cpd` failed with ENOSPC, in `makeupDiff` ``. */
 type OnFired = (evidence: string) => void;
 
 const noSpace: Intervention = { kind: 'fail', error: 'ENOSPC' };
@@ -30,8 +30,9 @@ function describe(node: string, { site, path, target, start, end }: DiskCall, in
 }
 
 /**
- * Returns the watcher for a fault at one call. Without a site, `isOverdue` makes it take the next call, because the node
- * may have fewer sites than the fault waits for. For a crash, the evidence starts with `right after`.
+ * Returns the watcher for a fault at one call. A fault without a site takes the next call once `isOverdue` returns
+ * true, because the node may have fewer sites than the fault waits for.
+ * For a crash, the evidence starts with `right after`.
  */
 export function interveneAtCall(
   node: string,

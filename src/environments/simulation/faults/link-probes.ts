@@ -92,12 +92,12 @@ export class LinkProbes {
 export const maxArrivalTime = ({ network }: SimulatedParts): Duration =>
   (network.longestDelay + milliseconds(10)) as Duration;
 
-/** Below the 25 s that a schedule allows for healing a fault. */
+/** This limit must stay below the 25 s that a schedule allows for healing a fault. */
 const maxWaitForOtherLinks = seconds(20);
 
 /**
- * Returns how long to wait for probes on links without a packet fault. Delays on other links do not affect them, but
- * count up to a limit, because the times of recorded runs depend on that.
+ * Returns how long to wait for probes on links without a packet fault. Delays on other links cannot affect these
+ * probes. They still extend the wait, up to a limit, so that recorded runs keep their timing.
  */
 export const faultFreeArrivalTime = (parts: SimulatedParts): Duration =>
   Math.min(maxArrivalTime(parts), parts.network.profile.slowest + maxWaitForOtherLinks) as Duration;

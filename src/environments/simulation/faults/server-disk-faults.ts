@@ -1,7 +1,9 @@
 /**
- * Disk faults of servers and node programs. A server whose write or sync has failed may exit, which is no finding. It is restarted a
- * second later, as a process supervisor would do. Other servers keep running but disable their storage for good. So a
- * server that survives a failure is restarted after the fault has been healed, once it has had time to write again.
+ * Disk faults of servers and node programs.
+ *
+ * A server may exit after a failed write or sync. That is not a finding, and the server is restarted a second later, as
+ * a process supervisor would do. Other servers keep running but disable their storage for good. A surviving server is
+ * therefore restarted too, once the fault has been healed and the server has had time to write again.
  *
  * Some servers rarely write, or never sync. If the server makes no call in time, a probe confirms the fault instead, and
  * the evidence says so.
@@ -26,7 +28,7 @@ const restartDelay = seconds(1);
 const errorNames = { write: 'ENOSPC', sync: 'EIO' } as const;
 
 export class ServerDiskFaults implements FaultHandler<DiskFault> {
-  /** The first crash of each node after a disk error. A deliberate exit is no crash. */
+  /** The first crash of each node after a disk error. A deliberate exit does not count as a crash. */
   readonly crashes: Map<NodeId, Observation> = new Map();
   readonly #parts: SimulatedParts;
   readonly #disks: NodeDisks;

@@ -5,7 +5,7 @@ import type { NodeFaults } from './node-faults.ts';
 import type { SimulatedParts } from './parts.ts';
 import type { Servers } from '../server/servers.ts';
 
-/** Keeps a removed node down. A change can outlast its fault, so it has an id that no fault has. */
+/** The fault id that keeps a removed node down. No real fault has it, because a removal can outlast its fault. */
 const removal = -1;
 
 export function createServerMembership(parts: SimulatedParts, servers: Servers, faults: NodeFaults): StoreMembership {
