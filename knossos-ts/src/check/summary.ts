@@ -26,9 +26,14 @@ function merge(keys: readonly KeyVerdict[], summary: string): Verdict {
     const [only] = keys;
     return keys.length === 1 && only?.verdict.valid === true ? only.verdict : { valid: true };
   }
-  const { reason, detail } = undecided.verdict;
-  const where = undecided.key === null ? '' : `key ${showKey(undecided.key)}: `;
-  return { valid: 'unknown', reason, detail: `${summary} (${where}${detail})` };
+  return { valid: 'unknown', reason: undecided.verdict.reason, detail: `${summary} (${explainUndecided(keys)})` };
+}
+
+/** Says why the first undecided key is undecided. Returns undefined if every key has a verdict. */
+export function explainUndecided(keys: readonly KeyVerdict[]): string | undefined {
+  for (const { key, verdict } of keys)
+    if (verdict.valid === 'unknown') return key === null ? verdict.detail : `key ${showKey(key)}: ${verdict.detail}`;
+  return undefined;
 }
 
 /**

@@ -2,6 +2,7 @@
  * Formats the result of a check as JSON, or as text with the verdict, the counterexample and the engines that decided
  * it.
  */
+import { explainUndecided } from '../check/summary.ts';
 import type { ModelsAnalysis } from '../consistency/verdict.ts';
 import { describeFields } from '../formats/ignored-fields.ts';
 import { count, pluralize, formatElapsed, listed } from '../wording.ts';
@@ -27,7 +28,7 @@ export function analysisText(analysis: Analysis | FileAnalysis, { model, width =
   return [
     `${isInvariant(model) ? 'valid' : 'linearizable'} as ${model}: ${verdict.valid} (${summary})${ignored === undefined ? '' : `, ignoring ${describeFields(ignored)}`}`,
     ...(verdict.valid === false ? counterexampleText(verdict.counterexample, width) : []),
-    ...(verdict.valid === 'unknown' && verdict.detail !== summary ? [withoutSummary(verdict.detail, summary)] : []),
+    ...(verdict.valid === 'unknown' && verdict.detail !== summary ? [explainUndecided(keys) ?? verdict.detail] : []),
     ...keyLines(keys),
     ...witnessLines(keys),
     decidedBy(analysis),
@@ -35,10 +36,6 @@ export function analysisText(analysis: Analysis | FileAnalysis, { model, width =
     .map(printable)
     .join('\n');
 }
-
-/** Strips the summary from the detail of a merged verdict, because the first line already shows it. */
-const withoutSummary = (detail: string, summary: string): string =>
-  detail.startsWith(`${summary} (`) ? detail.slice(summary.length + 2, -1) : detail;
 
 function counterexampleText(counterexample: Counterexample, width: number): string[] {
   const { sentence, operations, order, rejected, forced, alternatives, verified, shortage } = counterexample;
