@@ -23,7 +23,8 @@ export class ProgressMeter {
     );
     const end = run.director === undefined ? run.deadline : instant(Infinity);
     const left = phase === 'main' ? Math.max(0, inSeconds(since(world.now(), end))) : 0;
-    // The final phase retries only the reads that have failed. After one success, those failures do not show an outage.
+    // Show no outage once a final read has succeeded. Only failed reads are retried, so a series of failures in this
+    // phase does not mean that the cluster is down.
     const isRetrying = phase === 'final' && this.#lastOk > run.enteredAt;
     const isDown = !isRetrying && this.#lastCompletion - this.#lastOk >= seconds(3);
     const outage = isDown ? this.#describeOutage(run, world.now()) : undefined;

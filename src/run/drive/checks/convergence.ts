@@ -1,7 +1,7 @@
 /**
  * The last phase of a run: checks that the replicas converge. It compares every key that was ever used across all
  * nodes, until they agree or the deadline passes. Divergence is a finding if a claim guarantees agreement; otherwise it
- * is only a statistic in the report. A store's definition guarantees agreement with `converges`, within the time of
+ * is only a statistic in the report. If a store's definition sets `converges`, its replicas must agree within
  * `--recovery-time`.
  */
 import type { Observation, ObservationOf } from '../../../core/observations.ts';
@@ -79,7 +79,7 @@ export class ConvergenceCheck {
         earlier.delete(one.key);
         return { ...one, since, lasted: world.now() - since };
       });
-      // A round in which one of the differing nodes did not answer is no evidence that the difference is gone.
+      // Keep an earlier difference if one of its nodes did not answer in this round, because it may still exist.
       const unconfirmed = [...earlier.values()].filter(({ held }) => held.some(({ replica }) => !answers.has(replica)));
       this.#differences = [...current, ...unconfirmed];
     };
@@ -99,7 +99,7 @@ export class ConvergenceCheck {
     return this.#differences.filter(({ lasted }) => lasted >= (this.#recoveryTime ?? Infinity));
   }
 
-  /** Returns the difference that the last round found between the replicas of a store under `--recovery-time`. */
+  /** Describes how the replicas differed in the last round. Null if they agreed, or if `--recovery-time` is not set. */
   get difference(): ObservationOf<'differing-replicas'> | null {
     if (this.#options.test.plan.recoveryTime === undefined || this.#differences.length === 0) return null;
     const [keys, nodes] = [this.#differences.map(({ key }) => key), listDissenters(this.#differences)];
@@ -124,7 +124,7 @@ export class ConvergenceCheck {
     return { text: `${time} s after the last operation, the nodes still differ: ${difference}.` };
   }
 
-  /** Says what could not be compared: keys for which every node abstained, or nodes that never answered. */
+  /** Reports what could not be compared: keys for which no node reported a value, or nodes that never answered. */
   get omission(): Observation | null {
     const [keys, nodes] = [this.#poller.unowned(), this.#silent];
     if (keys.length > 0) return { kind: 'unowned-keys', count: keys.length, example: String(keys[0]) };
@@ -159,8 +159,8 @@ export interface PollOptions {
    */
   readonly kept?: readonly string[];
   /**
-   * If set, a key for which every node abstains counts as unknown, and polling continues. By default such a key counts
-   * as absent.
+   * A node abstains from a key if it declines to report a value for it. If this is set, a key for which every node
+   * abstains counts as unknown, and polling continues. By default such a key counts as absent.
    */
   readonly needsOwner?: boolean;
   /** Whether to increase the pause after every round. */

@@ -1,7 +1,7 @@
 /**
  * Checks that a store comes back after all faults have healed: crashed nodes must start again, and acknowledged data
- * must be readable. A store claims no recovery time, so both get a deadline far beyond its measured timing. Only the
- * simulation is judged, because a real machine may simply be slow.
+ * must be readable. A store claims no recovery time, so both checks wait much longer than its measured timing suggests.
+ * Only the simulation is judged, because a real machine may simply be slow.
  */
 import { type ObservationOf, ofKind } from '../../../core/observations.ts';
 import { type Operation, effectsOf, operationsIn } from 'knossos-ts';
@@ -37,9 +37,9 @@ export interface DurabilityOptions {
   readonly report: (kind: 'no-restart' | 'unreadable', node: string, text: string) => void;
 }
 
-/** A node that may stay down is given up after this many exits and this much time. */
+/** If a node is allowed to stay down, the check stops waiting for it after this many exits and this much time. */
 const refusal = { exits: 3, time: seconds(2) };
-/** The number of keys that one retry reads, since each read may have to time out. */
+/** The maximum number of keys that one retry reads. It is small, because each read may block until its timeout. */
 const maxRetriedKeys = 3;
 /** After these faults, a correct store may stay unavailable: a timer may be set far ahead, or a quorum may be gone. */
 const lastingKinds: readonly Fault['kind'][] = ['clock', 'corrupt', 'membership'];
@@ -79,8 +79,9 @@ export class DurabilityCheck {
   }
 
   /**
-   * Must be polled before the final reads. `late` is set after the usual deadline. A node that may stay down is reported
-   * early, and from then on treated as corrupted.
+   * Checks that the nodes have restarted. Poll this before the final reads, and set `late` once the usual recovery
+   * deadline has passed. A node that is allowed to stay down is reported without the full wait. It is also added to
+   * `injector.corrupted`, so that later phases do not require it to serve.
    */
   checkStarts(late: boolean): 'proceed' | 'wait' | 'failed' {
     const { injector, world, startWithin } = this.#options;
@@ -93,7 +94,7 @@ export class DurabilityCheck {
     // No node is left for the final reads.
     if (this.#options.test.plan.nodes.every((node) => injector.corrupted.has(node)) && allowed.length > 0)
       return 'failed';
-    // The other nodes may depend on a node that stays down.
+    // Skip the check if a node is allowed to stay down, because the other nodes may be unable to start without it.
     if (allowed.length > 0 || !this.#isUndisturbed) return 'proceed';
     const exited = unstarted.filter(({ exits }) => exits > 0);
     const failed =
@@ -118,7 +119,7 @@ export class DurabilityCheck {
     const confirmed = retried.filter(({ last }) => last.invokedAt >= end);
     const [first] = confirmed;
     if (first !== undefined) {
-      // A call that fails in no time has not left the client.
+      // Do not blame the store if the read failed instantly, because the request then never left the client.
       if (first.last.completedAt === first.last.invokedAt) return done(false);
       const others = unread.length - confirmed.length;
       const keys =
@@ -170,7 +171,10 @@ export class DurabilityCheck {
   }
 }
 
-/** Returns the keys with an acknowledged write whose reads since a time have all failed, each with its last read. */
+/**
+ * Returns the keys that have an acknowledged write, but whose reads from `since` on have all failed. Each entry
+ * includes the last of those reads.
+ */
 function findUnreadKeys(
   all: readonly Operation[],
   since: number,

@@ -139,9 +139,9 @@ export class FinalReads {
   }
 
   /**
-   * The followers of a node program may refuse reads forever, and waiting for them would cost more CPU time than the
-   * rest of a simulated run. After a few retries, the node that serves reads therefore takes over those that no node has
-   * served.
+   * Returns the reads to retry. The followers of a node program may refuse reads forever, and waiting for them would
+   * cost more CPU time than the rest of a simulated run. After `followerRetries` rounds, a read is therefore retried
+   * only if no node has served it, and is also sent to the last node that served a read.
    */
   #listRetries(): readonly FinalRead[] {
     const { plan, workload } = this.#options.test;

@@ -1,8 +1,8 @@
 /**
- * The liveness phase, which checks that a system makes progress. It keeps a set of nodes healthy for which a claim
- * guarantees progress, and disables the other nodes for the whole phase. The guaranteed operations must then succeed on
- * every healthy node before a deadline. TigerBeetle's simulator, the VOPR, has the same two phases: first safety under
- * faults, then liveness of a core.
+ * The liveness phase, which checks that a system makes progress. It picks a set of nodes that, according to a claim, is
+ * enough for progress. These nodes stay healthy, and the others are disabled for the whole phase. The guaranteed
+ * operations must then succeed on every healthy node before a deadline. TigerBeetle's simulator, the VOPR, has the same
+ * two phases: first safety under faults, then liveness of a core.
  *
  * The deadline is the claimed recovery time plus twelve operation timeouts, because clients issue operations at their
  * own pace. The phase ends as soon as everything has succeeded, usually after a second or two; only a failure takes the
@@ -12,8 +12,8 @@
  * A rare operation may be tried only once before the deadline, and fail because of a conflict. The deadline is
  * therefore extended while only a few operations have failed.
  *
- * Node programs and stores claim nothing, and get their bound from `--recovery-time` (see supervised-liveness.ts). Only
- * their leader may serve, so a stall needs failed calls on every healthy node after that time.
+ * Node programs and stores claim no recovery time, so `--recovery-time` supplies it (see supervised-liveness.ts). Their
+ * followers may refuse calls, so a stall is reported only if calls still fail on every healthy node after that time.
  */
 import { type HistoryEvent, effectsOf, operationsIn } from 'knossos-ts';
 import type { NodeId } from '../../../core/ids.ts';
@@ -66,7 +66,9 @@ export interface LivenessOptions {
   readonly mark: (mark: Mark) => void;
   /** Receives the finding of a stall. Default: `mark`. */
   readonly onStall?: (finding: MarkOf<'finding'>) => void;
-  /** The number of a round of the tour (see tour.ts), from 1. Undefined for the ordinary round that precedes them. */
+  /**
+   * The round number within the tour (see tour.ts), starting at 1. Undefined for the initial round, before the tour.
+   */
   readonly round?: number;
 }
 
@@ -240,7 +242,7 @@ export class Liveness {
     return this.unhealed === 0 && this.#requirements.every(({ met }) => met);
   }
 
-  /** Whether enough calls have failed for a finding, unless one succeeds before the deadline. */
+  /** Whether an unmet requirement has enough failed calls to become a finding if it is still unmet at the deadline. */
   get hasFailed(): boolean {
     return this.#requirements.some((one) => !one.met && this.#countTries(one) >= minTries);
   }
@@ -265,7 +267,7 @@ export class Liveness {
     if (interrupted || this.hasServed) return 'done';
     if (this.#isSupervised) this.#relieve(this.#settledAt);
     if (!late) return 'running';
-    // The failed restart is reported instead.
+    // Report no stall if a healthy node has failed to restart. A later phase reports the failed restart instead.
     const recovering = this.#options.cluster.store?.recoveringNodes() ?? [];
     const failing = recovering.filter((one) => one.kind === 'pending-restart' || one.exits > 0);
     if (failing.some(({ node }) => this.#healthy.some((one) => one === node))) return 'done';
@@ -399,7 +401,10 @@ function committedWrite({ f, key, value }: Call, { type, ...rest }: Outcome): bo
 export const pastFaults = ({ events }: Pick<LivenessOptions, 'events'>): readonly Fault[] =>
   marksOf(events).flatMap(({ mark }) => (mark.mark === 'begin' ? [mark.fault] : []));
 
-/** A script counts as working, because shrinking removes the calls that succeeded. */
+/**
+ * Whether any client operation has succeeded. Always true for a script, because shrinking may have removed its
+ * successful calls.
+ */
 const hasWorked = ({ test, events }: LivenessOptions): boolean =>
   test.plan.pattern.kind === 'script' || events.some(({ type, process }) => type === 'ok' && process !== 'nemesis');
 

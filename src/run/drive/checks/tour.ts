@@ -1,14 +1,17 @@
 /**
  * The tour extends the liveness phase of a store: each leader in turn is cut off, and the other nodes must serve again.
- * It finds a node that cannot lead or follow, which goes unnoticed while a majority works without that node.
+ * This exposes a node that cannot lead or follow. Such a node otherwise goes unnoticed, because a majority works
+ * without it.
  *
  * A leader rejoins only when its successor is cut off. By then it has missed a write, so it cannot win the next election.
  * In a cluster of three, the remaining node must therefore take over.
  *
- * The workload `register` moves to new keys for the tour, because a write would hide a difference between the replicas.
- * If they differ on an older key, each leader is asked for it, so that a client sees the wrong value.
+ * The workload `register` switches to new keys for the tour, because overwriting an old key would hide a difference
+ * between its replicas. If the replicas differ on an old key, a client reads that key from each leader, so that the
+ * wrong value appears in the history.
  *
- * A script records only that it has a tour, because almost any edit changes who wins the elections.
+ * A script records that it has a tour, but not which nodes were cut off, because almost any edit to the script changes
+ * which nodes win the elections.
  */
 import type { NodeId } from '../../../core/ids.ts';
 import type { ObservationOf } from '../../../core/observations.ts';
@@ -40,7 +43,10 @@ export interface TourOptions extends LivenessOptions {
   readonly onRound: (round: Liveness) => void;
 }
 
-/** Without `anyMajorityServes`, a round may take this many failover times, and at least `minTime`. */
+/**
+ * The timeout of a round if the store does not declare `anyMajorityServes`: `failovers` times the failover time, but at
+ * least `minTime`.
+ */
 const undeclaredRound = { failovers: 5, minTime: seconds(5) };
 /** How long to wait for a node's `status` to show that it leads, after the cluster has served. */
 const leaderTimeout = seconds(2);
@@ -61,15 +67,18 @@ export class Tour {
   readonly #cut: NodeId[] = [];
   #round: Liveness;
   /**
-   * The connected nodes whose values differed when the round started. Comparing after an outage is too late: no write
-   * commits during it, so one snapshot makes a stuck follower look current.
+   * The connected nodes whose values differed when the round started. They must be found before the round stalls. No
+   * write commits during a stall, so a stuck follower that receives one snapshot would look up to date.
    */
   #lagging: readonly NodeId[] = [];
   #roundStart: Instant;
   #servedAt: Instant | null = null;
   /** The keys of the main phase on which the replicas have not been seen to agree. */
   #suspectKeys: readonly string[];
-  /** The deadline of this round's reads of those keys. Null before they start, and Infinity during the comparison. */
+  /**
+   * The deadline for reading `#suspectKeys` from the leader in this round. Null until the replicas are compared, and
+   * Infinity while that comparison is in progress.
+   */
   #readsEnd: number | null = null;
   /** When the last call of a script has certainly completed. Null while the script has calls left. */
   #scriptEnd: Instant | null = null;
@@ -81,7 +90,8 @@ export class Tour {
     if (system.kind !== 'store' || plan.recoveryTime === undefined || plan.nodes.length < 3) return null;
     const isDeclared = system.anyMajorityServes === true;
     const ending = options.script?.ending;
-    // A note is not worth the CPU time of a tour in every seed of a search, or for a store that never fails over.
+    // Without `anyMajorityServes`, a failed tour produces only a note. Skip it to save CPU time if the leader never
+    // changed, or if the run has short faults, as in a search, and did not request a liveness phase.
     const isWorthwhile = (): boolean =>
       (plan.liveness || paceIn(plan) === undefined) && (countLeaderChanges(marksOf(options.events)) ?? 0) > 0;
     const isWanted =
@@ -138,7 +148,8 @@ export class Tour {
     const isComplete = this.#cut.length > nodes.length || others(nodes, [...this.#cut, leader]).length === 0;
     if (isComplete && this.#isDeclared) this.#options.mark(toMark({ kind: 'finished-tour', cuts: this.#cut.length }));
     if (isComplete || script?.player.isExhausted === true || !owesFullRecovery(this.#options)) return 'done';
-    // Nodes reconnect with an exponential backoff, so a long round could use up the recovery time of the next one.
+    // Abandon the tour after a slow round. Nodes reconnect with exponential backoff, so a node that was cut off for
+    // long might not rejoin within the next round's recovery time.
     if (this.#servedAt - this.#roundStart > this.#recoveryTime / 2) return this.#abandon('slow-round');
     this.#startRound(leader);
     return 'running';
@@ -156,7 +167,7 @@ export class Tour {
       const differing = differences.map(({ key }) => key);
       if (haveAllAnswered) this.#suspectKeys = differing;
       this.#readsEnd = world.now() + (differences.length === 0 ? 0 : test.plan.attemptTimeout);
-      // A script has these reads among its own calls.
+      // Skip the reads in a scripted run, because the script already contains them.
       if (script === null) for (const key of differing.slice(0, maxRereads)) clients.readKey(leader, key);
     });
   }

@@ -10,7 +10,7 @@ import type { QuiescePhase } from './quiesce.ts';
 type RecoveryResult = Pick<QuiescePhase, 'hasRecovered' | 'downFor' | 'durability'>;
 
 export class FinalPhase extends RunPhase {
-  /** Null before this phase, and again once the check of durability has taken over. */
+  /** The final reads in progress. Null before this phase starts, and after the durability check starts. */
   reads: FinalReads | null = null;
 
   start(recovery: RecoveryResult): void {

@@ -37,7 +37,7 @@ export class HealPhase extends RunPhase {
   settle(): void {
     const { test, cluster, phase, hasStalled } = this.run;
     if (--this.#pending > 0 || phase !== 'heal') return;
-    // End the run after a stall of a program or a store, because a second wait for it would cost much CPU time.
+    // End the run if a program or a store has stalled, because waiting again for its recovery would waste CPU time.
     const isOver = scriptIn(test.plan)?.ending.kind === 'stop' || (hasStalled && test.plan.recoveryTime !== undefined);
     const unstarted = ofKind(cluster.store?.recoveringNodes() ?? [], 'unstarted');
     if (isOver && !unstarted.some(({ exits }) => exits > 0)) this.go.end();

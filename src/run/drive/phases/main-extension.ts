@@ -1,7 +1,8 @@
 /**
  * Decides whether to extend the main phase past its time limit, without further faults. The faults may have left too
  * little time for an operation type to succeed, or a disk fault may still be waiting for a write. Without an extension
- * the run would be inconclusive. Real time is not as cheap as virtual time, so there a given time limit is final.
+ * the run would be inconclusive. A run in real time is not extended if the user has set its time limit, because the
+ * user would have to wait longer.
  */
 import { type HistoryEvent, operationsIn } from 'knossos-ts';
 import { traitsOf } from '../../../core/environment-traits.ts';
@@ -50,8 +51,8 @@ export class MainExtension {
 }
 
 /**
- * Whether the main phase may be extended. Runs with a schedule are not, because their times are fixed. Neither are
- * protocol runs with short faults: those leave operations enough time, and must be fast.
+ * Whether the main phase may be extended. Runs with a schedule are not, because their times are fixed. Protocol runs
+ * with short faults are not extended either: such faults leave enough time for operations, and these runs must be fast.
  */
 const mayExtend = (test: Test): boolean =>
   (traitsOf(test.plan.environment).hasVirtualTime || openTimes(test).includes('timeLimit')) &&

@@ -13,7 +13,10 @@ export class QuiescePhase extends RunPhase {
   /** Whether the system claims a recovery time that applies to this run, so that missing it is a finding. */
   mustRecover = false;
   hasRecovered = false;
-  /** The recovery time that a real store has already used. It is subtracted from the deadline of the final reads. */
+  /**
+   * How long a store that runs in real time had already been recovering when this phase started. The final phase
+   * subtracts this from the recovery time that it allows.
+   */
   downFor = 0;
   /** Set when this phase starts, if the system is a store. */
   durability: DurabilityCheck | null = null;
@@ -30,7 +33,7 @@ export class QuiescePhase extends RunPhase {
     const within = recoversWithin(test, cluster);
     this.mustRecover = within !== null && injector.isHealed;
     this.#settlesWithin = injector.isHealed ? settlesWithin(test, cluster) : null;
-    // A store's recovery may have started long before the main phase ended.
+    // Count the time that a store has already spent recovering, because its last fault may have healed long ago.
     const spent = Math.min(watches.timing?.recoveringFor(world.now()) ?? 0, run.recoveryLimit - readyLimit);
     if (!cluster.virtualTime && watches.timing?.recoveryLeft(world.now()) !== Infinity) this.downFor = spent;
     this.#limit = run.recoveryLimit;
@@ -75,7 +78,7 @@ export class QuiescePhase extends RunPhase {
   #awaitsStart(isLate: boolean): boolean {
     const state = this.durability?.checkStarts(isLate) ?? 'proceed';
     if (state === 'failed') this.go.end();
-    // The cluster still gets its time to recover once the node has started.
+    // Extend the deadline while a node is still starting, so that the cluster has time to recover afterwards.
     if (state === 'wait' && isLate) this.run.deadline = plus(this.run.world.now(), this.run.recoveryLimit);
     return state !== 'proceed';
   }

@@ -25,7 +25,7 @@ export class SetupPhase extends RunPhase {
   /** Records the faults that kept the cluster from starting. No other phase follows. */
   recordFailedStart(): void {
     const [{ injector }, script] = [this.run, scriptIn(this.run.test.plan)];
-    // This records the start faults of a schedule, because they are due at once.
+    // Starting the injector records the scheduled faults that target a node's first start, which are due immediately.
     injector.start();
     for (const { id, nemesis, variant, targets, nodes, fault } of script === undefined ? [] : faultsIn(script))
       if (isStartFault(fault)) injector.order({ id, inject: { nemesis, variant, targets, nodes, fault } });

@@ -27,7 +27,7 @@ interface Unready {
   readonly nodes?: readonly NodeId[];
   /** Set if `nodes` did not respond. */
   readonly isSilent?: true;
-  /** Set if a term has no known leader, but harness does not ask these nodes for their status, so one of them may lead. */
+  /** The nodes that harness does not poll for their status. Set if no polled node leads the highest term. */
   readonly possibleLeaders?: readonly NodeId[];
 }
 
@@ -101,8 +101,8 @@ export class LeaderWatch {
   }
 
   /**
-   * Returns the one of these nodes that leads in their highest term. Null if there is not exactly one, or if the cluster
-   * has several replication groups or several writers.
+   * Returns the leader of the highest term that any of `nodes` reports. Returns null unless exactly one of `nodes`
+   * leads that term, and also if the cluster has several replication groups or several writers.
    */
   leaderAmong(nodes: readonly NodeId[]): NodeId | null {
     if (!this.hasSingleLeader) return null;

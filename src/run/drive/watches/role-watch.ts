@@ -1,6 +1,6 @@
 /**
- * Records in the history each change in the role that a store's node reports. Some environments do not log
- * roles, and none logs that a fault keeps a node from answering.
+ * Records in the history each change in the role that a store's node reports. The node logs are not enough: some
+ * environments do not log roles, and no log shows when a fault keeps a node from answering.
  */
 import type { NodeId } from '../../../core/ids.ts';
 import { type Inspection, isLeading } from '../../../core/inspection.ts';

@@ -1,6 +1,6 @@
 /**
- * Measures a store's latency, failover time and restart time. The measurements are part of the run, so the history
- * covers them and a fast store needs no extra time.
+ * Measures a store's latency, failover time and restart time. It measures during the run itself, so the operations
+ * involved are in the history, and a fast store needs no extra time.
  *
  * Unless the user has set the nemesis interval, long faults also wait for the measurements. The first fault starts only
  * after a write has succeeded, and lasts until clients have used the new leader. The next fault waits until the store
@@ -124,7 +124,10 @@ export class TimingWatch implements Pacing {
     return this.#current.nemesisInterval;
   }
 
-  /** Whether the faults are timed by the store, and not by the user. */
+  /**
+   * Whether faults wait for the store to fail over and recover. True for long faults, unless the user has set the
+   * nemesis interval.
+   */
   get #waits(): boolean {
     return this.#hasLongFaults && this.#open.includes('nemesisInterval');
   }
@@ -134,8 +137,8 @@ export class TimingWatch implements Pacing {
   }
 
   /**
-   * Whether a fault other than a kill is still needed to measure the failover time, and the run has a nemesis for one.
-   * This applies only if the environment restarts killed nodes by itself, because a kill then cannot show a failover.
+   * Whether the failover time is still unknown, and a nemesis that does not kill nodes could measure it. Always false
+   * unless the environment restarts killed nodes by itself, in which case a kill is too brief to cause a failover.
    */
   get #lacksFailover(): boolean {
     const { plan, selections } = this.#test;
@@ -152,7 +155,7 @@ export class TimingWatch implements Pacing {
     return this.deadlines.interval > slowInterval || nodesByRole(this.#test).length > 1;
   }
 
-  /** A wait takes at most a third of a time limit that the user has given. */
+  /** Caps `wait` at a third of the time limit, if the user has set that limit. */
   #bound(wait: Duration): number {
     return this.#open.includes('timeLimit') ? wait : Math.min(wait, this.#test.plan.timeLimit / 3);
   }
@@ -232,7 +235,10 @@ export class TimingWatch implements Pacing {
     return nanoseconds(Math.max(this.#timeLimit, needed));
   }
 
-  /** A final call gets longer the longer it has been retried. One that may write, such as a drain, is never retried. */
+  /**
+   * Returns the timeouts of a call. In the final phase, the timeout of a read grows with the time spent in that phase.
+   * A final call that may write, such as draining a queue, is never retried, so it gets a long timeout from the start.
+   */
   timeouts({ f, key, value: input }: Call, now: Instant): CallTimeouts {
     const { attemptTimeout, operationTimeout } = this.#current;
     if (this.#finalAt === null || !this.#open.includes('attemptTimeout')) return { attemptTimeout, operationTimeout };
@@ -248,7 +254,7 @@ export class TimingWatch implements Pacing {
   marked(now: Instant, mark: Mark): void {
     if (mark.mark === 'phase' && mark.phase === 'main') {
       this.#mainAt = now;
-      // The environment has recorded the start of the nodes, which may then have needed an election.
+      // The environment measured only how long the nodes took to start. Add the setup, which may include an election.
       this.#timing.record('start', (this.#timing.current.start ?? 0) + now - this.#createdAt);
     }
     if (mark.mark === 'phase' && mark.phase === 'final') this.#finalAt = now;
@@ -283,7 +289,7 @@ export class TimingWatch implements Pacing {
     const isBrief =
       traitsOf(this.#test.plan.environment).restartsKilledNodes && faults.some(({ kind }) => kind === 'kill');
     const failover = isPossible && !isBrief ? this.#leaders.expect(since, nodes) : null;
-    // A fault during a failover would distort its time.
+    // Abandon any measurement in progress, because the new fault would distort the failover time.
     const isMeasured = failover !== null && this.#failover === null && known === undefined;
     this.#failover = isMeasured ? { ...failover, fault, confirmedAt: Infinity } : null;
     if (!hasMajorities && this.#takeover !== undefined) this.#takeover.writes = 0;
@@ -320,7 +326,10 @@ export class TimingWatch implements Pacing {
       this.#endFailover(failover, now);
   }
 
-  /** A call that timed out counts with its timeout, so the timeouts grow until most calls succeed. */
+  /**
+   * Records a latency sample. Calls that timed out are sampled too, so the timeouts that are derived from the latency
+   * grow until most calls succeed.
+   */
   #addLatency(kind: string, time: number): void {
     const times = this.#latencies.get(kind) ?? [];
     if (times.length >= samples.max) return;

@@ -23,7 +23,7 @@ export class VersionWatch {
       for (const node of this.#upgrades.get(mark.id) ?? []) this.#unknown.set(node, { isAsked: false });
   }
 
-  /** Asks the nodes whose version is unknown. Another fault may keep a node from responding for a long time. */
+  /** Requests each unknown version. Later polls retry a failed request, because a fault may block a node for long. */
   poll(): void {
     for (const [node, query] of this.#unknown) {
       if (query.isAsked) continue;
