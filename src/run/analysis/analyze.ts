@@ -44,7 +44,7 @@ const timePerOperation = 0.02;
 /** The maximum number of counterexamples stored per model. Further ones usually show the same problem on other keys. */
 const maxCounterexamples = 10;
 
-/** The kinds of finding that mean that a node's process ended by itself, or did not start again. */
+/** A finding of one of these kinds means that a node's process died unexpectedly or failed to restart. */
 const deathKinds: ReadonlySet<string> = new Set(['exit', 'crash', 'no-restart']);
 
 /**
@@ -121,7 +121,10 @@ export async function analyze(
   };
 }
 
-/** Measures the outages, and finds the nodes that failed to restart. Each returned fault lasts until its nodes are back. */
+/**
+ * Measures the outages, and finds the nodes that failed to restart. Also returns the faults, with each `endedAt` set to
+ * the time at which the fault stopped affecting its last node.
+ */
 function measureImpact(
   { test: { system }, events }: Recording,
   facts: RunFacts,

@@ -77,7 +77,10 @@ export const describeWorst = (incidents: readonly Incident[]): Highlights => ({
   isFindingWorse: incidents[0]?.promised === true && incidents[0].models.length === 0,
 });
 
-/** Finds the incidents. They mention clocks only if the violated claim can depend on them, or shrinking kept the fault. */
+/**
+ * Finds the incidents. If a violated claim does not depend on clocks although other claims do, the incidents omit clock
+ * offsets. They then omit clock faults too, unless the run was shrunk.
+ */
 async function explainFailures(
   test: Test,
   found: Omit<Failures, 'dataType'>,
@@ -98,7 +101,7 @@ async function explainFailures(
   return { incidents: ignoresClocks ? incidents : incidents.map((one) => withClockOffsets(one, clocks)), ...rest };
 }
 
-/** Whether the system relies on its clocks for some claims, and violated a claim for which it does not. */
+/** Whether a violated claim assumes nothing about clocks, while another claim of the system does. */
 function violatesClockFreeClaim(test: Test, models: RunReport['models']): boolean {
   const claims = claimsOf(test);
   const free = claims.filter(({ assumes }) => (assumes.maxClockError ?? assumes.maxDrift) === undefined);

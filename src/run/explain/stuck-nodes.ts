@@ -11,7 +11,7 @@ import { findLogLine } from '../judge/verdict/unserving-nodes.ts';
 
 const maxQuotes = 2;
 
-/** Adds to each finding that names stuck nodes the lines that they repeated during the recovery time. */
+/** If a finding names stuck nodes, appends the log lines that those nodes kept repeating during the recovery time. */
 export async function quoteStuckNodes(
   { plan: { recoveryTime, nodes: all } }: Test,
   findings: readonly FindingReport[],

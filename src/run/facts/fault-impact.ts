@@ -47,7 +47,8 @@ export function measureImpacts({ faults, operations, marks, missed, services }: 
     const hit = shards.groupsHit(fault) ?? [];
     const isHit = ({ group }: { readonly group: string | undefined }): boolean =>
       group === undefined || hit.length === 0 || hit.includes(group);
-    // Every shard may depend on a group that holds no keys, such as the configuration servers.
+    // Measure all shards if the fault hit a group that holds no keys, such as the configuration servers, because every
+    // shard may depend on that group.
     const own = hit.every((name) => parts.some(({ group }) => group === name)) ? parts.filter(isHit) : parts;
     const losses = own.map(({ group = '', lostIn }) => ({ group, count: lostIn(fault, to) }));
     const lostByGroup = losses.filter(({ count }) => count > 0);
@@ -79,8 +80,8 @@ const clipGaps = (gaps: readonly Gap[], { from, to }: Span): readonly Gap[] =>
     .map((gap) => ({ ...gap, from: Math.max(gap.from, from), to: Math.min(gap.to, to) }));
 
 /**
- * Returns a function that counts the losses whose interval overlaps a fault. A loss that overlaps no fault counts for
- * the faults whose measured period, which lasts until `until`, includes its end.
+ * Returns a function that counts the losses whose interval overlaps a fault. A loss that overlaps no fault at all is
+ * also counted if its interval ends between the start of the given fault and `until`.
  */
 function countLosses(
   lost: readonly Span[],

@@ -45,7 +45,10 @@ export const isSameCrash = (one: CrashIdentity, other: CrashIdentity): boolean =
     addsCause(other, one) ||
     (one.location !== null && one.location === other.location));
 
-/** Stored runs of older versions give only the exit code of a node program. */
+/**
+ * Whether `full` has the other crash's exit message, followed by a cause. Runs saved by older versions lack the cause,
+ * because they recorded only the exit code of a node program.
+ */
 const addsCause = (full: CrashIdentity, { finding, message }: CrashIdentity): boolean =>
   finding === 'exit' && full.message.startsWith(`${message.slice(0, -1)}: `);
 

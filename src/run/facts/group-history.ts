@@ -54,7 +54,8 @@ export class GroupHistory {
   /**
    * Divides the calls among the groups that serve their keys. A failed call says nothing about its group, because the
    * node that it reached may not hold the key. A key on which nothing succeeded is therefore left out. The result is
-   * empty unless several groups served calls, and each key was served by exactly one, which is unknown behind a router.
+   * empty if fewer than two groups served calls, or if a served key cannot be attributed to exactly one group, as
+   * happens behind a router.
    */
   divide(operations: readonly Operation[]): ReadonlyMap<string, readonly Operation[]> {
     if (new Set(this.#changes.flatMap(({ groups }) => groups.map(({ name }) => name))).size < 2) return new Map();
@@ -70,7 +71,7 @@ export class GroupHistory {
     return new Map(parts.length < 2 ? [] : parts.toSorted(([one], [other]) => compareGroups(one, other)));
   }
 
-  /** Returns the groups of the nodes that a fault hit, or undefined if one of them is in no group, as a router is. */
+  /** Returns the groups of the nodes that a fault hit. Undefined if it hit a node without a group, such as a router. */
   groupsHit({ begin, begunAt }: LoggedFault): readonly string[] | undefined {
     const groups = begin.nodes.map((node) => this.groupsOf(node, begunAt));
     return groups.some(({ length }) => length === 0) ? undefined : [...new Set(groups.flat())].toSorted(compareGroups);

@@ -28,10 +28,12 @@ export function measureLatency(events: readonly HistoryEvent[], f: string, warmU
   return { median: nanoseconds(median), p99: nanoseconds(p99), okFraction: sorted.length / calls.length };
 }
 
-/** Fewer successes may all have waited for an election. */
+/** A function with fewer successful calls is ignored, because an election may have delayed all of them. */
 const minSuccesses = 4;
 
-/** Returns the time that the slowest function takes at best, or 0 if too few calls succeeded. */
+/**
+ * Finds the minimum latency of each function, and returns the largest minimum. Returns 0 if too few calls succeeded.
+ */
 export function measureBestLatency(histories: readonly (readonly HistoryEvent[])[]): Duration {
   const successes = histories.flatMap((events) => pairOperations(events)).filter(({ type }) => type === 'ok');
   const fastest = [...groupBy(successes, ({ f }) => f).values()]

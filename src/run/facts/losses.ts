@@ -1,7 +1,8 @@
 /**
- * Decides how serious a loss of writes was: whether the data had been stable, and whether every key was lost at once.
- * The history shows only that a write disappeared between the last time that its data was seen and the first read that
- * missed it. That can be most of the run, because a workload reads its old keys only at the end.
+ * Decides how serious a loss of writes was: whether the data had been stable (see `settleTime`), and whether every key
+ * was lost at once, which is called a wipe. The history shows only that a write disappeared between the last time that
+ * its data was seen and the first read that missed it. That interval can span most of the run, because a workload reads
+ * its old keys only at the end.
  */
 import { type Operation, effectsOf, operationsByKey } from 'knossos-ts';
 import { findFirstIndex } from '../../core/binary-search.ts';
@@ -44,10 +45,11 @@ const settleTime = 2e9;
 const maxWipeChecks = 20;
 
 /**
- * Marks the stable writes, and the writes that were lost in a wipe. A wipe lies in the intersection of the intervals of
- * the stable writes, or of all lost writes if none is stable. A write belongs to the wipe if its interval includes the
- * start of that intersection or, if later, of the last fault in it. This excludes a deposed primary's last writes,
- * which were lost earlier.
+ * Marks the stable writes, and the writes that were lost in a wipe. Each lost write has an interval in which it
+ * disappeared. A wipe is sought where the intervals of the stable writes overlap, or those of all lost writes if none
+ * is stable. The wipe is dated to the last fault that starts in the overlap, or else to the start of the overlap. Only
+ * writes whose interval includes that time belong to the wipe. This excludes a deposed primary's last writes, which
+ * were lost earlier.
  */
 export function assessLosses(lost: readonly LostWrite[], context: LossContext): readonly LostWrite[] {
   const { faults, isFromDeposed } = context;
@@ -117,7 +119,7 @@ function findWipe(
     const isEmpty = (one: Operation): boolean =>
       effectsOf(one).readOnly && (one.output === null || (Array.isArray(one.output) && !showsOld(one)));
     const [isHarmed, wasEmpty] = [harmed.has(valueId(own[0]?.key ?? null)), later.some(isEmpty)];
-    // An empty key that this loss did not harm was deleted, or lost before.
+    // Skip an empty key that has no write in `lost`. A delete or an earlier loss emptied it.
     if (isHarmed || !wasEmpty) keys++;
     if (isHarmed && wasEmpty) emptyKeys++;
   }

@@ -1,6 +1,6 @@
 /**
- * Relates an outage to the majority of the nodes. Neither claim is made if the run leaves it in doubt, for example
- * while a node is shutting down, or if nodes reach each other only through a third.
+ * Determines whether a connected majority existed during an outage, or was lost. Reports neither if the evidence is
+ * ambiguous, for example while a node is shutting down, or if two nodes are connected only through a third.
  */
 import { type NodeId, nodeId } from '../../core/ids.ts';
 import { groupBy } from '../../core/group-by.ts';
@@ -32,14 +32,17 @@ export function withMajority(outage: Outage, servedAt: number, run: MajorityInpu
 const membersOf = (group: string | undefined, at: number, { nodes, shards }: MajorityInput): readonly NodeId[] =>
   nodes.filter((node) => group === undefined || shards.groupsOf(node, at).includes(group));
 
-/** A store may need a majority of all nodes, of each fixed role, and of each group that the outage concerns. */
+/**
+ * Reports whether a connected majority existed when the outage started, and whether it included the leaders. It must be
+ * a majority of all nodes, of each fixed role and of each affected group, because a store may need any of these.
+ */
 function findMajority(outage: Outage, run: MajorityInput): Outage['majority'] {
   const [{ from, group }, { nodes, roles, shards }, start] = [outage, run, startOf(outage)];
   const active = run.faults.flatMap(({ begin, begunAt, endedAt }) =>
     begunAt <= start && (endedAt ?? Infinity) > from ? begin.fault : [],
   );
   if (active.some(({ kind }) => !['partition', 'kill', 'pause', 'clock'].includes(kind))) return undefined;
-  // A node that has been down counts only once it has answered again, because it may still be starting, or in a loop.
+  // Count a restarted node as running only once it has answered. Until then, it may be starting or in a crash loop.
   const running = nodes.filter((node) => {
     const down = roles.findLast((one) => one.node === node && one.role === '' && one.at <= start);
     return down === undefined || wasRunning(node, down.at, from, run);
@@ -87,12 +90,12 @@ function findLoss(outage: Outage, servedAt: number, run: MajorityInput): Outage[
       ? fault.cut.some((link) => link.every((node) => members.includes(node)))
       : affectedNodes(fault).some((node) => members.includes(node));
   const activeAt = (at: number): readonly Effect[] => effects.filter((one) => covers(one, at));
-  // A store that serves again without a majority does not need one.
+  // Do not blame the outage on a lost majority if the store resumed serving while it still had no majority.
   if (outage.hasEnded && !hasMajority(activeAt(servedAt))) return undefined;
   const latest = run.shards.faultsAround(outage.group, run.faults).findLast((one) => one.begunAt <= startOf(outage));
   for (const { id, from: at } of effects.toSorted((one, other) => one.from - other.from)) {
     if (at >= outage.to) break;
-    // The store kept serving after this fault, and stopped only after a later one.
+    // Skip this fault if the store kept serving after it, and stopped only after a later fault.
     if (at < outage.from && id !== latest?.begin.id) continue;
     const active = activeAt(Math.max(at, outage.from));
     const [own, others] = [effects.filter((one) => one.id === id), active.filter((one) => one.id !== id)];

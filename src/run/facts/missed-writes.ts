@@ -124,9 +124,10 @@ interface Proof {
 }
 
 /**
- * Finds the interval in which each write of `batch` was lost. On the node that served the write or `read`, a stale read
- * marks the loss if that node never returns the value again. On other nodes, it does so only if no node returns the
- * value again, because a deposed primary may never have had it.
+ * Finds the interval in which each write of `batch` was lost. The interval ends at a stale read. A stale read on the
+ * node that served the write or the proof's `read` qualifies if that node never returns the value again. A stale read
+ * on another node qualifies only if no node returns the value again, because the other node may be a deposed primary
+ * that never received the write.
  */
 function dateLosses({ read: proof, batch, misses }: Proof, evidence: Evidence): readonly LostWrite[] {
   const shown = [...new Set(batch.map(valueWritten))]
@@ -144,7 +145,7 @@ function dateLosses({ read: proof, batch, misses }: Proof, evidence: Evidence): 
     const counted = readAt(index).called < proof.called ? readAt(index) : proof;
     const next = findFirstIndex(shown.length, (at) => (shown[at] as Operation).called > counted.called);
     const seen = shown[next - 1] ?? write;
-    // No node showed the data between that operation and the counted miss, so an earlier miss in that time counts too.
+    // No node returned the value between `seen` and `counted`, so date the loss by the first stale read in that period.
     const earliest = readAt(
       findFirstIndex(misses.length, (at) => readAt(at).called > Math.max(seen.returned, write.returned)),
     );

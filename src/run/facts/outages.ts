@@ -13,8 +13,8 @@ import { isUpdate } from './fault-reports.ts';
 import { findCommonError } from './operation-errors.ts';
 
 /**
- * The time between two consecutive successes, in nanoseconds. `from` and `to` leave out the time at either end in which
- * the clients were idle, so the interval is empty if they made no call.
+ * The time between two consecutive successes, in nanoseconds. `from` and `to` exclude any time at the start or end of
+ * the gap during which the clients were idle. The interval is empty if the clients made no call.
  */
 export interface Gap extends Interval {
   /** When the previous success completed, or -Infinity. */
@@ -44,7 +44,8 @@ const minFailing = 1e9;
 
 /**
  * A group gets no calls while the workload uses only keys of other groups, and may have recovered in that time. Its gap
- * is therefore split at a pause that is longer than `min` nanoseconds, and than `intervals` average times between calls.
+ * is therefore split at any pause in the calls that exceeds both `min` nanoseconds and `intervals` times the average
+ * time between calls.
  */
 const groupPause = { min: 2e9, intervals: 10 };
 
@@ -56,8 +57,8 @@ export function* listGaps(operations: readonly Operation[], options: GapOptions 
     .toSorted((one, other) => one.completedAt - other.completedAt);
   const interval = ((operations.at(-1)?.invokedAt ?? 0) - (operations[0]?.invokedAt ?? 0)) / operations.length;
   const maxPause = isGroup ? Math.max(groupPause.min, groupPause.intervals * interval) : Infinity;
-  // With the first `started` operations, the clients were busy from `busySince` to `busyUntil`. `mainUntil` is the latest
-  // completion before the final reads.
+  // `started` counts the operations scanned so far. Their latest busy period lasts from `busySince` to `busyUntil`.
+  // `mainUntil` is the latest completion of an operation invoked before the final reads.
   let [since, lastInvoked, started, busySince, busyUntil, mainUntil] = [
     -Infinity,
     -Infinity,
@@ -83,7 +84,8 @@ export function* listGaps(operations: readonly Operation[], options: GapOptions 
     // The clients are idle before the final reads. That time counts only if the store failed both before and after it.
     const spansIdleTime = until === Infinity || Math.min(mainUntil - from, until - finalAt) > minFailing;
     yield { from, to: Math.min(until, spansIdleTime ? busyUntil : mainUntil, end), since, until, lastInvoked };
-    // The final reads are retried only where they failed, so a gap between them says nothing about the other nodes.
+    // Stop at the first success of the final phase. Only failed reads are retried, so a later gap does not mean that
+    // the whole cluster was down.
     if (until >= finalAt) return;
     [since, lastInvoked] = [until, Math.max(lastInvoked, (successes[index] as Operation).invokedAt)];
   }
@@ -116,7 +118,7 @@ export interface Service {
   readonly gaps: readonly Gap[];
 }
 
-/** Measures all calls and the writes alone, for the whole cluster and for each of `groups`. */
+/** Finds the gaps of the whole cluster and of each of `groups`, once for all calls and once for writes only. */
 export function measureServices(
   operations: readonly Operation[],
   groups: ReadonlyMap<string, readonly Operation[]>,

@@ -18,9 +18,9 @@ export interface Restart {
 }
 
 /**
- * The maximum time from a restart to a failure that is attributed to it, in nanoseconds. A node is `running` if it has
- * served a call or reported a role since the restart, `silent` if it did so only before, and `unobserved` if it never
- * did.
+ * The maximum time from a restart to a failure that is attributed to it, in nanoseconds. It depends on when the node
+ * last served a call or reported a role: since the restart (`running`), before the restart (`silent`), or never
+ * (`unobserved`).
  */
 const maxDelay = { running: 2e9, silent: 60e9, unobserved: 5e9 };
 
@@ -29,7 +29,7 @@ export const wasRunning = (node: string, from: number, to: number, { operations,
   roles.some((one) => one.node === node && one.at >= from && one.at < to && !unknownRoles.has(one.role)) ||
   operations.some((one) => one.type === 'ok' && one.node === node && one.invokedAt >= from && one.completedAt < to);
 
-/** Returns the restart that the node had just had at time `at`, unless another fault has hit the node since. */
+/** Returns the node's restart shortly before time `at`, if any, unless another fault has hit the node since. */
 export function findRestartBefore(node: string, at: number, run: RestartInput): Restart | undefined {
   const kill = run.faults.findLast(
     ({ begin, begunAt }) =>

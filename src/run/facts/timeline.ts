@@ -1,8 +1,9 @@
 /**
  * Builds the timeline of a run's nodes from what was recorded. The best source is a node's log, in which the
- * environment notes each start, exit and change of role. Some nodes have no such log, for example on Kubernetes or in
- * a run that was not saved. The history then gives their roles, and their faults give their downtime. A fault says only
- * what harness intended. If the environment can restart a node by itself, any answer from the node ends that downtime.
+ * environment notes each start, exit and change of role. Some nodes have no such log, for example on Kubernetes or in a
+ * run that was not saved. For these nodes, roles come from the history, and downtime is inferred from the faults. If
+ * the environment can restart a node by itself, the node may be back before its fault ends, so any answer from it ends
+ * the inferred downtime.
  */
 import type { Operation } from 'knossos-ts';
 import { findFirstIndex } from '../../core/binary-search.ts';
@@ -83,7 +84,8 @@ export async function buildTimeline(input: TimelineInput): Promise<RunTimeline> 
 }
 
 /**
- * Ends each fault when it stopped affecting its last node. The recorded end is when harness had confirmed the healing.
+ * Returns the faults with `endedAt` set to the time at which each stopped affecting its last node. If that time is
+ * unknown, `endedAt` remains the time at which harness confirmed the healing.
  */
 export function withReleases(faults: readonly LoggedFault[], { disruptions }: Timeline): readonly LoggedFault[] {
   const releasedAt = releaseTimes(disruptions);
@@ -130,7 +132,10 @@ function listTakeovers({ marks, operations }: TimelineInput): readonly RoleChang
   return failed === undefined ? changes : [...changes, withoutRole(failed.invokedAt, node, 'up')];
 }
 
-/** An answer is a successful operation, or one of `signs`, such as a response to an inspection. */
+/**
+ * Builds the node's `NextAnswer` lookup. An answer is a successful operation on the node, or an entry of `signs`, such
+ * as a response to an inspection.
+ */
 const findAnswers =
   (node: string, operations: readonly Operation[], signs: readonly { readonly at: number }[]): NextAnswer =>
   (time, limit) => {

@@ -6,12 +6,12 @@
  * - `phase`: the driver enters a phase. A history without `end` is from a run that was cut short, and is at best
  *   inconclusive.
  * - `leader`: a new leader was observed.
- * - `role`: the role that a store's node reports has changed, or is `up` because the node gave none. Only in real time.
+ * - `role`: the role that a store's node reports has changed (`up` if it reports none). Not written in simulation.
  * - `leaderless`: a store or one of its groups turned out to have several writers. Its `leader` marks are ignored.
  * - `groups`: a node's replication groups, or its role or term in one of them, changed.
  * - `led-majority`: during faults, this node has led a connected majority for the last two operation timeouts.
  * - `finding`: a crash, a failed assertion or a lack of progress.
- * - `false-suspicion`: a node presumed an incarnation dead that was not known to have ended.
+ * - `false-suspicion`: a node presumed a peer dead, although that incarnation was not known to have ended.
  * - `refusal`: the simulation failed a system call that works on Linux.
  * - `failed-restart`: a store's `afterRestart` function kept failing after all faults had healed.
  * - `version`: the version that a node reported at the start of a run with an upgrade, or after its upgrade.
@@ -21,11 +21,11 @@
  * - `remark`: an observation that is shown with the verdict, but does not affect it.
  * - `observation`: any observation that has no mark of its own.
  * - `member`: the id by which a store's logs refer to a node. Written just before the end.
- * - `timing`: what is known of a store's speed, and the length of the main phase that followed. Written just before the end.
+ * - `timing`: a store's timing, and the length of the main phase derived from it. Written just before the end.
  * - `counters`: the sums of the nodes' counters, written just before the end.
  * - `peek`: one node's values, in one round of reading all keys from all nodes. Keys for which it abstained are omitted.
  *
- * With them, the history contains everything that the analysis needs, even if the run was killed.
+ * With these marks, the history contains everything that the analysis needs, even if the run was killed.
  */
 import { type HistoryEvent, type Value, nemesisEventsIn } from 'knossos-ts';
 import * as v from 'valibot';

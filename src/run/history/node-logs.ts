@@ -58,7 +58,7 @@ export function createLogReader(
   };
 }
 
-/** Redacts after parsing, so that a numeric password cannot damage the time. */
+/** Redacts only the text of a parsed line, because a numeric password could also match digits of the timestamp. */
 const redactLine = (line: LogLine): LogLine => ({ ...line, text: redact(line.text) });
 
 const chunkBytes = 2 ** 20;

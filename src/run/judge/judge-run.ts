@@ -46,7 +46,7 @@ export interface Judgment extends OutcomeInput {
   readonly ending: Ending;
   readonly replicas: ReturnType<typeof checkConvergence>;
   readonly figures: Omit<ReturnType<typeof checkProperty>, 'property'>;
-  /** The findings that do not count, by the reason for that. */
+  /** The findings that do not count against the system, grouped by why they were excused. */
   readonly setAside: Omit<ReturnType<typeof extractFindings>, 'findings'>;
   readonly checks: readonly CheckAccount[];
 }

@@ -44,7 +44,7 @@ export function recoveryGuarantee(test: Test): Recovery {
   const { recoveryTime, nodes } = test.plan;
   const script = scriptIn(test.plan);
   if (recoveryTime !== undefined) {
-    // The liveness phase stabilizes the network, so only an edited script can obstruct it.
+    // The liveness phase stabilizes the network, so only an edited script can still prevent recovery.
     const isObstructed = script?.disturbances.some(
       (one) =>
         (one.kind === 'lost' || one.kind === 'delayed') &&

@@ -23,7 +23,7 @@ export function scriptAllowsProgress(
   for (const one of disturbances) {
     if ((one.kind !== 'lost' && one.kind !== 'delayed') || one.at < end.at) continue;
     const delay = one.kind === 'lost' ? Infinity : one.delay;
-    // Ignore late client requests, because claims hold however many of them there are.
+    // Ignore client requests delayed by at most `network.latest`. Liveness claims tolerate any number of them.
     if (!nodes.includes(one.from as NodeId) && delay <= (network.latest ?? 0)) continue;
     const name = byThread(routeName(one), concurrency);
     const counts = routes.get(name) ?? { lost: 0, slow: 0 };

@@ -107,8 +107,8 @@ const findLastFault = (faults: readonly LoggedFault[], time: number): readonly L
     .slice(-1);
 
 /**
- * Whether the stale reads and lost writes of the aftermath describe the extent of this incident. They say nothing about
- * an unrelated anomaly, such as an aborted read.
+ * Whether the incident's extent can be measured by `aftermath`, the stale reads and lost writes after its fault. False
+ * for an unrelated anomaly, such as an aborted read, unless there was a split brain.
  */
 const isAboutMissedWrites = (anomaly: string | undefined, aftermath: Aftermath | undefined): boolean =>
   [undefined, staleRead, lostWrite].includes(anomaly) || aftermath?.splitBrain !== undefined;
@@ -202,7 +202,7 @@ function toViolation(
 
 function isWrittenAfterPowerLoss(missed: Operation | undefined, faults: readonly LoggedFault[]): boolean {
   if (missed === undefined || effectsOf(missed).readOnly) return false;
-  // A write may be torn at any time during its fault.
+  // A kill cuts the power when the fault starts. Other power faults may cut it at any time, so use their end.
   const times = faults
     .filter((fault) => nemesesOf(fault).includes('power'))
     .map(({ begin, active, endedAt }) => (begin.fault.kind === 'kill' ? active.from : (endedAt ?? Infinity)));

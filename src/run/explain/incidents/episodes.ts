@@ -42,7 +42,7 @@ export function collectGroups(failures: Failures, { operationsOn, shards, afterm
   // Fall back to whole-history models only if no single key shows a violation.
   const shown = (keyed.length > 0 ? keyed : whole.slice(0, isClaimed ? undefined : 1)).map(locate);
   const others = divergence === null ? findings : findings.filter((finding) => !isDivergence(finding));
-  // A kill after a fault at a disk call only exposes the damage.
+  // Prefer the last fault that hit a single disk call or message. A later kill only exposes that fault's damage.
   const lastFault = faults.findLast(affectsCall) ?? faults.at(-1);
   const failed = [
     ...crashSymptoms(others, lastFault?.begunAt ?? 0),

@@ -21,7 +21,7 @@ export const wasInterrupted = (call: LoggedFault, faults: readonly LoggedFault[]
       begin.nodes.some((node) => call.begin.nodes.includes(node)),
   );
 
-/** Whether a fault at a given call site took effect during the admin call, which it was meant to disturb. */
+/** Whether a disk fault that targets a specific call site took effect while the admin call was in progress. */
 export const wasHitAtSite = (call: LoggedFault, faults: readonly LoggedFault[]): boolean =>
   faults.some(
     ({ begin: { fault }, proof, requested, confirmed }) =>
@@ -33,7 +33,10 @@ export const wasHitAtSite = (call: LoggedFault, faults: readonly LoggedFault[]):
       confirmed > call.requested,
   );
 
-/** Requires a successful call, and one of each function in `named`, a list of variants such as `admin:snapshot`. */
+/**
+ * Requires at least one successful admin call. Each variant in `named`, such as `admin:snapshot`, must also have
+ * succeeded at least once if it was called.
+ */
 export function checkAdminCoverage(faults: readonly LoggedFault[], named: readonly string[]): readonly CoverageItem[] {
   const name = 'admin calls succeeded';
   const calls = faults.filter(isAdminCall);
@@ -47,7 +50,10 @@ export function checkAdminCoverage(faults: readonly LoggedFault[], named: readon
   return [{ name, met: true, text }];
 }
 
-/** Returns remarks on those of the selected `functions` that went untested, unless the coverage check names them. */
+/**
+ * Returns remarks on the admin functions that were never called or never succeeded. Returns none if the coverage check
+ * of admin calls has already failed.
+ */
 export function adminRemarks(
   faults: readonly LoggedFault[],
   functions: readonly string[],

@@ -150,7 +150,7 @@ function couldShowLoss(faults: readonly LoggedFault[], operations: readonly Oper
       identify(operation, effects.elementsRead).some(isObserved)
     )
       return true;
-    // A real fault takes effect at some time between its request and its confirmation.
+    // Include writes acknowledged up to the fault's confirmation, because a real fault may take effect that late.
     const fault = faults.find(
       ({ begunAt, active }) => completedAt > begunAt - lossWindow && completedAt <= active.from,
     );

@@ -406,7 +406,7 @@ function tallyOperations({
   corrupted = [],
 }: OperationsInput): (f: string) => FunctionTally {
   const overlaps = overlapsAnyFault(faults);
-  // Corruption is never repaired, so it explains the failures of its node.
+  // Treat every failure on a corrupted node as overlapping a fault, because harness never repairs the corruption.
   const overlapsFault = (one: Operation): boolean =>
     overlaps(one) || (one.type !== 'ok' && corrupted.includes(one.node ?? ''));
   const functions = new Map<string, ReturnType<typeof emptyTally>>();
@@ -442,7 +442,7 @@ type Clients = Pick<RunPlan, 'nodes' | 'concurrency'>;
 const isPinned = ({ nodes, concurrency }: Clients, f: string): boolean =>
   concurrency % nodes.length === 0 || isPlainRead(f);
 
-/** Whether no call of `f` can write. That excludes transactions. */
+/** Whether `f` is always read-only. False for transactions, which may contain writes. */
 export function isPlainRead(f: string): boolean {
   const { target, readOnly } = effectsOf({ f, key: null, type: 'info', input: null, output: null });
   return readOnly && target !== 'transaction';

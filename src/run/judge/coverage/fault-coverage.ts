@@ -173,7 +173,7 @@ function servedDuringFaults(input: FaultCoverageInput): Coverage {
 /** Returns a remark if no operation succeeded during any fault, but the coverage check did not require it. */
 export function unservedRemarks(input: FaultCoverageInput): readonly Statement[] {
   const hadFault = input.faults.some((fault) => fault.proof.held && !isAdminCall(fault));
-  // A fault at a disk call is meant to test recovery.
+  // Add no remark if a fault hit a single disk call or message, because such a fault is meant to test only recovery.
   if (input.faults.some(affectsCall)) return [];
   if (!hadFault || isServed(input) || missedLeaders(input).length > 0) return [];
   const text = 'If the system should stay available during faults, make the faults longer.';

@@ -35,7 +35,7 @@ interface Outage extends Span {
 const name = 'kept serving';
 
 export function checkOutages(input: OutageInput): Coverage {
-  // A majority of all nodes need not include a majority of each group.
+  // Let faults excuse a group's outage, because a group can lose its majority while the cluster keeps one.
   const groups = [...(input.groups ?? [])].map(([group, operations]) =>
     checkCalls({ ...input, operations, keepsMajority: false }, group),
   );
@@ -46,7 +46,7 @@ export function checkOutages(input: OutageInput): Coverage {
 /** Returns the unmet requirement if the calls of the cluster, or of `group`, had an outage that is too long. */
 function checkCalls(input: OutageInput, group?: string): Coverage | undefined {
   const { main, keepsMajority } = input;
-  // An admin call that hangs is a symptom of an outage, so only one that succeeds can explain it.
+  // Do not let a failed admin call excuse an outage, because the outage may have caused the call to fail.
   const faults = input.faults.filter((fault) => fault.proof.held || !isAdminCall(fault));
   const lengthOf = (outage: Outage): number => (keepsMajority ? outage.to - outage.from : timeWithout(faults, outage));
   const outage = findOutages(input, group !== undefined).find((one) => {
@@ -87,7 +87,8 @@ function maxLength(outage: Span, { main, keepsMajority, recovery }: OutageInput)
 
 /**
  * Returns the outages of the main phase that may be too long, sorted by their end. An outage of the cluster lasts from
- * one success to the next. That of a group omits idle time, because the workload may have used none of its keys.
+ * one success to the next. An outage of a group excludes idle time, because the workload may have used none of the
+ * group's keys then.
  */
 function findOutages(input: OutageInput, isGroup: boolean): readonly Outage[] {
   const { operations, main } = input;
@@ -96,7 +97,7 @@ function findOutages(input: OutageInput, isGroup: boolean): readonly Outage[] {
     const found: Outage[] = [];
     for (const gap of listGaps(calls, { isGroup })) {
       const [from, to] = isGroup ? [gap.from, gap.to] : [gap.since, gap.until];
-      // A call that succeeds after the final healing also shows a recovery.
+      // If a call succeeded after the main phase, end the span 1 ns early, so that `maxLength` treats it as recovered.
       const span = { from: Math.max(from, main.from), to: Math.min(to, main.to - (gap.until < Infinity ? 1 : 0)) };
       if (span.to - span.from >= maxLength(span, input))
         found.push({ ...span, failed: callsIn(calls, span).filter(({ type }) => type !== 'ok') });

@@ -73,7 +73,10 @@ export function checkFixCoverage(
   return [{ name: failoverItem, met: false, text }];
 }
 
-/** Once the code has changed, a seed may draw other faults and calls, so its pass says nothing about the saved run. */
+/**
+ * Requires a replayed seed to produce the same trace as the saved run. After a code change, the seed may produce
+ * different faults and calls, and a pass then does not show that the failure was fixed.
+ */
 export function checkSeedRepeated({ expectedTrace }: Test['plan'], trace: string | undefined): readonly CoverageItem[] {
   if (expectedTrace === undefined || expectedTrace === trace) return [];
   const text = `The seed took other steps than in the saved run, so this replay does not show a fix. Search again with harness explore. A script outlasts such changes: to get one, run harness shrink on a build that still fails.`;

@@ -47,7 +47,7 @@ export function checkUpgradeCoverage(recorded: Recorded): readonly CoverageItem[
   return [{ name: 'version changed', met, text }];
 }
 
-/** Returns the old nodes of a cluster that ended with both versions. They may be unable to copy a newer node's data. */
+/** Returns the nodes that were not upgraded, if others were. They may be unable to copy an upgraded node's data. */
 export function listLeftBehind(faults: readonly LoggedFault[], nodes: readonly string[]): readonly string[] {
   const old = nodes.filter((node) => findUpgrade(faults, node) === undefined);
   return old.length === nodes.length ? [] : old;
@@ -75,8 +75,8 @@ export async function describeRefusal(faults: readonly LoggedFault[], readLogs: 
 }
 
 /**
- * Whether `text` is a node's refusal of the data of a newer one: the node still ran the old version, another node had
- * restarted with the new one, and a line is about a version or format that the node cannot read.
+ * Whether `text` shows that a node on the old version rejected data from an upgraded node. The text must mention an
+ * unreadable version or format, and date from after another node's upgrade but before this node's.
  */
 export function refusesNewerFormat(
   faults: readonly LoggedFault[],
@@ -87,7 +87,10 @@ export function refusesNewerFormat(
   return isOld && faults.some(({ begin, active }) => upgradedNodes(begin.fault).length > 0 && active.to <= at);
 }
 
-/** The words must be close together: etcd logs "cannot get the version of member" whenever a peer is down. */
+/**
+ * Matches messages about an unreadable format or version. The patterns are narrow, so that they do not match "cannot
+ * get the version of member", which etcd logs whenever a peer is down.
+ */
 const refusals = [
   /\b(?:unsupported|unknown|incompatible|newer|can(?:'t|not) (?:handle|read|load))(?: \w+){0,2} (?:format|version)\b/i,
   /\b(?:format|version)(?: \S+){0,3} (?:not supported|unsupported|incompatible|too new|newer)\b/i,

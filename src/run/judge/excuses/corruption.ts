@@ -1,7 +1,7 @@
 /**
- * Judges a run with `disk:corrupt`. A corrupted node may exit. Everything else counts, provided that the run met the
- * conditions of corruption-scheduler.ts. They are checked again here, because schedules, scripts and the shrinker inject
- * faults without that scheduler.
+ * Judges a run with `disk:corrupt`. A corrupted node is allowed to exit. Other failures count against the store if only
+ * a minority was corrupted, and a write committed while each corrupted node was down. corruption-scheduler.ts enforces
+ * both conditions. They are checked again here, because schedules, scripts and the shrinker bypass that scheduler.
  */
 import { type Operation, effectsOf } from 'knossos-ts';
 import { isMinorityOfEach } from '../../../nemesis/bounds.ts';
@@ -48,7 +48,8 @@ export function judgeCorruption(
       notes: [],
     };
   }
-  // A corruption that failed may still have changed a file. It leaves the run inconclusive, so nothing passes this way.
+  // Excuse a node even if its corruption was not confirmed, because a file may still have changed. This cannot cause a
+  // false pass, because an unconfirmed fault makes the run inconclusive.
   const isExcused = ({ node, at }: FindingReport): boolean =>
     corruptedIn(corruptions.filter(({ begunAt }) => begunAt <= at)).includes(node);
   const exits = findings.filter(isExcused);

@@ -34,7 +34,7 @@ function toEvent(test: Test, { faults }: Run, { kind: rule, isFromStatus, nodes,
   const event = { node: nodes.at(-1) ?? '', at, text };
   if (rule === 'exit-after-stall') return { kind: 'crash', ...event };
   if (isFromStatus !== true) return { kind: 'warning', rule, ...event };
-  // A store that need not keep its data through a crash need not keep its term either.
+  // Excuse the warning if the store may lose data in the crashes so far, because it may then have lost its term too.
   const earlier = faults.filter(({ begunAt }) => begunAt <= at).map(({ begin }) => begin.fault);
   return test.system.kind === 'store' && exceedsSurvival(test, earlier)
     ? { kind: 'untolerated-fault', ...event }
@@ -55,7 +55,7 @@ export const failOnEvents = (test: Test, run: Run): readonly FindingReport[] =>
     .map(({ kind, node, at, text }) => ({ kind: kind === 'crash' ? 'exit' : kind, node, at, text }));
 
 export interface ExcusedFindings {
-  /** The findings that say that a node did not start again, where it need not. */
+  /** The findings about nodes that failed to restart, but were allowed to stay down. */
   readonly down: readonly FindingReport[];
   /** The other findings that a fault has excused. */
   readonly untolerated: readonly FindingReport[];

@@ -19,7 +19,7 @@ export function excuseFailedRestarts(
 ): Pick<RunReport, 'models' | 'findings' | 'coverage'> {
   const [first] = marks
     .flatMap(({ mark }) => (mark.mark === 'failed-restart' ? [mark] : []))
-    // A corrupted node may hang, which makes the function fail. That matters only if the node serves clients.
+    // A corrupted node may hang and make `afterRestart` fail. Ignore that failure unless the node later served a call.
     .filter(
       ({ node, since }) =>
         !corrupted.includes(node) ||

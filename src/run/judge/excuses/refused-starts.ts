@@ -46,7 +46,10 @@ export function whyMayStayDown(test: Test, faults: readonly Fault[], node: strin
   return exceedsSurvival(test, own) ? `loss-after-${event}` : null;
 }
 
-/** Whether `--fail-on down` overrides the reason. As in a sweep, it leaves out a node that has never started. */
+/**
+ * Whether `--fail-on down` makes a node that stays down a failure, despite the excuse `why`. A node whose first start
+ * was interrupted is still excused, as it is in a sweep.
+ */
 export const failsOnDown = ({ plan }: Test, why: DownReason): boolean =>
   plan.failOn?.includes('down') === true && why !== 'first-start';
 

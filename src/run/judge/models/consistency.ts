@@ -153,7 +153,10 @@ const unknownReasons: { readonly [Reason in UnknownReason]: string } = {
   error: 'not checkable',
 };
 
-/** Gives each reason once. The details of the first key fit on the console only if there is a single reason. */
+/**
+ * Explains why the keys are undecided, with one example key per reason. To fit on the console, the text includes the
+ * details of that key only if there is a single reason.
+ */
 function explainUndecidedKeys(keys: readonly UndecidedKey[]): string {
   const groups = [...groupBy(keys, ({ reason }) => reason).values()];
   return groups

@@ -48,7 +48,8 @@ export async function modelReports(input: ModelInput): Promise<ModelReport[]> {
   const { workload } = test;
   const claims = claimsOf(test).filter((claim) => isApplicable(claim, test));
   const onlyClaims = limits.onlyClaims === true || claimDefaults(workload, claims) !== undefined;
-  // Do not check `regular` or a queue model unless it is claimed. `all` in knossos-ts leaves them out too.
+  // Do not check `regular` or a queue model unless it is claimed. knossos-ts also omits them when asked for `all`
+  // models.
   const unclaimed = onlyClaims
     ? []
     : workload.decides.filter(({ model }) => model !== 'regular' && !isQueueModel(model));

@@ -54,8 +54,9 @@ interface Replicas {
  * in the last round are left out.
  *
  * `isComplete` means that the run was not cut short, so the replicas had time to converge. `onlyCompare` means that the
- * nodes do not store the written values as they are, so they can only be compared with each other.
- * `keepsKeys` is that of the claim. `excuse` is the reason why the replicas may differ.
+ * nodes do not store the written values as they are, so they can only be compared with each other. `keepsKeys` means
+ * that a key with an acknowledged write must still exist at the end. `excuse` is the reason why the replicas may
+ * differ.
  */
 export function checkConvergence(
   operations: readonly Operation[],
@@ -126,8 +127,8 @@ export function checkConvergence(
 }
 
 /**
- * Explains why the replicas of a real store may still differ, if the run compared them for less than half of the usual
- * time. Older versions waited only a second, and a replica that copies a snapshot shows no progress in that time.
+ * Returns an excuse for differing replicas if a run in real time compared them for less than half of `realStoreWait`.
+ * Older versions of harness waited only a second, in which a replica that is copying a snapshot shows no progress.
  */
 export function excuseShortWait(test: Test, marks: readonly MarkEvent[]): string | undefined {
   const [from, to] = (['converge', 'end'] as const).map(

@@ -96,7 +96,7 @@ export function judge(input: OutcomeInput, highlights: Highlights = {}): Verdict
   const decision = decide(input);
   const verdict = 'headline' in decision ? decision : { ...decision, headline: describeFailure(input, highlights) };
   const length = openOutage === undefined ? 0 : openOutage.to - openOutage.from;
-  // The headline of a stall, or of a system that never worked, already says as much.
+  // Do not mention the outage if the system stalled or never worked, because the headline already implies it.
   if (length < minFinalOutage || hasResults === false || findings.some(({ kind }) => kind === 'liveness'))
     return verdict;
   const subject = openOutage?.group === undefined ? 'No operation' : `No operation of ${openOutage.group}`;

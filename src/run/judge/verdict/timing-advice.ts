@@ -30,7 +30,7 @@ interface Inconclusive {
   readonly hasDeadNode?: boolean;
 }
 
-/** Adds to an inconclusive outcome of a store a command that avoids the cause, usually by giving it more time. */
+/** If a store's run was inconclusive, suggests a command for a rerun, usually one that gives the store more time. */
 export function adviseMoreTime(outcome: Verdict, run: Inconclusive): Verdict {
   const { test, program, customResultsFolder, coverage, marks } = run;
   const unmet = coverage.filter(({ met }) => !met);
@@ -56,9 +56,9 @@ export function adviseMoreTime(outcome: Verdict, run: Inconclusive): Verdict {
 }
 
 /**
- * Whether a rerun with `plan` would not bring back a node that was not serving at the end of the run. That is so if the
- * node has already had more time since its own last fault than `plan` allows, or if its log keeps repeating an error, as
- * in a crash loop inside a container.
+ * Whether a node that was not serving at the end of the run would also stay down in a rerun with `plan`. True if the
+ * node has already had more time since its own last fault than `plan` allows, or if its log keeps repeating an error,
+ * as in a crash loop inside a container.
  */
 function staysDown({ reasons }: Verdict, { timing = {} }: RunPlan, marks: readonly MarkEvent[]): boolean {
   const { nodes = [], log } = reasons.find((reason) => reason.kind === 'unserving-nodes') ?? {};
@@ -78,8 +78,9 @@ export const withoutTimingAdvice = <One extends Statement>(one: One): One =>
   advisesTiming(one) ? { ...one, advice: one.advice?.filter(({ flag }) => flag === undefined) } : one;
 
 /**
- * Adapts the reasons for a run that lost a node, which longer faults or a longer run would not bring back. If the run has
- * failed, a reason that asks for more testing is dropped, because it would only distract from the failure.
+ * Removes the timing advice from the verdict of a run in which a node stayed down, because longer faults or a longer
+ * run would not bring the node back. If the run has failed, a reason that asks for more testing is dropped, because it
+ * would only distract from the failure.
  */
 export const withLostNode = (verdict: Verdict): Verdict => ({
   ...verdict,
@@ -89,7 +90,10 @@ export const withLostNode = (verdict: Verdict): Verdict => ({
   }),
 });
 
-/** Returns null unless the store has served nothing for long after a kill of most nodes had ended. */
+/**
+ * Returns a plan that kills only a minority of the nodes, if the store never served again after a majority was killed
+ * and restarted. Returns null otherwise, or if the run ended too soon after the restart to tell.
+ */
 function planWithMajority({ test: { plan }, operations, marks }: Inconclusive): RunPlan | null {
   const servedAt = operations.findLast(({ type }) => type === 'ok')?.invokedAt ?? Infinity;
   const isFatal = ({ begin, endedAt }: LoggedFault): boolean =>
@@ -106,7 +110,7 @@ function planWithMajority({ test: { plan }, operations, marks }: Inconclusive): 
 const recoveryItems = ['every phase', 'served after healing', 'kept serving', 'served during faults'];
 const lengthItems = ['faults happened', 'targets hit', 'cas swapped', 'reads observed writes', 'writes during shifts'];
 
-/** Returns null if time is not what the run lacked. */
+/** Returns a plan with longer timeouts, recovery time or time limit. Returns null if more time would not help. */
 function planMoreTime({ test, operations, marks }: Inconclusive, unmet: readonly CoverageItem[]): RunPlan | null {
   const timing = findTiming(test, marks);
   const [used, { recovery }] = [withTiming(test, timing), deadlinesOf(timing)];
