@@ -3,7 +3,7 @@
  * linearization, after Lowe, "Testing for linearizability", 2017).
  *
  * No single order of exploration suits all histories, so three orders take turns whenever the search is stuck. They
- * share the configurations, and each move is made once, so sharing the time costs little if the history is illegal.
+ * share the configurations and never repeat a move, so taking turns adds little work if the history is illegal.
  * - Depth first is usually linear on a legal history. It delays unlikely moves (see `Moves.penaltyOf`).
  * - Repair (repair.ts) finds a wrong choice that lies far back.
  * - Breadth first prunes the dominated configurations of an event before it advances any of them. Depth first may
@@ -41,7 +41,7 @@ export class BestFirst implements Search {
   readonly #deepest: Frontier;
   readonly #shallowest: Frontier;
   #repair: Repair | undefined;
-  /** The configuration that depth first has just added, or 0. */
+  /** The configuration that the depth-first search has just added and will expand next, or 0. */
   #latest = 0;
   /** The furthest event reached, and the work done since then. */
   #stuckAt = -1;
@@ -148,12 +148,16 @@ class Frontier {
     return this.#ranks.length * 16;
   }
 
-  /** Returns the first configuration, undefined if there is none, or 0 if this method must be called again. */
+  /**
+   * Returns the configuration with the lowest rank, or undefined if the queue is empty. Each call does a bounded amount
+   * of work, and returns 0 if it has not finished and must be repeated.
+   */
   first(): number | undefined {
     const moves = this.#moves;
     const { cells, stride, candidate } = moves.configurations;
     const ranks = this.#ranks;
-    // Ranks only grow, so a configuration is entered with a lower bound, which is corrected when it reaches the top.
+    // Enqueue the new configurations, ranked without the penalty of their next move. That rank is a lower bound, so it
+    // needs correcting only when the configuration reaches the top of the heap.
     for (let left = 100, added = ranks.length * stride; added < candidate; left--, added += stride) {
       if (left === 0) return 0;
       ranks.push(this.#rankOf(cells[added + eventAt] as number, cells[added + penaltyAt] as number));

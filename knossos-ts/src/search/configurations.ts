@@ -41,7 +41,10 @@ export const Field = {
   via: 5,
   /** The next move to try from this configuration, or `exhausted`. */
   move: 6,
-  /** How unlikely the moves that led here are, in return events (see `Moves.penaltyOf`). */
+  /**
+   * The total penalty of the moves that led here. Less likely moves cost more (see `Moves.penaltyOf`). It is reset to 0
+   * in the first configuration that reaches a new event.
+   */
   penalty: 7,
   /** The next configuration in the same list of the hash table. */
   next: 8,
@@ -55,7 +58,7 @@ export const hiding: number = -2;
 export const skip: number = -1;
 export const exhausted: number = -2;
 
-// Local constants are folded into the optimized code, unlike the properties of an exported object.
+// Copy the offsets to local constants, which V8 can inline. It does not inline the properties of an exported object.
 const { event: eventAt, state: stateAt, used: usedAt, move: moveAt, next: nextAt, done: doneAt } = Field;
 
 export class Configurations {

@@ -45,8 +45,8 @@ export function* checkOrder(
   for (const operation of order) {
     const next = lookahead?.after?.(state, operation) ?? dataType.step(state, operation);
     if (next instanceof Rejection) return undefined;
-    // Simplify the state only after an indeterminate operation. With lookahead, a state may stand for several possible
-    // states, but only an operation with an unknown result can produce such a state.
+    // With lookahead, an indeterminate operation can produce a state that stands for several possible states. Simplify
+    // that state. Other operations produce no such states, so they skip this step.
     state = operation.type === 'info' ? (lookahead?.simplest?.(next) ?? next) : next;
     yield workPerStep;
   }

@@ -57,7 +57,7 @@ export function sharedFor(dataType: DataType<unknown>, plan: Plan): Shared {
  */
 const penalties = { read: 4, indeterminate: 0.5, age: 0.5 };
 
-// Local constants are folded into the optimized code, unlike the properties of an imported object.
+// Copy the offsets to local constants, which V8 can inline. It does not inline the properties of an imported object.
 const { event: eventAt, state: stateAt, used: usedAt, idle: idleAt, parent: parentAt, via: viaAt } = Field;
 const { move: moveAt, penalty: penaltyAt, done: doneAt } = Field;
 const { readOnly, total, blind } = Hint;
@@ -91,8 +91,8 @@ export class Moves {
   }
 
   /**
-   * Adds a start configuration with the given state. Operations that were already pending at the previous return may
-   * have been linearized earlier, so they are free.
+   * Adds a start configuration with the given state. Operations that were pending at the previous return may already
+   * have been linearized, so they are marked as `free`: linearizing them is optional.
    */
   startAt(event: number, state: number): void {
     const { timeline } = this.shared;
@@ -110,7 +110,7 @@ export class Moves {
     this.#store(false);
   }
 
-  /** The most likely move: to let the operation of the configuration's event return. */
+  /** Returns the move to try first: skip the operation that returns next if it is free, and otherwise linearize it. */
   first(from: number): number {
     const returning = this.#returning(from);
     return this.#isFree(from, returning) ? skip : returning;
@@ -145,9 +145,9 @@ export class Moves {
   }
 
   /**
-   * How unlikely a move is, as a number of return events. The search backtracks about this far before it tries the
-   * move. An indeterminate operation is less likely to take effect the older it is, and an operation that has been a
-   * no-op so far is probably read-only.
+   * Returns the penalty of a move: roughly how many return events the search backtracks before it tries the move. Two
+   * kinds of move are unlikely to help, and are penalized. One linearizes an indeterminate operation, and costs more
+   * the older that operation is. The other does not skip a free returning operation that has only been a no-op so far.
    */
   penaltyOf(from: number, via: number): number {
     if (via === skip) return 0;
@@ -157,8 +157,9 @@ export class Moves {
     const penalty =
       this.#isFree(from, returning) && this.shared.states.isProbablyReadOnly(returning) ? penalties.read * span : 0;
     if (slotOf[via] !== -1) return penalty;
-    // An empty dequeue may need a long run of indeterminate dequeues, so only the first is penalized. Counters and other
-    // data types without lookahead are decided sooner if each member of a run is penalized.
+    // With lookahead, penalize only the first of consecutive moves from one class, because explaining an empty queue
+    // may take many indeterminate dequeues. Data types without lookahead, such as counters, are decided sooner if every
+    // move is penalized.
     if (lookahead !== undefined && this.configurations.get(from, viaAt) === via) return penalty;
     const age = (callsBefore[this.configurations.get(from, eventAt) + 1] as number) - via;
     return penalty + Math.floor(span * (penalties.indeterminate + penalties.age * (32 - Math.clz32(age / span))));
@@ -185,7 +186,8 @@ export class Moves {
     else {
       this.shared.timeline.seek(cells[from + eventAt] as number);
       if (!this.#linearize(from, via)) return 0;
-      // Most moves of an exhaustive search end here. A configuration with this state has freed the same no-ops.
+      // Look for a dominating configuration early, because that prunes most moves of an exhaustive search. The no-ops
+      // need not be freed first: a stored configuration with the same state has already freed the same ones.
       const rival = via === returning ? 0 : configurations.find();
       if (rival !== 0) return -rival;
       if (via !== returning && this.#isPostponed(from, via)) return 0;
@@ -196,9 +198,10 @@ export class Moves {
   }
 
   /**
-   * Whether the operation is read-only, or would overwrite the effect of the previous operation before anything has
-   * depended on that effect. There are two such cases: the previous operation is total and this one is blind, so it
-   * would have been freed anyway (rule R6), or it is indeterminate and mutators overwrite the state (rule R5).
+   * Whether linearizing `via` can be pruned. It can if `via` is read-only, or if it would overwrite the previous
+   * operation's effect before anything has depended on that effect. The latter applies in two cases:
+   * - The previous operation is total and `via` is blind, so `via` alone would have freed it (rule R6).
+   * - The previous operation is indeterminate, and mutators overwrite the state (rule R5).
    */
   #isUseless(from: number, via: number): boolean {
     const { cells } = this.configurations;
@@ -213,7 +216,10 @@ export class Moves {
     return states.after(idle, via) === states.after(cells[from + stateAt] as number, via);
   }
 
-  /** Marks the operation in the candidate. Returns false if it is optional and changes nothing, and can be left out. */
+  /**
+   * Marks `via` as linearized in the candidate. Returns false if the move is pointless: the operation is optional,
+   * leaves the state unchanged and frees no other operation.
+   */
   #linearize(from: number, via: number): boolean {
     const { cells, candidate: to } = this.configurations;
     const before = cells[from + stateAt] as number;
@@ -233,8 +239,9 @@ export class Moves {
   }
 
   /**
-   * Applies rules R8 and R7. A mutator that must be linearized is still tried after an equivalent free one. A pending
-   * mutator is preferred to an indeterminate one, which stays available for longer.
+   * Whether `via` should wait, because it leads to a state that no read can observe (rule R8), or because a pending
+   * mutator with the same effect returns earlier (rule R7). A mandatory mutator never waits for a free one. An
+   * indeterminate mutator waits for either kind, because it stays available for longer.
    */
   #isPostponed(from: number, via: number): boolean {
     const { timeline, states, meter } = this.shared;
@@ -307,8 +314,9 @@ export class Moves {
   }
 
   /**
-   * Moves the candidate past the return events that leave no choice, and adds it unless it is dominated. `wasFree` says
-   * that the returning operation could have been skipped before this move. Skipping it now is then unnecessary (rule R2).
+   * Advances the candidate past the return events that leave no choice, and adds it unless it is dominated. `wasFree`
+   * means that the parent configuration could already skip the returning operation, so the candidate need not try that
+   * skip again (rule R2).
    */
   #store(wasFree: boolean): number {
     const { timeline, states, meter } = this.shared;
@@ -347,8 +355,9 @@ export class Moves {
       this.furthest = to;
       this.furthestEvent = event;
     }
-    // Some moves are pruned after another move at the same event, because an earlier configuration makes them. Only a
-    // configuration that has just arrived at its event can therefore replace others.
+    // Let the candidate replace the configurations that it dominates only if it has advanced to a new event. Otherwise
+    // some of its moves are pruned on the assumption that an earlier configuration at this event makes them, so that
+    // configuration must stay.
     configurations.add(event > first);
     return to;
   }

@@ -1,8 +1,8 @@
 /**
- * The search of Wing & Gong with the memoization of Lowe, as in Porcupine: it tries the operations in the order of their
- * calls, and prunes only configurations that it has visited before. It limits the cost of a bad guess in the other
- * searches. Its steps are also several times cheaper, and its code is so small that it decides an easy history before
- * the other searches would have been compiled.
+ * The search of Wing & Gong with the memoization of Lowe, as in Porcupine: it tries the operations in the order of
+ * their calls, and prunes only configurations that it has visited before. It is the fallback for histories that mislead
+ * the heuristics of the other searches. Its steps are also several times cheaper, and its code is so small that it
+ * decides an easy history before V8 would have compiled the other searches.
  *
  * The visited configurations form a tree, in which each node linearizes one more operation than its parent.
  */
@@ -125,7 +125,10 @@ export class PlainSearch implements Search {
     return true;
   }
 
-  /** Whether the node has linearized exactly the operations that are done. Compares them up to the common ancestor. */
+  /**
+   * Whether the path to `rival` linearizes exactly the operations in `#isDone`. Only the part of the path below its
+   * common ancestor with the current node needs to be compared.
+   */
   #hasDoneOperations(rival: number): boolean {
     const nodes = this.#nodes;
     for (

@@ -83,7 +83,10 @@ class Effects {
   /** The effect of each operation, or 0 until it is needed. */
   readonly #known: Int32Array;
   readonly #numbers = new Map<ValueKey, number>();
-  /** For each operation, the operation to apply in its place. Operations that are alike then lead to the same state. */
+  /**
+   * The representative that the search applies in place of each operation. Operations with the same `Lookahead.alike`
+   * key share a representative, so that they lead to the same state.
+   */
   readonly examples: readonly Operation[];
 
   constructor(operations: readonly Operation[], dataType: DataType<unknown>, lookahead?: Lookahead<unknown>) {
@@ -141,7 +144,8 @@ function classify(
   const open: number[] = [];
   operations.forEach(({ type }, index) => (type === 'ok' ? returns : open).push(index));
   for (const index of open) {
-    // No other effect has been numbered yet, so the classes are numbered without gaps.
+    // Use the effect's number as the class index. Effects are numbered from 1 on first use, and this loop is their
+    // first user, so the indexes have no gaps.
     const kind = effects.of(index) - 1;
     classOf[index] = kind;
     rankOf[index] = (classes[kind] ??= []).push(index) - 1;

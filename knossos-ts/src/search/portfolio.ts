@@ -21,7 +21,7 @@ const plainAlone = { atLeast: 1_000, perReturn: 10, perReturnPassed: 100 };
 const firstTurn = { withHints: 100_000, perReturn: 60 };
 /** The work budget of each later turn: a fraction of the work so far, clamped to these limits. */
 const laterTurn = { share: 0.125, atLeast: 1_000, atMost: 50_000 };
-/** Scales the plain search's turns. They are shorter with pruning hints, which favor the best-first search. */
+/** The length of the plain search's turns, relative to the others. With hints, the best-first search gets more time. */
 const plainFactor = { withHints: 0.3, without: 3 };
 
 const turns = ['best-first', 'incomplete', 'plain'] as const;

@@ -22,14 +22,17 @@ interface Branch {
   via: number | undefined;
 }
 
-/** The cost of changing another move in a replay, and its maximum distance from where the replay starts or fails. */
+/**
+ * After a replay fails, repair may change one more of its moves. That move must be at most `within` steps from the
+ * replay's start or from its failure, and the change adds `cost` to the branch.
+ */
 const furtherChange = { cost: 2, within: 4 };
 
 export class Repair {
   readonly #moves: Moves;
   /** The configurations from the start to the furthest one. */
   readonly #path: number[] = [];
-  /** The length of the path's prefix whose configurations have not been opened as branches. */
+  /** The number of configurations at the start of `#path` that have not been queued as branches yet. */
   #unopened = 0;
   readonly #visited = new Set<number>();
   readonly #branches: Branch[] = [];
@@ -77,7 +80,7 @@ export class Repair {
     this.#openPath();
   }
 
-  /** Opens the next branch on the path, latest first. */
+  /** Queues the last configuration of the path that is not yet a branch. */
   #openPath(): void {
     const step = this.#unopened--;
     if (step > 0)
@@ -111,7 +114,10 @@ export class Repair {
     this.#follow(moves.make(configuration, via), step, cost);
   }
 
-  /** Makes the path's next move that is still possible. If there is none at this event, lets the operation return. */
+  /**
+   * Replays the next move of the path that is still possible. If the path has no such move at this event, skips or
+   * linearizes the returning operation instead.
+   */
   #continue({ configuration, step: first, cost }: Branch): void {
     const moves = this.#moves;
     const { configurations } = moves;
@@ -130,7 +136,8 @@ export class Repair {
     if (this.#follow(reached, step, cost)) return;
     const replay = this.#replay;
     this.#replay = [];
-    // A change that soon fails or makes no difference is unlikely to be a part of the repair.
+    // Abandon the replay if it rejoined a known configuration, or failed less than halfway to the furthest event. Its
+    // changed move is then unlikely to be part of the repair.
     if (
       reached !== 0 ||
       2 * event < configurations.get((replay[0] as Branch).configuration, Field.event) + moves.furthestEvent

@@ -23,7 +23,10 @@ export interface Search {
   order(work?: number): Operation[] | undefined;
 }
 
-/** A search's progress: `events` out of `of` return events have a legal order, and `next` returns next. */
+/**
+ * A search's progress. The history has `of` return events, and the first `events` of them have a legal order. `next` is
+ * the operation that returns at the following event.
+ */
 export interface Reached {
   readonly events: number;
   readonly of: number;

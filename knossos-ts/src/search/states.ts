@@ -5,7 +5,7 @@ import { Rejection, type DataType } from '../data-types/data-type.ts';
 import type { Meter } from './configurations.ts';
 import { Hint, type Plan } from './plan.ts';
 
-/** Testing a function for no-ops stops after this many state changes per no-op found (see `isNoOp`). */
+/** `isNoOp` tests few of a function's operations once it has seen this many state changes for each no-op. */
 const changesPerNoOp = 16;
 /** The entries of `#tested`. */
 const [undecided, yes, no] = [0, 1, 2];
@@ -66,8 +66,9 @@ export class States {
   }
 
   /**
-   * Whether the operation is legal in the state and leaves it unchanged. The answer false may be wrong unless the
-   * operation is read-only: a test costs a step, so operations and functions that keep changing the state are skipped.
+   * Whether the operation is legal in the state and leaves it unchanged. Each test costs a step, so this returns false
+   * without testing if the operation has changed a state before, or if its function usually does. The result is always
+   * exact for operations with the `readOnly` hint.
    */
   isNoOp(state: number, operation: number): boolean {
     const tested = this.#tested;

@@ -1,8 +1,8 @@
 /**
- * Lists the operations that can be linearized at one return event: first the pending operations, by return, and then
- * the latest member of each class of indeterminate operations, most recent first. Moving to another event costs a
- * constant per call and return in between, because a removed element of a doubly linked list can be restored in place
- * (dancing links; Knuth, "The Art of Computer Programming" 4B, section 7.2.2.1).
+ * Lists the operations that can be linearized at one return event: first the pending operations, in order of return,
+ * and then the latest member of each class of indeterminate operations, most recent first. Moving to another event
+ * costs a constant per call and return in between, because a removed element of a doubly linked list can be restored in
+ * place (dancing links; Knuth, "The Art of Computer Programming" 4B, section 7.2.2.1).
  */
 import type { Meter } from './configurations.ts';
 import { Hint, type Plan } from './plan.ts';
@@ -75,7 +75,7 @@ export class Timeline {
     return classes[classOf[operation] as number]?.[(rankOf[operation] as number) - 1] as number;
   }
 
-  /** Finds the neighbors of an operation that is called for the first time. */
+  /** Finds an operation's position in the list, the first time that the timeline passes its invocation. */
   #place(operation: number): void {
     const { returnOf, slotOf } = this.#plan;
     let before = this.middle;

@@ -1,7 +1,7 @@
 /**
  * Records how many operations a linearization has used from each class of indeterminate operations. The counts are the
- * leaves of a persistent binary tree whose nodes are interned. Equal counts thus have the same number, 0 stands for no
- * use at all, and a comparison visits only the classes that differ.
+ * leaves of a persistent binary tree whose nodes are interned. Equal sets of counts therefore share one node id, and id
+ * 0 means that all counts are zero. A comparison visits only the classes that differ.
  */
 import { PairMap } from './pair-map.ts';
 

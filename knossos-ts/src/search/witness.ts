@@ -27,7 +27,8 @@ export function reconstructOrder(moves: Moves, work: number): Operation[] | unde
   };
   for (let configuration = path.pop(); configuration !== undefined; configuration = path.pop()) {
     const event = configurations.get(configuration, Field.event);
-    // Operations that are still pending at the end stay out of the order, unless a move or an earlier return required them.
+    // Queue the newly invoked operations that no move linearizes. Omit any that are still pending at the furthest
+    // event, because the order does not need them.
     for (; called < (callsBefore[event + 1] as number); called++) {
       if (!moved.has(called) && (returnOf[called] as number) < furthestEvent) waiting.push(called);
     }

@@ -33,8 +33,8 @@ export class LogPrefixes {
   }
 
   /**
-   * Returns the end of the prefix that stops at the return of `operation`. An end is a number that identifies a prefix;
-   * longer prefixes have larger ends.
+   * Returns the `end` of the prefix that stops at the return of `operation`. An `end` encodes a return position, with
+   * the operation's number to break ties, so longer prefixes have larger ends.
    */
   endOf(operation: number): number {
     const { operations, from } = this.#slice;
@@ -42,9 +42,9 @@ export class LogPrefixes {
   }
 
   /**
-   * Returns the end of a prefix that is certain to contain the violation by `offender`. The prefix may extend past the
-   * return of `offender`. That happens if the proof assumes that a concurrent operation had no effect, because this is
-   * known only once that operation returns.
+   * Returns the end of a prefix that is certain to contain the violation by `offender`. The proof may rely on a
+   * concurrent operation having had no effect, which is known only once that operation returns. The prefix therefore
+   * extends to the returns of all such operations.
    */
   endOfProof(offender: number): number {
     const { operations, from } = this.#slice;

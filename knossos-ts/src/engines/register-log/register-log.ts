@@ -19,7 +19,10 @@ export const before: number = -1;
 /** Marks a missing value or operation. */
 export const absent: number = -1;
 
-/** An operation that shows only that the register did not hold `value`, such as a cas that failed without a reason. */
+/**
+ * An operation that shows only that the register did not hold `value`, such as a cas that failed without reporting the
+ * current value.
+ */
 export interface Absence {
   readonly operation: number;
   readonly value: number;
@@ -43,7 +46,7 @@ export class RegisterLog {
   produced: Int32Array = new Int32Array(0);
   /** Maps the number of each value to its code in the columns. */
   codes: Int32Array = new Int32Array(0);
-  /** The absences, whose entries in the other arrays are placeholders. */
+  /** The operations that only rule out a value. Their entries in the other arrays are placeholders. */
   absences: Absence[] = [];
   /** The column index of an operation that is impossible by itself, or `absent`. */
   contradiction: number = absent;
@@ -96,8 +99,8 @@ export class RegisterLog {
   }
 
   /**
-   * Assigns a new number to a value, even if its code already has a number. This lets the engine treat an unobserved
-   * duplicate as a unique value. `numberOf` keeps returning the original number for that code.
+   * Assigns a new number to a value, even if its code already has one. If a value is written twice and one write is
+   * never observed, the engine can then treat that write as unique. `numberOf` keeps returning the original number.
    */
   addValue(code: number): number {
     if (this.values === this.codes.length) this.codes = larger(this.codes, this.values * 2 + 16);
