@@ -1,6 +1,7 @@
 /**
- * The searches that `--search` selects. A released search keeps its plans for the reference systems (see
- * tests/integration/pinned). Those of `deep` for programs and stores depend on measurements, and may change.
+ * The searches that `--search` selects. Once a search is released, each seed must keep producing the same plan for the
+ * reference systems (see tests/integration/pinned). The plans that `deep` makes for programs and stores depend on
+ * measurements, and may change.
  */
 import type { Workload } from '../generators/workload.ts';
 import type { ExploreOptions } from './options.ts';
@@ -17,8 +18,11 @@ export interface SearchPolicy {
    */
   readonly beyondClockBound: number;
   /**
-   * Whether programs and stores get the runs of deep-turns.ts, programs that restore state are killed, the
-   * `alternatives` of a system's options are drawn, and protocols get the runs of draw-repair-loss.ts.
+   * Whether the search has these additions:
+   * - Programs and stores get longer runs of quorum churn (deep-turns.ts).
+   * - Programs that restore their state from files are also killed.
+   * - Some seeds use the `alternatives` of a system's options.
+   * - Some seeds drop a protocol's repair messages (draw-repair-loss.ts).
    */
   readonly isDeep?: boolean;
 }

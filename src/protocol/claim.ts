@@ -19,9 +19,9 @@ export interface Claim {
   /** The subset of `operations` that clients build from other functions. Tables of claims omit them. Default: none. */
   readonly derived?: readonly string[];
   /**
-   * The faults that the claim tolerates. If a run exceeds these assumptions, the model's result is still reported, but
-   * neither it nor the claim's bounds on progress and agreement affect the verdict. Crashes remain findings. Default:
-   * no assumptions.
+   * The faults that the claim tolerates. If a run exceeds these assumptions, a violation of the model is still
+   * reported, but does not fail the run. The deadlines for progress and agreement are not enforced either. Crashes
+   * remain findings. Default: no assumptions.
    */
   readonly assumes: {
     /** Maximum drift of any node's clock, as a fraction: 0.01 is 1%. */
@@ -42,8 +42,8 @@ export interface Claim {
     /** No faults are injected. */
     readonly noFaults?: true;
     /**
-     * No node presumes an incarnation dead before it has ended (`Effects.presumeDead`). With this assumption,
-     * `--nemesis all` omits partitions, pauses, packet faults and slow disks.
+     * Failure detection is accurate: no node is presumed dead while it is still running (`Effects.presumeDead`). With
+     * this assumption, `--nemesis all` omits partitions, pauses, packet faults and slow disks.
      */
     readonly noFalseSuspicion?: true;
   };

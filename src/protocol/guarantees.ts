@@ -85,8 +85,8 @@ export const workloadProperties = [
 export type Guarantee = AnyConsistencyModel | (typeof workloadProperties)[number];
 
 /**
- * Returns the model in `known` that `given` refers to, also by one of Jepsen's or Elle's names.
- * @throws UsageError if there is none. `kind` says what the name should have been.
+ * Returns the model in `known` that is named `given`. Jepsen's and Elle's names are accepted too.
+ * @throws UsageError if there is none. `kind` is the noun that the error message uses for a model.
  */
 export function findGuarantee<Model extends Guarantee>(
   given: unknown,

@@ -1,5 +1,5 @@
 /**
- * Estimates the longest timeout of a node program or a store, because the swarm derives all its times from it.
+ * Estimates the longest timeout of a node program or a store, from which `explore` derives the timing of its runs.
  * One short run with a light load isolates a node a few times:
  *
  * - If the nodes elect leaders, the estimate is the median time until an isolated leader was replaced.
@@ -23,14 +23,14 @@ import type { RunSettings } from '../../run/settings.ts';
 import { type Setup, planTest, unsavedRun } from '../run-test.ts';
 
 export interface Measurements extends FailoverFacts {
-  /** The time that the slowest function takes at best, in milliseconds. 0 if it is unknown. */
+  /** The minimum latency of the slowest function, in milliseconds. It is 0 if too few calls succeeded. */
   readonly latency: number;
 }
 
 export interface Calibration extends Measurements {
   /** What was measured. `none` means that the timeout is a default. */
   readonly evidence: 'elections' | 'timers' | 'none';
-  /** The first mistake or crash of the program, if any. */
+  /** The text of the calibration run's first finding, such as a crash. Empty if there was none. */
   readonly findings: readonly string[];
   /** Whether a node program restores state from its files, and so is meant to survive kills. */
   readonly restoresState: boolean;
@@ -44,7 +44,10 @@ export const timeoutLimits: Readonly<Record<'min' | 'max', number>> = { min: 100
 const maxStartTime = seconds(4);
 const isolations = 3;
 const isSlow = (failover: number): boolean => failover > milliseconds(timeoutLimits.max);
-/** In milliseconds. A slower system may miss the clients' default timeout, so its stalls are not findings. */
+/**
+ * The highest latency, in milliseconds, at which stalls count as findings. A slower system may exceed the clients'
+ * default timeout even when it is healthy.
+ */
 export const maxLatency = 500;
 
 /** Plans the calibration run. Its seed is fixed, so that all shards of a campaign get the same result. */
@@ -142,7 +145,7 @@ export function estimate(
   return { timeout, evidence: firstElection === null ? 'timers' : 'elections', ...measured };
 }
 
-/** A result of the calibration. The long form adds its source and how to change it. */
+/** A message about a calibrated value. The long form also says where the value came from and how to change it. */
 export interface Remark {
   readonly short: string;
   readonly long: string;
@@ -217,8 +220,9 @@ class LeaderIsolator {
       const time = now - failover.since;
       this.failovers.push(time);
       this.#failover = null;
-      // Stop measuring unless some leader has a higher term than the deposed leader, which could otherwise be mistaken
-      // for a new leader. Also stop after a slow failover, because simulating another would cost too much CPU time.
+      // Measure another failover only if the new leader reports a higher term. Without terms, the deposed leader could
+      // be mistaken for the next new leader. Also stop after a slow failover, because another would cost too much CPU
+      // time.
       const term = failover.lost.find(({ name }) => name === '')?.term ?? Infinity;
       const hasNewTerm = [...this.#seen.values()].some((one) => isLeading(one) && (one.term ?? term) > term);
       if (!hasNewTerm || isSlow(time) || this.failovers.length === isolations) return this.#end();
@@ -307,7 +311,7 @@ export interface FailoverFacts {
   readonly timeout: number;
   /** Whether the nodes form one replication group, which replaced an isolated leader within 10 s. */
   readonly replacesLeader: boolean;
-  /** Whether that happened more than once. The calibration tries a second time only if the leaders report terms. */
+  /** Whether the group replaced its leader at least twice. A second failover is tried only if leaders report terms. */
   readonly failsOver: boolean;
 }
 

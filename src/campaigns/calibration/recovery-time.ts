@@ -16,9 +16,10 @@ const minorityDown = 0.3;
 const maxTimeouts = 40;
 
 /**
- * The floors of the recovery time are in seconds. Stores restart slowly, and reconnect with a backoff that is unrelated
- * to their election timeout. A node program is often a simple Raft, whose leader repairs a follower's log by one entry
- * per heartbeat.
+ * The recovery parameters for each kind of system. The floors are minimum recovery times in seconds. They are higher
+ * for stores, which restart slowly and reconnect with a backoff that is unrelated to their election timeout.
+ * `entriesPerTimeout` is the assumed speed of log repair. It is low for a node program, which is often a simple Raft
+ * that repairs one entry per heartbeat.
  */
 const programRecovery = { floor: 30, floorWithFailover: 30, entriesPerTimeout: 5, followsChurn: true };
 const storeRecovery = { floor: 120, floorWithFailover: 60, entriesPerTimeout: Infinity, followsChurn: false };
@@ -41,7 +42,10 @@ function explainSlowSystem(base: PlanRequest, { timeout, latency }: Measurements
   return isTooShort ? 'an operation may take longer than the clients wait (--attempt-timeout)' : null;
 }
 
-/** `base` is the user's request, and `drawn` the request of one seed. */
+/**
+ * Adds a recovery time to `drawn`, the request of one seed, and decides whether that seed has a liveness phase. `base`
+ * is the user's request.
+ */
 export function drawLiveness(
   base: PlanRequest,
   drawn: PlanRequest,
@@ -50,7 +54,8 @@ export function drawLiveness(
   measured: Measurements,
 ): PlanRequest {
   if (base.liveness !== true) return drawn;
-  // See `judgesLastMajority`.
+  // If a node program can fail over, always follow quorum churn with a liveness phase. That phase tests the majority
+  // that the churn ended with (see `judgesLastMajority`).
   const followsChurn = recoveryOf(system).followsChurn && drawn.quorumChurn !== undefined;
   const liveness =
     measured.failsOver && (followsChurn || seeded(drawn.seed).fork('minority down').chance(minorityDown));

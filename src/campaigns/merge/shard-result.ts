@@ -61,7 +61,10 @@ const withCauses = (totals: SeedTotals): SeedTotals => ({
   }),
 });
 
-/** Older releases saved only the first warning of a shard, and did not count its seeds. */
+/**
+ * Converts an older shard's single `warning` to an excuse. Older releases did not count the affected seeds, so assume
+ * one.
+ */
 function withExcuses({
   warning,
   ...totals

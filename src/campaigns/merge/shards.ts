@@ -53,7 +53,7 @@ function distinct(all: readonly StoredShard[]): readonly StoredShard[] {
   return [...shards.values()].toSorted((one, other) => one.record.shard.index - other.record.shard.index);
 }
 
-/** Returns one message per gap, or none if all shards are complete. */
+/** Returns one message for the missing shards, if any, and one for each unfinished shard. */
 export const describeGaps = (group: ShardGroup): readonly string[] => [
   ...(group.missing.length === 0 ? [] : [describeMissing(group)]),
   ...group.shards.flatMap((shard) => {

@@ -40,8 +40,8 @@ const budgets: { readonly [Kind in Test['system']['kind']]: { readonly runs: num
 
 /**
  * The maximum factors by which times are scaled. `beforeFinalReads` applies to node programs and stores whose script
- * ends with final reads. They get a fixed time to converge, and after a much longer fault their backoff could exceed
- * that time.
+ * ends with final reads. These systems get a fixed time to converge, and after a much longer fault their backoff could
+ * exceed that time.
  */
 const maxScales = { any: 32, beforeFinalReads: 2 };
 const minScale = 1 / 8;
@@ -94,7 +94,8 @@ function* nearbySchedules({ plan, system }: Test, script: Script, count: number)
     const advancesFaults = uniform === undefined && early.chance(0.3);
     const factorOf = (length: number, isFirst: boolean, endsWithFault: boolean): number => {
       const factor = (keepsShortGaps && length < shortGap ? 1 : scale) * 2 ** (jitter * (2 * random.unit() - 0.75));
-      // A partial fix often only shortens the time after a call in which a fault does harm. The new gap is log-uniform.
+      // Move the fault earlier, because a partial fix often only narrows the race window after a call. The new gap is
+      // log-uniform between `minGap` and `length`.
       if (advancesFaults && endsWithFault && !isFirst && length > minGap) return (minGap / length) ** early.unit();
       // Never shorten the first gap for a node program or a store, which must be ready before its first call or fault.
       return isFirst && !isProtocol ? Math.max(1, factor) : factor;
@@ -149,7 +150,10 @@ function scaleGaps(
   return (at) => instant(move(at, findFirstIndex(times.length, (index) => (times[index] ?? 0) > at) - 1));
 }
 
-/** Timeouts are never shortened, because retries could then overload a correct system. */
+/**
+ * Multiplies the plan's timeouts by `scale`. They are never shortened, because retries could then overload a correct
+ * system.
+ */
 function stretchTimeouts(plan: RunPlan, scale: number): RunPlan {
   const { attemptTimeout, operationTimeout, pattern } = plan;
   const max = seconds(durationLimits['operation-timeout'][1]);

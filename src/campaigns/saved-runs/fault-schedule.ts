@@ -1,6 +1,4 @@
-/**
- * Fault schedules, which are the candidates when a run on real nodes is shrunk, and the edits that make them smaller.
- */
+/** Edits that make a fault schedule smaller. A run on real nodes is shrunk by rerunning it with edited schedules. */
 import { type Duration, inSeconds, instant, nanoseconds, seconds } from '../../core/time.ts';
 import type { RunPlan } from '../../run/plan/plan.ts';
 import type { ScriptedFault } from '../../run/schedule/scripted-scheduler.ts';

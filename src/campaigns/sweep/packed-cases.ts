@@ -28,7 +28,7 @@ import type { MessageTarget } from './message-target.ts';
  */
 export type Moment = 'first' | 'steady' | 'idle' | 'reconnect';
 
-/** One occurrence of a site. */
+/** One occurrence of a site. A site is a kind of message between two services, such as the reply to `COMMIT`. */
 export interface Occurrence {
   readonly site: SeenSite;
   readonly moment: Moment;
@@ -37,11 +37,11 @@ export interface Occurrence {
 
 export interface PackedCase extends MessageTarget {
   readonly stage: 1;
-  /** The case's position among those of all shards. */
+  /** The case's position in the whole sweep, before the cases are divided among shards. */
   readonly order?: number;
   /**
-   * When the case waits for its message. Empty if it waits for none. `first` is listed only if the message occurs at no
-   * other moment, because a first use may take a new boot.
+   * The moments at which the fault may hit its message. Empty if the case targets no single message. `first` is listed
+   * only if the message occurs at no other moment, because reaching `first` again may require a new boot.
    */
   readonly moments: readonly Moment[];
   /** Set if the fault must hit an occurrence of the site that may change durable data. */
@@ -63,7 +63,7 @@ interface Listed {
   readonly rounds: number;
 }
 
-/** Returns the cases with those first that are most likely to show a bug. */
+/** Returns the cases, ordered from most to least likely to expose a bug. */
 export function planPackedCases({ test, occurrences, ...listed }: Listed): readonly PackedCase[] {
   if (occurrences.length === 0)
     throw new UsageError('The nodes sent no message over TCP, so there is nothing to sweep.');
@@ -101,13 +101,16 @@ export function planPackedCases({ test, occurrences, ...listed }: Listed): reado
 
 const [kill, hold] = [['kill'], ['hold']] as const;
 
-/** The estimated cost of a case besides its calls, as a fraction of a boot. One boot reaches few sites of first use. */
+/**
+ * The estimated cost of a case besides its calls, as a fraction of a boot. Cases at the moment `first` cost the most,
+ * because only a few of them fit in one boot.
+ */
 const bootsPerCase = { first: 0.3, kill: 0.15, hold: 0.1, reset: 0.005 };
 
 /** Starting and stopping the system is assumed to cost as much as this many rounds of calls. */
 const roundsPerBoot = 30;
 
-/** Most known bugs appear when the reply to a durable write is lost. */
+/** Ranks a case; lower ranks run first. Losing the reply to a durable write exposes most known bugs, so it is first. */
 function rank({ problem: { site, effect }, moments, isDurable }: PackedCase): number {
   const byEffect = { none: 0, reset: site.reply === undefined ? 2 : 0, kill: 1, hold: 3 };
   return (

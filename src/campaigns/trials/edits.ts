@@ -9,7 +9,10 @@ import type { Action, CallAction, InjectAction, Script, ScriptedDisturbance } fr
 /** The parts of a plan that shrinking changes. */
 export interface Candidate extends Pick<RunPlan, 'nodes' | 'concurrency'> {
   readonly script: Script;
-  /** The elections that the script was recorded with. Without them, it is played at its own times and on its own nodes. */
+  /**
+   * The elections of the recorded run, to which a trial aligns the script (see election-alignment.ts). If they are
+   * absent, the script's times and nodes are used unchanged.
+   */
   readonly elections?: readonly Election[] | undefined;
 }
 
@@ -96,7 +99,7 @@ export function cutTime(candidate: Candidate, from: number, to: number): Candida
   );
   const calls = actions.filter((one): one is CallAction => one.type === 'call' && isCut(one.at));
   const rest = removeCalls(removeFaults(candidate, faults), calls).script.actions;
-  // The last election of the period stays, because its winner leads afterward.
+  // Drop the elections within the period, but keep the last one, because its winner is still the leader afterward.
   const elections = candidate.elections?.filter(
     ({ at }, index, all) => !isCut(at) || (all[index + 1]?.at ?? Infinity) > to,
   );

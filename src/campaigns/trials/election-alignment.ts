@@ -1,8 +1,8 @@
 /**
- * Plays an edited script relative to its elections. Almost any edit changes when the later elections end and who wins
- * them, so that faults aimed at a leader would miss it. Here the script's clock stops at each recorded election until
- * the cluster elects a leader, and the winner takes over the part of the recorded one. The recording of such a run is an
- * ordinary script.
+ * Plays an edited script relative to its elections. Almost any edit changes when the later elections end and which
+ * nodes win them, so faults aimed at a leader would miss it. To prevent that, the script's clock stops at each recorded
+ * election until the cluster elects a leader. The actual and the recorded winner then swap names for the rest of the
+ * script. Recording such a run gives an ordinary script, which needs no alignment.
  */
 import type { Replay, Route, Transmission } from '../../core/choices.ts';
 import type { NodeId } from '../../core/ids.ts';
@@ -14,7 +14,7 @@ import { ScriptedChoices } from '../../run/script/scripted-choices.ts';
 import { type Election, type Renaming, renameEnding, renameInjection } from './edits.ts';
 
 export interface Alignment {
-  /** The elections that the script expects, in its own times. */
+  /** The elections that the script expects, timed by the script's clock. */
   readonly elections: readonly Election[];
   /** How much earlier or later than expected an election may end, in nanoseconds. */
   readonly tolerance: number;
@@ -28,15 +28,18 @@ export class ElectionAlignment implements ScriptAdapter {
   readonly #tolerance: number;
   /** The elections that are still to come. */
   readonly #expected: Election[];
-  /** For each node of the script, by index, the node that takes its part. */
+  /** Maps the index of each node in the script to the node that stands in for it in this run. */
   readonly #actualNodes: NodeId[];
-  /** The script's names for the run's streams and endpoints. A cache that lasts until the nodes are swapped. */
+  /** Maps the run's names for random streams and endpoints to the script's. This cache is cleared when nodes swap. */
   readonly #scriptNames = new Map<string, string>();
   #now = (): Instant => instant(0);
   /** The run's time minus the script's time. */
   #offset = 0;
   #leader: NodeId | null = null;
-  /** Whether the next expected election is worth waiting for: it still has a cause, and has not happened already. */
+  /**
+   * Whether to wait for the next expected election. False if it has already happened, or if the edited script has no
+   * fault or lost message that could trigger it.
+   */
   #waits = true;
   #pending: { readonly sequencer: Sequencer; readonly position: Position; readonly fire: () => void } | null = null;
   #cancel: Cancel = () => {};
@@ -73,7 +76,9 @@ export class ElectionAlignment implements ScriptAdapter {
     if (!this.#script.actions.some(({ type, at }) => type === 'inject' && at > now && at < next.at)) this.#align();
   }
 
-  /** Moves the script's clock past the next expected election, and gives its winner's part to the current leader. */
+  /**
+   * Advances the script's clock to the next expected election, and swaps its recorded winner with the current leader.
+   */
   #align(): void {
     const election = this.#expected.shift();
     if (election === undefined) return;
@@ -126,7 +131,10 @@ export class ElectionAlignment implements ScriptAdapter {
   readonly #toActual = ((name: string) =>
     this.#actualNodes[this.#plan.nodes.indexOf(name as NodeId)] ?? name) as Renaming;
 
-  /** A client's number determines its node. Returns the corresponding client of that node's counterpart. */
+  /**
+   * Renumbers a client after nodes have swapped. Its number modulo the node count selects a node in `from`, and the
+   * returned number selects the same node in `to`.
+   */
   #moveClient(client: number, from: readonly NodeId[], to: readonly NodeId[]): number {
     const home = client % from.length;
     const newHome = to.findIndex((node) => node === from[home]);

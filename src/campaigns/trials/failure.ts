@@ -11,8 +11,9 @@ import type { FindingReport, ModelReport, RunReport } from '../../report/run-rep
 /** Plain data, so that it can be sent to a worker thread. */
 export type Failure =
   /**
-   * A violation of an enforced claim. `hasFalseSuspicion` is set if the claim was enforced despite a false suspicion,
-   * which `--claim` does. That counts as a different failure from a violation of the system's own claims.
+   * A violation of an enforced claim. `hasFalseSuspicion` is set if a live node was presumed dead, which the system
+   * assumes never happens, but `--claim` enforced the model anyway. Such a violation counts as a different failure from
+   * one within the system's assumptions.
    */
   | { readonly kind: 'violation'; readonly model: string; readonly hasFalseSuspicion?: true }
   | { readonly kind: 'divergence' }
@@ -47,7 +48,7 @@ export function describeFailure(failure: Failure): string {
   return failure.location === null ? noun : `${noun} at ${failure.location}`;
 }
 
-/** @throws UsageError if a smaller run could have the failure only because it is smaller. */
+/** @throws UsageError if the failure is a missed availability target below 100%, which removing calls could cause. */
 export function requireShrinkable(failure: Failure, { availability = 1 }: Pick<RunPlan, 'availability'>): void {
   if (failure.kind === 'unavailability' && availability < 1)
     throw new UsageError(
@@ -85,7 +86,7 @@ function isSameFailure(one: Failure, other: Failure): boolean {
   if (one.kind === 'violation' && other.kind === 'violation')
     return one.model === other.model && one.hasFalseSuspicion === other.hasFalseSuspicion;
   if (one.kind !== 'crash' || other.kind !== 'crash') return one.kind === other.kind;
-  // All runaway steps count as the same failure, because where a loop is stopped, and by which limit, varies between
-  // runs. So do the keys and errors of unreadable data.
+  // Ignore the details of two kinds of finding, because they vary between runs: where and by which limit an endless
+  // loop was stopped, and which keys were unreadable with which errors.
   return (one.finding === other.finding && ['runaway', 'unreadable'].includes(one.finding)) || isSameCrash(one, other);
 }

@@ -40,8 +40,8 @@ export interface FailedTrial {
   /** The script as the run executed it. Unused choices are removed, and each action has its actual time. */
   readonly script: Script;
   /**
-   * A script of the same run with as few phases as its failure needs. Null unless the plan had a seed instead of a
-   * script.
+   * A script of the same run in which the actions of later phases belong to the main phase. Null if the plan already
+   * had a script, or if the failure needs a liveness phase.
    */
   readonly flatScript: Script | null;
   /** The hash of the trace. */
@@ -106,7 +106,8 @@ export async function runTrial(
     unconfirmed: report.faults.flatMap(({ proof }, index) => (proof.held ? [] : [index])),
     roles: recorder.roles,
     anomaly: findAnomaly(report.incidents ?? []),
-    // An exit may be incidental, and must not keep a needless stall in the script.
+    // Do not count an exit after a thread stall as a broken rule. Shrinking preserves broken rules, so it would keep
+    // the stall even if the failure does not need it.
     rule: warning === 'exit-after-stall' ? undefined : warning,
   };
   return { steps, work, failed };

@@ -68,6 +68,8 @@ export const engineMessage = (thrown: unknown): string =>
     .replace(/^\(HTTP code \d+\) [\w ]+ - (?=\S)/, '')
     .trim();
 
-/** Node may report a timeout as an AbortError, even if the signal's reason is a TimeoutError. */
+/**
+ * Whether the error is a timeout. Node may report one as an AbortError, even if the signal's reason is a TimeoutError.
+ */
 const isTimeout = (error: unknown): boolean =>
   error instanceof Error && (error.name === 'TimeoutError' || error.name === 'AbortError');

@@ -117,7 +117,7 @@ function reachContainers(platform: ContainerPlatform, system: StoreSystem): Runn
   };
 }
 
-/** Replaces the contents of `to`. Returns false if no service has started. */
+/** Replaces the contents of `to` with the services' logs. Returns false, and keeps `to`, if no service has started. */
 function saveLogs(from: string, to: string): boolean {
   const names = readdirSync(from).filter((name) => name.startsWith('service-'));
   if (names.length > 0) rmSync(to, { recursive: true, force: true });

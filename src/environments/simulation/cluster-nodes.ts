@@ -261,7 +261,7 @@ export class ClusterNodes {
       this.observations.push({ kind: 'refused-call', node, call, at: this.#timeline.now() });
   }
 
-  /** Ends the run if a stalled thread has made a node exit, and the store need not survive its restart. */
+  /** Ends the run if the node exited after a thread stall and the store does not claim to recover from a crash. */
   #checkRestart(node: NodeId): void {
     const exit = this.servers?.stalls.warnings.get(node);
     if (exit === undefined || this.servers?.recoveries.survivesKills !== false || this.failure !== undefined) return;

@@ -24,7 +24,7 @@ export async function awaitSetup(
   }
   const delayMs = (networkProfile?.maxInitDelay ?? 0) / 1e6;
   if (delayMs === 0) throw new StartupError(finding.text);
-  // A late init is an injected disturbance, so the failure is a finding and not a problem with the setup.
+  // The simulation delayed the `init` message on purpose, so report the failure as a finding and not as a setup error.
   const lateness = `The init message was up to ${delayMs} ms late; start timers only after init.`;
   nodes.findings[0] = { ...finding, text: finding.text.replace(/\.?$/m, `. ${lateness}`) };
 }
@@ -54,7 +54,8 @@ function judgeFailedStart(nodes: ClusterNodes, error: unknown): null {
   const { affectedAtStart } = nodes.faults;
   const node = nodes.servers?.recoveries.unstartedNodes().find(({ exits }) => exits > 0)?.node ?? affectedAtStart[0];
   if (node === undefined || !(error instanceof StartupError)) throw error;
-  // The setup is the definition's code, which need not survive a fault.
+  // A failed `setup` is not a finding, because it is test code from the store's definition and need not tolerate
+  // faults.
   if (error.cause instanceof SetupError) nodes.fail({ kind: 'environment-error', message: error.message });
   else nodes.findings.push({ kind: 'no-restart', node, at: nodes.loop.timeline.now(), text: error.message });
   nodes.loop.isAborted = nodes.hasFailedStart = true;

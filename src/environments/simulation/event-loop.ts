@@ -91,7 +91,8 @@ export class EventLoop {
     while (!this.isAborted && !isDone() && loop.cutOff?.aborted !== true) {
       this.watch(runEvents);
       scratch?.requireSpace();
-      // `process.nextTick` also lets all promises settle, and costs far less than a turn of the event loop.
+      // Let Node poll for I/O only when that is due. Otherwise yield with `process.nextTick`, which also lets promises
+      // settle and costs far less than `setImmediate`.
       const polls = yieldEvery > 1 || performance.now() >= pollAtMs;
       await new Promise((resume) => (polls ? setImmediate(resume) : process.nextTick(resume)));
       if (polls) pollAtMs = performance.now() + pollIntervalMs;

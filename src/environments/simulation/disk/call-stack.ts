@@ -17,7 +17,9 @@ const runtimeFile = /^(ld|libc|libc\+\+|libstdc\+\+|libpthread|libuv)[-.]/;
 const interpreterFile = /^(lib(jvm|java|nio|ruby|perl)[-.]|beam\.|perl|php|_sqlite3\.cpython-)/;
 const pythonFile = /^(lib)?python\d/;
 const extensionFile = /\.cpython-/;
-/** Matches the symbols that mark their whole binary as an interpreter. */
+/**
+ * Matches symbols that occur only in interpreters. Every frame of a binary with such a symbol is an interpreter frame.
+ */
 const interpreterSymbol = /^(_?PyEval_|_ZN2v8|_ZN4node2fs|uv__fs_work)/;
 /** Matches the functions of a statically linked libc, and of the standard libraries of C++, Rust and Go. */
 const runtimeFunction =
@@ -81,7 +83,7 @@ function demangle(symbol: string): string {
   const prefix = /^_Z+(N[KRO]*)?|^_R.*?C(s\w*?_)?(?=\d)/.exec(symbol);
   if (prefix === null) return symbol;
   const isRustV0 = symbol.startsWith('_R');
-  // In Rust's v0 scheme, a method's type follows its module, and refers back to that module.
+  // In Rust's v0 mangling, tags and back references (`B..._`) stand between a method's module and its type. Skip them.
   const component = isRustV0 ? /^(?:I?N[a-z]|B[\da-zA-Z]*_|s[\da-zA-Z]*_)*([1-9]\d*)_?/ : /^L?(\d+)/;
   const parts: string[] = [];
   let rest = symbol.slice(prefix[0].length);
@@ -90,7 +92,7 @@ function demangle(symbol: string): string {
     parts.push(rest.slice(match[0].length, end));
     rest = isRustV0 || prefix[1] !== undefined ? rest.slice(end) : '';
   }
-  // Rust's legacy scheme ends with a hash, and escapes `<Type as Trait>`.
+  // Drop the hash that ends a name in Rust's legacy mangling, and reduce its escaped `<Type as Trait>` to `Type`.
   return parts
     .filter((part) => !/^(h[\da-f]{16}$|_GLOBAL__N|_\$u7b\$)/.test(part))
     .map((part) => part.replaceAll(/^_\$LT\$(\$\w+\$)*|\$.*/g, '').replaceAll('..', '::'))

@@ -1,4 +1,7 @@
-/** Answers the questions that a supervisor asks before each call that changes a node's disk (`disk-watch.c`). */
+/**
+ * Decides whether each call that changes a node's disk proceeds, fails, is shortened or halts the node. The supervisor
+ * asks before each such call (`disk-watch.c`).
+ */
 import { constants } from 'node:os';
 import type { Cancel } from '../../../core/time.ts';
 import { type CallSite, type DiskCall, type ObservedCall, diskCallKinds } from '../../../core/disk-calls.ts';
@@ -34,13 +37,15 @@ export class CallWatch {
     return this.#watchers.size === 0 && this.#onCall === undefined ? undefined : (question) => this.#answer(question);
   }
 
-  /** If several watchers intervene in a call, the first one decides, and the others do not see the call. */
+  /** Adds a watcher. Watchers see each call in the order in which they were added, until one of them intervenes. */
   watch(watcher: CallWatcher): Cancel {
     this.#watchers.add(watcher);
     return () => void this.#watchers.delete(watcher);
   }
 
-  /** Must be called for each sync request. */
+  /**
+   * Returns whether a watcher chose to fail this sync, and clears that choice. Must be called for each sync request.
+   */
   failsSync(requester: number): boolean {
     return this.#failingSyncs.delete(requester);
   }

@@ -13,7 +13,7 @@ export const markAsCopy = (path: string | Buffer): void => fs.utimesSync(path, c
 export const findStatus = (path: string | Buffer): fs.Stats | undefined =>
   fs.lstatSync(path, { throwIfNoEntry: false });
 
-/** Removes an entry of a folder, whatever modes a server has left there. `name` has its bytes decoded as Latin-1. */
+/** Removes an entry of a folder, regardless of the permissions that a server has set. `name` is decoded as Latin-1. */
 export function removeEntry(folder: string, name: string): void {
   if (findStatus(realPath(folder, name)) === undefined) return;
   unlockDirectories(folder, name);

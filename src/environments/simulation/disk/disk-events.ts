@@ -19,7 +19,10 @@ export interface Write {
   readonly offset: number;
   readonly length: number;
   readonly digest: number;
-  /** The maximum age of a write through a shared mapping. The supervisor detects such writes only afterwards. */
+  /**
+   * For a write through a shared mapping, an upper bound on how long ago it happened. The supervisor detects such
+   * writes only afterwards.
+   */
   readonly age?: Duration;
   /** Set for a write with O_DIRECT, which bypasses the page cache but not the cache of the device. */
   readonly isDirect?: true;
@@ -73,7 +76,7 @@ export type FileEvent = { readonly inode: bigint } & (
 );
 
 /**
- * A write or sync for which a thread or an asynchronous request of the server waits until the harness answers. A sync
+ * A request to write or sync. The server's thread or asynchronous I/O request waits until the harness answers. A sync
  * with inode 0 covers all files.
  */
 export interface DiskRequest {
@@ -84,7 +87,10 @@ export interface DiskRequest {
   readonly descriptor: number;
 }
 
-/** The server has synced a file in its own `/tmp` or `/dev/shm`, or has synced or written one in its image's root. */
+/**
+ * The server has used a file outside its simulated disk. Syncs are reported for its own `/tmp` and `/dev/shm`, and both
+ * syncs and writes for its image's root file system.
+ */
 export interface OutsideUse {
   readonly kind: 'outside';
   readonly isSync: boolean;

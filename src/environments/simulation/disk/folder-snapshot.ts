@@ -92,8 +92,8 @@ function readChunks(path: Buffer, isSparse: boolean): Chunks {
 
 /**
  * Replaces the contents of the folder with the snapshot. For each entry that has a `status`, calls `onStatus` with the
- * real inode number of the restored entry. The unchanged files of a mount's copy stay in place, because there may be
- * tens of thousands of them.
+ * real inode number of the restored entry. Files that were copied from a mount and are unchanged are not rewritten,
+ * because there may be tens of thousands of them.
  */
 export function restoreSnapshot(
   snapshot: FolderSnapshot,

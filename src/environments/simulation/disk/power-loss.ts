@@ -32,7 +32,7 @@ interface PowerLoss extends Pick<DataLoss, 'bytes' | 'metadataChanges' | 'tornWr
 
 export type NodePowerLoss = PowerLoss & {
   readonly node: string;
-  /** The evidence of the blocks that were lost because of a failed sync. */
+  /** Describes the blocks that were lost because of a failed sync. Null if there were none. */
   readonly dropped: string | null;
 };
 
@@ -43,7 +43,7 @@ const maxNamedFiles = 3;
  * Selects the unsynced changes that a power loss undoes.
  *
  * - `all`: every change.
- * - `data`: the journal is committed, and every write that need not precede one of its entries is lost.
+ * - `data`: the journal is committed, and all writes are lost except those that the commit makes durable.
  * - `tear`: the journal is committed, and the last write of each file is torn or lost.
  * - `random`: a random selection.
  */
@@ -154,7 +154,7 @@ function findUnits(descriptor: number, writes: readonly Write[]): UnitAt {
   return (offset) => (hasData.has(roundDown(offset, blockBytes)) ? sectorBytes : blockBytes);
 }
 
-/** Returns the contents of a block before its latest writes, up to the present end of the file. */
+/** Returns the contents that a block had before `writes`. The result is cut off at the current end of the file. */
 function readOldBlock(descriptor: number, start: number, writes: readonly Write[]): Buffer {
   const block = Buffer.alloc(blockBytes);
   const length = readSync(descriptor, block, 0, blockBytes, start);
@@ -165,7 +165,10 @@ function readOldBlock(descriptor: number, start: number, writes: readonly Write[
   return block.subarray(0, length);
 }
 
-/** Restores the blocks that failed syncs have left only in the page cache. Returns the evidence for each file. */
+/**
+ * Simulates dropping the page cache: blocks that a failed sync left unwritten revert to their old contents. Returns a
+ * description of each file's loss.
+ */
 export function dropCache(folder: string, changes: UnsyncedChanges): readonly string[] {
   return [...listFiles(folder)].flatMap(([inode, path]) => {
     const blocks = changes.files.get(inode)?.failedSync?.blocks;
@@ -312,7 +315,10 @@ export function listFiles(
   return found;
 }
 
-/** Lets the owner list and change all directories, as a server in an image can whatever their permissions. */
+/**
+ * Gives the owner full access to all directories. A server in an image can bypass permissions, so it may have used
+ * directories that harness could not otherwise list or change.
+ */
 export function unlockDirectories(folder: string, path = '.'): void {
   const real = realPath(folder, path);
   const status = lstatSync(real);
@@ -336,7 +342,7 @@ function restoreContents(descriptor: number, { oldSize, destroyed }: Resize | Re
   for (const { offset, bytes } of destroyed) writeSync(descriptor, bytes, 0, bytes.length, offset);
 }
 
-/** Undoes the part of a file's last write that starts at `offset`. Returns the number of lost bytes. */
+/** Undoes a file's last write from the file offset `offset` onward. Returns the number of lost bytes. */
 function undoFrom(descriptor: number, write: Write, offset: number): number {
   const [start, end] = [Math.max(offset, write.offset), write.offset + write.length];
   if (start < write.oldSize) restoreRange(descriptor, write, start, Math.min(end, write.oldSize));

@@ -43,7 +43,10 @@ export class ScratchFolder {
     this.#lastTasks.push(task);
   }
 
-  /** Removes the folder. If the run has a `directory`, the files of the nodes are copied there first, unless `isSkipped`. */
+  /**
+   * Removes the folder. If `directory` is given, first copies the nodes' files there, except those that `isSkipped`
+   * matches.
+   */
   remove(
     directory: string | null = null,
     nodes: readonly (readonly [node: string, folder: string])[] = [],
@@ -60,7 +63,7 @@ export class ScratchFolder {
     }
   }
 
-  /** Repeats the task if a server has left files that only root may read or remove. */
+  /** Runs the task. If it fails, grants access to all files and retries, because a server may have restricted them. */
   #withAccess(task: () => void): void {
     try {
       task();
@@ -71,7 +74,10 @@ export class ScratchFolder {
   }
 }
 
-/** A hard link avoids copying large preallocated files, such as write-ahead logs. It fails across file systems. */
+/**
+ * Hard-links the file, to avoid copying large preallocated files such as write-ahead logs. Copies it if linking fails,
+ * as it does across file systems.
+ */
 function linkOrCopy(from: string, to: string): void {
   try {
     accessSync(from, constants.R_OK);

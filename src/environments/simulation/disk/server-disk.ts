@@ -36,7 +36,7 @@ export interface ServerDiskOptions {
   readonly node: string;
   /** The real path of the folder. */
   readonly folder: string;
-  /** Lists the paths of the volumes, if the folder holds those of an image. */
+  /** Lists the paths of the image's volumes. Set only if the folder holds such volumes. */
   readonly volumes?: (() => readonly string[]) | undefined;
   /** Whether a file outside the disk is in a volume that other services mount too. */
   readonly isShared?: ((path: string) => boolean) | undefined;
@@ -79,7 +79,7 @@ interface DiskUse {
   hadFault: boolean;
   wasWritten: boolean;
   wasSynced: boolean;
-  /** A file outside the disk that the server has synced or, if it has synced none, written. */
+  /** The last file that the server synced outside the disk. If there is none, the first file that it wrote there. */
   outsidePath: string | null;
   /** A file in a shared volume that the server has written or synced. */
   sharedPath: string | null;
@@ -152,7 +152,8 @@ export class ServerDisk {
   attach(): readonly RequestEvent[] {
     this.#assertDown('starting an incarnation');
     this.#incarnation = 'launched';
-    // Exiting is the accepted reaction to a failed sync, so a new incarnation must not build on unwritten blocks.
+    // Drop the blocks that a failed sync left unwritten. Exiting is the correct reaction to a failed sync, so the new
+    // incarnation must not read those blocks from the cache and mistake them for durable data.
     this.#dropCache();
     this.#hasFailed = false;
     this.#isServing = false;
@@ -248,8 +249,8 @@ export class ServerDisk {
   }
 
   /**
-   * Discards the blocks that failed syncs left unwritten. A server whose call has failed must be down. Returns the
-   * evidence of all such losses since the last call.
+   * Discards the blocks that failed syncs left unwritten. If any of the server's disk calls has failed, the server must
+   * be down. Returns a description of the blocks lost since this method was last called, or null.
    */
   dropCache(): string | null {
     this.#dropCache();
@@ -368,7 +369,8 @@ export class ServerDisk {
       if (call === 'write') return send(this.#grantWrites(thread, 0));
       const hasFailed = isFailing || mustFail;
       send(answer(thread, `${hasFailed ? EIO : 0}`));
-      // A failed sync cannot lose the writes that the kernel has already written back.
+      // First make old writes durable. The kernel would already have written them back, so a failed sync cannot lose
+      // them.
       if (hasFailed) this.#changes.age(this.#options.timeline.now());
       finishSync?.(hasFailed);
       if (hasFailed) this.#reportFailure(call);
@@ -414,6 +416,6 @@ const answer = (thread: number, data: string): RequestEvent => ({ kind: eventKin
 /** The disks of servers or node programs. */
 export interface NodeDisks {
   disk(node: NodeId): ServerDisk;
-  /** Must be called before the kill of a power loss. */
+  /** Must be called before a node is killed to simulate a power loss. */
   powerOff?(node: NodeId): void;
 }

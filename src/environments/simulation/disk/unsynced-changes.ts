@@ -47,9 +47,12 @@ export interface TrackedFile {
   writes: (Stamp & { readonly change: Write })[];
   /** Whether the file has a mapping whose writes are not reported. */
   isUntracked: boolean;
-  /** Whether the file has had a writable mapping, through which a block can become dirty without a change. */
+  /** Whether the file has ever had a writable mapping. A mapping can dirty a block without any reported change. */
   wasMapped: boolean;
-  /** The blocks that failed syncs through one descriptor have not written, each with the writes that it would lose. */
+  /**
+   * The descriptor on which a sync failed, and the blocks left unwritten. Each block's offset maps to the writes that
+   * are lost when the page cache is dropped.
+   */
   failedSync: { readonly descriptor: number; readonly blocks: Map<number, Write[]> } | null;
   /** Whether the file has been truncated to length 0 since it was last closed. */
   wasEmptied: boolean;
@@ -150,7 +153,8 @@ export class UnsyncedChanges {
       if (hasFailed && (inode === 0n || descriptor === 0 || !canDropBlocks(files[0]))) return;
       this.#commitWhile((entry) => entry.position <= position);
       for (const file of files.filter((one) => one !== undefined)) {
-        // Linux also reports the error to other open descriptors, so a success there means that the blocks were written.
+        // Forget an earlier failed sync if this sync uses another descriptor. Linux would report the error to that
+        // descriptor too, so a server may take a success there as proof that the blocks were written.
         if (file.failedSync?.descriptor !== descriptor) file.failedSync = null;
         if (hasFailed) this.#markClean(file, position, descriptor);
         else this.#writeBack(file, position);
@@ -232,7 +236,7 @@ export class UnsyncedChanges {
       this.#redirty({ ...change, inode: file.inode });
   }
 
-  /** Forgets the blocks of a failed sync that an event may have made dirty again. */
+  /** Removes the blocks that the event may have dirtied from `failedSync`, because the next sync will write them. */
   #redirty(event: FileEvent): void {
     const blocks = this.files.get(event.inode)?.failedSync?.blocks;
     if (blocks === undefined) return;

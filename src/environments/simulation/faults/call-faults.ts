@@ -89,7 +89,8 @@ export class CallFaults {
       const text = [...armed.evidence.values(), ...silence].join('; ');
       const calls = Array.from(armed.evidence.keys(), (node) => ({ kind: 'affected-call', node }) as const);
       if (calls.length > 0) return done(success(text, [...calls, ...armed.losses]));
-      // Like a full disk, a fault without a site is in effect for whichever call comes next.
+      // No call was affected. A fault without a site still counts as confirmed, because it stays armed for the next
+      // call, like a full disk.
       done(hasSite ? failure(text) : success(`the fault is set, but ${text}`));
     };
     if (early !== undefined) return report();
@@ -136,7 +137,8 @@ export class CallFaults {
           armed.evidence.set(node, evidence);
           this.#onError(armed.id, node);
         }
-        // Defer the rest, because this is the middle of the node's step.
+        // This callback runs in the middle of the node's step, so crash the node and confirm the fault in a separate
+        // event.
         timeline.after(nanoseconds(0), () => {
           if (isCrashEffect(effect)) armed.evidence.set(node, this.#crash(armed, node, effect, evidence));
           armed.onFired();
@@ -155,7 +157,8 @@ export class CallFaults {
     if (effect !== 'kill') this.#disks.powerOff?.(node);
     this.#nodes.kill(id, node);
     const loss = effect === 'kill' ? null : this.#disks.disk(node).losePower(effect === 'power' ? 'all' : 'data');
-    // Restart the node now if no healing will: the fault hit the first start, or was healed during the call.
+    // Healing normally restarts the node. Restart it here instead if the fault is not active, because it hit the node's
+    // first start or was healed during the call.
     if (!this.#armed.has(id)) this.#nodes.release(id, [node], () => {});
     const own = when.replace(`${node}'s`, 'its');
     if (loss === null) return `${node} was killed ${own}`;

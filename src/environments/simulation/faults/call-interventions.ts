@@ -30,9 +30,9 @@ function describe(node: string, { site, path, target, start, end }: DiskCall, in
 }
 
 /**
- * Returns the watcher for a fault at one call. A fault without a site takes the next call once `isOverdue` returns
- * true, because the node may have fewer sites than the fault waits for.
- * For a crash, the evidence starts with `right after`.
+ * Returns the watcher for a fault at one disk call. A fault without a `site` waits for the nth distinct call site,
+ * where n is `occurrence`. The node may have fewer sites, so once `isOverdue` returns true, the fault hits the next
+ * call that it can affect. For a crash, the evidence starts with `right after`.
  */
 export function interveneAtCall(
   node: string,

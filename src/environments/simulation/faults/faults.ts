@@ -50,9 +50,7 @@ export const simulatedFaultKinds: ReadonlySet<FaultKind> = new Set([
   'membership',
 ]);
 
-/**
- * A node's disk counts as idle if its last write is more than this much older than the last write of some other node.
- */
+/** A node's disk counts as idle if its last write lags behind another node's by more than this. */
 const maxWriteLag = milliseconds(500);
 
 const refuse = (_id: FaultId, _fault: Fault, done: Done<string>): void => done(failure('only stores have this fault'));

@@ -58,8 +58,8 @@ export class LinkFaults implements FaultHandler<Partition> {
   }
 
   /**
-   * Reports whether no active fault affects the link. Cuts are looked up in the requested partitions and not in the
-   * network, because the check must verify the network's state.
+   * Whether no active fault affects the link. This consults the requested partitions instead of the network's own cuts,
+   * because those cuts are what the probes verify.
    */
   #shouldDeliver([from, to]: Link): boolean {
     if (this.#parts.network.hasFault(from, to)) return false;

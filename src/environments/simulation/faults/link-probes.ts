@@ -92,12 +92,15 @@ export class LinkProbes {
 export const maxArrivalTime = ({ network }: SimulatedParts): Duration =>
   (network.longestDelay + milliseconds(10)) as Duration;
 
-/** This limit must stay below the 25 s that a schedule allows for healing a fault. */
+/**
+ * The most that delays on other links may add to `faultFreeArrivalTime`. It must stay below the 25 s that a schedule
+ * allows for healing a fault.
+ */
 const maxWaitForOtherLinks = seconds(20);
 
 /**
- * Returns how long to wait for probes on links without a packet fault. Delays on other links cannot affect these
- * probes. They still extend the wait, up to a limit, so that recorded runs keep their timing.
+ * Returns how long to wait for probes on links without a packet fault. The wait includes the delays on other links, up
+ * to a limit. Those delays cannot affect the probes, but omitting them would change the timing of recorded runs.
  */
 export const faultFreeArrivalTime = (parts: SimulatedParts): Duration =>
   Math.min(maxArrivalTime(parts), parts.network.profile.slowest + maxWaitForOtherLinks) as Duration;

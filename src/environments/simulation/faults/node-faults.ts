@@ -114,8 +114,8 @@ export class NodeFaults implements FaultHandler<NodeFault> {
   }
 
   /**
-   * Returns the evidence text for `confirmResponding`. The text omits "responding" for a server, because a server may
-   * still be recovering and so gets no request.
+   * Returns the evidence text for `confirmResponding`. For a server, it omits "responding": the server may still be
+   * recovering, so the check sends it no request.
    */
   #describeRunning(action: string): string {
     return this.#parts.servers === undefined ? `${action} and responding` : action;
@@ -192,7 +192,7 @@ export class NodeFaults implements FaultHandler<NodeFault> {
     const expected = ids.filter(free);
     if (expected.length === 0) return done({ ok: true, value: `${ids.join(', ')} still affected by another fault` });
     this.#inspectAll(expected, (responded) => {
-      // A server that exits at its start is judged at the end of the run.
+      // Do not require a response from a server that exits while restarting. It is judged at the end of the run.
       const exiting =
         this.#parts.servers?.recoveries.unstartedNodes().flatMap(({ node, exits }) => (exits > 0 ? node : [])) ?? [];
       const silent = expected.filter((id) => ![...responded, ...exiting, ...this.#corrupted].includes(id) && free(id));

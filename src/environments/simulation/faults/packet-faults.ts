@@ -23,7 +23,7 @@ import type { FaultHandler, SimulatedParts } from './parts.ts';
 type PacketFault = Extract<Fault, { kind: 'packets' }> & {
   readonly weather: { readonly type: Exclude<PacketInterference['type'], 'message'> };
 };
-/** Frames have no length in the simulation, so bandwidth cannot be limited. */
+/** The packet faults that apply to whole links. `rate` is excluded, because simulated frames have no length. */
 type SimulatedInterference = Exclude<PacketInterference, { type: 'rate' | 'message' }>;
 
 /** A statistical test that distinguishes a fault from the normal behavior of the network. */

@@ -5,7 +5,10 @@ import type { NodeFaults } from './node-faults.ts';
 import type { SimulatedParts } from './parts.ts';
 import type { Servers } from '../server/servers.ts';
 
-/** The fault id that keeps a removed node down. No real fault has it, because a removal can outlast its fault. */
+/**
+ * The fault id that keeps a removed node down. It is a reserved id, because the node may have to stay down after the
+ * fault that removed it has healed.
+ */
 const removal = -1;
 
 export function createServerMembership(parts: SimulatedParts, servers: Servers, faults: NodeFaults): StoreMembership {

@@ -36,7 +36,7 @@ export class ServerFaults {
     machine.terminate(() => finishAfter(seconds(0), true));
   }
 
-  /** Must be called before the kill of a power loss, so that the node's connections are left half-open. */
+  /** Must be called before a node is killed to simulate a power loss, so that its connections are left half-open. */
   powerOff(node: NodeId): void {
     this.#parts.streams.powerOff(this.#parts.server(node).host);
   }

@@ -18,8 +18,8 @@ import { listBinaries, scriptName, toProgramLaunch } from './server-command.ts';
 import type { ServerParts } from './server-parts.ts';
 
 /**
- * The choices for how often an incarnation's threads are preempted. A value of n means at one in n system calls, and 0
- * means never.
+ * The preemption periods from which each incarnation picks one. With a period of n, a thread is preempted at one in n
+ * system calls. 0 disables preemption.
  */
 const preemptionPeriods = [0, 0, 200, 20];
 

@@ -1,4 +1,4 @@
-/** The state that the launch, start, recovery and faults of a store's servers share. */
+/** The state shared by the modules that launch, start and recover a store's servers, and inject their faults. */
 import type { Observation } from '../../../core/observations.ts';
 import type { NodeId } from '../../../core/ids.ts';
 import type { Inspection } from '../../../core/inspection.ts';
@@ -52,7 +52,7 @@ export interface ServersOptions {
 
 export interface Server {
   readonly host: StreamHost;
-  /** Undefined if the node runs this machine's programs. */
+  /** Undefined if the node runs a program installed on the host instead of an image. */
   readonly container: Container | undefined;
   readonly folder: string;
   readonly disk: ServerDisk;
@@ -74,7 +74,10 @@ export interface Server {
   failure: StartFailure | null;
   /** Whether the node will restart after its last exit or kill. */
   isRestarted: boolean;
-  /** Set from a crash or a disk error until the node is ready again. `isReached` means that a client sent it data. */
+  /**
+   * Non-null while the node recovers from a crash or a disk error, until it is ready again. `isReached` is whether a
+   * client has sent the node data in that time.
+   */
   recovery: { exits: number; isReached: boolean } | null;
 }
 

@@ -37,14 +37,18 @@ export async function startServer(parts: ServerParts, launcher: ServerLauncher, 
       notes: diagnose(parts, node),
     },
   );
-  // A server that does not even listen may hang because of the simulation, so do not guess at another cause.
+  // If the server is running but listens on no port, the simulation itself may have made it hang. Report the plain
+  // error in that case, without suggesting a cause.
   const mayHang = server.exit === null && parts.streams.listeners(server.host).length === 0;
   const address = { kind: 'tcp', host: server.host.address, port: portsOf(system, node).clients } as const;
   const message = mayHang ? error.message : explainStartFailure(error.failure, address, system, true);
   throw new StartupError(message, { cause: error });
 }
 
-/** Extends the error of a failed setup with a node's exit or, if none exited, the state of the node it called. */
+/**
+ * Adds details to the error of a failed setup. They describe a node's exit or, if no node exited, the state of the node
+ * that the setup called.
+ */
 export function explainFailedSetup(parts: ServerParts, error: unknown): unknown {
   if (!(error instanceof SetupError)) return error;
   const exit = [...parts.servers.values()].find((server) => server.exit !== null && !server.isRestarted)?.exit;
