@@ -16,8 +16,8 @@ const read = (path: string): string => readFileSync(join(root, path), 'utf8');
 
 describe('the repository', () => {
   it('has exactly the layers that ARCHITECTURE.md lists', () => {
-    const layers = [...read('ARCHITECTURE.md').matchAll(/^\| (`.*?) +\|/gm)].flatMap(([, cell = '']) =>
-      cell.replaceAll('`', '').split(', '),
+    const layers = [...read('ARCHITECTURE.md').matchAll(/^\| \d +\| (.*?)\|/gm)].flatMap(
+      ([, cell = '']) => cell.match(/(?<=`)[\w/-]+(?=`)/g) ?? [],
     );
     expect(layers).toContain('src/protocol/');
     expect(layers.filter((layer) => !isFolder(layer))).toEqual([]);
