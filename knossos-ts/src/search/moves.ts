@@ -157,17 +157,20 @@ export class Moves {
     const penalty =
       this.#isFree(from, returning) && this.shared.states.isProbablyReadOnly(returning) ? penalties.read * span : 0;
     if (slotOf[via] !== -1) return penalty;
-    // With lookahead, penalize only the first of consecutive moves from one class, because explaining an empty queue
-    // may take many indeterminate dequeues. Data types without lookahead, such as counters, are decided sooner if every
-    // move is penalized.
+    // Explaining an empty queue may take many indeterminate dequeues in a row, so a move that repeats the previous
+    // one adds no indeterminate or age penalty. This applies only to data types with lookahead. For the others, such
+    // as counters, the search is faster if every move is penalized.
     if (lookahead !== undefined && this.configurations.get(from, viaAt) === via) return penalty;
     const age = (callsBefore[this.configurations.get(from, eventAt) + 1] as number) - via;
     return penalty + Math.floor(span * (penalties.indeterminate + penalties.age * (32 - Math.clz32(age / span))));
   }
 
   /**
-   * Makes a move, which must be `skip` for a free operation, or an available operation. Returns the new configuration,
-   * the negation of a configuration that dominates it, or 0 if the move is illegal or pruned.
+   * Applies the move `via` to the configuration `from`. `via` must be an available operation or `skip`. It may be
+   * `skip` only if the operation that returns next is free. Returns:
+   * - the new configuration;
+   * - `-c`, if an existing configuration `c` dominates the new one;
+   * - 0, if the move is illegal or pruned.
    */
   make(from: number, via: number): number {
     const { configurations } = this;

@@ -25,7 +25,10 @@ export class States {
   readonly #shift: number;
   /** The state that each operation produces, plus 1, for data types whose mutators overwrite the state. */
   #left: Int32Array | undefined;
-  /** For each function, the number of state changes left before testing for no-ops stops. */
+  /**
+   * Each function's remaining budget for no-op tests. A test that finds a state change costs 1, and a test that finds a
+   * no-op adds to the budget. At 0, only a sample of the function's operations is tested.
+   */
   readonly #tests = new Map<string, number>();
   /** For each operation, whether it is tested for being a no-op. */
   readonly #tested: Uint8Array;

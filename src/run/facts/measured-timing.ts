@@ -1,4 +1,4 @@
-/** Reads from a history what the run has measured of a store's speed. */
+/** Extracts a store's measured timing from the history of a run. */
 import { traitsOf } from '../../core/environment-traits.ts';
 import { type Duration, inSeconds } from '../../core/time.ts';
 import type { Timing } from '../../protocol/store-timing.ts';

@@ -18,9 +18,11 @@ export interface Restart {
 }
 
 /**
- * The maximum time from a restart to a failure that is attributed to it, in nanoseconds. It depends on when the node
- * last served a call or reported a role: since the restart (`running`), before the restart (`silent`), or never
- * (`unobserved`).
+ * How long after a restart a failure is still attributed to that restart, in nanoseconds. The limit depends on when the
+ * node last served a call or reported a role:
+ * - `running`: after the restart.
+ * - `silent`: before the restart.
+ * - `unobserved`: never.
  */
 const maxDelay = { running: 2e9, silent: 60e9, unobserved: 5e9 };
 

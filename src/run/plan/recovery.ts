@@ -97,8 +97,8 @@ export function settlesWithin(test: Test, cluster: Pick<Cluster, 'virtualTime'>)
 export type ServingRequirement = 'healed' | 'members' | null;
 
 /**
- * While a membership fault is unhealed, a claimed recovery time is enforced only if it is at most this long. This is
- * half of the time for which the harness retries a request to add a node back.
+ * The longest claimed recovery time that is still enforced while a membership fault is unhealed. The harness keeps
+ * trying to add a node back for twice this long.
  */
 const maxMembershipRecovery = seconds(10);
 

@@ -32,7 +32,7 @@ export interface Absence {
 export class RegisterLog {
   /** The number of operations. */
   size = 0;
-  /** The index of operation 0 in the columns. */
+  /** The index in `GroupedColumns` at which this register's operations start. */
   from = 0;
   /** The number of values. */
   values = 0;

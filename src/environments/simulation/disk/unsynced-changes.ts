@@ -65,7 +65,10 @@ export interface JournalEntry extends Stamp {
   readonly file: TrackedFile;
   /** Whether committing this journal entry also makes the file's earlier writes durable. */
   readonly followsWrites: boolean;
-  /** For each file whose status changed between this journal entry and the next, the status before that change. */
+  /**
+   * The file statuses to restore if a power loss undoes this entry. While this entry is the newest, each file's status
+   * is saved here before it first changes.
+   */
   readonly oldStatuses: Map<TrackedFile, Buffer | null>;
 }
 

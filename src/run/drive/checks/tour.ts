@@ -90,8 +90,9 @@ export class Tour {
     if (system.kind !== 'store' || plan.recoveryTime === undefined || plan.nodes.length < 3) return null;
     const isDeclared = system.anyMajorityServes === true;
     const ending = options.script?.ending;
-    // Without `anyMajorityServes`, a failed tour produces only a note. Skip it to save CPU time if the leader never
-    // changed, or if the run has short faults, as in a search, and did not request a liveness phase.
+    // Without `anyMajorityServes`, a failed tour produces only a note. To save CPU time, run it only if both hold:
+    // - The run requested a liveness phase, or does not use short faults (a search uses them).
+    // - The leader changed at least once.
     const isWorthwhile = (): boolean =>
       (plan.liveness || paceIn(plan) === undefined) && (countLeaderChanges(marksOf(options.events)) ?? 0) > 0;
     const isWanted =

@@ -320,8 +320,8 @@ function countObservedWrites(operations: readonly Operation[]): number {
   let observed = 0;
   for (const operation of operations) {
     const effects = effectsOf(operation);
-    // Skip register updates. The value that a cas found does not show that reads work, and null may be the initial
-    // value.
+    // Skip register updates: a cas observes a value, but that does not show that reads work.
+    // The check below also ignores reads of null, which may be the initial value rather than a write.
     if (effects.target === 'register') continue;
     const isObserved = effects.elementsRead.some(
       ({ key, value }) =>
@@ -509,9 +509,9 @@ export function tallyFinalReads({
 }
 
 /**
- * Returns a starved final read, if there is one. A failed read is starved if, for `recoveryTime`, its node has been
- * serving other reads while no node has served its key. The node cannot simply be a follower, because a follower
- * refuses all reads.
+ * Returns a starved final read, if there is one. A failed read is starved if both have held for `recoveryTime`:
+ * - No node has served the read's key.
+ * - The read's node has been serving other reads. This rules out a follower that simply refuses all reads.
  */
 function findStarvedRead({ operations, finalFrom, clients }: FinalReadsInput): Operation | undefined {
   const servingSince = new Map<string, number>();

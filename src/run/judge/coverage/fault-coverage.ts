@@ -170,7 +170,10 @@ function servedDuringFaults(input: FaultCoverageInput): Coverage {
   );
 }
 
-/** Returns a remark if no operation succeeded during any fault, but the coverage check did not require it. */
+/**
+ * Returns a remark if no operation succeeded during any fault. Omits the remark if the coverage check already reports
+ * the problem.
+ */
 export function unservedRemarks(input: FaultCoverageInput): readonly Statement[] {
   const hadFault = input.faults.some((fault) => fault.proof.held && !isAdminCall(fault));
   // Add no remark if a fault hit a single disk call or message, because such a fault is meant to test only recovery.

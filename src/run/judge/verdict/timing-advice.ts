@@ -56,9 +56,9 @@ export function adviseMoreTime(outcome: Verdict, run: Inconclusive): Verdict {
 }
 
 /**
- * Whether a node that was not serving at the end of the run would also stay down in a rerun with `plan`. True if the
- * node has already had more time since its own last fault than `plan` allows, or if its log keeps repeating an error,
- * as in a crash loop inside a container.
+ * Whether a node that failed to recover would also stay down in a rerun with `plan`. True in either case:
+ * - The time since the node's last fault ended already exceeds the recovery deadline of `plan`.
+ * - The node's log keeps repeating an error, as in a crash loop inside a container.
  */
 function staysDown({ reasons }: Verdict, { timing = {} }: RunPlan, marks: readonly MarkEvent[]): boolean {
   const { nodes = [], log } = reasons.find((reason) => reason.kind === 'unserving-nodes') ?? {};
