@@ -21,7 +21,7 @@ export { describeChanges } from './rows/describe-changes.ts';
 export { listGaps } from './rows/gaps.ts';
 export { withoutCommands } from './rows/github/commands.ts';
 export { rowReporters } from './rows/index.ts';
-export { outcomeLabels, summarizeRun, summarizeShrunkRun } from './rows/summary.ts';
+export { outcomeLabels, summarizeRun, withKnownRow, summarizeShrunkRun } from './rows/summary.ts';
 export { buildListing } from './site/listing.ts';
 export { indexPage } from './site/page.ts';
 export type { Running } from './site/running-test.ts';

@@ -1,6 +1,7 @@
 /** Formats a run for a plain log: one line if it passed, and up to seven lines otherwise. */
 import { printable } from 'knossos-ts';
 import { formatCount, pluralize } from '../../src/core/format.ts';
+import { isTolerating } from '../../src/report/known-failures.ts';
 import type { RunSummary } from '../../src/report/run-summary.ts';
 import { formatRunSize } from '../shrinkage.ts';
 import { clip, formatVersion } from '../wording.ts';
@@ -9,7 +10,9 @@ const marks: { readonly [code in RunSummary['exitCode']]: string } = { 0: '✓',
 
 const firstLine = (text: string, limit = 400): string => clip(printable(text.split('\n', 1)[0] ?? ''), limit);
 
-export const statusMark = ({ exitCode }: Pick<RunSummary, 'exitCode'>): string => marks[exitCode];
+/** `~` marks a failure that does not fail the command, because the user knows of it. */
+export const statusMark = (row: Pick<RunSummary, 'exitCode' | 'known' | 'entry'>): string =>
+  isTolerating(row) || row.entry?.stillFails === true ? '~' : marks[row.exitCode];
 
 type Named = Pick<RunSummary, 'exitCode' | 'title' | 'brief'>;
 

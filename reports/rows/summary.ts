@@ -3,6 +3,7 @@ import { traitsOf } from '../../src/core/environment-traits.ts';
 import { formatDuration, formatTime } from '../../src/core/time-format.ts';
 import { computeFigures } from '../../src/report/figures.ts';
 import { type Evidence, type Incident, type RoleChange, rolesByGroup, nameRole } from '../../src/report/incident.ts';
+import { nameEntries } from '../../src/report/known-failures.ts';
 import { modelNoun } from '../../src/report/labels.ts';
 import type { PlanIdentity, RunOutcome, RunReport } from '../../src/report/run-report.ts';
 import type { RunSummary, ShrunkSummary } from '../../src/report/run-summary.ts';
@@ -41,12 +42,25 @@ export function summarizeRun(run: RunReport, folder: string | null = run.name): 
     brief: first === undefined ? labelOutcome(run) : labelIncident(first),
     sentence: sentence && serviceNamer(run)(sentence),
     ...(first?.cause === undefined ? {} : { cause: first.cause }),
+    ...(run.symptoms && { symptoms: run.symptoms }),
     failures: first === undefined ? 0 : incidents.reduce((sum, { keyCount }) => sum + Math.max(1, keyCount), 0),
     during: first === undefined ? null : describeCircumstances(first, run),
     folder,
     holds: run.consistency?.holds ?? run.models.flatMap(({ model, valid }) => (valid === true ? [model] : [])),
     figures: computeFigures(run),
   };
+}
+
+/** Adds the failures that are like known ones to a row. If there are no other failures, `outcome` decides the row. */
+export function withKnownRow(row: RunSummary, { kind, exitCode, headline, known }: RunOutcome): RunSummary {
+  if (known === undefined) return row;
+  if (known.hasOthers) return { ...row, known };
+  const names = nameEntries(known.entries.filter(({ isTolerated }) => exitCode !== 1 || !isTolerated));
+  const brief = exitCode === 2 ? outcomeLabels[kind] : `failed like ${names}${exitCode === 0 ? ' (tolerated)' : ''}`;
+  const failures =
+    exitCode === 1 ? { failures: 1 } : { failures: 0, symptoms: undefined, seeds: { ...row.seeds, failed: 0 } };
+  const sentence = row.exitCode === 2 && exitCode === 2 && known.total > 1 ? row.sentence : headline;
+  return { ...row, ...failures, kind, exitCode, brief, sentence, during: null, holds: [], known };
 }
 
 /** Summarizes a shrunk run. Returns undefined if the run was not produced by shrinking, or did not fail. */

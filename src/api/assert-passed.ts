@@ -6,6 +6,7 @@ const maxIncidents = 3;
 
 /**
  * Throws unless the verdict is `passed`. An undecided result throws too, because it shows nothing about the system.
+ * Tolerated failures do not throw.
  * The message has the incidents, their cause, the report and the commands that reproduce the result.
  */
 export function assertPassed(result: Result): void {

@@ -39,7 +39,7 @@ export async function sweep<Kind extends SweepKind>(
   return await call({ command: `sweep ${kind}`, entry: sweep }, options);
 }
 
-/** Repeats the script file or run folder at `path`, as `harness replay` does. */
+/** Repeats the script file, the run folder, or all entries of the folder of failures at `path`, as `harness replay` does. */
 export function replay(path: Path, options: ReplayOptions = {}): Promise<Result> {
   return call({ command: 'replay', entry: replay, path }, options);
 }

@@ -60,5 +60,5 @@ export type TestOptions = RunCall & Inputs<Test>;
 export type ExploreOptions = RunCall & Inputs<Explore & FormerSweepOptions>;
 export type DiskSweepOptions = RunCall & Inputs<DiskSweep>;
 export type NetworkSweepOptions = CallOptions & Inputs<Omit<StoreSelection, 'system'> & OutputOptions & NetworkSweep>;
-export type ReplayOptions = SavedRunCall & Inputs<FileOptions & StoreOption & Replay>;
+export type ReplayOptions = SavedRunCall & Inputs<FileOptions & StoreOption & OutputOptions & Replay>;
 export type CheckOptions = SavedRunCall & Inputs<Pick<FileOptions, 'config'> & StoreOption & HistoryOptions>;

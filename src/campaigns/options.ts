@@ -55,6 +55,8 @@ export type RunOptions = StoreOption &
      * status that breaks a rule, such as a term that goes back.
      */
     failOn: readonly FailOn[];
+    /** The folder of known failures. Each failure is compared with its open entries. */
+    failures: Path;
     /** The faults to inject, such as `['partition:ring', 'kill']` or `['all']`. */
     nemesis: NemesisList;
     /** The average length of a fault, and of the pause between faults. */

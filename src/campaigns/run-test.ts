@@ -15,7 +15,9 @@ import { run } from '../run/run.ts';
 import type { RunSettings } from '../run/settings.ts';
 import type { ChosenEnvironment } from './environments.ts';
 import { type Observer, noteLogs } from './events.ts';
+import { writeFailureFile } from './failure-file.ts';
 import { programName, harnessVersion } from './installation.ts';
+import type { Comparison } from './known-verdict.ts';
 import { defaultResultsFolder } from './options.ts';
 import { StatusFile } from './running-tests.ts';
 import { tuneCompiler } from './shortcuts.ts';
@@ -27,6 +29,8 @@ export interface Setup extends Pick<RunSettings, 'onProgramLine' | 'keepData' | 
   readonly catalogue: Catalogue;
   readonly store: string;
   readonly observer: Observer;
+  /** Compares failures with the folder of failures. */
+  readonly comparison?: Comparison | undefined;
   /** For tests: replaces the simulation in a sweep's unsaved runs, so that no supervisor is needed. */
   readonly standIn?: Environment | undefined;
 }
@@ -72,7 +76,12 @@ export async function runTest(
     status.show(progress);
     onProgress(progress);
   };
-  return await run({ ...settings, onProgress: show }).catch((error: unknown) => noteLogs(setup.observer, error));
+  const finished = await run({ ...settings, onProgress: show }).catch((error: unknown) =>
+    noteLogs(setup.observer, error),
+  );
+  const [{ symptoms }, tested] = [finished.report, setup.comparison?.tested];
+  if (symptoms !== undefined && tested !== undefined) writeFailureFile(finished.folder, { tested, symptoms });
+  return finished;
 }
 
 const buildRunSettings = (setup: Setup, test: Test, signal: AbortSignal): RunSettings => ({

@@ -1,6 +1,7 @@
 /** The part of a run's report that a campaign keeps. It is plain data because it is sent between threads. */
 import type { NodeWarning } from '../core/node-warnings.ts';
 import { computeFigures } from '../report/figures.ts';
+import type { Likeness } from '../report/known-failures.ts';
 import type { VerdictReason } from '../report/reasons.ts';
 import type { CoverageItem, RunOutcome, RunReport } from '../report/run-report.ts';
 import type { Figures } from '../report/run-summary.ts';
@@ -34,6 +35,9 @@ export interface SeedResult {
   readonly findings: readonly string[];
   /** Sorted by time. Absent if there are none. */
   readonly warnings?: readonly NodeWarning[];
+  readonly symptoms?: RunReport['symptoms'];
+  /** Set if the seed failed like an entry in the folder of failures. */
+  readonly like?: Likeness | undefined;
   readonly excuses?: RunReport['excuses'];
   readonly checks?: RunReport['checks'];
   /** The seconds from the start of the main phase to the first warning that a committed entry was lost, if any. */
@@ -61,6 +65,10 @@ export interface SeedResult {
 }
 
 export const isFailing = ({ kind }: Pick<SeedResult, 'kind'>): boolean => kind === 'violated' || kind === 'finding';
+
+/** Whether the seed failed, and not like a known failure. No entry covers a run that does not repeat. */
+export const isNewFailure = (result: SeedResult): boolean =>
+  isFailing(result) && (result.like === undefined || result.isNondeterministic === true);
 
 /** Whether a limit on CPU time or memory ended the run. Its last step then varies, so traces cannot be compared. */
 export const isRunaway = ({ findings }: Pick<SeedResult, 'findings'>): boolean => findings.includes('runaway');
@@ -151,6 +159,7 @@ export function seedResult(
     inputs: inputs ?? {},
     findings: findings.map(({ kind }) => kind),
     ...(report.warnings === undefined ? {} : { warnings: report.warnings }),
+    ...(report.symptoms && { symptoms: report.symptoms }),
     ...(report.excuses && { excuses: report.excuses }),
     ...(report.checks && { checks: report.checks }),
     ...findLostCommit(report, history),

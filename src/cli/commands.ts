@@ -15,7 +15,7 @@ import {
   testCommand,
 } from '../frontend/commands.ts';
 import { type Choices, type Flags, type FlagValues, noChoices, readOptions } from '../frontend/options/flag.ts';
-import { shrinkFlags } from '../frontend/options/saved-run-flags.ts';
+import { keepFlags, shrinkFlags } from '../frontend/options/saved-run-flags.ts';
 import type { Terminal } from '../frontend/terminal.ts';
 import {
   bugsFlags,
@@ -211,11 +211,12 @@ const results: Commands = {
     positional: {
       name: 'path',
       placeholder: 'PATH',
-      description: 'run folder or script file (default: the latest run)',
+      description: 'run folder, script file or folder of failures (default: the latest run)',
     },
     examples: [
       ['replay store/raft-register-kill/20261122T084501.210Z', 'Repeat this run with the current code'],
       ['replay tests/stale-read.json', 'A regression test: exit code 1 with the bug, 0 after the fix'],
+      ['replay failures', 'Every entry of a folder of failures: exit code 1 for a regression'],
       ['replay --repeat 10', 'Count how often a failure on real nodes recurs'],
     ],
     ...adapt(replayCommand),
@@ -233,6 +234,19 @@ const results: Commands = {
       ['shrink store/etcd-register-kill/latest --time-limit 30m', 'A run on real nodes, for up to half an hour'],
     ],
     run: async (flags, terminal) => (await import('./commands/shrink.ts')).shrinkCommand(flags, terminal),
+  },
+  keep: {
+    summary: 'add a failed run to the folder of known failures',
+    positional: { name: 'path', placeholder: 'PATH', description: 'run folder (default: the latest run)' },
+    flags: () => keepFlags,
+    examples: [
+      [
+        "keep --name stale-read --note 'ticket 42'",
+        'The latest run, as a new entry or as a further symptom of that entry',
+      ],
+      ['keep --name stale-read --tolerate', 'The same, and let commands exit with 0 despite failures like it'],
+    ],
+    run: async (flags, terminal) => (await import('./commands/keep.ts')).keepCommand(flags, terminal),
   },
   logs: {
     summary: "print the nodes' merged logs around an incident",

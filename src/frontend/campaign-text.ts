@@ -6,9 +6,10 @@ import type { Exploration } from '../campaigns/explore/exploration.ts';
 import type { BatchReport } from '../campaigns/seeds/batch.ts';
 import type { SavedRun } from '../campaigns/seeds/campaign.ts';
 import { findMainWarning, groupFailures } from '../campaigns/seeds/failure-groups.ts';
-import { type SeedResult, isRepeatedBy, isFailing } from '../campaigns/seed-result.ts';
+import { type SeedResult, isFailing, isNewFailure, isRepeatedBy } from '../campaigns/seed-result.ts';
 import { formatCount, formatPercentFloor, pluralize } from '../core/format.ts';
 import { formatDuration } from '../core/time-format.ts';
+import { describeKnown, hasNewFailure } from '../report/known-failures.ts';
 import type { RunReport } from '../report/run-report.ts';
 import type { ShrunkSummary } from '../report/run-summary.ts';
 import type { FinishedRun } from '../run/finish.ts';
@@ -22,8 +23,14 @@ const maxRareInputs = 5;
 const maxUnseenInputs = 12;
 
 /** Without a failure, all reasons are printed, because each one limits the verdict. */
-const selectReasons = ({ exitCode, reasons }: BatchReport['outcome']): readonly string[] =>
-  exitCode === 1 ? reasons.slice(0, maxReasons) : reasons;
+const selectReasons = (outcome: BatchReport['outcome']): readonly string[] =>
+  hasNewFailure(outcome)
+    ? [...outcome.reasons.slice(0, maxReasons), ...describeKnown(outcome.known)]
+    : [...describeKnown(outcome.known), ...outcome.reasons];
+
+/** Returns the line with the command that adds a run to the folder of failures, if there is such a command. */
+export const formatKeep = (command: string | undefined): readonly string[] =>
+  command === undefined ? [] : [field('keep', command)];
 
 export function formatBatch(report: BatchReport, seconds: number, nemesis: string, saved: FinishedRun | null): string {
   const { proven, outcome } = report;
@@ -93,6 +100,7 @@ export interface ExplorationDetails {
   readonly summary: string;
   /** Formats the command line that runs a subcommand, such as `replay`, on a run folder. */
   readonly runCommand: RunCommandFormat;
+  readonly keepCommand?: (path: string) => string | undefined;
   /** The saved runs, by seed. */
   readonly saved: ReadonlyMap<number, SavedFailure>;
   /** Returns the `explore` command that runs only this seed. */
@@ -113,17 +121,20 @@ export function formatDetails(details: ExplorationDetails): string {
   // The totals say little if the search ended at its only failure, and the shrunk run needs their line.
   const isShrunkOnly =
     failures.length === 1 && ran < requested && [...details.saved.values()].some(({ shrunk }) => shrunk);
+  const keepCommandOf = (saved?: SavedFailure) => saved && details.keepCommand?.((saved.shrunk ?? saved).path);
   return [
     ...groups.slice(0, maxSymptoms).flatMap(([failure, ...similar], index) => [
       // The headline of the first failure was already printed as the verdict.
       ...(index === 0 ? [] : ['', `${statusMark({ exitCode: 1 })} Seed ${failure.seed}: ${failure.headline}`]),
       ...formatFailure(failure, details, index === 0 && summary !== ''),
+      ...formatKeep(keepCommandOf(details.saved.get(failure.seed))),
       ...(similar.length === 0 ? [] : [field('similar', formatSimilarSeeds(similar))]),
     ]),
     ...(failures.length > 0 ? [] : [...details.saved]).flatMap(([seed, { path, details: lines }]) =>
       lines === undefined ? [] : field(`seed ${seed}`, [...lines, `The logs and files are in ${path}`].join('\n')),
     ),
     ...(hidden > 0 ? ['', `${pluralize(hidden, 'more seed')} failed. Add --json to list all failures.`] : []),
+    ...(failures.length === 0 ? [] : describeKnown(exploration.outcome.known)),
     ...(verbose || failures.length > 1 ? [''] : []),
     ...(verbose
       ? formatExplorationStatistics(details)
@@ -350,6 +361,8 @@ export const savedFailures = (
         const details = isExplained ? [...listProblems(report), ...warnings] : [];
         return [[result.seed, { path: folder.path, cause: null, details }]];
       }
+      if (!isNewFailure(result))
+        return [[result.seed, { path: folder.path, cause: null, details: [printable(result.headline)] }]];
       const details = isStall ? warnings : [];
       const shown = (index === 0 ? shrunkReport : undefined) ?? report;
       // A seed also fails if it does not repeat, and its saved run then does not show why.

@@ -93,7 +93,7 @@ interface View extends SearchView<ExploreArguments> {
 function isConfigurable(flag: string, loaded: LoadedDefinitions): boolean {
   const tested = withResolved(loaded).catalogue.systems[loaded.system ?? ''];
   if (flag === 'node-count') return tested !== undefined && kindOf(tested).keepsNodeCount;
-  return ['workload', 'reporter', 'keep-data'].includes(flag);
+  return ['workload', 'reporter', 'keep-data', 'failures'].includes(flag);
 }
 
 /** Returns the overrides that make printed commands use `--network` and `--fault-pattern`. */
@@ -200,6 +200,7 @@ function printResult({ options, terminal, rows, workFlags, summaries }: View, re
           ? summaries.of(shrunk?.run ?? result.saved.find((one) => one.result.kind !== 'valid')?.run)
           : '',
         runCommand: (name, path) => formatRunCommand(name, path, setup),
+        keepCommand: rows.keepCommand,
         fullCommand,
         shortCommand: (seed) => singleSeedCommand(workFlags, seed),
       }),

@@ -4,6 +4,7 @@ import { printable } from 'knossos-ts';
 import type { Observer } from '../campaigns/events.ts';
 import { harnessVersion } from '../campaigns/installation.ts';
 import { kindOf } from '../campaigns/kinds/kind-of.ts';
+import { isFailuresFolder } from '../campaigns/known-failures/entries.ts';
 import { findChangedBinaries, formatBinariesRow } from '../campaigns/replay/changed-binaries.ts';
 import { describeTargets, displayPath } from '../campaigns/saved-runs/real-runs.ts';
 import type { ReplayedRun } from '../campaigns/replay/replay-real.ts';
@@ -11,8 +12,9 @@ import { type ReplayEvent, replay } from '../campaigns/replay/replay.ts';
 import type { SavedRun } from '../campaigns/saved-runs/saved-run.ts';
 import { formatRunCommand } from '../campaigns/run-test.ts';
 import { type Failure, describeFailure } from '../campaigns/trials/failure.ts';
-import type { NearbyResult, NearbySchedule } from '../campaigns/replay/nearby-schedules.ts';
+import type { NearbyResult, NearbySchedule } from '../campaigns/trials/nearby-schedules.ts';
 import { traitsOf } from '../core/environment-traits.ts';
+import { UsageError } from '../core/errors.ts';
 import { formatCount, pluralize } from '../core/format.ts';
 import { formatTime } from '../core/time-format.ts';
 import type { RunReport } from '../report/run-report.ts';
@@ -29,6 +31,12 @@ import { type Terminal, interruptible } from './terminal.ts';
 import type { Result } from './result.ts';
 
 export async function showReplay(options: ReplayArguments, terminal: Terminal, { path }: Invocation): Promise<Result> {
+  if (path !== undefined && isFailuresFolder(path))
+    return await (await import('./replay-folder.ts')).showFolderReplay(path, options, terminal);
+  if ((options.reporter ?? options.pastResults) !== undefined)
+    throw new UsageError(
+      `--reporter and --past-results apply only to a folder of failures, and ${path ?? 'the latest run'} has no entries.`,
+    );
   const saved = await openPlacedRun(path, options);
   const { json = false, repeat = 1 } = options;
   const { plan, reports, store } = saved;

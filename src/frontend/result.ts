@@ -3,6 +3,7 @@
  * result.
  */
 import type { Incident } from '../report/incident.ts';
+import type { KnownFailures } from '../report/known-failures.ts';
 import type { RunOutcome } from '../report/run-report.ts';
 
 /** An incident. A plain history file records no nodes or faults, so its incidents have only the required fields. */
@@ -19,6 +20,8 @@ export interface Result {
   readonly reasons: readonly string[];
   /** The crashes, stalls and violated claims of the run in `folder`. Empty unless the verdict is `failed`. */
   readonly incidents: readonly ResultIncident[];
+  /** Set if some failures were like an entry in the folder of failures. If the verdict is `passed`, all were tolerated. */
+  readonly known?: KnownFailures;
   /** A sentence that names the faults that the failure needs. Null unless shrinking has shown them. */
   readonly cause: string | null;
   /** The absolute path of the saved run. Among several runs, it is the first failure, shrunk if possible. */
@@ -35,14 +38,15 @@ export interface Result {
 
 const verdicts = ['passed', 'failed', 'undecided'] as const;
 
-export type Judgement = Pick<RunOutcome, 'exitCode' | 'headline' | 'reasons'>;
+export type Judgement = Pick<RunOutcome, 'exitCode' | 'headline' | 'reasons' | 'known'>;
 
 /** Returns a result that has no saved run. */
-export const bareResult = ({ exitCode, headline, reasons }: Judgement): Result => ({
+export const bareResult = ({ exitCode, headline, reasons, known }: Judgement): Result => ({
   verdict: verdicts[exitCode],
   exitCode,
   headline,
   reasons,
+  ...(known && { known }),
   incidents: [],
   cause: null,
   folder: null,

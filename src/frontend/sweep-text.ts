@@ -75,8 +75,9 @@ const reactionNames: { readonly [Outcome in CaseOutcome]?: string } = {
 
 /** Returns the line with which a finding is announced. */
 export function formatFinding(first: CaseResult, settings: Pick<SweepResults, 'failOn'>): string {
-  const mark = failsSweep(first, settings) ? statusMark({ exitCode: 1 }) : '!';
-  return `${mark} ${reactionNames[first.outcome] ?? ''}${printable(first.fault ?? first.text)}`;
+  const { like } = first;
+  const mark = !failsSweep(first, settings) ? '!' : like?.isTolerated === true ? '~' : statusMark({ exitCode: 1 });
+  return `${mark} ${like === undefined ? '' : `Like ${printable(like.name)}: `}${reactionNames[first.outcome] ?? ''}${printable(first.fault ?? first.text)}`;
 }
 
 /**

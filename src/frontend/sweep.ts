@@ -8,8 +8,10 @@ import {
   requestRows,
   statusMark,
   summarizeRun,
+  withKnownRow,
 } from '../../reports/index.ts';
 import type { Observer } from '../campaigns/events.ts';
+import { judgeOnlyRun } from '../campaigns/known-verdict.ts';
 import { writeShardResult } from '../campaigns/merge/shard-result.ts';
 import { formatRunCommand } from '../campaigns/run-test.ts';
 import { seedResult } from '../campaigns/seed-result.ts';
@@ -30,13 +32,23 @@ import { type SweepEvent, type SweepResult, sweep } from '../campaigns/sweep/swe
 import { describeMembers } from '../catalogue/resolve-store.ts';
 import { formatCount, pluralize } from '../core/format.ts';
 import { formatRunTime } from '../core/time-format.ts';
+import { distinctSymptoms } from '../report/failure-symptom.ts';
+import { hasNewFailure } from '../report/known-failures.ts';
 import type { RunOutcome } from '../report/run-report.ts';
 import type { RunSummary } from '../report/run-summary.ts';
 import { formatShard } from '../run/plan/shard.ts';
-import { field, formatSavedFailure, formatVerdict, locateShrunkRun, savedFailures } from './campaign-text.ts';
+import {
+  field,
+  formatKeep,
+  formatSavedFailure,
+  formatVerdict,
+  locateShrunkRun,
+  savedFailures,
+} from './campaign-text.ts';
 import { type SearchView, prepareSearch } from './explore.ts';
 import type { SweepArguments } from './options/run-flags.ts';
 import { type Invocation, sweepCommandLine } from './options/work-flags.ts';
+import type { CommandRows } from './records/command-rows.ts';
 import { type Result, bareResult } from './result.ts';
 import { showSeed } from './run-reports.ts';
 import { recordedOutcome, runResult } from './run-result.ts';
@@ -73,7 +85,7 @@ async function runSweep(view: View, signal: AbortSignal): Promise<Result> {
     const shrunkRun = locateShrunkRun(setup.store, shrunk?.summary) ?? null;
     const whole = { schema: 1, seed: setup.request.seed, outcome, ...results, saved: runs, shrunk: shrunkRun, seconds };
     terminal.print(JSON.stringify(whole, null, 2));
-  } else rows.print(formatResult(result, outcome));
+  } else rows.print(formatResult(result, outcome, rows.keepCommand));
   for (const { first, error, run, result: original } of saved) {
     if (error !== null) terminal.note(`Site ${first.siteId} was not saved: ${error}`);
     if (run !== null && run.report.outcome.kind !== original.kind)
@@ -128,7 +140,13 @@ function showList(cases: readonly PlannedCase[], { options, terminal }: View): R
  * Returns the summary row for a whole sweep. It starts from `row`, which summarizes one run of the sweep, and adds the
  * sweep's verdict and the folders of the other saved runs.
  */
-export function sweepRow(row: RunSummary, { cases }: SweepResults, outcome: RunOutcome): RunSummary {
+export function sweepRow(row: RunSummary, results: SweepResults, outcome: RunOutcome): RunSummary {
+  const failing = results.cases.filter((one) => failsSweep(one, results) && one.like?.isTolerated !== true);
+  const symptoms = distinctSymptoms(failing.flatMap((one) => one.symptoms ?? []));
+  return withKnownRow({ ...withVerdict(row, results, outcome), ...(symptoms.length > 0 && { symptoms }) }, outcome);
+}
+
+function withVerdict(row: RunSummary, { cases }: SweepResults, outcome: RunOutcome): RunSummary {
   const { kind, exitCode, headline, reasons } = outcome;
   const others = cases.flatMap(({ folder }) => (folder === undefined || folder === row.folder ? [] : folder));
   const whole = others.length === 0 ? row : { ...row, others };
@@ -138,9 +156,10 @@ export function sweepRow(row: RunSummary, { cases }: SweepResults, outcome: RunO
   return { ...whole, kind, exitCode, seeds, holds: [], brief: outcomeLabels[kind], sentence: reasons[0] ?? headline };
 }
 
-function judge({ baseline, hasBaselinePassed, results }: SweepResult, { kind }: SweepArguments): RunOutcome {
-  const { outcome } = baseline.report;
+function judge({ baseline, hasBaselinePassed, results, setup }: SweepResult, { kind }: SweepArguments): RunOutcome {
   if (hasBaselinePassed) return judgeSweep(results);
+  // No case has run, so the sweep has no coverage, and a tolerated failure leaves it inconclusive.
+  const outcome = judgeOnlyRun({ ...baseline.report, coverage: [] }, setup.comparison);
   const headline = `The sweep did not start, because its first run, which has no ${kind === 'network' ? '' : 'disk '}fault, did not pass. ${outcome.headline}`;
   return { ...outcome, headline };
 }
@@ -171,7 +190,7 @@ async function observe({ options, definitions, terminal, rows }: View): Promise<
   };
 }
 
-function formatResult(result: SweepResult, outcome: RunOutcome): string {
+function formatResult(result: SweepResult, outcome: RunOutcome, keepCommand: CommandRows['keepCommand']): string {
   const { setup, results, baseline, saved, shrunk, seconds } = result;
   const runCommand = (name: string, path: string): string => formatRunCommand(name, path, setup);
   if (baseline.report.outcome.exitCode === 1 && shrunk !== null) {
@@ -198,6 +217,11 @@ function formatResult(result: SweepResult, outcome: RunOutcome): string {
     return [
       ...formatSavedFailure({ ...failure, explanation }, runCommand),
       ...formatBugReportPath(failure.shrunk?.path, failure.path),
+      ...formatKeep(
+        first.like === undefined && failsSweep(first, results)
+          ? keepCommand((failure.shrunk ?? failure).path)
+          : undefined,
+      ),
     ];
   };
   return formatSweep(results, outcome, seconds, details);
@@ -225,10 +249,14 @@ export function formatSweep(
   details: (first: CaseResult) => readonly string[],
 ): string {
   const { cases, planned } = results;
-  const verdict =
-    outcome.exitCode === 1 ? `${statusMark(outcome)} ${outcome.headline}` : formatVerdict({ outcome, failures: [] });
+  const verdict = formatVerdict({
+    outcome: hasNewFailure(outcome) ? { ...outcome, reasons: [] } : outcome,
+    failures: [],
+  });
   const ran = `Ran ${formatCount(cases.length)} of ${pluralize(planned, 'case')} in ${formatRunTime(seconds)}.`;
-  const hint = cases.some(isFinding) ? ' To fail on such results, add --fail-on crash,down.' : '';
+  const hint = cases.some((one) => isFinding(one) && !failsSweep(one, results))
+    ? ' To fail on such results, add --fail-on crash,down.'
+    : '';
   const advice = outcome.exitCode === 1 ? ' To leave out a known weakness, add --skip-site SITE.' : hint;
   const failed = cases.filter((one) => one.outcome === 'failed');
   const survival =

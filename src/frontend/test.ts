@@ -1,6 +1,7 @@
 /** Runs `test`, prints its events and its result, and records the result. */
 import { traitsOf } from '../core/environment-traits.ts';
-import { summarizeRun } from '../../reports/index.ts';
+import { summarizeRun, withKnownRow } from '../../reports/index.ts';
+import { hasNewFailure } from '../report/known-failures.ts';
 import { type Result, interruptedResult } from './result.ts';
 import type { Observer } from '../campaigns/events.ts';
 import { defaultResultsFolder } from '../campaigns/options.ts';
@@ -24,7 +25,7 @@ import {
   randomPrimaryRemarks,
 } from '../run/plan/plan.ts';
 import type { FinishedRun } from '../run/finish.ts';
-import { formatBatch } from './campaign-text.ts';
+import { formatBatch, formatKeep, formatVerdict } from './campaign-text.ts';
 import { withNodes } from './nodes.ts';
 import { checkDefaults, withDefaults } from './options/defaults.ts';
 import type { TestArguments } from './options/run-flags.ts';
@@ -74,12 +75,26 @@ export async function showTest(
     const result = await test({ ...options, ...times }, definitions, { emit, writeReports }, signal);
     if (result.kind === 'interrupted') return interruptedResult();
     if (result.kind === 'batch') return await endBatch(result, seeds, rows, output);
-    const { report, folder, saveError } = result.run;
-    rows.add({ ...summarizeRun(report, folder?.name ?? null), seconds: result.seconds });
-    if (saveError !== null) rows.lose('run', saveError);
-    const outcome = recordedOutcome(report.outcome, await rows.end(report.outcome.exitCode));
-    return { ...runResult(outcome, result.run, store), repeatCommand: report.command };
+    return await endRun(result, rows, print, store);
   });
+}
+
+async function endRun(
+  { run, outcome, seconds }: TestResult & { kind: 'run' },
+  rows: CommandRows,
+  print: (text: string) => void,
+  store: string,
+): Promise<Result> {
+  const { report, folder, saveError } = run;
+  if (outcome.known !== undefined) print(formatVerdict({ outcome, failures: [] }));
+  if (hasNewFailure(outcome) && folder !== null)
+    for (const line of formatKeep(rows.keepCommand(folder.path))) print(line);
+  rows.add(withKnownRow({ ...summarizeRun(report, folder?.name ?? null), seconds }, outcome));
+  if (saveError !== null) rows.lose('run', saveError);
+  return {
+    ...runResult(recordedOutcome(outcome, await rows.end(outcome.exitCode)), run, store),
+    repeatCommand: report.command,
+  };
 }
 
 function describePlan(
@@ -148,6 +163,8 @@ async function endBatch(
   const shown = planTest(setup, totals.count === 0 ? first : representativeSeed(report, totals));
   if (json) terminal.print(JSON.stringify({ ...report, version: run?.report.versions.store, seconds }, null, 2));
   else print(formatBatch(report, seconds, shown.plan.nemeses.join(','), run));
+  if (report.failing !== null && run?.folder != null)
+    for (const line of formatKeep(rows.keepCommand(run.folder.path))) print(line);
   const repeat = formatRepeat(shown, setup);
   if (report.failing !== null) print(`\nRepeat this seed with:\n  ${repeat}`);
   rows.add(campaignRow({ ...batch, identity: identifyTest(shown, repeat), kept: savedRunRow(run) }));

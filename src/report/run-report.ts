@@ -18,7 +18,9 @@ import type { Json } from '../core/json.ts';
 import type { Caveat } from './caveats.ts';
 import type { CheckAccount } from './checks.ts';
 import type { Excuse } from './excuses.ts';
+import type { FailureSymptom } from './failure-symptom.ts';
 import type { ClockOffset, FalseSuspicion, Incident, Interval, RoleChange } from './incident.ts';
+import type { KnownFailures } from './known-failures.ts';
 import type { MessageTrace } from './message-trace.ts';
 import type { NodeStacks } from './node-stacks.ts';
 import type { VerdictReason } from './reasons.ts';
@@ -71,6 +73,8 @@ export interface RunReport {
   /** Missing in older reports. */
   readonly identity?: PlanIdentity;
   readonly outcome: RunOutcome;
+  /** Set if the run failed. Missing in older reports. */
+  readonly symptoms?: readonly FailureSymptom[];
   /** `outcome.reasons` as data, in the same order. Missing in older reports. */
   readonly reasonData?: readonly VerdictReason[];
   /** The settings of a store and its client that a pass depends on. Missing if only the claims were checked. */
@@ -300,6 +304,8 @@ export interface RunOutcome {
   readonly headline: string;
   /** Complete sentences that explain the verdict, most important first. */
   readonly reasons: readonly string[];
+  /** Set if some failures were like an entry in the folder of failures. */
+  readonly known?: KnownFailures;
 }
 
 export interface UndecidedKey {

@@ -2,6 +2,8 @@
  * A one-row summary of a run, used in matrix tables, CI output and the index of the results folder. A row may also
  * cover many seeds of one plan. Each command saves its rows as a record in the results folder.
  */
+import type { FailureSymptom } from './failure-symptom.ts';
+import type { KnownFailures } from './known-failures.ts';
 import type { RunOutcome } from './run-report.ts';
 import type { Shrinkage } from './shrinkage.ts';
 
@@ -46,7 +48,15 @@ export interface RunSummary {
   /** A sentence that names the faults and disturbances required to reproduce the failure. Set only for a shrunk run. */
   readonly cause?: string | undefined;
   /** For a batch that passed: its inconclusive seeds, excused events and incomplete checks, with one entry per kind. */
-  readonly notes?: readonly string[];
+  readonly notes?: readonly string[] | undefined;
+  /** The symptoms of the failures that made the exit code 1, before shrinking. Missing in older records. */
+  readonly symptoms?: readonly FailureSymptom[] | undefined;
+  /** Set if some failures were like an entry in the folder of failures. With the exit code 0, all were tolerated. */
+  readonly known?: KnownFailures | undefined;
+  /** The command that adds the row's failure to the folder of failures. Set only if the user has named a folder. */
+  readonly keep?: string | undefined;
+  /** Set in the rows of `replay FOLDER`. `brief` then says how the entry's replay ended. */
+  readonly entry?: { readonly note: string; readonly stillFails: boolean };
   /** The number of failures. `sentence` describes the first. */
   readonly failures: number;
   /**
@@ -133,7 +143,7 @@ export interface CommandRecord {
   readonly schema: 1;
   /** The base name of the record's file. Ids sort chronologically. */
   readonly id: string;
-  readonly command: 'test' | 'explore' | 'matrix';
+  readonly command: 'test' | 'explore' | 'matrix' | 'replay';
   /** The start time in ISO 8601 format. */
   readonly startedAt: string;
   /** The wall-clock duration. */
@@ -148,6 +158,8 @@ export interface CommandRecord {
    * True if the record was written before the command ended. The command is then either still running or was killed.
    */
   readonly isOpen?: boolean;
+  /** The folder of failures, if the user has named one. */
+  readonly failures?: string | undefined;
   /** The shard that this record covers. Missing if it covers the whole command. */
   readonly shard?: Shard;
   readonly matrix?: MatrixProgress;

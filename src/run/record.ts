@@ -58,9 +58,6 @@ function toDeployment(planned: Test, directory: string | null, choices: Choices 
     prepared: plan.prepared,
     clockOffsets: boundedClocks(planned)?.offsets,
     watchesSuspicions: assumesNoFalseSuspicion(planned),
-    // Checking the protocol's rules only helps to explain a failure. A search over many seeds therefore skips these
-    // checks, except when it saves or shrinks a run.
-    checksRules: directory !== null || choices !== undefined,
     directory,
     quickChecks: hasShortFaults(plan),
     networkProfile: plan.network,
@@ -104,7 +101,10 @@ export async function record(settings: RunSettings, files?: RunFiles): Promise<R
     recorder ?? (plan.pattern.kind === 'script' ? new ScriptedChoices(plan.pattern.script, plan) : undefined);
   setAssertionsEnabled(plan.assertions !== false);
   const directory = folder === null ? (settings.logFolder ?? null) : join(folder.path, 'nodes');
-  const cluster = await deploy(environment, { ...toDeployment(planned, directory, choices), onProgramLine }, signal);
+  // A protocol's rules only help to explain a failure, so a search skips them until a seed has failed.
+  const checksRules = settings.checksRules === true || directory !== null || choices !== undefined;
+  const deployment = { ...toDeployment(planned, directory, choices), checksRules, onProgramLine };
+  const cluster = await deploy(environment, deployment, signal);
   let latest: Progress | undefined;
   using _ = waitingFor(() => (latest === undefined ? null : describeProgress(latest)), 'run');
   try {

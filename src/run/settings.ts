@@ -30,6 +30,8 @@ export interface RunSettings {
   /** When to keep the data folders of the nodes after the run. Default: `failed`. */
   readonly keepData?: KeepData | undefined;
   readonly limits: CheckLimits;
+  /** Whether to check a protocol's rules even if the run is not saved. Default: false. */
+  readonly checksRules?: boolean;
   /** Records the run as a script. Simulation only. */
   readonly recorder?: ScriptRecorder | undefined;
   /** Makes the calls and faults of the main phase, and ends it. The plan must have a schedule without faults. */

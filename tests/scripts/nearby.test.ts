@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { searchNearby } from '../../src/campaigns/replay/nearby-schedules.ts';
+import { searchNearby } from '../../src/campaigns/trials/nearby-schedules.ts';
 import { instant, seconds } from '../../src/core/time.ts';
 import { simulation } from '../../src/environments/simulation/simulation.ts';
 import { call, heal, inject, kill, scriptOf } from '../../src/run/testing/scripts.ts';

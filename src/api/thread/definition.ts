@@ -1,5 +1,6 @@
 /** Finds the file that has the definition that was passed to an API call. */
 import { relative, resolve } from 'node:path';
+import { isFailuresFolder, readEntries, scriptPathOf } from '../../campaigns/known-failures/entries.ts';
 import { type StoreOption, defaultResultsFolder } from '../../campaigns/options.ts';
 import { locateRun, readPlan } from '../../campaigns/saved-runs/saved-run.ts';
 import { loadDefaultExport, replaceFile } from '../../catalogue/configuration.ts';
@@ -25,10 +26,17 @@ export async function selectDefinition(
   if (resolve(config ?? file) !== resolve(file))
     throw new UsageError(`The option system already selects ${file}. Remove the option config.`);
   if (path === undefined) return { config: file, system: name };
+  const runs = isFailuresFolder(path) ? readEntries(path).flatMap((entry) => scriptPathOf(entry) ?? []) : [path];
+  for (const run of runs) await requireReplaceable(run, store, name, file);
+  return { config: file };
+}
+
+/** Throws a UsageError unless the run at `path` tests the system `name`, and can load it from `file`. */
+async function requireReplaceable(path: string, store: string, name: string, file: string): Promise<void> {
   const { system, source } = readPlan(locateRun(path, store)).plan;
   if (system !== name)
     throw new UsageError(`${path} tests ${system}, not ${name}. Pass the definition of ${system}, or none.`);
-  if (source === null || (await replacesSystem(source, file))) return { config: file };
+  if (source === null || (await replacesSystem(source, file))) return;
   throw new UsageError(
     `${path} loads ${name} from ${relative('.', source.path)}, which ${file} cannot replace. Remove the option system.`,
   );

@@ -75,5 +75,5 @@ export function judgeWithinBudget(totals: SeedTotals, gap: string | null): Explo
   if (gap === null || outcome.exitCode === 1) return exploration;
   const headline = outcome.exitCode === 0 ? 'The search was inconclusive.' : outcome.headline;
   const kind = outcome.kind === 'valid' ? 'inconclusive' : outcome.kind;
-  return { ...exploration, outcome: { kind, exitCode: 2, headline, reasons: [gap, ...outcome.reasons] } };
+  return { ...exploration, outcome: { ...outcome, kind, exitCode: 2, headline, reasons: [gap, ...outcome.reasons] } };
 }

@@ -14,6 +14,7 @@ import { type Observer, note } from '../events.ts';
 import { programName } from '../installation.ts';
 import { kindOf } from '../kinds/kind-of.ts';
 import type { Kind, Preparation } from '../kinds/kind.ts';
+import { OpenEntries } from '../known-failures/open-entries.ts';
 import { type ExploreOptions, defaultResultsFolder, maxSeeds } from '../options.ts';
 import { buildRequest, requireSafeSeeds } from '../request.ts';
 import { type Setup, planTest } from '../run-test.ts';
@@ -21,7 +22,7 @@ import { type CampaignResult, type Campaign, runCampaign } from '../seeds/campai
 import { selectExamples } from '../seeds/failure-groups.ts';
 import { type Seeds, isFutile, isOnlyExit, pastExits } from '../seeds/run-seeds.ts';
 import { SeedPool } from '../seeds/seed-pool.ts';
-import { type SeedResult, isFailing, isStopped } from '../seed-result.ts';
+import { type SeedResult, isNewFailure, isStopped } from '../seed-result.ts';
 import type { SeedTotals } from '../seeds/seed-totals.ts';
 import { type ShrunkFailure, shrinkFailure } from '../shrink/shrink-failure.ts';
 import { requireFolder } from '../writable.ts';
@@ -84,8 +85,9 @@ export async function explore(
   observer: Observer<ExploreEvent>,
   signal: AbortSignal,
 ): Promise<ExploreResult> {
+  const entries = new OpenEntries(options.failures);
   const planned = planSearch(options, definitions, observer);
-  const search = await calibrate(planned, observer, signal);
+  const search = await calibrate({ ...planned, setup: await entries.addTo(planned.setup, signal) }, observer, signal);
   await using pool = new SeedPool(search.setup.chosen.reason, options.jobs ?? availableParallelism());
   const result = await runSearch(search, pool, observer, signal);
   const shrunk = willShrink(options, result.report) ? await shrinkFirst(search, result.saved, pool, signal) : null;
@@ -225,7 +227,7 @@ function checkDeterminism(search: Search): DeterminismCheck {
   return {
     runsTwice: (result) =>
       isRequested(result.seed) ||
-      kind.runsTwice({ isFirst: result.seed === range.first, hasFailed: isFailing(result) }),
+      kind.runsTwice({ isFirst: result.seed === range.first, hasFailed: isNewFailure(result) }),
     needsHash: isRequested,
     hashesFailures: options.hashesFailures === true,
     describeLimit: (seed) => describeUnrepeatable(planSeed(search)(seed), programName()),
@@ -237,7 +239,7 @@ function explainFirstExit(seeds: Seeds, observer: Observer): (result: SeedResult
   let explains = seeds.looksPastExits === true && seeds.keepGoing !== true;
   return (result) => {
     const left = Math.min(pastExits.seeds, seeds.first + seeds.count - 1 - result.seed);
-    if (!explains || left === 0 || !isOnlyExit(result)) return;
+    if (!explains || left === 0 || !isOnlyExit(result) || !isNewFailure(result)) return;
     explains = false;
     note(
       observer,

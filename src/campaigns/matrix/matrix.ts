@@ -7,6 +7,7 @@ import { quote } from '../../run/plan/command.ts';
 import { type EnvironmentChoice, unlessAborted, chooseEnvironment, openEnvironment } from '../environments.ts';
 import { type Observer, note } from '../events.ts';
 import { programName } from '../installation.ts';
+import { OpenEntries } from '../known-failures/open-entries.ts';
 import { type MatrixOptions, defaultResultsFolder } from '../options.ts';
 import { buildSharedRequest } from '../request.ts';
 import { type Setup, customResultsFolder } from '../run-test.ts';
@@ -44,6 +45,7 @@ export async function matrix(
 ): Promise<Progress> {
   const { store = defaultResultsFolder, shard = null, earlier } = options;
   requireFolder(store, '--store');
+  const entries = new OpenEntries(options.failures);
   const axes = { workload: undefined, set: undefined, bug: undefined, nemesis: undefined };
   const shared = buildSharedRequest({ ...options, ...axes }, definitions.source);
   const pull = resolvePullPolicy(options.pull);
@@ -71,7 +73,7 @@ export async function matrix(
   if (chosen === null) return progress;
   const setup = { chosen, catalogue: definitions.catalogue, store, keepData: options.keepData, observer };
   await runCells(
-    { ...options, seeds: options.seeds ?? countSeeds(cells, choice), cells, titles, progress, setup },
+    { ...options, seeds: options.seeds ?? countSeeds(cells, choice), cells, titles, progress, setup, entries },
     signal,
   );
   return progress;
@@ -87,6 +89,7 @@ interface Matrix extends Pick<MatrixOptions, 'jobs' | 'shrink'> {
   readonly cells: readonly Cell[];
   readonly titles: readonly string[];
   readonly progress: Progress;
+  readonly entries: OpenEntries;
   /** The number of seeds per cell. */
   readonly seeds: number;
   readonly setup: Omit<Setup, 'request'> & { readonly observer: Observer<MatrixEvent> };
@@ -107,8 +110,8 @@ async function runCells({ cells, titles, progress, setup, ...options }: Matrix, 
     if (signal.aborted || cell?.kind !== 'possible') return;
     if (pool === null) note(observer, `Running ${title} (${position + 1} of ${all.length})`);
     const { request, test: planned } = cell;
-    const { seeds, shrink = true } = options;
-    const result = await runCell({ setup: { ...setup, request }, planned, seeds, pool, shrink }, signal);
+    const { seeds, entries, shrink = true } = options;
+    const result = await runCell({ setup: { ...setup, request }, planned, seeds, pool, shrink, entries }, signal);
     if (result.kind === 'skipped') progress.skip(index, result.reason);
     else if (result.kind === 'row') progress.add(index, result.row);
     else note(observer, `${title} was interrupted, so its result was discarded.`);

@@ -1,11 +1,13 @@
 /** Runs one cell of a matrix, which is a batch of seeds. */
 import { UnsupportedError, messageOf } from '../../core/errors.ts';
+import { hasNewFailure } from '../../report/known-failures.ts';
 import type { RunSummary } from '../../report/run-summary.ts';
 import { repeatCommand } from '../../run/plan/command.ts';
 import type { Test } from '../../run/plan/plan.ts';
 import { removeRun } from '../../run/results/old-runs.ts';
 import type { FinishedRun } from '../../run/finish.ts';
 import { programName } from '../installation.ts';
+import type { OpenEntries } from '../known-failures/open-entries.ts';
 import { type Setup, identifyTest, planTest } from '../run-test.ts';
 import { representativeSeed } from '../seeds/batch.ts';
 import { campaignRow, errorRow, savedRunRow } from '../seeds/campaign-row.ts';
@@ -29,6 +31,7 @@ interface CellRun {
   /** The test as it was planned before the environment was opened. */
   readonly planned: Test;
   readonly seeds: number;
+  readonly entries: OpenEntries;
   /** Null for real nodes. */
   readonly pool: SeedPool | null;
   /** Whether to shrink the first simulated failure. */
@@ -37,7 +40,7 @@ interface CellRun {
 
 /** An error affects only the row of this cell. */
 export async function runCell(
-  { setup, planned, seeds, pool, shrink }: CellRun,
+  { setup, planned, seeds, pool, shrink, entries }: CellRun,
   signal: AbortSignal,
 ): Promise<CellResult> {
   const startedAt = new Date().toISOString();
@@ -47,13 +50,12 @@ export async function runCell(
   };
   const { seed } = setup.request;
   try {
-    // Expand the plan again, because some capabilities are known only once the environment is open.
-    planTest(setup, seed);
-    const batch = await runBatch(setup, seeds, pool, signal);
+    // `addTo` expands the plan again. That may throw, because only an open environment knows all its capabilities.
+    const batch = await runBatch(await entries.addTo(setup, signal), seeds, pool, signal);
     const { report, totals, run, saveError } = batch;
     const about = identify(totals.count === 0 ? seed : representativeSeed(report, totals));
     const row = campaignRow({ ...batch, ...about, kept: savedRunRow(run) });
-    if (signal.aborted && row.exitCode !== 1) {
+    if (signal.aborted && !hasNewFailure(row)) {
       // A simulated cell is rerun on --resume, so remove its runs to avoid duplicates. Runs on real nodes are kept,
       // because they may show what was hanging.
       if (pool !== null) for (const name of batch.folders) removeRun(setup.store, { name });

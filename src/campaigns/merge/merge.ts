@@ -1,6 +1,7 @@
 /** Reads the shards of a command from results folders, and judges them as if one machine had run them all. */
 import { UsageError } from '../../core/errors.ts';
 import { pluralize } from '../../core/format.ts';
+import { hasNewFailure } from '../../report/known-failures.ts';
 import type { CommandRecord, RunSummary } from '../../report/run-summary.ts';
 import { formatShard } from '../../run/plan/shard.ts';
 import type { Moved } from '../../run/results/merge.ts';
@@ -113,7 +114,7 @@ export function judgeExploreShards(
   const gap = findGap(group);
   if (part.sweep !== undefined) {
     const rows = shards.flatMap(({ record }) => record.rows);
-    const row = rows.find(({ exitCode }) => exitCode === 1) ?? rows[0];
+    const row = rows.find(hasNewFailure) ?? rows.find(({ exitCode }) => exitCode === 1) ?? rows[0];
     const parts = shards.map(({ store, record }) => {
       const { sweep, neverWorked } = readShardResult(store, record.id) ?? {};
       const rename = (one: CaseResult): CaseResult =>
@@ -126,9 +127,12 @@ export function judgeExploreShards(
   const merged = mergeShardResults(readResults(group));
   const { totals } = merged;
   const neverWorked = totals.count === 0 ? part.neverWorked : undefined;
+  const having = (has: (row: RunSummary) => boolean) => shards.find(({ record }) => record.rows.some(has));
   const deciding = neverWorked
     ? shards[0]
-    : shards.find(({ record }) => record.rows.some(({ seeds }) => seeds.failed > 0));
+    : (having((one) => one.seeds.failed > 0 && hasNewFailure(one)) ??
+      having(({ seeds }) => seeds.failed > 0) ??
+      having(({ known }) => known !== undefined));
   const undecided = shards.find(({ record }) => record.exitCode === 2);
   const row = (deciding ?? undecided ?? shards[0])?.record.rows[0];
   if (row === undefined) return null;

@@ -2,7 +2,7 @@
 import { traitsOf } from '../../core/environment-traits.ts';
 import { UsageError } from '../../core/errors.ts';
 import type { RunReport } from '../../report/run-report.ts';
-import { checkSeedRepeated, failoverItem } from '../../run/judge/coverage/script-coverage.ts';
+import { checkSeedRepeated } from '../../run/judge/coverage/script-coverage.ts';
 import { type RunPlan, type Test, hasFixedFaults, scriptIn } from '../../run/plan/plan.ts';
 import type { FinishedRun } from '../../run/finish.ts';
 import { run } from '../../run/run.ts';
@@ -12,7 +12,7 @@ import { type Observer, note } from '../events.ts';
 import { GracePeriod } from '../grace-period.ts';
 import type { ReplayOptions } from '../options.ts';
 import { savingSettings } from '../run-test.ts';
-import { type NearbyResult, type NearbySchedule, searchNearby } from './nearby-schedules.ts';
+import { type NearbyResult, type NearbySchedule, chooseShown, searchNearby } from '../trials/nearby-schedules.ts';
 import { requireFile } from '../writable.ts';
 import { dependsOnClockReads } from './clock-seed.ts';
 import type { SavedCore } from './debug.ts';
@@ -70,7 +70,7 @@ export async function replay(
  * Returns the plan to replay. `bug` is the value of `--bug`. If it removes the planted bug, the plan still keeps the
  * options that the bug had set.
  */
-function planReplay(saved: SavedRun, bug: string | undefined): RunPlan {
+export function planReplay(saved: SavedRun, bug: string | undefined): RunPlan {
   const { plan, report } = saved;
   if (bug === 'none' && plan.bug !== null) return { ...plan, bug: null, shrunk: undefined, expectedTrace: undefined };
   if (bug !== undefined && bug !== 'none' && bug !== plan.bug)
@@ -108,13 +108,12 @@ async function replaySimulation(
   };
   const exact = await runPlan(test.plan);
   const script = scriptIn(test.plan);
-  const { outcome, coverage } = exact.finished.report;
+  const { outcome } = exact.finished.report;
   const mustSearch = script !== undefined && hasFailed && outcome.exitCode !== 1 && !signal.aborted;
   if (mustSearch)
     note(observer, 'The script no longer fails. Trying nearby schedules, in case only the timing has changed.');
   const nearby = mustSearch ? await searchNearby(test, script, grace.cuttingOff, signal) : null;
-  const missedFailover = coverage.some(({ name, met }) => name === failoverItem && !met);
-  const shown = nearby?.failing ?? (missedFailover ? nearby?.passing : null) ?? null;
+  const shown = chooseShown(exact.finished.report, nearby);
   // A pass does not count if the search of nearby schedules was interrupted. The run is then saved as interrupted.
   const isCutShort = mustSearch && signal.aborted && outcome.exitCode === 0;
   const other = isCutShort ? test.plan : signal.aborted ? undefined : shown?.plan;

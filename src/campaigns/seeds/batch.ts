@@ -11,8 +11,9 @@ import { declarations, skipReasons } from '../../report/checks.ts';
 import { adviseOnExcuse, nameExcuse } from '../../report/excuses.ts';
 import { coverageLabel } from '../../report/labels.ts';
 import type { RunOutcome } from '../../report/run-report.ts';
+import { withKnown } from '../known-verdict.ts';
 import { type SeedResult, areRunaways, isFailing } from '../seed-result.ts';
-import type { InconclusiveReason, SeedTotals } from './seed-totals.ts';
+import { type InconclusiveReason, type SeedTotals, listExamples } from './seed-totals.ts';
 
 export interface BatchReport {
   readonly schema: 1;
@@ -27,7 +28,7 @@ export interface BatchReport {
   /** The number of simulated steps, summed over all seeds. */
   readonly events: number;
   readonly outcome: RunOutcome;
-  /** The first seed with a violation or a finding. The batch stops there. */
+  /** The first seed with a violation or a finding that is like no known failure. The batch stops there. */
   readonly failing: SeedResult | null;
 }
 
@@ -37,8 +38,12 @@ export interface BatchReport {
  */
 export const representativeSeed = (
   { failing, outcome }: BatchReport,
-  { undecided, doubts, first }: SeedTotals,
-): number => failing?.seed ?? (outcome.exitCode === 0 ? undefined : (undecided[0]?.seed ?? doubts[0]?.first)) ?? first;
+  { undecided, doubts, first, alike }: SeedTotals,
+): number =>
+  failing?.seed ??
+  (outcome.exitCode === 2 ? (undecided[0]?.seed ?? doubts[0]?.first) : undefined) ??
+  listExamples({ alike })[0]?.seed ??
+  first;
 
 export const minConclusiveFraction = 0.8;
 
@@ -56,6 +61,9 @@ export function batchReport(totals: SeedTotals, requested: number, nemeses: read
   const { count, first, last, kinds, conclusive, counts, leaderChanges, events, failures } = totals;
   const proven = { ...Object.fromEntries(nemeses.map((nemesis) => [nemesis, 0])), ...totals.proven };
   const conclusiveShare = count === 0 ? 0 : conclusive / count;
+  const outcome = withLimits(decideOutcome(totals, { requested, proven, conclusiveShare }), totals);
+  const { alike = [], untested = 0 } = totals;
+  const entries = alike.map(({ like, seeds }) => ({ ...like, count: seeds }));
   return {
     schema: 1,
     first,
@@ -66,7 +74,13 @@ export function batchReport(totals: SeedTotals, requested: number, nemeses: read
     leaderChanges,
     proven,
     events,
-    outcome: withLimits(decideOutcome(totals, { requested, proven, conclusiveShare }), totals),
+    outcome: withKnown(outcome, {
+      entries,
+      total: count,
+      unit: 'seed',
+      kind: alike[0]?.example.kind ?? 'finding',
+      untested,
+    }),
     failing: failures[0] ?? null,
   };
 }

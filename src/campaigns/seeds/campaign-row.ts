@@ -1,6 +1,15 @@
 /** Summarizes a campaign in one row. */
 import { formatCount, pluralize } from '../../core/format.ts';
-import { type Identity, missedText, outcomeLabels, rowExitCode, summarizeRun } from '../../../reports/rows/summary.ts';
+import {
+  type Identity,
+  missedText,
+  outcomeLabels,
+  rowExitCode,
+  summarizeRun,
+  withKnownRow,
+} from '../../../reports/rows/summary.ts';
+import { distinctSymptoms } from '../../report/failure-symptom.ts';
+import { hasNewFailure } from '../../report/known-failures.ts';
 import type { BatchReport } from './batch.ts';
 import type { SeedTotals } from './seed-totals.ts';
 import type { FinishedRun } from '../../run/finish.ts';
@@ -48,7 +57,12 @@ export function campaignRow({
 }: CampaignRowInput): RunSummary {
   const { outcome } = report;
   const exitCode = rowExitCode(outcome, identity.bug);
-  const failed = totals.kinds.violated + totals.kinds.finding;
+  const alike = (totals.alike ?? []).filter(({ like }) => like.isTolerated || hasNewFailure(outcome));
+  const failed = alike.reduce((rest, { seeds }) => rest - seeds, totals.kinds.violated + totals.kinds.finding);
+  const symptoms =
+    totals.failures.length === 0
+      ? kept?.symptoms
+      : distinctSymptoms(totals.failures.flatMap((one) => one.symptoms ?? []));
   const others = folders.filter((folder) => folder !== kept?.folder);
   // After a failure, the remaining seeds cannot change the verdict.
   const rest = exitCode === 1 ? null : left;
@@ -61,7 +75,7 @@ export function campaignRow({
     rest,
     totals,
   });
-  return {
+  const row: RunSummary = {
     ...identity,
     ...(kept?.version === undefined ? {} : { version: kept.version }),
     seeds: { first: totals.first, count: totals.count, failed, ...unrun },
@@ -72,7 +86,8 @@ export function campaignRow({
     brief,
     sentence,
     ...(cause === undefined ? {} : { cause }),
-    ...(exitCode === 0 && outcome.reasons.length > 0 && { notes: outcome.reasons }),
+    notes: outcome.exitCode === 0 && outcome.reasons.length > 0 ? outcome.reasons : undefined,
+    symptoms: exitCode === 1 && symptoms?.length !== 0 ? symptoms : undefined,
     failures: failed > 1 ? failed : (failures ?? failed),
     during,
     repeat: rest?.repeat ?? identity.repeat,
@@ -82,6 +97,7 @@ export function campaignRow({
     holds: kept?.holds ?? [],
     figures: totals.figures,
   };
+  return withKnownRow(row, outcome);
 }
 
 type VerdictInput = Pick<CampaignRowInput, 'identity' | 'report' | 'kept' | 'totals'> & {

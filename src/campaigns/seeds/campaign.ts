@@ -12,6 +12,7 @@ import { discardRun } from '../../run/results/old-runs.ts';
 import type { RunFolder } from '../../run/results/run-folders.ts';
 import type { FinishedRun } from '../../run/finish.ts';
 import { note } from '../events.ts';
+import { withLikeness } from '../known-verdict.ts';
 import type { DeterminismCheck } from './determinism.ts';
 import { GracePeriod } from '../grace-period.ts';
 import { type Setup, runTest, planTest } from '../run-test.ts';
@@ -19,8 +20,8 @@ import type { BatchReport } from './batch.ts';
 import { FoundFailures } from './found-failures.ts';
 import { type Seeds, runSeeds } from './run-seeds.ts';
 import type { RunnerOptions, SeedPool } from './seed-pool.ts';
-import { type SeedResult, isFailing, isRunaway, seedResult } from '../seed-result.ts';
-import type { SeedTotals } from './seed-totals.ts';
+import { type SeedResult, isFailing, isNewFailure, isRunaway, seedResult } from '../seed-result.ts';
+import { type SeedTotals, listExamples } from './seed-totals.ts';
 
 export interface Campaign<Report extends BatchReport> extends Pick<RunnerOptions, 'runSeed'> {
   readonly seeds: Seeds;
@@ -133,14 +134,15 @@ async function runSimulated(
   const runners = pool.runners(campaign.requestFor, campaign.determinism, {
     signal: stop,
     onFailure,
-    runSeed: campaign.runSeed,
+    runSeed: async (seed, run) =>
+      withLikeness(await (campaign.runSeed?.(seed, run) ?? run(campaign.requestFor(seed))), setup.comparison),
   });
   const totals = await runSeeds(campaign.seeds, runners, onResult, stop, (error) =>
     note(setup.observer, `The remaining seeds could not be run. ${messageOf(error)}`),
   ).finally(() => clearInterval(timer));
   const [failing] = totals.failures;
   if (failing !== undefined && campaign.onVerdict === undefined) found.emit(failing);
-  const selected = first === null ? [] : campaign.selectSeedsToSave(totals, first);
+  const selected = first === null ? [] : withExamples(campaign.selectSeedsToSave(totals, first), totals);
   const folders = found.keep(selected.map(({ seed }) => seed));
   return {
     totals,
@@ -166,6 +168,12 @@ async function runSimulated(
       return { saved, folders: saved.flatMap(({ run }) => run?.folder?.name ?? []) };
     },
   };
+}
+
+/** Adds one seed for each known failure. The first seed of the result explains the verdict. */
+function withExamples(selected: readonly SeedResult[], totals: SeedTotals): readonly SeedResult[] {
+  const all = [...selected.filter(isNewFailure), ...listExamples(totals), ...selected];
+  return [...new Map(all.map((result) => [result.seed, result])).values()];
 }
 
 /**
@@ -223,8 +231,9 @@ async function runOnRealNodes(
     });
     if (run.folder !== null) folders.push(run.folder.name);
     firstError ??= run.saveError;
-    const result = seedResult(run, faultNemesisNames(test));
-    if (selected === null || isFailing(result)) selected = { result, run };
+    const result = withLikeness(seedResult(run, faultNemesisNames(test)), setup.comparison);
+    const isFirstFailure = isFailing(result) && !isFailing(selected?.result ?? result);
+    if (selected === null || isFirstFailure || isNewFailure(result)) selected = { result, run };
     await setup.observer.writeReports(run, seeds.count === 1 ? 'only-seed' : 'seed');
     return result;
   };

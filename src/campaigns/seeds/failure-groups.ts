@@ -1,6 +1,7 @@
 /** Groups failing seeds by symptom, so that a frequent bug does not hide a rare one. */
 import { groupBy } from '../../core/group-by.ts';
 import { type NodeWarning, warningKinds } from '../../core/node-warnings.ts';
+import { symptomKey } from '../../report/failure-symptom.ts';
 import type { SeedResult } from '../seed-result.ts';
 
 export type FailureGroup = readonly [first: SeedResult, ...similar: SeedResult[]];
@@ -11,7 +12,7 @@ export const findMainWarning = ({ warnings = [] }: SeedResult): NodeWarning | un
 
 /** Keeps the order of the failures, both among the groups and within each. */
 export const groupFailures = (failures: readonly SeedResult[]): readonly FailureGroup[] => [
-  ...groupBy(failures, identifySymptom).values(),
+  ...groupBy(failures, identifyGroup).values(),
 ];
 
 /** Selects up to `count` failures with different symptoms, including the first. Prefers different headlines. */
@@ -28,12 +29,17 @@ export function selectExamples(failures: readonly SeedResult[], count: number): 
  */
 const varyingFindings = new Set(['liveness', 'divergence', 'unreadable', 'unsettled', 'availability']);
 
-/** Returns a key that is equal for failures with the same anomaly or error, and the same broken rule. */
-export function identifySymptom(failure: SeedResult): string {
-  const { kind, cause } = failure;
+/**
+ * Returns a key that is equal for the failures of one group. They have the same worst symptom. All seeds of a search
+ * run the same build, so the key also has details that a symptom omits, such as the line of a crash.
+ */
+export function identifyGroup(failure: SeedResult): string {
+  const { kind, cause, symptoms: [worst] = [] } = failure;
   const hasError = kind === 'finding' && cause?.kind === 'finding' && !varyingFindings.has(cause.finding);
   const error = hasError ? cause.error : '';
-  return [maskHeadline(failure), maskNumbers(error), findMainWarning(failure)?.kind].join('\n');
+  return [worst && symptomKey(worst), maskHeadline(failure), maskNumbers(error), findMainWarning(failure)?.kind].join(
+    '\n',
+  );
 }
 
 const maskHeadline = ({ kind, headline, findings }: SeedResult): string =>

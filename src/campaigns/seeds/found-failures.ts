@@ -8,7 +8,7 @@ import { discardRun } from '../../run/results/old-runs.ts';
 import type { RunFolder } from '../../run/results/run-folders.ts';
 import { savePlan } from '../../run/run-files.ts';
 import { type Setup, savingSettings } from '../run-test.ts';
-import { identifySymptom } from './failure-groups.ts';
+import { identifyGroup } from './failure-groups.ts';
 import { isOnlyExit } from './run-seeds.ts';
 import type { SeedResult } from '../seed-result.ts';
 
@@ -37,12 +37,12 @@ export class FoundFailures {
   }
 
   add(result: SeedResult): void {
-    const symptom = identifySymptom(result);
-    if (this.#found.has(symptom)) return;
+    const group = identifyGroup(result);
+    if (this.#found.has(group)) return;
     // Keep at most one seed that failed only because a node exited. Such seeds may be common, and must not crowd out a
     // later violation.
     if (isOnlyExit(result) ? [...this.#found.values()].some(isOnlyExit) : this.#found.size >= maxEmitted) return;
-    this.#found.set(symptom, result);
+    this.#found.set(group, result);
     if (!capabilitiesOf(this.#testFor(result.seed).system).isSupervised)
       this.#timer ??= setTimeout(() => this.#flush(), protocolDelayMs);
     else this.#flush();

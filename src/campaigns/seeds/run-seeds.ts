@@ -1,6 +1,6 @@
 /** Runs many seeds in parallel and sums their results. */
 import { runInOrder } from './run-in-order.ts';
-import { type SeedResult, ignoreUnusedNemeses, isFailing } from '../seed-result.ts';
+import { type SeedResult, ignoreUnusedNemeses, isNewFailure } from '../seed-result.ts';
 import { type SeedTotals, mergeTotals, emptyTotals, toTotals } from './seed-totals.ts';
 
 export type RunSeed = (seed: number) => Promise<SeedResult>;
@@ -65,7 +65,7 @@ export async function runSeeds(
   let totals = emptyTotals;
   const looksPastExits = seeds.looksPastExits === true && seeds.keepGoing !== true;
   const isLast = (result: SeedResult): boolean =>
-    isFailing(result) && seeds.keepGoing !== true && !(looksPastExits && isOnlyExit(result));
+    isNewFailure(result) && seeds.keepGoing !== true && !(looksPastExits && isOnlyExit(result));
   const isComplete = (): boolean =>
     (looksPastExits && hasLookedPastExits(totals)) || (seeds.stopsIfFutile === true && isFutile(totals));
   const add = (finished: SeedResult): void => {

@@ -6,12 +6,13 @@ import { HarnessError, Interruption, UsageError } from '../../core/errors.ts';
 import { serveImages } from '../../environments/unpacked-images/image-provider.ts';
 import { ownCpuSeconds } from '../../environments/supervisor/supervised-cpu.ts';
 import { MachineError } from '../../core/machine-error.ts';
+import type { ScriptReplay } from '../trials/replay-script.ts';
 import { type DeterminismCheck, type SeedThread, runTwice, type Step } from './determinism.ts';
 import type { PlanRequest } from '../../run/plan/expand.ts';
 import type { RunSeed } from './run-seeds.ts';
-import { type SeedResult, isFailing } from '../seed-result.ts';
+import { type SeedResult, isFailing, isNewFailure } from '../seed-result.ts';
 import type { RunTrial, TrialRequest, TrialResult } from '../trials/trial.ts';
-import type { SeedJob, SeedRun, TrialJob, WorkerReply, WorkerTask } from './seed-program.ts';
+import type { Job, ScriptJob, SeedRun, WorkerReply, WorkerTask } from './seed-program.ts';
 
 export type SeedRunner = Pick<SeedWorker, 'run' | 'record' | 'trial' | 'close'> & {
   readonly supervisedSeconds?: number;
@@ -68,7 +69,7 @@ export class SeedPool implements AsyncDisposable {
         const result = await runSeed(seed, (request) =>
           this.#use(index, signal, (worker) => worker.run(request, check.needsHash?.(seed))),
         );
-        if (!isFailing(result)) return result;
+        if (!isNewFailure(result)) return result;
         onFailure?.(result);
         if (check.hashesFailures !== true || result.trace?.hash !== '') return result;
         const hashed = await this.#use(index, signal, (worker) => worker.run(requestFor(seed))).catch(() => result);
@@ -163,12 +164,16 @@ export class SeedWorker {
     return await this.#send({ trial }, 'A shrinking trial');
   }
 
+  async replay(script: ScriptJob): Promise<ScriptReplay> {
+    return await this.#send(script, script.file);
+  }
+
   async close(): Promise<void> {
     await this.#worker.terminate();
   }
 
   /** `name` identifies the job in an error message. */
-  #send<Value>(job: SeedJob | TrialJob, name: string): Promise<Value> {
+  #send<Value>(job: Job, name: string): Promise<Value> {
     return new Promise((resolve, reject) => {
       const fail = (error: Error): void => reject(explainCrash(error, name));
       const exited = (code: number): void => fail(new HarnessError(`${name}: its thread exited with code ${code}.`));

@@ -1,5 +1,5 @@
 /**
- * The entry point of a worker thread. It runs the simulated seeds and shrinking trials that it receives, one at a time,
+ * The entry point of a worker thread. It runs the simulated seeds, shrinking trials and scripts that it receives, one at a time,
  * and writes nothing to disk.
  */
 import { tmpdir } from 'node:os';
@@ -11,12 +11,13 @@ import { MachineError, inTemporary, isExhausted, machineError } from '../../core
 import { simulation } from '../../environments/simulation/simulation.ts';
 import { supervisedCpuSeconds } from '../../environments/supervisor/supervised-cpu.ts';
 import { requestImagesFrom } from '../../environments/unpacked-images/image-provider.ts';
+import type { ScriptReplay } from '../trials/replay-script.ts';
 import type { Step } from './determinism.ts';
 import { type SeedResult, seedResult } from '../seed-result.ts';
 import type { Catalogue } from '../../run/plan/catalogue.ts';
 import { type PlanRequest, expand } from '../../run/plan/expand.ts';
 import { defaultCheckLimits } from '../../run/judge/models/model-reports.ts';
-import { type Test, requiredNemesisNames } from '../../run/plan/plan.ts';
+import { type RunPlan, type Test, requiredNemesisNames } from '../../run/plan/plan.ts';
 import { run } from '../../run/run.ts';
 import { type TrialRequest, type TrialResult, runTrial } from '../trials/trial.ts';
 import { catalogue as own } from '../../catalogue/built-in.ts';
@@ -46,6 +47,14 @@ export interface SeedRun {
 export interface TrialJob {
   readonly trial: TrialRequest;
 }
+
+export interface ScriptJob {
+  readonly plan: RunPlan;
+  /** The script's file, for error messages. */
+  readonly file: string;
+}
+
+export type Job = SeedJob | TrialJob | ScriptJob;
 
 export type WorkerReply<Value> =
   | { readonly ok: true; readonly value: Value }
@@ -80,8 +89,16 @@ async function runSeed({ request, record, needsHash = true }: SeedJob): Promise<
   const completed = (): Test => (capabilitiesOf(test.system).discoversOperations ? plan() : test);
   const settings = { test, completed, environment, resultsFolder: null, version: '', program: '', limits, signal };
   const finished = await run(needsHash ? settings : { ...settings, environment: seedEnvironment(test) });
+  // The symptom of a violation includes the rule that a node broke, but the first run of a protocol skips those checks.
+  const lacksRules =
+    !record && finished.report.outcome.kind === 'violated' && !capabilitiesOf(test.system).isSupervised;
+  const { symptoms, warnings } = (lacksRules ? await run({ ...settings, checksRules: true }) : finished).report;
   return {
-    result: seedResult(finished, requiredNemesisNames(test)),
+    result: {
+      ...seedResult(finished, requiredNemesisNames(test)),
+      ...(symptoms && { symptoms }),
+      ...(warnings && { warnings }),
+    },
     steps,
     supervisedSeconds: await supervisedCpuSeconds(),
   };
@@ -107,9 +124,17 @@ async function runTrialJob({ trial }: TrialJob): Promise<TrialResult> {
   );
 }
 
-async function runJob(job: SeedJob | TrialJob): Promise<WorkerReply<SeedRun | TrialResult>> {
+async function runScriptJob({ plan, file }: ScriptJob): Promise<ScriptReplay> {
+  const catalogue = await loadCatalogue({ system: plan.system, source: plan.source ?? undefined });
+  return await (await import('../trials/replay-script.ts')).replayScript(plan, file, catalogue, signal);
+}
+
+async function runJob(job: Job): Promise<WorkerReply<SeedRun | TrialResult | ScriptReplay>> {
   try {
-    return { ok: true, value: await ('trial' in job ? runTrialJob(job) : runSeed(job)) };
+    return {
+      ok: true,
+      value: await ('trial' in job ? runTrialJob(job) : 'plan' in job ? runScriptJob(job) : runSeed(job)),
+    };
   } catch (thrown) {
     // Attribute the error to the temporary folder, because this thread writes only the temporary files of programs and
     // servers.
@@ -119,7 +144,7 @@ async function runJob(job: SeedJob | TrialJob): Promise<WorkerReply<SeedRun | Tr
   }
 }
 
-parentPort?.on('message', (job: SeedJob | TrialJob) => {
+parentPort?.on('message', (job: Job) => {
   // oxlint-disable-next-line unicorn/require-post-message-target-origin -- a worker thread has no origin
   void runJob(job).then((answer) => parentPort?.postMessage(answer));
 });

@@ -5,11 +5,13 @@
 import type { CheckAccount } from '../../report/checks.ts';
 import type { Excuse } from '../../report/excuses.ts';
 import { combineFigures } from '../../report/figures.ts';
+import type { Likeness } from '../../report/known-failures.ts';
 import type { VerdictReason } from '../../report/reasons.ts';
 import type { RunOutcome } from '../../report/run-report.ts';
 import type { Figures } from '../../report/run-summary.ts';
 import { identifyOldReason } from '../../run/history/old-wording.ts';
-import { type SeedResult, isConclusive, isFailing } from '../seed-result.ts';
+import { hasTestedOthers } from '../known-verdict.ts';
+import { type SeedResult, isConclusive, isFailing, isNewFailure } from '../seed-result.ts';
 
 export interface Counts {
   readonly [name: string]: number;
@@ -37,6 +39,13 @@ export interface CheckCount {
   readonly account: CheckAccount;
   readonly seeds: number;
   readonly first: number;
+}
+
+/** The seeds that failed like one entry of the folder of failures. `example` is the first of them. */
+export interface AlikeSeeds {
+  readonly like: Likeness;
+  readonly example: SeedResult;
+  readonly seeds: number;
 }
 
 /** Numbers of seeds that had a change of leader, a stalled thread, and a successful admin call. */
@@ -74,6 +83,10 @@ export interface SeedTotals {
   readonly excuses?: readonly ExcuseCount[] | undefined;
   /** The checks of the seeds that did not fail. The shards of older versions lack them. */
   readonly checks?: readonly CheckCount[] | undefined;
+  /** The failures that are like a known one. `failures` omits them. */
+  readonly alike?: readonly AlikeSeeds[] | undefined;
+  /** How many of the seeds in `alike` could not have shown another failure. */
+  readonly untested?: number | undefined;
   /** The first failures, up to `maxFailures`. */
   readonly failures: readonly SeedResult[];
 }
@@ -108,7 +121,7 @@ export const emptyTotals: SeedTotals = {
 
 export function toTotals(result: SeedResult): SeedTotals {
   const { seed, kind, reasons, trace, coverage, counts, figures, leaderChanges } = result;
-  const { nemeses, proven, provenVariants, inputs, undecidable } = result;
+  const { nemeses, proven, provenVariants, inputs, undecidable, like } = result;
   const [reason] = reasons;
   const conclusive = isConclusive(result);
   return {
@@ -137,7 +150,12 @@ export function toTotals(result: SeedResult): SeedTotals {
     doubts: conclusive || reason === undefined ? [] : [{ reason, cause: result.cause, seeds: 1, first: seed }],
     excuses: isFailing(result) ? [] : result.excuses?.map((excuse) => ({ excuse, seeds: 1, first: seed })),
     checks: isFailing(result) ? [] : result.checks?.map((account) => ({ account, seeds: 1, first: seed })),
-    failures: isFailing(result) ? [result] : [],
+    ...(like !== undefined &&
+      !isNewFailure(result) && {
+        alike: [{ like, example: result, seeds: 1 }],
+        untested: Number(!hasTestedOthers(result)),
+      }),
+    failures: isNewFailure(result) ? [result] : [],
   };
 }
 
@@ -169,6 +187,8 @@ export function mergeTotals(earlier: SeedTotals, later: SeedTotals): SeedTotals 
     doubts: mergeCounts(earlier.doubts, later.doubts, identifyReason),
     excuses: mergeCounts(earlier.excuses ?? [], later.excuses ?? [], identifyExcuse),
     checks: mergeCounts(earlier.checks ?? [], later.checks ?? [], identifyCheck),
+    alike: mergeCounts(earlier.alike ?? [], later.alike ?? [], ({ like }) => `${like.isTolerated} ${like.name}`),
+    untested: (earlier.untested ?? 0) + (later.untested ?? 0),
     failures: concatUpTo(earlier.failures, later.failures, maxFailures),
   };
 }
@@ -232,3 +252,9 @@ function mergeCounts<Entry extends { readonly seeds: number }>(
   }
   return [...all.values()];
 }
+
+/** Returns one seed for each entry that failures were like. Those that are not tolerated come first. */
+export const listExamples = ({ alike = [] }: Pick<SeedTotals, 'alike'>): readonly SeedResult[] =>
+  alike
+    .toSorted((one, other) => Number(one.like.isTolerated) - Number(other.like.isTolerated))
+    .map(({ example }) => example);

@@ -2,15 +2,18 @@
  * Saves the first case of each finding of a sweep, and shrinks the first failure. A finding is one kind of bad outcome
  * at one place (see `identifyFinding`).
  */
+import { groupBy } from '../../core/group-by.ts';
+import { distinctSymptoms } from '../../report/failure-symptom.ts';
 import type { FinishedRun } from '../../run/finish.ts';
 import type { PlanRequest } from '../../run/plan/expand.ts';
 import type { RunFolder } from '../../run/results/run-folders.ts';
+import { writeFailureFile } from '../failure-file.ts';
 import { planTest } from '../run-test.ts';
 import { type SavedRun, saveRuns } from '../seeds/campaign.ts';
 import type { SeedPool } from '../seeds/seed-pool.ts';
 import { type SeedResult, seedResult } from '../seed-result.ts';
 import { type ShrunkFailure, shrinkFailure } from '../shrink/shrink-failure.ts';
-import { type CaseResult, caseOutcomes, identifyFinding, isFinding } from './results.ts';
+import { type CaseResult, caseOutcomes, compareByLikeness, identifyFinding, isFinding } from './results.ts';
 import { type SweepSetup, reportShrunkCase, saveCase, saveOnlyPlan } from './save-case.ts';
 
 export interface SavedCase extends SavedRun {
@@ -72,16 +75,25 @@ export class SavedFindings implements AsyncDisposable {
     await this.finish();
   }
 
-  /** Returns the saved cases with the worst outcome first. */
+  /** Returns the saved cases in the order of `listFindings`. */
   list(): readonly SavedCase[] {
-    return caseOutcomes.flatMap((outcome) =>
-      [...this.#saved.values()].filter(({ first }) => first.outcome === outcome),
-    );
+    return caseOutcomes
+      .flatMap((outcome) => [...this.#saved.values()].filter(({ first }) => first.outcome === outcome))
+      .toSorted((one, other) => compareByLikeness(one.first, other.first));
+  }
+
+  /** Saves the symptoms of all cases of each finding with its run, so that one entry can cover them all. */
+  saveSymptoms(cases: readonly CaseResult[]): void {
+    const tested = this.#setup.comparison?.tested;
+    for (const [key, own] of groupBy(cases, identifyFinding)) {
+      const [saved, symptoms] = [this.#saved.get(key), distinctSymptoms(own.flatMap((one) => one.symptoms ?? []))];
+      if (saved !== undefined && tested !== undefined) writeFailureFile(saved.folder, { tested, symptoms });
+    }
   }
 
   async shrinkFirst(pool: SeedPool): Promise<ShrunkFailure | null> {
     const [saved] = this.list();
-    if (saved?.first.outcome !== 'failed' || saved.run === null) return null;
+    if (saved?.first.outcome !== 'failed' || saved.first.like !== undefined || saved.run === null) return null;
     const { first, request, run } = saved;
     const result = resultToShrink(request, saved.result, run);
     const { plan } = planTest({ ...this.#setup, request }, request.seed);

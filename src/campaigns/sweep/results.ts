@@ -5,9 +5,12 @@ import { formatCount, formatPercentFloor, pluralize } from '../../core/format.ts
 import { groupBy } from '../../core/group-by.ts';
 import type { MessageSite } from '../../core/messages.ts';
 import { formatEstimate } from '../../core/time-format.ts';
+import type { FailureSymptom } from '../../report/failure-symptom.ts';
+import type { Likeness } from '../../report/known-failures.ts';
 import type { RunOutcome } from '../../report/run-report.ts';
 import type { Shard } from '../../report/run-summary.ts';
 import { formatShard } from '../../run/plan/shard.ts';
+import { hasTestedOthers, withKnown } from '../known-verdict.ts';
 import { minConclusiveFraction } from '../seeds/batch.ts';
 import { type SeedResult, isConclusive, isFailing } from '../seed-result.ts';
 import type { Scope } from './cases.ts';
@@ -54,6 +57,12 @@ interface CommonResult {
   readonly text: string;
   /** Set if the outcome is from a shared boot, because another case has had the same in a run of its own. */
   readonly isUnconfirmed?: true;
+  /** The symptoms of the case's run, followed by that of the case itself. Set only if the case may show a bug. */
+  readonly symptoms?: readonly FailureSymptom[];
+  /** Set if the case is like an entry in the folder of failures. */
+  readonly like?: Likeness | undefined;
+  /** Set if the case has symptoms, and its run could not have shown another failure. */
+  readonly isUntested?: true;
   /** The saved run's path in the results folder. Only the first case of each finding is saved. */
   readonly folder?: string;
 }
@@ -108,7 +117,30 @@ export function toCaseResult(one: PlannedCase, result: SeedResult): CaseResult {
     const ending = (['crashed', 'exited'] as const).find((name) => effects.some((found) => found.kind === name));
     return [ending ?? 'passed', reaction];
   })();
-  return { ...identifyCase(one), outcome, kind, fault, text };
+  const own = { ...identifyCase(one), outcome, kind, fault, text };
+  if (!isFinding(own)) return own;
+  const symptoms = [...(outcome === 'failed' ? (result.symptoms ?? []) : []), toSymptom(own)];
+  return { ...own, symptoms, ...(!hasTestedOthers(result) && { isUntested: true }) };
+}
+
+/** The number of functions that name a call site. Callers further out change more often, and say less. */
+const siteDepth = 3;
+
+/** Names the site without its id, because the id of a call site changes with every build. */
+function toSymptom(one: CaseResult): FailureSymptom {
+  const { outcome, effect } = one;
+  if (isMessageResult(one)) {
+    const { from, to, request, reply } = one.message;
+    const site = `${from && `${from} > ${to}: `}${request}${reply === undefined ? '' : ` (${reply} reply)`}`;
+    return { kind: 'case', outcome, fault: effect, site };
+  }
+  const { call, file, functions } = one.site;
+  return {
+    kind: 'case',
+    outcome,
+    fault: effect,
+    site: [`${call} ${file || '.'}`, ...functions.slice(0, siteDepth)].join(' < '),
+  };
 }
 
 export function identifyCase(one: PlannedCase): CaseIdentity {
@@ -152,22 +184,29 @@ export const isFinding = (one: CaseResult): boolean => findingOutcomes.includes(
  */
 export function identifyFinding(one: CaseResult): string {
   const place = isMessageResult(one) ? placeOf(one.message) : one.siteId;
-  return JSON.stringify([one.outcome, place, one.outcome === 'failed' ? one.text : '']);
+  return JSON.stringify([one.outcome, place, one.outcome === 'failed' ? one.text : '', one.like?.name]);
 }
 
 /** The cases with the same result at one place. */
 export type Finding = readonly [first: CaseResult, ...CaseResult[]];
 
-/** Returns the findings with the worst outcome first, and otherwise in the order of their first cases. */
+/** Returns the findings with the worst outcome first. Those that are like a known failure come after all others. */
 export const listFindings = (cases: readonly CaseResult[]): readonly Finding[] =>
-  findingOutcomes.flatMap((outcome) => [
-    ...groupBy(
-      cases
-        .filter((one) => one.outcome === outcome && isFinding(one))
-        .toSorted((one, other) => Number(one.isUnconfirmed === true) - Number(other.isUnconfirmed === true)),
-      identifyFinding,
-    ).values(),
-  ]);
+  findingOutcomes
+    .flatMap((outcome) => [
+      ...groupBy(
+        cases
+          .filter((one) => one.outcome === outcome && isFinding(one))
+          .toSorted((one, other) => Number(one.isUnconfirmed === true) - Number(other.isUnconfirmed === true)),
+        identifyFinding,
+      ).values(),
+    ])
+    .toSorted(([one], [other]) => compareByLikeness(one, other));
+
+const rankLikeness = ({ like }: CaseResult): number => (like === undefined ? 0 : like.isTolerated ? 2 : 1);
+
+export const compareByLikeness = (one: CaseResult, other: CaseResult): number =>
+  rankLikeness(one) - rankLikeness(other);
 
 const reactions = {
   crash: { outcome: 'crashed', verb: 'crashed' },
@@ -210,7 +249,17 @@ export const countSites = (cases: readonly Pick<CaseResult, 'siteId'>[]): number
 
 /** `gap` explains why some cases were not run, if the time of `--for` is not the reason. */
 export function judgeSweep(results: SweepResults, gap?: string): RunOutcome {
-  const outcome = judgeCases(results, gap);
+  const alike = results.cases.filter((one) => one.like !== undefined && failsSweep(one, results));
+  const entries = [...groupBy(alike, ({ like }) => `${like?.isTolerated} ${like?.name}`).values()].flatMap((own) =>
+    own[0].like === undefined ? [] : { ...own[0].like, count: own.length },
+  );
+  const outcome = withKnown(judgeCases(results, gap), {
+    entries,
+    total: results.cases.length,
+    unit: 'case',
+    kind: alike.some(({ kind }) => kind === 'violated') ? 'violated' : 'finding',
+    untested: alike.filter(({ isUntested }) => isUntested).length,
+  });
   return { ...outcome, headline: [outcome.headline, ...describeStages(results)].join(' ') };
 }
 
@@ -218,11 +267,11 @@ function judgeCases(results: SweepResults, gap: string | undefined): RunOutcome 
   const { cases, planned } = results;
   const ran = `${cases.length === planned ? '' : `${formatCount(cases.length)} of `}${pluralize(planned, 'case')}`;
   const sites = pluralize(countSites(cases), cases.some(isMessageResult) ? 'site' : 'call site');
-  const findings = listFindings(cases);
+  const findings = listFindings(cases.filter((one) => one.like === undefined || !failsSweep(one, results)));
   const reaction = describeReactions(findings);
   const failing = findings.filter(([first]) => failsSweep(first, results));
   if (failing.length > 0) {
-    const failed = cases.filter(({ outcome }) => outcome === 'failed');
+    const failed = cases.filter(({ outcome, like }) => outcome === 'failed' && like === undefined);
     const also = reaction === '' ? '' : ` A node also ${reaction}.`;
     return {
       kind: failed.some((one) => one.kind === 'violated') ? 'violated' : 'finding',

@@ -1,6 +1,7 @@
 /** Runs the stages of a sweep in order, estimates their time, and collects their results. */
 import { messageOf } from '../../core/errors.ts';
 import { type Observer, note } from '../events.ts';
+import { withLikeness } from '../known-verdict.ts';
 import { runInOrder } from '../seeds/run-in-order.ts';
 import type { SeedPool } from '../seeds/seed-pool.ts';
 import type { SeedResult } from '../seed-result.ts';
@@ -132,7 +133,8 @@ export class StageRunner {
     let done = 0;
     const caseOf = (index: number): SeparateCase => cases[index] as SeparateCase;
     const onResult = (run: SeedResult, index: number): void => {
-      const result = findings.add(caseOf(index).request, toCaseResult(caseOf(index), run), run);
+      const compared = withLikeness(toCaseResult(caseOf(index), run), this.#options.setup.comparison);
+      const result = findings.add(caseOf(index).request, compared, run);
       results.push(result);
       done += caseOf(index).seconds;
       observer.emit({ type: 'case-finished', result, secondsLeft: (secondsSince(start) * (total - done)) / done });

@@ -11,6 +11,7 @@ import { type Test, survivalOf } from '../../run/plan/plan.ts';
 import type { FinishedRun } from '../../run/finish.ts';
 import { simulated } from '../environments.ts';
 import type { Observer } from '../events.ts';
+import { OpenEntries } from '../known-failures/open-entries.ts';
 import { startClock } from '../time-budget.ts';
 import { type SweepOptions, defaultResultsFolder } from '../options.ts';
 import { buildRequest } from '../request.ts';
@@ -55,8 +56,10 @@ export async function sweep(
 ): Promise<SweepResult> {
   const isOutOfTime = options.for && startClock(options.for);
   const start = performance.now();
-  const { setup, test } = planSweep(options, definitions, observer);
+  const entries = new OpenEntries(options.failures);
+  const { setup: requested, test } = planSweep(options, definitions, observer);
   observer.emit({ type: 'planned', test });
+  const setup = await entries.addTo(requested, signal);
   const first = await runFirst(setup, options, signal).catch(async (error: unknown) => {
     // If the store failed to start, run the test again as a saved run, so that the error can point to saved logs.
     if (error instanceof StartupError) await runTest(setup, test, signal);
@@ -102,6 +105,7 @@ export async function sweep(
     failOn,
   };
   await findings.finish();
+  findings.saveSymptoms(results.cases);
   const seconds = secondsSince(start);
   const shrunk = options.shrink === false ? null : await findings.shrinkFirst(pool);
   return { ...common, results, saved: findings.list(), shrunk, seconds };

@@ -4,6 +4,7 @@ import { traitsOf, type EnvironmentName } from '../../core/environment-traits.ts
 import { UsageError } from '../../core/errors.ts';
 import { includesAll } from '../../core/nemesis-list.ts';
 import { resolvePullPolicy } from '../../environments/docker/images/pull-policy.ts';
+import type { RunOutcome } from '../../report/run-report.ts';
 import { type PlanRequest, expand, listOmittedVariants } from '../../run/plan/expand.ts';
 import { type RunPlan, type Test, defaultsOf, scheduleIn } from '../../run/plan/plan.ts';
 import { timeLimitFor } from '../../run/plan/scheduled-faults.ts';
@@ -12,6 +13,8 @@ import type { FinishedRun } from '../../run/finish.ts';
 import { chooseEnvironment, openEnvironment, rejectCustomProtocolOnRealNodes, unlessAborted } from '../environments.ts';
 import { type Observer, note } from '../events.ts';
 import { GracePeriod } from '../grace-period.ts';
+import { OpenEntries } from '../known-failures/open-entries.ts';
+import { judgeOnlyRun } from '../known-verdict.ts';
 import { type TestOptions, defaultResultsFolder } from '../options.ts';
 import { buildRequest, requireProgram, requireSafeSeeds } from '../request.ts';
 import { type Setup, planTest, runTest } from '../run-test.ts';
@@ -26,7 +29,8 @@ export type TestEvent =
   | { readonly type: 'nemeses-selected'; readonly test: Test };
 
 export type TestResult =
-  | { readonly kind: 'run'; readonly run: FinishedRun; readonly seconds: number }
+  /** `outcome` is the verdict of the command. It differs from that of the run if the failure is like a known one. */
+  | { readonly kind: 'run'; readonly run: FinishedRun; readonly outcome: RunOutcome; readonly seconds: number }
   | { readonly kind: 'batch'; readonly batch: BatchResult; readonly setup: Setup; readonly seconds: number }
   | { readonly kind: 'interrupted' };
 
@@ -41,6 +45,7 @@ export async function test(
   const { seeds = 1, store = defaultResultsFolder, keepData } = options;
   const asked = { ...buildRequest(options, definitions), schedule: loadSchedule(options) };
   const onProgramLine = followProgram(options, definitions, observer);
+  const entries = new OpenEntries(options.failures);
   const pull = resolvePullPolicy(options.pull);
   rejectCustomProtocolOnRealNodes(catalogue.systems[asked.system], options.env);
 
@@ -54,7 +59,7 @@ export async function test(
 
   const chosen = await unlessAborted(openEnvironment(choice, [planned], { pull, observer }, signal), signal);
   if (chosen === null) return { kind: 'interrupted' };
-  const setup = { request, chosen, catalogue, store, keepData, observer, onProgramLine };
+  const setup = await entries.addTo({ request, chosen, catalogue, store, keepData, observer, onProgramLine }, signal);
   const opened = planTest(setup, request.seed);
   if (includesAll(request.nemesis)) observer.emit({ type: 'nemeses-selected', test: opened });
   const omitted = listOmittedVariants(opened, catalogue);
@@ -80,8 +85,10 @@ async function runOnce(setup: Setup, planned: Test, signal: AbortSignal): Promis
     note(setup.observer, 'There is no history to check.');
     return { kind: 'interrupted' };
   }
-  await writeReports(run, 'result');
-  return { kind: 'run', run, seconds: (performance.now() - start) / 1000 };
+  const outcome = judgeOnlyRun(run.report, setup.comparison);
+  const own = { ...run.report.outcome, ...(outcome.known && { known: outcome.known }) };
+  await writeReports({ ...run, report: { ...run.report, outcome: own } }, 'result');
+  return { kind: 'run', run, outcome, seconds: (performance.now() - start) / 1000 };
 }
 
 async function runMany(setup: Setup, seeds: number, signal: AbortSignal): Promise<TestResult> {

@@ -124,7 +124,8 @@ async function showShards(
     startedAt: shards.map(({ record }) => record.startedAt).reduce((one, other) => (one < other ? one : other)),
     seconds: shards.reduce((sum, { record }) => sum + record.seconds, 0),
   };
-  const rows = createCommandRows(command, readOptions(mergeFlags, flags), terminal);
+  const { failures } = first.record;
+  const rows = createCommandRows(command, { ...readOptions(mergeFlags, flags), failures }, terminal);
   rows.removeOldFiles();
   const json = flags['json'] === true;
   if (command === 'matrix') {
@@ -187,7 +188,9 @@ function showExploration(judged: JudgedExploration, { shards }: ShardGroup, outp
     const runCommand = (name: string, path: string): string => formatRunCommand(name, path, { store });
     const details = { exploration, requested: wanted, seconds, checksDeterminism, verbose, saved };
     rows.print(formatVerdict(exploration));
-    rows.print(formatDetails({ ...details, summary: '', runCommand, shortCommand, fullCommand }));
+    rows.print(
+      formatDetails({ ...details, summary: '', runCommand, shortCommand, fullCommand, keepCommand: rows.keepCommand }),
+    );
   } else json(formatJson(exploration, seconds, fullCommand, shrunk));
   const left = gap && {
     count: wanted - totals.count,

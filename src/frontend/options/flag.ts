@@ -97,3 +97,5 @@ export const hidden = <Value>(read: Reader<Value>, value: string): Flag<Value> =
 
 export const inGroup = <Some extends Flags>(group: string, flags: Some): Some =>
   Object.fromEntries(Object.entries(flags).map(([name, flag]) => [name, { ...flag, group }])) as Some;
+
+export const onByDefault = (description: string): Flag<boolean> => ({ ...toggle(description), isOnByDefault: true });

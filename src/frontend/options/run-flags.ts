@@ -23,6 +23,7 @@ import {
   type FlagsFor,
   hidden,
   inGroup,
+  onByDefault,
   toggle,
   withPath,
   withReader,
@@ -49,6 +50,7 @@ import {
   compose,
   config,
   failOnSkip,
+  failures,
   jsonFile,
   jsonOrFile,
   kubernetes,
@@ -80,7 +82,6 @@ export type MatrixArguments = Omit<Selection, 'system' | 'lab' | 'solution'> &
 const withNumber = (description: string) => withReader(asNumber, 'N', description);
 const withCount = (description: string) => withReader(asCount(1), 'N', description);
 const withTime = (description: string) => withReader(asPlanTime, 'TIME', description);
-const onByDefault = (description: string): Flag<boolean> => ({ ...toggle(description), isOnByDefault: true });
 const seeds = (description: string) => withReader(asCount(1, maxSeeds), 'N', description);
 const clients = (description: string) => withReader(asName<`${number}n`>, 'N', description);
 const nemesisList = (description: string) => withReader(asNemeses, 'NAMES', description);
@@ -216,6 +217,7 @@ const keepData = withReader(
 const output = inGroup('Output', {
   store,
   'keep-data': keepData,
+  failures,
   'past-results': pastResults,
   reporter,
   json: jsonOrFile,

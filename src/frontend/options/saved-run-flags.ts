@@ -1,15 +1,17 @@
 /** The flags of the commands that run a saved run again. */
 import { normalize } from 'node:path';
-import type { ReplayOptions, ShrinkOptions, StoreOption } from '../../campaigns/options.ts';
+import type { KeepOptions } from '../../campaigns/known-failures/keep.ts';
+import type { ExploreOptions, ReplayOptions, ShrinkOptions, StoreOption } from '../../campaigns/options.ts';
 import type { FileOptions } from '../../catalogue/selection.ts';
 import { UsageError } from '../../core/errors.ts';
-import { type FlagsFor, toggle, withPath, withReader, withValue } from './flag.ts';
-import type { JsonOptions } from './output-options.ts';
-import { json, program, pull, store } from './shared-flags.ts';
+import { type FlagsFor, inGroup, onByDefault, toggle, withPath, withReader, withValue } from './flag.ts';
+import type { JsonOptions, OutputOptions } from './output-options.ts';
+import { json, pastResults, program, pull, reporter, store } from './shared-flags.ts';
 import { asCount, asName, asSeconds, asText } from './values.ts';
 
 export type SavedRunArguments = Pick<FileOptions, 'config'> & StoreOption & Pick<JsonOptions, 'json'>;
-export type ReplayArguments = SavedRunArguments & FileOptions & ReplayOptions;
+export type ReplayArguments = SavedRunArguments & FileOptions & ReplayOptions & OutputOptions;
+export type KeepArguments = Omit<SavedRunArguments, 'json'> & KeepOptions & Pick<ExploreOptions, 'failures' | 'shrink'>;
 export type ShrinkArguments = SavedRunArguments & FileOptions & ShrinkOptions;
 
 const maxShrinkTime = 86_400;
@@ -72,6 +74,7 @@ export const replayFlags: FlagsFor<ReplayArguments> = {
   pull,
   ...otherProgram,
   ...savedRunFlags,
+  ...inGroup('For a folder of failures', { 'past-results': pastResults, reporter }),
 };
 
 export const shrinkFlags: FlagsFor<ShrinkArguments> = {
@@ -83,4 +86,16 @@ export const shrinkFlags: FlagsFor<ShrinkArguments> = {
   pull,
   ...otherProgram,
   ...savedRunFlags,
+};
+
+export const keepFlags: FlagsFor<KeepArguments> = {
+  name: withValue('NAME', "the entry's name; if that entry exists, the run's symptoms are added to it"),
+  note: withValue('TEXT', 'a note for the entry, such as a link to the ticket'),
+  tolerate: toggle(
+    'let commands exit with 0 despite failures that are like this one, although they may hide another bug',
+  ),
+  shrink: onByDefault('do not shrink a simulated run to get its script'),
+  failures: withPath('DIR', 'folder of failures (default: the one in the configuration, or ./failures)'),
+  config: savedRunFlags.config,
+  store,
 };

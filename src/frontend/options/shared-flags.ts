@@ -23,6 +23,10 @@ export const pastResults: Flag<string> = withPath(
   'DIR',
   'folder that carries results from one CI job to the next, so that a job can report what changed (docs/ci.md)',
 );
+export const failures: Flag<string> = withPath(
+  'DIR',
+  'folder of known failures, written by harness keep, with which each failure is compared',
+);
 export const reporter: Flag<readonly string[]> = withReader(
   asNames,
   'NAMES',

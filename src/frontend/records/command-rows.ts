@@ -2,8 +2,12 @@
  * Collects the result rows of a command. Passes each row to the reporters, and saves all of them in the results folder.
  */
 import { rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { formatRunCommand } from '../../campaigns/run-test.ts';
 import { messageOf } from '../../core/errors.ts';
 import { inResultsFolder, machineError } from '../../core/machine-error.ts';
+import { hasNewFailure } from '../../report/known-failures.ts';
+import { quote } from '../../run/plan/command.ts';
 import { addPastResult, newRecordId, writeRecord } from '../../run/results/records.ts';
 import { findChanges } from '../../report/changes.ts';
 import type { RowReporter } from '../../report/row-reporter.ts';
@@ -15,6 +19,8 @@ export interface CommandRowsSettings {
   readonly store: string;
   /** The folder given with `--past-results`. */
   readonly history: string | undefined;
+  /** The folder given with `--failures`. */
+  readonly failures?: string | undefined;
   readonly reporters: readonly RowReporter[];
   /** The files requested with `--reporter`. */
   readonly files: readonly (ResultFile & { readonly path: string })[];
@@ -76,7 +82,20 @@ export class CommandRows {
   add(row: RunSummary, details: string = this.#text.join('\n')): void {
     this.#text = [];
     this.#rows.push(row);
-    for (const reporter of this.#settings.reporters) reporter.row(row, details);
+    for (const reporter of this.#settings.reporters) reporter.row(this.#withKeep(row), details);
+  }
+
+  /** Returns the command that adds a saved run to the folder of failures. Undefined if the user has named no folder. */
+  readonly keepCommand = (path: string): string | undefined => {
+    const { failures, store } = this.#settings;
+    return failures && `${formatRunCommand('keep', path, { store })} --failures ${quote(failures)}`;
+  };
+
+  #withKeep(row: RunSummary): RunSummary {
+    const { folder } = row.shrunk ?? row;
+    const isKeepable = folder !== null && hasNewFailure(row);
+    const keep = isKeepable ? this.keepCommand(join(this.#settings.store, folder)) : undefined;
+    return keep === undefined ? row : { ...row, keep };
   }
 
   /**
@@ -110,7 +129,8 @@ export class CommandRows {
    */
   async end(exitCode: number, complete: CompleteRecord = (record) => record): Promise<CommandRecord> {
     const { store, history, reporters, files, note } = this.#settings;
-    const whole = complete(this.#record(exitCode));
+    const completed = complete(this.#record(exitCode));
+    const whole: CommandRecord = { ...completed, rows: completed.rows.map((row) => this.#withKeep(row)) };
     const wanted: readonly ResultFile[] = [
       { name: 'record of this command', write: (record) => writeRecord(store, record) },
       ...(history === undefined
@@ -160,6 +180,7 @@ export class CommandRows {
       exitCode,
       rows: this.#rows,
       skipped: [],
+      failures: this.#settings.failures,
     };
   }
 }

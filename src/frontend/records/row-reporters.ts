@@ -1,7 +1,7 @@
 /** Chooses the reporters for a command's rows, based on the flags, the configuration and the CI environment. */
 import { join } from 'node:path';
 import { rowReporters } from '../../../reports/index.ts';
-import { type StoreOption, defaultResultsFolder } from '../../campaigns/options.ts';
+import { type RunOptions, type StoreOption, defaultResultsFolder } from '../../campaigns/options.ts';
 import { requireFile, requireFolder } from '../../campaigns/writable.ts';
 import { UsageError } from '../../core/errors.ts';
 import { machineError } from '../../core/machine-error.ts';
@@ -37,7 +37,8 @@ export function createCommandRows(
     store = defaultResultsFolder,
     pastResults: history,
     reporter = [],
-  }: OutputOptions & JsonOptions & StoreOption,
+    failures,
+  }: OutputOptions & JsonOptions & StoreOption & Pick<RunOptions, 'failures'>,
   { print, note }: Pick<Terminal, 'print' | 'note'>,
   host: Host = currentHost(),
 ): CommandRows {
@@ -56,6 +57,7 @@ export function createCommandRows(
     command,
     store,
     history,
+    failures,
     reporters: chosen.flatMap(({ kind }) => (kind.kind === 'log' ? [kind.make(output)] : [])),
     files: chosen.flatMap((choice) =>
       choice.kind.kind === 'file' ? [prepareResultFile(choice, choice.kind, store)] : [],

@@ -58,6 +58,8 @@ function updateRecord(record: CommandRecord, rechecked: RunSummary): CommandReco
 
 /** Applies the new verdict of the saved run to its row. In a row of many seeds, the other seeds keep their verdicts. */
 export function applyVerdict(row: RunSummary, rechecked: RunSummary): RunSummary {
+  // The folder of failures has decided these rows, and a recheck does not read it.
+  if (row.entry !== undefined || (row.known !== undefined && rechecked.exitCode === 1)) return row;
   const { count, failed } = row.seeds;
   const { plan, repeat, startedAt, seconds } = row;
   // Keep the shrunk run in the row only if the original run still fails.

@@ -3,6 +3,7 @@ import type { NodeId } from '../../core/ids.ts';
 import type { FaultImpact, RunReport } from '../../report/run-report.ts';
 import { assumptionNotes } from '../explain/assumption-notes.ts';
 import { describeWorst, explainRun } from '../explain/explain-run.ts';
+import { listSymptoms } from '../explain/failure-symptoms.ts';
 import { reportTiming } from '../facts/measured-timing.ts';
 import { findFailedRestarts } from '../facts/restarts.ts';
 import { labelFaults, nameRoles } from '../explain/names.ts';
@@ -91,6 +92,7 @@ export async function analyze(
     ...identifyRun(recording),
     ...describeRepeat(recording),
     ...verdict,
+    ...(verdict.outcome.exitCode === 1 && { symptoms: listSymptoms({ models, findings, ...explained }) }),
     ...(excuses.length > 0 && { excuses }),
     ...(checks.length > 0 && { checks }),
     ...explained,

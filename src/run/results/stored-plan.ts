@@ -287,7 +287,7 @@ export function readStoredPlan(folder: string): StoredPlan {
  * The maximum size of a script file. For comparison, a recording of the longest run that `explore` generates takes a
  * few megabytes.
  */
-const maxScriptBytes = 2 ** 27;
+export const maxScriptBytes: number = 2 ** 27;
 
 /** Reads a script file. Throws a UsageError that names the file and the problem. */
 export function readScriptFile(path: string): StoredPlan {

@@ -5,6 +5,7 @@
 import { pluralize } from '../../../core/format.ts';
 import type { PlanRequest } from '../../../run/plan/expand.ts';
 import type { Observer } from '../../events.ts';
+import { withLikeness } from '../../known-verdict.ts';
 import type { Setup } from '../../run-test.ts';
 import { type SeedResult, isFailing, seedResult } from '../../seed-result.ts';
 import { placeOf } from '../message-target.ts';
@@ -117,10 +118,11 @@ export class PackedStage {
     const key = symptom && JSON.stringify([placeOf(one.problem.site), symptom]);
     const alike = this.#confirmed.get(key);
     if (alike !== undefined && (orderOf(alike.one) < orderOf(one) || !isFailing(alike.run))) {
-      const { kind, headline, cause, undecidable, coverage } = alike.run;
-      const packed = this.#record(one, boot, record, { kind, headline, cause, undecidable, coverage });
+      const { kind, headline, cause, undecidable, coverage, symptoms } = alike.run;
+      const packed = this.#record(one, boot, record, { kind, headline, cause, undecidable, coverage, symptoms });
       this.results.set(one, { ...packed, result: { ...packed.result, isUnconfirmed: true } });
-      return;
+      // If only one of the two cases is like a known failure, they are separate findings, and each needs its own run.
+      if (packed.result.like?.name === alike.result.like?.name) return;
     }
     // When the time is up, one finding is enough.
     if (this.#isOutOfTime && [...this.results.values()].some(({ result }) => isFinding(result))) return;
@@ -173,7 +175,7 @@ export class PackedStage {
     const affectedCall = whole.affectedCall && { ...whole.affectedCall, effects };
     const run = { ...whole, ...(affectedCall && { affectedCall }), ...verdict };
     const result = toCaseResult(one, record === undefined && !isFailing(run) ? { ...run, reasons: [notReached] } : run);
-    const packed = { one, result, run, request: boot.request };
+    const packed = { one, result: withLikeness(result, this.#options.setup.comparison), run, request: boot.request };
     this.results.set(one, packed);
     return packed;
   }

@@ -8,13 +8,15 @@ import { type Random, seeded } from '../../core/random.ts';
 import { type Duration, type Instant, instant, milliseconds, nanoseconds, seconds } from '../../core/time.ts';
 import type { Environment } from '../../environments/environment.ts';
 import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
+import type { RunReport } from '../../report/run-report.ts';
+import { failoverItem } from '../../run/judge/coverage/script-coverage.ts';
 import { type RunPlan, type Test, durationLimits } from '../../run/plan/plan.ts';
 import { run } from '../../run/run.ts';
 import { listTiming } from '../../run/script/recorded-failure.ts';
 import { findScriptProblem } from '../../run/script/script-problems.ts';
 import type { Script } from '../../run/plan/script.ts';
-import { type Candidate, moveTimes, permuteNodes, scriptedPlan } from '../trials/edits.ts';
-import { trialLimits } from '../trials/trial.ts';
+import { type Candidate, moveTimes, permuteNodes, scriptedPlan } from './edits.ts';
+import { trialLimits } from './trial.ts';
 
 export interface NearbySchedule {
   readonly plan: RunPlan;
@@ -164,4 +166,10 @@ function stretchTimeouts(plan: RunPlan, scale: number): RunPlan {
     operationTimeout: stretch(operationTimeout),
     pattern: 'pace' in pattern && pattern.pace !== undefined ? { ...pattern, pace: stretch(pattern.pace) } : pattern,
   };
+}
+
+/** Returns the nearby schedule to report in place of the script, whose own run is `exact`. */
+export function chooseShown(exact: RunReport, nearby: NearbyResult | null): NearbySchedule | null {
+  const missedFailover = exact.coverage.some(({ name, met }) => name === failoverItem && !met);
+  return nearby?.failing ?? (missedFailover ? nearby?.passing : null) ?? null;
 }

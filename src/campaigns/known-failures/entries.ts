@@ -1,0 +1,131 @@
+/**
+ * Reads the folder of failures. An entry is the file NAME.json, which may name a script beside it. A script that no
+ * entry names is an entry of its own, and counts as fixed.
+ */
+import { existsSync, readFileSync, statSync } from 'node:fs';
+import { basename, dirname, join, relative, sep } from 'node:path';
+import * as v from 'valibot';
+import { UsageError, messageOf } from '../../core/errors.ts';
+import { withPeriod } from '../../core/format.ts';
+import type { FailureSymptom } from '../../report/failure-symptom.ts';
+import { listEntries } from '../../run/results/run-folders.ts';
+import { decode } from '../../run/results/schedule-file.ts';
+import { maxScriptBytes, scriptFile } from '../../run/results/stored-plan.ts';
+import type { SavedSymptoms } from '../failure-file.ts';
+import type { Tested } from '../known-verdict.ts';
+
+/** The content of an entry's file. */
+export interface EntryFile {
+  readonly note: string;
+  readonly state: 'open' | 'fixed';
+  /** Whether a command exits with 0 despite failures that are like this entry. */
+  readonly tolerate: boolean;
+  readonly tested: readonly Tested[];
+  /** The symptoms of the runs before they were shrunk. */
+  readonly symptoms: readonly FailureSymptom[];
+  /** `file` is relative to the entry. The script has symptoms of its own, because shrinking can change them. */
+  readonly script?: { readonly file: string; readonly symptoms: readonly FailureSymptom[] } | undefined;
+}
+
+export interface Entry extends EntryFile {
+  readonly name: string;
+  readonly path: string;
+}
+
+const text = v.pipe(v.string(), v.nonEmpty('expected a text that is not empty'));
+const optional = v.exactOptional(text);
+
+const symptomSchema: v.GenericSchema<unknown, FailureSymptom> = v.variant('kind', [
+  v.strictObject({
+    kind: v.literal('violation'),
+    claim: text,
+    rule: optional,
+    changesData: v.exactOptional(v.literal(true)),
+    anomaly: optional,
+  }),
+  v.strictObject({ kind: v.literal('finding'), finding: text, message: optional, file: optional }),
+  v.strictObject({ kind: v.literal('case'), outcome: text, fault: text, site: text }),
+]);
+
+const symptoms = v.array(symptomSchema);
+const tested = v.strictObject({ system: text, workload: text, options: v.optional(v.string(), '') });
+
+export const savedSymptomsSchema: v.GenericSchema<unknown, SavedSymptoms> = v.object({ tested, symptoms });
+
+const entrySchema: v.GenericSchema<unknown, EntryFile> = v.strictObject({
+  note: v.optional(v.string(), ''),
+  state: v.pipe(v.string(), v.toLowerCase(), v.picklist(['open', 'fixed'])),
+  tolerate: v.optional(v.boolean(), false),
+  tested: v.pipe(v.array(tested), v.nonEmpty('expected at least one system')),
+  symptoms: v.pipe(symptoms, v.nonEmpty('expected at least one symptom')),
+  script: v.optional(v.strictObject({ file: text, symptoms })),
+});
+
+export const scriptPathOf = ({ path, script }: Entry): string | undefined => script && join(dirname(path), script.file);
+
+/** Lists the JSON files in the folder, and the script.json of each of its subfolders. */
+const listFiles = (folder: string): readonly string[] =>
+  listEntries(folder)
+    .filter(({ name }) => !name.startsWith('.'))
+    .map(({ name }) => (/\.json$/i.test(name) ? join(folder, name) : join(folder, name, scriptFile)))
+    .filter((path) => existsSync(path))
+    .toSorted();
+
+/** Whether the path is a folder of failures, and neither the folder of a run nor a folder of results. */
+export const isFailuresFolder = (path: string): boolean =>
+  !['test.json', 'history.jsonl', 'results.json', 'latest', 'records'].some((name) => existsSync(join(path, name))) &&
+  listFiles(path).length > 0;
+
+/**
+ * Returns the entries by name. A missing folder has none, because Git does not store empty folders.
+ * @throws UsageError for a malformed entry, with its file and the cause.
+ */
+export function readEntries(folder: string): readonly Entry[] {
+  if (statSync(folder, { throwIfNoEntry: false })?.isDirectory() === false)
+    throw new UsageError(`${folder} is not a folder. Give --failures the folder that holds the entries.`);
+  const all = listFiles(folder).map((path) =>
+    readEntry(
+      path,
+      relative(folder, path)
+        .split(sep, 1)
+        .join()
+        .replace(/\.json$/i, ''),
+    ),
+  );
+  const named = new Set(all.flatMap((entry) => (scriptPathOf(entry) === entry.path ? [] : scriptPathOf(entry))));
+  return all.filter(({ path }) => !named.has(path));
+}
+
+function readEntry(path: string, name: string): Entry {
+  const malformed = (cause: string): UsageError =>
+    new UsageError(`${path} is not a valid entry of the folder of failures: ${withPeriod(cause)}`);
+  if (statSync(path).size > maxScriptBytes) throw malformed(`it is larger than ${maxScriptBytes / 2 ** 20} MB`);
+  let content: unknown;
+  try {
+    content = JSON.parse(decode(readFileSync(path)));
+  } catch (error) {
+    throw malformed(`it cannot be read as JSON (${messageOf(error)})`);
+  }
+  if (v.is(v.object({ plan: v.object({}) }), content))
+    return {
+      name,
+      path,
+      note: '',
+      state: 'fixed',
+      tolerate: false,
+      tested: [],
+      symptoms: [],
+      script: { file: basename(path), symptoms: [] },
+    };
+  const parsed = v.safeParse(entrySchema, content);
+  if (!parsed.success) {
+    const [issue] = parsed.issues;
+    const field = v.getDotPath(issue) ?? 'top level';
+    if (issue.expected === 'never') throw malformed(`the field ${field} is unknown`);
+    throw malformed(issue.received === 'undefined' ? `the field ${field} is missing` : `${field}: ${issue.message}`);
+  }
+  const entry = { ...parsed.output, name, path };
+  const script = scriptPathOf(entry);
+  if (script !== undefined && !existsSync(script)) throw malformed(`its script ${script} does not exist`);
+  return entry;
+}

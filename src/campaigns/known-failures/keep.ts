@@ -1,0 +1,112 @@
+/** `keep`: adds a failed run to the folder of failures, either as a new entry or as further symptoms of an entry. */
+import { existsSync, readFileSync, realpathSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { summarizeRun } from '../../../reports/rows/summary.ts';
+import { UsageError, ignoreErrors } from '../../core/errors.ts';
+import { distinctSymptoms } from '../../report/failure-symptom.ts';
+import { listSymptoms } from '../../run/explain/failure-symptoms.ts';
+import { scriptIn } from '../../run/plan/plan.ts';
+import { writeAtomically } from '../../run/results/atomic-write.ts';
+import { listEntries } from '../../run/results/run-folders.ts';
+import { formatScriptFile, peekPlan, readStoredPlan } from '../../run/results/stored-plan.ts';
+import { type SavedSymptoms, failureFile } from '../failure-file.ts';
+import { programName } from '../installation.ts';
+import { readReport } from '../saved-runs/saved-run.ts';
+import { type Entry, readEntries, savedSymptomsSchema } from './entries.ts';
+import { appliesTo, toTested } from './open-entries.ts';
+import * as v from 'valibot';
+
+export interface KeepOptions {
+  readonly name?: string | undefined;
+  readonly note?: string | undefined;
+  readonly tolerate?: boolean | undefined;
+}
+
+/** Reads what a saved run has tested, and its symptoms. For a shrunk run, these come from the original run. */
+export function readSymptoms(path: string): SavedSymptoms {
+  const own = realpathSync(path);
+  const from = peekPlan(own)?.shrunk?.from ?? undefined;
+  const folder = from === undefined ? own : join(dirname(dirname(own)), from);
+  const saved: unknown = ignoreErrors(() => JSON.parse(readFileSync(join(folder, failureFile), 'utf8')));
+  const parsed = v.safeParse(savedSymptomsSchema, saved);
+  if (parsed.success) return parsed.output;
+  // A shrunk run stands for itself if its original is gone.
+  const report = readReport(folder) ?? readReport(own);
+  if (report === null)
+    throw new UsageError(
+      `${path} has no readable results.json, so its symptoms are unknown. Replay it first, and keep that run.`,
+    );
+  if (report.outcome.exitCode !== 1)
+    throw new UsageError(
+      `${path} did not fail, so there is nothing to keep. To list the failed runs: ${programName()} runs --verdict failed`,
+    );
+  return { tested: toTested(report.plan, summarizeRun(report).set), symptoms: listSymptoms(report) };
+}
+
+/** Returns the entry with the run's symptoms added. It is new unless `name` is that of an existing entry. */
+export function planEntry(folder: string, found: SavedSymptoms, options: KeepOptions): Entry {
+  const entries = readEntries(folder);
+  const name = options.name ?? suggestName(found, entries);
+  if (!/^[\p{L}\p{N}][\p{L}\p{N}_-]{0,99}$/u.test(name) || ['test', 'results'].includes(name))
+    throw new UsageError(
+      `An entry cannot be named "${name}". Use letters, digits and dashes, as in --name stale-read.`,
+    );
+  const known = entries.find((one) => one.name === name);
+  if (known?.symptoms.length === 0) throw new UsageError(`${known.path} is a plain script. Choose another --name.`);
+  const tested = known?.tested ?? [];
+  // A fixed entry is opened again. Its script has passed since the fix, so the new run replaces it.
+  const open = known?.state === 'open' ? known : undefined;
+  return {
+    name,
+    path: known?.path ?? join(folder, `${name}.json`),
+    note: options.note ?? known?.note ?? '',
+    state: 'open',
+    tolerate: options.tolerate ?? open?.tolerate ?? false,
+    tested: appliesTo({ tested }, found.tested) ? tested : [...tested, found.tested],
+    symptoms: distinctSymptoms([...(known?.symptoms ?? []), ...found.symptoms]),
+    script: open?.script,
+  };
+}
+
+/** Returns an unused name such as `mystore-stale-read`. */
+function suggestName({ tested, symptoms: [first] }: SavedSymptoms, entries: readonly Entry[]): string {
+  const topic =
+    first?.kind === 'violation'
+      ? (first.rule ?? first.anomaly ?? first.claim)
+      : first?.kind === 'finding'
+        ? first.finding
+        : first?.outcome;
+  const stem = `${tested.system} ${topic}`
+    .toLowerCase()
+    .match(/[a-z\d]+/g)
+    ?.join('-')
+    .slice(0, 60);
+  const names = Array.from(
+    { length: entries.length + 1 },
+    (_, index) => `${stem}${index === 0 ? '' : `-${index + 1}`}`,
+  );
+  return names.find((name) => entries.every((entry) => entry.name !== name)) as string;
+}
+
+/** Copies the script of the run in `runFolder` beside the entry. Returns the entry unchanged if that run has none. */
+export function withScript(entry: Entry, runFolder: string): Entry {
+  const [stored, report, folder] = [readStoredPlan(runFolder), readReport(runFolder), dirname(entry.path)];
+  const script = scriptIn(stored.plan);
+  if (script === undefined || report?.outcome.exitCode !== 1) return entry;
+  // Never overwrite an earlier script. It stays in the folder as a regression test.
+  const files = Array.from(
+    { length: listEntries(folder).length + 1 },
+    (_, index) => `${entry.name}.script${index === 0 ? '' : `-${index + 1}`}.json`,
+  );
+  const file = files.find((one) => !existsSync(join(folder, one))) as string;
+  writeAtomically(join(folder, file), formatScriptFile(stored, { ...script, failed: true }, folder));
+  return { ...entry, script: { file, symptoms: listSymptoms(report) } };
+}
+
+/** Writes an entry with one line for each symptom, so that a review of the file is short. */
+export function writeEntry({ name: _, path, ...content }: Entry): void {
+  const text = JSON.stringify(content, null, 2).replaceAll(/^( {4,})\{\n[^]*?\n\1\}/gm, (item) =>
+    item.replaceAll(/\n */g, ' '),
+  );
+  writeAtomically(path, `${text}\n`);
+}

@@ -1,0 +1,121 @@
+/** Prepares the comparison of a command's failures with the open entries of the folder of failures. */
+import { homedir } from 'node:os';
+import { messageOf } from '../../core/errors.ts';
+import { withPeriod } from '../../core/format.ts';
+import { waitingFor } from '../../core/waits.ts';
+import { findLimitation } from '../../environments/supervisor/limitations.ts';
+import { type FailureSymptom, areAllAmong, isSilentExit } from '../../report/failure-symptom.ts';
+import type { Likeness } from '../../report/known-failures.ts';
+import { identifyPlan } from '../../run/plan/command.ts';
+import type { Test } from '../../run/plan/plan.ts';
+import { readScriptFile } from '../../run/results/stored-plan.ts';
+import { note } from '../events.ts';
+import type { Comparison, Tested } from '../known-verdict.ts';
+import { type Setup, planTest } from '../run-test.ts';
+import { type Entry, readEntries, scriptPathOf } from './entries.ts';
+import { type EntryStatus, judgeEntry, replayInThread } from './replay-entry.ts';
+
+/** `set` lists the changed options. Paths in it are made relative, so that an entry applies in any checkout. */
+export const toTested = ({ system, workload }: Omit<Tested, 'options'>, set: string): Tested => ({
+  system,
+  workload,
+  options: set.replaceAll(`=${process.cwd()}/`, '=./').replaceAll(`=${homedir()}/`, '=~/'),
+});
+
+const identify = ({ system, workload, options }: Tested): string =>
+  JSON.stringify([
+    system,
+    workload,
+    options
+      .split(',')
+      .map((one) => one.trim())
+      .toSorted(),
+  ]);
+
+export const appliesTo = (entry: Pick<Entry, 'tested'>, tested: Tested): boolean =>
+  entry.tested.some((one) => identify(one) === identify(tested));
+
+/** An open entry. `refusal` says why it cannot tolerate failures. */
+export interface CheckedEntry extends Entry {
+  readonly refusal: string | undefined;
+}
+
+/** Returns the entry that has all of the symptoms. If several have, an entry that does not tolerate them wins. */
+export function findLike(symptoms: readonly FailureSymptom[], entries: readonly CheckedEntry[]): Likeness | undefined {
+  if (symptoms.some(isSilentExit)) return undefined;
+  const matches = entries.filter((entry) => areAllAmong(symptoms, entry.symptoms));
+  const entry =
+    matches.find(({ tolerate }) => !tolerate) ?? matches.find(({ refusal }) => refusal === undefined) ?? matches[0];
+  if (entry === undefined) return undefined;
+  const refusal = entry.tolerate ? entry.refusal : undefined;
+  return {
+    name: entry.name,
+    note: entry.note,
+    isTolerated: entry.tolerate && refusal === undefined,
+    ...(refusal !== undefined && { refusal }),
+  };
+}
+
+/** Only an entry whose script still fails in the same way may tolerate a failure. */
+export const explainRefusal = (status: EntryStatus): string | undefined =>
+  status === 'still fails'
+    ? undefined
+    : status === 'inconclusive'
+      ? 'the replay of its script was inconclusive'
+      : `its script ${status}`;
+
+export class OpenEntries {
+  readonly #entries: readonly Entry[];
+  /** The result of each replay, so that the cells of a matrix share it. */
+  readonly #refusals = new Map<string, Promise<string | undefined>>();
+
+  /** @throws UsageError for a malformed entry. */
+  constructor(folder: string | undefined) {
+    this.#entries = folder === undefined ? [] : readEntries(folder).filter(({ state }) => state === 'open');
+  }
+
+  /** Adds the comparison to a setup. First replays the script of each entry that applies and tolerates failures. */
+  async addTo<Own extends Setup>(setup: Own, signal: AbortSignal): Promise<Own> {
+    const test = planTest(setup, setup.request.seed);
+    const tested = toTested(test.plan, identifyPlan(test).set);
+    const entries: CheckedEntry[] = [];
+    for (const entry of this.#entries.filter((one) => appliesTo(one, tested))) {
+      const key = JSON.stringify([entry.name, test.plan.system, test.plan.bug]);
+      if (entry.tolerate && !this.#refusals.has(key)) this.#refusals.set(key, confirm(entry, test, setup, signal));
+      entries.push({ ...entry, refusal: await this.#refusals.get(key) });
+    }
+    const comparison: Comparison = { tested, findLike: (symptoms) => findLike(symptoms, entries) };
+    return { ...setup, comparison };
+  }
+}
+
+/** Replays an entry's script on the system that the command tests. Returns why the entry tolerates nothing, if so. */
+async function confirm(
+  entry: Entry,
+  { plan, system }: Test,
+  { observer }: Setup,
+  signal: AbortSignal,
+): Promise<string | undefined> {
+  const file = scriptPathOf(entry);
+  if (file === undefined) return undefined;
+  const limitation = system.kind === 'protocol' ? null : findLimitation(system.kind);
+  if (limitation !== null) {
+    note(
+      observer,
+      `The entry ${entry.name} tolerates failures without a replay of its script, because ${limitation.cause}.`,
+    );
+    return undefined;
+  }
+  using _ = waitingFor(`the replay of ${entry.name}`, 'run');
+  const saved = readScriptFile(file).plan;
+  // Pods cannot be simulated, and another system cannot run the script. Use the script's own definition then.
+  const isSame = saved.system === plan.system && plan.source?.kubernetes === undefined;
+  const replayed = isSame ? { ...saved, source: plan.source, bug: plan.bug } : saved;
+  const refusal = await replayInThread({ plan: replayed, file }, signal).then(
+    ({ row }) => explainRefusal(judgeEntry(entry, row)),
+    (error: unknown) => `its script could not be replayed: ${messageOf(error)}`,
+  );
+  if (refusal !== undefined && !signal.aborted)
+    note(observer, `The entry ${entry.name} tolerates nothing, because ${withPeriod(refusal)}`);
+  return refusal;
+}

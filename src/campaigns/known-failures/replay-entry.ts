@@ -1,0 +1,42 @@
+/** Replays the script of an entry, and says what the result means for that entry. */
+import { Interruption } from '../../core/errors.ts';
+import { areAllAmong } from '../../report/failure-symptom.ts';
+import type { RunSummary } from '../../report/run-summary.ts';
+import { isFailing } from '../seed-result.ts';
+import { SeedWorker } from '../seeds/seed-pool.ts';
+import type { ScriptJob } from '../seeds/seed-program.ts';
+import type { ScriptReplay } from '../trials/replay-script.ts';
+import type { Entry } from './entries.ts';
+
+export type EntryStatus =
+  | 'passes'
+  | 'regression'
+  | 'still fails'
+  | 'fails differently'
+  | 'no longer fails'
+  | 'inconclusive';
+
+/** Each script gets a new thread, because the scripts of one folder may load different definitions of a system. */
+export async function replayInThread(job: ScriptJob, signal: AbortSignal): Promise<ScriptReplay> {
+  const worker = new SeedWorker({ reason: job.plan.environmentReason });
+  const close = (): void => void worker.close();
+  signal.addEventListener('abort', close);
+  try {
+    signal.throwIfAborted();
+    return await worker.replay(job);
+  } catch (error) {
+    throw signal.aborted ? new Interruption('The replay was interrupted.') : error;
+  } finally {
+    signal.removeEventListener('abort', close);
+    await worker.close();
+  }
+}
+
+export function judgeEntry(entry: Entry, { kind, symptoms = [] }: Pick<RunSummary, 'kind' | 'symptoms'>): EntryStatus {
+  if (kind === 'valid') return entry.state === 'fixed' ? 'passes' : 'no longer fails';
+  if (!isFailing({ kind })) return 'inconclusive';
+  const expected = [...entry.symptoms, ...(entry.script?.symptoms ?? [])];
+  // A plain script records no symptoms, so any failure of it is a regression.
+  if (expected.length > 0 && !areAllAmong(symptoms, expected)) return 'fails differently';
+  return entry.state === 'fixed' ? 'regression' : 'still fails';
+}

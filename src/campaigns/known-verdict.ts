@@ -1,0 +1,85 @@
+/** Decides the verdict of a command in which some failures were like known ones. */
+import { formatCount, pluralize } from '../core/format.ts';
+import type { FailureSymptom } from '../report/failure-symptom.ts';
+import { type KnownFailures, type LikeCount, type Likeness, nameEntries } from '../report/known-failures.ts';
+import type { RunOutcome, RunReport } from '../report/run-report.ts';
+import type { SeedResult } from './seed-result.ts';
+
+/** What a command tests. An entry of the folder of failures applies only to the same system, workload and options. */
+export interface Tested {
+  readonly system: string;
+  readonly workload: string;
+  /** The options that differ from their defaults, such as `reads=lease`. Those that a search draws are not listed. */
+  readonly options: string;
+}
+
+export interface Comparison {
+  readonly tested: Tested;
+  /** Returns the open entry that has all of these symptoms, if there is one. */
+  readonly findLike: (symptoms: readonly FailureSymptom[]) => Likeness | undefined;
+}
+
+/** Sets `like` if the result has the symptoms of an open entry. */
+export function withLikeness<Result extends Pick<SeedResult, 'symptoms' | 'like'>>(
+  result: Result,
+  comparison: Comparison | undefined,
+): Result {
+  const like = result.symptoms && comparison?.findLike(result.symptoms);
+  return like === undefined ? result : { ...result, like };
+}
+
+/**
+ * Whether a failed run could have shown another failure too. That needs the whole run with its final reads. A crash
+ * or a stall often ends a run before them.
+ */
+export const hasTestedOthers = ({ coverage }: Pick<SeedResult, 'coverage'>): boolean =>
+  coverage.some(({ name, met }) => met && (name === 'served after healing' || name === 'script performed'));
+
+interface Alike extends Omit<KnownFailures, 'hasOthers'> {
+  /** The kind of the first of these failures. */
+  readonly kind: RunOutcome['kind'];
+  /** How many of these failures kept their run from testing anything else. */
+  readonly untested: number;
+}
+
+/** `outcome` is the verdict on everything except the failures that are like an entry. */
+export function withKnown(outcome: RunOutcome, { kind, untested, ...counts }: Alike): RunOutcome {
+  const { entries, total, unit } = counts;
+  if (entries.length === 0) return outcome;
+  const known = { ...counts, hasOthers: outcome.exitCode === 1 };
+  if (known.hasOthers) return { ...outcome, known };
+  const describe = (some: readonly LikeCount[]): string =>
+    `${pluralize(
+      some.reduce((sum, { count }) => sum + count, 0),
+      'failure',
+    )} like ${nameEntries(some)}${total === 1 ? '' : ` in ${pluralize(total, unit)}`}`;
+  const refused = entries.filter(({ isTolerated }) => !isTolerated);
+  if (refused.length > 0)
+    return {
+      ...outcome,
+      kind,
+      exitCode: 1,
+      headline: `Found ${describe(refused)}, and no new kind of failure.`,
+      known,
+    };
+  if (2 * untested > total) {
+    const which = total === 1 ? `The ${unit}` : `${formatCount(untested)} of ${pluralize(total, unit)}`;
+    const reason = `${which} had a tolerated failure and no complete final reads. Leave out the fault that causes it, or fix that bug.`;
+    const headline = `Inconclusive: ${describe(entries)} left too little tested.`;
+    return { kind: 'inconclusive', exitCode: 2, headline, reasons: [reason, ...outcome.reasons], known };
+  }
+  if (outcome.exitCode === 2) return { ...outcome, known };
+  return { ...outcome, headline: `Tolerated ${describe(entries)}, which may hide another bug.`, known };
+}
+
+/** Returns the verdict of a command that has made only this run. */
+export function judgeOnlyRun(
+  report: Pick<RunReport, 'outcome' | 'symptoms' | 'coverage'>,
+  comparison: Comparison | undefined,
+): RunOutcome {
+  const like = report.symptoms && comparison?.findLike(report.symptoms);
+  if (like === undefined) return report.outcome;
+  const [entries, untested] = [[{ ...like, count: 1 }], Number(!hasTestedOthers(report))];
+  const others = { kind: 'valid', exitCode: 0, headline: '', reasons: [] } as const;
+  return withKnown(others, { entries, total: 1, unit: 'run', kind: report.outcome.kind, untested });
+}

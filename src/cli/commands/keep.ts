@@ -1,0 +1,82 @@
+/** `harness keep`: adds a failed run to the folder of failures, and prints the entry. */
+import { existsSync, realpathSync } from 'node:fs';
+import { printable } from 'knossos-ts';
+import type { Observer } from '../../campaigns/events.ts';
+import { planEntry, readSymptoms, withScript, writeEntry } from '../../campaigns/known-failures/keep.ts';
+import { defaultResultsFolder } from '../../campaigns/options.ts';
+import { locateRun, readPlan, readReport } from '../../campaigns/saved-runs/saved-run.ts';
+import { requireFolder } from '../../campaigns/writable.ts';
+import { catalogue as builtIn } from '../../catalogue/built-in.ts';
+import { shrink } from '../../campaigns/shrink/shrink.ts';
+import { loadDefinitions } from '../../catalogue/configuration.ts';
+import { traitsOf } from '../../core/environment-traits.ts';
+import { field } from '../../frontend/campaign-text.ts';
+import { type Entry, scriptPathOf } from '../../campaigns/known-failures/entries.ts';
+import { type FlagValues, readOptions } from '../../frontend/options/flag.ts';
+import { type KeepArguments, keepFlags } from '../../frontend/options/saved-run-flags.ts';
+import { openPlacedRun } from '../../frontend/placement.ts';
+import { showSeed } from '../../frontend/run-reports.ts';
+import { showEvents } from '../../frontend/show-events.ts';
+import { type Terminal, interruptible } from '../../frontend/terminal.ts';
+import { describeSymptom, isSilentExit } from '../../report/failure-symptom.ts';
+import { readString } from '../flag-values.ts';
+
+export async function keepCommand(flags: FlagValues, terminal: Terminal): Promise<number> {
+  const options = readOptions(keepFlags, flags);
+  const path = locateRun(readString(flags, 'path'), options.store ?? defaultResultsFolder);
+  const found = readSymptoms(path);
+  const named =
+    options.failures ?? (await loadDefinitions({ config: options.config }, builtIn)).config.defaults?.['failures'];
+  const folder = String(named ?? 'failures');
+  requireFolder(folder, '--failures');
+  const planned = planEntry(folder, found, options);
+  const isNew = !existsSync(planned.path);
+  const entry =
+    planned.script === undefined
+      ? withScript(planned, await findScriptedRun(path, planned, options, terminal))
+      : planned;
+  writeEntry(entry);
+  const advice = [
+    ...(found.symptoms.some(isSilentExit)
+      ? ['A node exited without a message, so no later failure will be like this one.']
+      : []),
+    entry.tolerate
+      ? 'Failures like it are tolerated. They may hide another bug with the same symptoms.'
+      : 'Failures like it still exit with 1. To tolerate them, set "tolerate": true in the entry.',
+    ...(named === undefined
+      ? [`Pass --failures ${folder} to your commands, or add it to the defaults of the configuration.`]
+      : []),
+  ];
+  terminal.print(
+    [
+      `${isNew ? 'Added' : 'Updated'} the open entry ${entry.name} in ${entry.path}.`,
+      field('symptoms', found.symptoms.map((one) => printable(describeSymptom(one))).join('\n')),
+      field('script', scriptPathOf(entry) ?? 'none, so the entry is not replayable'),
+      ...advice,
+    ].join('\n'),
+  );
+  return 0;
+}
+
+/** Shrinks a simulated failure that has not been shrunk, and returns the folder of the result. Otherwise returns `path`. */
+async function findScriptedRun(
+  path: string,
+  entry: Entry,
+  options: KeepArguments,
+  terminal: Terminal,
+): Promise<string> {
+  // Shrinking moves the link `latest`.
+  const [folder, { plan }] = [realpathSync(path), readPlan(path)];
+  const isShrinkable = traitsOf(plan.environment).isDeterministic && readReport(path)?.outcome.exitCode === 1;
+  if (options.shrink === false || plan.shrunk !== undefined || !isShrinkable) return folder;
+  // If the command continues in the control container, `record` makes the folder of failures writable there.
+  const saved = await openPlacedRun(path, { ...options, record: entry.path });
+  const observer: Observer = {
+    emit: await showEvents(terminal, { progressEvery: 5_000 }),
+    writeReports: (run) => showSeed({ terminal }, null, run, 'seed'),
+  };
+  const interruption = 'Interrupted: keeping the smallest failing run so far.';
+  const result = await interruptible(terminal, (signal) => shrink(saved, {}, observer, signal), interruption);
+  if (result.kind === 'none') terminal.note(result.outcome.headline);
+  return (result.kind === 'shrunk' ? result.run.folder?.path : undefined) ?? folder;
+}
