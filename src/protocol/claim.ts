@@ -49,8 +49,11 @@ export interface Claim {
   };
   /**
    * Maximum time until the cluster serves again after the last fault has healed, under normal network conditions. The
-   * same bound applies while other nodes stay down, if `live` requires progress of the healthy nodes and no fault
-   * disturbs them. Default: no guarantee, so failing to recover is not a finding.
+   * bound also applies while some nodes stay down, if both hold:
+   * - `live` requires the remaining nodes to make progress.
+   * - No fault affects the remaining nodes.
+   *
+   * Default: no guarantee, so failing to recover is not a finding.
    */
   readonly recoversWithin?: Duration;
   /**
@@ -79,7 +82,7 @@ export interface Claim {
   live(healthy: readonly NodeId[], nodes: readonly NodeId[]): readonly string[];
 }
 
-/** The worst crash after which acknowledged data must still exist. */
+/** The levels of durability. Each names the most severe crash that acknowledged data must survive. */
 export const survivals = ['nothing', 'kill', 'power'] as const;
 
 export type Survival = (typeof survivals)[number];

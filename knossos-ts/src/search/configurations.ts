@@ -28,11 +28,11 @@ export const Field = {
   state: 1,
   used: 2,
   /**
-   * Whether anything depends on the last linearized mutator, so that useless moves can be pruned:
+   * Records whether anything depends on the last linearized mutator. The search uses this field to prune moves.
    * - `busy`: the mutator is needed.
-   * - A state number: nothing depends on the mutator yet, and this was the state before it.
-   * - `hiding`: the mutator is indeterminate and has only freed other operations (rule R6), which any other blind
-   *   operation would also have done.
+   * - A state number: nothing depends on the mutator yet. The number is the state before the mutator.
+   * - `hiding`: the mutator is indeterminate, and has only made other operations optional (rule R6 in moves.ts). Any
+   *   other blind operation would have done the same.
    */
   idle: 3,
   /** The previous configuration, or 0. It always has a lower number. */
@@ -83,9 +83,11 @@ export class Configurations {
   #slot = 0;
 
   /**
-   * `freeable` is a bit set that the caller keeps up to date. It marks the pending operations that a later write can
-   * hide (rule R6 in moves.ts). Two configurations are compared only if they agree on which of the unmarked operations
-   * are linearized. `expected` is the likely number of configurations.
+   * `freeable` is a bit set of the pending operations that a later write can hide (rule R6 in moves.ts). The caller
+   * keeps this set up to date. Two configurations are compared only if they have linearized the same operations outside
+   * the set.
+   *
+   * `expected` is the likely number of configurations.
    */
   constructor(freeable: Int32Array, used: UsedClasses, meter: Meter, expected: number) {
     this.words = freeable.length;
@@ -122,8 +124,8 @@ export class Configurations {
   }
 
   /**
-   * Adds the candidate, for which `find` has just returned 0. With `replaces`, the configurations that it dominates
-   * become `exhausted`.
+   * Adds the candidate. Call this only right after `find` has returned 0. If `replaces` is set, the configurations that
+   * the candidate dominates become `exhausted`.
    */
   add(replaces: boolean): void {
     const { cells, candidate } = this;

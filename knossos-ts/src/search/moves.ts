@@ -110,7 +110,10 @@ export class Moves {
     this.#store(false);
   }
 
-  /** Returns the move to try first: skip the operation that returns next if it is free, and otherwise linearize it. */
+  /**
+   * Returns the move to try first, which normally linearizes the next operation to return. If that operation is free
+   * (it need not be linearized), the first move is `skip` instead.
+   */
   first(from: number): number {
     const returning = this.#returning(from);
     return this.#isFree(from, returning) ? skip : returning;
@@ -146,8 +149,9 @@ export class Moves {
 
   /**
    * Returns the penalty of a move: roughly how many return events the search backtracks before it tries the move. Two
-   * kinds of move are unlikely to help, and are penalized. One linearizes an indeterminate operation, and costs more
-   * the older that operation is. The other does not skip a free returning operation that has only been a no-op so far.
+   * kinds of move are penalized, because they rarely help:
+   * - The move linearizes an indeterminate operation. Older operations cost more.
+   * - The move is not `skip`, although the next operation to return can be skipped and is probably read-only.
    */
   penaltyOf(from: number, via: number): number {
     if (via === skip) return 0;
@@ -189,8 +193,8 @@ export class Moves {
     else {
       this.shared.timeline.seek(cells[from + eventAt] as number);
       if (!this.#linearize(from, via)) return 0;
-      // Look for a dominating configuration early, because that prunes most moves of an exhaustive search. The no-ops
-      // need not be freed first: a stored configuration with the same state has already freed the same ones.
+      // Look for a dominating configuration early, because that prunes most moves of an exhaustive search. This is safe
+      // before `#freeNoOps`: a stored configuration with the same state has already freed the same no-ops.
       const rival = via === returning ? 0 : configurations.find();
       if (rival !== 0) return -rival;
       if (via !== returning && this.#isPostponed(from, via)) return 0;
@@ -201,10 +205,12 @@ export class Moves {
   }
 
   /**
-   * Whether linearizing `via` can be pruned. It can if `via` is read-only, or if it would overwrite the previous
-   * operation's effect before anything has depended on that effect. The latter applies in two cases:
-   * - The previous operation is total and `via` is blind, so `via` alone would have freed it (rule R6).
-   * - The previous operation is indeterminate, and mutators overwrite the state (rule R5).
+   * Whether the move `via` can be pruned. A read-only operation is always pruned. If nothing depends on the previous
+   * operation yet, `via` is also pruned in either case:
+   * - `via` is a blind write, and the previous operation is legal in every state. Linearizing only `via` would have
+   *   made that operation optional (rule R6).
+   * - The previous operation is indeterminate, and `via` produces the same state without it (rule R5). This case
+   *   applies only to data types whose mutators overwrite the state.
    */
   #isUseless(from: number, via: number): boolean {
     const { cells } = this.configurations;
@@ -214,7 +220,8 @@ export class Moves {
     if ((hints & blind) !== 0) return true;
     if (!this.shared.overwrites || idle === hiding) return false;
     if (this.#plan.slotOf[cells[from + viaAt] as number] !== -1) return false;
-    // Compare the outcomes, because a data type may treat an indeterminate cas that does not match as a legal no-op.
+    // Compare the resulting states, not just legality. A data type may accept an indeterminate cas as a no-op when the
+    // expected value does not match.
     const { states } = this.shared;
     return states.after(idle, via) === states.after(cells[from + stateAt] as number, via);
   }
@@ -242,9 +249,12 @@ export class Moves {
   }
 
   /**
-   * Whether `via` should wait, because it leads to a state that no read can observe (rule R8), or because a pending
-   * mutator with the same effect returns earlier (rule R7). A mandatory mutator never waits for a free one. An
-   * indeterminate mutator waits for either kind, because it stays available for longer.
+   * Whether to postpone linearizing `via`. True in either case:
+   * - `via` leads to a state that no read can observe (rule R8).
+   * - A pending mutator with the same effect returns earlier (rule R7).
+   *
+   * A mandatory `via` never waits for an optional (free) mutator. An indeterminate `via` does wait, because it stays
+   * available for longer.
    */
   #isPostponed(from: number, via: number): boolean {
     const { timeline, states, meter } = this.shared;
@@ -317,9 +327,11 @@ export class Moves {
   }
 
   /**
-   * Advances the candidate past the return events that leave no choice, and adds it unless it is dominated. `wasFree`
-   * means that the parent configuration could already skip the returning operation, so the candidate need not try that
-   * skip again (rule R2).
+   * Advances the candidate past the return events that leave no choice. Then stores the candidate, unless another
+   * configuration dominates it.
+   *
+   * Set `wasFree` if the parent configuration could already skip the returning operation. The candidate then does not
+   * try that skip again (rule R2).
    */
   #store(wasFree: boolean): number {
     const { timeline, states, meter } = this.shared;
@@ -358,9 +370,8 @@ export class Moves {
       this.furthest = to;
       this.furthestEvent = event;
     }
-    // Let the candidate replace the configurations that it dominates only if it has advanced to a new event. Otherwise
-    // some of its moves are pruned on the assumption that an earlier configuration at this event makes them, so that
-    // configuration must stay.
+    // Replace dominated configurations only if the candidate has advanced to a new event. A candidate that stays at the
+    // same event leaves some moves to the earlier configurations there, so those configurations must be kept.
     configurations.add(event > first);
     return to;
   }

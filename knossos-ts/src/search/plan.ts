@@ -27,8 +27,8 @@ export interface Plan {
   /** The return event of each operation. Operations that never return get a number beyond the last event. */
   readonly returnOf: Int32Array;
   /**
-   * The operations that are called between return events e - 1 and e are those from `callsBefore[e]` up to, but
-   * excluding, `callsBefore[e + 1]`.
+   * Groups the calls by return event. The operations in the range [`callsBefore[e]`, `callsBefore[e + 1]`) are called
+   * between return events e - 1 and e.
    */
   readonly callsBefore: Int32Array;
   /** The slot of each operation that returns, and -1 for the others. */
@@ -144,8 +144,8 @@ function classify(
   const open: number[] = [];
   operations.forEach(({ type }, index) => (type === 'ok' ? returns : open).push(index));
   for (const index of open) {
-    // Use the effect's number as the class index. Effects are numbered from 1 on first use, and this loop is their
-    // first user, so the indexes have no gaps.
+    // Derive the class index from the effect's number. Effects are numbered on demand, starting at 1. No effect has a
+    // number before this loop, so the indexes have no gaps.
     const kind = effects.of(index) - 1;
     classOf[index] = kind;
     rankOf[index] = (classes[kind] ??= []).push(index) - 1;

@@ -82,7 +82,7 @@ function whyLeft(cell: number, group: ShardGroup): string {
 
 export interface JudgedSweep extends ReturnType<typeof mergeSweeps>, Pick<ShardResult, 'asked'> {
   readonly kind: 'sweep';
-  /** The summary row of the first shard that failed, or else of the first shard. */
+  /** The summary row of the first failed shard. If no shard failed, this is the first shard's row. */
   readonly row: RunSummary;
 }
 

@@ -27,7 +27,7 @@ import * as v from 'valibot';
 
 /** A saved run. Its plan is updated to point to the current location of the configuration file. */
 export interface SavedRun extends StoredPlan {
-  /** The path for messages, without resolving links. It may be the `latest` link, which the next run replaces. */
+  /** The path to show in messages. Links are not resolved, so this may be `latest`, which the next run replaces. */
   readonly path: string;
   /** The absolute path of the run's folder or of the script file, without links. */
   readonly folder: string;
@@ -142,8 +142,8 @@ export function nameInStore({ store, name, folder }: SavedRun): string | null {
 }
 
 /**
- * Returns the name of the run that a shrunk run was derived from. Returns null unless that run's page is in `store`,
- * the folder where new runs are saved.
+ * For a shrunk run, returns the name of the original run. Returns null if the results folder `store` has no HTML report
+ * of the original.
  */
 export function findOriginal({ store, plan }: SavedRun): string | null {
   const from = plan.shrunk?.from ?? null;

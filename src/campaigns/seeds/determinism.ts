@@ -129,7 +129,7 @@ export function firstDifference(one: readonly Step[], other: readonly Step[]): n
 const maxInputLength = 200;
 const contextLength = 40;
 
-/** Quotes the first differing bytes of two steps, unless `formatStep` shows the whole steps. */
+/** Quotes the first bytes that differ between two steps. Omits the quote if `formatStep` shows both steps in full. */
 function describeBytes(one: Step | undefined, other: Step | undefined): readonly string[] {
   if (one === undefined || one.who !== other?.who || one.kind !== other.kind) return [];
   const hasDetails = one.detail !== other.detail;

@@ -11,9 +11,11 @@ import type { FindingReport, ModelReport, RunReport } from '../../report/run-rep
 /** Plain data, so that it can be sent to a worker thread. */
 export type Failure =
   /**
-   * A violation of an enforced claim. `hasFalseSuspicion` is set if a live node was presumed dead, which the system
-   * assumes never happens, but `--claim` enforced the model anyway. Such a violation counts as a different failure from
-   * one within the system's assumptions.
+   * A violation of an enforced claim. `hasFalseSuspicion` is set if both hold:
+   * - A live node was presumed dead, which breaks the system's assumptions.
+   * - `--claim` enforced the model anyway.
+   *
+   * Two violations count as different failures if only one has this flag.
    */
   | { readonly kind: 'violation'; readonly model: string; readonly hasFalseSuspicion?: true }
   | { readonly kind: 'divergence' }
@@ -48,7 +50,11 @@ export function describeFailure(failure: Failure): string {
   return failure.location === null ? noun : `${noun} at ${failure.location}`;
 }
 
-/** @throws UsageError if the failure is a missed availability target below 100%, which removing calls could cause. */
+/**
+ * Rejects a failure that cannot be shrunk.
+ * @throws UsageError if the run missed an availability target below 100%. Shrinking removes calls, which changes the
+ * fraction that succeeds.
+ */
 export function requireShrinkable(failure: Failure, { availability = 1 }: Pick<RunPlan, 'availability'>): void {
   if (failure.kind === 'unavailability' && availability < 1)
     throw new UsageError(
@@ -86,7 +92,8 @@ function isSameFailure(one: Failure, other: Failure): boolean {
   if (one.kind === 'violation' && other.kind === 'violation')
     return one.model === other.model && one.hasFalseSuspicion === other.hasFalseSuspicion;
   if (one.kind !== 'crash' || other.kind !== 'crash') return one.kind === other.kind;
-  // Ignore the details of two kinds of finding, because they vary between runs: where and by which limit an endless
-  // loop was stopped, and which keys were unreadable with which errors.
+  // Compare these findings only by kind, because their details vary between runs:
+  // - `runaway`: an endless loop may be stopped at another place, or by another limit.
+  // - `unreadable`: the keys and the errors may differ.
   return (one.finding === other.finding && ['runaway', 'unreadable'].includes(one.finding)) || isSameCrash(one, other);
 }

@@ -41,9 +41,9 @@ const budgets: { readonly [Kind in Test['system']['kind']]: { readonly runs: num
 };
 
 /**
- * The maximum factors by which times are scaled. `beforeFinalReads` applies to node programs and stores whose script
- * ends with final reads. These systems get a fixed time to converge, and after a much longer fault their backoff could
- * exceed that time.
+ * The maximum factors by which times are scaled. A node program or a store uses `beforeFinalReads` if its script ends
+ * with final reads. That limit is low because the time allowed for convergence is fixed. After a much longer fault, the
+ * system's backoff could exceed that time.
  */
 const maxScales = { any: 32, beforeFinalReads: 2 };
 const minScale = 1 / 8;
@@ -112,8 +112,8 @@ function* nearbySchedules({ plan, system }: Test, script: Script, count: number)
 }
 
 /**
- * Returns the scale factors to try, which lie on a grid with steps of 9%. They are ordered from a coarse grid to a fine
- * one, and factors near 1 come first.
+ * Returns the scale factors to try. Neighboring factors differ by 9%. The order covers the range coarsely before it
+ * fills in the gaps, and favors factors near 1.
  */
 function listScales(max: number): readonly number[] {
   const [from, to] = [8 * Math.log2(minScale), 8 * Math.log2(max)];

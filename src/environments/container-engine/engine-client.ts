@@ -96,8 +96,8 @@ export function withRequestTimeout(docker: Docker, endpoint: string, limit: numb
 }
 
 /**
- * Pass this as the `file` of a request to send no body. The request keeps the normal timeout, although requests with a
- * `file` are otherwise treated as uploads.
+ * Pass this as the `file` of a request to send no body. Unlike any other `file`, this one does not count as an upload,
+ * so the request keeps the normal timeout.
  */
 export const emptyBody: Buffer = Buffer.alloc(0);
 

@@ -28,9 +28,9 @@ export interface Availability {
   /** Counts per function during faults, for clients on a side without a majority. */
   readonly minority: ServedCounts;
   /**
-   * The recovery time of each fault: from the confirmed healing until every function has succeeded for the clients of
-   * every node. Only operations invoked after the healing count. Null if the next fault started or the main phase ended
-   * first.
+   * The recovery time of each fault, measured from its confirmed healing. Recovery is complete once each node's clients
+   * have called every function successfully. Only operations invoked after the healing count. An entry is null if the
+   * next fault or the end of the main phase came first.
    */
   readonly recoveries: readonly (Duration | null)[];
 }

@@ -96,12 +96,13 @@ function normalLatencies(faults: readonly LoggedFault[], operations: readonly Op
 const median = (values: readonly number[]): number => Float64Array.from(values).toSorted()[values.length >> 1] ?? 0;
 
 /**
- * Counts the operations that were in progress at any point during a fault, and sums the time that clients waited. `to`
- * must be finite: either the request to heal the fault or the end of the run.
+ * Counts the operations that overlapped a fault, and sums the time that clients waited. `to` must be finite: either the
+ * time of the request to heal the fault, or the end of the run.
  *
- * An operation that succeeded only after `to` counts as unserved if the fault blocked it: it took longer than `normal`,
- * and longer than every operation of its kind that was served during the fault. Otherwise it was merely in flight, and
- * is not counted.
+ * An operation that succeeded after `to` is usually not counted, because it was merely in flight. It counts as unserved
+ * if both hold:
+ * - It took longer than `normal`.
+ * - It took longer than every operation of its kind that started and succeeded during the fault.
  */
 export function servedDuring(
   { from, to }: { readonly from: number; readonly to: number },

@@ -28,7 +28,7 @@ export function measureLatency(events: readonly HistoryEvent[], f: string, warmU
   return { median: nanoseconds(median), p99: nanoseconds(p99), okFraction: sorted.length / calls.length };
 }
 
-/** A function with fewer successful calls is ignored, because an election may have delayed all of them. */
+/** The number of successful calls needed to measure a function. With fewer, one election could delay every call. */
 const minSuccesses = 4;
 
 /**

@@ -1,6 +1,6 @@
 /**
- * Determines whether a connected majority existed during an outage, or was lost. Reports neither if the evidence is
- * ambiguous, for example while a node is shutting down, or if two nodes are connected only through a third.
+ * Determines whether the cluster kept or lost a connected majority during an outage. Gives no answer if the evidence is
+ * ambiguous. For example, a node may be shutting down, or two nodes may be connected only through a third.
  */
 import { type NodeId, nodeId } from '../../core/ids.ts';
 import { groupBy } from '../../core/group-by.ts';

@@ -67,8 +67,9 @@ function findLosses(
   const finals = new Set(history.finalValues.map(valueId));
   const seenAt = (write: Operation): number =>
     Math.max(write.completedAt, lastReads.get(valueWritten(write))?.invokedAt ?? 0);
-  // Among the stale reads that returned the same register value, check only the last, because it has missed the most
-  // writes. For a list or a set, check only the very last stale read, because each read returns all elements.
+  // Choose the stale reads to check for lost writes:
+  // - For a register, take the last stale read of each value. That read has missed the most writes.
+  // - For a list or a set, take only the last stale read, because each read returns all elements.
   const byValue = groupBy(stale, ({ read }) => (Array.isArray(read.output) ? '' : valuesRead(read).join()));
   const witnesses = [...byValue].flatMap(([value, same]) => {
     const last = same.at(-1) as MissedWrite;
@@ -86,7 +87,8 @@ function findLosses(
   const proofs = [
     ...witnesses.flatMap((read) => {
       const own = findLostWrites(read, history);
-      // The elements of a list or a set are lost one by one. A register's values are lost together, with the last one.
+      // Date each lost element of a list or a set separately. Date a register's lost writes as one batch, because they
+      // are all lost when the last value is lost.
       return (byValue.has('') ? own.map((write) => [write]) : [own]).map((batch) => ({ read, batch, misses: stale }));
     }),
     ...Array.from(
@@ -116,7 +118,7 @@ function indexEvidence(operations: readonly Operation[], lost: readonly Operatio
   return evidence;
 }
 
-/** `read` proves that the writes in `batch` were lost. `misses` are the stale reads that may have shown it earlier. */
+/** `read` proves that the writes in `batch` were lost. The stale reads in `misses` may show the loss earlier. */
 interface Proof {
   readonly read: Operation;
   readonly batch: readonly Operation[];
@@ -124,10 +126,11 @@ interface Proof {
 }
 
 /**
- * Finds the interval in which each write of `batch` was lost. The interval ends at a stale read. A stale read on the
- * node that served the write or the proof's `read` qualifies if that node never returns the value again. A stale read
- * on another node qualifies only if no node returns the value again, because the other node may be a deposed primary
- * that never received the write.
+ * Finds the interval in which each write of `batch` was lost. The interval ends at a stale read that shows the loss.
+ * Whether a stale read shows the loss depends on its node:
+ * - If the node served the write or the proof's `read`, that node must never return the value again.
+ * - Otherwise, no node may return the value again. This rule is stricter because the node may be a deposed primary that
+ *   never received the write.
  */
 function dateLosses({ read: proof, batch, misses }: Proof, evidence: Evidence): readonly LostWrite[] {
   const shown = [...new Set(batch.map(valueWritten))]
@@ -155,8 +158,8 @@ function dateLosses({ read: proof, batch, misses }: Proof, evidence: Evidence): 
 }
 
 /**
- * Maps each value to the time of the last read of one of its successors. A successor is a value that replaced it
- * through one or more cas operations: after cas(1, 2) and cas(2, 3), a read of 3 shows that 1 was not lost.
+ * For each value, finds the last time that any of its successors was read. A successor replaces a value through one or
+ * more cas operations. For example, after cas(1, 2) and cas(2, 3), a read of 3 shows that 1 was not lost.
  */
 function findSuccessorReads(
   operations: readonly Operation[],

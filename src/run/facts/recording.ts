@@ -44,7 +44,10 @@ export interface Recording {
 export const endedAtStall = ({ recoveryTime }: RunPlan, findings: readonly FindingReport[]): boolean =>
   findings.some(({ kind }) => (recoveryTime !== undefined && kind === 'liveness') || isDurabilityKind(kind));
 
-/** Returns the requested variants that name a fixed role, a node or a group. A schedule or script has its own targets. */
+/**
+ * Returns the requested nemesis variants that target a fixed role, a node or a group, such as `kill:n2`. Returns none
+ * for a schedule or a script, because these set their own targets.
+ */
 export function namedTargets({ plan, system, selections }: Test): readonly string[] {
   if (hasFixedFaults(plan)) return [];
   const roles = system.roleOf === undefined ? [] : (system.roles ?? []);

@@ -38,7 +38,7 @@ export interface RunTimeline extends Timeline {
   readonly hasOnlyTakeovers: boolean;
 }
 
-/** Returns the earliest answer of one node to a request that was made after `time`, or `limit` if that is earlier. */
+/** Returns when a node first answered a request made after `time`. The result is capped at `limit`. */
 type NextAnswer = (time: number, limit: number | null) => number | null;
 
 type Period = Pick<Disruption, 'from' | 'to'>;
@@ -114,8 +114,8 @@ const byTime = (changes: readonly RoleChange[]): readonly RoleChange[] =>
   changes.toSorted((one, other) => one.at - other.at);
 
 /**
- * Returns the leader changes. A replaced leader's role becomes unknown. If the last leader's calls fail until the end
- * of the run, its role is unknown from the first of those calls.
+ * Returns the leader changes. A replaced leader's role becomes unknown. The run may end with a series of failed calls
+ * to the last leader. That leader's role then becomes unknown at the start of the series.
  */
 function listTakeovers({ marks, operations }: TimelineInput): readonly RoleChange[] {
   let leader: RoleChange | undefined;
@@ -154,11 +154,13 @@ const hits = (fault: LoggedFault, node: string): boolean =>
   haltsNodes(fault.begin.fault) && tookEffect(fault) && fault.begin.nodes.includes(node);
 
 /**
- * Returns the part of a kill or a pause in which the node did not run. A node may still serve between the request for
- * the fault and its confirmation. After a graceful stop, it may run for all of that time.
+ * Returns the period in which a kill or a pause kept the node from running.
  *
- * A call addressed to this node may have been served by another node. A success therefore ends the period early only
- * if the node can restart by itself, as in a cluster that harness did not start.
+ * The period normally starts when the fault is requested. It starts at the fault's confirmation instead if the node
+ * answered in between, or if the stop was graceful.
+ *
+ * A successful call during the fault normally does not end the period, because another node may have served the call.
+ * The exception is a kill in a cluster that harness did not start, where the node can restart by itself.
  */
 function measure(logged: LoggedFault, nextAnswer: NextAnswer, environment: string): Period | undefined {
   const {
@@ -189,7 +191,10 @@ function findLogged({ begunAt, endedAt }: LoggedFault, downtime: readonly Period
   return { from: Math.max(period.from, begunAt - logResolution), to: to === Infinity ? null : to };
 }
 
-/** Returns the downtime after each exit or crash of a node. It ends with an answer, or with a restart after a kill. */
+/**
+ * Returns the downtime after each exit or crash of a node. The downtime ends when the node answers again, or when the
+ * healing of a kill restarts the node.
+ */
 const listExits = (
   node: string,
   marks: readonly MarkEvent[],
@@ -203,8 +208,8 @@ const listExits = (
   });
 
 /**
- * Combines a node's role changes with its downtime. A role ends when the node goes down, and is unknown after its
- * return. `isLogged` means that `changes` already has the start and the end of each downtime.
+ * Combines a node's role changes with its downtime. The node loses its role when it goes down, and comes back with an
+ * unknown role. Set `isLogged` if `changes` already has the start and the end of each downtime.
  */
 function mergeRoles(
   node: string,

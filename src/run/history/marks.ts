@@ -134,7 +134,7 @@ interface Worded {
   readonly observations?: readonly Observation[];
 }
 
-/** The variant of the liveness phase's faults that cut off one leader after another. */
+/** The variant name for the faults of a tour. A tour cuts off each leader in turn during the liveness phase. */
 export const tourVariant = 'tour';
 
 export type MarkOf<M extends Mark['mark']> = Extract<Mark, { mark: M }>;

@@ -17,7 +17,8 @@ export type Recovery =
   | { readonly kind: 'none'; readonly why: string };
 
 /**
- * The longest tolerated client delay, as a fraction of the attempt timeout. It leaves an attempt most of its timeout.
+ * The longest tolerated client delay, as a fraction of the attempt timeout. The fraction is small, so that the system
+ * still has most of the timeout to respond.
  */
 const maxClientDelayFraction = 0.025;
 
@@ -66,9 +67,11 @@ export function recoveryGuarantee(test: Test): Recovery {
 }
 
 /**
- * The time within which the cluster must recover after all faults have healed. Taking longer is a finding. Null if no
- * time is guaranteed. Also null outside the simulation, because a real machine may simply be slow, and under
- * `--recovery-time`, which only the liveness phase enforces.
+ * The time within which the cluster must recover after all faults have healed. Taking longer is a finding. Returns null
+ * in any of these cases:
+ * - No recovery time is guaranteed.
+ * - The run is not simulated. A real machine may simply be slow.
+ * - `--recovery-time` is set. Only the liveness phase enforces that flag.
  */
 export function recoversWithin(test: Test, cluster: Pick<Cluster, 'virtualTime'>): Duration | null {
   const recovery = recoveryGuarantee(test);
@@ -92,7 +95,7 @@ export function settlesWithin(test: Test, cluster: Pick<Cluster, 'virtualTime'>)
  *
  * - `healed`: all faults have healed.
  * - `members`: all faults have healed except membership changes, which only the system itself can undo.
- * - null: it is not required to.
+ * - null: the system need not serve every key.
  */
 export type ServingRequirement = 'healed' | 'members' | null;
 
@@ -118,8 +121,8 @@ const minWait = seconds(30);
 /** The minimum wait for agreement. It allows for several rounds of polling. */
 const minAgreementWait = seconds(2);
 /**
- * The maximum wait for convergence. Eventual consistency sets no bound, but a run must end. A slow system can claim a
- * convergence time. If that time exceeds this limit, remaining divergence is not a violation.
+ * The maximum wait for convergence. Eventual consistency sets no bound, but a run must end. If a system claims a longer
+ * convergence time, divergence at the end of the wait is not a violation.
  */
 export const maxWait: Duration = seconds(300);
 

@@ -42,9 +42,9 @@ export class LogPrefixes {
   }
 
   /**
-   * Returns the end of a prefix that is certain to contain the violation by `offender`. The proof may rely on a
-   * concurrent operation having had no effect, which is known only once that operation returns. The prefix therefore
-   * extends to the returns of all such operations.
+   * Returns the end of a prefix that certainly contains the violation by `offender`. The proof may rely on the fact
+   * that a concurrent operation had no effect. This is known only when that operation returns, so the prefix extends to
+   * the returns of all such operations.
    */
   endOfProof(offender: number): number {
     const { operations, from } = this.#slice;

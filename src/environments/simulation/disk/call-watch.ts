@@ -1,6 +1,6 @@
 /**
- * Decides whether each call that changes a node's disk proceeds, fails, is shortened or halts the node. The supervisor
- * asks before each such call (`disk-watch.c`).
+ * Decides the outcome of each call that changes a node's disk. The call may proceed, fail, be shortened or halt the
+ * node. The supervisor asks for this decision before the call (`disk-watch.c`).
  */
 import { constants } from 'node:os';
 import type { Cancel } from '../../../core/time.ts';

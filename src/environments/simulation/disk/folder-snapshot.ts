@@ -30,8 +30,8 @@ export type FolderSnapshot = readonly Entry[];
 
 const zeros = Buffer.alloc(2 ** 16);
 /**
- * The limit on the total size of a snapshot's files, which equals the size of the simulated disk. Only sparse files can
- * exceed it, and reading them could take very long.
+ * The maximum total size of a snapshot's files. This is the size of the simulated disk, so only sparse files can exceed
+ * the limit. Reading such large files could take very long.
  */
 const maxBytes = 2 ** 30;
 
@@ -76,8 +76,8 @@ export function takeSnapshot(folder: string, statusOf: (inode: bigint) => Buffer
 
 /**
  * Reads a file in chunks, and leaves out its holes. Node.js cannot locate holes, so every all-zero chunk of a sparse
- * file counts as a hole. Other files keep their zero chunks, because on a full disk a write into a hole fails, whereas
- * a write over allocated zeros succeeds.
+ * file counts as a hole. Other files keep their all-zero chunks. The difference matters on a full disk: writing into a
+ * hole fails, but overwriting allocated zeros succeeds.
  */
 function readChunks(path: Buffer, isSparse: boolean): Chunks {
   const [bytes, chunks] = [fs.readFileSync(path), new Map<number, Buffer>()];
@@ -92,8 +92,8 @@ function readChunks(path: Buffer, isSparse: boolean): Chunks {
 
 /**
  * Replaces the contents of the folder with the snapshot. For each entry that has a `status`, calls `onStatus` with the
- * real inode number of the restored entry. Files that were copied from a mount and are unchanged are not rewritten,
- * because there may be tens of thousands of them.
+ * real inode number of the restored entry. Leaves unchanged copies of mounted files in place, because there may be tens
+ * of thousands of them.
  */
 export function restoreSnapshot(
   snapshot: FolderSnapshot,
@@ -127,7 +127,7 @@ export function restoreSnapshot(
   }
 }
 
-/** Whether a directory, or a file that was copied from a mount, already exists as the snapshot has it. */
+/** Whether `path` already matches the snapshot's entry. Only directories and copies of mounted files can match. */
 function isInPlace(path: Buffer, { mode, contents }: Entry): boolean {
   const status = findStatus(path);
   if (contents.kind === 'directory') return status?.isDirectory() === true;

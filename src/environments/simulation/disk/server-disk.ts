@@ -79,7 +79,7 @@ interface DiskUse {
   hadFault: boolean;
   wasWritten: boolean;
   wasSynced: boolean;
-  /** The last file that the server synced outside the disk. If there is none, the first file that it wrote there. */
+  /** A file outside the disk: the last one that the server synced, or the first one written if none was synced. */
   outsidePath: string | null;
   /** A file in a shared volume that the server has written or synced. */
   sharedPath: string | null;
@@ -249,8 +249,8 @@ export class ServerDisk {
   }
 
   /**
-   * Discards the blocks that failed syncs left unwritten. If any of the server's disk calls has failed, the server must
-   * be down. Returns a description of the blocks lost since this method was last called, or null.
+   * Discards the blocks that were never written because a sync failed. Returns a description of the blocks lost since
+   * the last `dropCache`, or null. If a disk call has failed, stop the server before calling this method.
    */
   dropCache(): string | null {
     this.#dropCache();
@@ -275,8 +275,11 @@ export class ServerDisk {
   }
 
   /**
-   * Makes writes that need space fail with ENOSPC, or syncs fail with EIO, depending on `call`. Calls `onFailure`
-   * whenever a call of the server has failed, possibly during the server's step.
+   * Makes one kind of call fail:
+   * - `write`: a write fails with ENOSPC if it needs new space.
+   * - `sync`: a sync fails with EIO.
+   *
+   * Calls `onFailure` after each of the server's failed calls, possibly during the server's step.
    */
   fail(call: TimedCall, onFailure: () => void): Cancel {
     this.use.hadFault = true;

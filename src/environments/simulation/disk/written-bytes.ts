@@ -12,7 +12,10 @@ export class WrittenBytes {
     this.#folder = folder;
   }
 
-  /** Returns the path and the bytes of a write as they are at the end of the step, or nothing if they are unreadable. */
+  /**
+   * Returns the path and the bytes of a write. The bytes are read back from the file at the end of the step. Returns an
+   * empty string if the file cannot be read.
+   */
   read(event: FileEvent): string {
     if (event.kind !== 'write') return '';
     try {

@@ -30,9 +30,10 @@ function describe(node: string, { site, path, target, start, end }: DiskCall, in
 }
 
 /**
- * Returns the watcher for a fault at one disk call. A fault without a `site` waits for the nth distinct call site,
- * where n is `occurrence`. The node may have fewer sites, so once `isOverdue` returns true, the fault hits the next
- * call that it can affect. For a crash, the evidence starts with `right after`.
+ * Returns a watcher that injects a fault at one disk call. For a crash, the evidence starts with `right after`.
+ *
+ * A fault without a `site` waits until the node has reached `occurrence` distinct call sites. The node may never reach
+ * that many, so the wait also ends when `isOverdue` returns true. The fault then hits the next eligible call.
  */
 export function interveneAtCall(
   node: string,

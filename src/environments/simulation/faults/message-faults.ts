@@ -21,7 +21,7 @@ export class MessageFaults implements FaultHandler<MessageFault> {
   readonly #timeline: Timeline;
   readonly #servers: Servers;
   readonly #nodes: NodeFaults;
-  /** The functions that heal the active kills and holds, by fault. A connection reset needs no healing. */
+  /** The healing function of each active fault that killed a node or held a message. Resets need no healing. */
   readonly #healings = new Map<FaultId, (done: Done<string>) => void>();
   /** The first exit of each node after each fault. */
   readonly #exits = new Map<`${FaultId} ${NodeId}`, Observation>();
@@ -73,8 +73,8 @@ export class MessageFaults implements FaultHandler<MessageFault> {
   }
 
   /**
-   * Records a node's exit if a fault has already affected a message, so that the node gets restarted. Must be called
-   * whenever a node exits, before the simulation decides whether to restart it.
+   * Records a node's exit, so that the node gets restarted. Does nothing until a fault has affected a message. Must be
+   * called on every exit, before the simulation decides whether to restart the node.
    */
   exited(node: NodeId, exit: string, isClean: boolean): void {
     if (this.#last === null) return;

@@ -67,7 +67,10 @@ export class ServerRecoveries {
     });
   }
 
-  /** Reports the first node that is running, but does not listen for clients or has failed its last status poll. */
+  /**
+   * Reports the first running node that is unresponsive. A node is unresponsive if it failed its last status poll or
+   * does not listen for clients.
+   */
   findSilentNode(): readonly Observation[] {
     for (const [node, { machine }] of this.#parts.servers)
       if (machine !== null && !(this.#parts.poller.status(node).ok && this.#listensForClients(node))) {

@@ -53,8 +53,8 @@ export class ConvergenceCheck {
   /** The time for which the replicas of a store may differ on a key. Null if they need not converge. */
   readonly #recoveryTime: Duration | null;
   /**
-   * The keys that differed in the last round. `lasted` is the time for which a key has differed in every round. A write
-   * of unknown outcome may take effect at any time, so only a lasting difference shows that a replica is stuck.
+   * The keys that differed in the last round. `lasted` is how long the key has differed without interruption. Only a
+   * lasting difference shows that a replica is stuck, because an indeterminate write may take effect at any time.
    */
   #differences: readonly (Difference & { readonly since: Instant; readonly lasted: number })[] = [];
   /** The nodes that have failed at least one peek in every round. */
@@ -79,7 +79,7 @@ export class ConvergenceCheck {
         earlier.delete(one.key);
         return { ...one, since, lasted: world.now() - since };
       });
-      // Keep an earlier difference if one of its nodes did not answer in this round, because it may still exist.
+      // Keep an earlier difference if one of its nodes did not answer in this round. That node may still disagree.
       const unconfirmed = [...earlier.values()].filter(({ held }) => held.some(({ replica }) => !answers.has(replica)));
       this.#differences = [...current, ...unconfirmed];
     };
@@ -159,8 +159,8 @@ export interface PollOptions {
    */
   readonly kept?: readonly string[];
   /**
-   * A node abstains from a key if it declines to report a value for it. If this is set, a key for which every node
-   * abstains counts as unknown, and polling continues. By default such a key counts as absent.
+   * Decides how to treat a key when every node abstains, that is, declines to report a value. If true, the key counts
+   * as unknown, and polling continues. By default, the key counts as absent.
    */
   readonly needsOwner?: boolean;
   /** Whether to increase the pause after every round. */
@@ -192,8 +192,8 @@ export interface ReplicaPoller {
 
 /**
  * Reads every key from every node, in rounds, until all nodes agree twice in a row. One round is not enough, because an
- * indeterminate operation may still take effect. The values are written to the history and checked from there. A node that
- * does not answer for every key is left out of that round.
+ * indeterminate operation may still take effect. The values are written to the history and checked from there. A node
+ * is left out of a round if any of its reads failed.
  */
 export function pollReplicas(options: PollOptions): ReplicaPoller {
   const { nodes, world, mark, done, backoff = false, kept = [] } = options;
@@ -275,9 +275,10 @@ function describeDifference(answers: ReadonlyMap<NodeId, Values>): string | null
 }
 
 /**
- * Reads every key from every node. Calls `answered` with the values of the nodes that answered for every key, in node
- * order. A node's values omit the keys for which it abstains. Without `needsOwner`, a key that no node holds is null on
- * all nodes.
+ * Reads every key from every node, and passes the values to `answered` in node order.
+ * - A node is left out if any of its reads failed.
+ * - If a node declines to report a key, that key is omitted from the node's values.
+ * - If all nodes decline, the key is null on every node instead. `needsOwner` disables this rule.
  */
 export function readReplicas(
   options: Pick<PollOptions, 'nodes' | 'keys' | 'faults' | 'needsOwner'>,

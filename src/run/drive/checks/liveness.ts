@@ -107,8 +107,8 @@ const maxTimeouts = 12;
  */
 export const minTries = 3;
 /**
- * The phase is extended until the unmet requirements have had this many failed calls. It lasts at most `maxPeriods`
- * times its normal limit.
+ * The number of failed calls that proves a lack of progress. Only calls for unmet requirements count. With fewer
+ * failures, the phase is extended, up to `maxPeriods` times its normal limit.
  */
 const conclusiveFailures = 10;
 const maxPeriods = 5;
@@ -190,8 +190,9 @@ export class Liveness {
 
   /**
    * Disables the nodes outside the healthy set, and heals all other faults. Normally the nodes are disabled first, so
-   * that the cluster gets no chance to recover. Healing comes first if the old and new faults together could exceed the
-   * claims' assumptions: undoing a membership change needs a majority, and a claim may limit how many nodes are down.
+   * that the cluster gets no chance to recover. Healing comes first in two cases:
+   * - A claim limits how many nodes may be down. The old and new faults together could exceed that limit.
+   * - A membership fault is active. Undoing it needs a majority.
    */
   start(): void {
     const { injector, test, cluster } = this.#options;
@@ -211,8 +212,8 @@ export class Liveness {
   ended({ home, call, invokedAt, outcome }: EndedOperation): void {
     if (this.#settledAt === null || invokedAt < this.#settledAt || !this.#healthy.includes(home)) return;
     if (call.f === 'txn' && !committedWrite(call, outcome)) return;
-    // In a script, ignore failed calls that were invoked before the recovery time had passed. A script makes only a few
-    // calls, so these could all fail in a correct system.
+    // For a script, a node program or a store, ignore failed calls that were invoked within the recovery time. Even a
+    // correct system may fail those calls, and a script may make no others.
     const isTooEarly =
       (this.#isSupervised || this.#options.test.plan.pattern.kind === 'script') &&
       invokedAt < this.#settledAt + recoveryTime(this.#recovery);
@@ -229,7 +230,7 @@ export class Liveness {
     }
   }
 
-  /** The number of faults, of this round or an earlier one, that have ended but are not confirmed to be healed. */
+  /** The number of faults that have ended without a confirmed healing. Includes the faults of earlier rounds. */
   get unhealed(): number {
     return this.#options.injector.unhealed + this.#failedHeals;
   }
@@ -242,7 +243,10 @@ export class Liveness {
     return this.unhealed === 0 && this.#requirements.every(({ met }) => met);
   }
 
-  /** Whether an unmet requirement has enough failed calls to become a finding if it is still unmet at the deadline. */
+  /**
+   * Whether some unmet requirement already has enough failed calls for a finding. A call may still succeed before the
+   * deadline and meet the requirement.
+   */
   get hasFailed(): boolean {
     return this.#requirements.some((one) => !one.met && this.#countTries(one) >= minTries);
   }
@@ -281,9 +285,9 @@ export class Liveness {
   }
 
   /**
-   * Heals the disabled nodes. Calls `done` after the environment has responded for every fault and a quiet period has
-   * passed. If faults overlap throughout the run, that period is the only chance for operations to succeed without a
-   * fault.
+   * Heals the disabled nodes. Waits for the environment's responses, then for a quiet period, and then calls `done`.
+   * The quiet period lets operations succeed without a fault. A run with overlapping faults may have no other such
+   * period.
    */
   heal(done: () => void): void {
     const { faults, mark, test, world, clients } = this.#options;
@@ -328,7 +332,7 @@ export class Liveness {
     return this.#isSupervised ? nanoseconds(this.#limit - recoveryTime(this.#recovery)) : this.#limit;
   }
 
-  /** Counts the failed calls. For a program or a store, counts those of the healthy node that has the fewest. */
+  /** Counts the failed calls. For a program or a store, counts them per healthy node and returns the minimum. */
   #countTries({ failedOn }: Requirement): number {
     if (!this.#isSupervised) return failedOn.length;
     return Math.min(...this.#healthy.map((node) => failedOn.filter((home) => home === node).length));

@@ -146,8 +146,8 @@ class SharingCheck {
     const pairs = writers.flatMap((writer) =>
       writers.flatMap((reader) => (reader === writer ? [] : { writer, reader })),
     );
-    // Write only to the first node until every other node has read one of those writes. The other nodes may not have
-    // joined the cluster yet, and a write to them could keep them from joining.
+    // Delay writes to the other nodes until each has read a write from the first node. They may not have joined the
+    // cluster yet, and an early write could keep them from joining.
     const [first, others] = [pairs.slice(0, writers.length - 1), pairs.slice(writers.length - 1)];
     this.#steps = [...first, ...first, ...others, ...others];
     this.#connection = world.connect(`harness-${name}` as ClientId, {

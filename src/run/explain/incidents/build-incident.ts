@@ -107,8 +107,10 @@ const findLastFault = (faults: readonly LoggedFault[], time: number): readonly L
     .slice(-1);
 
 /**
- * Whether the incident's extent can be measured by `aftermath`, the stale reads and lost writes after its fault. False
- * for an unrelated anomaly, such as an aborted read, unless there was a split brain.
+ * Whether stale reads and lost writes are the right measure of the incident's extent. True in any of these cases:
+ * - The anomaly is a stale read or a lost write.
+ * - The incident has no named anomaly.
+ * - There was a split brain.
  */
 const isAboutMissedWrites = (anomaly: string | undefined, aftermath: Aftermath | undefined): boolean =>
   [undefined, staleRead, lostWrite].includes(anomaly) || aftermath?.splitBrain !== undefined;
@@ -137,7 +139,7 @@ function describeSymptom(
   { faults: all, disruptions }: RunContext,
 ): Pick<Incident, 'sentence' | 'summary' | 'circumstances'> {
   const { evidence, at, sentence: summary } = symptom;
-  // Add no circumstances to a lack of progress. Its sentence already states which nodes were healthy.
+  // For a stall, do not describe the active faults. The summary already states which nodes were healthy.
   if (evidence.kind === 'progress') return { sentence: summary, summary };
   const whole = afterMessageFault(summary, all, symptomTime(symptom));
   if (whole !== undefined) return { sentence: whole, summary: whole };
@@ -160,8 +162,8 @@ function describeSymptom(
 }
 
 /**
- * Returns the window of an incident and the faults that led up to its onset. A deposed leader may keep serving for a
- * long time before a violation appears, so the window extends back to the fault during which it was replaced.
+ * Returns the window of an incident and the faults that led up to its onset. If a leader was deposed during a fault,
+ * the window extends back to that fault. The old leader may keep serving for a long time before a violation appears.
  */
 function findFaultsBefore(
   onset: number,

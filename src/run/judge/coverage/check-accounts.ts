@@ -37,7 +37,8 @@ function accountForConvergence(
   if (uncompared !== undefined) return { name, gap: `peek kept failing on ${uncompared.nodes.join(', ')}` };
   const [unowned] = ofKind(observations, 'unowned-keys');
   if (unowned !== undefined) return { name, gap: `no node answered for ${pluralize(unowned.count, 'key')}` };
-  // If a node is missing or the replicas differ, and neither was reported above, the run's faults have excused it.
+  // Report the comparison as skipped if a node is missing or the replicas differ. At this point, either problem must
+  // have been excused by the run's faults.
   const compared = new Set(marks.flatMap(({ mark }) => (mark.mark === 'peek' ? mark.node : [])));
   const hasAgreed =
     nodes.every((node) => compared.has(node)) && ofKind(observations, 'differing-replicas').length === 0;

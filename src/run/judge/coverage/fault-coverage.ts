@@ -68,8 +68,8 @@ function scheduleFollowed({ faults, marks }: FaultCoverageInput, schedule: Plann
     const found = injected === 0 ? `None of the faults in ${schedule.file} was injected` : `Only ${count}`;
     return unmet(name, `${found}.`, { flag: 'time-limit', text: advice });
   }
-  // Faults cannot start before the main phase, so a slow setup shortens faults that are timed from the start of the
-  // run.
+  // Count the faults that lost more than half their length to a slow setup. A schedule's times may count from the start
+  // of the run, but no fault can start before the main phase.
   const shortened = planned.filter(({ at, until }) => until > at && mainAt - at > until - mainAt).length;
   if (shortened === 0) return { name, met: true, text: `${count}.` };
   const text =
@@ -102,8 +102,8 @@ function faultsInjected({ nemeses, faults, marks, schedule, primaryTargets = [] 
     const advice = { flag: 'time-limit', text: 'Check that the nodes report their role, or run longer.' } as const;
     return unmet(name, `${text} ${waiting} waits until a node reports that it is the leader.`, advice);
   }
-  // Give no advice if the faults were attempted but failed, or belong to a schedule. Other coverage items explain those
-  // cases.
+  // Advise a longer run only if a nemesis never attempted its fault and the run has no schedule. Other coverage items
+  // explain failed attempts and incomplete schedules.
   const isTried = missing.every((nemesis) => faults.some(({ begin }) => begin.nemesis === nemesis));
   return isTried || schedule !== undefined
     ? unmet(name, text)
@@ -190,8 +190,8 @@ function isServed({ operations, faults }: FaultCoverageInput): boolean {
 }
 
 /**
- * Returns the periods in which a connected majority had a leader, but none of the operations that completed was
- * successful. `length` is in nanoseconds.
+ * Returns the periods in which no operation succeeded, although a connected majority had a leader. Ignores a period if
+ * no operation completed in it. `length` is in nanoseconds.
  */
 const missedLeaders = ({
   marks,
@@ -276,7 +276,10 @@ export function failoverRemark(
   };
 }
 
-/** Returns the lengths of the long faults on a group's leader, in nanoseconds. Empty if any fault caused a failover. */
+/**
+ * Returns the length of each fault that made the group's leader unavailable, in nanoseconds. Omits faults shorter than
+ * `minFaultLength`. Returns an empty list if any fault caused a failover.
+ */
 function findFaultsWithoutFailover(
   faults: readonly LoggedFault[],
   marks: readonly MarkEvent[],

@@ -15,7 +15,7 @@ import type { Coverage } from './coverage-item.ts';
 import type { LoggedFault } from '../../facts/fault-log.ts';
 import { quoteCommonError } from '../../facts/operation-errors.ts';
 
-/** The name of the coverage item that is unmet if the recorded run had a failover and the replay does not. */
+/** The name of the coverage item that requires a replay to repeat the recorded run's failover. */
 export const failoverItem = 'failover repeated';
 
 export function checkScriptCoverage(

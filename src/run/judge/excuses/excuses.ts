@@ -1,4 +1,4 @@
-/** Lists the events that did not count against the system, and turns those that `--fail-on` names into findings. */
+/** Lists the events that did not count against the system. `--fail-on` can turn some of these events into findings. */
 import type { NodeWarning } from '../../../core/node-warnings.ts';
 import { describeObservation } from '../../../core/observation-text.ts';
 import { ofKind } from '../../../core/observations.ts';
@@ -11,7 +11,7 @@ import type { LoggedFault } from '../../facts/fault-log.ts';
 import { firstLine } from '../../facts/findings.ts';
 import { exceedsSurvival } from './refused-starts.ts';
 
-/** An excuse that `--fail-on` can turn into a finding of the node at the time `at`. */
+/** An excuse with its node and time, which `--fail-on` needs to turn the excuse into a finding. */
 type Event = Excuse & Pick<FindingReport, 'node' | 'at'>;
 
 interface Run {
@@ -34,7 +34,8 @@ function toEvent(test: Test, { faults }: Run, { kind: rule, isFromStatus, nodes,
   const event = { node: nodes.at(-1) ?? '', at, text };
   if (rule === 'exit-after-stall') return { kind: 'crash', ...event };
   if (isFromStatus !== true) return { kind: 'warning', rule, ...event };
-  // Excuse the warning if the store may lose data in the crashes so far, because it may then have lost its term too.
+  // Excuse the warning if the store's data need not survive the earlier crashes. A node that lost its data may have
+  // lost its term too.
   const earlier = faults.filter(({ begunAt }) => begunAt <= at).map(({ begin }) => begin.fault);
   return test.system.kind === 'store' && exceedsSurvival(test, earlier)
     ? { kind: 'untolerated-fault', ...event }

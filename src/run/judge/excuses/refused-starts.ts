@@ -47,8 +47,8 @@ export function whyMayStayDown(test: Test, faults: readonly Fault[], node: strin
 }
 
 /**
- * Whether `--fail-on down` makes a node that stays down a failure, despite the excuse `why`. A node whose first start
- * was interrupted is still excused, as it is in a sweep.
+ * Whether `--fail-on down` overrides `why`, a node's excuse for staying down. The flag never overrides the excuse for
+ * an interrupted first start. A sweep follows the same rule.
  */
 export const failsOnDown = ({ plan }: Test, why: DownReason): boolean =>
   plan.failOn?.includes('down') === true && why !== 'first-start';
@@ -81,8 +81,8 @@ export function excuseRefusedStarts(
     if (kind === 'liveness') return test.plan.nodes.filter(explainsStall).flatMap((one) => why(one) ?? [])[0] ?? null;
     if (kind !== 'exit' && kind !== 'no-restart') return null;
     const served = operations.filter((one) => one.type === 'ok' && one.completedAt <= at);
-    // Before any call has succeeded, a fault during the first start of one node also excuses the other nodes, which may
-    // fail because their peer has not finished starting.
+    // If a fault hit one node's first start, excuse the other nodes too, because they may fail without their peer. This
+    // applies only until the first call succeeds.
     const hasOnlyStartFaults = startFaults.length > 0 && healed.every(({ begin }) => isStartFault(begin.fault));
     if (served.length === 0 && hasOnlyStartFaults) return why(node) ?? 'first-start';
     // An exit is a refusal to start only if the node has served no call since the fault.
@@ -91,7 +91,8 @@ export function excuseRefusedStarts(
     const since = healed.filter(({ active }) => active.to >= last.invokedAt);
     return why(node, [], since);
   };
-  // A node that refused a newer format must work again after its own upgrade.
+  // A node that refused a newer data format does not count as staying down if the run upgrades it. The node must work
+  // again after that upgrade.
   const staysDown = ({ node }: FindingReport, why: DownReason): boolean =>
     node !== '' && (why !== 'newer-format' || findUpgrade(faults, node) === undefined);
   const excuses = recorded.map((finding) => {

@@ -58,7 +58,7 @@ export interface OutcomeInput {
   readonly isScript?: boolean;
   /** Whether any operation succeeded. If not, no claim was checked, and the coverage items give the reason. */
   readonly hasResults?: boolean;
-  /** Set if a node program got this many operations, and completed none of them. */
+  /** The number of operations that a node program received. Set only if the program completed none of them. */
   readonly unserved?: number | undefined;
   /**
    * The system calls that the simulation refused before a failure. Such a failure does not count against the system.
@@ -192,8 +192,8 @@ function judgeCoverage(
 const itemOf = (gap: VerdictReason): string => (gap.kind === 'coverage' ? gap.name : '');
 
 /**
- * Adds the nodes that did not serve to the reasons, and drops the coverage gaps that merely follow from their failed
- * calls. The coverage section of the report still lists those gaps.
+ * Adds `unserving`, the nodes that did not serve, as a reason for the verdict. Drops the coverage gaps caused by failed
+ * calls to those nodes. The coverage section of the report still lists the dropped gaps.
  */
 function withUnserving(gaps: readonly VerdictReason[], unserving: UnservingNodes): readonly VerdictReason[] {
   const deadlines = gaps.filter((gap) => itemOf(gap) === 'every phase');
@@ -212,7 +212,7 @@ const inconclusive = (why: string, reasons: readonly VerdictReason[]): Verdict =
   reasons,
 });
 
-/** Returns the reason why the run's failures cannot count against the store, or null if they do. */
+/** Returns the reason why the run's failures do not count against the store. Returns null if there is no excuse. */
 function findExcuse(subject: string, coverage: readonly Coverage[]): string | null {
   const has = (item: string): boolean => coverage.some(({ name }) => name === item);
   if (has(restartItem)) return `the afterRestart function of ${midSentence(subject)} kept failing.`;

@@ -18,8 +18,11 @@ import type { Recording } from '../../facts/recording.ts';
 import type { InjectedRun } from '../coverage/fault-coverage.ts';
 
 /**
- * Returns the nodes that did not report their status after the last fault. If all nodes did, returns the nodes whose
- * final reads all failed. Returns null unless a coverage check has failed for one of these two reasons.
+ * Returns the nodes that did not serve at the end of the run. Uses the first of these sets that is not empty:
+ * 1. The nodes that did not report their status after the last fault.
+ * 2. The nodes on which every final read failed.
+ *
+ * Returns null if the coverage checks found neither problem.
  */
 export async function findUnservingNodes(
   { test: { plan, system }, events }: Pick<Recording, 'test' | 'events'>,
@@ -34,9 +37,9 @@ export async function findUnservingNodes(
   if (lacks('whole run') || (silent.length === 0 && !lacks('served after healing'))) return null;
   const home = ({ process }: Operation): string => homeOf(processId(process), plan.nodes);
   const lastServed = (node: string): Operation | undefined => {
-    // A call counts as served by this node even if the node redirected it to another node. There is one exception: if
-    // the node did not respond to inspections, the client must have bypassed it in the final phase. Only the calls that
-    // the node answered itself then count.
+    // A call normally counts as served by the client's home node, even if that node redirected the call. But a node
+    // that did not answer inspections cannot have redirected a call in the final phase: the client must have bypassed
+    // the node. In that case, count only the calls that the node answered itself.
     const last = operations.findLast((one) => one.type === 'ok' && (one.node === node || home(one) === node));
     const isBypassed = silent.includes(nodeId(node)) && (last?.called ?? -1) > finalFrom;
     return isBypassed ? operations.findLast((one) => one.type === 'ok' && one.node === node) : last;
@@ -75,9 +78,10 @@ const minRepeats = 5;
 const maxQuoteLength = 240;
 
 /**
- * Chooses a line to quote from the end of the node's log. It is the recent line that occurs most often in the whole
- * log, or the last line if none is repeated. Error lines take precedence, because a retry loop also repeats harmless
- * lines.
+ * Chooses a line to quote from the end of the node's log:
+ * 1. Take the recent lines. If some are errors, keep only those, because a retry loop also repeats harmless lines.
+ * 2. Choose the line that occurs most often in the whole log.
+ * 3. If that line occurs fewer than `minRepeats` times, choose the last line from step 1 instead.
  */
 export async function findLogLine(readLogs: ReadLogs, node: string): Promise<UnservingNodes['log']> {
   const counts = new Map<string, number>();
