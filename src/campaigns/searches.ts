@@ -12,10 +12,7 @@ export interface SearchPolicy {
   readonly churn: 'focused' | 'mixed' | null;
   /** The probability that a seed gets fault bursts that are triggered by broadcasts, if the system supports them. */
   readonly broadcastBursts: number;
-  /**
-   * The probability that a seed's clock faults exceed the maximum clock error that the system assumes, if it assumes
-   * one.
-   */
+  /** The probability that a seed's clock faults exceed the system's clock error bound. Ignored without a bound. */
   readonly beyondClockBound: number;
   /**
    * Whether the search has these additions:

@@ -45,8 +45,8 @@ export function* checkOrder(
   for (const operation of order) {
     const next = lookahead?.after?.(state, operation) ?? dataType.step(state, operation);
     if (next instanceof Rejection) return undefined;
-    // With lookahead, an indeterminate operation can produce a state that stands for several possible states. Simplify
-    // that state. Other operations produce no such states, so they skip this step.
+    // Simplify the state only after an indeterminate operation. With lookahead, only such an operation can produce a
+    // state that stands for several possible states.
     state = operation.type === 'info' ? (lookahead?.simplest?.(next) ?? next) : next;
     yield workPerStep;
   }

@@ -15,7 +15,7 @@ import { PlainSearch } from './plain-search.ts';
 import { Hint, reachedAt, type Plan } from './plan.ts';
 import { Windows } from './windows.ts';
 
-/** Without hints for pruning, the plain search runs alone for as long as its work stays within this limit. */
+/** The work budget of the plain search before the others start. It applies only if there are no pruning hints. */
 const plainAlone = { atLeast: 1_000, perReturn: 10, perReturnPassed: 100 };
 /** The work budget of the best-first search's first turn. A search that rarely backtracks finishes within it. */
 const firstTurn = { withHints: 100_000, perReturn: 60 };
@@ -35,7 +35,7 @@ export class PortfolioSearch implements Search {
   #speculative: SpeculativeSearch | undefined;
   /** Whether hints remain to be inferred. */
   #infers: boolean;
-  /** Whether the data type has hints with which the best-first search prunes far more than the plain one. */
+  /** Whether the data type has pruning hints. They let the best-first search skip far more than the plain search. */
   readonly #prunes: boolean;
   #turn: number;
   /** The remaining work budget of the current turn. */
@@ -64,7 +64,7 @@ export class PortfolioSearch implements Search {
     return undefined;
   }
 
-  /** The work that the search of the current turn may do next. */
+  /** Returns the work budget of the current turn. */
   #budget(): number {
     if (this.#bestFirst !== undefined) {
       const work = Math.min(laterTurn.atMost, Math.max(laterTurn.atLeast, this.work * laterTurn.share));

@@ -68,7 +68,11 @@ export const levelOf: { readonly [model in TransactionModel]: IsolationLevel } =
 /** Whether a level holds; `unknown` if that could not be decided. */
 export type LevelVerdict = boolean | 'unknown';
 
-/** Returns the strongest levels that hold if `verdict` is true, or the weakest violated levels if it is false. */
+/**
+ * Returns the levels that summarize one verdict:
+ * - For `true`, the strongest levels that hold.
+ * - For `false`, the weakest levels that are violated.
+ */
 function boundaryLevels(levels: ReadonlyMap<IsolationLevel, LevelVerdict>, verdict: boolean): IsolationLevel[] {
   const all = allLevels.filter((level) => levels.get(level) === verdict);
   const isCovered = (one: IsolationLevel, other: IsolationLevel): boolean =>

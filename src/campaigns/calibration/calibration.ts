@@ -202,9 +202,9 @@ class LeaderIsolator {
   }
 
   /**
-   * Whether the store might have several writers and no leader, like MySQL in multi-primary mode. The sign of this is a
-   * node that reports itself as leader but reports no term. In that case, no node is isolated until the end of the
-   * run's setup phase, which detects stores with several writers.
+   * Whether the store might have several writers and no leader, like MySQL in multi-primary mode. This is suspected if
+   * a node claims to be the leader but reports no term. Isolation then waits until the run's setup phase has ended,
+   * because that phase detects such stores.
    */
   get #mayHaveWriters(): boolean {
     return (
@@ -259,9 +259,10 @@ class LeaderIsolator {
 const reactionTime = milliseconds(2);
 
 /**
- * Returns the median period of timer-driven messages in nanoseconds, or null if there are none. A message is
- * timer-driven if its sender has not just received one. Its period is the time since the last message on its link with
- * the same content or, failing that, the same type.
+ * Returns the median period of timer-driven messages in nanoseconds, or null if there are none.
+ *
+ * A message is timer-driven if its sender has not just received a message. The period is the time since the same
+ * content was last sent on the same link. For new content, the link's last message of the same type is used instead.
  */
 export function findTimerPeriod(messages: readonly ObservedMessage[], nodes: readonly string[]): number | null {
   const events = messages

@@ -28,7 +28,7 @@ export interface ShardResult {
   readonly totals: SeedTotals;
   /** Whether the shard ran for the whole time of `--for`. Missing in older results. */
   readonly isOutOfTime?: boolean;
-  /** The outcome of the run without faults, if the program never worked and so no seed was run. */
+  /** The outcome of the fault-free run. Set only if the program never worked, in which case no seed was run. */
   readonly neverWorked?: RunReport['outcome'] | undefined;
   /** Set for a sweep, which has no seeds. */
   readonly sweep?: SweepResults;

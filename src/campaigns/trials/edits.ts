@@ -39,8 +39,8 @@ export function removeDisturbances(candidate: Candidate, removed: readonly Scrip
 }
 
 /**
- * Removes calls. If a cas expected the value written by a removed call, it is changed to expect the value from before
- * that call. Otherwise that cas would fail, and so would every later one.
+ * Removes calls and repairs the cas calls that depended on them. For example, if the removed call changed 1 to 2, a cas
+ * that expected 2 now expects 1. Otherwise that cas would fail, and so would every later one.
  */
 export function removeCalls(candidate: Candidate, calls: readonly CallAction[]): Candidate {
   const gone = new Set<Action>(calls);
@@ -99,7 +99,7 @@ export function cutTime(candidate: Candidate, from: number, to: number): Candida
   );
   const calls = actions.filter((one): one is CallAction => one.type === 'call' && isCut(one.at));
   const rest = removeCalls(removeFaults(candidate, faults), calls).script.actions;
-  // Drop the elections within the period, but keep the last one, because its winner is still the leader afterward.
+  // Of the elections in the removed period, keep only the last. Its winner is still the leader after the period.
   const elections = candidate.elections?.filter(
     ({ at }, index, all) => !isCut(at) || (all[index + 1]?.at ?? Infinity) > to,
   );
@@ -144,8 +144,8 @@ export const healingTimes = ({ actions }: Script): ReadonlyMap<number, Instant> 
   new Map(actions.flatMap((action) => (action.type === 'heal' ? [[action.id, action.at]] : [])));
 
 /**
- * Moves each recorded random draw to the stream and time that `place` returns, or removes the draw if it returns null.
- * `place` must preserve the order of draws.
+ * Moves the recorded random draws. `place` returns a draw's new stream and time, or null to remove the draw. `place`
+ * must preserve the order of draws.
  */
 function mapDraws(
   draws: Script['draws'],

@@ -22,7 +22,7 @@ export interface TrialRequest {
   /** A plan with a script, or with a seed. */
   readonly plan: RunPlan;
   readonly failure: Failure;
-  /** Set if the script is played relative to its elections. */
+  /** Set if the trial aligns the script's times and nodes with the elections of the run. */
   readonly alignment?: Alignment | undefined;
   /** The trial is aborted if it exceeds this number of steps per virtual second. */
   readonly stormLimit?: number | undefined;
@@ -40,8 +40,9 @@ export interface FailedTrial {
   /** The script as the run executed it. Unused choices are removed, and each action has its actual time. */
   readonly script: Script;
   /**
-   * A script of the same run in which the actions of later phases belong to the main phase. Null if the plan already
-   * had a script, or if the failure needs a liveness phase.
+   * A version of `script` that moves the actions of later phases into the main phase. Null in either case:
+   * - The plan already had a script.
+   * - The failure needs a liveness phase.
    */
   readonly flatScript: Script | null;
   /** The hash of the trace. */

@@ -155,7 +155,9 @@ function toFacts(endpoint: string, { Version, ApiVersion, Components }: EngineVe
   };
 }
 
-/** Explains why the engine cannot limit a resource of its containers. Returns null if it can, or does not say. */
+/**
+ * Explains why the engine cannot limit a container's `resource`. Returns null unless support is known to be missing.
+ */
 export async function whyNoLimit({ docker, facts }: Engine, resource: 'memory' | 'CPU'): Promise<string | null> {
   if (facts.product !== 'Docker') return null;
   const info = (await docker.info()) as { readonly MemoryLimit?: boolean; readonly CpuCfsQuota?: boolean };
@@ -204,8 +206,8 @@ const tooOld = (endpoint: string, { Version, ApiVersion }: EngineVersion): NoEng
 const maxPings = 30;
 
 /**
- * Waits until the engine responds, because it may be restarting. A restart then fails only the run that it interrupted.
- * Retries every `pause` milliseconds, and rejects with a MachineError if the engine does not come back.
+ * Pings the engine every `pause` milliseconds until it responds. This keeps an engine restart from also failing the
+ * following runs. Rejects with a MachineError if the engine does not come back.
  */
 export async function awaitEngine(
   { docker, location }: { readonly docker: Pick<Engine['docker'], 'ping'>; readonly location: Engine['location'] },

@@ -48,7 +48,7 @@ export async function discover(request: DiscoveryRequest, parts: DockerParts, si
       startWithin: inSeconds(startTimeoutOf(system)),
       loops: (platform.project as ComposeContainers).loops,
       onStatus: (latest) => (status = latest),
-      // Throw the container's error instead of the generic one from discovery, because it quotes the container's log.
+      // Throw the container's own error, which quotes its log. Discovery would throw only a generic error.
       onExit: (name) => platform.project?.container({ name }).requireNoFailure(),
     };
     const watching = watchProject(new Prober(reachContainers(platform, system), request), settings, ended);
@@ -117,7 +117,7 @@ function reachContainers(platform: ContainerPlatform, system: StoreSystem): Runn
   };
 }
 
-/** Replaces the contents of `to` with the services' logs. Returns false, and keeps `to`, if no service has started. */
+/** Replaces the folder `to` with the services' logs. If no service has started, does nothing and returns false. */
 function saveLogs(from: string, to: string): boolean {
   const names = readdirSync(from).filter((name) => name.startsWith('service-'));
   if (names.length > 0) rmSync(to, { recursive: true, force: true });

@@ -91,7 +91,7 @@ export class RunState {
     return this.watches.timing?.deadlines.recovery ?? readyLimit;
   }
 
-  /** The time limit of the current phase, as a field of an observation. Only a store has a measured limit. */
+  /** Returns the current phase's time limit, to spread into an observation. Empty unless the system is a store. */
   get measuredLimit(): { readonly limit?: number } {
     return this.watches.timing === undefined ? {} : { limit: this.deadline - this.enteredAt };
   }

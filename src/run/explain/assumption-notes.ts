@@ -9,9 +9,10 @@ import type { Note } from '../judge/verdict/outcome.ts';
 import type { Test } from '../plan/plan.ts';
 
 /**
- * Returns remarks on the system's assumptions that the run exceeded. Normally there is one remark for each finding in
- * `excused`. With `--claim`, the assumptions are ignored. If such a run had a false suspicion, a single remark
- * describes that suspicion instead.
+ * Returns remarks on the assumptions that the run exceeded, normally one for each finding in `excused`.
+ *
+ * A run with `--claim` ignores the system's assumptions. If a node was falsely suspected in such a run, the only remark
+ * describes that suspicion.
  */
 export function assumptionNotes(
   { plan, system }: Test,

@@ -45,7 +45,7 @@ export function readClocks(test: Test, faults: readonly LoggedFault[], end: numb
   return { ...clocks, skews, error: { bound: clocks.bound, largest } };
 }
 
-/** Adds the offsets of the clocks while the operations of an incident ran. */
+/** Adds `clockOffsets` to an incident. They show how far off each clock was during the incident's operations. */
 export function withClockOffsets(incident: Incident, clocks: ClockHistory | undefined): Incident {
   const { evidence, window } = incident;
   if (clocks === undefined || !('operations' in evidence)) return incident;

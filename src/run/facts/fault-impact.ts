@@ -12,7 +12,7 @@ import { type Gap, type Service, findLongest } from './outages.ts';
 import { type Span, Spans } from './spans.ts';
 
 export interface ImpactInput {
-  /** The faults, with the ends that the timeline shows. */
+  /** The faults. Each `endedAt` is the time at which the fault stopped affecting its last node. */
   readonly faults: readonly LoggedFault[];
   readonly operations: readonly Operation[];
   readonly marks: readonly MarkEvent[];
@@ -47,8 +47,8 @@ export function measureImpacts({ faults, operations, marks, missed, services }: 
     const hit = shards.groupsHit(fault) ?? [];
     const isHit = ({ group }: { readonly group: string | undefined }): boolean =>
       group === undefined || hit.length === 0 || hit.includes(group);
-    // Measure all shards if the fault hit a group that holds no keys, such as the configuration servers, because every
-    // shard may depend on that group.
+    // Some groups, such as the configuration servers, hold no keys, but every shard may depend on them. If the fault
+    // hit such a group, measure all shards.
     const own = hit.every((name) => parts.some(({ group }) => group === name)) ? parts.filter(isHit) : parts;
     const losses = own.map(({ group = '', lostIn }) => ({ group, count: lostIn(fault, to) }));
     const lostByGroup = losses.filter(({ count }) => count > 0);
@@ -80,8 +80,10 @@ const clipGaps = (gaps: readonly Gap[], { from, to }: Span): readonly Gap[] =>
     .map((gap) => ({ ...gap, from: Math.max(gap.from, from), to: Math.min(gap.to, to) }));
 
 /**
- * Returns a function that counts the losses whose interval overlaps a fault. A loss that overlaps no fault at all is
- * also counted if its interval ends between the start of the given fault and `until`.
+ * Returns a function that counts the lost writes of a fault. Each entry of `lost` is the interval in which a write was
+ * lost. An interval counts in either case:
+ * - It overlaps the fault.
+ * - It overlaps no fault at all, and ends between this fault's start and `until`.
  */
 function countLosses(
   lost: readonly Span[],

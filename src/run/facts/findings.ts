@@ -46,8 +46,8 @@ export const isSameCrash = (one: CrashIdentity, other: CrashIdentity): boolean =
     (one.location !== null && one.location === other.location));
 
 /**
- * Whether `full` has the other crash's exit message, followed by a cause. Runs saved by older versions lack the cause,
- * because they recorded only the exit code of a node program.
+ * Whether the message of `full` is the other crash's exit message with a cause appended. Older versions of harness
+ * saved only a node program's exit code, without the cause.
  */
 const addsCause = (full: CrashIdentity, { finding, message }: CrashIdentity): boolean =>
   finding === 'exit' && full.message.startsWith(`${message.slice(0, -1)}: `);

@@ -19,8 +19,8 @@ export function findTiming(test: Test, marks: readonly MarkEvent[]): Timing {
 }
 
 /**
- * Returns the test with the times that the run has used, so that a repeat does not measure them again. A simulated test
- * stays as it is, because only the same plan repeats it exactly.
+ * Copies the run's measured timing into the test, so that a rerun does not measure it again. A simulated test is
+ * returned unchanged, because an exact rerun needs the same plan.
  */
 export function asMeasured(test: Test, marks: readonly MarkEvent[]): Test {
   const [found, timing] = [findMark(marks), findTiming(test, marks)];

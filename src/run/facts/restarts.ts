@@ -31,7 +31,10 @@ export const wasRunning = (node: string, from: number, to: number, { operations,
   roles.some((one) => one.node === node && one.at >= from && one.at < to && !unknownRoles.has(one.role)) ||
   operations.some((one) => one.type === 'ok' && one.node === node && one.invokedAt >= from && one.completedAt < to);
 
-/** Returns the node's restart shortly before time `at`, if any, unless another fault has hit the node since. */
+/**
+ * Returns the restart of the node that happened shortly before `at`. Returns undefined if there was none, or if another
+ * fault hit the node between the restart and `at`.
+ */
 export function findRestartBefore(node: string, at: number, run: RestartInput): Restart | undefined {
   const kill = run.faults.findLast(
     ({ begin, begunAt }) =>

@@ -136,8 +136,8 @@ function checkEventual(
   const { workload, plan } = test;
   const isHalfUpgraded = listLeftBehind(faultLog(marks), plan.nodes).length > 0;
   const onlyCompare = !hasTraceableReads(keyType(workload) ?? '');
-  // Do not enforce `keepsKeys` if the cluster missed a deadline without violating a claim. A missing key may then still
-  // be in transit.
+  // Do not enforce `keepsKeys` after a missed deadline, because a missing key may still be in transit. This covers only
+  // missed deadlines that violate no claim.
   const options = { isComplete, onlyCompare, keepsKeys: keepsKeys(test) && missedDeadlines(marks).length === 0 };
   const intact = honestNodes(test).filter((node) => !damaged.includes(node));
   const excuse = isHalfUpgraded

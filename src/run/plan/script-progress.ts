@@ -56,8 +56,9 @@ export function isLivenessClaimed(
 }
 
 /**
- * Whether the fault leaves the healthy nodes alone. It must also cut each other node off either from all healthy nodes
- * or from none of them.
+ * Whether the fault disables only nodes outside `healthy`. A partition must meet two conditions:
+ * - It cuts no link between healthy nodes.
+ * - It leaves every other node either fully connected to the healthy nodes or fully cut off from them.
  */
 function disablesOnlyOthers(fault: Fault, healthy: readonly NodeId[]): boolean {
   if (fault.kind === 'kill' || fault.kind === 'pause') return !fault.nodes.some((node) => healthy.includes(node));

@@ -108,8 +108,8 @@ interface Survivors {
   readonly count: number;
   readonly end: number;
   /**
-   * Models reordered overwrites: returns how many of the writes reached the disk for the atomic write unit at `offset`.
-   * Null if the writes were not reordered.
+   * Models reordered overwrites. Takes the offset of a sector or block, and returns how many of the file's writes
+   * reached the disk there. Null if the writes were not reordered.
    */
   readonly reached: ((offset: number) => number) | null;
 }

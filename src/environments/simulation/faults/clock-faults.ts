@@ -18,8 +18,8 @@ const verifyDelay = milliseconds(10);
 /** The time over which drift is measured. */
 const measureTime = milliseconds(250);
 /**
- * The maximum number of attempts to measure a drift. A measurement is repeated if the node restarts or another fault
- * changes the rate while it is in progress.
+ * The maximum number of attempts to measure a drift. An attempt is discarded if a restart or another fault's rate
+ * change interrupts it.
  */
 const maxMeasurements = 20;
 

@@ -58,8 +58,8 @@ export class LinkFaults implements FaultHandler<Partition> {
   }
 
   /**
-   * Whether no active fault affects the link. This consults the requested partitions instead of the network's own cuts,
-   * because those cuts are what the probes verify.
+   * Whether the link is free of active faults. Partitions are looked up in the requested faults. The network's own list
+   * of cut links cannot serve as the reference, because the probes are meant to verify that list.
    */
   #shouldDeliver([from, to]: Link): boolean {
     if (this.#parts.network.hasFault(from, to)) return false;
@@ -69,8 +69,8 @@ export class LinkFaults implements FaultHandler<Partition> {
 
   #confirmCut(cut: readonly Link[], done: Done<string>): void {
     const { network, nodes, quickChecks = false } = this.#parts;
-    // A quick check ends before probes can arrive, so it skips the open links and covers only the cut links. Delivery
-    // is checked when the partition is healed.
+    // In a quick check, probe only the cut links. The check ends before a probe could cross an open link. Delivery is
+    // checked later, when the partition is healed.
     const isClosed = (from: NodeId, to: NodeId): boolean => quickChecks || !this.#shouldDeliver([from, to]);
     const mayDeliver = openLinks([...nodes.keys()], isClosed);
     const before = cut.map(([from, to]) => network.dropped(from, to));

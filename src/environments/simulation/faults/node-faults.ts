@@ -114,8 +114,8 @@ export class NodeFaults implements FaultHandler<NodeFault> {
   }
 
   /**
-   * Returns the evidence text for `confirmResponding`. For a server, it omits "responding": the server may still be
-   * recovering, so the check sends it no request.
+   * Returns the evidence text for `confirmResponding`. The text does not say that a server is "responding". A server
+   * may still be recovering, so the check sends no request to servers.
    */
   #describeRunning(action: string): string {
     return this.#parts.servers === undefined ? `${action} and responding` : action;
@@ -143,7 +143,7 @@ export class NodeFaults implements FaultHandler<NodeFault> {
     });
   }
 
-  /** Restarts a node that has exited, unless a fault then keeps it down. */
+  /** Restarts an exited node after `delay`. The restart is skipped if a fault is keeping the node down at that time. */
   restartAfter(delay: Duration, node: NodeId): void {
     this.#parts.timeline.after(delay, () => this.#down.has(node) || getNode(this.#parts, node).start());
   }

@@ -46,8 +46,8 @@ export async function startServer(parts: ServerParts, launcher: ServerLauncher, 
 }
 
 /**
- * Adds details to the error of a failed setup. They describe a node's exit or, if no node exited, the state of the node
- * that the setup called.
+ * Adds details to the error of a failed setup. If a node has exited, the details describe that exit. Otherwise they
+ * describe the state of the node that the setup called.
  */
 export function explainFailedSetup(parts: ServerParts, error: unknown): unknown {
   if (!(error instanceof SetupError)) return error;

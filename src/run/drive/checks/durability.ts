@@ -37,7 +37,7 @@ export interface DurabilityOptions {
   readonly report: (kind: 'no-restart' | 'unreadable', node: string, text: string) => void;
 }
 
-/** If a node is allowed to stay down, the check stops waiting for it after this many exits and this much time. */
+/** When to stop waiting for a node that is allowed to stay down. Both thresholds must be reached. */
 const refusal = { exits: 3, time: seconds(2) };
 /** The maximum number of keys that one retry reads. It is small, because each read may block until its timeout. */
 const maxRetriedKeys = 3;
@@ -45,8 +45,10 @@ const maxRetriedKeys = 3;
 const lastingKinds: readonly Fault['kind'][] = ['clock', 'corrupt', 'membership'];
 
 /**
- * Whether every node of a simulated store must recover once the faults have healed. A correct store may lack a node or
- * its data after a fault with a lasting effect, or after a crash that it does not claim to survive without a repair.
+ * Whether every node of a simulated store must recover once the faults have healed. Even a correct store may lose a
+ * node or its data in these cases:
+ * - A fault had a lasting effect.
+ * - A node crashed, and the store does not claim to survive such a crash without a repair.
  */
 export function owesFullRecovery({
   test,
@@ -91,7 +93,7 @@ export class DurabilityCheck {
     for (const one of allowed.filter(({ node }) => !injector.corrupted.has(node)))
       if (late || (one.exits >= refusal.exits && waited >= refusal.time))
         injector.corrupted.add(this.#reportStart(one));
-    // No node is left for the final reads.
+    // Fail if no node is left to serve the final reads.
     if (this.#options.test.plan.nodes.every((node) => injector.corrupted.has(node)) && allowed.length > 0)
       return 'failed';
     // Skip the check if a node is allowed to stay down, because the other nodes may be unable to start without it.
@@ -105,7 +107,10 @@ export class DurabilityCheck {
     return 'failed';
   }
 
-  /** Retries the acknowledged keys that no node has served since `since`, the start of the final reads. */
+  /**
+   * Rereads the keys that have an acknowledged write but no successful final read. `since` is the time at which the
+   * final reads started.
+   */
   checkReads(since: Instant, isReady: boolean, done: (hasFailed: boolean) => void): void {
     const { test, injector, world, operations, journal, report } = this.#options;
     const isExcused =
@@ -180,7 +185,7 @@ function findUnreadKeys(
   since: number,
 ): readonly { key: string; call: Call; last: Operation }[] {
   const reads = all.filter((one) => effectsOf(one).readOnly);
-  // If no read has ever returned a value, the client is more likely to be wrong than the store.
+  // Report no keys if no read ever returned a value. That suggests a bug in the client rather than in the store.
   const hasRead = reads.some((one) => effectsOf(one).reads.some(({ value }) => value !== null));
   const kept = new Set(hasRead ? findKeptKeys(all, false) : []);
   const final = reads.filter(({ invokedAt }) => invokedAt >= since);

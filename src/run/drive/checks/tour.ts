@@ -44,8 +44,8 @@ export interface TourOptions extends LivenessOptions {
 }
 
 /**
- * The timeout of a round if the store does not declare `anyMajorityServes`: `failovers` times the failover time, but at
- * least `minTime`.
+ * A round times out after `failovers` times the failover time, or after `minTime` if that is longer. This applies only
+ * to stores that do not declare `anyMajorityServes`.
  */
 const undeclaredRound = { failovers: 5, minTime: seconds(5) };
 /** How long to wait for a node's `status` to show that it leads, after the cluster has served. */
@@ -55,7 +55,7 @@ const recentKeys = 8;
 /** The number of differing keys that are read from each leader. Every read needs an idle client. */
 const maxRereads = 3;
 
-/** Whether the user has selected partitions that may isolate any leader. The tour must not inject an excluded fault. */
+/** Whether the selected nemeses allow isolating the leader. The tour must not inject a fault that the user excluded. */
 const mayCutLeader = ({ nemeses }: RunPlan): boolean =>
   nemeses.some((name) => name === 'partition' || name === 'partition:primary');
 
@@ -67,8 +67,8 @@ export class Tour {
   readonly #cut: NodeId[] = [];
   #round: Liveness;
   /**
-   * The connected nodes whose values differed when the round started. They must be found before the round stalls. No
-   * write commits during a stall, so a stuck follower that receives one snapshot would look up to date.
+   * The connected nodes whose values differed at the start of the round. Comparing values after a stall would be too
+   * late: no write commits during a stall, so a single snapshot makes a stuck follower look up to date.
    */
   #lagging: readonly NodeId[] = [];
   #roundStart: Instant;
@@ -80,7 +80,7 @@ export class Tour {
    * Infinity while that comparison is in progress.
    */
   #readsEnd: number | null = null;
-  /** When the last call of a script has certainly completed. Null while the script has calls left. */
+  /** The time by which the script's last call will have completed or timed out. Null while calls remain. */
   #scriptEnd: Instant | null = null;
   #stall: 'none' | 'diagnosing' | 'reported' = 'none';
 
@@ -121,7 +121,7 @@ export class Tour {
     return state === 'done' && !interrupted && this.#round.hasServed ? this.#advance() : state;
   }
 
-  /** Whether to end a round before the recovery time has passed, because it can no longer lead to a finding. */
+  /** Whether to end the round early. A round ends early once further waiting cannot produce a finding. */
   #givesUp(): boolean {
     const { test, world, cluster, script, failover = 0, mark } = this.#options;
     if (cluster.findings().length > 0) return true;

@@ -35,7 +35,7 @@ export class FinalPhase extends RunPhase {
       run.addStall(violation);
       return this.go.end();
     }
-    // If only retries were left at the timeout, add no note: the coverage check reports the reads that never succeeded.
+    // Note the timeout unless only retries remain. The coverage check already reports reads that never succeeded.
     if (isLate && !reads.isRetrying) run.observe({ kind: 'late-final-reads', ...run.measuredLimit });
     run.deadline = plus(run.world.now(), finalLimit);
     reads.stop();

@@ -31,9 +31,10 @@ export class MainExtension {
   }
 
   /**
-   * Returns whether the main phase continues, and stops the faults if so. Must be called on every tick after the time
-   * limit, until it returns false. Waiting for operations to succeed at most doubles the time limit; waiting for a disk
-   * fault has its own timeout.
+   * Returns whether the main phase continues past its time limit. Stops the faults when the extension starts. Call this
+   * on every tick after the time limit, until it returns false.
+   *
+   * A wait for successful operations can at most double the time limit. A wait for a disk fault has its own timeout.
    */
   continues(
     now: Instant,

@@ -92,7 +92,7 @@ export class QuiescePhase extends RunPhase {
   #reportUnready(state: Readiness & { ready: false }): void {
     const [{ run }, { unsettled, possibleLeaders, why }] = [this, state];
     if (possibleLeaders !== undefined) {
-      // The store may be healthy, so it is not blamed.
+      // Record an observation instead of a finding. The store may be healthy, with a leader that is not polled.
       const hint = ` The leader may be ${possibleLeaders.join(' or ')}, which gets only faults and is not polled. Give operations to every node that can lead.`;
       return run.observe({ kind: 'not-ready', phase: 'quiesce', why, hint });
     }

@@ -33,7 +33,9 @@ export class GroupWatch {
   }
 
   /**
-   * Whether, for every group, these nodes include a majority of its members and a leader that responds to inspections.
+   * Whether both hold for every replication group:
+   * - `nodes` includes a majority of the group's members.
+   * - `nodes` includes a leader of the group, and that leader responds to inspections.
    */
   areLedWithin(nodes: readonly NodeId[]): boolean {
     return [...this.#groups.values()].every((members) => {

@@ -20,7 +20,7 @@ const minFollowerTime = seconds(2);
 
 /** The state of one node in one group. */
 interface Replica {
-  /** The term and role that the node currently reports, and since when it has reported them without interruption. */
+  /** The term and role that the node currently reports. It has reported them continuously from the time `since`. */
   current: { readonly term: number; readonly leads: boolean; readonly since: Instant; isStable: boolean } | null;
   stable: DurableTerm | null;
   /** Whether the node has restarted since it reported `stable`. */
@@ -55,9 +55,9 @@ export class TermWatch {
   marked(mark: Mark): void {
     if (mark.mark === 'begin') this.#faults.set(mark.id, mark.fault);
     const fault = mark.mark === 'end' ? this.#faults.get(mark.id) : undefined;
-    // A removed node rejoins with an empty folder.
+    // Forget the terms of a removed node, because it rejoins with an empty data folder.
     if (fault?.kind === 'membership') this.#nodes.get(fault.node)?.replicas.clear();
-    // A corrupted node may have lost its term.
+    // Forget the terms of a corrupted node, because it may have lost them.
     if (fault?.kind === 'corrupt') for (const node of fault.nodes) this.#nodes.get(node)?.replicas.clear();
     if (fault?.kind !== 'kill') return;
     for (const node of fault.nodes) {

@@ -55,8 +55,8 @@ export function collectGroups(failures: Failures, { operationsOn, shards, afterm
     : aftermaths.all
         .flatMap((one) => (aftermaths.onlyRevealsLosses(one) ? [] : (toSymptom(one) ?? [])))
         .map((one): Group => [one]);
-  // In a shrunk run, a stall or a durability finding does not outrank a violation, because the violation is the failure
-  // that the run was shrunk for.
+  // Let a stall or a durability finding outrank a violation only if the run was not shrunk. A shrunk run was made to
+  // reproduce the violation.
   const hasNoRecovery =
     failures.shrunk === undefined && findings.some(({ kind }) => kind === 'liveness' || isDurabilityKind(kind));
   const compare = compareByHarm(aftermaths, hasNoRecovery);
@@ -116,8 +116,9 @@ export function buildEpisodes(groups: readonly Group[], context: RunContext, lim
 }
 
 /**
- * If the worst anomaly also occurred while no fault was active, moves that episode to the front. It shows that the
- * anomaly does not need the fault. Lost writes keep their order, because a read may reveal a loss long after its fault.
+ * Looks for an episode that shows the worst anomaly without an active fault, and moves it to the front. Such an episode
+ * proves that the anomaly needs no fault. Lost writes are never moved, because a read may reveal a loss long after the
+ * fault that caused it.
  */
 export function preferFaultFree(episodes: readonly Episode[], faults: readonly LoggedFault[]): readonly Episode[] {
   const [worst] = episodes;
@@ -144,7 +145,6 @@ function findDeposedLeader(
     ({ type, node = '', completedAt }) =>
       type === 'ok' && nodes.has(node) && completedAt >= window.from && completedAt <= window.to,
   );
-  // If the cluster has shards and the key's shard is unknown, the lookup finds no roles, so no leader counts as
-  // deposed.
+  // In a sharded cluster, the key's shard may be unknown. The lookup then finds no roles and no deposed leader.
   return findDeposed(served, rolesByGroup(roles).get(symptom.shard) ?? []);
 }

@@ -34,8 +34,8 @@ export const wasHitAtSite = (call: LoggedFault, faults: readonly LoggedFault[]):
   );
 
 /**
- * Requires at least one successful admin call. Each variant in `named`, such as `admin:snapshot`, must also have
- * succeeded at least once if it was called.
+ * Requires at least one successful admin call. `named` lists the variants that were requested by name, such as
+ * `admin:snapshot`. If such a variant was called, at least one of its calls must have succeeded too.
  */
 export function checkAdminCoverage(faults: readonly LoggedFault[], named: readonly string[]): readonly CoverageItem[] {
   const name = 'admin calls succeeded';

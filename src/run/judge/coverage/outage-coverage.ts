@@ -66,8 +66,8 @@ function checkCalls(input: OutageInput, group?: string): Coverage | undefined {
 }
 
 /**
- * Whether the calls of an outage hung. The outage's `length` must exceed the longest latency, because a call that a
- * fault has blocked may keep its client waiting even after the fault has healed.
+ * Whether the calls hung during an outage. The outage must have lasted longer than its slowest call. A single slow call
+ * is not enough, because a call that was blocked by a fault may stay blocked after the fault has healed.
  */
 function hasHung({ failed }: Outage, length: number): boolean {
   const latencies = failed.map(({ invokedAt, completedAt }) => completedAt - invokedAt);
@@ -75,8 +75,8 @@ function hasHung({ failed }: Outage, length: number): boolean {
 }
 
 /**
- * Returns the longest tolerated length of an outage. In a short run, the limit is lower if the outage lasted until the
- * end of the main phase, because nothing then shows that the cluster could recover.
+ * Returns the longest tolerated length of an outage. The limit may be lower for an outage that lasts until the end of
+ * the main phase, because the cluster has not shown that it can recover.
  */
 function maxLength(outage: Span, { main, keepsMajority, recovery }: OutageInput): number {
   const total = main.to - main.from;
@@ -97,7 +97,8 @@ function findOutages(input: OutageInput, isGroup: boolean): readonly Outage[] {
     const found: Outage[] = [];
     for (const gap of listGaps(calls, { isGroup })) {
       const [from, to] = isGroup ? [gap.from, gap.to] : [gap.since, gap.until];
-      // If a call succeeded after the main phase, end the span 1 ns early, so that `maxLength` treats it as recovered.
+      // `maxLength` treats an outage that reaches `main.to` as unrecovered. If a later call succeeded, the cluster did
+      // recover, so end the span at least 1 ns before `main.to`.
       const span = { from: Math.max(from, main.from), to: Math.min(to, main.to - (gap.until < Infinity ? 1 : 0)) };
       if (span.to - span.from >= maxLength(span, input))
         found.push({ ...span, failed: callsIn(calls, span).filter(({ type }) => type !== 'ok') });
@@ -107,7 +108,7 @@ function findOutages(input: OutageInput, isGroup: boolean): readonly Outage[] {
   return outages.toSorted((one, other) => one.to - other.to);
 }
 
-/** Returns the time within `span` in which none of the faults, which are sorted by their start, was active. */
+/** Returns the total fault-free time within `span`. `faults` must be sorted by start time. */
 function timeWithout(faults: readonly LoggedFault[], span: Span): number {
   let [free, since] = [0, span.from];
   for (const { begunAt, endedAt } of faults) {

@@ -47,7 +47,10 @@ export function checkUpgradeCoverage(recorded: Recorded): readonly CoverageItem[
   return [{ name: 'version changed', met, text }];
 }
 
-/** Returns the nodes that were not upgraded, if others were. They may be unable to copy an upgraded node's data. */
+/**
+ * Returns the nodes that a partial upgrade left on the old version. They may be unable to copy an upgraded node's data.
+ * The list is empty if no node was upgraded.
+ */
 export function listLeftBehind(faults: readonly LoggedFault[], nodes: readonly string[]): readonly string[] {
   const old = nodes.filter((node) => findUpgrade(faults, node) === undefined);
   return old.length === nodes.length ? [] : old;
@@ -75,8 +78,9 @@ export async function describeRefusal(faults: readonly LoggedFault[], readLogs: 
 }
 
 /**
- * Whether `text` shows that a node on the old version rejected data from an upgraded node. The text must mention an
- * unreadable version or format, and date from after another node's upgrade but before this node's.
+ * Whether `text` shows that a node on the old version rejected data from an upgraded node. Both must hold:
+ * - The text mentions an unreadable version or format.
+ * - At the time `at`, another node had been upgraded, but `node` had not.
  */
 export function refusesNewerFormat(
   faults: readonly LoggedFault[],

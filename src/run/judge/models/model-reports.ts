@@ -84,7 +84,7 @@ export async function modelReports(input: ModelInput): Promise<ModelReport[]> {
   });
 }
 
-/** Returns the strongest form of the workload's property that is claimed, or the property itself if none is. */
+/** Returns the strongest claimed form of the workload's property. Falls back to `Workload.property`. */
 export const claimedProperty = (test: Test): Property | undefined =>
   listProperties(test.workload).find(({ name }) => claimsOf(test).some(({ model }) => model === name)) ??
   test.workload.property;
@@ -97,8 +97,8 @@ const noPeeks = ({ workload }: Test): ModelResult =>
   );
 
 /**
- * Returns an explanation if the replicas still differ but the claim allows more time to converge than the harness
- * waited. Such divergence is no violation. Returns null otherwise.
+ * Excuses diverged replicas if the claim gives them more time to converge than the harness waited. Returns the
+ * explanation, or null if the excuse does not apply.
  */
 function whyStoppedWaiting(claim: Claim, { valid }: ModelResult, events: readonly HistoryEvent[]): string | null {
   if (claim.model !== 'eventual' || valid !== false) return null;

@@ -44,7 +44,8 @@ interface Replicas {
   /** The last value that each node reported for the divergent key. Empty if the replicas agree. */
   readonly divergent: readonly Peek[];
   /**
-   * Set if the replicas agree: the number of keys that more than one node holds, or null if every node holds every key.
+   * The number of keys that more than one node holds. Null if every node holds every key. This field is set only if the
+   * replicas agree.
    */
   readonly comparedKeys?: number | null;
 }
@@ -53,10 +54,10 @@ interface Replicas {
  * Checks whether the replicas converged. Returns null if their final values were never read. Nodes that did not respond
  * in the last round are left out.
  *
- * `isComplete` means that the run was not cut short, so the replicas had time to converge. `onlyCompare` means that the
- * nodes do not store the written values as they are, so they can only be compared with each other. `keepsKeys` means
- * that a key with an acknowledged write must still exist at the end. `excuse` is the reason why the replicas may
- * differ.
+ * - `isComplete`: the run was not cut short, so the replicas had time to converge.
+ * - `onlyCompare`: compare the replicas only with each other, because they do not store the written values verbatim.
+ * - `keepsKeys`: a key with an acknowledged write must still exist at the end.
+ * - `excuse`: the reason why the replicas may differ.
  */
 export function checkConvergence(
   operations: readonly Operation[],
@@ -127,8 +128,9 @@ export function checkConvergence(
 }
 
 /**
- * Returns an excuse for differing replicas if a run in real time compared them for less than half of `realStoreWait`.
- * Older versions of harness waited only a second, in which a replica that is copying a snapshot shows no progress.
+ * Excuses diverged replicas if the run waited less than half of `realStoreWait` for them to converge. This applies only
+ * to stores that ran in real time. Older versions of harness waited just one second, which is too short for a replica
+ * that is copying a snapshot.
  */
 export function excuseShortWait(test: Test, marks: readonly MarkEvent[]): string | undefined {
   const [from, to] = (['converge', 'end'] as const).map(

@@ -119,7 +119,7 @@ export function collectNotes(
   ];
 }
 
-/** Returns the requested variants that were never injected, provided that some other fault was. */
+/** Returns the requested fault variants that were never injected. Empty if the run injected no fault at all. */
 const findMissingVariants = (plan: RunPlan, faults: readonly LoggedFault[]): readonly string[] =>
   faults.length === 0 || paceIn(plan) !== undefined
     ? []
