@@ -15,8 +15,8 @@ export interface OptionDefinition {
    */
   readonly explored?: readonly (string | number | boolean)[];
   /**
-   * Values that select another correct design, which may tolerate other faults. `explore` runs some seeds as if the user
-   * had set one of them.
+   * Values that select another correct design, which may tolerate other faults. `explore` runs some seeds as if the
+   * user had set one of them.
    */
   readonly alternatives?: readonly string[];
   /**

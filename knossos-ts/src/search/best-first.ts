@@ -101,8 +101,8 @@ export class BestFirst implements Search {
   }
 
   /**
-   * Tries up to `most` of the configuration's next moves, as long as they have the same penalty. Returns the first new
-   * configuration, or a number <= 0 if no move added one.
+   * Tries up to `most` of the configuration's next moves. Stops before a move whose penalty may differ. Returns the
+   * first new configuration, or a number <= 0 if there is none.
    */
   #expand(configuration: number, most: number): number {
     const moves = this.#moves;

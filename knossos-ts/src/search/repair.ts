@@ -23,8 +23,9 @@ interface Branch {
 }
 
 /**
- * After a replay fails, repair may change one more of its moves. That move must be at most `within` steps from the
- * replay's start or from its failure, and the change adds `cost` to the branch.
+ * After a replay fails, repair may change one more move of that replay.
+ * - `cost`: the base cost that the change adds to the branch.
+ * - `within`: the move's maximum distance, in steps, from either end of the replay.
  */
 const furtherChange = { cost: 2, within: 4 };
 
@@ -115,8 +116,8 @@ export class Repair {
   }
 
   /**
-   * Replays the next move of the path that is still possible. If the path has no such move at this event, skips or
-   * linearizes the returning operation instead.
+   * Replays the path's next move, ignoring moves that are no longer possible. If no move is left at this event, the
+   * operation that returns next is skipped or linearized instead.
    */
   #continue({ configuration, step: first, cost }: Branch): void {
     const moves = this.#moves;
@@ -136,8 +137,9 @@ export class Repair {
     if (this.#follow(reached, step, cost)) return;
     const replay = this.#replay;
     this.#replay = [];
-    // Abandon the replay if it rejoined a known configuration, or failed less than halfway to the furthest event. Its
-    // changed move is then unlikely to be part of the repair.
+    // Abandon the replay in two cases, in which the changed move is unlikely to help:
+    // - The replay rejoined a known configuration.
+    // - The replay failed less than halfway to the furthest event.
     if (
       reached !== 0 ||
       2 * event < configurations.get((replay[0] as Branch).configuration, Field.event) + moves.furthestEvent
@@ -150,7 +152,10 @@ export class Repair {
     }
   }
 
-  /** Extends the replay, unless the move failed or led to a configuration that is known to be no better. */
+  /**
+   * Adds `reached` to the replay. Returns false instead if the move failed, or if repair has already covered that
+   * configuration.
+   */
   #follow(reached: number, step: number, cost: number): boolean {
     const configuration = Math.abs(reached);
     const path = this.#path;

@@ -1,11 +1,14 @@
-/** Interns the states of a data type as small integers and caches its transitions, so that the search handles only numbers. */
+/**
+ * Interns the states of a data type as small integers and caches its transitions, so that the search handles only
+ * numbers.
+ */
 import type { Operation } from '../history/operation.ts';
 import type { ValueKey } from '../history/value.ts';
 import { Rejection, type DataType } from '../data-types/data-type.ts';
 import type { Meter } from './configurations.ts';
 import { Hint, type Plan } from './plan.ts';
 
-/** `isNoOp` tests few of a function's operations once it has seen this many state changes for each no-op. */
+/** If a function has more state changes per no-op than this, `isNoOp` tests only a sample of its operations. */
 const changesPerNoOp = 16;
 /** The entries of `#tested`. */
 const [undecided, yes, no] = [0, 1, 2];
@@ -23,7 +26,7 @@ export class States {
   /** A direct-mapped cache of transitions. An entry consists of the state plus 1, the operation and the next state. */
   readonly #cache: Int32Array;
   readonly #shift: number;
-  /** The state that each operation produces, plus 1, for data types whose mutators overwrite the state. */
+  /** The cached results of `leftBy`, by operation. An entry is the state plus 1, so 0 means not yet computed. */
   #left: Int32Array | undefined;
   /**
    * Each function's remaining budget for no-op tests. A test that finds a state change costs 1, and a test that finds a
@@ -36,7 +39,9 @@ export class States {
   /** The memory use, estimated from the keys of the states. */
   bytes = 0;
 
-  /** With the plan's lookahead, states that cannot lead to a legal order are pruned, and equivalent states are merged. */
+  /**
+   * With the plan's lookahead, states that cannot lead to a legal order are pruned, and equivalent states are merged.
+   */
   constructor(dataType: DataType<unknown>, plan: Plan, meter: Meter) {
     this.#dataType = dataType;
     this.#plan = plan;
@@ -69,9 +74,11 @@ export class States {
   }
 
   /**
-   * Whether the operation is legal in the state and leaves it unchanged. Each test costs a step, so this returns false
-   * without testing if the operation has changed a state before, or if its function usually does. The result is always
-   * exact for operations with the `readOnly` hint.
+   * Whether the operation is legal in the state and leaves the state unchanged. The result is exact for operations with
+   * the `readOnly` hint. For other operations, this may save a step by returning false without a test. That happens in
+   * two cases:
+   * - The operation has changed a state before.
+   * - The operation's function usually changes the state.
    */
   isNoOp(state: number, operation: number): boolean {
     const tested = this.#tested;
@@ -103,14 +110,14 @@ export class States {
     }
   }
 
-  /** Whether no operation can read this state, or any later state until the next blind operation. */
+  /** Whether all read-only operations are illegal in this state, and stay illegal until the next `blind` operation. */
   isUnread(state: number): boolean {
     return this.#plan.lookahead?.isUnread?.(this.#states[state]) === true;
   }
 
   /**
-   * Returns the state that the mutator produces from any previous state. Returns undefined unless the data type's
-   * mutators overwrite the state and it defines `leaves`.
+   * Returns the state after the mutator, regardless of the previous state. The data type must set `overwrites` and
+   * define `leaves`. Otherwise, the result is undefined.
    */
   leftBy(mutator: number): number | undefined {
     if (this.#dataType.overwrites !== true || this.#dataType.leaves === undefined) return undefined;

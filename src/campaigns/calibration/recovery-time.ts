@@ -69,7 +69,7 @@ export function drawLiveness(
   return { ...drawn, recoveryTime, liveness };
 }
 
-/** Says which stalls a search detects. Returns nothing unless the search derives its recovery times. */
+/** Describes which stalls a search can detect. Applies only to a search that computes its own recovery times. */
 export function describeRecoveryTime(
   base: PlanRequest,
   { system }: Test,

@@ -40,8 +40,8 @@ export interface PackedCase extends MessageTarget {
   /** The case's position in the whole sweep, before the cases are divided among shards. */
   readonly order?: number;
   /**
-   * The moments at which the fault may hit its message. Empty if the case targets no single message. `first` is listed
-   * only if the message occurs at no other moment, because reaching `first` again may require a new boot.
+   * The situations in which the fault may hit the target message. Empty if the case targets no single message. `first`
+   * is a last resort for messages that occur nowhere else, because it may require a new boot.
    */
   readonly moments: readonly Moment[];
   /** Set if the fault must hit an occurrence of the site that may change durable data. */
@@ -58,7 +58,7 @@ export const hasNodeAsReceiver = ({ to, link }: SentMessage): boolean => to === 
 interface Listed {
   readonly test: Test;
   readonly occurrences: readonly Occurrence[];
-  /** The wall-clock time of the run that listed the sites, and the number of its rounds of calls. */
+  /** The wall-clock duration of the run that discovered the message sites. That run made `rounds` rounds of calls. */
   readonly seconds: number;
   readonly rounds: number;
 }

@@ -132,8 +132,8 @@ export class ElectionAlignment implements ScriptAdapter {
     this.#actualNodes[this.#plan.nodes.indexOf(name as NodeId)] ?? name) as Renaming;
 
   /**
-   * Renumbers a client after nodes have swapped. Its number modulo the node count selects a node in `from`, and the
-   * returned number selects the same node in `to`.
+   * Renumbers a client so that it keeps its home node after a swap, if possible. The home node's index is the client's
+   * number modulo the node count. `from` and `to` are the old and the new order of the nodes.
    */
   #moveClient(client: number, from: readonly NodeId[], to: readonly NodeId[]): number {
     const home = client % from.length;

@@ -1,11 +1,14 @@
 /**
- * Work is the unit of the shrinker's budget. It is computed from what a run simulated, so shrinking gives the same result
- * on a busy machine and on any number of cores. A unit takes about a CPU second in the benchmarks.
+ * Work is the unit of the shrinker's budget. It is computed from what a run simulated, so shrinking gives the same
+ * result on a busy machine and on any number of cores. A unit takes about a CPU second in the benchmarks.
  */
 import type { System } from '../../protocol/system.ts';
 import type { RunReport } from '../../report/run-report.ts';
 
-/** The work of starting a node, of a step, and of a step that runs until the watchdog stops it. */
+/**
+ * The costs of a node start, a normal step and a runaway step, in units of roughly one CPU second. A runaway step runs
+ * until the watchdog stops it.
+ */
 const costs: { readonly [Kind in System['kind']]: { readonly [Part in 'start' | 'step' | 'runaway']: number } } = {
   protocol: { start: 0.001, step: 0.000_03, runaway: 0.1 },
   program: { start: 0.05, step: 0.000_2, runaway: 5 },

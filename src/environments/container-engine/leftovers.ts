@@ -80,8 +80,8 @@ export interface Observer {
 export function checkOwner(owner: Owner | null, { scope: here, remote }: Observer): Liveness {
   if (owner === null) return 'unknown';
   const scope = compareScopes(owner.scope, here);
-  // The machine has rebooted, so the owner is dead although its containers survived. With a remote engine, the owner
-  // may instead be running on a clone of this machine.
+  // A different boot ID normally means that the owner died in a reboot. With a remote engine, however, the owner may be
+  // alive on a clone of this machine.
   if (scope === 'rebooted') return remote ? 'unknown' : 'dead';
   return scope === 'same' ? checkLiveness(owner.process) : 'unknown';
 }

@@ -27,8 +27,8 @@ export type HistoryOptions = Optional<{
   /** Treats the reads after the last update of a set, counter or queue as final. */
   finalReads: boolean;
   /**
-   * The fields of the history that are irrelevant to the verdict. By default, a field that the check does not use is
-   * reported, and can turn a violation into the verdict `unknown`. Neither happens for these fields.
+   * The fields of the history to ignore, because they are irrelevant to the verdict. Any other unused field is
+   * reported, and can turn a violation into the verdict `unknown`.
    */
   ignoreFields: readonly string[];
   /** The Maelstrom workload that recorded the history, or `log`. */

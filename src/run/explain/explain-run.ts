@@ -78,8 +78,10 @@ export const describeWorst = (incidents: readonly Incident[]): Highlights => ({
 });
 
 /**
- * Finds the incidents. If a violated claim does not depend on clocks although other claims do, the incidents omit clock
- * offsets. They then omit clock faults too, unless the run was shrunk.
+ * Finds the incidents. A system may assume accurate clocks for only some of its claims. If one of its other claims is
+ * violated, clocks are left out of the explanation:
+ * - Clock offsets are always omitted.
+ * - Clock faults are omitted unless the run was shrunk.
  */
 async function explainFailures(
   test: Test,

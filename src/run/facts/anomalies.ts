@@ -92,8 +92,9 @@ function classifyRegister(offending: Operation, { operations, finalValues }: Key
     (one) => one.called > effective && one.returned < offending.called && (held(one) ?? seen) !== seen,
   );
   if (newer.length === 0) return undefined;
-  // The newer write is lost if its value never reappears, and the store either continued from the old value or ended
-  // with it.
+  // A newer write counts as lost only if both hold:
+  // - The newer value never reappears.
+  // - The store continued from the old value, or ended with the old value.
   const newerValues = new Set(newer.map(held));
   const reappears =
     finalValues.some((value) => newerValues.has(valueId(value))) ||

@@ -29,8 +29,8 @@ function silences(fault: Fault, { node, suspect }: Pick<FalseSuspicion, 'node' |
 }
 
 /**
- * Returns the false suspicion to show with a failure: the first one in the failure's window, or else the last one
- * before that window. Suspicions by the nodes that are involved in the failure take precedence.
+ * Returns the false suspicion to show with a failure. Searches the failure's window from its start. If the window has
+ * no suspicions, searches backward from there instead. Either search prefers a suspicion raised by one of `nodes`.
  */
 export function findSuspicionBefore(
   window: Interval,

@@ -52,10 +52,10 @@ export class GroupHistory {
   }
 
   /**
-   * Divides the calls among the groups that serve their keys. A failed call says nothing about its group, because the
-   * node that it reached may not hold the key. A key on which nothing succeeded is therefore left out. The result is
-   * empty if fewer than two groups served calls, or if a served key cannot be attributed to exactly one group, as
-   * happens behind a router.
+   * Divides the calls among the replication groups that serve their keys. Keys without a successful call are left out,
+   * because a failed call may have reached the wrong group. The result is empty in two cases:
+   * - Fewer than two groups served calls.
+   * - A served key cannot be attributed to exactly one group, as happens behind a router.
    */
   divide(operations: readonly Operation[]): ReadonlyMap<string, readonly Operation[]> {
     if (new Set(this.#changes.flatMap(({ groups }) => groups.map(({ name }) => name))).size < 2) return new Map();

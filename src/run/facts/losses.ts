@@ -16,7 +16,7 @@ import { type MissedWrite, valueWritten, valuesRead } from './stale-reads.ts';
  * A write that no later read shows. It disappeared within the interval, and `read` is the first read that missed it.
  */
 export interface LostWrite extends MissedWrite, Interval {
-  /** Set if the data was still seen after `settleTime` without any fault. */
+  /** Set if the data had survived a fault-free period of `settleTime` before it was lost. */
   readonly wasStable?: true;
   /** Set if the write was lost in a wipe. The interval is then that of the wipe. */
   readonly wipe?: Wipe;
@@ -24,7 +24,7 @@ export interface LostWrite extends MissedWrite, Interval {
   readonly firstMiss?: Operation;
 }
 
-/** Whether the write was stable, or was lost in a wipe. */
+/** Whether the loss hit stable data (see `settleTime`), or was part of a wipe that lost all keys at once. */
 export const isSevere = (loss: LostWrite | undefined): boolean => loss?.wasStable === true || loss?.wipe !== undefined;
 
 /** What is known about the replication group that lost the writes. */
@@ -45,11 +45,12 @@ const settleTime = 2e9;
 const maxWipeChecks = 20;
 
 /**
- * Marks the stable writes, and the writes that were lost in a wipe. Each lost write has an interval in which it
- * disappeared. A wipe is sought where the intervals of the stable writes overlap, or those of all lost writes if none
- * is stable. The wipe is dated to the last fault that starts in the overlap, or else to the start of the overlap. Only
- * writes whose interval includes that time belong to the wipe. This excludes a deposed primary's last writes, which
- * were lost earlier.
+ * Sets `wasStable` and `wipe` on the lost writes. A wipe is the loss of all keys at once. Each write disappeared within
+ * a known interval, so a wipe is found in three steps:
+ * 1. Find where the intervals of the stable writes overlap. If no write is stable, use all lost writes.
+ * 2. Date the wipe to the last fault that starts in the overlap. Without such a fault, use the start of the overlap.
+ * 3. Assign a write to the wipe if the write's interval includes that time. This excludes a deposed primary's last
+ *    writes, which were lost earlier.
  */
 export function assessLosses(lost: readonly LostWrite[], context: LossContext): readonly LostWrite[] {
   const { faults, isFromDeposed } = context;
@@ -97,9 +98,10 @@ function listCalmPeriods(faults: readonly LoggedFault[]): readonly Interval[] {
 }
 
 /**
- * Returns the wipe within `loss`, if there was one. `latest` is the start of the last fault in that interval. After a
- * wipe, no key shows or ends with a value from before that time. Most keys must also have been found empty, because a
- * key that is overwritten before it is read shows nothing either way.
+ * Detects a wipe: the loss of all keys at once, within the interval `loss`. `latest` is the start of the last fault in
+ * that interval. Both conditions must hold:
+ * - No value from before `latest` survives the interval.
+ * - Most keys were found empty. An overwritten key is no evidence, because its old value would be gone anyway.
  */
 function findWipe(
   loss: Interval,

@@ -35,7 +35,8 @@ export interface GapOptions {
 }
 
 /**
- * If a gap has fewer than `minCalls` calls, it starts after the clients' last pause of more than `maxIdle` nanoseconds.
+ * A gap with fewer than `minCalls` calls is trimmed to start after the clients' last pause. Only pauses longer than
+ * `maxIdle` nanoseconds count.
  */
 const [minCalls, maxIdle] = [3, 5e8];
 
@@ -43,9 +44,10 @@ const [minCalls, maxIdle] = [3, 5e8];
 const minFailing = 1e9;
 
 /**
- * A group gets no calls while the workload uses only keys of other groups, and may have recovered in that time. Its gap
- * is therefore split at any pause in the calls that exceeds both `min` nanoseconds and `intervals` times the average
- * time between calls.
+ * A replication group may recover unnoticed while the workload uses only the keys of other groups. A group's gap is
+ * therefore split at each long pause in its calls. A pause is long if it exceeds both limits:
+ * - `min` nanoseconds;
+ * - the average time between calls, multiplied by `intervals`.
  */
 const groupPause = { min: 2e9, intervals: 10 };
 
@@ -81,7 +83,7 @@ export function* listGaps(operations: readonly Operation[], options: GapOptions 
       if (invokedAt < finalAt) mainUntil = Math.max(mainUntil, completedAt);
     }
     const from = started - first < minCalls ? Math.max(start, busySince) : start;
-    // The clients are idle before the final reads. That time counts only if the store failed both before and after it.
+    // The clients pause before the final reads. Include that pause only if the store was failing on both sides of it.
     const spansIdleTime = until === Infinity || Math.min(mainUntil - from, until - finalAt) > minFailing;
     yield { from, to: Math.min(until, spansIdleTime ? busyUntil : mainUntil, end), since, until, lastInvoked };
     // Stop at the first success of the final phase. Only failed reads are retried, so a later gap does not mean that
@@ -99,9 +101,9 @@ export function callsIn(operations: readonly Operation[], { from, to }: Interval
 }
 
 /**
- * A few calls in a row can fail by chance, for example if they all reach followers. A gap shows an outage only if it has
- * `minFailures` failures, or `minHanging` calls that each took at least `minLatency` nanoseconds. Clients that hang make
- * too few calls to reach `minFailures`.
+ * A few calls in a row can fail by chance, for example if they all reach followers. A gap shows an outage only if it
+ * has `minFailures` failures, or `minHanging` calls that each took at least `minLatency` nanoseconds. Clients that hang
+ * make too few calls to reach `minFailures`.
  */
 export const evidence = { minFailures: 20, minHanging: 3, minLatency: 1e9 } as const;
 
@@ -138,7 +140,10 @@ export function measureServices(
 
 const maxListed = 30;
 
-/** Returns the outages for the report. `assess` gets an outage and its `Gap.until`, and adds the state of the majority. */
+/**
+ * Returns the outages for the report. The callback `assess` adds the state of the majority to an outage. Its argument
+ * `until` is the time of the next success.
+ */
 export function reportOutages(
   services: readonly Service[],
   events: readonly HistoryEvent[],

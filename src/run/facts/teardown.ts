@@ -7,7 +7,7 @@ import type { ReadLogs } from '../history/node-logs.ts';
 export const logResolution = 1e3;
 
 /**
- * Returns a reader that skips the lines after the end of the run, and the lines of nodes that stop exactly at its end.
+ * Returns a reader that skips the log lines after the end of the run. Shutdown lines at the exact end are skipped too.
  */
 export function withoutTeardown(read: ReadLogs, marks: readonly MarkEvent[]): ReadLogs {
   const end = marks.findLast(({ mark }) => mark.mark === 'phase' && mark.phase === 'end')?.at ?? Infinity;

@@ -41,8 +41,7 @@ function readDataLoss(clause: string): readonly DataLoss[] {
 const readCount = (digits = '0'): number => Number(digits.replaceAll(',', ''));
 
 /**
- * Returns the nodes that the text of a stall names. Ignores nodes that appear only in its list of healthy nodes or in a
- * quoted error.
+ * Extracts the stalled nodes from a stall message. Ignores the message's list of healthy nodes and any quoted error.
  */
 export function readStalledNodes(text: string, all: readonly string[]): readonly string[] {
   const [line = ''] = text.split('\n', 1);
@@ -54,8 +53,8 @@ export function readStalledNodes(text: string, all: readonly string[]): readonly
 }
 
 /**
- * Parses the text that a stored shard of a search gives for an inconclusive seed. Recognizes only the reasons that
- * affect the verdict when the shards are merged.
+ * Parses the reason why a seed was inconclusive. `text` comes from a stored shard of a search. Only reasons that affect
+ * the merged verdict are recognized.
  */
 export function readSeedReason(text: string): VerdictReason | undefined {
   if (text.startsWith('The system claims nothing with these options')) return { kind: 'no-claim' };
@@ -78,7 +77,9 @@ export const identifyOldReason = (text: string): string => text.replaceAll(/\d+/
 
 const refusedCalls = /^The failure may be due to the simulation, which does not support (.*)\. .* --env (\w+)\.$/;
 
-/** Returns the first finding of a failed seed in a stored shard. Its reason has the form `crash on n1 (3 times): error`. */
+/**
+ * Returns the first finding of a failed seed in a stored shard. Its reason has the form `crash on n1 (3 times): error`.
+ */
 export const readSeedFinding = (finding: string, text: string): VerdictReason => ({
   kind: 'finding',
   finding,

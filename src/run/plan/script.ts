@@ -83,8 +83,8 @@ export type Ending =
 export interface LivenessPlan {
   readonly healthy: readonly NodeId[];
   /**
-   * The functions that must succeed. Each must succeed for the clients of its `node`, or for those of any healthy node
-   * if `node` is null.
+   * The functions that must succeed. In each entry, `f` must succeed for the clients of `node`. A null `node` stands
+   * for any healthy node.
    */
   readonly required: readonly { readonly node: NodeId | null; readonly f: string }[];
   /** The faults that disable the other nodes. */

@@ -1,7 +1,7 @@
 /**
- * The operations of one register, as input to the chain-zone and greedy engines. Times are positions in the history, and
- * the register's values are numbered from 0. One log is reused for all keys, so memory use depends only on the largest
- * key.
+ * The operations of one register, as input to the chain-zone and greedy engines. Times are positions in the history,
+ * and the register's values are numbered from 0. One log is reused for all keys, so memory use depends only on the
+ * largest key.
  *
  * Operation i of the log is at index `from + i` of the columns. To preserve this mapping, operations that impose no
  * constraint stay in the log as placeholders that never return, observe nothing and write nothing.
@@ -99,8 +99,8 @@ export class RegisterLog {
   }
 
   /**
-   * Assigns a new number to a value, even if its code already has one. If a value is written twice and one write is
-   * never observed, the engine can then treat that write as unique. `numberOf` keeps returning the original number.
+   * Assigns a new number to a value, even if the value already has a number. This lets the engine treat an unobserved
+   * write of a duplicate value as unique. `numberOf` keeps returning the original number.
    */
   addValue(code: number): number {
     if (this.values === this.codes.length) this.codes = larger(this.codes, this.values * 2 + 16);

@@ -69,7 +69,7 @@ export type FileEvent = { readonly inode: bigint } & (
   | NameChange
   /** A descriptor that was open for writing has been closed. */
   | { readonly kind: 'close' }
-  /** The server has created a shared, writable memory mapping of the file, or the supervisor stops tracking one. */
+  /** Reports a new shared, writable mapping of the file. Also sent when the supervisor stops tracking a mapping. */
   | { readonly kind: 'map'; readonly path: string; readonly isTracked: boolean }
   /** The previous change cannot be undone, so it must be treated as durable. */
   | { readonly kind: 'flush' }
@@ -88,8 +88,9 @@ export interface DiskRequest {
 }
 
 /**
- * The server has used a file outside its simulated disk. Syncs are reported for its own `/tmp` and `/dev/shm`, and both
- * syncs and writes for its image's root file system.
+ * The server has used a file outside its simulated disk. The supervisor reports:
+ * - syncs in the server's own `/tmp` and `/dev/shm`;
+ * - syncs and writes in the root file system of the server's image.
  */
 export interface OutsideUse {
   readonly kind: 'outside';

@@ -87,7 +87,7 @@ function linkOrCopy(from: string, to: string): void {
   }
 }
 
-/** Starts a shell that removes the folder when its input ends, which also happens if the harness is killed. */
+/** Starts a shell that waits for its stdin to close, and then removes the folder. Killing harness closes stdin too. */
 function startRemover(folder: string): ChildProcess {
   // Retry, because a program may still create files until its supervisor notices that the harness is gone.
   const script =

@@ -156,8 +156,8 @@ export class UnsyncedChanges {
       if (hasFailed && (inode === 0n || descriptor === 0 || !canDropBlocks(files[0]))) return;
       this.#commitWhile((entry) => entry.position <= position);
       for (const file of files.filter((one) => one !== undefined)) {
-        // Forget an earlier failed sync if this sync uses another descriptor. Linux would report the error to that
-        // descriptor too, so a server may take a success there as proof that the blocks were written.
+        // Forget an earlier failed sync if this sync uses a different descriptor. On Linux, this sync would report the
+        // earlier error too. A server may therefore assume that the blocks were written if this sync succeeds.
         if (file.failedSync?.descriptor !== descriptor) file.failedSync = null;
         if (hasFailed) this.#markClean(file, position, descriptor);
         else this.#writeBack(file, position);

@@ -157,8 +157,8 @@ export class CallFaults {
     if (effect !== 'kill') this.#disks.powerOff?.(node);
     this.#nodes.kill(id, node);
     const loss = effect === 'kill' ? null : this.#disks.disk(node).losePower(effect === 'power' ? 'all' : 'data');
-    // Healing normally restarts the node. Restart it here instead if the fault is not active, because it hit the node's
-    // first start or was healed during the call.
+    // Healing normally restarts the node. If the fault is not active, restart the node here instead. That happens if
+    // the fault hit the node's first start, or was healed during the call.
     if (!this.#armed.has(id)) this.#nodes.release(id, [node], () => {});
     const own = when.replace(`${node}'s`, 'its');
     if (loss === null) return `${node} was killed ${own}`;

@@ -69,8 +69,8 @@ export class DiskFaults implements FaultHandler<DiskFault> {
   }
 
   /**
-   * Arms a fault for the next write. Reports when the fault fires, or fails after the timeout if the node wrote
-   * nothing.
+   * Arms a fault for the next write, and calls `done` when the fault fires. If the node writes nothing before the
+   * timeout, `done` gets an error.
    */
   #awaitWrite(
     name: NodeId,
@@ -210,8 +210,8 @@ class FullDisks {
         return onFailure({ ok: false, error: `${name} kept running after a failed write (${noSpaceError})` });
       this.#nodes.keepDown(id, name);
       const startAgain = (): void => this.#nodes.release(id, [name], () => {});
-      // The disk may no longer be full, because a paused node may notice its failed write only after the fault has been
-      // healed. In that case, restart the node without waiting.
+      // If the fault has already been healed, restart the node at once. This can happen because a paused node notices
+      // its failed write late.
       if (full) this.#parts.timeline.after(restartAfter, () => full && startAgain());
       else startAgain();
       onFailure({ ok: true, value: `${name} crashed after a failed write (${noSpaceError})` });

@@ -93,8 +93,8 @@ export const maxArrivalTime = ({ network }: SimulatedParts): Duration =>
   (network.longestDelay + milliseconds(10)) as Duration;
 
 /**
- * The most that delays on other links may add to `faultFreeArrivalTime`. It must stay below the 25 s that a schedule
- * allows for healing a fault.
+ * Caps the extra time that `faultFreeArrivalTime` allows for delays on other links. The cap must stay below 25 s, which
+ * is a schedule's timeout for healing a fault.
  */
 const maxWaitForOtherLinks = seconds(20);
 

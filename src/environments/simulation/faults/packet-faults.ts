@@ -239,8 +239,8 @@ function reorderDetector(
   if (spacing < within) {
     const overtaken = share * (1 - spacing / within) * (1 - share / 2);
     const detector = fractionDetector('overtaken', [slowShare, overtaken], spacing, links);
-    // If the normal delay is constant, the spacing is 0. Use a small gap instead, because simultaneous probes have no
-    // order, and send several probes on each link.
+    // A constant network delay gives a spacing of 0, but simultaneous probes have no order. Send several probes on each
+    // link with a small gap between them.
     if (spacing === 0)
       return { ...detector, plan: { perLink: Math.max(minProbes, detector.plan.perLink), spacing: microseconds(1) } };
     if (sendDuration(detector.plan) <= maxSendDuration) return detector;

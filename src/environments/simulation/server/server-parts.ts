@@ -75,8 +75,8 @@ export interface Server {
   /** Whether the node will restart after its last exit or kill. */
   isRestarted: boolean;
   /**
-   * Non-null while the node recovers from a crash or a disk error, until it is ready again. `isReached` is whether a
-   * client has sent the node data in that time.
+   * Set after a crash or a disk error, and reset to null once the node is ready again. `isReached` is true if a client
+   * has sent data to the node during this recovery.
    */
   recovery: { exits: number; isReached: boolean } | null;
 }

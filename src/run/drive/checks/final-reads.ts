@@ -139,9 +139,10 @@ export class FinalReads {
   }
 
   /**
-   * Returns the reads to retry. The followers of a node program may refuse reads forever, and waiting for them would
-   * cost more CPU time than the rest of a simulated run. After `followerRetries` rounds, a read is therefore retried
-   * only if no node has served it, and is also sent to the last node that served a read.
+   * Returns the reads to retry. The followers of a node program may refuse reads forever. Waiting for them would cost
+   * more CPU time than the rest of a simulated run, so two rules apply after `followerRetries` rounds:
+   * - A read is dropped once any node has served it.
+   * - Each remaining read is also sent to the node that most recently served a read.
    */
   #listRetries(): readonly FinalRead[] {
     const { plan, workload } = this.#options.test;

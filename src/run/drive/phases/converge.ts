@@ -38,7 +38,10 @@ export class ConvergePhase extends RunPhase {
     this.go.next();
   }
 
-  /** Whether a correct store must have converged: all nodes are up, the network is stable, and no fault did lasting harm. */
+  /**
+   * Whether a correct store must have converged: all nodes are up, the network is stable, and no fault did lasting
+   * harm.
+   */
   #owesConvergence(round: Liveness | null): boolean {
     const {
       test,

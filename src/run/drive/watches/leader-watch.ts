@@ -101,8 +101,9 @@ export class LeaderWatch {
   }
 
   /**
-   * Returns the leader of the highest term that any of `nodes` reports. Returns null unless exactly one of `nodes`
-   * leads that term, and also if the cluster has several replication groups or several writers.
+   * Finds the highest term among `nodes`, and returns that term's leader. Returns null in these cases:
+   * - None of `nodes` leads that term, or several do.
+   * - The cluster has several replication groups or several writers.
    */
   leaderAmong(nodes: readonly NodeId[]): NodeId | null {
     if (!this.hasSingleLeader) return null;
@@ -120,10 +121,12 @@ export class LeaderWatch {
   }
 
   /**
-   * Reports whether the cluster is ready, or why not. Every node must have responded. With terms, all nodes must be in
-   * the same term, and that term must have a leader. Without terms, there must be at most one leader, and exactly one
-   * if the cluster has ever had one. With replication groups, this applies to each group, and each needs a leader.
-   * A `corrupted` node counts only while it leads.
+   * Reports whether the cluster is ready, or why not. Every node must have responded, and leadership must be settled:
+   * - With terms, all nodes must be in the same term, and that term must have a leader.
+   * - Without terms, at most one node may lead. A leader is required if the cluster has had a leader before.
+   * - Each replication group is checked separately, and needs a leader unless it is in `leaderless`.
+   *
+   * A `corrupted` node is ignored unless it is a leader.
    */
   ready(corrupted?: ReadonlySet<string>): Readiness {
     const leaders = new Set([...this.#inspections].flatMap(([node, seen]) => (isLeading(seen) ? [node] : [])));
@@ -143,8 +146,9 @@ export class LeaderWatch {
   }
 
   /**
-   * Like `ready`, but ignores Byzantine nodes and uses `System.atRest` if the system has it. A Byzantine node may be
-   * the leader, so without `System.atRest` the honest nodes only have to respond.
+   * Like `ready`, but ignores Byzantine nodes. If the system defines `System.atRest`, that hook replaces the leader
+   * check. Otherwise, a cluster with Byzantine nodes is ready once the honest nodes respond, because the leader may be
+   * Byzantine.
    */
   atRest(test: Pick<Test, 'system' | 'plan'>, corrupted?: ReadonlySet<string>): Readiness {
     const options = optionsWithByzantine(test);
@@ -223,8 +227,8 @@ function explainUnready(
 export type Counters = { readonly [name: string]: number };
 
 /**
- * Sums the counters that nodes report in their inspections. Counters reset to zero on restart, so increments between the
- * last inspection and a restart are lost.
+ * Sums the counters that nodes report in their inspections. Counters reset to zero on restart, so increments between
+ * the last inspection and a restart are lost.
  */
 export class CounterTotals {
   readonly #last = new Map<NodeId, Counters>();
@@ -264,15 +268,15 @@ export interface MajorityWatchOptions {
 const timeoutsToFindLeader = 2;
 
 /**
- * Detects periods in which faults leave a connected majority with a leader. Clients should be served in such a period, so
- * the coverage check then requires that some operation succeeds during faults. With replication groups, every group needs
- * such a majority, because an operation may depend on any of them.
+ * Detects periods in which faults leave a connected majority with a leader. Clients should be served in such a period,
+ * so the coverage check then requires that some operation succeeds during faults. With replication groups, every group
+ * needs such a majority, because an operation may depend on any of them.
  */
 export class MajorityWatch {
   readonly #options: MajorityWatchOptions;
   /**
-   * For each node that currently leads a connected majority: since when, and which faults have been active for that
-   * whole time.
+   * Tracks each node's current period as the leader of a connected majority. `faults` lists the faults that have been
+   * active throughout the period.
    */
   readonly #periods = new Map<NodeId, { readonly since: Instant; readonly faults: readonly number[] }>();
 
@@ -295,10 +299,7 @@ export class MajorityWatch {
     }
   }
 
-  /**
-   * Returns the IDs of the active, confirmed faults if the node is in a connected majority, and an empty list
-   * otherwise.
-   */
+  /** Returns the IDs of the active, confirmed faults. The list is empty if the node is not in a connected majority. */
   #faultsWhileInMajority(node: NodeId): readonly number[] {
     const { nodes, servers, groups } = this.#options;
     const active = this.#options.active();

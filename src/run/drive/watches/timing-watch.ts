@@ -42,7 +42,7 @@ const afterFailover = { fraction: 0.5, min: seconds(1) };
 const minWritesAfterFailover = 10;
 /** A store whose faults last longer than this gets only a few of them in a run. */
 const slowInterval = seconds(10);
-/** The main phase may last up to this many times its time limit while some nemesis has not injected a fault yet. */
+/** The maximum factor by which the main phase is extended so that every nemesis can inject a fault. */
 const maxStretch = 3;
 
 interface PendingFailover extends Failover {
@@ -96,7 +96,7 @@ export class TimingWatch implements Pacing {
     this.#plan = { value: plan, of: timing.current };
   }
 
-  /** The plan with the times that follow from the measurements so far. */
+  /** The run's plan, with its timing adjusted to the latest measurements. */
   get #current(): RunPlan {
     const { current } = this.#timing;
     if (this.#plan.of !== current) this.#plan = { value: withTiming(this.#test, current), of: current };
@@ -104,8 +104,8 @@ export class TimingWatch implements Pacing {
   }
 
   /**
-   * The recovery deadline includes a node's startup time, unless every unresponsive node has exited and will not
-   * restart.
+   * The store's current deadlines. The recovery deadline normally allows time for a node to start. That time is left
+   * out if all unresponsive nodes have exited for good.
    */
   get deadlines(): StoreTiming['deadlines'] {
     const { deadlines, current } = this.#timing;
@@ -114,7 +114,8 @@ export class TimingWatch implements Pacing {
   }
 
   /**
-   * Whether a real node has exited and stays down. A simulation can afford to wait, and has its own checks for this.
+   * Whether a node has exited and stays down. Always false in a simulation, which can afford to wait and detects lost
+   * nodes itself.
    */
   get hasLostNode(): boolean {
     return !traitsOf(this.#test.plan.environment).hasVirtualTime && [...this.#absent.values()].includes('exited');
@@ -137,8 +138,10 @@ export class TimingWatch implements Pacing {
   }
 
   /**
-   * Whether the failover time is still unknown, and a nemesis that does not kill nodes could measure it. Always false
-   * unless the environment restarts killed nodes by itself, in which case a kill is too brief to cause a failover.
+   * Whether a fault other than a kill should measure the failover time. True if all of these hold:
+   * - The environment restarts killed nodes by itself, so a kill is too brief to cause a failover.
+   * - The failover time is unknown, and no measurement is in progress or has timed out.
+   * - The run has a nemesis that does not kill nodes.
    */
   get #lacksFailover(): boolean {
     const { plan, selections } = this.#test;
@@ -187,7 +190,7 @@ export class TimingWatch implements Pacing {
     return this.#waits && this.#healed !== null && this.#wroteAt < this.#healed.at;
   }
 
-  /** Whether the store is down, and has been for so long that this would count as an outage. */
+  /** Whether the store has been down for long enough to count as an outage. */
   isRecovering(now: Instant): boolean {
     return this.#isDown && now - this.#wroteAt > this.deadlines.outage;
   }

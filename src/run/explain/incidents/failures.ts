@@ -18,8 +18,8 @@ export interface Failures {
   readonly models: readonly ModelReport[];
   readonly findings: readonly FindingReport[];
   /**
-   * Whether to omit violations of unclaimed models. If the run's actual failure has no incident, readers would mistake
-   * these violations for that failure.
+   * Whether to omit violations of models that the system does not claim. Set after an availability failure, which has
+   * no incident. Readers would otherwise mistake those violations for the reason why the run failed.
    */
   readonly onlyClaims?: boolean;
   readonly faults: readonly LoggedFault[];

@@ -100,7 +100,7 @@ export function findCaveats({ operations, marks, faults: all }: Run, context: Ca
 }
 
 function findUnservedFailover({ operations, faults, marks }: Run, { nodes, role }: CaveatContext): readonly Caveat[] {
-  // The other groups of a sharded store keep serving, so only a cluster with a single leader is considered.
+  // Ignore the leaders of replication groups. While one group fails over, the other groups keep serving.
   const leaders = marks.flatMap(({ index, mark }) =>
     mark.mark === 'leader' && mark.group === undefined ? { index, node: mark.node } : [],
   );
@@ -190,8 +190,8 @@ function couldShowStaleRead(
 }
 
 /**
- * Returns a caveat if, for most acknowledged increments, applying the increment twice would have gone unnoticed. Each
- * indeterminate increment raises the highest value that later reads may return, and so can hide a duplicate.
+ * Returns a caveat if most acknowledged increments could have been applied twice without being detected. An
+ * indeterminate increment can hide such a duplicate, because it raises the highest value that later reads may return.
  */
 function findInvisibleDuplicates(operations: readonly Operation[]): readonly Caveat[] {
   const relevant = operations.filter(({ f, type }) =>

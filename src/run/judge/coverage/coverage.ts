@@ -435,9 +435,10 @@ function tallyOperations({
 type Clients = Pick<RunPlan, 'nodes' | 'concurrency'>;
 
 /**
- * Whether a retry of `f` is guaranteed to have the same home node. After an indeterminate outcome, a client moves to
- * another node, unless the clients divide evenly among the nodes. Plain reads are never indeterminate, so they never
- * move a client.
+ * Whether a retry of `f` is guaranteed to have the same home node. An indeterminate outcome can move a client to
+ * another node. That cannot happen in two cases:
+ * - The number of clients is a multiple of the number of nodes.
+ * - `f` is a plain read, which is never indeterminate.
  */
 const isPinned = ({ nodes, concurrency }: Clients, f: string): boolean =>
   concurrency % nodes.length === 0 || isPlainRead(f);
@@ -549,7 +550,10 @@ function finalReadsServed(input: CoverageInput): Coverage {
   return unmet(name, `Only ${count} The others kept failing on ${nodes}.`, ...quoteCommonError(failed, input.events));
 }
 
-/** Returns a remark if some final reads never succeeded, but the coverage check did not require them. */
+/**
+ * Returns a remark if only some of the final reads succeeded. Applies only to workloads with `mayFailOften`. For other
+ * workloads, the coverage check reports the problem.
+ */
 export function finalReadRemarks(input: FinalReadsInput): readonly string[] {
   if (input.mayFailOften !== true) return [];
   const { planned, ok, nodes } = tallyFinalReads(input);
@@ -560,8 +564,8 @@ export function finalReadRemarks(input: FinalReadsInput): readonly string[] {
 }
 
 /**
- * Returns a remark if no operation succeeded in some replication group. There is no remark unless every operation can
- * be attributed to a group, which is impossible behind a router.
+ * Returns a remark that names the replication groups without a successful operation. Omits the remark if the group of
+ * any successful operation is unknown, as happens behind a router.
  */
 export function idleGroupRemarks(
   { operations, marks }: Pick<CoverageInput, 'operations' | 'marks'>,

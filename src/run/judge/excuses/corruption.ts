@@ -1,7 +1,11 @@
 /**
- * Judges a run with `disk:corrupt`. A corrupted node is allowed to exit. Other failures count against the store if only
- * a minority was corrupted, and a write committed while each corrupted node was down. corruption-scheduler.ts enforces
- * both conditions. They are checked again here, because schedules, scripts and the shrinker bypass that scheduler.
+ * Judges a run with `disk:corrupt`. A corrupted node is allowed to exit. Other failures count against the store if both
+ * conditions hold:
+ * - Only a minority of the nodes was corrupted.
+ * - For each corrupted node, the cluster committed a write while that node was down.
+ *
+ * corruption-scheduler.ts enforces both conditions. They are checked again here, because schedules, scripts and the
+ * shrinker bypass that scheduler.
  */
 import { type Operation, effectsOf } from 'knossos-ts';
 import { isMinorityOfEach } from '../../../nemesis/bounds.ts';
@@ -16,7 +20,7 @@ import { firstLine } from '../../facts/findings.ts';
 import { GroupHistory } from '../../facts/group-history.ts';
 import { violatedSince } from './refusals.ts';
 
-/** The name of the coverage item that is unmet if even a correct store may have lost data. */
+/** The name of a coverage item. The item is unmet if the corruption could make even a correct store lose data. */
 export const toleranceItem = 'corruption tolerable';
 
 type Run = Pick<FaultCoverageInput, 'faults' | 'operations' | 'marks'>;
@@ -87,7 +91,7 @@ function findIntolerable(test: Test, run: Run, corruptions: readonly LoggedFault
   return early === undefined ? null : `No write succeeded while ${early} was down for its corruption`;
 }
 
-/** Whether a write ran entirely within the downtime in which the node was corrupted. */
+/** Whether a write both started and committed while the node was down for this corruption. */
 function hasCommittedWithout(node: string, corruption: LoggedFault, { faults, operations }: Run): boolean {
   const kills = faults.filter(
     ({ begin: { fault }, requested, healRequested }) =>

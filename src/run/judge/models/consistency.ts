@@ -154,8 +154,8 @@ const unknownReasons: { readonly [Reason in UnknownReason]: string } = {
 };
 
 /**
- * Explains why the keys are undecided, with one example key per reason. To fit on the console, the text includes the
- * details of that key only if there is a single reason.
+ * Explains why the keys are undecided, with one example key per reason. If there are several reasons, the details are
+ * left out so that the text fits on the console.
  */
 function explainUndecidedKeys(keys: readonly UndecidedKey[]): string {
   const groups = [...groupBy(keys, ({ reason }) => reason).values()];

@@ -78,9 +78,8 @@ export const withoutTimingAdvice = <One extends Statement>(one: One): One =>
   advisesTiming(one) ? { ...one, advice: one.advice?.filter(({ flag }) => flag === undefined) } : one;
 
 /**
- * Removes the timing advice from the verdict of a run in which a node stayed down, because longer faults or a longer
- * run would not bring the node back. If the run has failed, a reason that asks for more testing is dropped, because it
- * would only distract from the failure.
+ * Adjusts the verdict of a run in which a node stayed down. Timing advice is removed, because more time would not bring
+ * the node back. In a failed run, each reason with such advice is dropped entirely, to keep the focus on the failure.
  */
 export const withLostNode = (verdict: Verdict): Verdict => ({
   ...verdict,
@@ -91,8 +90,10 @@ export const withLostNode = (verdict: Verdict): Verdict => ({
 });
 
 /**
- * Returns a plan that kills only a minority of the nodes, if the store never served again after a majority was killed
- * and restarted. Returns null otherwise, or if the run ended too soon after the restart to tell.
+ * Returns a plan that kills only a minority of the nodes. Returns null unless all of these hold:
+ * - The run killed and restarted a majority.
+ * - The store never served again.
+ * - The run continued for longer than `maxFailoverWait` after the restart.
  */
 function planWithMajority({ test: { plan }, operations, marks }: Inconclusive): RunPlan | null {
   const servedAt = operations.findLast(({ type }) => type === 'ok')?.invokedAt ?? Infinity;
@@ -106,7 +107,7 @@ function planWithMajority({ test: { plan }, operations, marks }: Inconclusive): 
   return { ...plan, nemeses: plan.nemeses.flatMap((name) => (name === 'kill' ? ['kill:one', 'kill:minority'] : name)) };
 }
 
-/** The coverage items that a slow recovery leaves unmet, and those that only need a longer run. */
+/** A slow recovery can leave `recoveryItems` unmet. A short run can leave `lengthItems` unmet. */
 const recoveryItems = ['every phase', 'served after healing', 'kept serving', 'served during faults'];
 const lengthItems = ['faults happened', 'targets hit', 'cas swapped', 'reads observed writes', 'writes during shifts'];
 
