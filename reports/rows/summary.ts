@@ -52,9 +52,8 @@ export function summarizeRun(run: RunReport, folder: string | null = run.name): 
 }
 
 /** Adds the failures that are like known ones to a row. If there are no other failures, `outcome` decides the row. */
-export function withKnownRow(row: RunSummary, { kind, exitCode, headline, known }: RunOutcome): RunSummary {
-  if (known === undefined) return row;
-  if (known.hasOthers) return { ...row, known };
+export function withKnownRow(row: RunSummary, { kind, exitCode, headline, known, unlike }: RunOutcome): RunSummary {
+  if (known === undefined || known.hasOthers) return { ...row, known, unlike };
   const names = nameEntries(known.entries.filter(({ isTolerated }) => exitCode !== 1 || !isTolerated));
   const brief = exitCode === 2 ? outcomeLabels[kind] : `failed like ${names}${exitCode === 0 ? ' (tolerated)' : ''}`;
   const failures =

@@ -1,7 +1,7 @@
 /** Decides the verdict of a command in which some failures were like known ones. */
 import { formatCount, pluralize } from '../core/format.ts';
 import type { FailureSymptom } from '../report/failure-symptom.ts';
-import { type KnownFailures, type LikeCount, type Likeness, nameEntries } from '../report/known-failures.ts';
+import { type KnownFailures, type LikeCount, nameEntries } from '../report/known-failures.ts';
 import type { RunOutcome, RunReport } from '../report/run-report.ts';
 import type { SeedResult } from './seed-result.ts';
 
@@ -15,17 +15,16 @@ export interface Tested {
 
 export interface Comparison {
   readonly tested: Tested;
-  /** Returns the open entry that has all of these symptoms, if there is one. */
-  readonly findLike: (symptoms: readonly FailureSymptom[]) => Likeness | undefined;
+  /** Returns `like` if an open entry has all of these symptoms, and `unlike` if there are open entries but none has. */
+  readonly compare: (symptoms: readonly FailureSymptom[]) => Pick<SeedResult, 'like' | 'unlike'>;
 }
 
-/** Sets `like` if the result has the symptoms of an open entry. */
+/** Compares a failed seed or case with the open entries. */
 export function withLikeness<Result extends Pick<SeedResult, 'symptoms' | 'like'>>(
   result: Result,
   comparison: Comparison | undefined,
 ): Result {
-  const like = result.symptoms && comparison?.findLike(result.symptoms);
-  return like === undefined ? result : { ...result, like };
+  return result.symptoms === undefined ? result : { ...result, ...comparison?.compare(result.symptoms) };
 }
 
 /**
@@ -77,8 +76,8 @@ export function judgeOnlyRun(
   report: Pick<RunReport, 'outcome' | 'symptoms' | 'coverage'>,
   comparison: Comparison | undefined,
 ): RunOutcome {
-  const like = report.symptoms && comparison?.findLike(report.symptoms);
-  if (like === undefined) return report.outcome;
+  const { like, unlike } = (report.symptoms && comparison?.compare(report.symptoms)) ?? {};
+  if (like === undefined) return { ...report.outcome, unlike };
   const [entries, untested] = [[{ ...like, count: 1 }], Number(!hasTestedOthers(report))];
   const others = { kind: 'valid', exitCode: 0, headline: '', reasons: [] } as const;
   return withKnown(others, { entries, total: 1, unit: 'run', kind: report.outcome.kind, untested });

@@ -38,6 +38,7 @@ export interface SeedResult {
   readonly symptoms?: RunReport['symptoms'];
   /** Set if the seed failed like an entry in the folder of failures. */
   readonly like?: Likeness | undefined;
+  readonly unlike?: RunOutcome['unlike'];
   readonly excuses?: RunReport['excuses'];
   readonly checks?: RunReport['checks'];
   /** The seconds from the start of the main phase to the first warning that a committed entry was lost, if any. */

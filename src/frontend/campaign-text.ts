@@ -28,9 +28,11 @@ const selectReasons = (outcome: BatchReport['outcome']): readonly string[] =>
     ? [...outcome.reasons.slice(0, maxReasons), ...describeKnown(outcome.known)]
     : [...describeKnown(outcome.known), ...outcome.reasons];
 
-/** Returns the line with the command that adds a run to the folder of failures, if there is such a command. */
-export const formatKeep = (command: string | undefined): readonly string[] =>
-  command === undefined ? [] : [field('keep', command)];
+/** Returns the lines that say why a failure is new, and how to add it to the folder of failures. */
+export const formatKeep = ({ unlike }: Pick<SeedResult, 'unlike'>, command: string | undefined): readonly string[] => [
+  ...(unlike === undefined ? [] : [field('new', unlike)]),
+  ...(command === undefined ? [] : [field('keep', command)]),
+];
 
 export function formatBatch(report: BatchReport, seconds: number, nemesis: string, saved: FinishedRun | null): string {
   const { proven, outcome } = report;
@@ -127,7 +129,7 @@ export function formatDetails(details: ExplorationDetails): string {
       // The headline of the first failure was already printed as the verdict.
       ...(index === 0 ? [] : ['', `${statusMark({ exitCode: 1 })} Seed ${failure.seed}: ${failure.headline}`]),
       ...formatFailure(failure, details, index === 0 && summary !== ''),
-      ...formatKeep(keepCommandOf(details.saved.get(failure.seed))),
+      ...formatKeep(failure, keepCommandOf(details.saved.get(failure.seed))),
       ...(similar.length === 0 ? [] : [field('similar', formatSimilarSeeds(similar))]),
     ]),
     ...(failures.length > 0 ? [] : [...details.saved]).flatMap(([seed, { path, details: lines }]) =>

@@ -218,6 +218,7 @@ function formatResult(result: SweepResult, outcome: RunOutcome, keepCommand: Com
       ...formatSavedFailure({ ...failure, explanation }, runCommand),
       ...formatBugReportPath(failure.shrunk?.path, failure.path),
       ...formatKeep(
+        failsSweep(first, results) ? first : {},
         first.like === undefined && failsSweep(first, results)
           ? keepCommand((failure.shrunk ?? failure).path)
           : undefined,

@@ -88,7 +88,7 @@ async function endRun(
   const { report, folder, saveError } = run;
   if (outcome.known !== undefined) print(formatVerdict({ outcome, failures: [] }));
   if (hasNewFailure(outcome) && folder !== null)
-    for (const line of formatKeep(rows.keepCommand(folder.path))) print(line);
+    for (const line of formatKeep(outcome, rows.keepCommand(folder.path))) print(line);
   rows.add(withKnownRow({ ...summarizeRun(report, folder?.name ?? null), seconds }, outcome));
   if (saveError !== null) rows.lose('run', saveError);
   return {
@@ -164,7 +164,7 @@ async function endBatch(
   if (json) terminal.print(JSON.stringify({ ...report, version: run?.report.versions.store, seconds }, null, 2));
   else print(formatBatch(report, seconds, shown.plan.nemeses.join(','), run));
   if (report.failing !== null && run?.folder != null)
-    for (const line of formatKeep(rows.keepCommand(run.folder.path))) print(line);
+    for (const line of formatKeep(report.outcome, rows.keepCommand(run.folder.path))) print(line);
   const repeat = formatRepeat(shown, setup);
   if (report.failing !== null) print(`\nRepeat this seed with:\n  ${repeat}`);
   rows.add(campaignRow({ ...batch, identity: identifyTest(shown, repeat), kept: savedRunRow(run) }));

@@ -48,6 +48,9 @@ export function describeSymptom(one: FailureSymptom): string {
     const message = one.message === undefined ? (isSilentExit(one) ? ' without a message' : '') : `: ${one.message}`;
     return `${one.finding === 'liveness' ? 'stall' : one.finding}${message}${one.file === undefined ? '' : ` (${one.file})`}`;
   }
-  const details = [one.rule ?? one.anomaly ?? [], one.changesData === true ? 'data lost or changed' : []].flat();
-  return `${modelNoun(one.claim)} violated${details.length === 0 ? '' : ` (${details.join(', ')})`}`;
+  const details = [
+    one.rule ?? one.anomaly ?? 'no named anomaly',
+    one.changesData === true ? 'data lost or changed' : [],
+  ].flat();
+  return `${modelNoun(one.claim)} violated (${details.join(', ')})`;
 }

@@ -306,6 +306,8 @@ export interface RunOutcome {
   readonly reasons: readonly string[];
   /** Set if some failures were like an entry in the folder of failures. */
   readonly known?: KnownFailures;
+  /** Says which symptoms of the first new failure an open entry lacks. Set only if such an entry applies. */
+  readonly unlike?: string | undefined;
 }
 
 export interface UndecidedKey {

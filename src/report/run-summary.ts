@@ -53,6 +53,8 @@ export interface RunSummary {
   readonly symptoms?: readonly FailureSymptom[] | undefined;
   /** Set if some failures were like an entry in the folder of failures. With the exit code 0, all were tolerated. */
   readonly known?: KnownFailures | undefined;
+  /** See `RunOutcome.unlike`. */
+  readonly unlike?: string | undefined;
   /** The command that adds the row's failure to the folder of failures. Set only if the user has named a folder. */
   readonly keep?: string | undefined;
   /** Set in the rows of `replay FOLDER`. `brief` then says how the entry's replay ended. */

@@ -1,10 +1,11 @@
 /** Prepares the comparison of a command's failures with the open entries of the folder of failures. */
 import { homedir } from 'node:os';
+import { printable } from 'knossos-ts';
 import { messageOf } from '../../core/errors.ts';
 import { withPeriod } from '../../core/format.ts';
 import { waitingFor } from '../../core/waits.ts';
 import { findLimitation } from '../../environments/supervisor/limitations.ts';
-import { type FailureSymptom, areAllAmong, isSilentExit } from '../../report/failure-symptom.ts';
+import { type FailureSymptom, areAllAmong, describeSymptom, isSilentExit } from '../../report/failure-symptom.ts';
 import type { Likeness } from '../../report/known-failures.ts';
 import { identifyPlan } from '../../run/plan/command.ts';
 import type { Test } from '../../run/plan/plan.ts';
@@ -56,6 +57,22 @@ export function findLike(symptoms: readonly FailureSymptom[], entries: readonly 
   };
 }
 
+function compare(
+  symptoms: readonly FailureSymptom[],
+  entries: readonly CheckedEntry[],
+): ReturnType<Comparison['compare']> {
+  const like = findLike(symptoms, entries);
+  if (like !== undefined) return { like };
+  const [nearest] = entries
+    .map(({ name, symptoms: known }) => ({ name, missing: symptoms.filter((one) => !areAllAmong([one], known)) }))
+    .toSorted((one, other) => one.missing.length - other.missing.length);
+  if (nearest === undefined) return {};
+  if (symptoms.some(isSilentExit)) return { unlike: 'A node exited without a message, which is like no entry.' };
+  const { name, missing } = nearest;
+  const lacks = `The entry ${name} lacks ${missing.length === 1 ? 'this symptom' : 'these symptoms'}: ${withPeriod(missing.map(describeSymptom).join('; '))}`;
+  return { unlike: printable(`${lacks} If it is the same bug, keep the run with --name ${name}.`) };
+}
+
 /** Only an entry whose script still fails in the same way may tolerate a failure. */
 export const explainRefusal = (status: EntryStatus): string | undefined =>
   status === 'still fails'
@@ -84,7 +101,7 @@ export class OpenEntries {
       if (entry.tolerate && !this.#refusals.has(key)) this.#refusals.set(key, confirm(entry, test, setup, signal));
       entries.push({ ...entry, refusal: await this.#refusals.get(key) });
     }
-    const comparison: Comparison = { tested, findLike: (symptoms) => findLike(symptoms, entries) };
+    const comparison: Comparison = { tested, compare: (symptoms) => compare(symptoms, entries) };
     return { ...setup, comparison };
   }
 }

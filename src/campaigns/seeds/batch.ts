@@ -95,8 +95,8 @@ function decideOutcome(totals: SeedTotals, gate: CoverageGate): RunOutcome {
   const { count, kinds, undecided, undecidable, failures, doubts } = totals;
   const [failing] = failures;
   if (failing !== undefined) {
-    const { kind, headline, reasons, seed } = failing;
-    return { kind, exitCode: 1, headline: `Seed ${seed}: ${headline}`, reasons };
+    const { kind, headline, reasons, seed, unlike } = failing;
+    return { kind, exitCode: 1, headline: `Seed ${seed}: ${headline}`, reasons, ...(unlike && { unlike }) };
   }
   if (kinds.unknown > 0) {
     const headline = `${kinds.unknown} of ${pluralize(count, 'seed')} could not be decided.`;

@@ -61,6 +61,7 @@ interface CommonResult {
   readonly symptoms?: readonly FailureSymptom[];
   /** Set if the case is like an entry in the folder of failures. */
   readonly like?: Likeness | undefined;
+  readonly unlike?: RunOutcome['unlike'];
   /** Set if the case has symptoms, and its run could not have shown another failure. */
   readonly isUntested?: true;
   /** The saved run's path in the results folder. Only the first case of each finding is saved. */
@@ -280,6 +281,7 @@ function judgeCases(results: SweepResults, gap: string | undefined): RunOutcome 
         failed.length === 0
           ? `A node ${reaction}, in a sweep of ${ran}.`
           : `${pluralize(failed.length, 'case')} failed, at ${countSites(failed)} of ${sites}.${also}`,
+      ...(failing[0]?.[0].unlike && { unlike: failing[0][0].unlike }),
       reasons: failing.map(([{ fault, text }]) => `${fault ?? ''}. ${text}`),
     };
   }

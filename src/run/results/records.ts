@@ -124,6 +124,7 @@ const row = v.object({
       unit: v.string(),
     }),
   ),
+  unlike: v.optional(v.string()),
   keep: v.optional(v.string()),
   entry: v.optional(v.object({ note: v.string(), stillFails: v.boolean() })),
   failures: number,
