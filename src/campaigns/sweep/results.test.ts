@@ -201,3 +201,34 @@ test('a network sweep does not pass if some messages cannot be told apart', () =
     reasons: [expect.stringContaining('between api and db cannot be told apart')],
   });
 });
+
+test('cases that are like an entry fail the sweep unless they are tolerated, and must leave enough tested', () => {
+  const tolerated = { ...result('failed'), like: { name: 'hole', note: '', isTolerated: true } };
+  const [refused, untested] = [
+    { ...tolerated, like: { ...tolerated.like, isTolerated: false } },
+    { ...tolerated, isUntested: true as const },
+  ];
+  const verdicts = [
+    [tolerated],
+    [refused],
+    [tolerated, result('failed')],
+    [untested, untested],
+    [{ ...tolerated, outcome: 'crashed' as const }],
+  ].map((some) => {
+    const { exitCode, headline } = judgeSweep({
+      cases: [...some, result('passed')],
+      planned: some.length + 1,
+      isOutOfTime: false,
+    });
+    return `${exitCode} ${headline}`;
+  });
+  expect(verdicts).toMatchInlineSnapshot(`
+    [
+      "0 Tolerated 1 failure like hole in 2 cases, which may hide another bug.",
+      "1 Found 1 failure like hole in 2 cases, and no new kind of failure.",
+      "1 1 case failed, at 1 of 1 call site.",
+      "2 Inconclusive: 2 failures like hole in 3 cases left too little tested.",
+      "0 No failure in 2 cases at 1 call site, but a node crashed at 1 site.",
+    ]
+  `);
+});

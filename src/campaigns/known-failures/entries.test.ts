@@ -1,0 +1,95 @@
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { afterAll, expect, it } from 'vitest';
+import { type Entry, readEntries } from './entries.ts';
+import { planEntry, writeEntry } from './keep.ts';
+import { appliesTo, findLike } from './open-entries.ts';
+import { judgeEntry } from './replay-entry.ts';
+
+const root = mkdtempSync(join(tmpdir(), 'harness-entries-'));
+afterAll(() => rmSync(root, { recursive: true }));
+
+function folderWith(files: { readonly [name: string]: string | Buffer }): string {
+  const folder = mkdtempSync(join(root, 'failures-'));
+  for (const [name, text] of Object.entries(files)) {
+    mkdirSync(dirname(join(folder, name)), { recursive: true });
+    writeFileSync(join(folder, name), text);
+  }
+  return folder;
+}
+
+const stale = { kind: 'violation', claim: 'linearizable', anomaly: 'stale read' } as const;
+const lost = { ...stale, anomaly: 'lost write' };
+const tested = { system: 'kv', workload: 'register', options: 'a=1, b=2' };
+const content = { note: 'für <b>', state: 'open', tolerate: true, tested: [tested], symptoms: [stale] } as const;
+const json = (more: object = {}): string => JSON.stringify({ ...content, ...more }, null, 2);
+const entry = (more: Partial<Entry> = {}, refusal?: string) => ({ ...content, name: 'a', path: '', refusal, ...more });
+
+it('a script is a fixed entry, unless an entry names it', () => {
+  const script = '{ "plan": {}, "script": {} }';
+  const files = { 'a.json': json({ script: { file: 'a.script.json', symptoms: [] } }), 'a.script.json': script };
+  const entries = readEntries(folderWith({ ...files, 'b.json': script, 'c/script.json': script, 'README.md': '' }));
+  expect(entries.map(({ name, state }) => `${name} ${state}`)).toEqual(['a open', 'b fixed', 'c fixed']);
+});
+
+it.each(['utf8', 'utf16le'] as const)('reads an entry that Windows has saved as %s', (encoding) => {
+  const bytes = Buffer.from(`\ufeff${json({ state: 'Open' }).replaceAll('\n', '\r\n')}`, encoding);
+  expect(readEntries(folderWith({ 'a.JSON': bytes }))).toMatchObject([{ ...content, name: 'a' }]);
+});
+
+it.each([
+  ['{', 'it cannot be read as JSON'],
+  [json({ tolerated: true }), 'the field tolerated is unknown'],
+  [json({ state: undefined }), 'the field state is missing'],
+  [json({ tolerate: 'no' }), 'tolerate: Invalid type'],
+  [json({ symptoms: [] }), 'symptoms: expected at least one symptom'],
+  [json({ script: { file: 'gone.json', symptoms: [] } }), 'its script'],
+])('refuses malformed entry %#, with its file and the cause', (text, cause) => {
+  expect(() => readEntries(folderWith({ 'a.json': text }))).toThrow(
+    `a.json is not a valid entry of the folder of failures: ${cause}`,
+  );
+});
+
+it('keeping a run extends the named entry, and otherwise takes an unused name', () => {
+  const folder = folderWith({ 'kv-lost-write.json': json() });
+  writeEntry(planEntry(folder, { tested, symptoms: [lost] }, {}));
+  writeEntry(planEntry(folder, { tested, symptoms: [lost, stale] }, { name: 'kv-lost-write' }));
+  expect(readEntries(folder)).toMatchObject([
+    { name: 'kv-lost-write-2', tolerate: false, symptoms: [lost] },
+    { ...content, name: 'kv-lost-write', symptoms: [stale, lost] },
+  ]);
+  expect(() => planEntry(folder, { tested, symptoms: [lost] }, { name: '../x' })).toThrow('cannot be named');
+});
+
+it('an entry applies only to its system, workload and options', () => {
+  const changes = [{ options: 'b=2,a=1' }, { options: 'a=1' }, { workload: 'set' }, { system: 'db' }];
+  expect(changes.map((one) => appliesTo(content, { ...tested, ...one }))).toEqual([true, false, false, false]);
+});
+
+it('a failure is tolerated only if one entry has all its symptoms, and no entry objects', () => {
+  const silent = { kind: 'finding', finding: 'exit' } as const;
+  const results = [
+    findLike([stale], [entry()]),
+    findLike([stale], [entry({}, 'its script no longer fails')]),
+    findLike([stale], [entry(), entry({ tolerate: false })]),
+    findLike([stale, lost], [entry(), entry({ symptoms: [lost] })]),
+    findLike([silent], [entry({ symptoms: [silent] })]),
+    findLike([], [entry()]),
+  ];
+  expect(results.map((like) => like?.isTolerated)).toEqual([true, false, false, undefined, undefined, undefined]);
+});
+
+it.each([
+  ['open', ['no longer fails', 'inconclusive', 'still fails', 'fails differently']],
+  ['fixed', ['passes', 'inconclusive', 'regression', 'fails differently']],
+] as const)('judges the replays of an entry that is %s', (state, statuses) => {
+  const own = entry({ state, script: { file: '', symptoms: [lost] } });
+  const replays = [
+    { kind: 'valid' },
+    { kind: 'unknown' },
+    { kind: 'violated', symptoms: [lost] },
+    { kind: 'finding', symptoms: [{ kind: 'finding', finding: 'liveness' }] },
+  ] as const;
+  expect(replays.map((replay) => judgeEntry(own, replay))).toEqual(statuses);
+});

@@ -1,0 +1,53 @@
+import { expect, it } from 'vitest';
+import { areAllAmong, describeSymptom, isSilentExit } from '../../report/failure-symptom.ts';
+import type { RunReport } from '../../report/run-report.ts';
+import { listSymptoms } from './failure-symptoms.ts';
+
+const ofFinding = (kind: string, text: string) =>
+  listSymptoms({ models: [], findings: [{ kind, node: 'n1', at: 0, text }] });
+const ofExit = (first: string, ...log: string[]) =>
+  ofFinding('exit', [first, 'Its log ends with', ...log.map((line) => `    ${line}`)].join('\n'));
+const ofIncidents = (...incidents: object[]) =>
+  listSymptoms({
+    models: [
+      { model: 'linearizable', judged: true, valid: false },
+      { model: 'sequential', judged: false, valid: false },
+    ],
+    findings: [],
+    incidents: incidents.map((one) => ({ promised: true, models: ['linearizable'], ...one })),
+  } as unknown as RunReport);
+
+it('a violation has one symptom for each anomaly of an enforced claim', () => {
+  const anomalies = ['lost write', 'stale read', 'stale read'].map((anomaly) => ({ anomaly }));
+  expect(ofIncidents(...anomalies).map(describeSymptom)).toEqual([
+    'linearizability violated (lost write)',
+    'linearizability violated (stale read)',
+  ]);
+});
+
+it('a broken rule replaces the anomaly, but a stale read still does not cover a lost write', () => {
+  const after = (anomaly: string) => ofIncidents({ anomaly, warning: { kind: 'double-vote' } });
+  expect(
+    ['non-monotonic read', 'lost write'].map((anomaly) => areAllAmong(after(anomaly), after('stale read'))),
+  ).toEqual([true, false]);
+});
+
+it('a crash keeps its message and file, without numbers, addresses and folders', () => {
+  const crash = (values: string, position: string) =>
+    ofExit(`n1 exited with code 2: boom (${position})`, `panic: bad entry ${values}`);
+  const first = crash('12 of 8e9e05c52164694d at 0xc000a1 in /tmp/a1/wal-0003.log', 'raft/log.go:120');
+  expect(first).toEqual([
+    { kind: 'finding', finding: 'exit', message: 'panic: bad entry N of N at N in wal-N.log', file: 'log.go' },
+  ]);
+  expect(crash('-1 of deadbeefcafe at 0x7f in /home/b/data/wal-00ff.log', 'log.go:131')).toEqual(first);
+  expect(crash('12 of 8e9e05c52164694d at 0xc000a1 in /tmp/a1/wal-0003.log', 'wal.go:120')).not.toEqual(first);
+});
+
+it('an ordinary last line of the log is no message', () => {
+  const exits = [ofExit('n1 was ended by SIGSEGV: ready', 'ready'), ofFinding('exit', 'n1 exited with code 1.')];
+  expect(exits.flat().map(isSilentExit)).toEqual([true, true]);
+});
+
+it('a stall does not name its nodes', () => {
+  expect(ofFinding('liveness', 'n1 and n2 served nothing.')).toEqual([{ kind: 'finding', finding: 'liveness' }]);
+});

@@ -1,0 +1,66 @@
+/** Follows one planted bug through the folder of failures. The tests run in order, and share the folder. */
+import { readFileSync, writeFileSync } from 'node:fs';
+import { afterAll, expect, it } from 'vitest';
+import { TempProject } from './temp-project.ts';
+
+const project = new TempProject();
+afterAll(() => project[Symbol.dispose]());
+
+const harness = (words: string) => project.inProcess(...words.split(' '));
+const json = async (words: string) => JSON.parse((await harness(`${words} --json`)).out);
+const buggy = '--system raft --bug stale-read --seed 1 --failures failures';
+const single = `test ${buggy} --env sim --nemesis partition --time-limit 8`;
+const search = `explore ${buggy} --seeds 4 --no-shrink`;
+
+function edit(changes: object): void {
+  const path = project.path('failures/stale.json');
+  writeFileSync(path, JSON.stringify({ ...JSON.parse(readFileSync(path, 'utf8')), ...changes }));
+}
+
+it('the printed command shrinks a failure and keeps it, without a path of this machine', async () => {
+  const { code, out } = await harness(single);
+  expect([code, (await harness(`${/harness (keep .*)/.exec(out)?.[1]} --name stale`)).code]).toEqual([1, 0]);
+  for (const file of ['stale.json', 'stale.script.json'])
+    expect(readFileSync(project.path('failures', file), 'utf8')).not.toContain(project.folder);
+  expect(await harness('replay failures')).toMatchObject({
+    code: 0,
+    out: '~ stale: still fails.\n1 entry: 1 still fails.',
+  });
+});
+
+it('a search goes on after a failure like the entry, and still fails', async () => {
+  expect((await json(search)).outcome).toMatchObject({ exitCode: 1, known: { total: 4, hasOthers: false } });
+});
+
+it('a run, a matrix and a search tolerate it if the entry says so, and shards agree', async () => {
+  edit({ tolerate: true });
+  expect(await harness(single)).toMatchObject({ code: 0, out: expect.stringContaining('may hide another bug') });
+  const matrix = await json(`${single.replace('test', 'matrix').replace('--bug ', '--bug raft:')} --seeds 1`);
+  expect(matrix).toMatchObject({ exitCode: 0, rows: [{ known: { entries: [{ name: 'stale', isTolerated: true }] } }] });
+  const { outcome } = await json(search);
+  expect(outcome).toMatchObject({
+    exitCode: 0,
+    headline: 'Tolerated 4 failures like stale in 4 seeds, which may hide another bug.',
+  });
+  for (const shard of [1, 2]) await harness(`${search} --shard ${shard}/2 --store shard${shard}`);
+  expect((await json('merge shard1 shard2 --store merged')).outcome).toEqual(outcome);
+});
+
+it('an entry whose script no longer fails says so, and tolerates nothing', async () => {
+  expect(await harness('replay failures --bug none')).toMatchObject({
+    code: 0,
+    out: expect.stringContaining('no longer fails. If its bug is fixed, set "state": "fixed"'),
+  });
+  // Local reads are stale without the planted bug, but the script does not use them.
+  edit({ tested: [{ system: 'raft', workload: 'register', options: 'reads=local' }] });
+  const { code, err } = await harness(single.replace('--bug stale-read', '--set reads=local --claim linearizable'));
+  expect([code, err]).toEqual([1, expect.stringContaining('tolerates nothing, because its script no longer fails')]);
+});
+
+it('a fixed entry that fails is a regression', async () => {
+  edit({ state: 'fixed' });
+  expect(await json('replay failures')).toMatchObject({
+    exitCode: 1,
+    rows: [{ title: 'stale', brief: 'regression', folder: expect.any(String) }],
+  });
+});
