@@ -15,7 +15,7 @@ export interface Tested {
 
 export interface Comparison {
   readonly tested: Tested;
-  /** Returns `like` if an open entry has all of these symptoms, and `unlike` if there are open entries but none has. */
+  /** Sets `like` if an open entry has all of these symptoms. Otherwise sets `unlike`, unless no entry applies. */
   readonly compare: (symptoms: readonly FailureSymptom[]) => Pick<SeedResult, 'like' | 'unlike'>;
 }
 

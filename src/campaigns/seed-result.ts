@@ -67,7 +67,7 @@ export interface SeedResult {
 
 export const isFailing = ({ kind }: Pick<SeedResult, 'kind'>): boolean => kind === 'violated' || kind === 'finding';
 
-/** Whether the seed failed, and not like a known failure. No entry covers a run that does not repeat. */
+/** Whether the seed has a failure that is like no entry. A nondeterministic failure always counts as new. */
 export const isNewFailure = (result: SeedResult): boolean =>
   isFailing(result) && (result.like === undefined || result.isNondeterministic === true);
 

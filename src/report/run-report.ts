@@ -306,7 +306,7 @@ export interface RunOutcome {
   readonly reasons: readonly string[];
   /** Set if some failures were like an entry in the folder of failures. */
   readonly known?: KnownFailures;
-  /** Says which symptoms of the first new failure an open entry lacks. Set only if such an entry applies. */
+  /** Explains how the first new failure differs from the closest open entry. Missing if no entry applies. */
   readonly unlike?: string | undefined;
 }
 

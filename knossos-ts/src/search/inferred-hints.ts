@@ -12,8 +12,8 @@ import { sharedFor, type Shared } from './moves.ts';
 import { buildPlan } from './plan.ts';
 
 /**
- * Returns the data type with inferred hints for each function, or undefined if no function seems to be blind. The hints
- * are consistent with the cached transitions.
+ * Infers each function's hints from the cached transitions, and returns the data type with those hints. Returns
+ * undefined if no function looks like a blind write, which overwrites any state.
  */
 export function inferHints(dataType: DataType<unknown>, { plan, states }: Shared): DataType<unknown> | undefined {
   const [mutating, rejected, dependent] = [new Set<string>(), new Set<string>(), new Set<string>()];

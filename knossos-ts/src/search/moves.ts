@@ -161,17 +161,16 @@ export class Moves {
     const penalty =
       this.#isFree(from, returning) && this.shared.states.isProbablyReadOnly(returning) ? penalties.read * span : 0;
     if (slotOf[via] !== -1) return penalty;
-    // Explaining an empty queue may take many indeterminate dequeues in a row, so a move that repeats the previous
-    // one adds no indeterminate or age penalty. This applies only to data types with lookahead. For the others, such
-    // as counters, the search is faster if every move is penalized.
+    // Add no further penalty for repeating the previous move, because it may take many indeterminate dequeues in a
+    // row to empty a queue. Data types without lookahead, such as counters, get no such discount: it slows them down.
     if (lookahead !== undefined && this.configurations.get(from, viaAt) === via) return penalty;
     const age = (callsBefore[this.configurations.get(from, eventAt) + 1] as number) - via;
     return penalty + Math.floor(span * (penalties.indeterminate + penalties.age * (32 - Math.clz32(age / span))));
   }
 
   /**
-   * Applies the move `via` to the configuration `from`. `via` must be an available operation or `skip`. It may be
-   * `skip` only if the operation that returns next is free. Returns:
+   * Applies the move `via` to the configuration `from`. The move is an available operation, or `skip` if the next
+   * operation to return need not be linearized. Returns:
    * - the new configuration;
    * - `-c`, if an existing configuration `c` dominates the new one;
    * - 0, if the move is illegal or pruned.

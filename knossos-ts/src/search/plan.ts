@@ -35,7 +35,7 @@ export interface Plan {
   readonly slotOf: Int32Array;
   /** The number of slots. */
   readonly width: number;
-  /** The class of each `info` operation, with one class per effect. */
+  /** The equivalence class of each `info` operation. Operations with the same effect share a class. */
   readonly classOf: Int32Array;
   /** For each `info` operation, the number of earlier members of its class. */
   readonly rankOf: Int32Array;

@@ -43,8 +43,8 @@ function explainSlowSystem(base: PlanRequest, { timeout, latency }: Measurements
 }
 
 /**
- * Adds a recovery time to `drawn`, the request of one seed, and decides whether that seed has a liveness phase. `base`
- * is the user's request.
+ * Chooses a seed's recovery time, and whether the seed has a liveness phase. `base` is the user's request, and `drawn`
+ * is the seed's request.
  */
 export function drawLiveness(
   base: PlanRequest,

@@ -30,7 +30,7 @@ export function readSymptoms(path: string): SavedSymptoms {
   const saved: unknown = ignoreErrors(() => JSON.parse(readFileSync(join(folder, failureFile), 'utf8')));
   const parsed = v.safeParse(savedSymptomsSchema, saved);
   if (parsed.success) return parsed.output;
-  // A shrunk run stands for itself if its original is gone.
+  // If the original run was deleted, use the report of the shrunk run.
   const report = readReport(folder) ?? readReport(own);
   if (report === null)
     throw new UsageError(
@@ -54,7 +54,7 @@ export function planEntry(folder: string, found: SavedSymptoms, options: KeepOpt
   const known = entries.find((one) => one.name === name);
   if (known?.symptoms.length === 0) throw new UsageError(`${known.path} is a plain script. Choose another --name.`);
   const tested = known?.tested ?? [];
-  // A fixed entry is opened again. Its script has passed since the fix, so the new run replaces it.
+  // When a fixed entry is reopened, reset `tolerate` and `script`. The old script may no longer fail.
   const open = known?.state === 'open' ? known : undefined;
   return {
     name,

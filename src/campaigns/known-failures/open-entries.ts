@@ -106,7 +106,7 @@ export class OpenEntries {
   }
 }
 
-/** Replays an entry's script on the system that the command tests. Returns why the entry tolerates nothing, if so. */
+/** Replays an entry's script. Returns the reason why the entry may not tolerate failures, or undefined if it may. */
 async function confirm(
   entry: Entry,
   { plan, system }: Test,
@@ -125,7 +125,7 @@ async function confirm(
   }
   using _ = waitingFor(`the replay of ${entry.name}`, 'run');
   const saved = readScriptFile(file).plan;
-  // Pods cannot be simulated, and another system cannot run the script. Use the script's own definition then.
+  // Replay with the command's definition, unless it is for another system or for Kubernetes, which is not simulated.
   const isSame = saved.system === plan.system && plan.source?.kubernetes === undefined;
   const replayed = isSame ? { ...saved, source: plan.source, bug: plan.bug } : saved;
   const refusal = await replayInThread({ plan: replayed, file }, signal).then(

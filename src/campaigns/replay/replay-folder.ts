@@ -46,7 +46,7 @@ const order: readonly EntryStatus[] = [
   'passes',
 ];
 
-/** `scriptless` has the entries that cannot be replayed. A script may still fail like one of them. */
+/** Replays the `opened` entries. The `scriptless` entries are not replayed, but failures are compared with them. */
 export async function replayFolder(
   opened: readonly OpenedEntry[],
   scriptless: readonly Entry[],
@@ -118,7 +118,7 @@ async function save(
   return finished;
 }
 
-/** `like` is another entry whose symptoms the script has now. */
+/** Builds the row of a replay. `like` is set if the script now fails like another entry. */
 function toRow(entry: Entry, status: EntryStatus, found: RunSummary, like: Likeness | undefined): RunSummary {
   const row = {
     ...found,

@@ -253,7 +253,7 @@ function mergeCounts<Entry extends { readonly seeds: number }>(
   return [...all.values()];
 }
 
-/** Returns one seed for each entry that failures were like. Those that are not tolerated come first. */
+/** Returns one example seed for each matched entry. Tolerated seeds come last. */
 export const listExamples = ({ alike = [] }: Pick<SeedTotals, 'alike'>): readonly SeedResult[] =>
   alike
     .toSorted((one, other) => Number(one.like.isTolerated) - Number(other.like.isTolerated))

@@ -16,7 +16,7 @@ export interface ImpactInput {
   readonly faults: readonly LoggedFault[];
   readonly operations: readonly Operation[];
   readonly marks: readonly MarkEvent[];
-  /** Null if the workload's reads cannot be traced to writes. */
+  /** The stale reads and lost writes. Null if the workload's reads cannot be traced to writes. */
   readonly missed: MissedWrites | null;
   readonly services: readonly Service[];
 }

@@ -66,8 +66,8 @@ export interface JournalEntry extends Stamp {
   /** Whether committing this journal entry also makes the file's earlier writes durable. */
   readonly followsWrites: boolean;
   /**
-   * The file statuses to restore if a power loss undoes this entry. While this entry is the newest, each file's status
-   * is saved here before it first changes.
+   * The file statuses to restore if a power loss undoes this entry. When a status changes, the newest entry saves the
+   * old value, once per file.
    */
   readonly oldStatuses: Map<TrackedFile, Buffer | null>;
 }

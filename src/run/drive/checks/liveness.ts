@@ -292,7 +292,7 @@ export class Liveness {
   heal(done: () => void): void {
     const { faults, mark, test, world, clients } = this.#options;
     if (this.#isSupervised) clients.pauseClients(world.now());
-    // Programs and stores need no quiet period, because their main phase is extended instead.
+    // Skip the quiet period for programs and stores. They get their fault-free time from an extended main phase.
     const rest = this.#isSupervised ? seconds(0) : quietTime(test.plan);
     const answered = countdown(this.#faults.length, () => void world.after(rest, done));
     for (const { id, fault } of this.#faults) {

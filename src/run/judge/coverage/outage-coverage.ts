@@ -43,7 +43,7 @@ export function checkOutages(input: OutageInput): Coverage {
   return checkCalls(input) ?? groups.find((one) => one !== undefined) ?? { name, met: true, text };
 }
 
-/** Returns the unmet requirement if the calls of the cluster, or of `group`, had an outage that is too long. */
+/** Returns a coverage gap if an outage lasted too long. The calls are those of `group`, if it is set. */
 function checkCalls(input: OutageInput, group?: string): Coverage | undefined {
   const { main, keepsMajority } = input;
   // Do not let a failed admin call excuse an outage, because the outage may have caused the call to fail.

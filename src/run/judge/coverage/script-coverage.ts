@@ -1,6 +1,6 @@
 /**
- * The coverage check of a script. A script is small on purpose, so the usual requirements do not apply. Its actions
- * only have to be performed, under the same conditions as in the recorded failure.
+ * The coverage check of a script. A script is small on purpose, so the usual requirements do not apply. The run
+ * only has to perform the script's calls and faults, and repeat the conditions of the recorded failure.
  */
 import type { HistoryEvent, Operation } from 'knossos-ts';
 import { pluralize } from '../../../core/format.ts';
