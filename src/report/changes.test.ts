@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { findChanges } from './changes.ts';
 import type { CommandRecord, RunSummary } from './run-summary.ts';
-import { night, recordOf } from './testing/rows.ts';
+import { night, recordOf, toleratedOf } from './testing/rows.ts';
 
 /** Returns the verdict changes in time order. */
 const verdicts = (records: readonly CommandRecord[]): readonly unknown[] =>
@@ -109,4 +109,46 @@ test('a row repeated by a resumed command does not count as a second failure', (
     { kind: 'new' },
     { kind: 'still', times: 2, since: night(1) },
   ]);
+});
+
+const failing = (...anomalies: readonly string[]): Partial<RunSummary> => ({
+  exitCode: 1,
+  symptoms: anomalies.map((anomaly) => ({ kind: 'violation', claim: 'linearizable', anomaly })),
+});
+const [stale, lost, both] = [failing('stale'), failing('lost'), failing('stale', 'lost')];
+const tolerated = toleratedOf();
+const refused = { ...tolerated, ...stale };
+const stillFails = { entry: { note: '', stillFails: true } };
+
+test.each([
+  ['another symptom is new, and has its own streak', [stale, stale, lost, lost], 'new 2 new 2'],
+  ['an additional symptom is new', [stale, both, both, stale], 'new new 2 4'],
+  ['an old record continues only into the next symptom', [broken, stale, stale, lost], 'new 2 3 new'],
+  ['a tolerated night is no recovery', [stale, tolerated, ok], 'new tolerated recovered'],
+  ['an entry that still fails is no recovery', [stale, stillFails, lost], 'new tolerated new'],
+  ['another symptom after tolerated nights is new', [broken, tolerated, lost], 'new tolerated new'],
+  ['a tolerated night ends the streak of another symptom', [lost, tolerated, lost], 'new tolerated new'],
+  ['a failure that is no longer tolerated is not new', [tolerated, refused, refused], 'tolerated 2 3'],
+  [
+    'one tolerated seed does not clear a larger search',
+    [{ ...lost, seeds: { first: 1, count: 9, failed: 1 } }, tolerated],
+    'new partial',
+  ],
+])('%s', (_, rows, expected) => {
+  const changes = [...findChanges(nights(...rows)).values()];
+  expect(changes.map(({ verdict }) => (verdict.kind === 'still' ? verdict.times : verdict.kind)).join(' ')).toBe(
+    expected,
+  );
+});
+
+test.each([
+  [2, 100, 30, 100, true],
+  [2, 100, 100, 100, true],
+  [1, 100, 6, 100, false],
+  [2, 100, 200, 10_000, false],
+  [1, 10_000, 1, 1, false],
+  [1000, 10_000, 1500, 10_000, false],
+])('%i of %i failures, then %i of %i, is a surge: %s', (before, earlierTotal, count, total, isSurge) => {
+  const changes = findChanges(nights(toleratedOf(before, earlierTotal), toleratedOf(count, total)));
+  expect([...changes.values()].map(({ surges }) => surges.length)).toEqual([0, Number(isSurge)]);
 });

@@ -1,6 +1,8 @@
 /** Compares each run with earlier runs of the same plan, and reports changed verdicts and unusual metrics. */
 import { type Drift, findDrifts } from './drift.ts';
+import { symptomKey } from './failure-symptom.ts';
 import type { CommandRecord, RunSummary } from './run-summary.ts';
+import { type Surge, findSurges } from './surges.ts';
 
 export interface Change {
   /** The name of the series that the row belongs to. A row is compared only with earlier rows of its series. */
@@ -8,6 +10,8 @@ export interface Change {
   readonly verdict: VerdictChange;
   /** The metrics that left their usual range. Empty until there are enough earlier runs to compare with. */
   readonly drifts: readonly Drift[];
+  /** The entries whose failures have become much more frequent. */
+  readonly surges: readonly Surge[];
 }
 
 export type VerdictChange =
@@ -15,9 +19,11 @@ export type VerdictChange =
   | { readonly kind: 'first' }
   /** Passed, as did the previous run. */
   | { readonly kind: 'same' }
-  /** Passed, but with fewer seeds than the earlier failing runs, so the failure may persist. */
+  /** Passed or was tolerated, but with fewer seeds than the earlier failing runs, so the failure may persist. */
   | { readonly kind: 'partial' }
-  /** Failed or was undecided, unlike the previous runs (if any). */
+  /** Had only tolerated failures, or is an open entry that still fails. */
+  | { readonly kind: 'tolerated' }
+  /** Failed with a symptom, or was undecided, for the first time since the plan last passed. */
   | { readonly kind: 'new' }
   /**
    * Failed or was undecided again. `times` includes this run. `since` is the start of the first such run, in ISO 8601
@@ -31,14 +37,15 @@ export type VerdictChange =
 const baselineRuns = 20;
 
 interface Series {
-  /** The ongoing streaks of bad results, one per exit code. Empty once the plan has recovered. */
+  /** The ongoing streaks of bad results, one per key. Empty once the plan has recovered. */
   readonly streaks: readonly Streak[];
   /** The most recent runs, oldest first. */
   readonly recent: readonly RunSummary[];
 }
 
 interface Streak {
-  readonly exitCode: RunSummary['exitCode'];
+  /** Identifies the recurring result. See `ownKeys` and `entryKeys`. */
+  readonly key: string;
   readonly times: number;
   readonly since: string;
   /** The largest number of seeds that any run in the streak tried. */
@@ -99,17 +106,44 @@ const compareRow = (row: RunSummary, name: string, line: Series | undefined): Ch
   line: name,
   verdict: compareVerdict(row, line),
   drifts: findDrifts(row, line?.recent ?? []),
+  surges: findSurges(row, line?.recent ?? []),
 });
 
+/** Returns the keys of the results that made the exit code nonzero. Older records have no symptoms. */
+function ownKeys({ exitCode, symptoms = [] }: RunSummary): readonly string[] {
+  if (exitCode !== 1) return exitCode === 0 ? [] : ['undecided'];
+  return symptoms.length === 0 ? ['failed'] : symptoms.map(symptomKey);
+}
+
+/** Returns a key for each entry that the row failed like. A tolerated failure has no symptoms in its row. */
+const entryKeys = ({ known, entry }: RunSummary): readonly string[] =>
+  entry?.stillFails === true ? ['still fails'] : (known?.entries.map(({ name }) => `like ${name}`) ?? []);
+
+/** A streak of failures without symptoms continues with the next failure, whatever its symptoms are. */
+const findStreak = (key: string, streaks: readonly Streak[]): Streak | undefined =>
+  streaks.find((one) => one.key === key) ?? streaks.find((one) => one.key === 'failed' && key !== 'undecided');
+
+/** Returns the shortest streak of these keys, or undefined if any key has no streak. */
+function shortestStreak(keys: readonly string[], streaks: readonly Streak[]): Streak | undefined {
+  const found = keys.flatMap((key) => findStreak(key, streaks) ?? []);
+  return found.length < keys.length ? undefined : found.toSorted((one, other) => one.times - other.times)[0];
+}
+
 function compareVerdict(row: RunSummary, line: Series | undefined): VerdictChange {
+  const [streaks, entries] = [line?.streaks ?? [], entryKeys(row)];
   if (row.exitCode !== 0) {
-    const streak = line?.streaks.find(({ exitCode }) => exitCode === row.exitCode);
+    const isKnown = row.exitCode === 1 && row.known?.hasOthers === false;
+    const [streak] = [ownKeys(row), isKnown ? entries : []]
+      .flatMap((keys) => shortestStreak(keys, streaks) ?? [])
+      .toSorted((one, other) => other.times - one.times);
     return streak === undefined ? { kind: 'new' } : { kind: 'still', times: streak.times + 1, since: streak.since };
   }
+  const others = streaks.filter(({ key }) => !key.startsWith('like '));
+  if (entries.length > 0) return { kind: outweighs(row, others) ? 'tolerated' : 'partial' };
   if (line === undefined) return { kind: 'first' };
   if (line.streaks.length === 0) return { kind: 'same' };
   if (!outweighs(row, line.streaks)) return { kind: 'partial' };
-  return { kind: 'recovered', from: line.streaks.some(({ exitCode }) => exitCode === 1) ? 'failed' : 'undecided' };
+  return { kind: 'recovered', from: streaks.some(({ key }) => key !== 'undecided') ? 'failed' : 'undecided' };
 }
 
 /**
@@ -125,9 +159,12 @@ function appendRun({ streaks, recent }: Series = { streaks: [], recent: [] }, ro
 
 function streaksAfter(row: RunSummary, streaks: readonly Streak[]): readonly Streak[] {
   const { exitCode, startedAt, seeds } = row;
-  if (exitCode === 0) return outweighs(row, streaks) ? [] : streaks;
-  const last = streaks.find((streak) => streak.exitCode === exitCode);
-  const { times = 0, since = startedAt } = last ?? {};
-  const streak = { exitCode, times: times + 1, since, seeds: Math.max(last?.seeds ?? 0, seeds.count) };
-  return [...streaks.filter((other) => other !== last), streak];
+  const keys = [...ownKeys(row), ...entryKeys(row)];
+  const continued = keys.map((key) => findStreak(key, streaks));
+  const others = streaks.filter((streak) => !continued.includes(streak));
+  const own = keys.map((key, index) => {
+    const { times = 0, since = startedAt, seeds: tried = 0 } = continued[index] ?? {};
+    return { key, times: times + 1, since, seeds: Math.max(tried, seeds.count) };
+  });
+  return exitCode === 0 && outweighs(row, others) ? own : [...others, ...own];
 }

@@ -55,3 +55,12 @@ export const recordOf = (
   rows: rows.map((row) => rowOf({ startedAt: night(day), ...row })),
   skipped: [],
 });
+
+/** Returns the fields of a row in which `count` of `total` seeds had a tolerated failure. */
+export const toleratedOf = (count = 1, total = 1, name = 'stale', note = 'Ticket 7'): Partial<RunSummary> => ({
+  brief: `failed like ${name} (tolerated)`,
+  sentence: `Tolerated ${count} failures like ${name}, which may hide another bug.`,
+  seeds: { first: 1, count: total, failed: 0 },
+  holds: [],
+  known: { entries: [{ name, note, count, isTolerated: true }], total, unit: 'seed', hasOthers: false },
+});
