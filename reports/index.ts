@@ -21,6 +21,7 @@ export { describeChanges } from './rows/describe-changes.ts';
 export { listGaps } from './rows/gaps.ts';
 export { withoutCommands } from './rows/github/commands.ts';
 export { rowReporters } from './rows/index.ts';
+export { isExpectedFailure, keepLines, knownLines, newFailuresFirst } from './rows/known.ts';
 export { outcomeLabels, summarizeRun, withKnownRow, summarizeShrunkRun } from './rows/summary.ts';
 export { buildListing } from './site/listing.ts';
 export { indexPage } from './site/page.ts';

@@ -1,10 +1,10 @@
-/** Formats a run for a plain log: one line if it passed, and up to seven lines otherwise. */
+/** Formats a run for a plain log: one line if it passed, and a few lines otherwise. */
 import { printable } from 'knossos-ts';
 import { formatCount, pluralize } from '../../src/core/format.ts';
-import { isTolerating } from '../../src/report/known-failures.ts';
 import type { RunSummary } from '../../src/report/run-summary.ts';
 import { formatRunSize } from '../shrinkage.ts';
 import { clip, formatVersion } from '../wording.ts';
+import { hasPassed, isExpectedFailure, keepLines, knownLines } from './known.ts';
 
 const marks: { readonly [code in RunSummary['exitCode']]: string } = { 0: '✓', 1: '✗', 2: '?' };
 
@@ -12,7 +12,7 @@ const firstLine = (text: string, limit = 400): string => clip(printable(text.spl
 
 /** `~` marks a failure that does not fail the command, because the user knows of it. */
 export const statusMark = (row: Pick<RunSummary, 'exitCode' | 'known' | 'entry'>): string =>
-  isTolerating(row) || row.entry?.stillFails === true ? '~' : marks[row.exitCode];
+  isExpectedFailure(row) ? '~' : marks[row.exitCode];
 
 type Named = Pick<RunSummary, 'exitCode' | 'title' | 'brief'>;
 
@@ -64,22 +64,31 @@ function seedsRun({ count: ran, wanted = ran, left }: RunSummary['seeds']): read
 export const formatNextStep = ({ seeds, repeat }: Pick<RunSummary, 'seeds' | 'repeat'>): string =>
   `${seeds.left === undefined ? 'repeat' : 'continue'}: ${printable(repeat)}`;
 
+/** Formats a row of `replay FOLDER` on one line, with its status and note. */
+export function entryLine(row: RunSummary): string {
+  const sentence = hasPassed(row) && row.sentence !== null ? [formatSentence(row)] : [];
+  return [`${statusMark(row)} ${formatHeading(row)}.`, ...sentence, ...knownLines(row)].join(' ');
+}
+
 /** Formats a row for the brief log. `store` is the results folder, as a path to show to the user. */
 export function briefText(row: RunSummary, store: string): string {
   const { exitCode, seeds, figures, shrunk } = row;
   const { during, folder } = shrunk ?? row;
   const version = formatVersion(row);
-  if (exitCode === 0) {
+  if (exitCode === 0 && row.entry !== undefined) return entryLine(row);
+  if (hasPassed(row)) {
     const many = seeds.count === 1 ? '' : `, ${pluralize(seeds.count, 'seed')}`;
     return `${briefLine(row)}${many}, ${pluralize(figures.operations, 'operation')}${version === '' ? '' : `, ${version}`}`;
   }
   return [
     briefLine(row),
     ...(row.sentence === null ? [] : [`  ${formatSentence(row)}`]),
+    ...knownLines(row).map((line) => `  ${line}`),
     ...(during === null ? [] : [`  during: ${firstLine(during)}`]),
     ...(shrunk === undefined ? [] : [`  shrunk to: ${formatRunSize(shrunk.after)}`]),
     ...(version === '' ? [] : [`  tested: ${version}`]),
     `  ${formatNextStep(row)}`,
+    ...keepLines(row).map((line) => `  ${line}`),
     ...(folder === null ? [] : [`  report: ${printable(`${store}/${folder}/index.html`)}`]),
   ].join('\n');
 }

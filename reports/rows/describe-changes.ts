@@ -1,8 +1,10 @@
 /** Describes how a run differs from earlier runs of its plan. */
+import { printable } from 'knossos-ts';
 import { formatDuration } from '../../src/core/time-format.ts';
-import { formatPercent } from '../../src/core/format.ts';
+import { formatCount, formatPercent } from '../../src/core/format.ts';
 import type { Change, VerdictChange } from '../../src/report/changes.ts';
 import type { Drift } from '../../src/report/drift.ts';
+import type { Surge } from '../../src/report/surges.ts';
 import { formatDate } from '../wording.ts';
 
 /** Returns `new`, `3 times in a row since 20 Nov`, `recovered`, or an empty string if the verdict is unremarkable. */
@@ -26,6 +28,13 @@ export const figureFormatters: { readonly [figure in Drift['figure']]: (value: n
   recovery: formatDuration,
 };
 
+export function describeSurge({ name, now, before }: Surge): string {
+  const [rate, usual] = [now, before].map(({ count, total }) => `${formatCount(count)} of ${formatCount(total)}`);
+  return `failures like ${printable(name)} are much more frequent: ${rate}, up from ${usual}`;
+}
+
 /** Describes the notable changes of a row, starting with its verdict. */
-export const describeChanges = ({ verdict, drifts }: Change): readonly string[] =>
-  [describeVerdictChange(verdict), ...drifts.map(describeDrift)].filter((text) => text !== '');
+export const describeChanges = ({ verdict, surges, drifts }: Change): readonly string[] =>
+  [describeVerdictChange(verdict), ...surges.map(describeSurge), ...drifts.map(describeDrift)].filter(
+    (text) => text !== '',
+  );

@@ -4,6 +4,7 @@ import type { CommandRecord, Gap, RunSummary } from '../../src/report/run-summar
 import { testedLines } from '../wording.ts';
 import { briefText, formatSentence, formatNextStep } from './brief.ts';
 import { gapText, listGaps } from './gaps.ts';
+import { hasPassed, isExpectedFailure, knownLines, newFailuresFirst } from './known.ts';
 
 export const junitReporter: RowReporterKind = {
   kind: 'file',
@@ -20,12 +21,16 @@ export const junitReporter: RowReporterKind = {
       time: seconds.toFixed(3),
     };
     const cases = [
-      ...rows.map((row) => rowCase(row, store)),
+      ...newFailuresFirst(rows).map((row) => rowCase(row, store)),
       ...gaps.map((gap) => missingCase(gap, command)),
       ...skipped.map((part) => skippedCase(part, command)),
     ];
     const timestamp = startedAt.replace(/\.\d+Z$/, '');
-    const suite = element('testsuite', { name, ...counts, skipped: skipped.length, timestamp }, cases);
+    const suite = element(
+      'testsuite',
+      { name, ...counts, skipped: skipped.length + rows.filter(isExpectedFailure).length, timestamp },
+      cases,
+    );
     return `<?xml version="1.0" encoding="UTF-8"?>\n${element('testsuites', { name, ...counts }, [suite])}\n`;
   },
 };
@@ -40,11 +45,13 @@ function rowCase(row: RunSummary, store: string): string {
   const tag = exitCode === 1 ? 'failure' : 'error';
   return element('testcase', attributes, [
     ...(exitCode === 0 ? [] : [textElement(tag, { message: formatSentence(row), type: brief }, briefText(row, store))]),
+    ...(isExpectedFailure(row) ? [textElement('skipped', { message: brief }, briefText(row, store))] : []),
     textElement(
       'system-out',
       {},
       [
         ...(exitCode === 0 && row.sentence !== null ? [formatSentence(row)] : []),
+        ...(hasPassed(row) ? knownLines(row) : []),
         ...(row.notes ?? []),
         ...testedLines([row]),
         formatNextStep(row),

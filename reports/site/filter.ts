@@ -9,7 +9,7 @@ const groups = {
   found: 'found',
   open: 'open',
   quiet: 'open',
-  note: 'open',
+  note: 'known',
 } as const;
 
 /** Returns the data attributes of a result element, which the script matches against the filters. */
@@ -34,6 +34,7 @@ export function filterBar({ commands }: Listing): Markup {
       <option value="">All verdicts</option>
       <option value="bad">Failed</option>
       <option value="open">Undecided</option>
+      <option value="known">Known failure</option>
       <option value="ok">Passed</option>
       <option value="found">Planted bug found</option>
     </select>

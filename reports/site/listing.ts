@@ -5,6 +5,7 @@ import { verdictTone, verdictLabel } from '../html/verdict-section.ts';
 import type { Tone } from '../html/marks.ts';
 import { listNotRun } from '../rows/gaps.ts';
 import { isScriptRow } from '../rows/summary.ts';
+import { isExpectedFailure, newFailuresFirst } from '../rows/known.ts';
 
 export interface ListedRow {
   readonly row: RunSummary;
@@ -53,9 +54,11 @@ export function buildListing(
   for (const record of records.toReversed()) {
     if (listed >= maxRows) break;
     listed += record.rows.length;
-    const rows = record.rows.flatMap((row) => {
+    const rows = newFailuresFirst(record.rows).flatMap((row) => {
       const change = changes.get(row);
-      return change === undefined ? [] : [listedRow(row, change, hasPage, replayCommand)];
+      // An entry is judged by its state, even if its script has a planted bug.
+      const shown = row.entry === undefined ? row : { ...row, bug: null };
+      return change === undefined ? [] : [listedRow(shown, change, hasPage, replayCommand)];
     });
     if (rows.length + record.skipped.length + listNotRun(record).length > 0) commands.push({ record, rows });
   }
@@ -76,8 +79,8 @@ function listedRow(
   return {
     row,
     change,
-    tone: verdictTone(judged),
-    verdict: verdictLabel(judged),
+    tone: isExpectedFailure(row) ? 'note' : verdictTone(judged),
+    verdict: isExpectedFailure(row) ? 'Known failure' : verdictLabel(judged),
     page,
     original,
     command: row.shrunk === undefined || page === original ? row.repeat : replayCommand(row.shrunk.folder),

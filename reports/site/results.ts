@@ -15,11 +15,12 @@ import { formatDate, formatSeeds, formatVersion } from '../wording.ts';
 import { changeBadge } from './change-badge.ts';
 import { filterAttributes } from './filter.ts';
 import type { ListedCommand, ListedRow, Listing } from './listing.ts';
+import { hasPassed, knownLines } from '../rows/known.ts';
 
 /** A `featured` failure is explained at the top of the page, and appears here only as a cell of its matrix. */
 export function results({ commands: all, isTruncated }: Listing, featured: ReadonlySet<ListedRow>): Content {
   const commands = all.flatMap((command) => {
-    if (isMatrix(command.record)) return command;
+    if (hasCard(command.record)) return command;
     const rows = command.rows.filter((one) => !featured.has(one));
     return rows.length === 0 ? [] : { ...command, rows };
   });
@@ -31,7 +32,7 @@ export function results({ commands: all, isTruncated }: Listing, featured: Reado
       ([date, of]) =>
         html`<section class="day" data-group>
           <h3>${date}</h3>
-          ${groupByKind(of).map((group) => (isMatrix(group[0]?.record) ? group.map((one) => matrix(one, featured)) : runsTable(group)))}
+          ${groupByKind(of).map((group) => (hasCard(group[0]?.record) ? group.map((one) => (one.record.command === 'replay' ? entries(one) : matrix(one, featured))) : runsTable(group)))}
         </section>`,
     )}
     ${isTruncated && html`<p class="sub">Older results are not shown. Use <code>harness runs</code> to list them all.</p>`}
@@ -41,22 +42,38 @@ export function results({ commands: all, isTruncated }: Listing, featured: Reado
 const datePart = (iso: string): string => formatDate(iso).replace(/, .*$/, '');
 const timePart = (iso: string): string => formatDate(iso).replace(/^.*, /, '');
 
-const isMatrix = (record: CommandRecord | undefined): boolean => record?.command === 'matrix';
+const hasCard = (record: CommandRecord | undefined): boolean =>
+  record?.command === 'matrix' || record?.command === 'replay';
 
-/** Splits the commands into groups of consecutive commands of one kind: matrices or single runs. */
+/** Splits the commands into groups of consecutive commands of one kind: cards or single runs. */
 function groupByKind(commands: readonly ListedCommand[]): readonly (readonly ListedCommand[])[] {
   const all: ListedCommand[][] = [];
   for (const command of commands) {
     const last = all.at(-1);
-    if (last !== undefined && isMatrix(last[0]?.record) === isMatrix(command.record)) last.push(command);
+    if (last !== undefined && hasCard(last[0]?.record) === hasCard(command.record)) last.push(command);
     else all.push([command]);
   }
   return all;
 }
 
+const entries = ({ record, rows }: ListedCommand): Markup =>
+  html`<article class="matrix card" data-group>
+    <header><h4>Replay started at ${timePart(record.startedAt)}</h4></header>
+    <ul class="list">
+      ${rows.map(listItem)}
+      ${record.skipped.map(
+        ({ title, reason }) =>
+          html`<li class="note">
+            ${mark('note')}
+            <div><b>${title}</b> <span class="word">${reason}</span></div>
+          </li>`,
+      )}
+    </ul>
+  </article>`;
+
 function matrix({ record, rows }: ListedCommand, featured: ReadonlySet<ListedRow>): Markup {
-  const failed = rows.filter((one) => one.row.exitCode !== 0 && !featured.has(one));
-  const passed = rows.filter(({ row }) => row.exitCode === 0).length;
+  const listed = rows.filter((one) => (!hasPassed(one.row) || one.row.notes !== undefined) && !featured.has(one));
+  const passed = rows.filter(({ row }) => hasPassed(row)).length;
   // Some cells have not run if the matrix was interrupted or is still running.
   const left = listNotRun(record);
   const title = `Matrix started at ${timePart(record.startedAt)}`;
@@ -70,9 +87,9 @@ function matrix({ record, rows }: ListedCommand, featured: ReadonlySet<ListedRow
     </header>
     ${rows.length > 0 && grid(rows, title)}
     ${
-      failed.length > 0 &&
+      listed.length > 0 &&
       html`<ul class="list">
-        ${failed.map(failure)}
+        ${listed.map(listItem)}
       </ul>`
     }
     ${
@@ -104,7 +121,7 @@ function matrix({ record, rows }: ListedCommand, featured: ReadonlySet<ListedRow
 
 const stillRunningText = 'The matrix was still running when this page was written. If it was killed, resume it:';
 
-const failure = (one: ListedRow): Markup =>
+const listItem = (one: ListedRow): Markup =>
   html`<li class="${one.tone}" ${filterAttributes(one)}>
     ${mark(one.tone)}
     <div>${linkedTitle(one)} <span class="word">${one.row.brief}</span> ${explanation(one)}</div>
@@ -113,10 +130,20 @@ const failure = (one: ListedRow): Markup =>
 const linkedTitle = ({ row, page }: ListedRow): Markup =>
   html`<b>${page === null ? row.title : html`<a href="${page}">${row.title}</a>`}</b>`;
 
-const explanation = (one: ListedRow): Content =>
+const explanation = (one: ListedRow): Content => [
   one.row.sentence !== null &&
-  html`<p>${formatSentence(one.row)}</p>
-    ${shrinkage(one)} ${one.row.exitCode !== 0 && html`<p class="sub"><code>${one.command}</code></p>`}`;
+    html`<p>${formatSentence(one.row)}</p>
+      ${shrinkage(one)}`,
+  rowNotes(one),
+  one.row.sentence !== null && one.row.exitCode !== 0 && html`<p class="sub"><code>${one.command}</code></p>`,
+  keepCommand(one),
+];
+
+export const rowNotes = ({ row }: ListedRow): Content =>
+  [...knownLines(row), ...(row.notes ?? [])].map((line) => html` <p class="sub">${line}</p> `);
+
+export const keepCommand = ({ row }: ListedRow): Content =>
+  row.keep !== undefined && html`<p class="sub">To record this failure: <code>${row.keep}</code></p>`;
 
 export const shrinkage = ({ row, original }: ListedRow): Content =>
   row.shrunk !== undefined &&

@@ -1,5 +1,6 @@
 /** The summary at the top of the index page: the current status of every plan. */
 import { pluralize } from '../../src/core/format.ts';
+import { hasNewFailure } from '../../src/report/known-failures.ts';
 import { describeChanges } from '../rows/describe-changes.ts';
 import { formatSentence } from '../rows/brief.ts';
 import { listNotRun } from '../rows/gaps.ts';
@@ -9,7 +10,8 @@ import { formatDate } from '../wording.ts';
 import { changeBadge } from './change-badge.ts';
 import { filterAttributes, filterBar } from './filter.ts';
 import type { ListedRow, Listing } from './listing.ts';
-import { describeRun, otherRuns, shrinkage } from './results.ts';
+import { describeRun, keepCommand, otherRuns, rowNotes, shrinkage } from './results.ts';
+import { hasPassed, isExpectedFailure, toleratedLines } from '../rows/known.ts';
 
 /** A plan is left out of the summary if it last ran more than this many days before the newest run. */
 const freshDays = 14;
@@ -37,11 +39,15 @@ export function recentPlans(listing: Listing): readonly ListedRow[] {
 /** Ranks a row by how urgently it needs attention, with 0 as the most urgent. Returns null if it needs none. */
 function urgency({ tone, change, row }: ListedRow): number | null {
   const isNew = change.verdict.kind === 'new';
-  if (row.exitCode === 1 && row.bug === null) return isNew ? 0 : 1;
-  if (tone === 'open') return isNew ? 2 : 3;
-  if (change.verdict.kind === 'recovered') return 4;
-  if (change.drifts.length > 0) return change.drifts.some(({ isWorse }) => isWorse) ? 5 : 6;
-  return row.exitCode === 1 ? 7 : null;
+  if (row.exitCode === 1 && row.bug === null) return hasNewFailure(row) ? Number(!isNew) : 2;
+  if (tone === 'open') return isNew ? 3 : 4;
+  if (change.surges.length > 0) return 5;
+  // A passing entry has a sentence if it is still open.
+  if (change.verdict.kind === 'recovered' || (row.entry !== undefined && hasPassed(row) && row.sentence !== null))
+    return 6;
+  if (change.drifts.length > 0) return change.drifts.some(({ isWorse }) => isWorse) ? 7 : 8;
+  if (hasPassed(row)) return null;
+  return hasNewFailure(row) ? 9 : 10;
 }
 
 export const needingAttention = (latest: readonly ListedRow[]): readonly ListedRow[] =>
@@ -61,7 +67,7 @@ export function statusSection(listing: Listing): Markup {
     latest.some((other) => other !== one && other.row.title === one.row.title);
   return html`<section class="verdict" aria-labelledby="headline">
     <span class="pill ${tone}">${mark(tone)}${statusLabels[tone] ?? ''}</span>
-    <h1 id="headline">${headline}</h1>
+    <h1 id="headline">${[headline, ...toleratedLines(latest.map(({ row }) => row))].join(' ')}</h1>
     <p class="lede">${summary(listing, latest)}</p>
     ${listing.commands.length > 0 && filterBar(listing)}
     ${
@@ -81,12 +87,12 @@ export const featuredFailures = (latest: readonly ListedRow[]): ReadonlySet<List
   new Set(
     needingAttention(latest)
       .slice(0, maxNotable)
-      .filter(({ row }) => row.exitCode !== 0),
+      .filter(({ row }) => !hasPassed(row)),
   );
 
 function summary({ commands: [newest] }: Listing, latest: readonly ListedRow[]): string {
   const planted = latest.filter(({ row }) => row.bug !== null);
-  const found = planted.filter(({ row }) => row.exitCode === 1);
+  const found = planted.filter(({ row }) => row.exitCode === 1 || isExpectedFailure(row));
   const bugs = planted.length === 0 ? '' : ` ${found.length} of ${pluralize(planted.length, 'planted bug')} found.`;
   const last = newest === undefined ? '' : ` Last run: ${formatDate(newest.record.startedAt)}.`;
   return `${pluralize(latest.length, 'test')} in the last ${freshDays} days.${bugs}${last}`;
@@ -96,6 +102,7 @@ const statusLabels: { readonly [tone in Tone]?: string } = {
   bad: 'Failing',
   found: 'Planted bug found',
   open: 'Undecided',
+  note: 'Known failures',
   ok: 'Passing',
   quiet: 'Empty',
 };
@@ -121,7 +128,11 @@ function buildHeadline(
     return { tone: 'bad', headline: `${failing.length} tests fail, ${isNew}.` };
   }
   const found = latest.filter(({ tone }) => tone === 'found').length;
-  const failures = found === 0 ? 'Nothing fails' : `${pluralize(found, 'test fails', 'tests fail')} with a planted bug`;
+  const known = latest.filter(({ row }) => isExpectedFailure(row)).length;
+  const failures =
+    found === 0
+      ? `Nothing ${known === 0 ? '' : 'new '}fails`
+      : `${pluralize(found, 'test fails', 'tests fail')} with a planted bug`;
   const lead = `${failures}, ${found === 0 ? 'but' : 'and'}`;
   if (open.length > 0) {
     const isMissed = open.every(({ row }) => row.kind === 'valid');
@@ -139,6 +150,11 @@ function buildHeadline(
     return { tone: 'open', headline };
   }
   if (latest.length === 0) return { tone: 'quiet', headline: 'No runs have finished yet.' };
+  if (known > 0)
+    return {
+      tone: found > 0 ? 'found' : 'note',
+      headline: `${lead} ${pluralize(known, 'test still fails', 'tests still fail')}.`,
+    };
   if (found > 0) {
     const bugs = found === 1 ? 'The planted bug was found' : 'The planted bugs were found';
     return { tone: 'found', headline: found === latest.length ? `${bugs}.` : `${bugs}, and everything else passes.` };
@@ -156,7 +172,7 @@ function buildHeadline(
 function lastFailure({ change }: ListedRow, { commands }: Listing): ListedRow | undefined {
   if (change.verdict.kind !== 'recovered') return undefined;
   const rows = commands.flatMap((command) => command.rows);
-  return rows.find(({ row, change: { line } }) => line === change.line && row.exitCode !== 0);
+  return rows.find(({ row, change: { line } }) => line === change.line && !hasPassed(row));
 }
 
 /**
@@ -173,7 +189,7 @@ function notableItem(one: ListedRow, before: ListedRow | undefined, hasSameTitle
         <b>${page === null ? row.title : html`<a href="${page}">${row.title}</a>`}</b>
         <span class="word">${row.brief}</span> ${changeBadge(one.change)}
       </p>
-      ${row.sentence !== null && html`<p>${formatSentence(row)}</p>`}
+      ${row.sentence !== null && html`<p>${formatSentence(row)}</p>`} ${rowNotes(one)}
       ${during !== null && html`<p class="sub">Context: ${during}</p>`}
       ${
         row.exitCode !== 0 &&
@@ -189,9 +205,11 @@ function notableItem(one: ListedRow, before: ListedRow | undefined, hasSameTitle
       }
       ${drifts(one)} ${row.exitCode === 0 && hasSameTitle && html`<p class="sub"><code>${row.plan}</code></p>`}
       ${row.exitCode !== 0 && html`<p class="repeat"><code>${one.command}</code><button class="button noprint" type="button" data-copy>Copy</button></p>`}
+      ${keepCommand(one)}
     </div>
   </li>`;
 }
 
 const drifts = ({ change }: ListedRow): Content =>
-  change.drifts.length > 0 && html`<p>${describeChanges({ ...change, verdict: { kind: 'same' } }).join('; ')}</p>`;
+  change.drifts.length + change.surges.length > 0 &&
+  html`<p>${describeChanges({ ...change, verdict: { kind: 'same' } }).join('; ')}</p>`;

@@ -59,6 +59,11 @@ const statusStyle: string = css`
   .site .lede {
     font-size: 14px;
   }
+  .note {
+    --c: var(--open);
+    --soft: var(--open-soft);
+    --edge: var(--open-line);
+  }
   .change {
     display: inline-block;
     padding: 0 7px;

@@ -6,6 +6,7 @@ import { type Content, type Markup, html } from '../html/markup.ts';
 import { figureFormatters } from '../rows/describe-changes.ts';
 import { formatDate } from '../wording.ts';
 import type { ListedRow, Listing } from './listing.ts';
+import { hasPassed } from '../rows/known.ts';
 
 /** The number of runs shown per plan. Older runs appear only in the results section. */
 const maxRuns = 30;
@@ -59,7 +60,7 @@ const table = (lines: readonly (readonly ListedRow[])[]): Markup =>
 function trend(line: readonly ListedRow[]): Content {
   const last = line.at(-1);
   if (last === undefined) return null;
-  const passed = line.filter(({ row }) => row.exitCode === 0).length;
+  const passed = line.filter(({ row }) => hasPassed(row)).length;
   return html`<tr>
     <th scope="row">${last.row.title}<small>${last.row.environment}</small></th>
     <td data-label="Verdicts">${verdicts(line)}<span class="nowrap">${passed} of ${line.length} passed</span></td>
@@ -103,7 +104,7 @@ function verdicts(line: readonly ListedRow[]): Markup {
     aria-hidden="true"
   >
     ${line.map(({ row, tone, verdict }, index) => {
-      const height = row.exitCode === 0 ? 10 : barHeight;
+      const height = hasPassed(row) ? 10 : barHeight;
       return html`<rect
         class="${tone}"
         x="${index * (barWidth + 1) + 0.5}"

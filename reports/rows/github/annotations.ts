@@ -5,6 +5,7 @@ import { testedLines } from '../../wording.ts';
 import { formatHeading, formatSentence, formatNextStep } from '../brief.ts';
 import { gapHeading, gapText, listGaps, groupGaps } from '../gaps.ts';
 import { workflowCommand } from './commands.ts';
+import { hasPassed, keepLines, knownLines } from '../known.ts';
 
 /** GitHub shows at most this many annotations of each type per step. */
 const maxAnnotations = 10;
@@ -15,16 +16,22 @@ interface Annotation {
 }
 
 /**
- * Returns the workflow commands that create annotations for missing results and for runs that did not pass. The runs
- * stay in their original order.
+ * Returns the workflow commands that create annotations for missing results, runs that did not pass, and entries that
+ * no longer fail. The runs stay in their original order.
  */
 export function buildAnnotations(record: Pick<CommandRecord, 'rows' | 'gaps' | 'matrix'>): readonly string[] {
   const withExitCode = (code: RunSummary['exitCode']): readonly Annotation[] =>
     record.rows
-      .filter(({ exitCode }) => exitCode === code)
+      .filter((row) => row.exitCode === code && (!hasPassed(row) || (row.entry !== undefined && row.sentence !== null)))
       .map((row) => ({
         heading: formatHeading(row),
-        text: [formatSentence(row), ...testedLines([row]), formatNextStep(row)].join('\n'),
+        text: [
+          formatSentence(row),
+          ...knownLines(row),
+          ...testedLines([row]),
+          formatNextStep(row),
+          ...keepLines(row),
+        ].join('\n'),
       }));
   const gaps = groupGaps(listGaps(record)).map((group) => ({
     heading: gapHeading(group),
@@ -34,10 +41,15 @@ export function buildAnnotations(record: Pick<CommandRecord, 'rows' | 'gaps' | '
     ...formatAnnotations('error', 'failure', withExitCode(1)),
     // Missing results come first, so that GitHub's limit on annotations does not cut them off.
     ...formatAnnotations('warning', 'run without a verdict', [...gaps, ...withExitCode(2)]),
+    ...formatAnnotations('notice', 'result of known failures', withExitCode(0)),
   ];
 }
 
-function formatAnnotations(type: 'error' | 'warning', noun: string, all: readonly Annotation[]): readonly string[] {
+function formatAnnotations(
+  type: 'error' | 'warning' | 'notice',
+  noun: string,
+  all: readonly Annotation[],
+): readonly string[] {
   const shown = all.length > maxAnnotations ? all.slice(0, maxAnnotations - 1) : all;
   const rest = all.slice(shown.length);
   const lines = shown.map(({ heading, text }) => workflowCommand(type, text, heading));

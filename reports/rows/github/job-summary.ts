@@ -7,10 +7,11 @@ import type { CommandRecord, RunSummary } from '../../../src/report/run-summary.
 import { describeAnomalyChange, formatRunSize, shrunkTo } from '../../shrinkage.ts';
 import { formatRowLabel } from '../summary.ts';
 import { clip, testedLines } from '../../wording.ts';
-import { briefLine, formatHeading, statusMark, formatSentence } from '../brief.ts';
-import { describeChanges, describeVerdictChange } from '../describe-changes.ts';
+import { briefLine, entryLine, formatHeading, statusMark, formatSentence } from '../brief.ts';
+import { describeChanges, describeSurge, describeVerdictChange } from '../describe-changes.ts';
 import { type GapGroup, gapHeading, gapLabel, listGaps, groupGaps } from '../gaps.ts';
 import { codeBlock, escapeMarkdown } from '../markdown.ts';
+import { hasPassed, isExpectedFailure, knownLines, toleratedLines } from '../known.ts';
 
 export type Changes = ReadonlyMap<RunSummary, Change>;
 
@@ -27,24 +28,35 @@ export interface SummaryOptions {
  */
 export function jobSummary(record: CommandRecord, changes: Changes, options: SummaryOptions): string {
   const ended = (code: number): readonly Problem[] =>
-    record.rows.filter(({ exitCode }) => exitCode === code).map((row) => rowProblem(row, record, changes, options));
-  const problems = [...ended(1), ...groupGaps(listGaps(record)).map(gapProblem), ...ended(2)];
-  const head = [`### ${headline(record)}`, ...testedLines(record.rows).map(escapeMarkdown)]
+    record.rows
+      .filter((row) => row.exitCode === code && (code !== 0 || (isExpectedFailure(row) && row.entry === undefined)))
+      .map((row) => rowProblem(row, record, changes, options));
+  const problems = [...ended(1), ...groupGaps(listGaps(record)).map(gapProblem), ...ended(2), ...ended(0)];
+  const head = [
+    [`### ${headline(record)}`, ...toleratedLines(record.rows)].join('. '),
+    ...testedLines(record.rows).map(escapeMarkdown),
+  ]
     .map((line) => `${line}\n`)
     .join('\n');
   const long = problems.map(({ details }) => details);
-  const table = record.rows.length > 1 ? formatTable(record) : '';
+  const isReplay = record.command === 'replay';
+  const table = isReplay ? formatEntries(record) : record.rows.length > 1 ? formatTable(record) : '';
   const whole = [
     head,
     table,
     ...changedLines(record.rows, changes),
     ...long,
     ...noteLines(record),
-    ...skippedLines(record),
+    ...(isReplay ? [] : skippedLines(record)),
   ].join('\n');
   if (byteLength(whole) <= options.maxBytes) return whole;
   return shortSummary(head, problems, options.maxBytes);
 }
+
+const formatEntries = ({ rows, skipped }: CommandRecord): string =>
+  [...rows.map(entryLine), ...skipped.map(({ title, reason }) => `– ${title}: ${reason}`)]
+    .map((line) => `- ${escapeMarkdown(line)}\n`)
+    .join('');
 
 const noteLines = ({ rows }: CommandRecord): readonly string[] =>
   rows.flatMap(({ title, notes = [] }) => notes.map((note) => `- ${escapeMarkdown(`${title}: ${note}`)}\n`));
@@ -92,6 +104,7 @@ function headline(record: CommandRecord): string {
   if (only !== undefined && rows.length === 1 && gaps.length === 0)
     return `${statusMark(only)} ${escapeMarkdown(formatHeading(only))}`;
   const having = (code: number): number => rows.filter(({ exitCode }) => exitCode === code).length;
+  const stillFailing = rows.filter(({ entry }) => entry?.stillFails === true).length;
   const counts = [
     { mark: '✗', number: having(1), word: 'failed' },
     { mark: '?', number: having(2), word: 'without a verdict' },
@@ -100,8 +113,10 @@ function headline(record: CommandRecord): string {
       number: gaps.filter(({ brief }) => brief === word).length,
       word: gapLabel(word),
     })),
-    { mark: '✓', number: having(0), word: 'passed' },
-    { mark: '–', number: skipped.length, word: 'skipped' },
+    { mark: '~', number: rows.filter(isExpectedFailure).length - stillFailing, word: 'tolerated' },
+    { mark: '~', number: stillFailing, word: 'still failing' },
+    { mark: '✓', number: rows.filter(hasPassed).length, word: 'passed' },
+    { mark: '–', number: skipped.length, word: command === 'replay' ? 'not replayable' : 'skipped' },
   ].filter(({ number }) => number > 0);
   const text = counts.map(({ number, word }) => `${formatCount(number)} ${word}`).join(', ');
   const mark = gaps.length > 0 && having(1) === 0 ? '?' : (counts[0]?.mark ?? '?');
@@ -114,11 +129,13 @@ function formatDetails(row: RunSummary, change: VerdictChange | undefined, { art
   const name = artifact === null ? '' : artifactLink(artifact);
   return [
     `${changePrefix(change)}${escapeMarkdown(formatSentence(row))}\n`,
+    ...(row.entry === undefined ? knownLines(row) : []).map((line) => `${escapeMarkdown(line)}\n`),
     ...(during === null ? [] : [`During: ${escapeMarkdown(clip(during, 400))}\n`]),
     ...(shrunk === undefined
       ? []
       : [`${shrunkTo(shrunk)} ${formatRunSize(shrunk.after)}.${describeAnomalyChange(shrunk)}\n`]),
     `${codeBlock(repeat)}\n`,
+    ...(row.keep === undefined ? [] : [`To record this failure:\n\n${codeBlock(row.keep)}\n`]),
     ...(folder === null ? [] : [`Report: ${escapeMarkdown(`${folder}/index.html`)}${name}\n`]),
   ].join('\n');
 }
@@ -129,11 +146,12 @@ function changePrefix(change: VerdictChange | undefined): string {
   return text === '' ? '' : `**${capitalize(text)}:** `;
 }
 
-/** Lists the notable changes in runs that passed. */
+/** Lists the notable changes in runs with the exit code 0, and the surges in all runs. */
 const changedLines = (rows: readonly RunSummary[], changes: Changes): readonly string[] =>
   rows.flatMap((row) => {
     const change = changes.get(row);
-    const texts = row.exitCode !== 0 || change === undefined ? [] : describeChanges(change);
+    if (change === undefined) return [];
+    const texts = row.exitCode === 0 ? describeChanges(change) : change.surges.map(describeSurge);
     return texts.length === 0 ? [] : [`- ${escapeMarkdown(row.title)}: ${texts.map(escapeMarkdown).join('; ')}\n`];
   });
 
@@ -182,6 +200,9 @@ function formatTable({ rows }: Pick<CommandRecord, 'rows'>): string {
 
 /** Returns the mark of the worst result among the rows. */
 function formatCell(rows: readonly RunSummary[]): string {
-  const worst = [1, 2, 0].flatMap((code) => rows.find(({ exitCode }) => exitCode === code) ?? [])[0];
+  const worst =
+    [1, 2].flatMap((code) => rows.find(({ exitCode }) => exitCode === code) ?? [])[0] ??
+    rows.find(isExpectedFailure) ??
+    rows[0];
   return worst === undefined ? '' : statusMark(worst);
 }

@@ -7,6 +7,7 @@ import { briefLine, briefText } from '../brief.ts';
 import { buildAnnotations } from './annotations.ts';
 import { workflowCommand } from './commands.ts';
 import { type Changes, type SummaryOptions, jobSummary } from './job-summary.ts';
+import { hasPassed, newFailuresFirst } from '../known.ts';
 
 export const githubReporter: RowReporterKind = {
   kind: 'log',
@@ -14,14 +15,14 @@ export const githubReporter: RowReporterKind = {
   make: (target) => ({
     name: 'github',
     row(row, details) {
-      const title = row.exitCode === 0 ? briefText(row, target.store) : briefLine(row);
+      const title = hasPassed(row) ? briefText(row, target.store) : briefLine(row);
       if (details === '') target.print(title);
       else printGroup(title, details, target);
     },
     async end(record, changes) {
       // New failures come first, because GitHub limits the number of annotations.
       const rank = (row: RunSummary): number => Number(changes.get(row)?.verdict.kind !== 'new');
-      const rows = record.rows.toSorted((one, other) => rank(one) - rank(other));
+      const rows = newFailuresFirst(record.rows.toSorted((one, other) => rank(one) - rank(other)));
       for (const line of buildAnnotations({ ...record, rows })) target.command(line);
       addSummary({ ...record, rows }, changes, target.variables);
     },

@@ -9,6 +9,14 @@ import { briefLine, statusMark, formatSentence } from '../../../reports/rows/bri
 import { listGaps, groupGaps, listNotRun } from '../../../reports/rows/gaps.ts';
 import { testedLines } from '../../../reports/wording.ts';
 import type { CommandRecord, Gap, RunSummary } from '../../report/run-summary.ts';
+import {
+  hasPassed,
+  isExpectedFailure,
+  keepLines,
+  knownLines,
+  newFailuresFirst,
+  toleratedLines,
+} from '../../../reports/rows/known.ts';
 
 const widths = { title: 42, held: 19, served: 13, recovery: 9, operations: 11 } as const;
 const width = 100;
@@ -24,14 +32,14 @@ export function formatMatrix(
   record: Pick<CommandRecord, 'rows' | 'skipped' | 'gaps' | 'matrix'>,
   replayCommand: ReplayCommand,
 ): string {
-  const { rows, skipped } = record;
+  const [rows, skipped] = [newFailuresFirst(record.rows), record.skipped];
   const left = listNotRun(record);
-  const failures = rows.filter(({ exitCode }) => exitCode !== 0);
+  const failures = [...rows.filter(({ exitCode }) => exitCode !== 0), ...rows.filter(isExpectedFailure)];
   return [
     ...(rows.length === 0 ? [] : ['', header, ...rows.flatMap(formatRow)]),
     ...testedLines(rows).flatMap((line) => ['', ...wrapText(line, 0)]),
     ...failures.flatMap((row) => ['', ...formatFailure(row, replayCommand)]),
-    ...formatNotes(rows),
+    ...formatNotes(rows.filter(hasPassed)),
     ...formatReasons('Skipped', skipped),
     ...formatNotRun(left),
     ...listGaps(record).flatMap(({ brief, sentence }) =>
@@ -40,6 +48,7 @@ export function formatMatrix(
     ...(rows.length + left.length === 0 ? ['', 'Every cell was skipped, so nothing was tested.'] : []),
     '',
     formatTotals(rows, skipped.length, left.length),
+    ...toleratedLines(rows),
   ].join('\n');
 }
 
@@ -81,9 +90,11 @@ function formatHeld(holds: readonly string[]): string {
 const formatFailure = (row: RunSummary, replayCommand: ReplayCommand): readonly string[] => [
   briefLine(row),
   ...(row.sentence === null ? [] : wrapText(formatSentence(row), 2)),
+  ...[...knownLines(row), ...(row.notes ?? [])].flatMap((line) => wrapText(line, 2)),
   ...(row.shrunk === undefined
     ? [`  ${printable(row.repeat)}`]
     : [`  shrunk:   ${printable(replayCommand(row.shrunk.folder))}`, `  original: ${printable(row.repeat)}`]),
+  ...keepLines(row).map((line) => `  ${line}`),
 ];
 
 function formatNotes(rows: readonly RunSummary[]): readonly string[] {
@@ -113,9 +124,11 @@ function formatNotRun(left: readonly Gap[]): readonly string[] {
 
 function formatTotals(rows: readonly RunSummary[], skipped: number, left: number): string {
   const ended = (code: number): number => rows.filter(({ exitCode }) => exitCode === code).length;
+  const tolerated = rows.filter(isExpectedFailure).length;
   const parts = [
-    `${ended(0)} passed`,
+    `${ended(0) - tolerated} passed`,
     `${ended(1)} failed`,
+    ...(tolerated === 0 ? [] : [`${tolerated} tolerated`]),
     `${ended(2)} undecided`,
     ...(skipped === 0 ? [] : [`${skipped} skipped`]),
     ...(left === 0 ? [] : [`${left} not run`]),

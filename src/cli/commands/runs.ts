@@ -1,6 +1,17 @@
 /** `harness runs`: lists saved results by command, newest first. */
+import { printable } from 'knossos-ts';
 import { existsSync } from 'node:fs';
-import { briefLine, describeChanges, formatDate, formatSeeds, formatSentence } from '../../../reports/index.ts';
+import {
+  briefLine,
+  describeChanges,
+  formatDate,
+  formatSeeds,
+  formatSentence,
+  isExpectedFailure,
+  keepLines,
+  knownLines,
+  newFailuresFirst,
+} from '../../../reports/index.ts';
 import { defaultResultsFolder } from '../../campaigns/options.ts';
 import { UsageError } from '../../core/errors.ts';
 import { pluralize } from '../../core/format.ts';
@@ -12,19 +23,25 @@ import { type Change, findChanges } from '../../report/changes.ts';
 import type { RunSummary } from '../../report/run-summary.ts';
 import { readCount, readString } from '../flag-values.ts';
 
-const verdicts: { readonly [verdict: string]: RunSummary['exitCode'] } = { passed: 0, failed: 1, undecided: 2 };
+/** The first three verdicts are indexed by exit code. */
+const verdicts = ['passed', 'failed', 'undecided', 'tolerated'];
+const nameVerdict = (row: RunSummary) => (isExpectedFailure(row) ? 'tolerated' : verdicts[row.exitCode]);
 
 export async function runsCommand(flags: FlagValues, { print, note }: Terminal): Promise<number> {
   const store = readString(flags, 'store') ?? defaultResultsFolder;
   const json = flags['json'] === true;
   const [system, verdict] = [readString(flags, 'system'), readString(flags, 'verdict')];
-  if (verdict !== undefined && !(verdict in verdicts)) throw unknownName('verdict', verdict, Object.keys(verdicts));
+  if (verdict !== undefined && !verdicts.includes(verdict)) throw unknownName('verdict', verdict, verdicts);
   const limit = flags['limit'] === undefined && json ? Infinity : readCount(flags, 'limit', 20);
   const records = loadRecords({ store, history: readString(flags, 'past-results') });
   const changes = findChanges(records);
   const isWanted = (row: RunSummary): boolean =>
-    (system === undefined || row.system === system) && (verdict === undefined || row.exitCode === verdicts[verdict]);
-  const rows = records.toReversed().flatMap((record) => record.rows.filter(isWanted).map((row) => ({ record, row })));
+    (system === undefined || row.system === system) && (verdict === undefined || nameVerdict(row) === verdict);
+  const rows = records.toReversed().flatMap((record) =>
+    newFailuresFirst(record.rows)
+      .filter(isWanted)
+      .map((row) => ({ record, row })),
+  );
   const shown = rows.slice(0, limit);
   if (json) {
     print(
@@ -42,6 +59,8 @@ export async function runsCommand(flags: FlagValues, { print, note }: Terminal):
     if (record !== shown[index - 1]?.record)
       print(`${index === 0 ? '' : '\n'}${formatDate(record.startedAt)}, harness ${record.command}`);
     print(formatRow(row, changes.get(row), store));
+    if (record.command === 'replay' && record !== shown[index + 1]?.record && (system ?? verdict) === undefined)
+      for (const { title, reason } of record.skipped) print(printable(`  – ${title}   ${reason}`));
   }
   if (rows.length > limit)
     note(`\n${pluralize(rows.length - limit, 'older result')} not shown. Raise --limit to see more.`);
@@ -56,7 +75,8 @@ function formatRow(row: RunSummary, change: Change | undefined, store: string): 
   return [
     `  ${[`${briefLine(row)}, ${formatSeeds(row.seeds)}`, ...changed].join('; ')}`,
     ...(row.sentence === null ? [] : [`    ${formatSentence(row)}`]),
+    ...[...knownLines(row), ...keepLines(row)].map((line) => `    ${line}`),
     // Link the report only if it exists. The run may have been deleted, or may be on another machine.
-    ...(report === null || row.exitCode === 0 || !existsSync(report) ? [] : [`    report: ${report}`]),
+    ...(report === null || nameVerdict(row) === 'passed' || !existsSync(report) ? [] : [`    report: ${report}`]),
   ].join('\n');
 }
