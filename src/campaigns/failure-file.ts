@@ -2,9 +2,10 @@
  * failure.json holds the facts about a saved failure that only its command knows: which options the user had given, and
  * which cases of a sweep had the same result. `harness keep` reads it.
  */
+import { copyFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { ignoreErrors } from '../core/errors.ts';
 import type { FailureSymptom } from '../report/failure-symptom.ts';
-import type { RunFolder } from '../run/results/run-folders.ts';
 import type { Tested } from './known-verdict.ts';
 
 export const failureFile = 'failure.json';
@@ -15,5 +16,11 @@ export interface SavedSymptoms {
 }
 
 /** An error is ignored, because a folder that cannot be written is reported when the run itself is saved. */
-export const writeFailureFile = (folder: RunFolder | null, saved: SavedSymptoms): void =>
-  void ignoreErrors(() => folder?.write(failureFile, `${JSON.stringify(saved, null, 2)}\n`));
+export function writeFailureFile(folder: string | undefined, saved: SavedSymptoms): void {
+  if (folder !== undefined)
+    ignoreErrors(() => writeFileSync(join(folder, failureFile), `${JSON.stringify(saved, null, 2)}\n`));
+}
+
+/** Copies the file to a shrunk run, which may outlast its original. */
+export const copyFailureFile = (from: string, to: string): void =>
+  void ignoreErrors(() => copyFileSync(join(from, failureFile), join(to, failureFile)));

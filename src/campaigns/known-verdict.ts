@@ -3,7 +3,7 @@ import { formatCount, pluralize } from '../core/format.ts';
 import type { FailureSymptom } from '../report/failure-symptom.ts';
 import { type KnownFailures, type LikeCount, nameEntries } from '../report/known-failures.ts';
 import type { RunOutcome, RunReport } from '../report/run-report.ts';
-import type { SeedResult } from './seed-result.ts';
+import { type SeedResult, hasTestedOthers } from './seed-result.ts';
 
 /** What a command tests. An entry of the folder of failures applies only to the same system, workload and options. */
 export interface Tested {
@@ -16,33 +16,30 @@ export interface Tested {
 export interface Comparison {
   readonly tested: Tested;
   /** Sets `like` if an open entry has all of these symptoms. Otherwise sets `unlike`, unless no entry applies. */
-  readonly compare: (symptoms: readonly FailureSymptom[]) => Pick<SeedResult, 'like' | 'unlike'>;
+  readonly compare: (symptoms: readonly FailureSymptom[], workload?: string) => Pick<SeedResult, 'like' | 'unlike'>;
 }
 
 /** Compares a failed seed or case with the open entries. */
-export function withLikeness<Result extends Pick<SeedResult, 'symptoms' | 'like'>>(
+export function withLikeness<Result extends Pick<SeedResult, 'symptoms' | 'workload' | 'like'>>(
   result: Result,
   comparison: Comparison | undefined,
 ): Result {
-  return result.symptoms === undefined ? result : { ...result, ...comparison?.compare(result.symptoms) };
+  return result.symptoms === undefined
+    ? result
+    : { ...result, ...comparison?.compare(result.symptoms, result.workload) };
 }
-
-/**
- * Whether a failed run could have shown another failure too. That needs the whole run with its final reads. A crash
- * or a stall often ends a run before them.
- */
-export const hasTestedOthers = ({ coverage }: Pick<SeedResult, 'coverage'>): boolean =>
-  coverage.some(({ name, met }) => met && (name === 'served after healing' || name === 'script performed'));
 
 interface Alike extends Omit<KnownFailures, 'hasOthers'> {
   /** The kind of the first of these failures. */
   readonly kind: RunOutcome['kind'];
   /** How many of these failures kept their run from testing anything else. */
   readonly untested: number;
+  /** How many of the other runs had no verdict. Default: none. */
+  readonly undecided?: number;
 }
 
 /** `outcome` is the verdict on everything except the failures that are like an entry. */
-export function withKnown(outcome: RunOutcome, { kind, untested, ...counts }: Alike): RunOutcome {
+export function withKnown(outcome: RunOutcome, { kind, untested, undecided = 0, ...counts }: Alike): RunOutcome {
   const { entries, total, unit } = counts;
   if (entries.length === 0) return outcome;
   const known = { ...counts, hasOthers: outcome.exitCode === 1 };
@@ -61,9 +58,9 @@ export function withKnown(outcome: RunOutcome, { kind, untested, ...counts }: Al
       headline: `Found ${describe(refused)}, and no new kind of failure.`,
       known,
     };
-  if (2 * untested > total) {
+  if (untested > 0 && 2 * (untested + undecided) > total) {
     const which = total === 1 ? `The ${unit}` : `${formatCount(untested)} of ${pluralize(total, unit)}`;
-    const reason = `${which} had a tolerated failure and no complete final reads. Leave out the fault that causes it, or fix that bug.`;
+    const reason = `${which} had a tolerated failure, and then lacked final reads or a checker's verdict. Leave out the ${unit === 'case' ? 'site with --skip-site' : 'fault that causes it'}.`;
     const headline = `Inconclusive: ${describe(entries)} left too little tested.`;
     return { kind: 'inconclusive', exitCode: 2, headline, reasons: [reason, ...outcome.reasons], known };
   }
@@ -73,7 +70,7 @@ export function withKnown(outcome: RunOutcome, { kind, untested, ...counts }: Al
 
 /** Returns the verdict of a command that has made only this run. */
 export function judgeOnlyRun(
-  report: Pick<RunReport, 'outcome' | 'symptoms' | 'coverage'>,
+  report: Pick<RunReport, 'outcome' | 'symptoms' | 'coverage' | 'models'>,
   comparison: Comparison | undefined,
 ): RunOutcome {
   const { like, unlike } = (report.symptoms && comparison?.compare(report.symptoms)) ?? {};

@@ -252,6 +252,8 @@ export type ReplayOptions = PullOption &
     bug: 'none';
     /** The file in which to save a simulated run as a script. */
     record: Path;
+    /** For a folder of failures: the number of scripts that run at once. Default: one per CPU. */
+    jobs: number;
   }>;
 
 export type ShrinkOptions = PullOption &

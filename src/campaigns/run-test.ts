@@ -80,7 +80,7 @@ export async function runTest(
     noteLogs(setup.observer, error),
   );
   const [{ symptoms }, tested] = [finished.report, setup.comparison?.tested];
-  if (symptoms !== undefined && tested !== undefined) writeFailureFile(finished.folder, { tested, symptoms });
+  if (symptoms !== undefined && tested !== undefined) writeFailureFile(finished.folder?.path, { tested, symptoms });
   return finished;
 }
 

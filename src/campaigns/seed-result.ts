@@ -39,6 +39,10 @@ export interface SeedResult {
   /** Set if the seed failed like an entry in the folder of failures. */
   readonly like?: Likeness | undefined;
   readonly unlike?: RunOutcome['unlike'];
+  /** Set if the seed failed. A store's workload may be known only after its client has been loaded. */
+  readonly workload?: string;
+  /** Whether the seed failed, and could not have shown a second failure. */
+  readonly isUntested?: boolean | undefined;
   readonly excuses?: RunReport['excuses'];
   readonly checks?: RunReport['checks'];
   /** The seconds from the start of the main phase to the first warning that a committed entry was lost, if any. */
@@ -160,7 +164,11 @@ export function seedResult(
     inputs: inputs ?? {},
     findings: findings.map(({ kind }) => kind),
     ...(report.warnings === undefined ? {} : { warnings: report.warnings }),
-    ...(report.symptoms && { symptoms: report.symptoms }),
+    ...(report.symptoms && {
+      symptoms: report.symptoms,
+      workload: plan.workload,
+      isUntested: !hasTestedOthers(report),
+    }),
     ...(report.excuses && { excuses: report.excuses }),
     ...(report.checks && { checks: report.checks }),
     ...findLostCommit(report, history),
@@ -188,3 +196,11 @@ function findLostCommit({ warnings }: RunReport, history: FinishedRun['history']
   // The result is used as a time limit, which cannot be shorter than 0.1 s.
   return warning.at < start ? {} : { lostCommitAfter: Math.max(0.1, Math.ceil((warning.at - start) / 1e6) / 1000) };
 }
+
+/**
+ * Whether a failed run could have shown a second failure. That needs its final reads, and a verdict on every claim. A
+ * crash or a stall often ends a run before those.
+ */
+export const hasTestedOthers = ({ coverage, models }: Pick<RunReport, 'coverage' | 'models'>): boolean =>
+  coverage.some(({ name, met }) => met && (name === 'served after healing' || name === 'script performed')) &&
+  !models.some(({ judged, valid }) => judged && valid === 'unknown');

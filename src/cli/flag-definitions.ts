@@ -128,7 +128,7 @@ export const logsFlags: Flags = {
 
 export const runsFlags: Flags = {
   system: withValue('NAME', 'show only the results of this system'),
-  verdict: withValue('NAME', 'show only the results with this verdict: passed, failed or undecided'),
+  verdict: withValue('NAME', 'show only the results with this verdict: passed, failed, tolerated or undecided'),
   limit: withValue('N', 'number of results to show (default 20; with --json, all)'),
   'past-results': earlierResults,
   store,

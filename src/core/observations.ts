@@ -102,7 +102,13 @@ type NodeObservation =
       readonly isClean?: true;
     }
   /** A node crashed after a disk error, and was restarted. `how` is a phrase such as `crashed (SIGSEGV)`. */
-  | { readonly kind: 'crash-after-disk-error'; readonly node: NodeId; readonly at: number; readonly how: string }
+  | {
+      readonly kind: 'crash-after-disk-error';
+      readonly node: NodeId;
+      readonly at: number;
+      readonly how: string;
+      readonly lines?: readonly string[];
+    }
   /** A node ended with the failed assertion or panic in `line` after one of its threads had stalled. That is a finding. */
   | { readonly kind: 'assertion-after-stall'; readonly node: NodeId; readonly line: string }
   /** A client sent a call of an idempotent function again, with the same id, to `node`. */

@@ -27,6 +27,7 @@ const fatalStarts = [
   /^# A fatal error has been detected|^Error occurred during initialization of/, // Java
   /^Fatal Python error: |^FATAL ERROR: /, // Python, Node.js
   /^Kernel pid terminated|^init terminating in do_boot|^Runtime terminating during boot/, // Erlang
+  / # (?:==> \S+:\d+ '.*' is not true|Guru Meditation: |\w+ \S+ crashed by signal: )/, // Redis, Valkey
 ];
 
 /** The first lines of uncaught errors in Java, Rust, and Node.js or Python. A process may survive them. */

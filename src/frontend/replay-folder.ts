@@ -39,16 +39,21 @@ export async function showFolderReplay(folder: string, options: ReplayArguments,
     emit: await showEvents(terminal, { progressEvery: rows.progressEvery }),
     writeReports: (run, role) => showSeed({ terminal }, null, run, role),
   };
-  const replays = await interruptible(terminal, (signal) => replayFolder(opened, scriptless, observer, signal));
+  const replays = await interruptible(terminal, (signal) =>
+    replayFolder(opened, scriptless, options, observer, signal),
+  );
   for (const { row, run } of replays) {
     const report = run?.folder == null ? [] : [field('report', `${run.folder.path}/index.html`)];
     rows.print([`${statusMark(row)} ${describeRow(row)}`, ...report].join('\n'));
     rows.add(row);
   }
-  const skipped = scriptless.map(({ name }) => ({ title: name, reason: 'not replayable, because it has no script' }));
+  const skipped = scriptless.map(({ name, note }) => ({
+    title: name,
+    reason: `not replayable, because it has no script.${note && ` Note: ${note}`}`,
+  }));
   const outcome = judge(replays, skipped.length);
   const print = json ? terminal.note : terminal.print;
-  for (const { title, reason } of skipped) print(`– ${printable(title)}: ${reason}.`);
+  for (const { title, reason } of skipped) print(printable(`– ${title}: ${reason}`));
   print(outcome.headline);
   const record = await rows.end(outcome.exitCode, (whole) => ({ ...whole, skipped }));
   if (json) terminal.print(JSON.stringify(record, null, 2));

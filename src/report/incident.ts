@@ -20,6 +20,8 @@ export interface Incident {
    * evidence proves no specific anomaly, and in older reports.
    */
   readonly anomaly?: string;
+  /** The other anomalies that this incident includes, such as those on other keys. Missing if there are none. */
+  readonly otherAnomalies?: readonly string[];
   /**
    * A sentence that names the faults and disturbances required to reproduce the failure: `The failure needs a kill of
    * n2.` Set only for the first incident of a shrunk run.

@@ -55,7 +55,7 @@ export interface RunSummary {
   readonly known?: KnownFailures | undefined;
   /** See `RunOutcome.unlike`. */
   readonly unlike?: string | undefined;
-  /** The command that adds the row's failure to the folder of failures. Set only if the user has named a folder. */
+  /** The command that adds the row's failure to the folder of failures. */
   readonly keep?: string | undefined;
   /** Set in the rows of `replay FOLDER`. `brief` then says how the entry's replay ended. */
   readonly entry?: { readonly note: string; readonly stillFails: boolean };

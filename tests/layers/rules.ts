@@ -153,6 +153,7 @@ export const layers: readonly Layer[] = [
       ...belowCampaigns,
       rows,
       'reports/wording.ts',
+      'reports/hide-credentials.ts',
       'reports/shrinkage.ts',
       'reports/site/running-test.ts',
       `${real}/process-table.ts`,

@@ -22,7 +22,7 @@ import { type CampaignResult, type Campaign, runCampaign } from '../seeds/campai
 import { selectExamples } from '../seeds/failure-groups.ts';
 import { type Seeds, isFutile, isOnlyExit, pastExits } from '../seeds/run-seeds.ts';
 import { SeedPool } from '../seeds/seed-pool.ts';
-import { type SeedResult, isNewFailure, isStopped } from '../seed-result.ts';
+import { type SeedResult, isFailing, isNewFailure, isStopped } from '../seed-result.ts';
 import type { SeedTotals } from '../seeds/seed-totals.ts';
 import { type ShrunkFailure, shrinkFailure } from '../shrink/shrink-failure.ts';
 import { requireFolder } from '../writable.ts';
@@ -227,7 +227,8 @@ function checkDeterminism(search: Search): DeterminismCheck {
   return {
     runsTwice: (result) =>
       isRequested(result.seed) ||
-      kind.runsTwice({ isFirst: result.seed === range.first, hasFailed: isNewFailure(result) }),
+      (result.like === undefined &&
+        kind.runsTwice({ isFirst: result.seed === range.first, hasFailed: isFailing(result) })),
     needsHash: isRequested,
     hashesFailures: options.hashesFailures === true,
     describeLimit: (seed) => describeUnrepeatable(planSeed(search)(seed), programName()),

@@ -2,9 +2,10 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
+import { secretReference } from '../../core/secrets.ts';
 import { type Entry, readEntries } from './entries.ts';
 import { planEntry, writeEntry } from './keep.ts';
-import { appliesTo, findLike } from './open-entries.ts';
+import { appliesTo, findLike, toTested } from './open-entries.ts';
 import { judgeEntry } from './replay-entry.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'harness-entries-'));
@@ -92,4 +93,9 @@ it.each([
     { kind: 'finding', symptoms: [{ kind: 'finding', finding: 'liveness' }] },
   ] as const;
   expect(replays.map((replay) => judgeEntry(own, replay))).toEqual(statuses);
+});
+
+it('what was tested has no secret and no folder of the machine', () => {
+  const set = `binary=/opt/ci/17/db, password=${secretReference('password')}, url=pg://app:hunter2@db/x, keys=3`;
+  expect(toTested(tested, set).options).toMatchInlineSnapshot();
 });

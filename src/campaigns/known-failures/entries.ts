@@ -73,8 +73,9 @@ const listFiles = (folder: string): readonly string[] =>
 
 /** Whether the path is a folder of failures, and neither the folder of a run nor a folder of results. */
 export const isFailuresFolder = (path: string): boolean =>
-  !['test.json', 'history.jsonl', 'results.json', 'latest', 'records'].some((name) => existsSync(join(path, name))) &&
-  listFiles(path).length > 0;
+  !['test.json', 'history.jsonl', 'results.json', 'package.json', 'latest', 'records', '../latest'].some((name) =>
+    existsSync(join(path, name)),
+  ) && listFiles(path).length > 0;
 
 /**
  * Returns the entries by name. A missing folder has none, because Git does not store empty folders.

@@ -1,6 +1,6 @@
 /** `keep`: adds a failed run to the folder of failures, either as a new entry or as further symptoms of an entry. */
 import { existsSync, readFileSync, realpathSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { dirname, isAbsolute, join } from 'node:path';
 import { summarizeRun } from '../../../reports/rows/summary.ts';
 import { UsageError, ignoreErrors } from '../../core/errors.ts';
 import { distinctSymptoms } from '../../report/failure-symptom.ts';
@@ -8,11 +8,11 @@ import { listSymptoms } from '../../run/explain/failure-symptoms.ts';
 import { scriptIn } from '../../run/plan/plan.ts';
 import { writeAtomically } from '../../run/results/atomic-write.ts';
 import { listEntries } from '../../run/results/run-folders.ts';
-import { formatScriptFile, peekPlan, readStoredPlan } from '../../run/results/stored-plan.ts';
+import { formatScriptFile, peekPlan, readScriptFile, readStoredPlan } from '../../run/results/stored-plan.ts';
 import { type SavedSymptoms, failureFile } from '../failure-file.ts';
 import { programName } from '../installation.ts';
 import { readReport } from '../saved-runs/saved-run.ts';
-import { type Entry, readEntries, savedSymptomsSchema } from './entries.ts';
+import { type Entry, readEntries, savedSymptomsSchema, scriptPathOf } from './entries.ts';
 import { appliesTo, toTested } from './open-entries.ts';
 import * as v from 'valibot';
 
@@ -27,7 +27,9 @@ export function readSymptoms(path: string): SavedSymptoms {
   const own = realpathSync(path);
   const from = peekPlan(own)?.shrunk?.from ?? undefined;
   const folder = from === undefined ? own : join(dirname(dirname(own)), from);
-  const saved: unknown = ignoreErrors(() => JSON.parse(readFileSync(join(folder, failureFile), 'utf8')));
+  const saved: unknown = ignoreErrors(() =>
+    JSON.parse(readFileSync(join(existsSync(folder) ? folder : own, failureFile), 'utf8')),
+  );
   const parsed = v.safeParse(savedSymptomsSchema, saved);
   if (parsed.success) return parsed.output;
   // If the original run was deleted, use the report of the shrunk run.
@@ -109,4 +111,13 @@ export function writeEntry({ name: _, path, ...content }: Entry): void {
     item.replaceAll(/\n */g, ' '),
   );
   writeAtomically(path, `${text}\n`);
+}
+
+/** Lists the options in the entry's script that should not be committed: absolute paths, and URLs with a password. */
+export function listUnportableOptions(entry: Entry): readonly string[] {
+  const path = scriptPathOf(entry);
+  const options = Object.entries(path === undefined ? {} : readScriptFile(path).plan.systemOptions);
+  const isUnportable = (value: string): boolean =>
+    (isAbsolute(value) && existsSync(value)) || /:\/\/[^/@\s]*:[^/@\s]+@/.test(value);
+  return options.flatMap(([name, value]) => (isUnportable(String(value)) ? name : []));
 }

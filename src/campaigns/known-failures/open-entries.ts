@@ -1,10 +1,12 @@
 /** Prepares the comparison of a command's failures with the open entries of the folder of failures. */
-import { homedir } from 'node:os';
 import { printable } from 'knossos-ts';
+import { hideCredentials } from '../../../reports/hide-credentials.ts';
 import { messageOf } from '../../core/errors.ts';
 import { withPeriod } from '../../core/format.ts';
+import { secretReference } from '../../core/secrets.ts';
 import { waitingFor } from '../../core/waits.ts';
 import { findLimitation } from '../../environments/supervisor/limitations.ts';
+import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
 import { type FailureSymptom, areAllAmong, describeSymptom, isSilentExit } from '../../report/failure-symptom.ts';
 import type { Likeness } from '../../report/known-failures.ts';
 import { identifyPlan } from '../../run/plan/command.ts';
@@ -16,12 +18,18 @@ import { type Setup, planTest } from '../run-test.ts';
 import { type Entry, readEntries, scriptPathOf } from './entries.ts';
 import { type EntryStatus, judgeEntry, replayInThread } from './replay-entry.ts';
 
-/** `set` lists the changed options. Paths in it are made relative, so that an entry applies in any checkout. */
-export const toTested = ({ system, workload }: Omit<Tested, 'options'>, set: string): Tested => ({
-  system,
-  workload,
-  options: set.replaceAll(`=${process.cwd()}/`, '=./').replaceAll(`=${homedir()}/`, '=~/'),
-});
+/**
+ * `set` lists the options that differ from their defaults. The result omits secrets and the folders of absolute paths,
+ * so that an entry can be committed, and applies on any machine.
+ */
+export function toTested({ system, workload }: Omit<Tested, 'options'>, set: string): Tested {
+  const options = set.split(', ').filter((one) => !one.endsWith(`=${secretReference(one.split('=', 1).join())}`));
+  return {
+    system,
+    workload,
+    options: options.map((one) => hideCredentials(one.replace(/=\/.*\/(?=.)/, '='))).join(', '),
+  };
+}
 
 const identify = ({ system, workload, options }: Tested): string =>
   JSON.stringify([
@@ -68,9 +76,16 @@ function compare(
     .toSorted((one, other) => one.missing.length - other.missing.length);
   if (nearest === undefined) return {};
   if (symptoms.some(isSilentExit)) return { unlike: 'A node exited without a message, which is like no entry.' };
-  const { name, missing } = nearest;
-  const lacks = `The entry ${name} lacks ${missing.length === 1 ? 'this symptom' : 'these symptoms'}: ${withPeriod(missing.map(describeSymptom).join('; '))}`;
-  return { unlike: printable(`${lacks} If it is the same bug, keep the run with --name ${name}.`) };
+  const known = entries.flatMap((entry) => entry.symptoms);
+  const unseen = symptoms.filter((one) => !areAllAmong([one], known));
+  if (unseen.length === 0)
+    return {
+      unlike:
+        'The run has the symptoms of several entries, and no single entry has all. Keep it as an entry of its own.',
+    };
+  const lacks = `No open entry has ${unseen.length === 1 ? 'this symptom' : 'these symptoms'}: ${withPeriod(unseen.map(describeSymptom).join('; '))}`;
+  const name = entries.length === 1 || nearest.missing.length < symptoms.length ? nearest.name : 'ENTRY';
+  return { unlike: printable(`${lacks} If it is a known bug, keep the run with --name ${name}.`) };
 }
 
 /** Only an entry whose script still fails in the same way may tolerate a failure. */
@@ -94,14 +109,29 @@ export class OpenEntries {
   /** Adds the comparison to a setup. First replays the script of each entry that applies and tolerates failures. */
   async addTo<Own extends Setup>(setup: Own, signal: AbortSignal): Promise<Own> {
     const test = planTest(setup, setup.request.seed);
-    const tested = toTested(test.plan, identifyPlan(test).set);
+    const { set } = identifyPlan(test);
+    // Without --workload, a store's client determines the workload, and it is loaded only when the first run starts.
+    const mayVary = setup.request.workload === undefined && capabilitiesOf(test.system).discoversOperations;
+    const testedWith = (workload = planTest(setup, setup.request.seed).plan.workload): Tested =>
+      toTested({ system: test.plan.system, workload }, set);
+    const mayApply = (entry: Entry): boolean =>
+      entry.tested.some(({ workload }) => appliesTo(entry, testedWith(mayVary ? workload : test.plan.workload)));
     const entries: CheckedEntry[] = [];
-    for (const entry of this.#entries.filter((one) => appliesTo(one, tested))) {
+    for (const entry of this.#entries.filter(mayApply)) {
       const key = JSON.stringify([entry.name, test.plan.system, test.plan.bug]);
       if (entry.tolerate && !this.#refusals.has(key)) this.#refusals.set(key, confirm(entry, test, setup, signal));
       entries.push({ ...entry, refusal: await this.#refusals.get(key) });
     }
-    const comparison: Comparison = { tested, compare: (symptoms) => compare(symptoms, entries) };
+    const comparison: Comparison = {
+      get tested() {
+        return testedWith();
+      },
+      compare: (symptoms, workload) =>
+        compare(
+          symptoms,
+          entries.filter((one) => appliesTo(one, testedWith(workload))),
+        ),
+    };
     return { ...setup, comparison };
   }
 }

@@ -18,6 +18,7 @@ import { programName } from '../installation.ts';
 import { type Entry, scriptPathOf } from '../known-failures/entries.ts';
 import { appliesTo, explainRefusal, findLike } from '../known-failures/open-entries.ts';
 import { type EntryStatus, judgeEntry, replayInThread } from '../known-failures/replay-entry.ts';
+import type { ReplayOptions } from '../options.ts';
 import { savingSettings } from '../run-test.ts';
 import { type SavedRun, resolveSimulated } from '../saved-runs/saved-run.ts';
 import { errorRow } from '../seeds/campaign-row.ts';
@@ -50,11 +51,12 @@ const order: readonly EntryStatus[] = [
 export async function replayFolder(
   opened: readonly OpenedEntry[],
   scriptless: readonly Entry[],
+  { jobs = Infinity }: Pick<ReplayOptions, 'jobs'>,
   observer: Observer,
   signal: AbortSignal,
 ): Promise<readonly ReplayedEntry[]> {
   using _ = waitingFor('the scripts to be replayed', 'run');
-  const limit = pLimit(availableParallelism());
+  const limit = pLimit(Math.min(jobs, availableParallelism()));
   setMaxListeners(0, signal);
   const replays = await Promise.all(opened.map((one) => limit(replayOne, one, signal)));
   const open = [
@@ -70,7 +72,7 @@ export async function replayFolder(
       entry,
       status,
       found,
-      status === 'fails differently' ? findLike(found.symptoms ?? [], others) : undefined,
+      status === 'fails differently' && entry.state === 'open' ? findLike(found.symptoms ?? [], others) : undefined,
     );
     const finished =
       row.exitCode === 0 || saved === null || signal.aborted ? null : await save(entry, saved, observer, signal);
@@ -113,7 +115,7 @@ async function save(
   using grace = new GracePeriod(signal, test.system);
   const finished = await run({ ...savingSettings(saved), environment: grace.cuttingOff, test, signal });
   const { symptoms } = finished.report;
-  if (symptoms !== undefined && tested !== undefined) writeFailureFile(finished.folder, { tested, symptoms });
+  if (symptoms !== undefined && tested !== undefined) writeFailureFile(finished.folder?.path, { tested, symptoms });
   await observer.writeReports(finished, 'seed');
   return finished;
 }

@@ -79,6 +79,7 @@ export function batchReport(totals: SeedTotals, requested: number, nemeses: read
       total: count,
       unit: 'seed',
       kind: alike[0]?.example.kind ?? 'finding',
+      undecided: count - conclusive,
       untested,
     }),
     failing: failures[0] ?? null,

@@ -10,7 +10,6 @@ import type { VerdictReason } from '../../report/reasons.ts';
 import type { RunOutcome } from '../../report/run-report.ts';
 import type { Figures } from '../../report/run-summary.ts';
 import { identifyOldReason } from '../../run/history/old-wording.ts';
-import { hasTestedOthers } from '../known-verdict.ts';
 import { type SeedResult, isConclusive, isFailing, isNewFailure } from '../seed-result.ts';
 
 export interface Counts {
@@ -153,7 +152,7 @@ export function toTotals(result: SeedResult): SeedTotals {
     ...(like !== undefined &&
       !isNewFailure(result) && {
         alike: [{ like, example: result, seeds: 1 }],
-        untested: Number(!hasTestedOthers(result)),
+        untested: Number(result.isUntested === true),
       }),
     failures: isNewFailure(result) ? [result] : [],
   };

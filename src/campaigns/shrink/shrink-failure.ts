@@ -1,9 +1,11 @@
 /** Shrinks the first failure of an exploration or of a matrix cell, after its verdict is known. */
+import { join } from 'node:path';
 import { summarizeShrunkRun } from '../../../reports/rows/summary.ts';
 import { messageOf } from '../../core/errors.ts';
 import type { ShrunkSummary } from '../../report/run-summary.ts';
 import type { FinishedRun } from '../../run/finish.ts';
 import { note } from '../events.ts';
+import { copyFailureFile } from '../failure-file.ts';
 import { type Setup, formatRunCommand } from '../run-test.ts';
 import { type SeedResult, isRepeatedBy } from '../seed-result.ts';
 import { findFailure } from '../trials/failure.ts';
@@ -54,6 +56,7 @@ export async function shrinkFailure(
     const { run } = shrunk;
     const summary = run.folder === null ? undefined : summarizeShrunkRun(run.report, run.folder.name);
     if (summary === undefined) return giveUp(run.saveError ?? 'The shrunk run could not be saved.');
+    copyFailureFile(folder.path, join(store, summary.folder));
     await observer.writeReports(run, 'shrunk');
     return { run, summary };
   } catch (error) {

@@ -2,7 +2,7 @@
  * Saves the first case of each finding of a sweep, and shrinks the first failure. A finding is one kind of bad outcome
  * at one place (see `identifyFinding`).
  */
-import { groupBy } from '../../core/group-by.ts';
+import { join } from 'node:path';
 import { distinctSymptoms } from '../../report/failure-symptom.ts';
 import type { FinishedRun } from '../../run/finish.ts';
 import type { PlanRequest } from '../../run/plan/expand.ts';
@@ -13,7 +13,15 @@ import { type SavedRun, saveRuns } from '../seeds/campaign.ts';
 import type { SeedPool } from '../seeds/seed-pool.ts';
 import { type SeedResult, seedResult } from '../seed-result.ts';
 import { type ShrunkFailure, shrinkFailure } from '../shrink/shrink-failure.ts';
-import { type CaseResult, caseOutcomes, compareByLikeness, identifyFinding, isFinding } from './results.ts';
+import {
+  type CaseResult,
+  type SweepResults,
+  caseOutcomes,
+  compareByLikeness,
+  identifyFinding,
+  isFinding,
+  listFindings,
+} from './results.ts';
 import { type SweepSetup, reportShrunkCase, saveCase, saveOnlyPlan } from './save-case.ts';
 
 export interface SavedCase extends SavedRun {
@@ -82,15 +90,6 @@ export class SavedFindings implements AsyncDisposable {
       .toSorted((one, other) => compareByLikeness(one.first, other.first));
   }
 
-  /** Saves the symptoms of all cases of each finding with its run, so that one entry can cover them all. */
-  saveSymptoms(cases: readonly CaseResult[]): void {
-    const tested = this.#setup.comparison?.tested;
-    for (const [key, own] of groupBy(cases, identifyFinding)) {
-      const [saved, symptoms] = [this.#saved.get(key), distinctSymptoms(own.flatMap((one) => one.symptoms ?? []))];
-      if (saved !== undefined && tested !== undefined) writeFailureFile(saved.folder, { tested, symptoms });
-    }
-  }
-
   async shrinkFirst(pool: SeedPool): Promise<ShrunkFailure | null> {
     const [saved] = this.list();
     if (saved?.first.outcome !== 'failed' || saved.first.like !== undefined || saved.run === null) return null;
@@ -101,5 +100,14 @@ export class SavedFindings implements AsyncDisposable {
     const shrunk = await shrinkFailure(this.#setup, { name, result, run, plan, pool, budget: 'explore' }, this.#signal);
     if (shrunk !== null) await reportShrunkCase(this.#setup, shrunk.run, this.#signal);
     return shrunk;
+  }
+}
+
+/** Saves the symptoms of all cases of a finding with each of its runs, so that one entry can cover the whole finding. */
+export function saveSymptoms({ cases, tested }: SweepResults, store: string): void {
+  for (const finding of listFindings(cases)) {
+    const symptoms = distinctSymptoms(finding.flatMap((one) => one.symptoms ?? []));
+    for (const { folder } of finding)
+      if (folder !== undefined && tested !== undefined) writeFailureFile(join(store, folder), { tested, symptoms });
   }
 }

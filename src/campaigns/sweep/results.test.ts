@@ -232,3 +232,8 @@ test('cases that are like an entry fail the sweep unless they are tolerated, and
     ]
   `);
 });
+
+test('a tolerated failure that keeps the later stages from running is inconclusive', () => {
+  const load = { ...result('failed'), siteId: 'load', like: { name: 'race', note: '', isTolerated: true } };
+  expect(judgeSweep({ cases: [result('passed'), load], planned: 2, isOutOfTime: false }).kind).toBe('inconclusive');
+});

@@ -6,11 +6,11 @@ import { groupBy } from '../../core/group-by.ts';
 import type { MessageSite } from '../../core/messages.ts';
 import { formatEstimate } from '../../core/time-format.ts';
 import type { FailureSymptom } from '../../report/failure-symptom.ts';
-import type { Likeness } from '../../report/known-failures.ts';
+import { type Likeness, hasNewFailure } from '../../report/known-failures.ts';
 import type { RunOutcome } from '../../report/run-report.ts';
 import type { Shard } from '../../report/run-summary.ts';
 import { formatShard } from '../../run/plan/shard.ts';
-import { hasTestedOthers, withKnown } from '../known-verdict.ts';
+import { type Tested, withKnown } from '../known-verdict.ts';
 import { minConclusiveFraction } from '../seeds/batch.ts';
 import { type SeedResult, isConclusive, isFailing } from '../seed-result.ts';
 import type { Scope } from './cases.ts';
@@ -98,6 +98,7 @@ export interface SweepResults {
   readonly selectsSites?: boolean | undefined;
   readonly shard?: Shard | undefined;
   readonly failOn?: readonly FailOn[] | undefined;
+  readonly tested?: Tested | undefined;
 }
 
 type Verdict = Pick<CommonResult, 'outcome' | 'kind' | 'fault' | 'text' | 'isUnconfirmed' | 'folder'>;
@@ -121,7 +122,7 @@ export function toCaseResult(one: PlannedCase, result: SeedResult): CaseResult {
   const own = { ...identifyCase(one), outcome, kind, fault, text };
   if (!isFinding(own)) return own;
   const symptoms = [...(outcome === 'failed' ? (result.symptoms ?? []) : []), toSymptom(own)];
-  return { ...own, symptoms, ...(!hasTestedOthers(result) && { isUntested: true }) };
+  return { ...own, symptoms, ...(outcome === 'failed' && result.isUntested === true && { isUntested: true }) };
 }
 
 /** The number of functions that name a call site. Callers further out change more often, and say less. */
@@ -132,16 +133,12 @@ function toSymptom(one: CaseResult): FailureSymptom {
   const { outcome, effect } = one;
   if (isMessageResult(one)) {
     const { from, to, request, reply } = one.message;
-    const site = `${from && `${from} > ${to}: `}${request}${reply === undefined ? '' : ` (${reply} reply)`}`;
+    const site = `${from && `${from} to ${to}: `}${reply === undefined ? '' : `${reply} reply to `}${request}`;
     return { kind: 'case', outcome, fault: effect, site };
   }
   const { call, file, functions } = one.site;
-  return {
-    kind: 'case',
-    outcome,
-    fault: effect,
-    site: [`${call} ${file || '.'}`, ...functions.slice(0, siteDepth)].join(' < '),
-  };
+  const callers = functions.slice(0, siteDepth).join(' < ');
+  return { kind: 'case', outcome, fault: effect, site: `${call} ${file || '.'}${callers && ` in ${callers}`}` };
 }
 
 export function identifyCase(one: PlannedCase): CaseIdentity {
@@ -214,8 +211,10 @@ const reactions = {
   down: { outcome: 'refused', verb: 'refused to start again' },
 } as const satisfies { readonly [Name in Exclude<FailOn, 'status'>]: { outcome: CaseOutcome; verb: string } };
 
-export const failsSweep = ({ outcome }: CaseResult, { failOn = [] }: Pick<SweepResults, 'failOn'>): boolean =>
-  outcome === 'failed' || failOn.some((name) => name !== 'status' && reactions[name].outcome === outcome);
+export const failsSweep = (
+  { outcome }: Pick<CaseResult, 'outcome'>,
+  { failOn = [] }: Pick<SweepResults, 'failOn'>,
+): boolean => outcome === 'failed' || failOn.some((name) => name !== 'status' && reactions[name].outcome === outcome);
 
 /** Returns a phrase such as `crashed at 7 sites and refused to start again at 1 site`, which may be empty. */
 function describeReactions(findings: readonly Finding[]): string {
@@ -259,6 +258,7 @@ export function judgeSweep(results: SweepResults, gap?: string): RunOutcome {
     total: results.cases.length,
     unit: 'case',
     kind: alike.some(({ kind }) => kind === 'violated') ? 'violated' : 'finding',
+    undecided: results.cases.filter((one) => one.outcome === 'undecided' || one.outcome === 'missed').length,
     untested: alike.filter(({ isUntested }) => isUntested).length,
   });
   return { ...outcome, headline: [outcome.headline, ...describeStages(results)].join(' ') };
@@ -305,6 +305,8 @@ function judgeCases(results: SweepResults, gap: string | undefined): RunOutcome 
     .find((one) => one.outcome === 'undecided' && (one.kind === 'unknown' || one.siteId === concurrentCalls.id));
   if (unknown !== undefined && decided >= minConclusiveFraction)
     reasons.push(`Site ${unknown.siteId}: ${unknown.text}`);
+  if (cases.some(({ siteId, outcome }) => siteId === concurrentCalls.id && outcome === 'failed'))
+    reasons.push('The later stages did not run, because their first run has failed without a fault.');
   const opaque = cases.filter(isMessageResult).find(({ message }) => message.isOpaque === true)?.message;
   if (opaque !== undefined)
     reasons.push(
@@ -388,10 +390,14 @@ export function mergeSweeps(
     }),
     selectsSites: sweeps[0]?.selectsSites,
     failOn: sweeps[0]?.failOn,
+    tested: sweeps[0]?.tested,
   };
   const mixed =
     'The shards listed different cases, so some were not run. Give all of them the same harness and the same build of the store.';
   const judged = judgeSweep(results, gap ?? (isMixed ? mixed : undefined));
   const [unstarted = judged] = shards.flatMap(({ neverWorked }) => neverWorked ?? []);
-  return { results, outcome: judged.exitCode === 1 ? judged : unstarted };
+  return {
+    results,
+    outcome: judged.exitCode === 1 && (hasNewFailure(judged) || !hasNewFailure(unstarted)) ? judged : unstarted,
+  };
 }

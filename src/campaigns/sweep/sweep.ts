@@ -20,7 +20,7 @@ import { SeedPool } from '../seeds/seed-pool.ts';
 import { seedResult } from '../seed-result.ts';
 import { type ShrunkFailure, shrinkFailure } from '../shrink/shrink-failure.ts';
 import { requireFolder } from '../writable.ts';
-import { type SavedCase, SavedFindings, resultToShrink } from './findings.ts';
+import { type SavedCase, SavedFindings, resultToShrink, saveSymptoms } from './findings.ts';
 import { type FirstRun, runFirst } from './first-run.ts';
 import type { SweepResults } from './results.ts';
 import { type BugFactsEvent, type SweepSetup, reportShrunkCase, saveCase, saveOnlyPlan } from './save-case.ts';
@@ -103,9 +103,10 @@ export async function sweep(
     selectsSites: (site ?? skipSite) !== undefined,
     shard,
     failOn,
+    tested: setup.comparison?.tested,
   };
   await findings.finish();
-  findings.saveSymptoms(results.cases);
+  saveSymptoms(results, setup.store);
   const seconds = secondsSince(start);
   const shrunk = options.shrink === false ? null : await findings.shrinkFirst(pool);
   return { ...common, results, saved: findings.list(), shrunk, seconds };

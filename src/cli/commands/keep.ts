@@ -2,7 +2,13 @@
 import { existsSync, realpathSync } from 'node:fs';
 import { printable } from 'knossos-ts';
 import type { Observer } from '../../campaigns/events.ts';
-import { planEntry, readSymptoms, withScript, writeEntry } from '../../campaigns/known-failures/keep.ts';
+import {
+  listUnportableOptions,
+  planEntry,
+  readSymptoms,
+  withScript,
+  writeEntry,
+} from '../../campaigns/known-failures/keep.ts';
 import { defaultResultsFolder } from '../../campaigns/options.ts';
 import { locateRun, readPlan, readReport } from '../../campaigns/saved-runs/saved-run.ts';
 import { requireFolder } from '../../campaigns/writable.ts';
@@ -37,6 +43,10 @@ export async function keepCommand(flags: FlagValues, terminal: Terminal): Promis
       : planned;
   writeEntry(entry);
   const advice = [
+    ...listUnportableOptions(entry).map(
+      (name) =>
+        `Warning: the script's option ${name} has a path of this machine or a password. Edit it before you commit it.`,
+    ),
     ...(found.symptoms.some(isSilentExit)
       ? ['A node exited without a message, so no later failure will be like this one.']
       : []),
@@ -50,8 +60,13 @@ export async function keepCommand(flags: FlagValues, terminal: Terminal): Promis
   terminal.print(
     [
       `${isNew ? 'Added' : 'Updated'} the open entry ${entry.name} in ${entry.path}.`,
+      field('tested', printable(Object.values(found.tested).filter(Boolean).join(', '))),
       field('symptoms', found.symptoms.map((one) => printable(describeSymptom(one))).join('\n')),
-      field('script', scriptPathOf(entry) ?? 'none, so the entry is not replayable'),
+      field(
+        'script',
+        scriptPathOf(entry) ??
+          'none, so the entry is not replayable. Only a simulated run that has failed and was shrunk has one.',
+      ),
       ...advice,
     ].join('\n'),
   );

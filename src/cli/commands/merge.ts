@@ -13,7 +13,8 @@ import {
 import { defaultResultsFolder } from '../../campaigns/options.ts';
 import { formatRunCommand } from '../../campaigns/run-test.ts';
 import { campaignRow } from '../../campaigns/seeds/campaign-row.ts';
-import type { CaseResult } from '../../campaigns/sweep/results.ts';
+import { saveSymptoms } from '../../campaigns/sweep/findings.ts';
+import { type CaseResult, failsSweep } from '../../campaigns/sweep/results.ts';
 import { requireFolder } from '../../campaigns/writable.ts';
 import { UsageError } from '../../core/errors.ts';
 import { pluralize } from '../../core/format.ts';
@@ -23,6 +24,7 @@ import {
   field,
   formatDetails,
   formatJson,
+  formatKeep,
   formatVerdict,
   locateShrunkRun,
 } from '../../frontend/campaign-text.ts';
@@ -158,13 +160,17 @@ interface Output {
 function showSweep({ results, outcome, asked, row }: JudgedSweep, { rows, timing, store, json }: Output): RunSummary {
   const repeat = (site?: string): string => sweepCommandLine(asked, site === undefined ? {} : { site });
   // Older shards do not say where a case was saved.
-  const details = ({ siteId, folder }: CaseResult): readonly string[] =>
+  const details = ({ siteId, folder, like, ...first }: CaseResult): readonly string[] =>
     folder === undefined
       ? [field('repeat', repeat(siteId))]
       : [
           field('replay', formatRunCommand('replay', join(store, folder), { store })),
           ...formatBugReportPath(join(store, folder)),
+          ...(like === undefined && failsSweep(first, results)
+            ? formatKeep(first, rows.keepCommand(join(store, folder)))
+            : []),
         ];
+  saveSymptoms(results, store);
   if (json === null) rows.print(formatSweep(results, outcome, timing.seconds, details));
   else json(JSON.stringify({ schema: 1, outcome, ...results, seconds: timing.seconds }, null, 2));
   rows.setJsonDetails({ sweep: results });

@@ -74,7 +74,11 @@ export const replayFlags: FlagsFor<ReplayArguments> = {
   pull,
   ...otherProgram,
   ...savedRunFlags,
-  ...inGroup('For a folder of failures', { 'past-results': pastResults, reporter }),
+  ...inGroup('For a folder of failures', {
+    jobs: withReader(asCount(1), 'N', 'scripts to run at once (default: one per CPU)'),
+    'past-results': pastResults,
+    reporter,
+  }),
 };
 
 export const shrinkFlags: FlagsFor<ShrinkArguments> = {

@@ -92,9 +92,11 @@ export class CommandRows {
   };
 
   #withKeep(row: RunSummary): RunSummary {
-    const { folder } = row.shrunk ?? row;
-    const isKeepable = folder !== null && hasNewFailure(row);
-    const keep = isKeepable ? this.keepCommand(join(this.#settings.store, folder)) : undefined;
+    const [{ folder }, { store }] = [row.shrunk ?? row, this.#settings];
+    if (folder === null || !hasNewFailure(row) || row.entry !== undefined) return row;
+    const path = join(store, folder);
+    // A planted bug is expected to fail, so it gets the command only if the user has named a folder.
+    const keep = this.keepCommand(path) ?? (row.bug === null ? formatRunCommand('keep', path, { store }) : undefined);
     return keep === undefined ? row : { ...row, keep };
   }
 
@@ -161,6 +163,10 @@ export class CommandRows {
       await reporter
         .end(record, changes)
         .catch((error: unknown) => note(`The reporter ${reporter.name} failed: ${messageOf(error)}`));
+    // Without a folder, the summaries on the console have no line with this command, except for that of a matrix.
+    const isUnmentioned = record.failures === undefined && record.command !== 'matrix' && !this.isQuiet;
+    if (isUnmentioned && reporters.length > 0 && record.rows[0]?.keep !== undefined)
+      note(`To keep this failure: ${record.rows[0].keep}`);
     return record;
   }
 

@@ -51,3 +51,18 @@ it('an ordinary last line of the log is no message', () => {
 it('a stall does not name its nodes', () => {
   expect(ofFinding('liveness', 'n1 and n2 served nothing.')).toEqual([{ kind: 'finding', finding: 'liveness' }]);
 });
+
+it('an error that the server has survived is no message', () => {
+  const log = ['started', 'dial error: refused', 'connected', 'elected', 'serving'];
+  expect(ofExit('n1 was ended by SIGSEGV.', ...log).map(isSilentExit)).toEqual([true]);
+});
+
+it("a crash of Redis has the message at its report's start, and not the advice at its end", () => {
+  const crash = (line: string) => ofExit('n1 exited.', `7:M 01 Jan 2027 10:00:00.1 # ${line}`, 'Suspect RAM error? Test it.');
+  expect(["==> db.c:88 'de != NULL' is not true", 'Redis 7.0.15 crashed by signal: 11'].flatMap(crash).map(describeSymptom)).toEqual(["exit: ==> db.c:N 'de != NULL' is not true", 'exit without a message']);
+});
+
+it('an incident contributes all of its anomalies, also after a warning that is not about a rule', () => {
+  const incident = { anomaly: 'lost write', otherAnomalies: ['aborted read'], warning: { kind: 'dead-thread' } };
+  expect(ofIncidents(incident)).toMatchObject([{ anomaly: 'lost write' }, { anomaly: 'aborted read' }]);
+});

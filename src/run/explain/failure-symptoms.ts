@@ -16,15 +16,20 @@ export function listSymptoms({ models, findings, incidents = [] }: Failures): re
   const violations = models.flatMap(({ model: claim, judged, valid }): readonly FailureSymptom[] => {
     if (!judged || valid !== false) return [];
     const own = incidents.filter((one) => one.promised && one.models.includes(claim));
-    return own.length === 0 ? [{ kind: 'violation', claim }] : own.map((one) => fromIncident(claim, one));
+    return own.length === 0 ? [{ kind: 'violation', claim }] : own.flatMap((one) => fromIncident(claim, one));
   });
   return distinctSymptoms([...violations, ...findings.map(fromFinding)]);
 }
 
-function fromIncident(claim: string, { warning, anomaly }: Incident): FailureSymptom {
-  if (warning === undefined) return { kind: 'violation', claim, ...(anomaly !== undefined && { anomaly }) };
-  return { kind: 'violation', claim, rule: warning.kind, ...(changesData(anomaly) && { changesData: true }) };
-}
+/** The warnings that are not about a rule of the protocol. */
+const otherWarnings = new Set(['dead-thread', 'exit-after-stall']);
+
+const fromIncident = (claim: string, { warning, anomaly: worst, otherAnomalies = [] }: Incident): FailureSymptom[] =>
+  [worst, ...otherAnomalies].map((anomaly) =>
+    warning === undefined || otherWarnings.has(warning.kind)
+      ? { kind: 'violation', claim, ...(anomaly !== undefined && { anomaly }) }
+      : { kind: 'violation', claim, rule: warning.kind, ...(changesData(anomaly) && { changesData: true }) },
+  );
 
 /** The findings whose first line is an error message. The other findings list nodes and keys, which vary by seed. */
 const errorFindings = ['crash', 'client', 'protocol', 'status'];
@@ -50,12 +55,14 @@ function fromFinding({ kind: finding, text }: FindingReport): FailureSymptom {
 function findExitMessage(text: string): string | null {
   const quoted = text.split('\n').filter((line) => /^ +\S/.test(line));
   const indent = Math.min(...quoted.map((line) => line.search(/\S/)));
-  const output = quoted.map((line) => line.slice(indent)).join('\n');
-  const { cause, frame } = findCrash(output, quoted.length);
-  // Without an error, `cause` is merely the last line of the log.
-  return cause !== null && (frame !== undefined || isErrorLine(cause) || /assert/i.test(cause))
-    ? logMessage(cause)
-    : null;
+  const lines = quoted.map((line) => line.slice(indent));
+  const { cause, frame } = findCrash(lines.join('\n'), lines.length);
+  if (cause === null) return null;
+  // A crash report is quoted from its start. In an ordinary log, only an error at the very end can explain the exit.
+  const candidates = [...lines.slice(0, 1), ...lines.filter((line) => /^\S/.test(line)).slice(-3)];
+  const isError = isErrorLine(cause) || /assert|is not true|guru meditation/i.test(cause);
+  const isMessage = frame !== undefined || (isError && candidates.some((line) => cause.startsWith(line.trim())));
+  return isMessage ? logMessage(cause) : null;
 }
 
 /** Removes the parts of a message that differ between runs, builds and machines: folders, addresses and numbers. */

@@ -3,6 +3,7 @@
  * runs again on its own, and that run decides.
  */
 import { pluralize } from '../../../core/format.ts';
+import { areAllAmong } from '../../../report/failure-symptom.ts';
 import type { PlanRequest } from '../../../run/plan/expand.ts';
 import type { Observer } from '../../events.ts';
 import { withLikeness } from '../../known-verdict.ts';
@@ -118,8 +119,16 @@ export class PackedStage {
     const key = symptom && JSON.stringify([placeOf(one.problem.site), symptom]);
     const alike = this.#confirmed.get(key);
     if (alike !== undefined && (orderOf(alike.one) < orderOf(one) || !isFailing(alike.run))) {
-      const { kind, headline, cause, undecidable, coverage, symptoms } = alike.run;
-      const packed = this.#record(one, boot, record, { kind, headline, cause, undecidable, coverage, symptoms });
+      const { kind, headline, cause, undecidable, coverage, symptoms, isUntested } = alike.run;
+      const packed = this.#record(one, boot, record, {
+        kind,
+        headline,
+        cause,
+        undecidable,
+        coverage,
+        symptoms,
+        isUntested,
+      });
       this.results.set(one, { ...packed, result: { ...packed.result, isUnconfirmed: true } });
       // If only one of the two cases is like a known failure, they are separate findings, and each needs its own run.
       if (packed.result.like?.name === alike.result.like?.name) return;
@@ -147,7 +156,12 @@ export class PackedStage {
       if (shared !== null && isFailing(shared.run.report.outcome)) this.#recordSharedRun(record.case, shared);
     }
     const blamed = harmful[0] ?? boot.records.at(-1);
-    if (blamed !== undefined && !boot.records.some(hasFailed)) this.#recordSharedRun(blamed.case, boot);
+    const failed = boot.records.filter(hasFailed).flatMap((one) => this.results.get(one.case)?.result ?? []);
+    // Known failures explain the boot's failure only if they have all of its symptoms.
+    const known = failed.flatMap(({ symptoms = [] }) => symptoms);
+    const isExplained =
+      failed.some(({ like }) => like === undefined) || areAllAmong(boot.run.report.symptoms ?? [], known);
+    if (blamed !== undefined && !isExplained) this.#recordSharedRun(blamed.case, boot);
   }
 
   #recordSharedRun(one: PackedCase, boot: Boot): void {

@@ -13,7 +13,7 @@ import type { NodeId } from '../../../core/ids.ts';
 import type { Observation } from '../../../core/observations.ts';
 import { redact } from '../../../core/secrets.ts';
 import { type Cancel, type Duration, milliseconds, nanoseconds, seconds } from '../../../core/time.ts';
-import type { ProgramExit } from '../../program-error.ts';
+import { type ProgramExit, quoteLine } from '../../program-error.ts';
 import { describePowerLosses, listDataLosses } from '../disk/power-loss.ts';
 import { type NodeDisks, type TimedCall, syncTime } from '../disk/server-disk.ts';
 import { type DiskProblem, type Done, type Fault, type FaultId, failure, success } from '../../faults.ts';
@@ -86,6 +86,7 @@ export class ServerDiskFaults implements FaultHandler<DiskFault> {
         node,
         at: this.#parts.timeline.now(),
         how: redact(how),
+        lines: exit.lines.map(quoteLine),
       });
     this.#nodes.keepDown(id, node);
     this.#parts.timeline.after(restartDelay, () => this.#nodes.release(id, [node], () => {}));

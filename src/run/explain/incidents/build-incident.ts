@@ -70,7 +70,7 @@ export function buildIncident(
   return {
     ...describeSymptom(first, nearby, restart, context),
     ...(warning === undefined ? {} : { warning }),
-    ...(anomaly === undefined ? {} : { anomaly }),
+    ...nameAnomalies(anomaly, [...group, ...later]),
     ...(cause === undefined ? {} : { cause: cause + describeByzantine(context) }),
     ...(count === undefined ? {} : { count }),
     ...(hints.length === 0 ? {} : { likelyCause: hints.join(' ') }),
@@ -216,3 +216,11 @@ const nemesesOf = ({ begin: { nemesis, fault } }: LoggedFault): readonly string[
   fault.kind === 'disk' && crashOf(fault) === 'power' ? [nemesis, 'power'] : [nemesis];
 
 const valuesRead = (operation: Operation): readonly Value[] => effectsOf(operation).reads.map(({ value }) => value);
+
+function nameAnomalies(
+  anomaly: string | undefined,
+  all: readonly Symptom[],
+): Pick<Incident, 'anomaly' | 'otherAnomalies'> {
+  const others = new Set(all.flatMap((one) => (one.anomaly === anomaly ? [] : (one.anomaly ?? []))));
+  return { ...(anomaly !== undefined && { anomaly }), ...(others.size > 0 && { otherAnomalies: [...others] }) };
+}

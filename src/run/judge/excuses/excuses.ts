@@ -24,9 +24,17 @@ const listCrashes = (marks: readonly MarkEvent[]): readonly Event[] =>
   marks.flatMap((mark) =>
     observationsIn([mark]).flatMap((one): readonly Event[] => {
       if (one.kind === 'crash-after-disk-error')
-        return [{ kind: 'crash', node: one.node, at: one.at, text: describeObservation(one) }];
+        return [
+          {
+            kind: 'crash',
+            node: one.node,
+            at: one.at,
+            text: [describeObservation(one), ...(one.lines ?? [])].join('\n    '),
+          },
+        ];
       if ((one.kind !== 'exit-after-message' && one.kind !== 'policy-restarts') || one.isClean === true) return [];
-      return [{ kind: 'crash', node: 'node' in one ? one.node : '', at: mark.at, text: describeObservation(one) }];
+      const text = 'node' in one ? `After a fault at a message, ${one.exit}` : describeObservation(one);
+      return [{ kind: 'crash', node: 'node' in one ? one.node : '', at: mark.at, text }];
     }),
   );
 
