@@ -24,15 +24,15 @@ describe('bad arguments', () => {
   const cases: readonly (readonly [readonly string[], string])[] = [
     [
       [],
-      'Choose a command: test, explore, sweep, matrix, bugs, maelstrom, check, replay, shrink, logs, runs, serve, merge, list, init, doctor, images, clean, completion. See harness --help.',
+      'Choose a command: test, explore, sweep, matrix, bugs, maelstrom, check, replay, shrink, keep, logs, runs, serve, merge, list, init, doctor, images, clean, completion. See harness --help.',
     ],
     [
       ['tets'],
-      'Unknown command "tets". Did you mean test? Known: bugs, check, clean, completion, doctor, explore, images, init, list, logs, maelstrom, matrix, merge, replay, runs, serve, shrink, sweep, test.',
+      'Unknown command "tets". Did you mean test? Known: bugs, check, clean, completion, doctor, explore, images, init, keep, list, logs, maelstrom, matrix, merge, replay, runs, serve, shrink, sweep, test.',
     ],
     [
       ['chek', 'history.jsonl'],
-      'Unknown command "chek". Did you mean check? Known: bugs, check, clean, completion, doctor, explore, images, init, list, logs, maelstrom, matrix, merge, replay, runs, serve, shrink, sweep, test.',
+      'Unknown command "chek". Did you mean check? Known: bugs, check, clean, completion, doctor, explore, images, init, keep, list, logs, maelstrom, matrix, merge, replay, runs, serve, shrink, sweep, test.',
     ],
     [
       ['list', 'rfat'],

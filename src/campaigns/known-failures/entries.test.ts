@@ -97,5 +97,5 @@ it.each([
 
 it('what was tested has no secret and no folder of the machine', () => {
   const set = `binary=/opt/ci/17/db, password=${secretReference('password')}, url=pg://app:hunter2@db/x, keys=3`;
-  expect(toTested(tested, set).options).toMatchInlineSnapshot();
+  expect(toTested(tested, set).options).toMatchInlineSnapshot(`"binary=db, url=pg://app:[redacted]@db/x, keys=3"`);
 });
