@@ -27,3 +27,10 @@ export function codeSpan(text: string): string {
   const marks = '`'.repeat(1 + Math.max(0, ...[...text.matchAll(/`+/g)].map(([run]) => run.length)));
   return [marks, printable(text), marks].join(marks.length > 1 ? ' ' : '');
 }
+
+/** Like `escapeMarkdown`, but puts each URL in a code span, so that a copy of it has no invisible character. */
+export const escapeWithUrls = (text: string): string =>
+  text
+    .split(/((?<= )https?:\/\/[\w./?=&%#:-]+)/)
+    .map((part, index) => (index % 2 === 0 ? escapeMarkdown(part) : codeSpan(part)))
+    .join('');

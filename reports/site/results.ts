@@ -143,7 +143,7 @@ export const rowNotes = ({ row }: ListedRow): Content =>
   [...knownLines(row), ...(row.notes ?? [])].map((line) => html` <p class="sub">${line}</p> `);
 
 export const keepCommand = ({ row }: ListedRow): Content =>
-  row.keep !== undefined && html`<p class="sub">To record this failure: <code>${row.keep}</code></p>`;
+  row.keep !== undefined && html`<p class="sub">To keep this failure: <code>${row.keep}</code></p>`;
 
 export const shrinkage = ({ row, original }: ListedRow): Content =>
   row.shrunk !== undefined &&

@@ -15,6 +15,8 @@ export interface Tested {
 
 export interface Comparison {
   readonly tested: Tested;
+  /** Set if an entry with a script tolerates failures, which means that its bug is still there. */
+  readonly hasOpenBug: true | undefined;
   /** Sets `like` if an open entry has all of these symptoms. Otherwise sets `unlike`, unless no entry applies. */
   readonly compare: (symptoms: readonly FailureSymptom[], workload?: string) => Pick<SeedResult, 'like' | 'unlike'>;
 }

@@ -152,3 +152,11 @@ test.each([
   const changes = findChanges(nights(toleratedOf(before, earlierTotal), toleratedOf(count, total)));
   expect([...changes.values()].map(({ surges }) => surges.length)).toEqual([0, Number(isSurge)]);
 });
+
+test("a pass is no recovery while an entry's script still fails", () => {
+  expect(verdicts(nights(broken, { ...ok, hasOpenBug: true }, ok))).toEqual([
+    { kind: 'new' },
+    { kind: 'partial' },
+    { kind: 'recovered', from: 'failed' },
+  ]);
+});

@@ -19,7 +19,7 @@ export type VerdictChange =
   | { readonly kind: 'first' }
   /** Passed, as did the previous run. */
   | { readonly kind: 'same' }
-  /** Passed or was tolerated, but with fewer seeds than the earlier failing runs, so the failure may persist. */
+  /** Did not fail, but the failure may persist: the run had fewer seeds than the failing ones, or a script still fails. */
   | { readonly kind: 'partial' }
   /** Had only tolerated failures, or is an open entry that still fails. */
   | { readonly kind: 'tolerated' }
@@ -142,7 +142,7 @@ function compareVerdict(row: RunSummary, line: Series | undefined): VerdictChang
   if (entries.length > 0) return { kind: outweighs(row, others) ? 'tolerated' : 'partial' };
   if (line === undefined) return { kind: 'first' };
   if (line.streaks.length === 0) return { kind: 'same' };
-  if (!outweighs(row, line.streaks)) return { kind: 'partial' };
+  if (row.hasOpenBug === true || !outweighs(row, line.streaks)) return { kind: 'partial' };
   return { kind: 'recovered', from: streaks.some(({ key }) => key !== 'undecided') ? 'failed' : 'undecided' };
 }
 
@@ -166,5 +166,6 @@ function streaksAfter(row: RunSummary, streaks: readonly Streak[]): readonly Str
     const { times = 0, since = startedAt, seeds: tried = 0 } = continued[index] ?? {};
     return { key, times: times + 1, since, seeds: Math.max(tried, seeds.count) };
   });
-  return exitCode === 0 && outweighs(row, others) ? own : [...others, ...own];
+  const isChance = row.hasOpenBug === true && own.length === 0;
+  return exitCode === 0 && !isChance && outweighs(row, others) ? own : [...others, ...own];
 }

@@ -53,6 +53,8 @@ export interface RunSummary {
   readonly symptoms?: readonly FailureSymptom[] | undefined;
   /** Set if some failures were like an entry in the folder of failures. With the exit code 0, all were tolerated. */
   readonly known?: KnownFailures | undefined;
+  /** Set if the script of an open entry failed just before these runs. A pass then does not count as a recovery. */
+  readonly hasOpenBug?: true | undefined;
   /** See `RunOutcome.unlike`. */
   readonly unlike?: string | undefined;
   /** The command that adds the row's failure to the folder of failures. */

@@ -10,7 +10,7 @@ import { clip, testedLines } from '../../wording.ts';
 import { briefLine, entryLine, formatHeading, statusMark, formatSentence } from '../brief.ts';
 import { describeChanges, describeSurge, describeVerdictChange } from '../describe-changes.ts';
 import { type GapGroup, gapHeading, gapLabel, listGaps, groupGaps } from '../gaps.ts';
-import { codeBlock, escapeMarkdown } from '../markdown.ts';
+import { codeBlock, escapeMarkdown, escapeWithUrls } from '../markdown.ts';
 import { hasPassed, isExpectedFailure, knownLines, toleratedLines } from '../known.ts';
 
 export type Changes = ReadonlyMap<RunSummary, Change>;
@@ -55,7 +55,7 @@ export function jobSummary(record: CommandRecord, changes: Changes, options: Sum
 
 const formatEntries = ({ rows, skipped }: CommandRecord): string =>
   [...rows.map(entryLine), ...skipped.map(({ title, reason }) => `– ${title}: ${reason}`)]
-    .map((line) => `- ${escapeMarkdown(line)}\n`)
+    .map((line) => `- ${escapeWithUrls(line)}\n`)
     .join('');
 
 const noteLines = ({ rows }: CommandRecord): readonly string[] =>
@@ -129,13 +129,15 @@ function formatDetails(row: RunSummary, change: VerdictChange | undefined, { art
   const name = artifact === null ? '' : artifactLink(artifact);
   return [
     `${changePrefix(change)}${escapeMarkdown(formatSentence(row))}\n`,
-    ...(row.entry === undefined ? knownLines(row) : []).map((line) => `${escapeMarkdown(line)}\n`),
+    ...(row.entry === undefined ? knownLines(row) : []).map((line) => `${escapeWithUrls(line)}\n`),
     ...(during === null ? [] : [`During: ${escapeMarkdown(clip(during, 400))}\n`]),
     ...(shrunk === undefined
       ? []
       : [`${shrunkTo(shrunk)} ${formatRunSize(shrunk.after)}.${describeAnomalyChange(shrunk)}\n`]),
     `${codeBlock(repeat)}\n`,
-    ...(row.keep === undefined ? [] : [`To record this failure:\n\n${codeBlock(row.keep)}\n`]),
+    ...(row.keep === undefined
+      ? []
+      : [`To keep this failure, unpack the job's runs into your results folder, and run:\n\n${codeBlock(row.keep)}\n`]),
     ...(folder === null ? [] : [`Report: ${escapeMarkdown(`${folder}/index.html`)}${name}\n`]),
   ].join('\n');
 }

@@ -123,6 +123,9 @@ export class OpenEntries {
       entries.push({ ...entry, refusal: await this.#refusals.get(key) });
     }
     const comparison: Comparison = {
+      hasOpenBug:
+        entries.some(({ tolerate, script, refusal }) => tolerate && script !== undefined && refusal === undefined) ||
+        undefined,
       get tested() {
         return testedWith();
       },

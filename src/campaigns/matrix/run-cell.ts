@@ -51,10 +51,14 @@ export async function runCell(
   const { seed } = setup.request;
   try {
     // `addTo` expands the plan again. That may throw, because only an open environment knows all its capabilities.
-    const batch = await runBatch(await entries.addTo(setup, signal), seeds, pool, signal);
+    const compared = await entries.addTo(setup, signal);
+    const batch = await runBatch(compared, seeds, pool, signal);
     const { report, totals, run, saveError } = batch;
     const about = identify(totals.count === 0 ? seed : representativeSeed(report, totals));
-    const row = campaignRow({ ...batch, ...about, kept: savedRunRow(run) });
+    const row = {
+      ...campaignRow({ ...batch, ...about, kept: savedRunRow(run) }),
+      hasOpenBug: compared.comparison?.hasOpenBug,
+    };
     if (signal.aborted && !hasNewFailure(row)) {
       // A simulated cell is rerun on --resume, so remove its runs to avoid duplicates. Runs on real nodes are kept,
       // because they may show what was hanging.

@@ -65,7 +65,7 @@ function summarize(
   const left = missing === 0 ? null : { count: missing, why: '', repeat: formatCommand('explore', workFlags, rest) };
   const kept = savedRunRow(saved.find(({ run }) => run !== null)?.run ?? neverWorked ?? null);
   const row = campaignRow({ ...result, shrunk: shrunk?.summary, identity, kept, left });
-  return { ...row, plan: `explore ${row.plan}` };
+  return { ...row, plan: `explore ${row.plan}`, hasOpenBug: setup.comparison?.hasOpenBug };
 }
 
 /** A write error is reported rather than thrown, so that the shard still shows its verdict. */
