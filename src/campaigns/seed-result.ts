@@ -159,7 +159,7 @@ export function seedResult(
     nemeses,
     proven,
     provenVariants,
-    coverage: coverage.map(({ text: _, ...item }) => item),
+    coverage: coverage.map(({ name, met, f }) => ({ name, met, ...(f !== undefined && { f }) })),
     undecidable: undecided.map(({ model }) => model),
     inputs: inputs ?? {},
     findings: findings.map(({ kind }) => kind),

@@ -87,11 +87,14 @@ export async function explore(
 ): Promise<ExploreResult> {
   const entries = new OpenEntries(options.failures);
   const planned = planSearch(options, definitions, observer);
-  const search = await calibrate({ ...planned, setup: await entries.addTo(planned.setup, signal) }, observer, signal);
+  const setup = await entries.addTo(planned.setup, signal);
+  // The replays of the entries do not count against the time of `for`.
+  const isOutOfTime = options.for && startClock(options.for);
+  const search = await calibrate({ ...planned, setup, isOutOfTime }, observer, signal);
   await using pool = new SeedPool(search.setup.chosen.reason, options.jobs ?? availableParallelism());
   const result = await runSearch(search, pool, observer, signal);
   const shrunk = willShrink(options, result.report) ? await shrinkFirst(search, result.saved, pool, signal) : null;
-  const { range, setup, preparation } = search;
+  const { range, preparation } = search;
   return {
     ...result,
     range,
@@ -109,7 +112,7 @@ interface Search {
   readonly kind: Kind;
   readonly range: SeedRange;
   /** Undefined without the option `for`. */
-  readonly isOutOfTime: Seeds['isOutOfTime'];
+  readonly isOutOfTime?: Seeds['isOutOfTime'];
   readonly seeds: FollowUps;
   readonly preparation?: Preparation;
 }
@@ -122,7 +125,7 @@ const planSeed =
 export const willShrink = ({ shrink }: ExploreOptions, { failing }: Exploration): boolean =>
   shrink !== false && failing !== null;
 
-/** Validates the options before anything runs, and starts the clock of `for`. */
+/** Validates the options before anything runs. */
 function planSearch(options: Search['options'], definitions: Definitions, observer: Observer<ExploreEvent>): Search {
   const { catalogue } = definitions;
   const { nemesis = [everything], liveness = true, store = defaultResultsFolder, keepData } = options;
@@ -137,7 +140,7 @@ function planSearch(options: Search['options'], definitions: Definitions, observ
   const kind = kindOf(find('system', request.system, catalogue.systems));
   const range = chooseSeeds(options, request.seed, kind);
   const seeds = new FollowUps(createSwarm(request, setup.chosen, catalogue, options.search));
-  const search = { options, setup, kind, range, seeds, isOutOfTime: options.for && startClock(options.for) };
+  const search = { options, setup, kind, range, seeds };
   const requested = (): Test => planTest(setup, range.first);
   const added =
     searches[options.search ?? defaultSearch].isDeep === true

@@ -106,7 +106,8 @@ export function withScript(entry: Entry, runFolder: string): Entry {
 }
 
 /** Writes an entry with one line for each symptom, so that a review of the file is short. */
-export function writeEntry({ name: _, path, ...content }: Entry): void {
+export function writeEntry(entry: Entry): void {
+  const { name: _, path, ...content } = entry;
   const text = JSON.stringify(content, null, 2).replaceAll(/^( {4,})\{\n[^]*?\n\1\}/gm, (item) =>
     item.replaceAll(/\n */g, ' '),
   );
@@ -117,7 +118,8 @@ export function writeEntry({ name: _, path, ...content }: Entry): void {
 export function listUnportableOptions(entry: Entry): readonly string[] {
   const path = scriptPathOf(entry);
   const options = Object.entries(path === undefined ? {} : readScriptFile(path).plan.systemOptions);
-  const isUnportable = (value: string): boolean =>
-    (isAbsolute(value) && existsSync(value)) || /:\/\/[^/@\s]*:[^/@\s]+@/.test(value);
   return options.flatMap(([name, value]) => (isUnportable(String(value)) ? name : []));
 }
+
+const isUnportable = (value: string): boolean =>
+  (isAbsolute(value) && existsSync(value)) || /:\/\/[^/@\s]*:[^/@\s]+@/.test(value);

@@ -54,12 +54,12 @@ export async function sweep(
   observer: Observer<SweepEvent>,
   signal: AbortSignal,
 ): Promise<SweepResult> {
-  const isOutOfTime = options.for && startClock(options.for);
   const start = performance.now();
   const entries = new OpenEntries(options.failures);
   const { setup: requested, test } = planSweep(options, definitions, observer);
   observer.emit({ type: 'planned', test });
   const setup = await entries.addTo(requested, signal);
+  const isOutOfTime = options.for && startClock(options.for);
   const first = await runFirst(setup, options, signal).catch(async (error: unknown) => {
     // If the store failed to start, run the test again as a saved run, so that the error can point to saved logs.
     if (error instanceof StartupError) await runTest(setup, test, signal);
