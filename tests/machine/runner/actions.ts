@@ -33,12 +33,12 @@ const actions: { readonly [name: string]: Action } = {
       echo ~/micromamba-bin >>"$GITHUB_PATH"
       echo "MAMBA_ROOT_PREFIX=$HOME/micromamba" >>"$GITHUB_ENV"`,
   },
-  // A workflow's first run finds no cache.
-  'actions/cache/restore': { inputs: ['path', 'key', 'restore-keys'], script: '' },
-  'actions/cache/save': {
-    inputs: ['path', 'key'],
-    script: 'tar --create "$INPUT_PATH" | wc --bytes; [ "$PIPESTATUS" = 0 ]',
+  // The cache is a file in the machine, so a job on a new machine finds none.
+  'actions/cache/restore': {
+    inputs: ['path', 'key', 'restore-keys'],
+    script: '[ ! -e ~/cache.tar ] || tar --extract --file ~/cache.tar',
   },
+  'actions/cache/save': { inputs: ['path', 'key'], script: 'tar --create --file ~/cache.tar "$INPUT_PATH"' },
   // Like the real action, this one follows symbolic links, omits hidden files, and rejects names that Windows forbids.
   // It is stricter in one respect: an empty artifact is always an error.
   'actions/upload-artifact': {

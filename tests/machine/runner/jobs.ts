@@ -4,6 +4,8 @@ import type { Strings } from './workflow.ts';
 export interface JobCase {
   readonly file: string;
   readonly job: string;
+  /** The event that starts the workflow. The default is a manual run. */
+  readonly trigger?: 'pull_request' | 'schedule';
   /** The entry of the job's matrix to run. */
   readonly matrix?: Strings;
   /** Variables that shorten the job. They replace those of the workflow. */
@@ -21,6 +23,9 @@ const [ci, nightly, release] = ['ci', 'nightly', 'release'].map((name) => `.gith
 ];
 const upload = 'actions/upload-artifact';
 const report = 'store/index.html';
+
+/** The variables that shorten the templates in examples/ci. */
+export const templateBudgets: Strings = { SEARCH_TIME: '30s' };
 
 /** The shortest jobs come first. */
 export const jobCases: readonly JobCase[] = [
@@ -44,7 +49,14 @@ export const jobCases: readonly JobCase[] = [
   // kind pulls its node image from a public registry, which the stand-in cannot reach.
   { file: nightly, job: 'kubernetes', omitted: ['Start the cluster', '.ci/run'] },
   { file: nightly, job: 'etcd', budgets: { SEARCH_TIME: '10s' }, uploads: { 'reports-simulated-etcd': report } },
-  { file: 'examples/ci/github.yml', job: 'nightly', uploads: { 'harness-runs': report } },
+  { file: 'examples/ci/github.yml', job: 'replay', trigger: 'pull_request' },
+  {
+    file: 'examples/ci/github.yml',
+    job: 'nightly',
+    trigger: 'schedule',
+    budgets: templateBudgets,
+    uploads: { 'harness-runs': report },
+  },
   { file: nightly, job: 'stores', matrix: { store: 'redis-cluster' }, uploads: { 'reports-redis-cluster': report } },
   {
     file: nightly,

@@ -1,5 +1,5 @@
 /** Runs the steps of a job on a machine, with the variables and files that GitHub's runner gives them. */
-import { readFileSync, writeFileSync } from 'node:fs';
+import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect } from 'vitest';
@@ -12,10 +12,9 @@ import { checkout, expand, expandAll, expandMatrix, formatStep, isEnabled, readW
 const { version } = JSON.parse(readFileSync(join(checkout, 'package.json'), 'utf8')) as { version: string };
 const temp = '/home/runner/work/_temp';
 
-/** The `github` context: a manual run, which enables every job, on a version tag, which release.yml requires. */
+/** The `github` context of a run on a version tag, which release.yml requires. */
 const github = {
   actions: 'true',
-  event_name: 'workflow_dispatch',
   ref: `refs/tags/v${version}`,
   ref_name: `v${version}`,
   repository: 'owner/repository',
@@ -29,6 +28,9 @@ const runnerContext = { arch: 'X64', environment: 'github-hosted', os: 'Linux', 
 
 /** The files through which a step passes values on. Each step gets empty ones. */
 const files = { env: `${temp}/env`, output: `${temp}/output`, path: `${temp}/path`, step_summary: `${temp}/summary` };
+
+/** The summaries of all steps, joined as on the page of a workflow run. */
+const jobSummary = '/home/runner/summary.md';
 
 const toVariables = (prefix: string, values: Strings): Strings =>
   Object.fromEntries(Object.entries(values).map(([name, value]) => [`${prefix}_${name.toUpperCase()}`, value]));
@@ -59,10 +61,10 @@ async function runScript(runner: Runner, script: string, variables: Strings, pat
 
 /**
  * Runs the job on the last commit of the repository, and returns the job's outputs. `needs` has the outputs of the job
- * that it needs. Throws at the first step that fails.
+ * that it needs. If a step fails, the later steps run as their conditions say, and then its error is thrown.
  */
 export async function runJob(runner: Runner, jobCase: JobCase, repository: string, needs: Contexts): Promise<Strings> {
-  const { file, matrix = {}, budgets = {}, omitted = [], uploads = {} } = jobCase;
+  const { file, trigger = 'workflow_dispatch', matrix = {}, budgets = {}, omitted = [], uploads = {} } = jobCase;
   const workflow = readWorkflow(file);
   const job = workflow.jobs[jobCase.job];
   if (job === undefined) throw new Error(`${file} has no job ${jobCase.job}.`);
@@ -72,33 +74,59 @@ export async function runJob(runner: Runner, jobCase: JobCase, repository: strin
   await runner.run('step', `mkdir -p ${temp} ${github.workspace}`);
 
   const event = { repository: { visibility: 'private' } };
-  const steps: { [id: string]: { outputs: Strings } } = {};
-  const fixed = { github: { ...github, sha, event }, runner: runnerContext, inputs: {}, needs, matrix, steps };
+  const steps: { [id: string]: { outputs: Strings; outcome: string } } = {};
+  const fixed = {
+    github: { ...github, sha, event, event_name: trigger },
+    runner: runnerContext,
+    inputs: {},
+    needs,
+    matrix,
+    steps,
+  };
   expect(isEnabled(job, fixed), 'the condition of the job').toBe(true);
   expect(expandMatrix(job, fixed), 'the matrix of the job').toEqual(
     Object.fromEntries(Object.entries(matrix).map(([axis, value]) => [axis, expect.arrayContaining([value])])),
   );
   const defaults = {
     CI: 'true',
-    ...toVariables('GITHUB', { ...github, ...files, sha, job: jobCase.job, workflow: workflow.name }),
+    ...toVariables('GITHUB', {
+      ...github,
+      ...files,
+      sha,
+      event_name: trigger,
+      job: jobCase.job,
+      workflow: workflow.name,
+    }),
     ...toVariables('RUNNER', runnerContext),
   };
   const env = { ...expandAll({ ...workflow.env, ...job.env }, fixed), ...budgets };
   const contexts = { ...fixed, env };
   const path: string[] = [];
+  const errors: unknown[] = [];
   for (const step of job.steps) {
     const title = formatStep(step);
-    if (step.if === 'failure()' || omitted.some((start) => title.startsWith(start))) continue;
-    if (!isEnabled(step, contexts))
+    if (omitted.some((start) => title.startsWith(start))) continue;
+    if (!isEnabled(step, contexts, errors.length > 0)) {
+      if (errors.length > 0 || step.if === 'failure()') continue;
       throw new Error(`The condition of the step "${title}" is false. Omit it in jobs.ts.`);
+    }
     const { script, inputs } = resolveStep(step);
     const variables = { ...env, ...expandAll({ ...step.env, ...inputs }, contexts), ...defaults };
     runner.note(title.replace(/\n.*/s, ''));
-    await runScript(runner, expand(script, contexts), variables, path);
+    let outcome = 'success';
+    try {
+      await runScript(runner, expand(script, contexts), variables, path);
+    } catch (error) {
+      errors.push(error);
+      outcome = 'failure';
+      runner.note('The step failed.');
+    }
+    appendFileSync(runner.path(jobSummary), readFileSync(runner.path(files.step_summary)));
     Object.assign(env, readAssignments(runner.path(files.env)));
     path.unshift(...readLines(runner.path(files.path)).toReversed());
-    if (step.id !== undefined) steps[step.id] = { outputs: readAssignments(runner.path(files.output)) };
+    if (step.id !== undefined) steps[step.id] = { outputs: readAssignments(runner.path(files.output)), outcome };
   }
+  if (errors.length > 0) throw errors[0];
   for (const [name, uploaded] of Object.entries(uploads))
     expect(readLines(runner.path(`${artifacts}/${name}`))).toContainEqual(expect.stringContaining(uploaded));
   runner.note('The job passed.');

@@ -57,16 +57,15 @@ export const formatStep = (step: Step): string => step.name ?? ('run' in step ? 
 /** The values that expressions can read, such as `github` and `matrix`. */
 export type Contexts = { readonly [name: string]: unknown };
 
-/** The results of the status functions. The stand-in ends a job at its first failure, so they never change. */
-const statuses = { success: true, always: true, failure: false, cancelled: false };
-const statusFunctions = Object.entries(statuses).map(([name, result]) => ({
-  name,
-  minArgs: 0,
-  maxArgs: 0,
-  call: () => new data.BooleanData(result),
-}));
-
-function evaluate(expression: string, contexts: Contexts): data.ExpressionData {
+/** `hasFailed` says whether an earlier step has failed, which determines the results of the status functions. */
+function evaluate(expression: string, contexts: Contexts, hasFailed = false): data.ExpressionData {
+  const statuses = { success: !hasFailed, always: true, failure: hasFailed, cancelled: false };
+  const statusFunctions = Object.entries(statuses).map(([name, result]) => ({
+    name,
+    minArgs: 0,
+    maxArgs: 0,
+    call: () => new data.BooleanData(result),
+  }));
   const tree = new Parser(new Lexer(expression).lex().tokens, Object.keys(contexts), statusFunctions).parse();
   const values = JSON.parse(JSON.stringify(contexts), data.reviver) as data.Dictionary;
   return new Evaluator(tree, values, new Map(statusFunctions.map((one) => [one.name, one]))).evaluate();
@@ -81,9 +80,11 @@ export const expand = (text: string, contexts: Contexts): string =>
 export const expandAll = (values: Strings, contexts: Contexts): Strings =>
   Object.fromEntries(Object.entries(values).map(([name, text]) => [name, expand(text, contexts)]));
 
-/** Evaluates the `if` of a job or step. */
-export const isEnabled = ({ if: condition = 'success()' }: Job | Step, contexts: Contexts): boolean =>
-  evaluate(`!!(${unwrap(condition)})`, contexts).coerceString() === 'true';
+/** Evaluates the `if` of a job or step. As on GitHub, a condition without a status function implies `success()`. */
+export function isEnabled({ if: condition = 'true' }: Job | Step, contexts: Contexts, hasFailed = false): boolean {
+  if (hasFailed && !/\b(?:success|always|failure|cancelled)\(/.test(condition)) return false;
+  return evaluate(`!!(${unwrap(condition)})`, contexts, hasFailed).coerceString() === 'true';
+}
 
 /** Returns the values of each axis of the job's matrix. */
 export function expandMatrix({ strategy }: Job, contexts: Contexts): { readonly [axis: string]: unknown } {

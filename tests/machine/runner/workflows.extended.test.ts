@@ -2,14 +2,13 @@
  * Runs the jobs of the workflows, and the examples for users, on machines that resemble GitHub's hosted runner. The
  * steps come from the YAML files in the working tree, and run on the last commit.
  */
-import { cpSync, existsSync, mkdirSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
-import * as v from 'valibot';
 import { describe, expect, test } from 'vitest';
-import { parse } from 'yaml';
 import { needs } from '../../../src/environments/testing/needs.ts';
-import { type JobCase, jobCases } from './jobs.ts';
+import { readGitlabTemplate } from './gitlab.ts';
+import { type JobCase, jobCases, templateBudgets } from './jobs.ts';
 import { runJob } from './run-job.ts';
 import { Runner, formatExports, maxStepMs, runnerFolder, whyNoRunner } from './runner.ts';
 import { type Strings, checkout, readWorkflow } from './workflow.ts';
@@ -58,20 +57,6 @@ function runOnce(jobCase: JobCase): Promise<Strings> {
   return outputs;
 }
 
-const gitlabSchema = v.strictObject({
-  harness: v.strictObject({
-    // The machine is Debian 13, and has this Node.
-    image: v.literal('node:24-trixie'),
-    services: v.strictTuple([v.pipe(v.string(), v.regex(/^docker:.*-dind$/))]),
-    variables: v.record(v.string(), v.string()),
-    rules: v.unknown(),
-    timeout: v.string(),
-    script: v.array(v.string()),
-    cache: v.object({ paths: v.array(v.string()) }),
-    artifacts: v.object({ paths: v.array(v.string()), reports: v.strictObject({ junit: v.string() }) }),
-  }),
-});
-
 describe('on a stand-in for a runner', { ...needs(whyNoRunner), timeout: 2 * maxStepMs }, () => {
   test('actionlint and ShellCheck accept every workflow', async () => {
     const own = readdirSync(join(checkout, '.github/workflows')).map((name) => `.github/workflows/${name}`);
@@ -84,18 +69,19 @@ describe('on a stand-in for a runner', { ...needs(whyNoRunner), timeout: 2 * max
     expect({ exitCode, all }).toEqual({ exitCode: 0, all: '' });
   });
 
-  test("the script of examples/ci/gitlab.yml passes in a user's project", async () => {
-    const text = readFileSync(join(checkout, 'examples/ci/gitlab.yml'), 'utf8');
-    const { variables, script, cache, artifacts } = v.parse(gitlabSchema, parse(text)).harness;
+  test("the scripts of examples/ci/gitlab.yml pass in a user's project", async () => {
+    const { '.harness': shared, 'harness-replay': replay, 'harness-nightly': nightly } = readGitlabTemplate();
     const [repository, folder] = [await getProject(), '/builds/owner/repository'];
     await Runner.use('gitlab', async (runner) => {
       await execa('git', ['clone', '--quiet', '--no-local', repository, runner.path(folder)]);
       await runner.run('dind');
       runner.note('The script');
-      const exports = formatExports({ CI: 'true', GITLAB_CI: 'true', CI_PROJECT_DIR: folder, ...variables });
+      const predefined = { CI: 'true', GITLAB_CI: 'true', CI_BUILDS_DIR: '/builds', CI_PROJECT_DIR: folder };
+      const exports = formatExports({ ...predefined, ...shared.variables, ...templateBudgets });
       const setup = ['set -o pipefail', exports, 'PATH=/opt/hostedtoolcache/node/24/bin:$PATH', `cd ${folder}`];
-      await runner.run('gitlab', [...setup, ...script].join('\n'));
-      const kept = [...cache.paths, ...artifacts.paths, artifacts.reports.junit];
+      await runner.run('gitlab', [...setup, ...shared.before_script, ...replay.script, ...nightly.script].join('\n'));
+      const reports = ['explore', 'matrix'].map((command) => shared.artifacts.reports.junit.replace('*', command));
+      const kept = [...nightly.cache.paths, ...shared.artifacts.paths, ...reports];
       expect(kept.filter((path) => !existsSync(runner.path(join(folder, path))))).toEqual([]);
     });
   });
