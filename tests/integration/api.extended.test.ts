@@ -13,13 +13,13 @@ it('the vitest example passes, and its script fails once the bug is back', async
 
   const server = project.path('example/server.mjs');
   writeFileSync(server, readFileSync(server, 'utf8').replace(/^ +appendFileSync.*/m, ''));
-  const { code, err } = await project.shell(`${vitest} --pool threads -t lost-write`);
-  expect([code, err]).toEqual([1, expect.stringContaining('Mykv violated linearizability')]);
+  const { code, err } = await project.shell(`${vitest} --pool threads -t regressions`);
+  expect([code, err]).toEqual([1, expect.stringContaining('1 regression (lost-write)')]);
   const [, repeat] = /^ {2}repeat +(.*)/m.exec(err) ?? [];
-  expect(repeat).toMatch(/ replay \.\/regressions\/lost-write\.json --config \.\/mykv\.ts$/);
+  expect(repeat).toMatch(/ replay \.\/regressions --config \.\/mykv\.ts$/);
   expect(await project.shell(`cd example && rm -r store && ${repeat}`)).toMatchObject({
     code: 1,
-    out: expect.stringContaining('Mykv violated linearizability'),
+    out: expect.stringContaining('lost-write: regression.'),
   });
 });
 
