@@ -58,8 +58,11 @@ it('an error that the server has survived is no message', () => {
 });
 
 it("a crash of Redis has the message at its report's start, and not the advice at its end", () => {
-  const crash = (line: string) => ofExit('n1 exited.', `7:M 01 Jan 2027 10:00:00.1 # ${line}`, 'Suspect RAM error? Test it.');
-  expect(["==> db.c:88 'de != NULL' is not true", 'Redis 7.0.15 crashed by signal: 11'].flatMap(crash).map(describeSymptom)).toEqual(["exit: ==> db.c:N 'de != NULL' is not true", 'exit without a message']);
+  const crash = (line: string) =>
+    ofExit('n1 exited.', `7:M 01 Jan 2027 10:00:00.1 # ${line}`, 'Suspect RAM error? Test it.');
+  expect(
+    ["==> db.c:88 'de != NULL' is not true", 'Redis 7.0.15 crashed by signal: 11'].flatMap(crash).map(describeSymptom),
+  ).toEqual(["exit: ==> db.c:N 'de != NULL' is not true", 'exit without a message']);
 });
 
 it('an incident contributes all of its anomalies, also after a warning that is not about a rule', () => {
