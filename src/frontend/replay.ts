@@ -33,7 +33,8 @@ import type { Result } from './result.ts';
 export async function showReplay(options: ReplayArguments, terminal: Terminal, { path }: Invocation): Promise<Result> {
   if (path !== undefined && isFailuresFolder(path))
     return await (await import('./replay-folder.ts')).showFolderReplay(path, options, terminal);
-  if ((options.reporter ?? options.pastResults) !== undefined)
+  // The API always passes the reporter `console`.
+  if (options.reporter?.some((name) => name !== 'console') === true || options.pastResults !== undefined)
     throw new UsageError(
       `--reporter and --past-results apply only to a folder of failures, and ${path ?? 'the latest run'} has no entries.`,
     );

@@ -64,3 +64,8 @@ it('a fixed entry that fails is a regression', async () => {
     rows: [{ title: 'stale', brief: 'regression', folder: expect.any(String) }],
   });
 });
+
+it("a single script takes the API's default reporter, and no other", async () => {
+  const replay = async (name: string) => (await harness(`replay failures/stale.script.json --reporter ${name}`)).code;
+  expect([await replay('console'), await replay('junit')]).toEqual([1, 254]);
+});
