@@ -8,7 +8,7 @@ import type { Figures } from '../report/run-summary.ts';
 import { mainPhaseStart, marksOf } from '../run/history/marks.ts';
 import type { FinishedRun } from '../run/finish.ts';
 import type { FaultEffect } from '../core/fault-effects.ts';
-import { memoryItem } from '../run/judge/coverage/coverage-item.ts';
+import { finalReadsItem, memoryItem, scriptItem } from '../run/judge/coverage/coverage-item.ts';
 
 export interface SeedResult {
   readonly seed: number;
@@ -202,5 +202,5 @@ function findLostCommit({ warnings }: RunReport, history: FinishedRun['history']
  * crash or a stall often ends a run before those.
  */
 export const hasTestedOthers = ({ coverage, models }: Pick<RunReport, 'coverage' | 'models'>): boolean =>
-  coverage.some(({ name, met }) => met && (name === 'served after healing' || name === 'script performed')) &&
+  coverage.some(({ name, met }) => met && (name === finalReadsItem || name === scriptItem)) &&
   !models.some(({ judged, valid }) => judged && valid === 'unknown');

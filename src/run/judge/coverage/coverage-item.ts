@@ -24,3 +24,9 @@ export const toCoverageItem = (item: Coverage): CoverageItem => ({
 
 /** The name of the coverage item that is unmet if the run was stopped for lack of memory. */
 export const memoryItem = 'enough memory';
+
+/** The name of the coverage item that is met if the final reads succeeded. */
+export const finalReadsItem = 'served after healing';
+
+/** The name of the coverage item that is met if a script's calls and faults were all performed. */
+export const scriptItem = 'script performed';

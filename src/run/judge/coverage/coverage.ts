@@ -12,7 +12,7 @@ import type { ProgramWorkload } from '../../../generators/workload.ts';
 import { codes } from '../../../protocol/outcomes.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import type { MarkOf } from '../../history/marks.ts';
-import { type Coverage, unmet } from './coverage-item.ts';
+import { type Coverage, finalReadsItem, unmet } from './coverage-item.ts';
 import { type FaultCoverageInput, checkFaultCoverage } from './fault-coverage.ts';
 import { overlapsAnyFault } from '../../facts/fault-log.ts';
 import { quoteCommonError } from '../../facts/operation-errors.ts';
@@ -535,7 +535,7 @@ function findStarvedRead({ operations, finalFrom, clients }: FinalReadsInput): O
  * its final reads.
  */
 function finalReadsServed(input: CoverageInput): Coverage {
-  const name = 'served after healing';
+  const name = finalReadsItem;
   const { planned, ok, nodes, failed } = tallyFinalReads(input);
   if (planned === 0)
     return { name, met: false, text: 'The run ended before the final reads.', advice: [{ text: 'Run it again.' }] };
@@ -584,7 +584,7 @@ export function idleGroupRemarks(
 
 /** Checks that each process that took part in Maelstrom's final phase got a result. */
 function importedFinalReadsServed(operations: readonly Operation[], finalFrom: number): Coverage {
-  const name = 'served after healing';
+  const name = finalReadsItem;
   const served = new Map<number, boolean>();
   for (const { called, process, type } of operations)
     if (called > finalFrom) served.set(process, served.get(process) === true || type === 'ok');

@@ -11,7 +11,7 @@ import type { MarkOf } from '../../history/marks.ts';
 import { findTimingChanges, hasFailedBefore, neededFailovers } from '../../script/recorded-failure.ts';
 import { type Script, callsIn, faultsIn } from '../../plan/script.ts';
 import { isAdminCall, wasInterrupted } from './admin-coverage.ts';
-import type { Coverage } from './coverage-item.ts';
+import { type Coverage, scriptItem } from './coverage-item.ts';
 import type { LoggedFault } from '../../facts/fault-log.ts';
 import { quoteCommonError } from '../../facts/operation-errors.ts';
 
@@ -25,7 +25,7 @@ export function checkScriptCoverage(
   end: Pick<MarkOf<'phase'>, 'interrupted'> | undefined,
   events: readonly HistoryEvent[],
 ): readonly Coverage[] {
-  const name = 'script performed';
+  const name = scriptItem;
   const unmet = (text: string): readonly CoverageItem[] => [{ name, met: false, text }];
   if (end === undefined || end.interrupted === true) return unmet('The run ended before the script did. Run it again.');
   // Count only the calls of the main phase. A liveness phase ends at the first success, so its later calls may never be

@@ -15,7 +15,7 @@ import {
   midSentence,
 } from '../../../report/reasons.ts';
 import type { FindingReport, ModelReport, Outage, RunOutcome } from '../../../report/run-report.ts';
-import { type Coverage, memoryItem } from '../coverage/coverage-item.ts';
+import { type Coverage, finalReadsItem, memoryItem } from '../coverage/coverage-item.ts';
 import { toleranceItem } from '../excuses/corruption.ts';
 import { restartItem } from '../excuses/failed-restarts.ts';
 import { type Repeats, failedNodes, firstLine, groupFindings } from '../../facts/findings.ts';
@@ -198,7 +198,7 @@ const itemOf = (gap: VerdictReason): string => (gap.kind === 'coverage' ? gap.na
 function withUnserving(gaps: readonly VerdictReason[], unserving: UnservingNodes): readonly VerdictReason[] {
   const deadlines = gaps.filter((gap) => itemOf(gap) === 'every phase');
   const followsOn = (gap: VerdictReason): boolean =>
-    itemOf(gap) === 'served after healing' || (unserving.isSilent && gap.kind === 'coverage' && gap.f !== undefined);
+    itemOf(gap) === finalReadsItem || (unserving.isSilent && gap.kind === 'coverage' && gap.f !== undefined);
   return [...deadlines, unserving, ...gaps.filter((gap) => !deadlines.includes(gap) && !followsOn(gap))];
 }
 

@@ -17,6 +17,7 @@ import { type RunPlan, type Test, durationLimits } from '../../plan/plan.ts';
 import { withTiming } from '../../plan/timing.ts';
 import type { MarkEvent } from '../../history/marks.ts';
 import { type LoggedFault, faultLog } from '../../facts/fault-log.ts';
+import { finalReadsItem } from '../coverage/coverage-item.ts';
 import type { Verdict } from './outcome.ts';
 
 interface Inconclusive {
@@ -108,7 +109,7 @@ function planWithMajority({ test: { plan }, operations, marks }: Inconclusive): 
 }
 
 /** A slow recovery can leave `recoveryItems` unmet. A short run can leave `lengthItems` unmet. */
-const recoveryItems = ['every phase', 'served after healing', 'kept serving', 'served during faults'];
+const recoveryItems = ['every phase', finalReadsItem, 'kept serving', 'served during faults'];
 const lengthItems = ['faults happened', 'targets hit', 'cas swapped', 'reads observed writes', 'writes during shifts'];
 
 /** Returns a plan with longer timeouts, recovery time or time limit. Returns null if more time would not help. */
