@@ -89,11 +89,15 @@ class Client {
 
 /** Adds or removes one node. The index makes a delayed request fail, so that it cannot undo a later change. */
 async function changeMembers(leader, members) {
-  const { index, nodes } = await leader.call({ op: 'members' });
+  const { index, nodes } = await leader.call({ op: 'members', local: true });
+  // The library skips its check if the index is 0.
+  if (index === 0) throw new Error('the node has not applied a configuration yet');
   const added = members.find(({ name }) => !nodes.includes(name));
   const removed = nodes.find((node) => !members.some(({ name }) => name === node));
   if (added !== undefined) await leader.call({ op: 'add', node: added.name, address: added.peer, index });
   else if (removed !== undefined) await leader.call({ op: 'remove', node: removed, index });
+  // The local configuration may be stale. A read through the log succeeds only on an up-to-date leader.
+  else if ((await leader.call({ op: 'members' })).index !== index) throw new Error('the members have changed');
 }
 
 export default defineStore({
