@@ -294,6 +294,8 @@ interface StoreAccess {
       members: readonly NodeAddresses[],
       all?: readonly NodeAddresses[],
     ): Promise<void>;
+    /** Whether a returning node is started before the cluster lists it as a member. Default: false. */
+    readonly startBeforeAdd?: boolean;
     readonly transfer?: undefined;
   };
 }

@@ -271,6 +271,7 @@ function adaptMembership<C extends StoreClient>(store: StoreDefinition<C>): Pick
   };
   return {
     membership: {
+      startBeforeAdd: store.startBeforeAdd === true,
       members: async (opened, all) =>
         validateMembers(await run('members', opened, (client) => store.members?.(client, withRoles(store, all))), all),
       setMembers: async (opened, members, all = members) =>

@@ -40,6 +40,10 @@ const refusals: readonly (readonly [change: object, message: string])[] = [
     { members: async () => [] },
     'The fields members and setMembers of the store mykv must be defined together. Add the missing one.',
   ],
+  [
+    { startBeforeAdd: true },
+    'The field startBeforeAdd of the store mykv has no effect without members and setMembers.',
+  ],
   [{ converges: true }, 'The field converges of the store mykv cannot be checked without peek.'],
   [{ anyMajorityServes: true }, 'The field anyMajorityServes of the store mykv cannot be checked without status.'],
   [{ roles: { a: {}, b: {} } }, 'The field count of the role a of the store mykv is missing.'],

@@ -376,16 +376,21 @@ export interface ClientFields<C extends StoreClient> {
    */
   peek?(client: C, key: string): Promise<Json>;
   /**
-   * Returns the names of the cluster's members, as this node sees them. Together with `setMembers`, it enables
+   * Returns the names of the cluster's voting members, as this node sees them. Together with `setMembers`, it enables
    * `--nemesis membership`.
    */
   members?(client: C, all: readonly StoreNode[]): Promise<readonly string[]>;
   /**
-   * Adds and removes nodes so that the cluster consists of exactly `members`. Called repeatedly until the `members`
-   * function reports the change. A removed node is stopped. A returning node is added first and then started with an
-   * empty folder.
+   * Adds and removes nodes so that the cluster consists of exactly `members`. Called repeatedly, on the leader first,
+   * until the `members` function reports the change. Calls on different nodes may overlap. A removed node is stopped,
+   * and returns with an empty folder.
    */
   setMembers?(client: C, members: readonly StoreNode[], all: readonly StoreNode[]): Promise<unknown>;
+  /**
+   * Whether a returning node must run before it can be added, for example because it asks to join. Needs `setMembers`.
+   * Default: false, so the node is started only after the other nodes list it.
+   */
+  readonly startBeforeAdd?: boolean;
   /**
    * Maintenance tasks by name, such as `snapshot` or `compact`, which `--nemesis admin` runs on random nodes. A task must
    * not change the data that clients see. It has at least 10 s, and must throw if it did nothing.

@@ -53,6 +53,7 @@ const kinds: { readonly [field in keyof Required<StoreDefinition>]: string } = {
   clock: 'function',
   members: 'function',
   setMembers: 'function',
+  startBeforeAdd: 'boolean',
   admin: 'object',
   options: 'object',
   transactions: 'list',
@@ -139,6 +140,10 @@ export function validateDefinition(given: object): void {
   if ((fields['members'] === undefined) !== (fields['setMembers'] === undefined))
     throw new UsageError(
       `The fields members and setMembers of ${title} must be defined together. Add the missing one.`,
+    );
+  if (fields['startBeforeAdd'] === true && fields['setMembers'] === undefined)
+    throw new UsageError(
+      `The field startBeforeAdd of ${title} has no effect without members and setMembers. Add them, or remove the field.`,
     );
   if (!word.test(name))
     throw new UsageError(`The name of a store must be a word such as my-store; got ${formatValue(name)}.`);

@@ -169,8 +169,11 @@ export class RealCluster implements Cluster {
     this.#nodes = new Map([...folders].map(([name, folder]) => [name, this.#node(name, folder, system)]));
     const parts = { nodes: this.#nodes, links: platform.links, control: this.#control };
     const { members } = platform;
-    this.#members = members === undefined ? null : new StoreMembership({ ...parts, members, world: this.world });
     const { nodes, world } = this;
+    const startBeforeAdd = system.kind === 'store' && system.membership?.startBeforeAdd === true;
+    const hasFaults = (): boolean => this.faults.hasActive;
+    this.#members =
+      members === undefined ? null : new StoreMembership({ ...parts, members, world, hasFaults, startBeforeAdd });
     const extraHandlers =
       platform.extraHandlers?.({ ...parts, isCut: (link) => this.faults.isCut(link) }) ??
       new Map<FaultKind, FaultHandler>();

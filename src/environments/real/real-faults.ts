@@ -112,6 +112,10 @@ export class RealFaults implements Faults {
     return this.#downtimes.some((faults) => faults.isDown?.(node)) ? 'down' : this.#active.stateOf(node);
   }
 
+  get hasActive(): boolean {
+    return this.#active.size > 0;
+  }
+
   stopsGracefully(node: NodeId): boolean {
     return this.#active.stopsGracefully(node);
   }

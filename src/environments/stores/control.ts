@@ -30,6 +30,8 @@ export class Control {
   readonly unready: Map<NodeId, string> = new Map();
   /** The groups that have been marked as leaderless. See `StoreCluster.declareLeaderless`. */
   readonly leaderless: Set<string | undefined> = new Set();
+  /** The result of each node's last inspection. A node is missing if that inspection failed. */
+  readonly inspections: Map<NodeId, Inspection> = new Map();
   readonly #world: World;
   readonly #connection: ClientConnection;
   readonly #pending = new Map<
@@ -64,6 +66,8 @@ export class Control {
       if (messages !== undefined) this.#messages.set(`${node} ${Number(reply['incarnation'])}`, messages);
       return inspection;
     } finally {
+      if (inspection === null) this.inspections.delete(node);
+      else this.inspections.set(node, inspection);
       this.#inspected(node, inspection);
     }
   }

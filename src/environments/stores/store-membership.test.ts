@@ -1,140 +1,246 @@
-import { expect, it } from 'vitest';
+import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { type NodeId, nodeNames } from '../../core/ids.ts';
-import type { Result } from '../faults.ts';
-import { realClock } from '../os/clock.ts';
-import type { MembershipFault } from '../faults.ts';
+import type { Inspection } from '../../core/inspection.ts';
+import { inMilliseconds, instant } from '../../core/time.ts';
+import type { MembershipFault, Result } from '../faults.ts';
 import { Roster, StoreMembership } from './store-membership.ts';
 
-const clock = realClock(Date.now());
-const names = nodeNames(3);
-const [n1, n2, n3] = names as [NodeId, NodeId, NodeId];
+const names = nodeNames(5);
+const [n1, n2, n3, n4, n5] = names as [NodeId, NodeId, NodeId, NodeId, NodeId];
 
-/**
- * Sets up three nodes that agree on their members. The first `refuses` changes fail, and n3 exits `exits` times while
- * it rejoins. With `isLagging`, n1 has missed the last addition of n3.
- */
-function setUp({ refuses = 0, exits = 0, timeoutMs = 5_000, isLagging = false } = {}) {
-  const running = new Set<NodeId>(names);
-  const log: string[] = [];
-  const roster = new Roster(names);
-  let members: readonly NodeId[] = names;
-  const settle = (node: NodeId) => async (): Promise<string> => {
-    const isDown = membership.isDown(node);
-    if (running.has(node) === isDown) log.push(`${node} ${isDown ? 'stops' : 'starts'}`);
-    if (isDown) running.delete(node);
-    else running.add(node);
-    return isDown ? 'is gone' : 'runs';
-  };
-  const membership: StoreMembership = new StoreMembership({
-    timeoutMs,
-    world: { now: () => clock.monotonic(), after: (delay, fire) => clock.after(delay, fire) },
-    nodes: new Map(
-      names.map((node) => [
-        node,
-        {
-          settle: settle(node),
-          get isAlive() {
-            return running.has(node);
-          },
+beforeEach(() => void vi.useFakeTimers({ now: 0 }));
+afterEach(() => void vi.useRealTimers());
+
+const wait = (seconds: number) => vi.advanceTimersByTimeAsync(seconds * 1000);
+
+/** Five nodes that report their latest configuration, even if it is uncommitted. Only a leader accepts a change. */
+class FakeStore {
+  readonly log: string[] = [];
+  /** The nodes on which `setMembers` was called. */
+  readonly asked: NodeId[] = [];
+  readonly running = new Set<NodeId>(names);
+  readonly views = new Map<NodeId, readonly NodeId[]>(names.map((node) => [node, names]));
+  readonly inspections = new Map<NodeId, Inspection>();
+  readonly membership: StoreMembership;
+  /** The nodes that each leader replicates to, including itself. */
+  readonly #sides = new Map<NodeId, readonly NodeId[]>();
+  hasFaults = false;
+  refuses = false;
+
+  constructor(startBeforeAdd = false) {
+    this.elect([n2, names]);
+    const control = (node: NodeId) => {
+      const { running } = this;
+      return {
+        settle: async () => this.#settle(node),
+        get isAlive() {
+          return running.has(node);
         },
-      ]),
-    ),
-    control: {
-      async members(node) {
-        if (node === n3 && exits-- > 0) running.delete(n3);
-        if (!running.has(node)) throw new Error(`${node} is not there`);
-        return isLagging && node === n1 ? [n1, n2] : members;
+      };
+    };
+    this.membership = new StoreMembership({
+      startBeforeAdd,
+      hasFaults: () => this.hasFaults,
+      world: {
+        now: () => instant(Date.now() * 1e6),
+        after: (delay, fire) => {
+          const timer = setTimeout(fire, inMilliseconds(delay));
+          return () => clearTimeout(timer);
+        },
       },
-      async setMembers(node, wanted) {
-        if (isLagging && node === n1) return;
-        if (refuses-- > 0) throw new Error('there is no majority');
-        members = wanted.map(({ name }) => name);
-        log.push(`${node} is asked for ${members.join(' ')}`);
+      nodes: new Map(names.map((node) => [node, control(node)])),
+      control: {
+        inspections: this.inspections,
+        members: async (node) => {
+          if (!this.running.has(node)) throw new Error(`${node} is down`);
+          return this.views.get(node) ?? [];
+        },
+        setMembers: async (node, wanted) => {
+          this.asked.push(node);
+          const [side, members] = [this.#sides.get(node), wanted.map(({ name }) => name)];
+          if (side === undefined || this.refuses) throw new Error('refused');
+          if (startBeforeAdd && !members.every((one) => this.running.has(one))) throw new Error('a member is down');
+          for (const one of side) this.views.set(one, members);
+          if (side.length < 3) await new Promise((_, reject) => setTimeout(reject, 3000, new Error('no quorum')));
+        },
       },
-    },
-    members: { roster, all: () => names.map((name) => ({ name, client: `${name}:1`, peer: `${name}:2` })) },
-  });
-  const ask = (step: 'inject' | 'heal', fault: MembershipFault) =>
-    new Promise<Result<string>>((resolve) => membership[step](fault, resolve));
-  return { ask, log, membership, roster };
+      members: {
+        roster: { renew: (node) => void this.log.push(`${node} is wiped`) },
+        all: () => names.map((name) => ({ name, client: `${name}:1`, peer: `${name}:2` })),
+      },
+    });
+  }
+
+  /** Replaces the leaders. Each one overwrites the configuration on its side of the network. */
+  elect(...sides: (readonly [leader: NodeId, side: readonly NodeId[]])[]): void {
+    this.hasFaults = sides.some(([, side]) => side.length < names.length);
+    this.#sides.clear();
+    for (const [leader, side] of sides) {
+      this.#sides.set(leader, side);
+      for (const node of side) this.views.set(node, this.views.get(leader) ?? []);
+    }
+    for (const node of names) this.inspections.set(node, { role: this.#sides.has(node) ? 'leader' : 'follower' });
+  }
+
+  /** Starts a step, and logs its result. */
+  start(step: 'inject' | 'heal', fault: MembershipFault): void {
+    const log = (result: Result<string>) =>
+      this.log.push(result.ok ? `${step}: ${result.value}` : `${step} failed: ${result.error}`);
+    this.membership[step](fault, log);
+  }
+
+  async run(step: 'inject' | 'heal', fault: MembershipFault, seconds = 1): Promise<void> {
+    this.start(step, fault);
+    await wait(seconds);
+  }
+
+  #settle(node: NodeId): string {
+    const isDown = this.membership.isDown(node);
+    if (this.running.has(node) === isDown) this.log.push(`${node} ${isDown ? 'stops' : 'starts'}`);
+    this.running[isDown ? 'delete' : 'add'](node);
+    return isDown ? 'is gone' : 'runs';
+  }
 }
 
-const without = (node: NodeId): MembershipFault => ({ kind: 'membership', node });
+const withoutN5: MembershipFault = { kind: 'membership', node: n5 };
 
-it('stops a node once it is removed, and restarts it without data once it is added back', async () => {
-  const { ask, log, roster } = setUp();
-  const fault = without(n3);
-  expect(await ask('inject', fault)).toMatchInlineSnapshot(`
-    {
-      "ok": true,
-      "value": "n1 reports members n1 n2; n3: is gone",
-    }
-  `);
-  expect(roster.placement(n3, '/data').joins).toBe(false);
-  expect(await ask('heal', fault)).toMatchInlineSnapshot(`
-    {
-      "ok": true,
-      "value": "n1 reports members n1 n2 n3; n3 rejoined without data and lists itself as a member",
-    }
-  `);
-  expect(roster.placement(n3, '/data')).toEqual({ self: n3, nodes: names, joins: true, directory: '/data/again-1' });
-  expect(log).toMatchInlineSnapshot(`
+it.each([false, true])('stops, wipes and restarts a removed node (startBeforeAdd: %s)', async (startBeforeAdd) => {
+  const store = new FakeStore(startBeforeAdd);
+  await store.run('inject', withoutN5);
+  await store.run('heal', withoutN5);
+  expect(store.log).toEqual([
+    'n5 stops',
+    'inject: n5 is no member according to n1 n2 n3 n4; n5: is gone',
+    'n5 is wiped',
+    'n5 starts',
+    'heal: n5 is a member according to n1 n2 n3 n4; n5 rejoined without data and lists itself as a member',
+  ]);
+  expect(store.membership.mayExit(n5)).toBe(false);
+});
+
+it('starts a returning node only once it is listed, and keeps trying after the timeout', async () => {
+  const store = new FakeStore();
+  await store.run('inject', withoutN5);
+  store.refuses = true;
+  await store.run('heal', withoutN5, 21);
+  store.refuses = false;
+  await wait(1);
+  expect(store.log.slice(2)).toMatchInlineSnapshot(`
     [
-      "n1 is asked for n1 n2",
-      "n3 stops",
-      "n1 is asked for n1 n2 n3",
-      "n3 starts",
+      "n5 is wiped",
+      "heal failed: timed out after 20 s; n5 is no member according to n1 n2 n3 n4; refused",
+      "n5 starts",
     ]
   `);
+  expect(store.membership.mayExit(n5)).toBe(false);
 });
 
 it('restarts a node that exits while rejoining, without counting the exit against the store', async () => {
-  const { ask, log, membership } = setUp({ exits: 1 });
-  const fault = without(n3);
-  await ask('inject', fault);
-  expect(membership.mayExit(n3)).toBe(true);
-  expect((await ask('heal', fault)).ok).toBe(true);
-  expect(log.filter((line) => line === 'n3 starts')).toHaveLength(2);
-  expect(membership.mayExit(n3)).toBe(false);
+  const store = new FakeStore(true);
+  await store.run('inject', withoutN5);
+  store.refuses = true;
+  await store.run('heal', withoutN5);
+  store.running.delete(n5);
+  await wait(1);
+  expect(store.log.slice(2)).toEqual(['n5 is wiped', 'n5 starts', 'n5 starts']);
+  expect(store.membership.mayExit(n5)).toBe(true);
 });
 
-it('completes a removal that timed out before discarding the data of the node', async () => {
-  const { ask, log, membership } = setUp({ refuses: 2, timeoutMs: 100 });
-  const fault = without(n3);
-  expect(await ask('inject', fault)).toMatchInlineSnapshot(`
-    {
-      "error": "timed out after 0.1 s: there is no majority",
-      "ok": false,
-    }
-  `);
-  expect(membership.isDown(n3)).toBe(false);
-  await ask('heal', fault);
-  await expect.poll(() => membership.mayExit(n3)).toBe(false);
-  expect(log.map((line) => line.replace(/^n[12] is/, 'one is'))).toMatchInlineSnapshot(`
+it('asks a deposed leader first, does not believe it, and asks the other nodes without waiting for it', async () => {
+  const store = new FakeStore();
+  store.elect([n2, [n1, n2]]);
+  await store.run('inject', withoutN5, 0.7);
+  expect([store.asked, store.log]).toEqual([[n2, n1, n3, n4], []]);
+});
+
+it('asks the node itself to leave only if it is the leader', async () => {
+  const store = new FakeStore();
+  store.elect([n5, names]);
+  await store.run('inject', withoutN5);
+  expect([store.asked, store.log[0]]).toEqual([[n5], 'n5 stops']);
+});
+
+it('does not wipe a node while another node could still revert its removal', async () => {
+  const store = new FakeStore();
+  store.elect([n2, [n1, n2, n3]]);
+  await store.run('inject', withoutN5);
+  store.running.delete(n4);
+  await store.run('heal', withoutN5, 10);
+  store.running.add(n4);
+  store.refuses = true;
+  store.elect([n4, names]);
+  await wait(9);
+  expect(store.log).toMatchInlineSnapshot(`
     [
-      "one is asked for n1 n2",
-      "n3 stops",
-      "one is asked for n1 n2 n3",
-      "n3 starts",
+      "n5 stops",
+      "inject: n5 is no member according to n1 n2 n3; n5: is gone",
+      "n5 starts",
+      "heal: n5 is a member according to n1 n2 n3 n4; n5 was not removed, kept its data and lists itself as a member",
     ]
   `);
 });
 
-it('does not take the outdated members of a lagging node for a removal', async () => {
-  const { ask, log } = setUp({ isLagging: true });
-  await ask('inject', without(n3));
-  expect(log).toEqual(['n2 is asked for n1 n2', 'n3 stops']);
+it('completes a removal that is healed before it was confirmed', async () => {
+  const store = new FakeStore();
+  store.elect([n2, [n1, n2]]);
+  await store.run('inject', withoutN5);
+  await store.run('heal', withoutN5, 10);
+  store.elect([n3, names]);
+  await wait(4);
+  expect(store.log).toMatchInlineSnapshot(`
+    [
+      "inject failed: healed before the removal was confirmed; n5 is a member according to n3 n4; refused",
+      "n5 stops",
+      "n5 is wiped",
+      "n5 starts",
+      "heal: n5 is a member according to n1 n2 n3 n4; n5 rejoined without data and lists itself as a member",
+    ]
+  `);
+});
+
+it('does not take a removal for refused while the cluster has no leader', async () => {
+  const store = new FakeStore();
+  store.elect();
+  store.start('inject', withoutN5);
+  await store.run('heal', withoutN5, 15);
+  expect(store.membership.mayExit(n5)).toBe(true);
+});
+
+it('notices a removal that takes effect after the last request', async () => {
+  const store = new FakeStore();
+  store.refuses = true;
+  store.start('inject', withoutN5);
+  await store.run('heal', withoutN5, 6);
+  for (const node of names) store.views.set(node, [n1, n2, n3, n4]);
+  await wait(1);
+  expect(store.log.slice(1)).toEqual(['n5 stops', 'n5 is wiped']);
+});
+
+it('does without a node that stays silent although no fault is active', async () => {
+  const store = new FakeStore();
+  store.running.delete(n1);
+  await store.run('inject', withoutN5);
+  await store.run('heal', withoutN5, 10);
+  expect(store.log.at(-1)).toMatchInlineSnapshot(
+    `"heal: n5 is a member according to n2 n3 n4; n5 rejoined without data and lists itself as a member"`,
+  );
 });
 
 it('removes no other node until the first has rejoined', async () => {
-  const { ask } = setUp();
-  await ask('inject', without(n3));
-  const second = without(n2);
-  expect(await ask('inject', second)).toMatchInlineSnapshot(`
-    {
-      "error": "n3 has not rejoined the cluster yet",
-      "ok": false,
-    }
-  `);
-  expect(await ask('heal', second)).toEqual({ ok: true, value: 'nothing was changed' });
+  const store = new FakeStore();
+  const second: MembershipFault = { kind: 'membership', node: n2 };
+  await store.run('inject', withoutN5);
+  await store.run('inject', second);
+  await store.run('heal', second);
+  expect(store.log.slice(2)).toEqual([
+    'inject failed: n5 has not rejoined the cluster yet',
+    'heal: nothing was changed',
+  ]);
+});
+
+it('gives a returning node a new folder', () => {
+  const roster = new Roster(names);
+  expect(roster.placement(n3, '/data').joins).toBe(false);
+  roster.renew(n3, names);
+  expect(roster.placement(n3, '/data')).toEqual({ self: n3, nodes: names, joins: true, directory: '/data/again-1' });
 });

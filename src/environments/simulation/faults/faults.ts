@@ -76,7 +76,8 @@ export class SimulatedFaults implements Faults {
     const blame = (id: FaultId, node: NodeId): void => this.#serverDisks?.blame(id, node);
     this.#calls = parts.disks && new CallFaults(parts, parts.disks, this.#nodes, blame);
     this.#messages = parts.servers && new MessageFaults(parts.timeline, parts.servers, this.#nodes);
-    this.#serverMembers = parts.servers && createServerMembership(parts, parts.servers, this.#nodes);
+    this.#serverMembers =
+      parts.servers && createServerMembership(parts, parts.servers, this.#nodes, () => this.#active.size > 0);
     const admin = parts.servers && new AdminCalls(parts.servers.world);
     const members =
       this.#serverMembers ??

@@ -11,7 +11,12 @@ import type { Servers } from '../server/servers.ts';
  */
 const removal = -1;
 
-export function createServerMembership(parts: SimulatedParts, servers: Servers, faults: NodeFaults): StoreMembership {
+export function createServerMembership(
+  parts: SimulatedParts,
+  servers: Servers,
+  faults: NodeFaults,
+  hasFaults: () => boolean,
+): StoreMembership {
   const settle = async (name: NodeId): Promise<string> => {
     if (!membership.isDown(name))
       return await new Promise((resolve) => faults.release(removal, [name], () => resolve('was started')));
@@ -34,6 +39,8 @@ export function createServerMembership(parts: SimulatedParts, servers: Servers, 
     nodes,
     world,
     control,
+    hasFaults,
+    startBeforeAdd: servers.startBeforeAdd,
     members: { all: () => servers.describeNodes(), roster: servers },
   });
   return membership;

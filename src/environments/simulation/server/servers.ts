@@ -201,6 +201,11 @@ export class Servers {
     return [...this.#servers].map(([node, { host }]) => describeServer(this.#options.system, node, host.address));
   }
 
+  /** See `StoreDefinition.startBeforeAdd`. */
+  get startBeforeAdd(): boolean {
+    return this.#options.system.membership?.startBeforeAdd === true;
+  }
+
   /** Gives a removed node an empty disk, with which it will join `members`. The node must be down. */
   renew(node: NodeId, members: readonly NodeId[]): void {
     const { host, container, folder, log } = this.#server(node);
