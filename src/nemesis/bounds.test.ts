@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { type NodeId, nodeNames } from '../core/ids.ts';
 import { milliseconds } from '../core/time.ts';
 import type { Fault, Link, PacketInterference } from '../environments/faults.ts';
-import { explainExcess, isMinorityOfEach, largestConnectedGroup, noLimits } from './bounds.ts';
+import { explainExcess, isMinorityOfEach, keepsMajorities, largestConnectedGroup, noLimits } from './bounds.ts';
 
 const nodes = nodeNames(5);
 const [n1, n2, n3] = nodes as [NodeId, NodeId, NodeId];
@@ -80,4 +80,9 @@ test('corrupted nodes must be a minority of every replica set, also while a node
   const allowed = (changesMembers: boolean): readonly string[] =>
     ['a', 'd', 'h', 'a d', 'a b', 'd e'].filter((names) => isMinorityOfEach(names.split(' '), sets, changesMembers));
   expect([allowed(false), allowed(true)]).toEqual([['a', 'd', 'a d'], ['d']]);
+});
+
+test('during a removal, a majority must be connected both with and without the removed node', () => {
+  const active: Fault[] = [{ kind: 'membership', node: n1 }, kill(n2)];
+  expect([3, 4, 5].map((count) => keepsMajorities(active, nodeNames(count), []))).toEqual([false, false, true]);
 });

@@ -52,7 +52,8 @@ export function largestConnectedGroup(active: readonly Fault[], nodes: readonly 
 
 /**
  * Whether the faults leave a connected majority of the cluster, and of each role that can lose a node. A failover may need
- * any of them, as Patroni needs a majority of its etcd nodes.
+ * any of them, as Patroni needs a majority of its etcd nodes. A node that is being removed counts as a member that
+ * is down, so the majority holds both with and without that node.
  */
 export function keepsMajorities(
   active: readonly Fault[],

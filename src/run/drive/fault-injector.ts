@@ -12,7 +12,7 @@ import type { NodeId } from '../../core/ids.ts';
 import { seeded } from '../../core/random.ts';
 import { since, type Cancel, type Instant, nanoseconds } from '../../core/time.ts';
 import type { World } from '../../environments/environment.ts';
-import type { Result, FaultKind, Faults } from '../../environments/faults.ts';
+import type { Result, FaultKind, Faults, MembershipFault } from '../../environments/faults.ts';
 import type { ChurnOptions } from '../schedule/churn/scheduler.ts';
 import { failoverRoundPaces } from '../schedule/failover-scheduler.ts';
 import type { FaultChange, FaultRecord, ScheduleEffects } from '../schedule/fault-record.ts';
@@ -51,11 +51,18 @@ export interface FaultInjectorOptions extends Pick<ScheduleEffects, 'finished'> 
   readonly world: World;
   readonly faults: Faults;
   readonly mark: (mark: Mark) => void;
+  /** Whether a removed node is stopped, as the nodes of a store are. */
+  readonly stopsRemoved: boolean;
 }
 
 export class FaultInjector {
-  /** The nodes that need not recover: their data was corrupted, or they rightly refuse to start. */
+  /** The nodes that need not recover: their data was corrupted, they rightly refuse to start, or they did not rejoin. */
   readonly corrupted: Set<string> = new Set();
+  /**
+   * The removals that a store has not undone in time. A store may refuse a change, so they do not count as unhealed.
+   * Instead, the checks leave out their nodes, whose membership is indeterminate.
+   */
+  readonly removals: MembershipFault[] = [];
   readonly #options: FaultInjectorOptions;
   readonly #effects: ScheduleEffects;
   readonly #active = new Map<number, FaultRecord>();
@@ -179,7 +186,12 @@ export class FaultInjector {
     if (change !== 'ended' && kind === 'disk' && fault.trouble.type === 'call') this.#options.clients.replaceKeys();
     if (change === 'end') return this.#options.mark({ mark: 'end', id, kind });
     if (change === 'ended') this.#active.delete(id);
-    if (change === 'ended' && record.healed?.ok !== true) this.#unhealed.push(kind);
+    if (change === 'ended' && record.healed?.ok !== true) {
+      if (kind === 'membership' && this.#options.stopsRemoved) {
+        this.removals.push(fault);
+        this.corrupted.add(fault.node);
+      } else this.#unhealed.push(kind);
+    }
     this.#options.mark({
       mark: change,
       id,

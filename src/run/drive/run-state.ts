@@ -13,6 +13,7 @@ import type { ScriptRecorder } from '../script/recorder.ts';
 import type { Position } from '../plan/script.ts';
 import type { Director } from './director.ts';
 import { EventRecorder } from './event-recorder.ts';
+import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
 import { FaultInjector, createSchedule } from './fault-injector.ts';
 import { type Guard, guardedFaults, guardedWorld } from './guard.ts';
 import { type EndedOperation, type Operations, createOperations } from './operations.ts';
@@ -79,7 +80,8 @@ export class RunState {
     this.player = this.#createPlayer(safe, hooks);
     this.operations = this.#createOperations(choices, hooks);
     const [schedule, clients] = [createSchedule(test, cluster.nodes, this.watches.timing), this.operations];
-    this.injector = new FaultInjector({ schedule, world, faults, clients, finished: hooks.scheduleFinished, mark });
+    const [stopsRemoved, finished] = [capabilitiesOf(test.system).stopsRemovedNodes, hooks.scheduleFinished];
+    this.injector = new FaultInjector({ schedule, world, faults, clients, stopsRemoved, finished, mark });
   }
 
   get isLate(): boolean {

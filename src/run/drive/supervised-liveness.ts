@@ -51,12 +51,11 @@ export function nextCallsAt({ plan, system }: Test, waited: number, recoveryTime
   return waited < start + burst ? waited : Math.min(3 * start, recoveryTime);
 }
 
-/** Returns the system's claims, extended by the progress that `--recovery-time` requires after these faults. */
-export function withRequiredProgress(test: Test, faults: readonly Fault[], hasWorked: boolean): readonly Claim[] {
+/** Returns the system's claims, extended by the progress that `--recovery-time` requires. */
+export function withRequiredProgress(test: Test, hasWorked: boolean): readonly Claim[] {
   const { plan, system, workload } = test;
-  // A node that has just rejoined may have no vote yet. If no operation has succeeded, nodes that are down would wrongly
-  // appear to be the reason.
-  const needsAll = !plan.liveness || !hasWorked || faults.some(({ kind }) => kind === 'membership');
+  // If no operation has succeeded, nodes that are down would wrongly appear to be the reason.
+  const needsAll = !plan.liveness || !hasWorked;
   // A store may keep only three replicas, however many nodes it has.
   const maxDown = needsAll ? 0 : capabilitiesOf(system).mayHideShards ? 1 : Infinity;
   const live = (healthy: readonly NodeId[], nodes: readonly NodeId[]): readonly string[] =>

@@ -26,7 +26,7 @@ import { excuseFindings } from './assumptions.ts';
 import { checkAvailability, excuseRelayOutages } from './availability-target.ts';
 import { accountForChecks } from './coverage/check-accounts.ts';
 import type { Coverage } from './coverage/coverage-item.ts';
-import type { InjectedRun } from './coverage/fault-coverage.ts';
+import { type InjectedRun, listUnreturned } from './coverage/fault-coverage.ts';
 import { findCoverage } from './coverage/run-coverage.ts';
 import { describeRefusal, listLeftBehind } from './coverage/upgrades.ts';
 import { judgeCorruption } from './excuses/corruption.ts';
@@ -60,7 +60,9 @@ export async function judgeRun(
   const [{ test, events }, { plan }] = [recording, recording.test];
   const { operations, marks, faults, end, isComplete, finalFrom } = facts;
   const { findings: recorded, ...setAside } = extractFindings(test, facts);
-  const damaged = [...corruptedIn(faults), ...setAside.refusedToStart];
+  const { stopsRemovedNodes, advice } = capabilitiesOf(test.system);
+  const unreturned = stopsRemovedNodes ? listUnreturned(faults) : [];
+  const damaged = [...corruptedIn(faults), ...setAside.refusedToStart, ...unreturned];
   const ending = { isComplete, finalFrom, refusal: await describeRefusal(faults, readLogs) };
 
   const { replicas, ...eventual } = checkEventual(test, operations, marks, damaged, ending);
@@ -74,8 +76,10 @@ export async function judgeRun(
 
   const nemeses = requiredNemesisNames(test);
   const mayFailAdminCalls = faultNemesisNames(test).includes('admin') && !nemeses.includes('admin');
-  const requested = { nemeses, mayFailAdminCalls, schedule: scheduleIn(plan) };
-  const injected = { ...requested, operations, faults, marks, damaged, advice: capabilitiesOf(test.system).advice };
+  const mayRefuseMembership =
+    stopsRemovedNodes && (scriptIn(plan) !== undefined || plan.optionalNemeses?.includes('membership') === true);
+  const requested = { nemeses, mayFailAdminCalls, mayRefuseMembership, schedule: scheduleIn(plan) };
+  const injected = { ...requested, operations, faults, marks, damaged, advice };
   const counted = countFailures(test, injected, { models: checked, findings: recorded }, isComplete);
   const { models, findings, refusedCalls } = counted;
 

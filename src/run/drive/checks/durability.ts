@@ -29,7 +29,7 @@ export interface DurabilityOptions {
   readonly cluster: Pick<Cluster, 'store' | 'findings' | 'virtualTime'>;
   readonly world: Pick<World, 'now' | 'after'>;
   readonly operations: Pick<Operations, 'runGenerator' | 'close'>;
-  readonly injector: Pick<FaultInjector, 'isHealed' | 'corrupted'>;
+  readonly injector: Pick<FaultInjector, 'isHealed' | 'corrupted' | 'removals'>;
   readonly journal: Pick<Journal, 'events'>;
   /** The store's usual deadlines for a recovery and for the first start. */
   readonly recovery: number;
@@ -42,7 +42,7 @@ const refusal = { exits: 3, time: seconds(2) };
 /** The maximum number of keys that one retry reads. It is small, because each read may block until its timeout. */
 const maxRetriedKeys = 3;
 /** After these faults, a correct store may stay unavailable: a timer may be set far ahead, or a quorum may be gone. */
-const lastingKinds: readonly Fault['kind'][] = ['clock', 'corrupt', 'membership'];
+const lastingKinds: readonly Fault['kind'][] = ['clock', 'corrupt'];
 
 /**
  * Whether every node of a simulated store must recover once the faults have healed. Even a correct store may lose a
@@ -88,7 +88,9 @@ export class DurabilityCheck {
   checkStarts(late: boolean): 'proceed' | 'wait' | 'failed' {
     const { injector, world, startWithin } = this.#options;
     const waited = world.now() - this.#healedAt;
-    const unstarted = this.#recovering('unstarted');
+    const unstarted = this.#recovering('unstarted').filter((one) =>
+      injector.removals.every(({ node }) => node !== one.node),
+    );
     const allowed = unstarted.filter(({ node }) => this.#mayStayDown(node));
     for (const one of allowed.filter(({ node }) => !injector.corrupted.has(node)))
       if (late || (one.exits >= refusal.exits && waited >= refusal.time))

@@ -109,7 +109,7 @@ function startPhase(test: Test) {
     inject: (_id, _fault, done) => done(healed),
     heal: (_id, done) => done(healed),
   };
-  const breaking = { active: [], unhealed: 0, stop: (done: () => void) => done() };
+  const breaking = { active: [], unhealed: 0, removals: [], stop: (done: () => void) => done() };
   const names = nodeNames(3);
   const phase = Liveness.create({
     test,

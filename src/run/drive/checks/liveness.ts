@@ -30,6 +30,7 @@ import {
 } from '../../../core/time.ts';
 import type { Cluster, World } from '../../../environments/environment.ts';
 import type { Faults, Fault, FaultKind, Link } from '../../../environments/faults.ts';
+import { keepsMajorities } from '../../../nemesis/bounds.ts';
 import { between, others } from '../../../nemesis/grudge.ts';
 import type { Claim } from '../../../protocol/claim.ts';
 import type { Call } from '../../../protocol/client.ts';
@@ -57,7 +58,7 @@ export interface LivenessOptions {
   readonly test: Test;
   readonly nodes: readonly NodeId[];
   readonly faults: Pick<Faults, 'inject' | 'heal'>;
-  readonly injector: Pick<FaultInjector, 'active' | 'stop' | 'unhealed'>;
+  readonly injector: Pick<FaultInjector, 'active' | 'stop' | 'unhealed' | 'removals'>;
   readonly world: Pick<World, 'now' | 'after'>;
   readonly cluster: Pick<Cluster, 'findings' | 'store' | 'simulation' | 'virtualTime'>;
   readonly clients: Pick<Operations, 'pauseClients'>;
@@ -268,7 +269,7 @@ export class Liveness {
     const late = this.#options.world.now() >= this.#deadline;
     if (this.#settledAt === null) return late ? 'stuck' : 'running';
     if (this.#options.injector.unhealed > 0) return this.#skip();
-    if (interrupted || this.hasServed) return 'done';
+    if (interrupted || this.hasServed || !this.#keepsMajority) return 'done';
     if (this.#isSupervised) this.#relieve(this.#settledAt);
     if (!late) return 'running';
     // Report no stall if a healthy node has failed to restart. A later phase reports the failed restart instead.
@@ -319,6 +320,13 @@ export class Liveness {
         answered();
       });
     }
+  }
+
+  /** False if the healthy nodes are no majority without a node that did not rejoin. No progress is required then. */
+  get #keepsMajority(): boolean {
+    const { injector, nodes } = this.#options;
+    const faults = [...injector.removals, ...this.#faults.map(({ fault }) => fault)];
+    return injector.removals.length === 0 || keepsMajorities(faults, nodes, []);
   }
 
   #relieve(settledAt: Instant): void {
@@ -415,7 +423,7 @@ const hasWorked = ({ test, events }: LivenessOptions): boolean =>
 const progressClaims = (options: LivenessOptions): readonly Claim[] =>
   options.test.plan.recoveryTime === undefined
     ? claimsOf(options.test)
-    : withRequiredProgress(options.test, pastFaults(options), hasWorked(options));
+    : withRequiredProgress(options.test, hasWorked(options));
 
 const findCandidates = ({ test, nodes, events, injector }: LivenessOptions, claims: readonly Claim[]): Candidates => ({
   claims,

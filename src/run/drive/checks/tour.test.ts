@@ -27,6 +27,7 @@ interface Given {
   /** The nodes that the ordinary round keeps down. */
   readonly down?: readonly string[];
   readonly failover?: number;
+  readonly removals?: TourOptions['injector']['removals'];
   /** Set if the run follows a script. */
   readonly ending?: Ending;
 }
@@ -68,6 +69,7 @@ class FakeStore {
     before = ['n1', 'n2'].map(elected),
     keys = [],
     down = [],
+    removals = [],
     failover,
     ending,
   }: Given = {}) {
@@ -89,7 +91,7 @@ class FakeStore {
       events: timedHistory(...before).events,
       world: { now: () => this.#now, after: (_delay, fire) => (fire(), () => {}) },
       cluster: { findings: () => this.findings },
-      injector: { active: [], unhealed: 0, stop: (done) => done() },
+      injector: { active: [], unhealed: 0, removals, stop: (done) => done() },
       faults: {
         inject: (_id, _fault, done) => this.#answer(() => done(success('cut'))),
         heal: (id, done) => {
@@ -257,6 +259,20 @@ describe('the rounds of a tour', () => {
   it('do not start after a fault from which a correct store need not recover', () => {
     const store = new FakeStore({ system: { mayNeedRepair: true }, before: [fault(1, kill('n3'), 1, 2)] });
     expect([store.serve('n1'), store.requests, store.reported]).toEqual(['done', ['new keys'], []]);
+  });
+
+  it('run after a membership change that has healed', () => {
+    const store = afterFirstCut({ before: [fault(1, { kind: 'membership', node: 'n3' as NodeId }, 1, 2)] });
+    expect(store.requests).toEqual(['new keys', 'cut n1']);
+  });
+
+  it('count a node that did not rejoin as down, and cut off the leader only if a majority remains', () => {
+    const healthy = [3, 4, 5].map((count) => {
+      const removals = [{ kind: 'membership', node: 'n3' as NodeId } as const];
+      const store = afterFirstCut({ plan: { nodes: nodeNames(count) }, removals });
+      return store.requests.includes('cut n1') ? store.round.plan.healthy : null;
+    });
+    expect(healthy).toEqual([null, null, ['n2', 'n4', 'n5']]);
   });
 
   it('end without a verdict if the previous cut did not heal', () => {

@@ -6,6 +6,9 @@
  * A leader rejoins only when its successor is cut off. By then it has missed a write, so it cannot win the next election.
  * In a cluster of three, the remaining node must therefore take over.
  *
+ * A node that did not rejoin after a membership change counts as down. The tour then runs only if the other nodes can
+ * spare their leader.
+ *
  * The workload `register` switches to new keys for the tour, because overwriting an old key would hide a difference
  * between its replicas. If the replicas differ on an old key, a client reads that key from each leader, so that the
  * wrong value appears in the history.
@@ -17,6 +20,7 @@ import type { NodeId } from '../../../core/ids.ts';
 import type { ObservationOf } from '../../../core/observations.ts';
 import { type Duration, type Instant, plus, seconds } from '../../../core/time.ts';
 import type { Faults } from '../../../environments/faults.ts';
+import { keepsMajorities } from '../../../nemesis/bounds.ts';
 import { others } from '../../../nemesis/grudge.ts';
 import { joinNames } from '../../../core/format.ts';
 import { countLeaderChanges } from '../../facts/recording.ts';
@@ -138,17 +142,24 @@ export class Tour {
     return this.#options.world.now() - this.#roundStart;
   }
 
+  /** The nodes that are confirmed to be members. */
+  get #members(): readonly NodeId[] {
+    const { nodes, injector } = this.#options;
+    return nodes.filter((node) => injector.removals.every((removal) => removal.node !== node));
+  }
+
   #advance(): LivenessState {
-    const { nodes, world, watch, script } = this.#options;
+    const { nodes, world, watch, script, injector } = this.#options;
     this.#servedAt ??= world.now();
     const leader = watch.leaderAmong(this.#round.plan.healthy);
     if (!watch.hasSingleLeader) return this.#abandon('no-leader');
     if (leader === null) return world.now() - this.#servedAt < leaderTimeout ? 'running' : this.#abandon('no-leader');
     if (this.#readsEnd === null) this.#readSuspectKeys(leader);
     if (world.now() < (this.#readsEnd ?? Infinity)) return 'running';
-    const isComplete = this.#cut.length > nodes.length || others(nodes, [...this.#cut, leader]).length === 0;
+    const isComplete = this.#cut.length > nodes.length || others(this.#members, [...this.#cut, leader]).length === 0;
     if (isComplete && this.#isDeclared) this.#options.mark(toMark({ kind: 'finished-tour', cuts: this.#cut.length }));
     if (isComplete || script?.player.isExhausted === true || !owesFullRecovery(this.#options)) return 'done';
+    if (!keepsMajorities([...injector.removals, { kind: 'kill', nodes: [leader] }], nodes, [])) return 'done';
     // Abandon the tour after a slow round. Nodes reconnect with exponential backoff, so a node that was cut off for
     // long might not rejoin within the next round's recovery time.
     if (this.#servedAt - this.#roundStart > this.#recoveryTime / 2) return this.#abandon('slow-round');
@@ -174,7 +185,7 @@ export class Tour {
   }
 
   #startRound(leader: NodeId): void {
-    const { nodes, world, clients, onRound } = this.#options;
+    const { nodes, world, clients, injector, onRound } = this.#options;
     const previous = this.#round;
     this.#cut.push(leader);
     [this.#roundStart, this.#servedAt, this.#readsEnd] = [world.now(), null, null];
@@ -183,6 +194,7 @@ export class Tour {
         ...this.#options,
         injector: {
           active: [],
+          removals: injector.removals,
           stop: (done) => previous.heal(done),
           get unhealed() {
             return previous.unhealed;
@@ -191,7 +203,7 @@ export class Tour {
         round: this.#cut.length,
       },
       {
-        healthy: others(nodes, [leader]),
+        healthy: others(this.#members, [leader]),
         required: previous.plan.required,
         faults: [{ fault: { kind: 'partition', cut: cutOff(nodes, [leader], true) }, nodes: [leader] }],
       },
@@ -236,7 +248,7 @@ export class Tour {
     keys: readonly string[],
     done: (differences: readonly Difference[], haveAllAnswered: boolean) => void,
   ): void {
-    const { test, nodes, faults } = this.#options;
+    const [{ test, faults }, nodes] = [this.#options, this.#members];
     if (!canPeek(test.system)) return done([], false);
     readReplicas({ nodes, keys, faults, needsOwner: true }, (answers) =>
       done(findDifferences(answers), answers.size === nodes.length),

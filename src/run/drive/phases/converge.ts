@@ -52,7 +52,8 @@ export class ConvergePhase extends RunPhase {
     } = this.run;
     // Random packet loss stops only in a liveness phase. A scripted run loses only the packets that it lists.
     const isStable = round === null ? player !== null : round.unhealed === 0;
-    const areAllUp = injector.isHealed && cluster.store?.recoveringNodes().length === 0;
+    const areAllUp =
+      injector.isHealed && cluster.store?.recoveringNodes().every(({ node }) => injector.corrupted.has(node)) === true;
     return test.plan.recoveryTime !== undefined && isStable && areAllUp && owesFullRecovery({ test, cluster, events });
   }
 }

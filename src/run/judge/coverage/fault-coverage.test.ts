@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { nodeNames } from '../../../core/ids.ts';
 import type { Fault } from '../../../environments/faults.ts';
 import type { Mark, MarkEvent } from '../../history/marks.ts';
-import { failoverRemark } from './fault-coverage.ts';
+import { checkFaultCoverage, failoverRemark, membershipRemarks } from './fault-coverage.ts';
 import { faultLog } from '../../facts/fault-log.ts';
 import { describeStatement } from '../../../report/reasons.ts';
 
@@ -57,4 +57,22 @@ it('advises a longer timeout for short faults', () => {
   expect(failoverRemark(faultLog(events), events, nodes, { pattern: 'churn', pace: 1e9 })?.advice?.[0]?.text).toContain(
     '(--fault-pattern churn,timeout=TIME, with a TIME above 1 s)',
   );
+});
+
+it('excuses a refused membership change only if the store may refuse it', () => {
+  const marks = [...during(pause, 1, 2), ...during({ kind: 'membership', node: n1 }, 3, 4)].map(
+    ([second, mark], index): MarkEvent => ({
+      index,
+      at: second * 1e9,
+      mark: second > 2 && (mark.mark === 'begun' || mark.mark === 'ended') ? { ...mark, held: false } : mark,
+    }),
+  );
+  const judge = (mayRefuseMembership: boolean): readonly string[] => {
+    const input = { nemeses: ['pause'], operations: [], faults: faultLog(marks), marks, mayRefuseMembership };
+    return [...checkFaultCoverage(input).flatMap(({ name, met }) => (met ? [] : name)), ...membershipRemarks(input)];
+  };
+  expect(judge(false)).toEqual(['faults proven', 'faults healed']);
+  expect(judge(true)).toEqual([
+    'n1 did not rejoin in time after a membership change, so the final checks left it out.',
+  ]);
 });

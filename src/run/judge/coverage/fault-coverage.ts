@@ -22,6 +22,8 @@ export interface FaultCoverageInput {
   readonly nemeses: readonly string[];
   /** Whether the run is conclusive even if no admin call has succeeded. Default: false. */
   readonly mayFailAdminCalls?: boolean;
+  /** Whether the run is conclusive even if the store has refused a membership change. Default: false. */
+  readonly mayRefuseMembership?: boolean;
   readonly operations: readonly Operation[];
   readonly faults: readonly LoggedFault[];
   readonly marks: readonly MarkEvent[];
@@ -37,11 +39,14 @@ export interface FaultCoverageInput {
   readonly advice?: SystemCapabilities['advice'];
 }
 
+export const isMembershipChange = ({ begin }: LoggedFault): boolean => begin.fault.kind === 'membership';
+
 export function checkFaultCoverage(input: FaultCoverageInput): readonly Coverage[] {
   const gaps = input.marks
     .flatMap(({ mark }) => (mark.mark === 'phase' ? (mark.coverageGaps ?? []) : []))
     .map((text) => ({ name: 'environment', met: false, text }));
   if (input.nemeses.length === 0) return gaps;
+  const required = input.faults.filter((fault) => input.mayRefuseMembership !== true || !isMembershipChange(fault));
   return [
     ...gaps,
     ...(input.schedule === undefined ? [] : [scheduleFollowed(input, input.schedule)]),
@@ -51,8 +56,8 @@ export function checkFaultCoverage(input: FaultCoverageInput): readonly Coverage
     faultsInjected(input),
     ...targetsHit(input),
     ...checkUpgradeCoverage(input),
-    faultsConfirmed(input.faults.filter((fault) => !isAdminCall(fault))),
-    faultsHealed(input),
+    faultsConfirmed(required.filter((fault) => !isAdminCall(fault))),
+    faultsHealed(required),
     servedDuringFaults(input),
   ];
 }
@@ -134,7 +139,7 @@ function faultsConfirmed(faults: readonly LoggedFault[]): Coverage {
   };
 }
 
-function faultsHealed({ faults }: FaultCoverageInput): Coverage {
+function faultsHealed(faults: readonly LoggedFault[]): Coverage {
   const name = 'faults healed';
   const bad = faults.find(({ healed }) => !healed.held);
   if (bad === undefined)
@@ -217,6 +222,16 @@ export function unreachedRemarks(
   const text = `No fault reached the ${missed.length === 1 ? 'group' : 'groups'} ${joinNames(missed)}.`;
   return [{ text, advice: [{ flag: 'time-limit', text: 'To test every group, run longer or choose other targets.' }] }];
 }
+
+/** Returns the nodes that a store has not added back in time. */
+export const listUnreturned = (faults: readonly LoggedFault[]): readonly string[] =>
+  faults.flatMap(({ begin: { fault }, healed }) => (fault.kind === 'membership' && !healed.held ? fault.node : []));
+
+/** Returns a remark for each node that did not rejoin, unless the coverage check already reports it. */
+export const membershipRemarks = ({ faults, mayRefuseMembership }: FaultCoverageInput): readonly string[] =>
+  (mayRefuseMembership === true ? listUnreturned(faults) : []).map(
+    (node) => `${node} did not rejoin in time after a membership change, so the final checks left it out.`,
+  );
 
 export const describeWriters = (writers: readonly string[]): string =>
   `${joinNames(writers)} accept writes, and each reads those of the others`;
@@ -321,7 +336,7 @@ export function isUnavailable(node: string, fault: Fault, nodes: readonly string
 }
 
 /**
- * A run with its faults. `damaged` lists the nodes that need not recover, because their data was corrupted or because
- * they had a valid reason to refuse to start.
+ * A run with its faults. `damaged` lists the nodes that need not recover, because their data was corrupted, they had
+ * a valid reason to refuse to start, or they did not rejoin after a membership change.
  */
 export type InjectedRun = FaultCoverageInput & { readonly damaged: readonly string[] };

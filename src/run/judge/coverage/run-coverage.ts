@@ -9,7 +9,7 @@ import type { MarkOf } from '../../history/marks.ts';
 import { type Coverage, memoryItem } from './coverage-item.ts';
 import { checkByzantineCoverage, checkCoverage } from './coverage.ts';
 import { GroupHistory } from '../../facts/group-history.ts';
-import type { InjectedRun } from './fault-coverage.ts';
+import { type InjectedRun, isMembershipChange } from './fault-coverage.ts';
 import { checkOutages } from './outage-coverage.ts';
 import {
   type Recording,
@@ -47,7 +47,8 @@ export function findCoverage(
   if (plan.pattern.kind === 'script') {
     const { script } = plan.pattern;
     const fix = mayPass ? checkFixCoverage(script, plan, end.hadFailover) : [];
-    return [...checkScriptCoverage(script, operations, faults, end, events), ...fix];
+    const required = faults.filter((one) => injected.mayRefuseMembership !== true || !isMembershipChange(one));
+    return [...checkScriptCoverage(script, operations, required, end, events), ...fix];
   }
   const common = checkCoverage({
     ...injected,

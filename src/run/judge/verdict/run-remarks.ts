@@ -24,6 +24,7 @@ import {
   type FaultCoverageInput,
   failoverRemark,
   leaderlessRemarks,
+  membershipRemarks,
   unreachedRemarks,
   unservedRemarks,
 } from '../coverage/fault-coverage.ts';
@@ -86,7 +87,7 @@ export function collectNotes(
     ...unreachedRemarks(injected, plan.nodes),
     ...(refusal === null ? [] : [`${capitalize(refusal)}.`]),
     ...(plan.pattern.kind !== 'script' ? upgradeRemarks(injected, plan.nodes) : []),
-    ...leaderlessRemarks(injected),
+    ...leaderlessRemarks(injected).concat(membershipRemarks(injected)),
     ...(failover === null ? [] : [failover]),
     ...(plan.pattern.kind !== 'script' ? unservedRemarks(injected) : []),
     ...(plan.pattern.kind !== 'script'
