@@ -25,7 +25,7 @@ function account(
     ...observations.map((observation) => ({ mark: 'observation', observation }) as const),
     ...peeked.map((node) => ({ mark: 'peek', round: 1, node, values: {} }) as const),
   ].map((mark, index) => ({ mark, index, at: index }));
-  return accountForChecks(test, { operations: operationsIn(events), marks, damaged: [] }, -1);
+  return accountForChecks(test, { operations: operationsIn(events), faults: [], marks, damaged: [] }, -1);
 }
 
 it('a model that holds says that final reads are missing, and only then', () => {

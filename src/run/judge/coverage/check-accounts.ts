@@ -7,7 +7,7 @@ import type { Test } from '../../plan/plan.ts';
 import { type MarkEvent, observationsIn } from '../../history/marks.ts';
 import { type FinalReadsInput, tallyFinalReads } from './coverage.ts';
 import { servingNodes } from '../../facts/recording.ts';
-import type { InjectedRun } from './fault-coverage.ts';
+import { type InjectedRun, listUnreturned } from './fault-coverage.ts';
 
 function accountForFinalReads(input: FinalReadsInput, observations: readonly Observation[]): readonly CheckAccount[] {
   const { planned, ok } = tallyFinalReads(input);
@@ -47,15 +47,16 @@ function accountForConvergence(
 
 export function accountForChecks(
   test: Test,
-  run: Pick<InjectedRun, 'operations' | 'marks' | 'damaged'>,
+  run: Pick<InjectedRun, 'operations' | 'faults' | 'marks' | 'damaged'>,
   finalFrom: number,
 ): readonly CheckAccount[] {
   const [{ system, plan }, observations] = [test, observationsIn(run.marks)];
   const finalReads = { ...run, finalFrom, clients: plan, servers: servingNodes(test), corrupted: run.damaged };
   const store = system.kind === 'store' ? system : undefined;
+  const members = plan.nodes.filter((node) => !listUnreturned(run.faults).includes(node));
   const declared = [
     ...(store?.anyMajorityServes === true ? [accountForTour(observations)] : []),
-    ...(store?.converges === true ? [accountForConvergence(plan.nodes, run.marks, observations)] : []),
+    ...(store?.converges === true ? [accountForConvergence(members, run.marks, observations)] : []),
   ];
   const areEnforced = plan.recoveryTime !== undefined && traitsOf(plan.environment).hasVirtualTime;
   return [

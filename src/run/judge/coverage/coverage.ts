@@ -13,7 +13,7 @@ import { codes } from '../../../protocol/outcomes.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import type { MarkOf } from '../../history/marks.ts';
 import { type Coverage, finalReadsItem, unmet } from './coverage-item.ts';
-import { type FaultCoverageInput, checkFaultCoverage } from './fault-coverage.ts';
+import { type FaultCoverageInput, checkFaultCoverage, isMembershipChange } from './fault-coverage.ts';
 import { overlapsAnyFault } from '../../facts/fault-log.ts';
 import { quoteCommonError } from '../../facts/operation-errors.ts';
 import { GroupHistory } from '../../facts/group-history.ts';
@@ -78,6 +78,7 @@ type OperationsInput = Pick<
   | 'functions'
   | 'hasProperty'
   | 'mayFailOften'
+  | 'mayRefuseMembership'
   | 'finalFrom'
   | 'recoveryFrom'
   | 'schedule'
@@ -404,11 +405,16 @@ function tallyOperations({
   finalFrom,
   recoveryFrom = finalFrom,
   corrupted = [],
+  mayRefuseMembership = false,
 }: OperationsInput): (f: string) => FunctionTally {
   const overlaps = overlapsAnyFault(faults);
+  // A refused membership change is retried for so long that it may fill the run, so it does not discount a success.
+  const discountsSuccess = overlapsAnyFault(
+    faults.filter((one) => !mayRefuseMembership || !isMembershipChange(one) || (one.proof.held && one.healed.held)),
+  );
   // Treat every failure on a corrupted node as overlapping a fault, because harness never repairs the corruption.
   const overlapsFault = (one: Operation): boolean =>
-    overlaps(one) || (one.type !== 'ok' && corrupted.includes(one.node ?? ''));
+    one.type === 'ok' ? discountsSuccess(one) : overlaps(one) || corrupted.includes(one.node ?? '');
   const functions = new Map<string, ReturnType<typeof emptyTally>>();
   for (const operation of operations) {
     const { f, type, called, output } = operation;
