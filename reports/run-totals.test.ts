@@ -28,6 +28,14 @@ it('leads with an outage of writes that never ended, although an earlier one was
   );
 });
 
+it('describes the final outage once, although the longest outage of writes is another', () => {
+  const all = outage(55, 120, false);
+  const open = { all, writes: outage(55, 58, false) };
+  expect(describe({ all, writes: outage(19, 29, true), open })).toMatchInlineSnapshot(
+    `"first: No operation succeeded for 65 s, from 55 s until the run ended, 66.8 s after the last fault. This started while no fault was active. 30 calls failed, most often with: refused."`,
+  );
+});
+
 it('does not lead with an outage of writes that lasted only as long as the last fault', () => {
   const writes = outage(43.2, 54, false);
   expect(describe({ all: outage(43.3, 54, true), writes, open: { writes } })).toMatchInlineSnapshot(

@@ -62,7 +62,7 @@ export const endsInOutage = (run: RunReport): boolean => findFinalOutage(run) !=
 export function describeOutages(run: RunReport): string | undefined {
   if (run.shrunk !== undefined || run.outages === undefined) return undefined;
   const [open, longest = {}] = [findFinalOutage(run), findWorst([run.outages, ...(run.outages.byGroup ?? [])])];
-  const [last, worst] = [open?.writes ?? open?.all, longest.writes ?? longest.all];
+  const [last, worst] = [open && mainOutage(open), mainOutage(longest)];
   const shown = [...(open ? [open] : []), ...(last && worst && isSameOutage(last, worst) ? [] : [longest])];
   const sentences = shown.flatMap((one) => describeOutage(one, run));
   return [...sentences, ...listOtherOutages(shown, run)].join(' ') || undefined;
