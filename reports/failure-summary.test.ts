@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Incident } from '../src/report/incident.ts';
 import type { StorySentence } from '../src/report/message-trace.ts';
-import { describeFailure, findCause } from './failure-summary.ts';
+import { describeAffectedCall, describeFailure, findCause } from './failure-summary.ts';
 import { violated } from './testing/runs.ts';
 
 const { run } = violated();
@@ -34,4 +34,13 @@ test('does not call a fault the cause merely because it was active', () => {
     }
   `);
   expect(explain({ faults: [] })).toBeNull();
+});
+
+test('names no disk call that failed after a node had first failed to start', () => {
+  const findings = [{ kind: 'no-restart', node: 'n1', at: window.to, text: '' }];
+  const name = (begunAt: number) => {
+    const fault = { ...run.faults[0]!, begunAt, affectsCall: true as const, proof: { held: true, text: 'EIO' } };
+    return describeAffectedCall({ ...run, findings, faults: [fault] });
+  };
+  expect([name(window.from), name(window.from + 1)]).toEqual(['EIO', undefined]);
 });

@@ -144,8 +144,12 @@ export function findCause(incident: Incident, run: RunReport): Cause | null {
   return { label: 'context', text: `${isCalm ? 'No fault was active.' : 'The fault'} “${faultName(fault)}” ${state}.` };
 }
 
-/** Names the disk call at which the run's only fault of that kind took effect, or returns undefined. */
-export function describeAffectedCall({ faults }: Pick<RunReport, 'faults'>): string | undefined {
+/**
+ * Names the disk call at which the run's only fault of that kind took effect. Returns undefined if there is no such
+ * fault, or if it hit a node that had already failed to start.
+ */
+export function describeAffectedCall({ faults, findings, incidents }: RunReport): string | undefined {
   const [only, ...others] = faults.filter(({ affectsCall }) => affectsCall);
-  return others.length === 0 ? only?.proof.text : undefined;
+  const brokenAt = findings[0]?.kind === 'no-restart' ? incidents?.[0]?.window.from : undefined;
+  return others.length === 0 && (only?.begunAt ?? 0) <= (brokenAt ?? Infinity) ? only?.proof.text : undefined;
 }

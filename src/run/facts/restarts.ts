@@ -4,6 +4,7 @@ import { formatElapsed } from '../../core/time-format.ts';
 import type { FindingReport } from '../../report/run-report.ts';
 import type { Disruption, Timeline } from '../../report/timeline.ts';
 import type { LoggedFault } from './fault-log.ts';
+import { logResolution } from './teardown.ts';
 import { unknownRoles } from './timeline.ts';
 
 export interface RestartInput extends Timeline {
@@ -61,6 +62,38 @@ const isDowntime = (one: Disruption, node: string, fault: number | undefined): b
 /** Returns a clause such as `1.5 s after n3 was restarted, following “kill n3”`. */
 export const describeRestart = (node: string, time: number, { kill: { begin }, at }: Restart): string =>
   `${at === null ? 'when' : `${formatElapsed(time - at)} after`} ${node} was restarted, following “${begin.nemesis} ${begin.targets}”`;
+
+/** Returns when a fault hit its node. A disk fault may wait long for the call that it fails. */
+const hitAt = ({ begin, begunAt, active }: LoggedFault): number =>
+  (begin.fault.kind === 'disk' ? active.from : begunAt) - logResolution;
+
+export interface FailedStart {
+  /** When the node exited. */
+  readonly at: number;
+  /** The last fault before that exit that stopped the node or hit its disk. */
+  readonly fault: LoggedFault;
+}
+
+/**
+ * Finds the first of the failed starts with which a node's timeline ends. A start has failed if the node soon exited
+ * without having run, and no fault made it exit. Later faults hit a node that was already broken.
+ */
+export function findFirstFailedStart(node: string, run: RestartInput): FailedStart | undefined {
+  const faults = run.faults
+    .filter(({ begin }) => begin.nodes.includes(node) && ['kill', 'disk', 'corrupt'].includes(begin.fault.kind))
+    .filter(({ proof }) => proof.held)
+    .toSorted((one, other) => hitAt(one) - hitAt(other));
+  const changes = run.roles.filter((one) => one.node === node);
+  let first: FailedStart | undefined;
+  for (const [index, { at, role }] of [...changes.entries()].toReversed()) {
+    if (role !== '') continue;
+    const startedAt = changes[index - 1]?.at ?? 0;
+    if (at - startedAt > maxDelay.unobserved || wasRunning(node, startedAt, at, run)) break;
+    const fault = faults.findLast((one) => hitAt(one) <= at);
+    if (fault !== undefined && at > (fault.endedAt ?? Infinity) + logResolution) first = { at, fault };
+  }
+  return first;
+}
 
 /** Returns the nodes that exited when they were restarted after a kill, and did not run again. */
 export function findFailedRestarts(findings: readonly FindingReport[], run: RestartInput): readonly string[] {

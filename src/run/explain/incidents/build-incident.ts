@@ -1,6 +1,7 @@
 /** Builds the incident of one episode: its sentence, faults, extent and likely cause. */
 import { type Operation, type Value, effectsOf } from 'knossos-ts';
 import { withPeriod } from '../../../core/format.ts';
+import { formatElapsed } from '../../../core/time-format.ts';
 import { crashOf } from '../../../environments/faults.ts';
 import type { Violation } from '../../../protocol/system.ts';
 import {
@@ -15,10 +16,23 @@ import type { Shrinkage } from '../../../report/shrinkage.ts';
 import { lostWrite, neverWritten, staleRead } from '../../facts/anomalies.ts';
 import { findSuspicionBefore } from '../../facts/false-suspicions.ts';
 import { type LoggedFault, isActiveIn } from '../../facts/fault-log.ts';
-import { type Restart, describeRestart, findRestartBefore } from '../../facts/restarts.ts';
+import {
+  type FailedStart,
+  type Restart,
+  describeRestart,
+  findFirstFailedStart,
+  findRestartBefore,
+} from '../../facts/restarts.ts';
 import { valueId } from '../../facts/value-id.ts';
 import { afterMessageFault, asOf, describeCircumstances, withCircumstances, withLateReturn } from './circumstances.ts';
-import { affectsAny, findNearbyFaults, hasTakeover, suggestWarning, warningAdvice } from './context.ts';
+import {
+  affectsAny,
+  findNearbyFaults,
+  findStallFaults,
+  hasTakeover,
+  suggestWarning,
+  warningAdvice,
+} from './context.ts';
 import { type Episode, commonWindow } from './episodes.ts';
 import { type Aftermath, measureExtent } from './extent.ts';
 import type { RunContext } from './failures.ts';
@@ -26,7 +40,7 @@ import { busyIntervals, findIdleIntervals, pointInTime, sinceFaults } from './id
 import { describeCause } from './needed-faults.ts';
 import { describeRepeats } from './repeats.ts';
 import { findMissed } from './summary.ts';
-import { type Symptom, involvedNodes, symptomTime, withKnownOnset } from './symptoms.ts';
+import { type Symptom, involvedNodes, noRestart, symptomTime, withKnownOnset } from './symptoms.ts';
 
 const maxKeys = 20;
 
@@ -45,10 +59,10 @@ export function buildIncident(
   const { onset, count, shard, anomaly } = first;
   const keys = [...new Map([...group, ...later].flatMap((one) => one.keys).map((key) => [valueId(key), key])).values()];
   const related = context.shards.faultsAround(shard, context.faults);
-  const { window, nearby } = findFaultsBefore(onset, commonWindow(group), first.nodes, deposed, related);
-  const restart = first.evidence.kind === 'crash' ? findRestartBefore(first.nodes[0] ?? '', onset, context) : undefined;
+  const { restart, failedStart } = findStart(first, context);
+  const { window, nearby } = findFaultsBefore(first, commonWindow(group), { deposed, failedStart }, related);
   const faults = [...new Set([...needed, ...(restart === undefined ? [] : [restart.kill]), ...nearby])];
-  const shown = faults.length > 0 ? faults : findLastFault(related, onset);
+  const shown = faults.length > 0 || first.evidence.kind === 'progress' ? faults : findLastFault(related, onset);
   const from = Math.min(window.from, ...faults.map(({ begunAt }) => begunAt));
   const leaders = [...rolesByGroup(rolesInGroup(context.roles, shard)).values()];
   const failover = deposed !== undefined || leaders.some((own) => hasTakeover({ from, to: window.to }, own));
@@ -68,7 +82,7 @@ export function buildIncident(
   const cause = shrunk && describeCause(shrunk, context.faults);
   const falseSuspicion = findSuspicionBefore(window, involvedNodes(first), context.falseSuspicions ?? []);
   return {
-    ...describeSymptom(first, nearby, restart, context),
+    ...(failedStart ? describeFailedStart(first, failedStart) : describeSymptom(first, nearby, restart, context)),
     ...(warning === undefined ? {} : { warning }),
     ...nameAnomalies(anomaly, [...group, ...later]),
     ...(cause === undefined ? {} : { cause: cause + describeByzantine(context) }),
@@ -97,6 +111,16 @@ export function buildIncident(
     })),
     evidence: first.evidence,
   };
+}
+
+/** Relates a crash to the restart before it, and a node that does not start to the first of its failed starts. */
+function findStart(
+  { anomaly, evidence, onset, nodes: [node = ''] }: Symptom,
+  context: RunContext,
+): { readonly restart?: Restart | undefined; readonly failedStart?: FailedStart } {
+  const failedStart = anomaly === noRestart ? findFirstFailedStart(node, context) : undefined;
+  if (failedStart !== undefined) return { failedStart };
+  return evidence.kind === 'crash' ? { restart: findRestartBefore(node, onset, context) } : {};
 }
 
 /** Returns the fault that ended last before `time`, if any. */
@@ -132,6 +156,14 @@ const describeByzantine = ({ byzantine = [] }: RunContext): string =>
     ? ''
     : ` ${byzantine.join(' and ')} ${byzantine.length === 1 ? 'was' : 'were'} Byzantine throughout.`;
 
+function describeFailedStart(
+  { sentence: summary }: Symptom,
+  { at, fault: { begin, begunAt } }: FailedStart,
+): Pick<Incident, 'sentence' | 'summary' | 'circumstances'> {
+  const circumstances = `first at ${formatElapsed(at)}, following “${begin.nemesis} ${begin.targets}” at ${formatElapsed(begunAt)}`;
+  return { sentence: `${withPeriod(summary)} This happened ${circumstances}.`, summary, circumstances };
+}
+
 function describeSymptom(
   symptom: Symptom,
   faults: readonly LoggedFault[],
@@ -166,12 +198,13 @@ function describeSymptom(
  * the window extends back to that fault. The old leader may keep serving for a long time before a violation appears.
  */
 function findFaultsBefore(
-  onset: number,
+  { onset, nodes, evidence }: Symptom,
   window: Interval,
-  nodes: readonly string[],
-  deposed: Deposed | undefined,
+  { deposed, failedStart }: { readonly deposed: Deposed | undefined; readonly failedStart: FailedStart | undefined },
   all: readonly LoggedFault[],
 ): { readonly window: Interval; readonly nearby: readonly LoggedFault[] } {
+  if (failedStart) return { window: { from: failedStart.fault.begunAt, to: onset }, nearby: [failedStart.fault] };
+  if (evidence.kind === 'progress') return { window, nearby: findStallFaults({ window, onset, nodes }, all) };
   const faults = all.filter(({ begunAt }) => begunAt <= onset);
   const [first] = deposed === undefined ? [] : findNearbyFaults(pointInTime(deposed.since), [deposed.node], faults);
   if (deposed === undefined || first === undefined || !affectsAny([deposed.node], first))

@@ -5,7 +5,8 @@
 import type { Operation } from 'knossos-ts';
 import { type NodeWarning, warningKinds } from '../../../core/node-warnings.ts';
 import { affectedNodes } from '../../../environments/faults.ts';
-import type { Interval, Deposed, RoleChange } from '../../../report/incident.ts';
+import type { Incident, Interval, Deposed, RoleChange } from '../../../report/incident.ts';
+import { startOf } from '../../../report/outages.ts';
 import { type LoggedFault, isActiveIn } from '../../facts/fault-log.ts';
 import { unknownRoles } from '../../facts/timeline.ts';
 
@@ -14,7 +15,7 @@ import { unknownRoles } from '../../facts/timeline.ts';
  * fault's effects can outlast it: elections and data transfers take time, and some stores replace or demote a primary
  * only seconds later.
  */
-const lookbacks = [0, 2e9, 10e9];
+const lookbacks = [0, 2e9, 10e9] as const;
 
 /** Extends a window back to the start of every fault that is active when the window starts. */
 export function withActiveFaults(window: Interval, faults: readonly LoggedFault[]): Interval {
@@ -37,6 +38,25 @@ export function findNearbyFaults(
       .find((found) => found.length > 0) ?? [];
   const rank = (fault: LoggedFault): number => Number(affectsAny(nodes, fault));
   return near.toSorted((one, other) => rank(other) - rank(one) || other.begunAt - one.begunAt);
+}
+
+/**
+ * Returns the faults at the start of a stall, whose window starts with the last success. These are the first that exist
+ * of: the faults that were active by the onset, those that started just after it, and those that had just ended. A fault
+ * that ended earlier is left out, because the cluster kept serving after it.
+ */
+export function findStallFaults(
+  { window, onset, nodes }: Pick<Incident, 'window' | 'nodes'> & { readonly onset: number },
+  faults: readonly LoggedFault[],
+): readonly LoggedFault[] {
+  const { from } = window;
+  const periods = [
+    { from, to: onset },
+    { from, to: startOf(window) },
+    { from: from - lookbacks[1], to: from },
+  ];
+  const found = periods.map((period) => faults.filter((fault) => isActiveIn(fault, period)));
+  return findNearbyFaults(window, nodes, found.find((some) => some.length > 0) ?? []);
 }
 
 /** Whether the fault affects any of the nodes. */

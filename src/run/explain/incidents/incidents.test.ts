@@ -387,6 +387,56 @@ it('dates a stall from the first operation that did not succeed, and lists no la
   ]);
 });
 
+/** Returns the incident of a stall in which no write succeeds after 9 s. Before that, a third of the writes to `a` fail. */
+async function findStallIncident(faults: readonly [number, Mark][], failedOnB: readonly number[] = []) {
+  const fail = (key: string, at: number): Operation => ({
+    ...operation(key, 'write', 1, at, at + 0.01, 'n1'),
+    type: 'fail',
+  });
+  const others = [
+    operation('b', 'write', 1, 1, 1.01, 'n1'),
+    ...[2, 3, 5, 6, 8, 8.99].map((at) => operation('a', 'write', 1, at, at + 0.01, 'n1')),
+    ...[2.5, 4, 7, 9.01, 15].map((at) => fail('a', at)),
+    ...[...failedOnB, 16].map((at) => fail('b', at)),
+  ].toSorted((one, other) => one.invokedAt - other.invokedAt);
+  const findings = [{ kind: 'liveness', node: '', at: 20 * second, text: 'No leader.' }];
+  const marks: [number, Mark][] = [...faults, [12, { mark: 'phase', phase: 'liveness' }]];
+  const { incidents } = await findIncidents(failures([], marks, { findings, others }));
+  return { from: (incidents[0]?.window.from ?? 0) / second, faults: incidents[0]?.faults.map(({ id }) => id) };
+}
+
+it.each([
+  ['was active at the last success', 8, 10, [2]],
+  ['started just after the last success', 9.5, 10, [2]],
+  ['had just ended', 7, 8, [2]],
+  ['had ended while the cluster kept serving', 6, 6.5, []],
+  ['started long after the last success', 11, 11.5, []],
+])('relates a stall to no fault but those at its start: one that %s', async (_, from, to, faults) => {
+  const marks = [...faultMarks(1, kill, 'n1', 2, 3), ...faultMarks(2, kill, 'n1', from, to)];
+  expect(await findStallIncident(marks, [2.6])).toEqual({ from: 9, faults });
+});
+
+it('dates a stall from an earlier one of a key, if that key failed too often for chance', async () => {
+  const failed = [2.6, 3.5, 4.5, 5.5, 6.5, 7.5, 8.5];
+  expect(await findStallIncident(faultMarks(1, kill, 'n1', 2, 3), failed)).toEqual({ from: 1.01, faults: [1] });
+});
+
+it('names the fault after which a node first failed to start, and not a later one', async () => {
+  const log = { 1: 'follower', 2: 'down', 3: 'up', 3.1: 'down', 4: 'up', 4.1: 'down', 6: 'up', 6.1: 'down' };
+  const readLogs: ReadLogs = async (take) => {
+    for (const [at, role] of Object.entries(log).toSorted(([one], [other]) => Number(one) - Number(other)))
+      take({ at: instant(Number(at) * second), node: n1, text: `[${role}]`, role: { role, leads: false } });
+  };
+  const findings = [{ kind: 'no-restart', node: 'n1', at: 20 * second, text: 'n1 did not start again.' }];
+  const marks = [...faultMarks(1, kill, 'n1', 2, 3), ...faultMarks(2, kill, 'n1', 5, 6)];
+  expect((await findIncidents(failures([], marks, { findings, readLogs }))).incidents).toMatchObject([
+    {
+      sentence: 'n1 did not start again. This happened first at 3.1 s, following “kill n1” at 2 s.',
+      faults: [{ id: 1 }],
+    },
+  ]);
+});
+
 it('does not date a stall before a fault that it needs', async () => {
   const size = { faults: 1, disturbances: 0, operations: 1, clients: 1, nodes: 3, seconds: 4 };
   const shrunk = { from: null, before: size, after: size, isComplete: true, neededFaults: [1], neededDisturbances: [] };

@@ -236,6 +236,7 @@ export function replicaSymptom({ models, divergence, findings, peeks, operations
 const leadTime = 1e9;
 
 export const unexpectedExit = 'unexpected exit';
+export const noRestart = 'no restart';
 
 const findingNames: ReadonlyMap<string, string> = new Map([
   ['exit', unexpectedExit],
@@ -245,7 +246,7 @@ const findingNames: ReadonlyMap<string, string> = new Map([
   ['client', 'client failure'],
   ['divergence', divergedReplicas],
   ['unsettled', 'no stabilization'],
-  ['no-restart', 'no restart'],
+  ['no-restart', noRestart],
   ['status', 'inconsistent status'],
   ['unreadable', 'unreadable data'],
 ]);
