@@ -310,6 +310,23 @@ describe('the liveness phase', () => {
     ]);
   });
 
+  it('quotes the last error of a healthy node, although a client has tried a disabled node since', () => {
+    const { phase, healthyNodes, lost, answer, findings, wait } = startPhase(live({ concurrency: '5' }));
+    for (const time of [11, 12, 13, 14]) answer(healthyNodes[0], time, 'fail');
+    phase.ended({
+      home: nodeId(healthyNodes[0] ?? ''),
+      node: nodeId(lost ?? ''),
+      call: { f: 'read', key: keyName(1), value: null },
+      invokedAt: instant(15),
+      outcome: { type: 'fail', error: { code: 11, text: 'Refused' } },
+    });
+    wait(90);
+    phase.state(false);
+    expect(findings()).toEqual([
+      `With only ${healthyNodes.join(', ')} healthy for 90 s, these operations never succeeded: read, write, cas. Last error: No.`,
+    ]);
+  });
+
   it('does not blame the system for operations that failed once and succeed at the next try', () => {
     const { phase, healthyNodes, answer, findings, wait } = startPhase(live({ concurrency: '5' }));
     answer(healthyNodes[0], 11, 'fail');

@@ -210,7 +210,7 @@ export class Liveness {
     injector.stop(both);
   }
 
-  ended({ home, call, invokedAt, outcome }: EndedOperation): void {
+  ended({ home, node = home, call, invokedAt, outcome }: EndedOperation): void {
     if (this.#settledAt === null || invokedAt < this.#settledAt || !this.#healthy.includes(home)) return;
     if (call.f === 'txn' && !committedWrite(call, outcome)) return;
     // For a script, a node program or a store, ignore failed calls that were invoked within the recovery time. Even a
@@ -226,7 +226,8 @@ export class Liveness {
       if (outcome.type === 'ok') requirement.met = true;
       else if (!isTooEarly) {
         requirement.failedOn.push(home);
-        requirement.lastError = outcome.error.text;
+        // A client may have tried a disabled node last. That node's error does not explain the stall.
+        if (this.#healthy.includes(node) || requirement.lastError === '') requirement.lastError = outcome.error.text;
       }
     }
   }
