@@ -95,6 +95,9 @@ export function summaryText(
 
 const maxVerboseReasons = 12;
 
+/** The number of characters at which an incident is cut. A stall needs room for the log lines that it quotes. */
+const maxIncidentText = 900;
+
 const verbatimRows: ReadonlySet<string> = new Set([
   'output',
   'errors',
@@ -130,7 +133,7 @@ export function explanationRows(run: RunReport, maxLines: number): readonly Row[
     first === undefined
       ? [notes, ['incident', incidentLines(run)]]
       : [
-          ['incident', [sanitize(describeFailure(first))]],
+          ['incident', [sanitize(describeFailure(first), maxIncidentText)]],
           [cause?.label ?? '', optionalLine(cause?.text)],
           ['extent', extent],
           ['lost', optionalLine(describeTotalLoss(run))],
@@ -576,7 +579,7 @@ function incidentLines(run: RunReport): readonly string[] {
   const { sentence, keyCount, models, count, evidence } = first;
   const weakest = run.models.find(({ model, valid }) => model === models[0] && valid === false)?.impliedBy;
   return [
-    sanitize(sentence),
+    sanitize(sentence, maxIncidentText),
     locateIncident(first, run),
     ...(count === undefined ? [] : [`the same error occurred ${pluralize(count, 'time')}`]),
     ...(weakest === undefined ? [] : [`this also violates a weaker model: ${sanitize(modelNoun(weakest))}`]),

@@ -225,7 +225,7 @@ function formatFaultTime(fault: FaultReport, incident: Incident): string {
 /**
  * Describes the last change in the cluster before an incident: lost records, a new leader, or a restarted node. If
  * there was none, falls back to the last relevant log line of an offending node, unless the incident already has a
- * cause or a hint.
+ * cause or a hint, or is a stall, whose sentence quotes the relevant lines.
  */
 export function describeLastChange(incident: Incident, roles: readonly RoleChange[]): string | null {
   const { window, nodes, log, deposed, likelyCause, onset = window.to } = incident;
@@ -249,7 +249,7 @@ export function describeLastChange(incident: Incident, roles: readonly RoleChang
     inWindow.findLast(({ leads }) => leads) ?? inWindow.findLast(({ node }) => nodes.includes(node)) ?? inWindow.at(-1);
   if (change !== undefined)
     return `${clip(printable(change.node), 40)}: ${formatRole(change)}, since ${formatTime(change.at)}`;
-  if (likelyCause !== undefined || incident.cause !== undefined) return null;
+  if (likelyCause !== undefined || incident.cause !== undefined || incident.evidence.kind === 'progress') return null;
   const earlier = log.filter(({ at, text }) => at <= onset && isAbout(incident, text));
   const line = earlier.findLast(({ node }) => nodes.includes(node)) ?? earlier.at(-1);
   return line === undefined ? null : formatLogLine(line);

@@ -74,8 +74,8 @@ const isKill = ({ begin }: LoggedFault): boolean => begin.fault.kind === 'kill';
 /** The number of lines at the end of a log that count as recent. */
 const recentLines = 20;
 /** How often a line must occur to count as repeated. A rarer line may just be one that the node logs at each start. */
-const minRepeats = 5;
-const maxQuoteLength = 240;
+export const minRepeats = 5;
+export const maxQuoteLength = 240;
 
 /**
  * Chooses a line to quote from the end of the node's log:
@@ -83,7 +83,7 @@ const maxQuoteLength = 240;
  * 2. Choose the line that occurs most often in the whole log.
  * 3. If that line occurs fewer than `minRepeats` times, choose the last line from step 1 instead.
  */
-export async function findLogLine(readLogs: ReadLogs, node: string): Promise<UnservingNodes['log']> {
+async function findLogLine(readLogs: ReadLogs, node: string): Promise<UnservingNodes['log']> {
   const counts = new Map<string, number>();
   const recent: string[] = [];
   await readLogs((line) => {
