@@ -8,7 +8,7 @@ import type { NodeId } from '../../core/ids.ts';
 import { isLifecycleLine, teardownText } from '../../core/log-lines.ts';
 import { findCrash } from '../../environments/crash-excerpt.ts';
 import { imageFolder } from '../../environments/simulation/server/container/store-images.ts';
-import { describeServer } from '../../environments/simulation/server/server-addresses.ts';
+import { describeServer } from '../../protocol/server-addresses.ts';
 import { hasRelativePath, scriptName } from '../../environments/simulation/server/server-command.ts';
 import { launchNode, membersOf, projectOf } from '../../protocol/store-accessors.ts';
 import type {

@@ -5,7 +5,7 @@
 import { formatCount } from '../../core/format.ts';
 import { isLifecycleLine } from '../../core/log-lines.ts';
 import { logMessage } from '../../core/log-message.ts';
-import { assignAddresses } from '../../environments/simulation/server/server-addresses.ts';
+import { assignAddresses } from '../../protocol/server-addresses.ts';
 import { projectOf } from '../../protocol/store-accessors.ts';
 import type { Interval } from '../../report/incident.ts';
 import type { FindingReport } from '../../report/run-report.ts';

@@ -20,7 +20,7 @@ import { RealWorld } from '../../stores/real-world.ts';
 import { storeChannels } from '../../stores/store-channel.ts';
 import { locateNodes } from '../../stores/store-start.ts';
 import { seedRandomFunctions } from './client-randomness.ts';
-import { assignAddresses, describeServer } from './server-addresses.ts';
+import { assignAddresses, describeServer } from '../../../protocol/server-addresses.ts';
 
 export interface HostSettings {
   readonly system: string;

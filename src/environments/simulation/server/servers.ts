@@ -36,7 +36,7 @@ import { queryStore, startStore, startTimeoutOf } from '../../stores/store-start
 import type { NodeStep } from '../node-step.ts';
 import { type Container, createContainers } from './container/container.ts';
 import { SimulatedProject } from './container/simulated-project.ts';
-import { assignAddresses, describeServer } from './server-addresses.ts';
+import { assignAddresses, describeServer } from '../../../protocol/server-addresses.ts';
 import { ScratchFolder } from '../disk/scratch-folder.ts';
 import { StatusPoller } from './status-poller.ts';
 import { StoreClients } from './store-clients.ts';

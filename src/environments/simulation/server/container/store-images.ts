@@ -10,7 +10,7 @@ import type { StoreSystem } from '../../../../protocol/system.ts';
 import type { Deployment, Executable } from '../../../environment.ts';
 import { requestImages } from '../../../unpacked-images/image-provider.ts';
 import type { UnpackedImage } from '../../../unpacked-images/unpacked-image.ts';
-import { defaultAddress } from '../server-addresses.ts';
+import { defaultAddress } from '../../../../protocol/server-addresses.ts';
 import { scriptName } from '../server-command.ts';
 
 /** The path of `me.folder` in an image, as in the Docker environment. */

@@ -1,9 +1,9 @@
 /** The IPv4 addresses of a simulated store's servers and clients. */
-import type { NodeId } from '../../../core/ids.ts';
-import type { ComposeProject } from '../../../protocol/compose-project.ts';
-import { portsOf } from '../../../protocol/store-accessors.ts';
-import type { NodeAddresses } from '../../../protocol/store-node.ts';
-import type { StoreSystem } from '../../../protocol/system.ts';
+import type { NodeId } from '../core/ids.ts';
+import type { ComposeProject } from './compose-project.ts';
+import { portsOf } from './store-accessors.ts';
+import type { NodeAddresses } from './store-node.ts';
+import type { StoreSystem } from './system.ts';
 
 export interface ServerAddresses {
   /** The addresses of the nodes, followed by those of a project's other services. */
@@ -21,9 +21,10 @@ export function assignAddresses(nodeCount: number, project: ComposeProject | und
   const fixed = project?.services.map(({ address }) => address) ?? Array.from({ length: nodeCount }, () => null);
   if (fixed.every((address) => address === null))
     return { servers: fixed.map((_, index) => defaultAddress(index)), clients: '10.0.0.254' };
-  const bytes = Buffer.from((project?.subnet ?? '10.0.0.0').split(/[./]/, 4).map(Number));
+  const bytes = Uint8Array.from((project?.subnet ?? '10.0.0.0').split(/[./]/, 4), Number);
+  const view = new DataView(bytes.buffer);
   const takeFree = (): string => {
-    do bytes.writeUInt32BE(bytes.readUInt32BE() + 1);
+    do view.setUint32(0, view.getUint32(0) + 1);
     while (fixed.includes(bytes.join('.')));
     return bytes.join('.');
   };
