@@ -1,4 +1,5 @@
 /** The options of a store definition, and the fields that depend on them. */
+import { UsageError } from '../core/errors.ts';
 import { isSecretName } from '../core/secrets.ts';
 import { unknownName } from '../core/suggest.ts';
 import { type Survival, survivals } from '../protocol/claim.ts';
@@ -69,6 +70,45 @@ export const normalizeOptions = (options: OptionFields = {}): readonly OptionDef
     const isSecret = typeof value === 'string' && values.choices === undefined && isSecretName(name);
     return { name, summary, fallback: value, ...(isSecret ? { secret: true } : {}), ...values };
   });
+
+/**
+ * Checks the `explored` values of a store's options. A search plans its faults for the claims of the default options, so
+ * no value may change a claim. @throws UsageError
+ */
+export function validateExplored(store: StoreDefinition, title: string): void {
+  const describeClaims = (options: Options): string =>
+    [
+      claimedModels(store, options, title),
+      claimedIsolation(store, options, title),
+      claimedSurvival(store, options),
+    ].join(' ');
+  const defaults = defaultOptions(store.options);
+  for (const option of normalizeOptions(store.options)) {
+    const { name, explored, secret } = option;
+    const field = `The field explored of the option ${name} of ${title}`;
+    if (explored === undefined) continue;
+    if (secret === true) throw new UsageError(`${field} is not allowed, because the option is a secret. Remove it.`);
+    if (!Array.isArray(explored) || explored.length === 0)
+      throw new UsageError(`${field} must be a list with at least one value.`);
+    for (const value of explored as readonly Options[string][]) {
+      const has = `${field} has ${JSON.stringify(value)}`;
+      if (!isAllowed(value, option))
+        throw new UsageError(`${has}, which does not fit the option's type, choices or range.`);
+      if (describeClaims({ ...defaults, [name]: value }) !== describeClaims(defaults))
+        throw new UsageError(
+          `${has}, which changes what the store claims. Remove it, and test it with --set ${name}=VALUE.`,
+        );
+    }
+  }
+}
+
+function isAllowed(value: unknown, { fallback, choices, range }: OptionDefinition): boolean {
+  if (typeof value !== typeof fallback) return false;
+  if (typeof value === 'string') return choices?.includes(value) ?? true;
+  if (typeof value !== 'number') return true;
+  const [min, max] = range ?? [-Number.MAX_VALUE, Number.MAX_VALUE];
+  return value >= min && value <= max && (Number.isSafeInteger(value) || !Number.isInteger(fallback));
+}
 
 export const defaultOptions = (options?: OptionFields): Options =>
   Object.fromEntries(normalizeOptions(options).map(({ name, fallback }) => [name, fallback]));

@@ -4,7 +4,14 @@ import { unknownName } from '../core/suggest.ts';
 import type { StoreDefinition, StoreRole } from './definition.ts';
 import { readInvariant } from '../core/service-functions.ts';
 import { reservedRoles } from './assign-nodes.ts';
-import { claimedIsolation, claimedModels, claimedSurvival, defaultOptions, normalizeOptions } from './options.ts';
+import {
+  claimedIsolation,
+  claimedModels,
+  claimedSurvival,
+  defaultOptions,
+  normalizeOptions,
+  validateExplored,
+} from './options.ts';
 import { checkNodeCount } from './roles.ts';
 import { functionNames } from './store-connection.ts';
 
@@ -127,6 +134,7 @@ export function validateDefinition(given: object): void {
   const claimed = claimedModels(store, options, title);
   claimedIsolation(store, options, title);
   claimedSurvival({ name, ...store }, options);
+  validateExplored({ name, ...store }, title);
   if (fields['command'] !== undefined && ports === undefined && store.roles === undefined)
     throw new UsageError(`The field ports of ${title} is missing.`);
   for (const [declaration, hook] of [

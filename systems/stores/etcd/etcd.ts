@@ -25,8 +25,17 @@ export const etcd: ServiceSystem = defineStore({
     `--initial-cluster-state=${me.joins ? 'existing' : 'new'}`,
     // With the strict check, etcd rejects membership changes for five seconds after any other fault.
     '--strict-reconfig-check=false',
+    ...(me.options['snapshot-count'] ? [`--snapshot-count=${me.options['snapshot-count']}`] : []),
   ],
-  options: etcdOptions,
+  options: {
+    ...etcdOptions,
+    'snapshot-count': {
+      value: 0,
+      range: [0, 1_000_000],
+      explored: [10, 100],
+      summary: 'Number of log entries between snapshots. With 0, etcd uses its default.',
+    },
+  },
   claim: ({ reads }) => (reads === 'serializable' ? 'sequential' : 'linearizable'),
   isolation: 'strict-serializable',
   converges: true,

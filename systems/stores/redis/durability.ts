@@ -11,6 +11,13 @@ export const durabilityOptions: NonNullable<StoreDefinition['options']> = {
     choices: ['always', 'everysec'],
     summary: 'When writes are synced to disk (appendfsync).',
   },
+  'rewrite-bytes': {
+    value: 0,
+    range: [0, 1_000_000_000],
+    explored: [1024, 8192],
+    summary:
+      'Size from which the append-only file is rewritten (auto-aof-rewrite-min-size). With 0, Redis uses its default.',
+  },
 };
 
 export const explainPowerLoss = (violation: Violation, { fsync }: Options): string | undefined =>

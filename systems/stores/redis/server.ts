@@ -20,6 +20,7 @@ export const serverSettings = (me: StartedNode): readonly string[] => [
   `masterauth ${password}`,
   'appendonly yes',
   `appendfsync ${me.options['fsync']}`,
+  ...(me.options['rewrite-bytes'] ? [`auto-aof-rewrite-min-size ${me.options['rewrite-bytes']}`] : []),
   'save ""',
   'repl-timeout 5',
   'repl-diskless-sync-delay 0',

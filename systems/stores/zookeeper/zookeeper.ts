@@ -39,6 +39,14 @@ export const zookeeper: ServiceSystem = defineStore({
   summary: 'ZooKeeper: writes are linearizable; reads may be stale but are monotonic.',
   packages: ['zookeeper', 'default-jre-headless'],
   ports: { client: 2181, peer: 3888 },
+  options: {
+    'snapshot-count': {
+      value: 0,
+      range: [0, 1_000_000],
+      explored: [10, 100],
+      summary: 'Number of transactions between snapshots (snapCount). With 0, ZooKeeper uses its default.',
+    },
+  },
   files: (me, all) => ({
     'data/myid': String(all.findIndex(({ name }) => name === me.name) + 1),
     'log4j.properties': `log4j.rootLogger=INFO, out
@@ -60,7 +68,7 @@ clientPortAddress=${me.client.split(':')[0]}
 clientPort=${me.client.split(':')[1]}
 admin.enableServer=false
 4lw.commands.whitelist=srvr
-${all.map(({ peer }, at) => `server.${at + 1}=${peerPorts(peer)}`).join('\n')}
+${me.options['snapshot-count'] ? `snapCount=${me.options['snapshot-count']}\n` : ''}${all.map(({ peer }, at) => `server.${at + 1}=${peerPorts(peer)}`).join('\n')}
 `,
   }),
   command: ({ folder }) => ['sh', `${folder}/start.sh`, folder],
