@@ -73,6 +73,8 @@ export interface CallProblem {
    * nth different site. Only calls to which the effect applies are counted.
    */
   readonly occurrence: number;
+  /** Whether only renames and removals are counted. */
+  readonly changesNames?: true;
   readonly effect: CallEffect;
   /** Whether later calls on the same file fail too, until the fault is healed. */
   readonly persists?: true;
@@ -145,8 +147,16 @@ const effectNames: { readonly [Effect in CallEffect]: string } = {
 };
 
 /** Returns a noun phrase such as ``ENOSPC on the write to `*.cpd`, in `makeupDiff` ``. */
-export function describeCallProblem({ site, effect, persists, failsRetry, atStart }: CallProblem): string {
-  const call = site === undefined ? 'a disk call' : `the ${nameCall(site, site.file)}`;
+export function describeCallProblem({
+  site,
+  changesNames,
+  effect,
+  persists,
+  failsRetry,
+  atStart,
+}: CallProblem): string {
+  const anyCall = changesNames === true ? 'a rename or removal' : 'a disk call';
+  const call = site === undefined ? anyCall : `the ${nameCall(site, site.file)}`;
   const when = `${failsRetry === true ? ' with ENOSPC for the rest' : ''}${atStart === true ? ' at the first start' : ''}`;
   return `${persists === true ? 'persistent ' : ''}${effectNames[effect]} ${call}${when}${site === undefined ? '' : nameFunctions(site)}`;
 }

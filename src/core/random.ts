@@ -20,6 +20,9 @@ export interface Random {
 
 export const seeded = (seed: number | string): Random => new Sfc32(String(seed));
 
+/** Draws from a log-uniform distribution: every order of magnitude is equally likely. */
+export const logUniform = (min: number, max: number, random: Random): number => min * (max / min) ** random.unit();
+
 /** Implements the draws of `Random` on top of `unit`, which subclasses provide. */
 export abstract class RandomBase implements Random {
   abstract unit(): number;

@@ -222,8 +222,6 @@ export interface Countdown {
 export interface StallCandidate {
   readonly node: NodeId;
   readonly thread: StallSite;
-  /** How often all nodes together have reached the site, including this time. */
-  readonly count: number;
   /** The nanoseconds since this node last reached the site. Infinity if it never has. */
   readonly idle: number;
 }

@@ -20,7 +20,7 @@ export function describeReach(
     ...(replacesLeader || system.leadership !== undefined
       ? []
       : [
-          'No seed used --fault-pattern failovers (floods of writes, stalled threads and admin calls). That needs one replication group without fixed roles, whose leader is replaced within 10 s.',
+          'No seed used --fault-pattern failovers (floods of writes, stalled threads, admin calls and crashes during recovery). That needs one replication group without fixed roles, whose leader is replaced within 10 s.',
         ]),
     ...(missing.length === 0
       ? []
@@ -33,6 +33,12 @@ const listMissingFields = (store: StoreSystem, replacesLeader: boolean): readonl
   ...(store.peek === undefined ? ['peek, so that harness compares the replicas at the end of each seed'] : []),
   ...(replacesLeader && adminFunctions(store).length === 0
     ? ['admin, so that harness takes snapshots or transfers the leadership around failovers']
+    : []),
+  ...(replacesLeader && store.membership === undefined
+    ? ['members and setMembers, if the store can replace a node, so that harness does so during partitions']
+    : []),
+  ...(store.options.every(({ explored }) => explored === undefined)
+    ? ['options with explored values, such as a low snapshot threshold, so that short runs reach more code']
     : []),
   ...(store.converges === undefined
     ? ['converges: true, if every replica must catch up, so that a stuck one fails the seed']

@@ -231,6 +231,7 @@ export class Interpreter {
         free,
         threads: this.#threads,
         random: this.#random,
+        keyEpoch: this.keyEpoch,
         isUrgent: true,
         keyToRead,
       });

@@ -54,11 +54,12 @@ export function drawLiveness(
   measured: Measurements,
 ): PlanRequest {
   if (base.liveness !== true) return drawn;
-  // If a node program can fail over, always follow quorum churn with a liveness phase. That phase tests the majority
-  // that the churn ended with (see `judgesLastMajority`).
-  const followsChurn = recoveryOf(system).followsChurn && drawn.quorumChurn !== undefined;
+  // Always follow a store's failovers and a node program's quorum churn with a liveness phase. That phase tests the
+  // majority with which they ended (see `judgesLastMajority`).
+  const hasLastMajority =
+    drawn.faultPattern === 'failovers' || (recoveryOf(system).followsChurn && drawn.quorumChurn !== undefined);
   const liveness =
-    measured.failsOver && (followsChurn || seeded(drawn.seed).fork('minority down').chance(minorityDown));
+    measured.failsOver && (hasLastMajority || seeded(drawn.seed).fork('minority down').chance(minorityDown));
   if (base.recoveryTime !== undefined) return { ...drawn, liveness };
   if (policy.isDeep !== true || explainSlowSystem(base, measured) !== null) return drawn;
   const { timeLimit = 0, rate = 0 } = drawn;

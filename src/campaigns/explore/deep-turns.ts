@@ -1,5 +1,5 @@
 /**
- * The kinds of quorum churn that consecutive seeds of `--search deep` rotate through for a node program or a store,
+ * The kinds of quorum churn that consecutive seeds of `--search deep` rotate through for a node program,
  * tuned with `npm run bench:rafts`. Starting the processes is a large part of a short run, so these runs are longer than
  * those of the other searches.
  */
@@ -47,9 +47,3 @@ const programTurns: readonly (DeepTurn | null)[] = [
  * bursts or long faults instead.
  */
 export const programTurn = (seed: number): DeepTurn | null => programTurns[seed % programTurns.length] ?? null;
-
-/** Stores keep their usual runs, except for one heavy run in this many seeds. */
-export const storeTurn: { readonly every: number; readonly turn: DeepTurn } = {
-  every: 12,
-  turn: { profile: 'compaction', changes: 8, keys: [3, 8], isHeavy: true },
-};

@@ -5,21 +5,14 @@
  * All times are multiples of the system's longest timeout. Many runs scale all timeouts down, to reach the same states
  * in less time.
  */
-import { type Random, seeded } from '../../core/random.ts';
+import { type Random, logUniform, seeded } from '../../core/random.ts';
 import { longestTimeout } from '../../run/plan/options.ts';
 import type { PlanRequest } from '../../run/plan/expand.ts';
 import { type Test, canFollowBroadcasts } from '../../run/plan/plan.ts';
 import { maxDelay } from '../../run/plan/network.ts';
 import { rounded } from '../calibration/calibration.ts';
 import { userSettings } from '../request.ts';
-import {
-  logUniform,
-  drawSystem,
-  drawTimes,
-  drawWorkload,
-  needsAccurateTimeouts,
-  nodeCountsFor,
-} from './draw-options.ts';
+import { drawSystem, drawTimes, drawWorkload, needsAccurateTimeouts, nodeCountsFor } from './draw-options.ts';
 import { type Settings, ownedBy } from '../../core/settings.ts';
 
 /**

@@ -9,7 +9,7 @@
  */
 import { nodeNames } from '../../core/ids.ts';
 import { includesAll } from '../../core/nemesis-list.ts';
-import { type Random, seeded } from '../../core/random.ts';
+import { type Random, logUniform, seeded } from '../../core/random.ts';
 import { inSeconds } from '../../core/time.ts';
 import { recoveryGuarantee } from '../../run/plan/recovery.ts';
 import type { PlanRequest } from '../../run/plan/expand.ts';
@@ -17,7 +17,7 @@ import { maxDelay, parseNetwork } from '../../run/plan/network.ts';
 import { type Test, claimsOf } from '../../run/plan/plan.ts';
 import { rounded } from '../calibration/calibration.ts';
 import { userSettings } from '../request.ts';
-import { drawSystem, logUniform, needsAccurateTimeouts, nodeCountsFor } from './draw-options.ts';
+import { drawSystem, needsAccurateTimeouts, nodeCountsFor } from './draw-options.ts';
 import {
   type ChurnTuning,
   drawQuorumChurn,

@@ -67,17 +67,19 @@ export const isPinned = (set: Test['plan']['systemOptions'], { bug }: Pick<Test,
 
 /**
  * Draws system options. Only the values that an option lists in `explored` are drawn, because options determine what a
- * system claims. Options that a planted bug needs are not drawn, since other values may hide the bug.
+ * system claims. Options that a planted bug needs are not drawn, since other values may hide the bug. Each option keeps its
+ * default with the probability `keepsDefault`.
  */
 export const drawSystem = (
   set: Test['plan']['systemOptions'],
   test: Pick<Test, 'system' | 'bug'>,
   random: Random,
+  keepsDefault = 0.5,
 ): Settings =>
   Object.fromEntries(
     test.system.options.flatMap(({ name, explored }) => {
       const own = random.fork(originalOptionName('system', test.system, name));
-      if (explored === undefined || isPinned(set, test, name) || own.chance(0.5)) return [];
+      if (explored === undefined || isPinned(set, test, name) || own.chance(keepsDefault)) return [];
       return [[`system.${name}`, own.pick(explored)]];
     }),
   );
@@ -157,6 +159,3 @@ export function drawKnobs(set: Test['plan']['workloadOptions'], { system, worklo
   });
   return Object.fromEntries(knobs);
 }
-
-/** Draws from a log-uniform distribution: every order of magnitude is equally likely. */
-export const logUniform = (min: number, max: number, random: Random): number => min * (max / min) ** random.unit();

@@ -6,7 +6,7 @@
  * - The system's timeouts cannot be scaled. All times are multiples of the pace, which is its longest timeout.
  * - A virtual second costs far more CPU time, so runs have few nodes, few faults and few operations.
  */
-import { type Random, seeded } from '../../core/random.ts';
+import { type Random, logUniform, seeded } from '../../core/random.ts';
 import { isStateless } from '../../protocol/store-accessors.ts';
 import type { PlanRequest } from '../../run/plan/expand.ts';
 import { maxDelay } from '../../run/plan/network.ts';
@@ -15,10 +15,10 @@ import { type Test, claimsOf, survivalOf } from '../../run/plan/plan.ts';
 import { groupSelections } from '../../run/plan/selection-groups.ts';
 import { type FailoverFacts, defaultTimeout, rounded } from '../calibration/calibration.ts';
 import { userSettings } from '../request.ts';
-import { type DeepTurn, programTurn, storeTurn } from './deep-turns.ts';
+import { type DeepTurn, programTurn } from './deep-turns.ts';
 import { drawBurstNemeses } from './draw-fault-bursts.ts';
 import { drawFailovers } from './draw-failovers.ts';
-import { drawWorkload, logUniform } from './draw-options.ts';
+import { drawSystem, drawWorkload } from './draw-options.ts';
 import { drawChurnKeys, drawChurnNemeses } from './draw-quorum-churn.ts';
 import { type Search, type SearchPolicy, searches } from '../searches.ts';
 import { drawLongFaultNemeses } from './swarm.ts';
@@ -125,27 +125,28 @@ export function drawProgramRun(
   const { corruption, membership } = groupSelections(widest.selections);
   // A corrupted node must stay a minority while another node is removed.
   const needsSpare = corruption.length > 0 && membership.length > 0;
-  const turn = isStateless(widest.system) ? null : searches[search].isDeep === true ? turnOf(style, seed) : undefined;
+  const isDeep = searches[search].isDeep === true;
+  const turn = isStateless(widest.system) ? null : isDeep && style === consistent ? programTurn(seed) : undefined;
   const size = turn ? (turn.nodeCount ?? 3) : random.fork('nodes').pick(style.nodeCounts);
   const nodeCount = base.nodeCount ?? (needsSpare ? 5 : size);
   const drawing = { base, widest, style, nodeCount, pace, turn };
-  const mayFailOver = style === store && measured.replacesLeader && searches[search].isDeep === true;
-  const failovers = mayFailOver
-    ? drawFailovers(base, widest, { seed, nodeCount, pace, failsOver: measured.failsOver }, random.fork('failovers'))
-    : null;
-  const faults: Faults = failovers ?? drawFaults(drawing, searches[search], random.fork('faults'));
-  // Without churn, calls go to random nodes, and too few would succeed in a program whose followers refuse them.
-  const load = turn === null && style !== store ? 2 : 1;
-  const rate = rounded((load * logUniform(6, 15, random.fork('rate'))) / Math.min(pace, 2));
   // Some wrong results come only after a failover, so the clients of a program wait for several.
   const isPatient = Boolean(turn) && style !== store;
   const { attemptTimeout } = defaultsForSystem(widest.system, widest.plan);
   const wait = Math.max(attemptTimeout, rounded(isPatient ? Math.max(pace, Math.min(8 * pace, maxWait)) : pace));
   const operationTimeout = base.operationTimeout ?? Math.max(base.attemptTimeout ?? 0, wait);
+  const failovers =
+    style === store && measured.replacesLeader && isDeep
+      ? drawFailovers(base, widest, { seed, pace, wait, failsOver: measured.failsOver }, random.fork('failovers'))
+      : null;
+  const faults: Faults = failovers ?? drawFaults(drawing, searches[search], random.fork('faults'));
+  // Without churn, calls go to random nodes, and too few would succeed in a program whose followers refuse them.
+  const load = turn === null && style !== store ? 2 : 1;
+  const rate = rounded((load * logUniform(6, 15, random.fork('rate'))) / Math.min(pace, 2));
   const drawKeys = style === store && faults.quorumChurn === undefined ? drawStoreKeys : drawChurnKeys;
   const keys = new Map(drawKeys(widest, random.fork('keys')));
   if (turn?.keys !== undefined) keys.set('keys', random.fork('key count').pick(turn.keys));
-  const callFaults = searches[search].isDeep === true ? drawCallFaults(faults, drawing, random.fork('disk calls')) : [];
+  const callFaults = isDeep ? drawCallFaults(faults, drawing, random.fork('disk calls')) : [];
   return {
     ...base,
     ...faults,
@@ -154,27 +155,30 @@ export function drawProgramRun(
     nodeCount,
     rate: base.rate ?? (style === store ? Math.min(maxStoreRate, rate) : rate),
     concurrency: base.concurrency ?? (isPatient ? '24n' : turn ? '8n' : '3n'),
-    ...failovers,
     attemptTimeout: base.attemptTimeout ?? Math.min(attemptTimeout, operationTimeout),
     operationTimeout,
+    ...failovers,
     // Neither a program nor a store claims a recovery time, so a liveness phase needs `drawLiveness`.
     liveness: false,
     network: base.network ?? drawNetworkProfile(drawing, random.fork('network')),
     set: {
       ...base.set,
       ...drawWorkload(userSettings(base, widest).workload, widest, keys, random.fork('knobs')),
+      ...(style === store && isDeep && drawStoreOptions(base, widest, random.fork('store options'))),
     },
   };
 }
 
+/**
+ * Draws the `explored` options of a store. Most seeds draw nearly all of them, because they work together: a follower
+ * needs a snapshot only if the threshold is low and few entries are kept. The other seeds test the defaults.
+ */
+const drawStoreOptions = (base: PlanRequest, widest: Test, random: Random): Settings =>
+  random.chance(0.15) ? {} : drawSystem(userSettings(base, widest).system, widest, random, 0.1);
+
 function styleOf(test: Test): Style {
   if (test.system.kind === 'store') return store;
   return claimsOf(test).every(({ model }) => quorumlessGuarantees.has(model)) ? quorumless : consistent;
-}
-
-function turnOf(style: Style, seed: number): Drawing['turn'] {
-  if (style === consistent) return programTurn(seed);
-  return style === store && seed % storeTurn.every === 0 ? storeTurn.turn : undefined;
 }
 
 /** Favors plain writes, which always change the state, over a cas, which often fails. */

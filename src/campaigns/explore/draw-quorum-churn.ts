@@ -2,14 +2,14 @@
  * Draws runs with quorum churn. They aim to spend few simulation steps per quorum change, so they use short timeouts,
  * few heartbeats per timeout and few clients. Times are multiples of the pace, which is the system's longest timeout.
  */
-import { type Random, seeded } from '../../core/random.ts';
+import { type Random, logUniform, seeded } from '../../core/random.ts';
 import { namesNemesis } from '../../core/nemesis-list.ts';
 import type { PlanRequest } from '../../run/plan/expand.ts';
 import { longestTimeout, durationOptions } from '../../run/plan/options.ts';
 import { type Test, claimsOf } from '../../run/plan/plan.ts';
 import { rounded } from '../calibration/calibration.ts';
 import { userSettings } from '../request.ts';
-import { type Scaling, logUniform, drawSystem, drawTimes, drawWorkload, nodeCountsFor } from './draw-options.ts';
+import { type Scaling, drawSystem, drawTimes, drawWorkload, nodeCountsFor } from './draw-options.ts';
 import { type Settings, ownedBy } from '../../core/settings.ts';
 
 /** The probability that a run uses each nemesis. */

@@ -83,7 +83,7 @@ class Driver {
     this.#run = new RunState(options, safe, {
       startMain: () => void (this.#run.phase === 'setup' && this.#phases.main.start()),
       endMain: () => this.#phases.liveness.start(),
-      scheduleFinished: () => this.#phases.main.endAfter(seconds(0)),
+      scheduleFinished: (isStalled) => this.#phases.main.endAfter(seconds(0), isStalled),
       operationEnded: (operation) => {
         this.#progress.ended(this.#run.world.now(), operation);
         this.#phases.liveness.round?.ended(operation);

@@ -7,14 +7,14 @@ import { traitsOf } from '../../core/environment-traits.ts';
 import { maxPodRestart } from '../../protocol/store-timing.ts';
 import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
 import { strictestAssumptions } from '../plan/assumptions.ts';
-import { judgesLastMajority } from './supervised-liveness.ts';
+import { judgesLastMajority, mayHaveLastingEffect } from './supervised-liveness.ts';
 import type { NodeId } from '../../core/ids.ts';
 import { seeded } from '../../core/random.ts';
 import { since, type Cancel, type Instant, nanoseconds } from '../../core/time.ts';
 import type { World } from '../../environments/environment.ts';
 import type { Result, FaultKind, Faults, MembershipFault } from '../../environments/faults.ts';
 import type { ChurnOptions } from '../schedule/churn/scheduler.ts';
-import { failoverRoundPaces } from '../schedule/failover-scheduler.ts';
+import { lastScenarioPaces } from '../schedule/failovers/plan.ts';
 import type { FaultChange, FaultRecord, ScheduleEffects } from '../schedule/fault-record.ts';
 import { RoundSchedule } from '../schedule/real/round-schedule.ts';
 import {
@@ -46,7 +46,7 @@ import type { EndedOperation, Operations } from './operations.ts';
 import type { Pacing } from '../schedule/scheduler-context.ts';
 
 export interface FaultInjectorOptions extends Pick<ScheduleEffects, 'finished'> {
-  readonly clients: Pick<Operations, 'pauseClients' | 'sendRequest' | 'replaceKeys'>;
+  readonly clients: Pick<Operations, 'pauseClients' | 'sendRequest' | 'readKey' | 'replaceKeys'>;
   readonly schedule: FaultSchedule;
   readonly world: World;
   readonly faults: Faults;
@@ -95,6 +95,7 @@ export class FaultInjector {
       replaceKeys: () => clients.replaceKeys(),
       pauseClients: (until) => clients.pauseClients(until),
       sendRequest: (home, purpose, key) => clients.sendRequest(home, purpose, key),
+      readKey: (home, key) => clients.readKey(home, key),
       finished: options.finished,
       wakeAt: (at) => this.#wakeAt(at),
       record: (change, record) => this.#record(change, record),
@@ -288,9 +289,12 @@ function shortFaultOptions({ plan, system, workload, selections }: Test): ShortF
       churn: { transitions: pattern.changes, preset: pattern.profile, ...churn },
     };
   if (pattern.kind === 'failovers') {
-    const failovers = { clientsPerNode: Math.ceil(plan.concurrency / plan.nodes.length) };
-    // A round that has started needs time to finish.
-    return { pace, style, failovers, within: nanoseconds(Math.max(pace, timeLimit - failoverRoundPaces * pace)) };
+    const failovers = {
+      clientsPerNode: Math.ceil(plan.concurrency / plan.nodes.length),
+      // The liveness phase is skipped after faults that may have a lasting effect.
+      endsAtStall: judgesLastMajority({ plan, system }) && !selections.some(mayHaveLastingEffect),
+    };
+    return { pace, style, failovers, within: nanoseconds(Math.max(pace, timeLimit - lastScenarioPaces * pace)) };
   }
   const quiet = style.quietPaces * pace;
   const followsBroadcasts =

@@ -40,7 +40,7 @@ export interface DriveOptions {
 
 /** The callbacks through which a script, the schedule of faults and the clients reach the driver. */
 interface RunHooks extends Pick<PlayerTargets, 'startMain' | 'endMain'> {
-  readonly scheduleFinished: () => void;
+  readonly scheduleFinished: (isStalled?: boolean) => void;
   readonly operationEnded: (operation: EndedOperation) => void;
 }
 

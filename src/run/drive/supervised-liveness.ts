@@ -6,10 +6,11 @@
 import { type Operation, effectsOf } from 'knossos-ts';
 import { groupBy } from '../../core/group-by.ts';
 import type { NodeId } from '../../core/ids.ts';
-import type { Fault } from '../../environments/faults.ts';
+import { type Fault, failsDiskCalls } from '../../environments/faults.ts';
 import type { Claim } from '../../protocol/claim.ts';
 import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
 import { type Test, claimsOf } from '../plan/plan.ts';
+import type { NemesisSelection } from '../schedule/selection.ts';
 import { isPlainRead } from '../judge/coverage/coverage.ts';
 
 /**
@@ -18,16 +19,23 @@ import { isPlainRead } from '../judge/coverage/coverage.ts';
  */
 const lastingKinds: ReadonlySet<Fault['kind']> = new Set(['disk', 'corrupt', 'clock']);
 
-export const hasLastingEffect = ({ kind }: Fault): boolean => lastingKinds.has(kind);
+/** A slow disk, and a crash at a disk call, have no such effect, because no call fails. */
+export const hasLastingEffect = (fault: Fault): boolean =>
+  fault.kind === 'disk' ? failsDiskCalls(fault) : lastingKinds.has(fault.kind);
+
+export const mayHaveLastingEffect = ({ nemesis, variants }: NemesisSelection): boolean =>
+  nemesis.needs.some((kind) => lastingKinds.has(kind)) && variants.some(({ needs }) => needs !== 'disk:slow');
 
 /**
- * Whether the liveness phase keeps the nodes down that quorum churn has sidelined last, instead of random ones. Stores
- * are excluded, because their slow restarts would often look like stalls and end the churn. Protocols need
- * `repair-loss`, so that the seeds of released searches keep their traces.
+ * Whether the liveness phase keeps the nodes down that failovers or quorum churn have sidelined last, instead of random
+ * ones. A store's churn is excluded, because slow restarts would often look like stalls and end it. A protocol's churn
+ * needs `repair-loss`, so that the seeds of released searches keep their traces.
  */
-export const judgesLastMajority = ({ plan, system }: Pick<Test, 'plan' | 'system'>): boolean =>
-  plan.pattern.kind === 'churn' &&
-  (system.kind === 'program' ? plan.recoveryTime : plan.network.repairLoss) !== undefined;
+export function judgesLastMajority({ plan, system }: Pick<Test, 'plan' | 'system'>): boolean {
+  if (plan.pattern.kind === 'failovers') return plan.recoveryTime !== undefined;
+  const requirement = system.kind === 'program' ? plan.recoveryTime : plan.network.repairLoss;
+  return plan.pattern.kind === 'churn' && requirement !== undefined;
+}
 
 /** The number of calls per node in one burst, before and after the recovery time. */
 const burstCalls = { before: 6, after: 25 };
@@ -56,8 +64,9 @@ export function withRequiredProgress(test: Test, hasWorked: boolean): readonly C
   const { plan, system, workload } = test;
   // If no operation has succeeded, nodes that are down would wrongly appear to be the reason.
   const needsAll = !plan.liveness || !hasWorked;
-  // A store may keep only three replicas, however many nodes it has.
-  const maxDown = needsAll ? 0 : capabilitiesOf(system).mayHideShards ? 1 : Infinity;
+  // A store may keep only three replicas, however many nodes it has, unless it declares that any majority serves.
+  const isDeclared = system.kind === 'store' && system.anyMajorityServes === true;
+  const maxDown = needsAll ? 0 : capabilitiesOf(system).mayHideShards && !isDeclared ? 1 : Infinity;
   const live = (healthy: readonly NodeId[], nodes: readonly NodeId[]): readonly string[] =>
     2 * healthy.length > nodes.length && nodes.length - healthy.length <= maxDown
       ? workload.functions(plan.workloadOptions)

@@ -198,6 +198,7 @@ const diskFault = v.variant('type', [
     occurrence: whole(1),
     effect: v.picklist(callEffects),
     persists: flag,
+    changesNames: flag,
     failsRetry: flag,
     atStart: flag,
   }),

@@ -26,8 +26,13 @@ export interface ScheduleEffects {
    * that node's clients are busy. The operation matches `purpose` and `key` if the workload can generate such a call.
    */
   sendRequest(home: NodeId, purpose: 'write' | 'read', key?: string): void;
-  /** Reports that quorum churn or a series of failovers is complete, so the main phase may end before its time limit. */
-  finished(): void;
+  /** Makes an idle client of node `home` read `key` now, even if the workload no longer uses that key. */
+  readKey?(home: NodeId, key: string): void;
+  /**
+   * Reports that quorum churn or a series of failovers is complete, so the main phase may end before its time limit. With
+   * `isStalled`, the phase is not extended, because that would heal the faults under which the cluster has stalled.
+   */
+  finished(isStalled?: boolean): void;
   /** Requests a tick at that instant. Replaces the previous request. */
   wakeAt(at: Instant): void;
   /** Reports the state of a fault after `change`, for the journal. The record is immutable. */

@@ -17,13 +17,19 @@ type TrackedFault = { readonly fault: FaultRecord; readonly until: Instant } & (
 
 export class FaultTracker {
   readonly #context: SchedulerContext;
+  readonly #afterStart: (now: Instant) => void;
   readonly #afterEnd: (now: Instant, fault: FaultRecord) => void;
   #tracked: readonly TrackedFault[] = [];
   #stopping = false;
 
-  /** `afterEnd` is called when the healing of a fault completes or times out. */
-  constructor(context: SchedulerContext, afterEnd: (now: Instant, fault: FaultRecord) => void) {
+  /** `afterStart` and `afterEnd` are called when the injection and the healing of a fault complete or time out. */
+  constructor(
+    context: SchedulerContext,
+    afterStart: (now: Instant) => void,
+    afterEnd: (now: Instant, fault: FaultRecord) => void,
+  ) {
     this.#context = context;
+    this.#afterStart = afterStart;
     this.#afterEnd = afterEnd;
   }
 
@@ -84,6 +90,11 @@ export class FaultTracker {
     if (entry?.stage === 'starting') this.#replace(entry, { ...entry, endTime: (startedAt) => startedAt });
   }
 
+  /** Heals every fault early, as `release` does. */
+  releaseAll(now: Instant, effects: ScheduleEffects): void {
+    for (const { fault } of this.#tracked) this.release(now, fault.id, effects);
+  }
+
   /** Heals every fault. Faults whose injection is still pending are healed as soon as it completes. */
   stop(now: Instant, effects: ScheduleEffects): void {
     this.#stopping = true;
@@ -107,6 +118,7 @@ export class FaultTracker {
     this.#replace(entry, held);
     effects.record('begun', fault);
     if (this.#stopping || held.until <= now) this.#end(now, held, effects);
+    this.#afterStart(now);
   }
 
   onEnded(now: Instant, id: FaultId, healed: Result<string>, effects: ScheduleEffects): void {

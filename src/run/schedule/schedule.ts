@@ -21,7 +21,8 @@ import { BroadcastScheduler } from './broadcast-scheduler.ts';
 import { BurstScheduler } from './burst-scheduler.ts';
 import { ChurnScheduler, type ChurnOptions } from './churn/scheduler.ts';
 import { CorruptionScheduler } from './corruption-scheduler.ts';
-import { FailoverScheduler } from './failover-scheduler.ts';
+import { type FailoverOptions, servesFailovers } from './failovers/plan.ts';
+import { FailoverScheduler } from './failovers/scheduler.ts';
 import type { ScheduleEffects } from './fault-record.ts';
 import type { Assumptions, BoundedClocks } from '../../nemesis/nemesis.ts';
 import { PeriodicScheduler } from './periodic-scheduler.ts';
@@ -87,8 +88,8 @@ export interface ShortFaultOptions {
   readonly style?: ShortFaultStyle;
   /** Whether the bursts kill nodes just after their broadcasts. `kill` must be the only nemesis with short faults. */
   readonly followsBroadcasts?: boolean;
-  /** If set, `FailoverScheduler` injects all partitions and admin calls, and the other nemeses have periodic faults. */
-  readonly failovers?: { readonly clientsPerNode: number };
+  /** If set, the scenarios of `--fault-pattern failovers` replace the bursts. */
+  readonly failovers?: FailoverOptions;
   /** If set, short faults are injected as quorum churn. Otherwise they come in bursts. */
   readonly churn?: ChurnOptions;
 }
@@ -203,12 +204,7 @@ export class Schedule {
   #createSchedulers(now: Instant): readonly FaultScheduler[] {
     const { selections, interval, random, shortFaults, script, matchesRoles, nodes, roles = [nodes] } = this.#plan;
     if (script !== undefined) return [new ScriptedScheduler(script(now), this.#context, random, matchesRoles)];
-    const withShortFaults =
-      shortFaults === undefined
-        ? []
-        : selections.filter(
-            shortFaults.failovers ? servesFailovers : ({ nemesis }) => nemesis.shortFault !== undefined,
-          );
+    const withShortFaults = selections.filter((selection) => this.#hasShortFaults(selection));
     const periodic = selections.filter(
       (selection) => selection.variants.length > 0 && !withShortFaults.includes(selection),
     );
@@ -245,7 +241,7 @@ export class Schedule {
       until: plus(now, within),
     };
     if (failovers !== undefined) {
-      const own = { ...plan, ...failovers, admin: selections.find(callsAdmin) };
+      const own = { ...plan, ...failovers, hasThreadStalls: selections.some(stallsThreads) };
       return [...schedulers, new FailoverScheduler(own, this.#context, random.fork('failovers'))];
     }
     if (churn !== undefined)
@@ -256,6 +252,13 @@ export class Schedule {
         ? BroadcastScheduler
         : BurstScheduler;
     return [...schedulers, new Bursts(plan, this.#context, random.fork('strikes'))];
+  }
+
+  #hasShortFaults(selection: NemesisSelection): boolean {
+    const { shortFaults, anyVariant = [] } = this.#plan;
+    if (shortFaults?.failovers !== undefined)
+      return servesFailovers(selection, anyVariant, shortFaults.style?.context.isStore === true);
+    return shortFaults !== undefined && selection.nemesis.shortFault !== undefined;
   }
 
   #arm(effects: ScheduleEffects): void {
@@ -270,9 +273,6 @@ export class Schedule {
     effects.done();
   }
 }
-
-const servesFailovers = (selection: NemesisSelection): boolean =>
-  selection.nemesis.name === 'partition' || callsAdmin(selection);
 
 /**
  * Extends the active faults that share targets with the new fault `id`, so that they last until the new fault ends.

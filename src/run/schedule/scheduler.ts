@@ -31,7 +31,11 @@ export abstract class FaultScheduler<
     this.context = context;
     this.random = random;
     this.round = new InspectionRound(context);
-    this.tracker = new FaultTracker(context, (now, fault) => this.onEnded?.(now, fault));
+    this.tracker = new FaultTracker(
+      context,
+      (now) => this.onStarted?.(now),
+      (now, fault) => this.onEnded?.(now, fault),
+    );
   }
 
   /** The time at which to call `expire`. Null once the scheduler has stopped and its faults have ended. */
@@ -69,6 +73,8 @@ export abstract class FaultScheduler<
   protected abstract endStage(now: Instant, stage: Stage, effects: ScheduleEffects): void;
   /** Called for each response in this scheduler's current inspection round. */
   protected onResponse?(node: NodeId, result: Result<Inspection>): void;
+  /** Called when the injection of a fault completes or times out. */
+  protected onStarted?(now: Instant): void;
   /** Called when the healing of a fault completes or times out. */
   protected onEnded?(now: Instant, fault: FaultRecord): void;
 

@@ -33,14 +33,30 @@ type Stage = { readonly until: Instant } & (
  * In multiples of the pace. A site is rare if the node has not reached it for `idle`. If the run has had no stall by
  * `overdue`, any site will do.
  */
-const times = { rest: 0.3, idle: 1, overdue: 6, write: 0.4, short: [0.2, 1], long: [1.5, 3] } as const;
+const times = { rest: 0.3, idle: 1, overdue: 6, afterSync: 0.1, write: 0.4, short: [0.2, 1], long: [1.5, 3] } as const;
+
+/** The probability of a stall at a rare sync. It is low, because one election has many sites of that kind. */
+const syncProbability = 0.02;
+/** The number of rare log lines that a store is assumed to have, until the run has seen more. */
+const minLines = 8;
 
 /**
- * The probability of a stall at a rare site. It is lower for syncs, because one election has many sites of that kind. It
- * is halved once the cluster has reached the site `halvingCount` times.
+ * The probability that a stall waits for a line that follows a sync. Such a line often lies between a change of durable
+ * state, such as a vote, and the action that relies on it.
  */
-const probabilities = { log: 0.15, sync: 0.02 };
-const halvingCount = 12;
+const afterSyncProbability = 0.75;
+
+/** How the next stall chooses its log line. */
+interface Aim {
+  /** Until this time, only the lines that follow a sync count. */
+  readonly afterSyncUntil: number;
+  /**
+   * The fraction of the known lines to skip first. A fixed probability for each line would favor the first lines of an
+   * election, and rarely reach the last.
+   */
+  readonly skipFraction: number;
+  skipped: number;
+}
 
 /** Most stalls are long, so that the other nodes can replace a stalled leader. */
 const shortProbability = 0.2;
@@ -48,6 +64,10 @@ const shortProbability = 0.2;
 export class StallScheduler extends FaultScheduler<Stage> {
   readonly #plan: StallPlan;
   #hasStalled = false;
+  /** The rare log lines that the run has seen. `afterSync` has those that a node has logged just after a sync. */
+  readonly #lines = { all: new Set<string>(), afterSync: new Set<string>() };
+  readonly #syncedAt = new Map<NodeId, Instant>();
+  #aim: Aim = { afterSyncUntil: 0, skipFraction: 0, skipped: 0 };
 
   constructor(plan: StallPlan, context: SchedulerContext, random: Random) {
     super(context, random);
@@ -66,7 +86,11 @@ export class StallScheduler extends FaultScheduler<Stage> {
 
   protected endStage(now: Instant, stage: Stage, effects: ScheduleEffects): void {
     this.stage = null;
-    if (stage.kind === 'resting') return effects.watchStalls?.((at, candidate) => this.#accepts(at, candidate));
+    if (stage.kind === 'resting') {
+      const afterSyncUntil = this.random.chance(afterSyncProbability) ? this.#after(now, times.overdue) : now;
+      this.#aim = { afterSyncUntil, skipFraction: this.random.unit(), skipped: 0 };
+      return effects.watchStalls?.((at, candidate) => this.#accepts(at, candidate));
+    }
     effects.replaceKeys?.();
     if (now < stage.end) this.#write(now, stage.node, stage.end, effects);
   }
@@ -78,18 +102,30 @@ export class StallScheduler extends FaultScheduler<Stage> {
     if (rest.length > 0) effects.sendRequest(this.random.pick(rest), 'write');
   }
 
-  #accepts(now: Instant, { node, thread, count, idle }: StallCandidate): boolean {
+  #accepts(now: Instant, { node, thread, idle }: StallCandidate): boolean {
     const { context } = this;
+    if (thread.call === 'sync') this.#syncedAt.set(node, now);
     const isOverdue = !this.#hasStalled && now >= this.#after(this.#plan.start, times.overdue);
     // The others do not notice a stall on a node that is cut off, and it would end the partition before their election.
     const isCutOff = [...context.active.values()].some(
       ({ fault, nodes }) => fault.kind === 'partition' && nodes.includes(node),
     );
     if ((idle < times.idle * this.#pace || isCutOff) && !isOverdue) return false;
-    const probability = isOverdue ? 0.2 : probabilities[thread.call] / (1 + count / halvingCount);
-    if (!this.random.chance(probability) || context.isQuiet?.(now) === true) return false;
+    if (context.isQuiet?.(now) === true || context.isHeldBack?.() === true) return false;
+    if (!(isOverdue ? this.random.chance(0.2) : this.#isDue(now, node, thread))) return false;
     const isBounded = this.#plan.selection.exceedsAssumptions !== true;
     return fitsActiveFaults({ kind: 'pause', nodes: [node], thread }, context, isBounded);
+  }
+
+  #isDue(now: Instant, node: NodeId, { call, text }: StallCandidate['thread']): boolean {
+    if (call === 'sync') return this.random.chance(syncProbability);
+    const [{ all, afterSync }, aim] = [this.#lines, this.#aim];
+    const followsSync = now - (this.#syncedAt.get(node) ?? -Infinity) < times.afterSync * this.#pace;
+    all.add(text);
+    if (followsSync) afterSync.add(text);
+    const needsSync = now < aim.afterSyncUntil;
+    if (needsSync && !followsSync) return false;
+    return ++aim.skipped > aim.skipFraction * Math.max(minLines, (needsSync ? afterSync : all).size);
   }
 
   override onThreadStall(now: Instant, fault: ThreadStall, effects: ScheduleEffects): void {

@@ -37,7 +37,7 @@ function describe(node: string, { site, path, target, start, end }: DiskCall, in
  */
 export function interveneAtCall(
   node: string,
-  { site, occurrence, effect, persists, failsRetry }: CallProblem,
+  { site, occurrence, changesNames, effect, persists, failsRetry }: CallProblem,
   isOverdue: () => boolean,
   onFired: OnFired,
 ): CallWatcher {
@@ -51,6 +51,7 @@ export function interveneAtCall(
       return lasts && call.path === hit.path && canAffect(effect === 'eio' ? effect : 'enospc', call) ? error : null;
     }
     if (!canAffect(effect, call) || (site !== undefined && !isAtSite(call.site, site))) return null;
+    if (changesNames === true && call.site.call !== 'rename' && call.site.call !== 'remove') return null;
     seen.add(site === undefined ? identifySite(call.site) : seen.size);
     if (seen.size < occurrence && !(site === undefined && isOverdue())) return null;
     hit = call;

@@ -7,7 +7,6 @@
  * Only the release of a thread is an event of the cluster, so both ways give the same trace.
  */
 import type { NodeId } from '../../../core/ids.ts';
-import { increment } from '../../../core/increment.ts';
 import type { NodeWarning } from '../../../core/node-warnings.ts';
 import type { Observation } from '../../../core/observations.ts';
 import { redact } from '../../../core/secrets.ts';
@@ -59,8 +58,6 @@ export class ThreadStalls {
   readonly #timeline: Timeline;
   readonly #intendedExits: readonly string[];
   readonly #stalls = new Map<FaultId, Stall>();
-  /** How often each site has been reached, on all nodes together. */
-  readonly #counts = new Map<string, number>();
   /** When each node has last reached each site. */
   readonly #reachedAt = new Map<string, Instant>();
   /** When the last stalled thread of each node was released. */
@@ -91,7 +88,6 @@ export class ThreadStalls {
     const [site, now] = [identifyStallSite(thread), this.#timeline.now()];
     const previous = this.#reachedAt.get(`${node} ${site}`) ?? -Infinity;
     this.#reachedAt.set(`${node} ${site}`, now);
-    increment(this.#counts, site);
     const hold = (awaitedFrom: number): HeldThread => {
       const quoted = call === 'sync' ? path : (text.trim().split('\n', 1)[0] ?? '').slice(0, maxQuotedLength);
       const visit = { call: thread.call, text: quoted, functions: readStack(stack).functions };
@@ -105,7 +101,7 @@ export class ThreadStalls {
     const watch = this.#watch;
     // Skip a second visit at the same instant. A script identifies a visit by its time, so it could not repeat that one.
     if (watch === null || now <= Math.max(previous, watch.since)) return false;
-    if (!watch.accepts({ node, thread, count: this.#counts.get(site) ?? 1, idle: now - previous })) return false;
+    if (!watch.accepts({ node, thread, idle: now - previous })) return false;
     const held = (this.#accepted = hold(Math.max(previous + 1, watch.since + 1, now - maxLead)));
     this.#watch = null;
     this.#afterStep(() => {

@@ -17,6 +17,7 @@ interface MainTransitions {
 export class MainPhase extends RunPhase<MainTransitions> {
   readonly #extension = new MainExtension(this.run.test, this.run.injector);
   #cancelLimit: Cancel = () => {};
+  #isStalled = false;
 
   start(): void {
     const { test, world, watches, operations, injector, journal, player, director } = this.run;
@@ -43,12 +44,15 @@ export class MainPhase extends RunPhase<MainTransitions> {
     if (length === 0 || length > timeLimit) run.deadline = plus(run.enteredAt, length);
     if (run.interrupted) return this.go.heal();
     if (watches.violations.isViolated(world.now())) return this.go.heal(true);
+    if (this.#isStalled) return this.go.next();
     if (!run.isLate || run.player !== null) return;
     if (!this.#extension.continues(world.now(), run.journal.events, watches.timing)) this.go.next();
   }
 
-  endAfter(time: Duration): void {
+  /** With `isStalled`, the phase is not extended, so that the liveness phase sees the faults that are active now. */
+  endAfter(time: Duration, isStalled = false): void {
     const { run } = this;
+    this.#isStalled = isStalled;
     this.#cancelLimit();
     run.deadline = Math.min(run.deadline, plus(run.world.now(), time)) as Instant;
     this.#cancelLimit = run.world.after(time, this.go.advance);

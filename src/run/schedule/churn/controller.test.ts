@@ -87,7 +87,17 @@ function makeController(
   const controller = new ChurnController(
     now,
     plan,
-    new ChurnFaults(plan, context, new FaultTracker(context, () => {}), cluster, random),
+    new ChurnFaults(
+      plan,
+      context,
+      new FaultTracker(
+        context,
+        () => {},
+        () => {},
+      ),
+      cluster,
+      random,
+    ),
     cluster,
     random,
   );

@@ -1,0 +1,377 @@
+/**
+ * The scenarios of `--fault-pattern failovers`. Each starts with whatever nodes the previous one has left sidelined, so
+ * that their combinations cover more than the scenarios do alone. None knows anything about the store's protocol. All
+ * times are multiples of the pace, which is the time that the store takes to fail over.
+ */
+import { type CallProblem, describeCallProblem } from '../../../core/disk-calls.ts';
+import type { NodeId } from '../../../core/ids.ts';
+import { logUniform } from '../../../core/random.ts';
+import { formatElapsed } from '../../../core/time-format.ts';
+import { type FaultId, crashOf, isThreadStall } from '../../../environments/faults.ts';
+import { others } from '../../../nemesis/grudge.ts';
+import type { PlannedFault } from '../../../nemesis/nemesis.ts';
+import { describeNodes } from '../../../nemesis/targets.ts';
+import { shortFaultVariant } from '../fault-record.ts';
+import { paces } from '../fault-rotation.ts';
+import { type NemesisSelection, callsAdmin, changesMembers } from '../selection.ts';
+import type { FailoverCluster } from './cluster.ts';
+import { type FailoverPlan, findDiskNemesis } from './plan.ts';
+import { type Steps, type Wait, awaitWrite, fillLog, waitBetween } from './waits.ts';
+
+export type Scenario = (cluster: FailoverCluster) => Steps;
+
+/** Returns the scenarios that the selected nemeses allow, each as often as its share of the run. The first starts the run. */
+export function listScenarios(plan: FailoverPlan): readonly Scenario[] {
+  const { selections, hasThreadStalls } = plan;
+  const repeat = (scenario: Scenario, count: number, isAble = true): readonly Scenario[] =>
+    isAble ? Array.from({ length: count }, () => scenario) : [];
+  return [
+    ...repeat(changeMembers, 18, selections.some(changesMembers)),
+    ...repeat(failWriteUnderLoad, 36, findDiskNemesis(plan, 'disk:call') !== undefined),
+    ...repeat(slowDownFollower, 36, findDiskNemesis(plan, 'disk:slow') !== undefined),
+    ...repeat(maintainCluster, 9, selections.some(callsAdmin)),
+    ...repeat(interruptRecovery, 6, selections.some(canCrash)),
+    // Threads stall at rare steps, and most of those belong to an election.
+    ...repeat(deposeLeader, hasThreadStalls ? 36 : 1),
+    ...repeat(moveFault, 2),
+    ...repeat(catchUp, 3),
+    ...repeat(interruptElections, 3),
+    dependOnFollower,
+  ];
+}
+
+const canCrash = ({ nemesis }: NemesisSelection): boolean => nemesis.churn?.restart !== undefined;
+
+/** Sidelines a minority for a time of very mixed length. It usually spares the nodes that return, so that they are needed. */
+function* moveFault(cluster: FailoverCluster): Steps {
+  const { random } = cluster;
+  yield* maybeReunite(cluster);
+  const leader = cluster.findLeader();
+  const first = random.chance(0.3) ? [leader] : [];
+  cluster.sideline(cluster.pickNodes(drawSize(cluster), first, [leader, ...listReturning(cluster)]));
+  cluster.sendWrites(leader, random.below(Math.min(8, cluster.plan.clientsPerNode) + 1));
+  yield waitBetween(cluster, 0.25, 9);
+}
+
+/**
+ * Cuts off the leader, and floods it with writes that it appends to its log but cannot commit. The others get fewer
+ * writes, and time to compact their logs. The old leader then has the longer log, and may need a snapshot that ends
+ * before that log does.
+ */
+function* deposeLeader(cluster: FailoverCluster, leader: NodeId = cluster.findLeader()): Steps {
+  const { random } = cluster;
+  cluster.sideline(cluster.pickNodes(drawSize(cluster), [leader], listReturning(cluster)), cluster.partition);
+  const flood = Math.ceil(cluster.plan.clientsPerNode * (0.6 + 0.4 * random.unit()));
+  cluster.sendWrites(leader, flood);
+  if (!(yield* awaitWrite(cluster))) return;
+  yield* fillLog(cluster, flood * (0.1 + 0.5 * random.unit()), cluster.after(4));
+  yield waitBetween(cluster, 0.2, 1.2);
+}
+
+/**
+ * Lets a bare majority acknowledge writes, and then sidelines all of that majority except one follower. The next leader
+ * can get those writes only from that follower, and nothing has had time to repair it. With `crashProbability`, the
+ * follower also restarts at that instant, so that only its disk counts.
+ */
+function* dependOnFollower(cluster: FailoverCluster, crashProbability = 0.4): Steps {
+  const { random, maxSidelined } = cluster;
+  yield* reunite(cluster);
+  const spared = [cluster.findLeader(), ...cluster.lagging];
+  cluster.sideline(cluster.pickNodes(maxSidelined, [], spared));
+  if (!(yield* awaitWrite(cluster))) return;
+  cluster.setClientsPaused(true);
+  const leader = cluster.findLeader();
+  const followers = others(cluster.present, [leader]);
+  let follower = followers.find((node) => spared.includes(node)) ?? random.pick(followers);
+  if (random.chance(0.7)) {
+    // The clients are paused, so a follower that writes to its disk now does something unusual, such as truncate its log.
+    yield { until: cluster.after(0.05) };
+    follower =
+      (yield { until: cluster.after(1.2), diskCalls: { kind: 'write', nodes: followers, count: 1 } }) ?? follower;
+  }
+  const keys = cluster.writtenKeys;
+  // Later writes go to new keys, where they cannot hide a lost write.
+  cluster.moment.effects.replaceKeys?.();
+  cluster.sideline(cluster.pickNodes(maxSidelined, [leader], [follower, ...cluster.sidelined]));
+  const crash = random.chance(crashProbability) ? planCrash(cluster, follower) : null;
+  if (crash !== null) cluster.heal(cluster.inject(crash.nemesis, 'restart', crash.planned));
+  if (!(yield* awaitWrite(cluster))) return;
+  for (const key of keys) cluster.moment.effects.readKey?.(cluster.findLeader(), key);
+  yield waitBetween(cluster, 0.05, 0.3);
+}
+
+/**
+ * Cuts off one new leader after another before it has repaired the logs: either before its first entry has left it, or
+ * after the followers have stored a few entries.
+ */
+function* interruptElections(cluster: FailoverCluster): Steps {
+  const { random } = cluster;
+  cluster.setClientsPaused(true);
+  let leader = cluster.findLeader();
+  for (let left = 3 + random.below(3); left > 0; left--) {
+    const wasLeading = cluster.hasWritten;
+    cluster.sideline(cluster.pickNodes(drawSize(cluster), [leader], cluster.sidelined), cluster.partition);
+    if (wasLeading) cluster.sendWrites(leader, Math.min(cluster.plan.clientsPerNode, maxBurst));
+    cluster.moment.effects.replaceKeys?.();
+    leader = (yield* awaitElection(cluster)) ?? cluster.findLeader();
+    if (random.chance(0.5)) yield awaitSyncs(cluster, others(cluster.present, [leader]), 1 + random.below(6), 0.3);
+  }
+}
+
+/**
+ * Returns the winner of the next election as soon as it stores its first entry, or null if there is none. A poll of
+ * `status` would come too late, so this follows the syncs instead: a candidate saves its vote, then a voter does, and
+ * then the candidate syncs again.
+ */
+function* awaitElection(cluster: FailoverCluster): Steps<NodeId | null> {
+  // Let the syncs of earlier writes pass.
+  yield { until: cluster.after(0.05) };
+  const candidate = yield awaitSyncs(cluster, cluster.present, 1, 2.5);
+  if (candidate === null || (yield awaitSyncs(cluster, others(cluster.present, [candidate]), 1, 1)) === null)
+    return null;
+  return yield awaitSyncs(cluster, [candidate], 1, 1);
+}
+
+const awaitSyncs = (cluster: FailoverCluster, nodes: readonly NodeId[], count: number, maxPaces: number): Wait => ({
+  until: cluster.after(maxPaces),
+  diskCalls: { kind: 'sync', nodes, count },
+});
+
+/** Lets a follower fall behind, and depends on it as soon as it starts to catch up. Late messages may still reach it then. */
+function* catchUp(cluster: FailoverCluster): Steps {
+  const nodes = cluster.pickNodes(1, [], [cluster.findLeader()]);
+  cluster.sideline(nodes);
+  if (!(yield* awaitWrite(cluster))) return;
+  yield waitBetween(cluster, 1, 4);
+  yield* awaitRecovery(cluster);
+  yield* dependOnFollower(cluster);
+}
+
+/**
+ * Lets a follower fall far behind, and crashes it at one of the disk calls with which it catches up. Sometimes it crashes
+ * again while it restarts. The cluster then depends on that follower.
+ */
+function* interruptRecovery(cluster: FailoverCluster): Steps {
+  const { random } = cluster;
+  const node = cluster.pickNodes(1, [], [cluster.findLeader()])[0] as NodeId;
+  cluster.sideline([node]);
+  if (!(yield* awaitWrite(cluster))) return;
+  yield* fillLog(cluster, logUniform(15, 80, random), cluster.after(3));
+  yield waitBetween(cluster, 0.2, 1.2);
+  // Watching disk calls costs CPU time, so the fault starts only when the node starts to write.
+  yield* awaitRecovery(cluster);
+  for (let left = random.chance(0.3) ? 2 : 1; left > 0; left--) {
+    const { nemesis, planned } = planCrash(cluster, node) as Crash;
+    const effect = crashOf(planned.fault) === 'kill' ? 'kill' : random.pick(['power', 'power-data'] as const);
+    // A change to several files, such as installing a snapshot, is most fragile between its renames and removals.
+    const choice = random.chance(0.6)
+      ? { occurrence: 1 + random.below(4), changesNames: true as const }
+      : { occurrence: 1 + random.below(8) };
+    const id = injectAtCall(cluster, nemesis, node, { type: 'call', effect, ...choice });
+    while (!cluster.hasStarted(id)) {
+      cluster.sendWrites(cluster.findLeader(), 1);
+      yield { until: cluster.after(0.3), isOver: () => cluster.hasStarted(id) };
+    }
+    cluster.heal(id);
+  }
+  yield* dependOnFollower(cluster, 0.8);
+}
+
+/** Brings back the sidelined nodes, and waits until one of them writes to its disk. */
+function* awaitRecovery(cluster: FailoverCluster): Steps {
+  const nodes = cluster.sidelined;
+  cluster.bringBack();
+  yield { until: cluster.after(3), diskCalls: { kind: 'write', nodes, count: 1 } };
+}
+
+/**
+ * Fails one disk call of a node during a burst of writes, so that later entries are already on their way. The node is
+ * restarted soon afterward, before a snapshot can cover the damage.
+ */
+function* failWriteUnderLoad(cluster: FailoverCluster): Steps {
+  const { random, plan } = cluster;
+  cluster.bringBack();
+  if (!(yield* awaitWrite(cluster))) return;
+  // A node may stay down after a disk error, so all errors hit the same node.
+  const node = random.fork('failing disk').pick(cluster.members);
+  const nemesis = findDiskNemesis(plan, 'disk:call') as string;
+  const leader = cluster.findLeader();
+  const id = injectAtCall(cluster, nemesis, node, { type: 'call', occurrence: 1 + random.below(3), effect: 'eio' });
+  for (let sent = 0; sent < Math.min(plan.clientsPerNode, maxBurst); sent++) {
+    cluster.sendWrites(leader, 1);
+    yield waitBetween(cluster, 0.0002, 0.005);
+  }
+  yield waitBetween(cluster, 0.01, 0.2);
+  cluster.heal(id);
+  yield { until: cluster.after(10), isOver: () => cluster.hasEnded(id) };
+}
+
+const maxBurst = 24;
+
+/**
+ * Removes a member and adds it again. Most removals are requested just after a partition has started, so that the two
+ * sides disagree on the members. While the node is removed, the faults continue in a cluster whose size may be even.
+ */
+function* changeMembers(cluster: FailoverCluster): Steps {
+  const { random, plan } = cluster;
+  cluster.bringBack();
+  if (!(yield* awaitWrite(cluster))) return;
+  const leader = cluster.findLeader();
+  if (random.chance(0.75)) {
+    const first = random.chance(0.7) ? [leader] : [];
+    cluster.sideline(cluster.pickNodes(cluster.maxSidelined, first, [leader]), cluster.partition);
+    yield waitBetween(cluster, 0.005, 0.2);
+  }
+  const node = random.chance(0.25) ? leader : random.pick(others(cluster.members, [leader]));
+  const nemesis = plan.selections.find(changesMembers)?.nemesis.name as string;
+  const targets = describeNodes([node], cluster.moment.view);
+  const id = cluster.inject(nemesis, shortFaultVariant, {
+    fault: { kind: 'membership', node },
+    targets,
+    nodes: [node],
+  });
+  // Both sides get writes, because both may believe that they are a majority.
+  for (let left = 8; left > 0; left--) {
+    yield waitBetween(cluster, 0.02, 0.5);
+    cluster.sendWrites(leader, 1);
+    cluster.sendWrites(random.pick(cluster.present), 1);
+  }
+  cluster.moment.effects.replaceKeys?.();
+  cluster.bringBack();
+  yield { until: cluster.after(maxRequestPaces), isOver: () => cluster.hasStarted(id) };
+  if (cluster.maxSidelined > 0) yield* random.pick([deposeLeader, dependOnFollower])(cluster);
+  cluster.heal(id);
+  yield waitBetween(cluster, 0.05, 2);
+  cluster.bringBack();
+  yield { until: cluster.after(maxRequestPaces), isOver: () => cluster.hasEnded(id) };
+}
+
+/** The environment answers a membership change or an admin call within its own deadline, so this limit is only a backstop. */
+const maxRequestPaces = 500;
+
+/**
+ * Slows down the disk of a follower that the leader then needs for a quorum. The follower still answers heartbeats, so
+ * the leader stays in power while its writes and admin calls time out.
+ */
+function* slowDownFollower(cluster: FailoverCluster): Steps {
+  const { random, plan } = cluster;
+  cluster.bringBack();
+  if (!(yield* awaitWrite(cluster))) return;
+  const nodes = cluster.pickNodes(1, [], [cluster.findLeader()]);
+  const trouble = { type: 'slow', sync: paces(logUniform(0.5, 1, random), plan) } as const;
+  const targets = `${describeNodes(nodes, cluster.moment.view)}: ${formatElapsed(trouble.sync)} per sync`;
+  const nemesis = findDiskNemesis(plan, 'disk:slow') as string;
+  const id = cluster.inject(nemesis, 'slow', { fault: { kind: 'disk', nodes, trouble }, targets, nodes });
+  cluster.lagging = nodes;
+  const leader = cluster.findLeader();
+  yield* leaveBareMajority(cluster, leader);
+  const timedOut = plan.selections.some(callsAdmin) ? yield* callAdminFunctions(cluster, leader) : null;
+  cluster.heal(id);
+  if (timedOut !== null) yield* repeatAdminCall(cluster, leader, timedOut);
+}
+
+/** Calls the admin functions on a few nodes in turn, usually while a follower is sidelined. */
+function* maintainCluster(cluster: FailoverCluster): Steps {
+  const { random } = cluster;
+  let node = cluster.findLeader();
+  // Some functions succeed only with all nodes.
+  if (random.chance(0.2)) cluster.bringBack();
+  else yield* leaveBareMajority(cluster, node);
+  for (let left = 1 + random.below(4); left > 0; left--) {
+    const timedOut = yield* callAdminFunctions(cluster, node);
+    if (timedOut !== null) return yield* repeatAdminCall(cluster, node, timedOut);
+    // Move on to another node, because a call may have moved the leadership there.
+    node = random.pick(others(cluster.present, [node]));
+  }
+}
+
+/** Sidelines followers so that the leader needs the lagging nodes for a quorum, and often gives it a few writes. */
+function* leaveBareMajority(cluster: FailoverCluster, leader: NodeId): Steps {
+  cluster.sideline(cluster.pickNodes(cluster.maxSidelined, [], [leader, ...listReturning(cluster)]));
+  for (let left = cluster.random.pick([0, 2, 3, 4]); left > 0; left--) {
+    cluster.sendWrites(leader, 1);
+    yield waitBetween(cluster, 0.01, 0.05);
+  }
+}
+
+/** An admin call that fails after more than this many paces is taken to have timed out. */
+const slowCallPaces = 0.2;
+
+/** Calls each admin function on the node. Stops at a call that times out, and returns the name of its function. */
+function* callAdminFunctions(cluster: FailoverCluster, node: NodeId): Steps<string | null> {
+  for (const { name } of cluster.random.shuffle(cluster.plan.selections.find(callsAdmin)?.variants ?? [])) {
+    const slowFrom = cluster.after(slowCallPaces);
+    yield startAdminCall(cluster, node, name);
+    const hasTimedOut = cluster.lastEnded?.confirmation?.ok === false && cluster.now > slowFrom;
+    yield waitBetween(cluster, 0.02, 0.08);
+    if (hasTimedOut) return name;
+  }
+  return null;
+}
+
+/**
+ * Repeats a call that has timed out, as an operator would do, because the store may not have cleaned up after it. The node
+ * is often deposed during the repetition, with that work unfinished.
+ */
+function* repeatAdminCall(cluster: FailoverCluster, node: NodeId, name: string): Steps {
+  const { random } = cluster;
+  if (random.chance(0.25)) yield startAdminCall(cluster, node, name);
+  const completion = startAdminCall(cluster, node, name);
+  if (random.chance(0.65)) yield* deposeLeader(cluster, node);
+  yield completion;
+}
+
+/** Returns the wait for the call's result. */
+function startAdminCall(cluster: FailoverCluster, node: NodeId, name: string): Wait {
+  const { nemesis } = cluster.plan.selections.find(callsAdmin) as NemesisSelection;
+  const fault = { kind: 'admin', nodes: [node], name } as const;
+  const id = cluster.inject(nemesis.name, name, { fault, targets: `${name} on ${node}`, nodes: [node] });
+  cluster.heal(id);
+  return { until: cluster.after(maxRequestPaces), isOver: () => cluster.hasEnded(id) };
+}
+
+/** Follows the stall of a thread. The sidelined nodes return, so that the others can continue without the stalled one. */
+export function* awaitThread(cluster: FailoverCluster, stalled: readonly NodeId[]): Steps {
+  cluster.bringBack();
+  cluster.lagging = stalled;
+  cluster.setClientsPaused(false);
+  while (cluster.moment.view.active.some(({ fault }) => isThreadStall(fault))) yield { until: cluster.after(0.2) };
+}
+
+/** The nodes that are sidelined now, or else those that have returned last. */
+const listReturning = ({ sidelined, lagging }: FailoverCluster): readonly NodeId[] =>
+  sidelined.length > 0 ? sidelined : lagging;
+
+/** Usually leaves only a bare majority. */
+const drawSize = ({ maxSidelined, random }: FailoverCluster): number =>
+  random.chance(0.75) ? maxSidelined : Math.ceil(maxSidelined * random.unit());
+
+/** Brings back the sidelined nodes, and gives them a short time, often too short to catch up. */
+function* reunite(cluster: FailoverCluster): Steps {
+  if (cluster.sidelined.length === 0) return;
+  cluster.bringBack();
+  yield waitBetween(cluster, 0.1, 1.5);
+}
+
+function* maybeReunite(cluster: FailoverCluster): Steps {
+  if (cluster.random.chance(0.6)) yield* reunite(cluster);
+}
+
+interface Crash {
+  readonly nemesis: string;
+  readonly planned: PlannedFault;
+}
+
+/** Plans a kill or a power loss of the node. Returns null if neither is selected. */
+function planCrash({ plan, random, moment }: FailoverCluster, node: NodeId): Crash | null {
+  const able = plan.selections.filter(canCrash);
+  if (able.length === 0) return null;
+  const { nemesis, variants } = random.pick(able);
+  const planned = nemesis.churn?.restart?.([node], moment.view, { pace: plan.pace, variants, ...plan.style.context });
+  return planned ? { nemesis: nemesis.name, planned } : null;
+}
+
+function injectAtCall(cluster: FailoverCluster, nemesis: string, node: NodeId, trouble: CallProblem): FaultId {
+  const targets = `${describeNodes([node], cluster.moment.view)}: ${describeCallProblem(trouble)}`;
+  return cluster.inject(nemesis, 'call', { fault: { kind: 'disk', nodes: [node], trouble }, targets, nodes: [node] });
+}
