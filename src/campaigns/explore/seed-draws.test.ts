@@ -164,19 +164,72 @@ describe('the swarm of a store', () => {
     expect(new Set(beside(['kill', 'partition']))).toEqual(new Set(['kill', 'partition']));
   });
 
-  const [flood, stalls] = ['partition', 'partition,pause:thread'];
-  const admin = ['partition,admin', 'partition,admin,pause:thread'];
-  it.each<[string, Partial<Measurements>, readonly string[]]>([
-    ['a store with terms', { failsOver: true }, [flood, ...admin, stalls]],
-    ['a store without terms', {}, [...admin, stalls]],
-    ['a store that replaces no leader', { replacesLeader: false }, []],
-  ])('draws the failovers that suit %s', (_, seen, expected) => {
-    const measured = { timeout: 1000, replacesLeader: true, failsOver: false, latency: 0, ...seen };
-    const draw = createSwarm({ system: 'etcd', nemesis: ['all'], seed: 0 }, chosen, withStores, 'deep', measured);
-    const drawn = Array.from({ length: 180 }, (__, seed) => draw(seed));
-    expect(
-      new Set(drawn.flatMap(({ faultPattern, nemesis }) => (faultPattern === 'failovers' ? String(nemesis) : []))),
-    ).toEqual(new Set(expected));
+  function drawRequests(more: Partial<PlanRequest> = {}, seen: Partial<Measurements> = {}, search: Search = 'deep') {
+    const measured = { timeout: 1000, replacesLeader: true, failsOver: true, latency: 0, ...seen };
+    const draw = createSwarm(
+      { system: 'etcd', nemesis: ['all'], seed: 0, ...more },
+      chosen,
+      withStores,
+      search,
+      measured,
+    );
+    return Array.from({ length: 150 }, (_, seed) => draw(seed));
+  }
+  const drawFailovers = (...args: Parameters<typeof drawRequests>) =>
+    drawRequests(...args).filter(({ faultPattern }) => faultPattern === 'failovers');
+
+  it.each<[string, readonly string[], readonly string[]]>([
+    [
+      'all',
+      ['all'],
+      [
+        'admin',
+        'disk:call',
+        'disk:slow',
+        'kill',
+        'membership',
+        'packets',
+        'partition',
+        'pause',
+        'pause:thread',
+        'power',
+      ],
+    ],
+    ['a list', ['partition', 'kill', 'clock'], ['kill', 'partition']],
+    ['a list without partitions', ['kill'], []],
+  ])('uses only the nemeses of %s in its failovers', (_, nemesis, used) => {
+    expect([...new Set(drawFailovers({ nemesis }).flatMap((one) => one.nemesis ?? []))].toSorted()).toEqual(used);
+  });
+
+  it('has failovers in four of five seeds, but only if the store replaces its leader', () => {
+    expect([drawFailovers().length, drawFailovers({}, { replacesLeader: false }).length]).toEqual([120, 0]);
+  });
+
+  it('changes the members of clusters of odd and even size, unless the node count is given', () => {
+    const listCounts = (more: Partial<PlanRequest>) =>
+      new Set(
+        drawFailovers(more).flatMap(({ nemesis, nodeCount }) => (nemesis?.includes('membership') ? nodeCount : [])),
+      );
+    expect([listCounts({}), listCounts({ nodeCount: 3 })]).toEqual([new Set([3, 4, 5]), new Set([3])]);
+  });
+
+  it('gives a store without terms at most eight clients per node', () => {
+    const most = (seen: Partial<Measurements>) =>
+      Math.max(...drawFailovers({}, seen).map(({ concurrency = '' }) => Number.parseInt(concurrency, 10)));
+    expect([most({}), most({ failsOver: false })]).toEqual([200, 8]);
+  });
+
+  it('has clients that wait until after the healing, unless the user has set their timeout', () => {
+    const listTimeouts = (more: Partial<PlanRequest>) => new Set(drawFailovers(more).map((one) => one.attemptTimeout));
+    expect([listTimeouts({}), listTimeouts({ attemptTimeout: 2 })]).toEqual([new Set([1, 12]), new Set([2])]);
+  });
+
+  it('draws the explored values of an option and its default, unless the user has set it or the search is released', () => {
+    const listValues = (...args: Parameters<typeof drawRequests>) =>
+      new Set(drawRequests(...args).map(({ set }) => set?.['system.snapshot-count']));
+    expect(listValues()).toEqual(new Set([undefined, 10, 100]));
+    expect(listValues({ set: { 'snapshot-count': 7 } })).toEqual(new Set([undefined]));
+    expect(listValues({}, {}, 'focused')).toEqual(new Set([undefined]));
   });
 
   it('has quorum churn and fault bursts, which are timed by the failovers, and long faults', () => {

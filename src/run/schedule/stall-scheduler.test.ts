@@ -19,12 +19,14 @@ class FixedRandom extends RandomBase {
   readonly probabilities: number[] = [];
   isLucky = true;
   draw = 0;
+  waitsForSync = false;
 
   unit(): number {
     return this.draw;
   }
 
   override chance(probability: number): boolean {
+    if (probability === 0.75) return this.waitsForSync;
     this.probabilities.push(probability);
     return this.isLucky;
   }
@@ -88,7 +90,7 @@ class Host {
 
   /** Offers a thread of n1 that has reached a new site. Returns whether the scheduler accepts it. */
   offer(candidate: Partial<StallCandidate> = {}): boolean | undefined {
-    return this.#accepts?.(this.#now, { node: n1, thread, count: 1, idle: Infinity, ...candidate });
+    return this.#accepts?.(this.#now, { node: n1, thread, idle: Infinity, ...candidate });
   }
 
   /** Reports a stalled thread, and confirms the fault. */
@@ -190,15 +192,37 @@ describe('a thread', () => {
     expect([host.offer({ idle: seconds(idle) - 1 }), host.offer({ idle: seconds(idle) })]).toEqual([false, true]);
   });
 
-  it.each([
-    ['log', 12, 0.075],
-    ['log', 24, 0.05],
-    ['sync', 12, 0.01],
-  ] as const)('stalls by chance: at a %s site with %d visits, the probability is %d', (call, count, probability) => {
+  it('stalls at a sync with probability 0.02', () => {
     const host = new Host().at(100);
     host.random.isLucky = false;
-    expect(host.offer({ thread: { ...thread, call }, count })).toBe(false);
-    expect(host.random.probabilities).toEqual([expect.closeTo(probability, 9)]);
+    expect(host.offer({ thread: { ...thread, call: 'sync' } })).toBe(false);
+    expect(host.random.probabilities).toEqual([0.02]);
+  });
+
+  it.each([
+    [0, 1],
+    [0.5, 5],
+    [0.95, 8],
+  ])('skips a drawn fraction of the log lines: with %d, it stalls at line %d of eight', (draw, line) => {
+    const host = new Host();
+    host.random.draw = draw;
+    const offers = Array.from({ length: 8 }, (_, at) =>
+      host.at(100).offer({ thread: { ...thread, text: `line ${at}` } }),
+    );
+    expect(offers.indexOf(true) + 1).toBe(line);
+  });
+
+  it('usually stalls only at a line that its own node has logged just after a sync', () => {
+    const host = new Host();
+    host.random.waitsForSync = true;
+    const sync = { thread: { ...thread, call: 'sync' }, idle: 0 } as const;
+    const before = host.at(100).offer();
+    host.offer(sync);
+    expect([before, host.offer({ node: n2 }), host.offer(), host.at(101).offer()]).toEqual([false, false, true, false]);
+  });
+
+  it('does not stall while another scheduler holds back the faults', () => {
+    expect(new Host({ isHeldBack: () => true }).at(100).offer()).toBe(false);
   });
 
   it.each<[string, Fault, string, boolean]>([

@@ -57,6 +57,13 @@ describe('a fault at a call', () => {
     ]);
   });
 
+  test('can count only renames and removals, even when it is overdue', () => {
+    const calls = (['write', 'rename', 'sync', 'remove'] as const).map((call) => append(0, 0, { call }));
+    const findHit = (isOverdue: boolean): number =>
+      intervene({ occurrence: 2, changesNames: true, effect: 'eio' }, calls, isOverdue).results.findIndex(Boolean);
+    expect([findHit(false), findHit(true)]).toEqual([3, 1]);
+  });
+
   test('persists only for the file that it has hit', () => {
     const calls = [append(4000, 200), append(4096, 104, { stack: 'b' }), append(0, 10, {}, '2.log')];
     expect(intervene({ site, occurrence: 1, effect: 'short', persists: true }, calls).results).toEqual([

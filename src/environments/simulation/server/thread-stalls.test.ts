@@ -91,10 +91,10 @@ describe('a watch for threads', () => {
     ];
     expect([unwatched, stalled]).toEqual([false, [false, false, false, false]]);
     expect(servers.candidates).toEqual([
-      { node: 'n1', thread: elected, count: 2, idle: milliseconds(20) },
-      { node: 'n2', thread: elected, count: 3, idle: Infinity },
-      { node: 'n1', thread: { ...elected, text: 'stepped down' }, count: 1, idle: Infinity },
-      { node: 'n1', thread: elected, count: 4, idle: milliseconds(30) },
+      { node: 'n1', thread: elected, idle: milliseconds(20) },
+      { node: 'n2', thread: elected, idle: Infinity },
+      { node: 'n1', thread: { ...elected, text: 'stepped down' }, idle: Infinity },
+      { node: 'n1', thread: elected, idle: milliseconds(30) },
     ]);
   });
 
@@ -113,7 +113,7 @@ describe('a watch for threads', () => {
     servers.reach('n1');
     servers.at(20).reach('n1');
     servers.reach('n1');
-    expect(servers.candidates.map(({ count }) => count)).toEqual([2]);
+    expect(servers.candidates.map(({ idle }) => idle)).toEqual([milliseconds(10)]);
   });
 
   it('is offered nothing after it has been canceled', () => {

@@ -20,32 +20,51 @@ import { type Steps, type Wait, awaitWrite, fillLog, waitBetween } from './waits
 
 export type Scenario = (cluster: FailoverCluster) => Steps;
 
-/** Returns the scenarios that the selected nemeses allow, each as often as its share of the run. The first starts the run. */
-export function listScenarios(plan: FailoverPlan): readonly Scenario[] {
-  const { selections, hasThreadStalls } = plan;
-  const repeat = (scenario: Scenario, count: number, isAble = true): readonly Scenario[] =>
-    isAble ? Array.from({ length: count }, () => scenario) : [];
-  return [
-    ...repeat(changeMembers, 18, selections.some(changesMembers)),
-    ...repeat(failWriteUnderLoad, 36, findDiskNemesis(plan, 'disk:call') !== undefined),
-    ...repeat(slowDownFollower, 36, findDiskNemesis(plan, 'disk:slow') !== undefined),
-    ...repeat(maintainCluster, 9, selections.some(callsAdmin)),
-    ...repeat(interruptRecovery, 6, selections.some(canCrash)),
-    // Threads stall at rare steps, and most of those belong to an election.
-    ...repeat(deposeLeader, hasThreadStalls ? 36 : 1),
-    ...repeat(moveFault, 2),
-    ...repeat(catchUp, 3),
-    ...repeat(interruptElections, 3),
-    dependOnFollower,
-  ];
+export interface Scenarios {
+  /** The scenarios that start the run, so that even a short run uses the nemeses that have a scenario of their own. */
+  readonly opening: readonly Scenario[];
+  /** The scenarios to draw from afterward. Each is listed as often as its share of the run. */
+  readonly weighted: readonly Scenario[];
 }
+
+/** Returns the scenarios that the selected nemeses allow. */
+export function listScenarios(plan: FailoverPlan): Scenarios {
+  const { selections, hasThreadStalls } = plan;
+  const hasSlowDisk = findDiskNemesis(plan, 'disk:slow') !== undefined;
+  const special = [
+    { scenario: changeMembers, weight: 18, isSelected: selections.some(changesMembers) },
+    { scenario: failWriteUnderLoad, weight: 36, isSelected: findDiskNemesis(plan, 'disk:call') !== undefined },
+    { scenario: slowDownFollower, weight: 36, isSelected: hasSlowDisk },
+    { scenario: maintainCluster, weight: 9, isSelected: selections.some(callsAdmin) },
+    { scenario: interruptRecovery, weight: 6, isSelected: selections.some(canCrash) },
+  ].filter(({ isSelected }) => isSelected);
+  const general = [
+    // Threads stall at rare steps, and most of those belong to an election.
+    { scenario: deposeLeader, weight: hasThreadStalls ? 36 : 1 },
+    { scenario: moveFault, weight: 2 },
+    { scenario: catchUp, weight: 3 },
+    { scenario: interruptElections, weight: 3 },
+    { scenario: dependOnFollower, weight: 1 },
+  ];
+  // `slowDownFollower` calls the admin functions too.
+  const opening = special.map(({ scenario }) => scenario).filter((one) => one !== maintainCluster || !hasSlowDisk);
+  return {
+    opening: opening.length > 0 ? opening : [deposeLeader],
+    weighted: [...special, ...general].flatMap(({ scenario, weight }) =>
+      Array.from({ length: weight }, () => scenario),
+    ),
+  };
+}
+
+/** The most writes that a scenario other than `deposeLeader` sends at once. */
+const maxBurst = 24;
 
 const canCrash = ({ nemesis }: NemesisSelection): boolean => nemesis.churn?.restart !== undefined;
 
 /** Sidelines a minority for a time of very mixed length. It usually spares the nodes that return, so that they are needed. */
 function* moveFault(cluster: FailoverCluster): Steps {
   const { random } = cluster;
-  yield* maybeReunite(cluster);
+  if (random.chance(0.6)) yield* reunite(cluster);
   const leader = cluster.findLeader();
   const first = random.chance(0.3) ? [leader] : [];
   cluster.sideline(cluster.pickNodes(drawSize(cluster), first, [leader, ...listReturning(cluster)]));
@@ -109,9 +128,10 @@ function* interruptElections(cluster: FailoverCluster): Steps {
   cluster.setClientsPaused(true);
   let leader = cluster.findLeader();
   for (let left = 3 + random.below(3); left > 0; left--) {
-    const wasLeading = cluster.hasWritten;
+    // Only the first leader has served. It gets a backlog, which a later leader must then replicate or overwrite.
+    const hasServed = cluster.hasWritten;
     cluster.sideline(cluster.pickNodes(drawSize(cluster), [leader], cluster.sidelined), cluster.partition);
-    if (wasLeading) cluster.sendWrites(leader, Math.min(cluster.plan.clientsPerNode, maxBurst));
+    if (hasServed) cluster.sendWrites(leader, Math.min(cluster.plan.clientsPerNode, maxBurst));
     cluster.moment.effects.replaceKeys?.();
     leader = (yield* awaitElection(cluster)) ?? cluster.findLeader();
     if (random.chance(0.5)) yield awaitSyncs(cluster, others(cluster.present, [leader]), 1 + random.below(6), 0.3);
@@ -205,8 +225,6 @@ function* failWriteUnderLoad(cluster: FailoverCluster): Steps {
   cluster.heal(id);
   yield { until: cluster.after(10), isOver: () => cluster.hasEnded(id) };
 }
-
-const maxBurst = 24;
 
 /**
  * Removes a member and adds it again. Most removals are requested just after a partition has started, so that the two
@@ -351,10 +369,6 @@ function* reunite(cluster: FailoverCluster): Steps {
   if (cluster.sidelined.length === 0) return;
   cluster.bringBack();
   yield waitBetween(cluster, 0.1, 1.5);
-}
-
-function* maybeReunite(cluster: FailoverCluster): Steps {
-  if (cluster.random.chance(0.6)) yield* reunite(cluster);
 }
 
 interface Crash {

@@ -1,80 +1,182 @@
-import { expect, test } from 'vitest';
-import { milliseconds, seconds } from '../../core/time.ts';
-import { failure, success } from '../../environments/faults.ts';
-import type { Nemesis } from '../../nemesis/nemesis.ts';
-import { shortFaultStyles } from './short-fault-style.ts';
-import { nemesis, nodes, run } from './testing/schedule-run.ts';
+import { describe, expect, test } from 'vitest';
+import { type NodeId, nodeNames } from '../../../core/ids.ts';
+import { milliseconds, seconds } from '../../../core/time.ts';
+import { type Fault, failure, success } from '../../../environments/faults.ts';
+import { between, others } from '../../../nemesis/grudge.ts';
+import type { ChurnHook, Nemesis } from '../../../nemesis/nemesis.ts';
+import type { FaultRecord } from '../fault-record.ts';
+import { shortFaultStyles } from '../short-fault-style.ts';
+import { nemesis, run } from '../testing/schedule-run.ts';
 
-const partition = nemesis('partition', ['any']);
+const hook =
+  (create: (nodes: readonly NodeId[], all: readonly NodeId[]) => Fault): ChurnHook =>
+  (nodes, view) => ({ fault: create(nodes, view.nodes), targets: nodes.join(' '), nodes });
+const cut = hook((nodes, all) => ({ kind: 'partition', cut: between([nodes, others(all, nodes)]) }));
+const crash = hook((nodes) => ({ kind: 'kill', nodes }));
+
+const partition: Nemesis = { ...nemesis('partition', ['any']), churn: { sideline: cut } };
+const kill: Nemesis = { ...nemesis('kill', ['any']), churn: { sideline: crash, restart: crash } };
+const membership: Nemesis = { ...nemesis('membership', ['any']), needs: ['membership'] };
 const admin: Nemesis = { ...nemesis('admin', ['transfer']), needs: ['admin'], ofAdmin: () => partition.variants[0]! };
+const disk = (name: 'call' | 'slow'): Nemesis => ({
+  ...nemesis('disk', []),
+  variants: [{ ...partition.variants[0]!, name, needs: `disk:${name}` }],
+});
 
-/** n2 is the leader throughout. */
-const runFailovers = (clientsPerNode: number, more: Partial<Parameters<typeof run>[0]> = {}) =>
-  run({
-    nemeses: [partition],
-    shortFaults: { pace: seconds(1), within: seconds(1), style: shortFaultStyles.store, failovers: { clientsPerNode } },
+const listActive = (faults: readonly FaultRecord[], at = Infinity) =>
+  faults.filter(({ startAt, endAt }) => startAt <= at && (endAt === null || endAt > at));
+const listSidelined = (faults: readonly FaultRecord[], at = Infinity): readonly NodeId[] =>
+  listActive(faults, at).flatMap(({ variant, nodes }) => (variant === 'sideline' ? nodes : []));
+
+type Options = Partial<Parameters<typeof run>[0]> & { within?: number; clientsPerNode?: number; endsAtStall?: boolean };
+
+/** The pace is a second. The first node that is not sidelined leads, and every such node accepts writes. */
+function play(
+  nemeses: readonly Nemesis[],
+  { within = 60, clientsPerNode = 8, endsAtStall = true, ...more }: Options = {},
+) {
+  const { nodes = nodeNames(3) } = more;
+  const failovers = { clientsPerNode, endsAtStall };
+  return run({
+    nemeses,
+    anyVariant: nemeses.flatMap(({ name }) => (name === 'disk' ? [] : name)),
+    shortFaults: { pace: seconds(1), within: seconds(within), style: shortFaultStyles.store, failovers },
     inspect: milliseconds(0),
-    respond: (node) => success({ role: node === 'n2' ? 'leader' : 'follower', leader: node === 'n2' }),
-    stopAt: seconds(60),
+    respond(node, _, faults) {
+      const leader = others(nodes, listSidelined(faults))[0] === node;
+      return success({ role: leader ? 'leader' : 'follower', leader });
+    },
+    acceptsWrite: (node, _, faults) => !listSidelined(faults).includes(node),
+    stopAt: seconds(200),
     ...more,
   });
+}
 
-const acknowledgments = Array.from(
-  { length: 100 },
-  (_, index) => ({ at: milliseconds(1000 + index), f: 'write', key: 'k', result: 'write-ok' }) as const,
-);
+const seeds = Array.from({ length: 20 }, (_, seed) => seed);
+const name = ({ nemesis: kind, variant, nodes }: FaultRecord): string => `${kind}:${variant} ${nodes.join()}`;
 
-test('the leader is cut off and flooded, and returns after the others have acknowledged fewer writes', () => {
-  const { faults, clientRequests, finishedAt } = runFailovers(100, { completed: acknowledgments });
-  const flood = clientRequests.filter(({ node }) => node === 'n2');
-  const majority = clientRequests.filter(({ node }) => node !== 'n2');
-  expect(faults.map(({ targets }) => targets)).toEqual(['n2 | n1 n3']);
+test.each([3, 4, 5])('at most a minority of the members is sidelined, in a cluster of %d', (count) => {
+  const sizes = seeds.flatMap((seed) => {
+    const { faults } = play([partition, kill, membership], { seed, nodes: nodeNames(count) });
+    return faults.flatMap(({ variant, startAt }) => {
+      const removed = listActive(faults, startAt).filter(({ fault }) => fault.kind === 'membership').length;
+      return variant === 'sideline' ? `${listSidelined(faults, startAt).length} of ${count - removed}` : [];
+    });
+  });
+  const expected = { 3: ['1 of 3'], 4: ['1 of 3', '1 of 4'], 5: ['1 of 4', '1 of 5', '2 of 5'] }[count];
+  expect([...new Set(sizes)].toSorted()).toEqual(expected);
+});
+
+test('the leader is cut off and flooded, and the others get fewer writes', () => {
+  const { faults, clientRequests } = play([partition], { within: 1, clientsPerNode: 100 });
+  const flood = clientRequests.filter(({ node }) => node === 'n1');
+  const majority = clientRequests.filter(({ node }) => node !== 'n1');
+  expect(faults.map(name)).toEqual(['partition:sideline n1']);
   expect(new Set(flood.map(({ at }) => at))).toEqual(new Set([faults[0]?.startAt]));
-  expect(flood.length).toBeGreaterThanOrEqual(60);
-  expect(majority.length).toBeGreaterThan(10);
-  expect(majority.length).toBeLessThan(flood.length);
-  expect(faults[0]?.endAt).toBeLessThan(seconds(2.4));
-  expect(finishedAt).toBeLessThan(seconds(3.3));
+  expect([flood.length >= 60, majority.length > 5, majority.length < flood.length]).toEqual([true, true, true]);
 });
 
-test('the partition heals even if the others never acknowledge a write', () => {
-  const { faults } = runFailovers(4);
-  expect(faults[0]?.endAt).toBeGreaterThan(seconds(6));
-  expect(faults[0]?.endAt).toBeLessThan(seconds(8));
+describe('if the connected majority accepts no write', () => {
+  const stuck = { acceptsWrite: () => false };
+
+  test('the main phase ends after about ten failover times, with the same node sidelined', () => {
+    const { faults, finishedAt } = play([partition], stuck);
+    expect(faults.map((one) => [name(one), one.endAt])).toEqual([['partition:sideline n1', seconds(200)]]);
+    expect(Math.round((finishedAt ?? 0) / 1e9)).toBe(11);
+  });
+
+  test('the faults continue if no liveness phase would judge that majority', () => {
+    const { faults, finishedAt } = play([partition], { ...stuck, endsAtStall: false });
+    expect([faults.length > 3, (finishedAt ?? 0) > seconds(60)]).toEqual([true, true]);
+  });
 });
 
-test('an admin call that times out is repeated, and then its node is cut off', () => {
-  const { faults } = runFailovers(4, { nemeses: [partition, admin], start: seconds(1), result: failure('timeout') });
-  expect(faults.map(({ targets }) => targets)).toEqual([
-    expect.stringMatching(/^n[13] \| /),
-    'transfer on n2',
-    'transfer on n2',
-    'n2 | n1 n3',
-  ]);
+test.each([3, 5])('a bare majority of %d nodes writes, and then only one of its followers remains', (count) => {
+  const nodes = nodeNames(count);
+  const overlaps = seeds.flatMap((seed) => {
+    const { faults, clientRequests } = play([partition], { seed, nodes });
+    // Only this scenario reads keys back.
+    return clientRequests.flatMap(({ at, purpose }) => {
+      const [before, after] = faults.filter(({ startAt }) => startAt <= at).slice(-2) as [FaultRecord, FaultRecord];
+      if (purpose !== 'read') return [];
+      const [leader] = others(nodes, before.nodes);
+      return `${others(nodes, [...before.nodes, ...after.nodes]).length} ${after.nodes.includes(leader!)} ${before.endAt === after.startAt}`;
+    });
+  });
+  expect(new Set(overlaps)).toEqual(new Set(['1 true true']));
 });
 
-/** Returns the faults that precede the first admin call of each of 30 seeds. */
-const listCutsForCalls = (more: Partial<Parameters<typeof run>[0]>): Set<string> =>
-  new Set(
-    Array.from({ length: 30 }, (_, seed) => {
-      const targets = runFailovers(4, { nemeses: [partition, admin], seed, ...more }).faults.map((one) => one.targets);
-      return targets.slice(0, Math.max(0, targets.indexOf('transfer on n2'))).join();
-    }).filter((cuts) => !cuts.startsWith('n2')),
+test('a follower that has fallen behind crashes at a disk call once it writes, sometimes twice, and is then needed', () => {
+  const endings = seeds.map((seed) => {
+    const stepper = (faults: readonly FaultRecord[]) => faults[0]?.nodes[0] as NodeId;
+    const { faults, clientRequests } = play([partition, kill], {
+      seed,
+      within: 1,
+      inputDelay: milliseconds(70),
+      stepper,
+    });
+    const [absence, first] = faults as [FaultRecord, FaultRecord];
+    const crashes = faults.filter(({ variant }) => variant === 'call');
+    expect(clientRequests.filter(({ at }) => at < absence.endAt!).length).toBeGreaterThanOrEqual(15);
+    expect([first.fault, Math.round((first.startAt - absence.endAt!) / 1e6)]).toMatchObject([
+      { kind: 'disk', nodes: absence.nodes, trouble: { type: 'call', effect: 'kill' } },
+      70,
+    ]);
+    expect(faults.slice(1).flatMap(({ variant, nodes }) => (variant === 'sideline' ? nodes : []))).not.toContain(
+      absence.nodes[0],
+    );
+    return crashes.length;
+  });
+  expect(new Set(endings)).toEqual(new Set([1, 2]));
+});
+
+test('members are removed with and without a partition, and the leader too', () => {
+  const removals = [...seeds, ...seeds.map((seed) => seed + 20)].map((seed) => {
+    const { faults } = play([partition, membership], { seed, within: 1 });
+    const removal = faults.find(({ fault }) => fault.kind === 'membership') as FaultRecord;
+    const isCut = listSidelined(faults, removal.startAt).length > 0;
+    return `${removal.nodes[0] === 'n1' ? 'leader' : 'follower'} ${isCut ? 'during a partition' : 'alone'}`;
+  });
+  expect(new Set(removals)).toEqual(
+    new Set(['leader alone', 'leader during a partition', 'follower alone', 'follower during a partition']),
   );
-
-test('admin calls are made with either follower cut off, or with none', () => {
-  expect(listCutsForCalls({})).toEqual(new Set(['n1 | n2 n3', 'n3 | n1 n2', '']));
 });
 
-test('after a thread has stalled, admin calls leave the leader with only the stalled follower', () => {
-  const fault = { kind: 'pause', nodes: nodes.slice(2), thread: { call: 'log', text: '', functions: [] } } as const;
-  expect(listCutsForCalls({ stalls: [{ at: milliseconds(100), fault }] })).toEqual(new Set(['n1 | n2 n3', '']));
+test('an admin call that times out beside a slow follower is repeated, and its node is often cut off meanwhile', () => {
+  const endings = seeds.map((seed) => {
+    const timeouts = { start: milliseconds(300), result: failure('timeout') };
+    const { faults } = play([partition, admin, disk('slow')], { seed, within: 1, ...timeouts });
+    const [slow, absence, ...rest] = faults as [FaultRecord, FaultRecord, ...FaultRecord[]];
+    expect([slow.variant, [...slow.nodes, ...absence.nodes].toSorted()]).toEqual(['slow', ['n2', 'n3']]);
+    const [call, last] = rest.slice(-2) as [FaultRecord, FaultRecord];
+    return `${name(call)}, ${name(last)}${last.startAt === call.startAt ? ' at once' : ''}`;
+  });
+  expect(new Set(endings)).toEqual(
+    new Set(['admin:transfer n1, admin:transfer n1', 'admin:transfer n1, partition:sideline n1 at once']),
+  );
 });
 
-test('the leader gets a call of every admin function before another node gets one', () => {
-  const both: Nemesis = { ...admin, variants: nemesis('admin', ['transfer', 'snapshot']).variants };
-  const { faults } = runFailovers(4, { nemeses: [partition, both] });
-  const calls = faults.filter((one) => one.nemesis === 'admin').map(({ targets }) => targets);
-  expect(new Set(calls.slice(0, 2))).toEqual(new Set(['transfer on n2', 'snapshot on n2']));
-  expect(calls[2]).toMatch(/ on n[13]$/);
+test('disk calls fail during bursts of writes, and always on the same node', () => {
+  const { faults, clientRequests } = play([partition, disk('call')], { within: 10 });
+  const errors = faults.filter(({ variant }) => variant === 'call');
+  const countWrites = ({ startAt, endAt }: FaultRecord) =>
+    clientRequests.filter(({ at }) => at >= startAt && at < endAt!).length;
+  expect(errors.length).toBeGreaterThan(3);
+  expect(new Set(errors.map((one) => `${name(one)} ${countWrites(one)}`)).size).toBe(1);
+  expect(countWrites(errors[0]!)).toBe(8);
+});
+
+test('the stall of a thread brings back the sidelined node', () => {
+  const fault = {
+    kind: 'pause',
+    nodes: nodeNames(3).slice(2),
+    thread: { call: 'log', text: '', functions: [] },
+  } as const;
+  const { faults } = play([partition], { stalls: [{ at: milliseconds(600), fault }] });
+  expect([name(faults[0]!), faults[0]?.endAt]).toEqual(['partition:sideline n1', milliseconds(600)]);
+});
+
+test('a nemesis with a named variant keeps its periodic faults', () => {
+  const { faults } = play([partition, kill], { anyVariant: ['partition'] });
+  expect(new Set(faults.flatMap((one) => (one.nemesis === 'kill' ? one.variant : [])))).toEqual(new Set(['any']));
 });

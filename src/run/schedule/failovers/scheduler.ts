@@ -32,7 +32,8 @@ const silenceProbability = 0.5;
 export class FailoverScheduler extends FaultScheduler<Stage> {
   readonly #plan: FailoverPlan;
   readonly #scenarios: Deck<Scenario>;
-  #next: Scenario | null;
+  /** The scenarios to play before the next one is drawn. */
+  readonly #queued: Scenario[];
   /** Both are null before the first scenario. */
   #cluster: FailoverCluster | null = null;
   #steps: Steps | null = null;
@@ -41,10 +42,10 @@ export class FailoverScheduler extends FaultScheduler<Stage> {
 
   constructor(plan: FailoverPlan, context: SchedulerContext, random: Random) {
     super(context, random);
-    const scenarios = listScenarios(plan);
+    const { opening, weighted } = listScenarios(plan);
     this.#plan = plan;
-    this.#scenarios = new Deck(scenarios, random);
-    this.#next = scenarios[0] ?? null;
+    this.#scenarios = new Deck(weighted, random);
+    this.#queued = [...opening];
     this.stage = { kind: 'waiting', wait: { until: plan.first }, diskCalls: 0, until: plan.first };
   }
 
@@ -77,8 +78,12 @@ export class FailoverScheduler extends FaultScheduler<Stage> {
   *#play(cluster: FailoverCluster): Steps {
     const { random } = cluster;
     while (cluster.now < this.#plan.until) {
-      const scenario = this.#next ?? this.#scenarios.draw();
-      this.#next = null;
+      // A node that has not rejoined yet may be needed for a majority, so no other node may be sidelined.
+      if (cluster.members.length < this.context.nodes.length) {
+        yield { until: cluster.after(1) };
+        continue;
+      }
+      const scenario = this.#queued.shift() ?? this.#scenarios.draw();
       cluster.setClientsPaused(random.chance(silenceProbability));
       yield* scenario(cluster);
       this.#isUndisturbed = true;
@@ -97,7 +102,7 @@ export class FailoverScheduler extends FaultScheduler<Stage> {
     if (this.stage === null) return;
     this.tracker.releaseAll(now, effects);
     [this.#steps, this.#isUndisturbed] = [null, false];
-    this.#next = (cluster) => awaitThread(cluster, nodes);
+    this.#queued.unshift((cluster) => awaitThread(cluster, nodes));
     this.#inspect(now, null, effects);
   }
 

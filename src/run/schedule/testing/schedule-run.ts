@@ -31,9 +31,18 @@ export interface Environment {
 interface Run
   extends
     Environment,
-    Pick<SchedulePlan, 'shortFaults' | 'script' | 'matchesRoles' | 'assumes' | 'stopsRemoved' | 'hasQuietPeriods'> {
+    Pick<
+      SchedulePlan,
+      'shortFaults' | 'script' | 'matchesRoles' | 'assumes' | 'stopsRemoved' | 'hasQuietPeriods' | 'anyVariant'
+    > {
   readonly nemeses: readonly Nemesis[];
   readonly seed?: number;
+  /** Default: three nodes. */
+  readonly nodes?: readonly NodeId[];
+  /** Whether a requested write succeeds, which takes 10 ms. Default: no request completes. */
+  readonly acceptsWrite?: (node: NodeId, now: Instant, faults: readonly FaultRecord[]) => boolean;
+  /** Returns the node whose step completes a countdown. Default: the first node. */
+  readonly stepper?: (faults: readonly FaultRecord[]) => NodeId;
   readonly stopAt: Duration;
   /** Client operations to report to the schedule, with their completion times. */
   readonly completed?: readonly (CompletedOperation & { readonly at: Duration })[];
@@ -75,10 +84,10 @@ export const runRounds = (rounds: RoundOptions, options: Run): RunResult<RoundSc
   runWith((plan) => new RoundSchedule(plan, rounds), options);
 
 function runWith<S extends FaultSchedule>(create: (plan: SchedulePlan) => S, options: Run): RunResult<S> {
-  const { nemeses, seed = 1, stopAt, result = confirmation, completed = [], stalls = [], respond, ...more } = options;
-  const { start, end, inspect, inputDelay, ...plan } = { ...defaultTimes, ...more };
+  const { nemeses, seed = 1, stopAt, result = confirmation, completed = [], stalls = [], ...more } = options;
+  const { start, end, inspect, inputDelay, respond, acceptsWrite, stepper, ...plan } = { ...defaultTimes, ...more };
   const selections = nemeses.map((nemesis) => ({ nemesis, variants: nemesis.variants }));
-  const schedule = create({ ...plan, selections, nodes, interval, random: seeded(seed) });
+  const schedule = create({ nodes, ...plan, selections, interval, random: seeded(seed) });
   const queue = new Heap<() => unknown>();
   const changes: Change[] = [];
   const requests: string[] = [];
@@ -108,8 +117,16 @@ function runWith<S extends FaultSchedule>(create: (plan: SchedulePlan) => S, opt
     inspect: (round, node) => later(inspect, { kind: 'inspected', round, node, result: inspection(node) }),
     awaitInput: (round) => later(inputDelay, { kind: 'nodeInput', round, nodes: nodes.slice(0, 1) }),
     watchTriggers: () => {},
-    countSteps: () => later(inputDelay, { kind: 'triggered', trigger: { kind: 'counted', nodes: nodes.slice(0, 1) } }),
-    sendRequest: (node, purpose, key) => void clientRequests.push({ at: now, node, purpose, key }),
+    countSteps() {
+      const stepped = stepper === undefined ? nodes.slice(0, 1) : [stepper([...faults.values()])];
+      later(inputDelay, { kind: 'triggered', trigger: { kind: 'counted', nodes: stepped } });
+    },
+    sendRequest(node, purpose, key) {
+      clientRequests.push({ at: now, node, purpose, key });
+      if (purpose === 'write' && acceptsWrite?.(node, now, [...faults.values()]) === true)
+        later(milliseconds(10), { kind: 'completed', f: 'write', key: 'k', node, result: 'write-ok', wroteAfter: now });
+    },
+    readKey: (node, key) => void clientRequests.push({ at: now, node, purpose: 'read', key }),
     pauseClients: (until) => void (pausedUntil = until),
     finished: () => void (finishedAt = now),
     wakeAt(at) {
