@@ -14,7 +14,7 @@ import { since, type Cancel, type Instant, nanoseconds } from '../../core/time.t
 import type { World } from '../../environments/environment.ts';
 import type { Result, FaultKind, Faults, MembershipFault } from '../../environments/faults.ts';
 import type { ChurnOptions } from '../schedule/churn/scheduler.ts';
-import { lastScenarioPaces } from '../schedule/failovers/plan.ts';
+import { type FailoverOptions, lastScenarioPaces } from '../schedule/failovers/plan.ts';
 import type { FaultChange, FaultRecord, ScheduleEffects } from '../schedule/fault-record.ts';
 import { RoundSchedule } from '../schedule/real/round-schedule.ts';
 import {
@@ -227,14 +227,19 @@ const toMarkFields = (answer: Result<string> | null): Pick<MarkOf<'begun' | 'end
       : { held: false, text: answer.error };
 
 /** Creates the fault schedule of a test. */
-export function createSchedule(test: Test, nodes: readonly NodeId[], pacing?: Pacing): FaultSchedule {
+export function createSchedule(
+  test: Test,
+  nodes: readonly NodeId[],
+  pacing?: Pacing,
+  onScenario?: FailoverOptions['onScenario'],
+): FaultSchedule {
   const { pattern } = test.plan;
   if (pattern.kind !== 'rounds')
     return new Schedule({
       ...schedulePlan(test, nodes),
       pacing,
       anyVariant: test.plan.nemeses,
-      shortFaults: shortFaultOptions(test),
+      shortFaults: shortFaultOptions(test, onScenario),
       hasQuietPeriods: needsQuietPeriods(test),
     });
   return new RoundSchedule(schedulePlan(test, nodes), {
@@ -269,7 +274,10 @@ const schedulePlan = (test: Test, nodes: readonly NodeId[]): SchedulePlan => ({
 const needsQuietPeriods = (test: Test): boolean =>
   faultNemesisNames(test).length > 1 && test.plan.pattern.kind === 'long';
 
-function shortFaultOptions({ plan, system, workload, selections }: Test): ShortFaultOptions | undefined {
+function shortFaultOptions(
+  { plan, system, workload, selections }: Test,
+  onScenario: FailoverOptions['onScenario'],
+): ShortFaultOptions | undefined {
   const { pattern, timeLimit, workloadOptions } = plan;
   const pace = paceIn(plan);
   if (pace === undefined) return undefined;
@@ -293,6 +301,8 @@ function shortFaultOptions({ plan, system, workload, selections }: Test): ShortF
       clientsPerNode: Math.ceil(plan.concurrency / plan.nodes.length),
       // The liveness phase is skipped after faults that may have a lasting effect.
       endsAtStall: judgesLastMajority({ plan, system }) && !selections.some(mayHaveLastingEffect),
+      repeats: pattern.scenarios,
+      onScenario,
     };
     return { pace, style, failovers, within: nanoseconds(Math.max(pace, timeLimit - lastScenarioPaces * pace)) };
   }

@@ -79,7 +79,8 @@ export class RunState {
     this.deadline = plus(world.now(), this.recoveryLimit);
     this.player = this.#createPlayer(safe, hooks);
     this.operations = this.#createOperations(choices, hooks);
-    const [schedule, clients] = [createSchedule(test, cluster.nodes, this.watches.timing), this.operations];
+    const schedule = createSchedule(test, cluster.nodes, this.watches.timing, (one) => recorder?.scenarios.push(one));
+    const clients = this.operations;
     const [stopsRemoved, finished] = [capabilitiesOf(test.system).stopsRemovedNodes, hooks.scheduleFinished];
     this.injector = new FaultInjector({ schedule, world, faults, clients, stopsRemoved, finished, mark });
   }

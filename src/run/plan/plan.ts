@@ -19,6 +19,7 @@ import { type NemesisSelection } from '../schedule/selection.ts';
 import type { SystemOptions } from '../../protocol/protocol.ts';
 import type { Bug, System } from '../../protocol/system.ts';
 import type { Shrinkage } from '../../report/shrinkage.ts';
+import type { PlayedScenario } from '../schedule/failovers/recording.ts';
 import type { Script } from './script.ts';
 import { type PlannedNetwork, maxRoundTrip } from './network.ts';
 import { type NemesisList, namesNemesis } from '../../core/nemesis-list.ts';
@@ -140,7 +141,12 @@ export type PlannedPattern =
   /** Simulation only: short faults in quick succession. */
   | { readonly kind: 'bursts'; readonly pace: Duration }
   /** Simulation only: one leader after another is cut off and flooded with writes. */
-  | { readonly kind: 'failovers'; readonly pace: Duration }
+  | {
+      readonly kind: 'failovers';
+      readonly pace: Duration;
+      /** The scenarios to repeat in place of random ones. Only the trials of shrinking set this, so it is never stored. */
+      readonly scenarios?: readonly PlayedScenario[];
+    }
   /**
    * Simulation only: short faults leave only a bare majority running, and keep changing which nodes form it. The main
    * phase ends when the majority has changed `changes` times, or at the time limit. If `profile` is not set, the seed

@@ -218,7 +218,12 @@ export class Schedule {
         );
       if (stallsThreads(selection))
         return new StallScheduler(
-          { selection, start: now, pace: shortFaults?.pace },
+          {
+            selection,
+            start: now,
+            pace: shortFaults?.pace,
+            sites: shortFaults?.failovers?.repeats?.flatMap(({ stalls }) => stalls),
+          },
           this.#context,
           random.fork('stalls'),
         );

@@ -6,7 +6,7 @@ import { type Fault, type StallCandidate, type ThreadStall, success } from '../.
 import { noLimits } from '../../nemesis/bounds.ts';
 import type { ScheduleEffects } from './fault-record.ts';
 import type { Pacing, SchedulerContext } from './scheduler-context.ts';
-import { StallScheduler } from './stall-scheduler.ts';
+import { type StallPlan, StallScheduler } from './stall-scheduler.ts';
 import { nemesis } from './testing/schedule-run.ts';
 
 const [n1, n2] = [nodeId('n1'), nodeId('n2')];
@@ -40,6 +40,7 @@ interface Given extends Partial<SchedulerContext> {
   /** In seconds. Default: 10. Null if the plan has none. */
   readonly pace?: number | null;
   readonly exceedsAssumptions?: true;
+  readonly sites?: StallPlan['sites'];
 }
 
 /** Hosts a scheduler that starts at 100 s. All times are in seconds. */
@@ -54,7 +55,7 @@ class Host {
   #now: Instant = instant(0);
   #accepts: ((now: Instant, candidate: StallCandidate) => boolean) | null = null;
 
-  constructor({ pace = 10, exceedsAssumptions, ...context }: Given = {}) {
+  constructor({ pace = 10, exceedsAssumptions, sites, ...context }: Given = {}) {
     const timeouts = { interval: seconds(20), inspectTimeout: seconds(1), resultTimeout: seconds(1000) };
     const state = { active: new Map(), corrupted: new Set([]), nextRound: () => 1, nextFault: () => id };
     this.context = { nodes: nodeNames(3), assumes: noLimits, ...timeouts, ...state, ...context };
@@ -63,7 +64,7 @@ class Host {
       variants: [],
       ...(exceedsAssumptions && { exceedsAssumptions }),
     };
-    const plan = { selection, start: instant(seconds(100)), pace: pace === null ? undefined : seconds(pace) };
+    const plan = { selection, sites, start: instant(seconds(100)), pace: pace === null ? undefined : seconds(pace) };
     this.scheduler = new StallScheduler(plan, this.context, this.random);
     const log = (text: string): void => {
       if (this.log.length > 1000) throw new Error('The scheduler did not terminate.');
@@ -260,4 +261,11 @@ describe('a thread', () => {
     const host = new Host().at(100).stall().at(150).confirmRelease().at(200);
     expect([host.offer({ idle: 0 }), host.offer()]).toEqual([false, true]);
   });
+});
+
+it('stalls threads only at the given sites, on any node and once each, even if a stall is overdue', () => {
+  const host = new Host({ sites: [thread] }).at(200);
+  const before = [host.offer({ thread: { ...thread, text: 'voted' } }), host.offer({ node: n2 })];
+  const after = host.stall().at(250).confirmRelease().at(300).offer();
+  expect([before, after]).toEqual([[false, true], false]);
 });

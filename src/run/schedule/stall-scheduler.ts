@@ -7,6 +7,7 @@
  */
 import type { NodeId } from '../../core/ids.ts';
 import type { Random } from '../../core/random.ts';
+import { type StallSite, identifyStallSite } from '../../core/thread-stalls.ts';
 import { type Duration, type Instant, nanoseconds, plus } from '../../core/time.ts';
 import type { StallCandidate, ThreadStall } from '../../environments/faults.ts';
 import { others } from '../../nemesis/grudge.ts';
@@ -21,6 +22,8 @@ export interface StallPlan {
   readonly start: Instant;
   /** The time that the store takes to fail over. Default: as measured during the run. */
   readonly pace: Duration | undefined;
+  /** If set, threads stall only at these sites, once per entry. */
+  readonly sites?: readonly StallSite[] | undefined;
 }
 
 /** The scheduler has no stage while it waits for a thread, or for the end of a stall to be confirmed. */
@@ -67,11 +70,14 @@ export class StallScheduler extends FaultScheduler<Stage> {
   /** The rare log lines that the run has seen. `afterSync` has those that a node has logged just after a sync. */
   readonly #lines = { all: new Set<string>(), afterSync: new Set<string>() };
   readonly #syncedAt = new Map<NodeId, Instant>();
+  /** The entries of `StallPlan.sites` at which no thread has stalled yet. */
+  readonly #sites: string[] | undefined;
   #aim: Aim = { afterSyncUntil: 0, skipFraction: 0, skipped: 0 };
 
   constructor(plan: StallPlan, context: SchedulerContext, random: Random) {
     super(context, random);
     this.#plan = plan;
+    this.#sites = plan.sites?.map(identifyStallSite);
     this.stage = { kind: 'resting', until: plan.start };
   }
 
@@ -105,7 +111,8 @@ export class StallScheduler extends FaultScheduler<Stage> {
   #accepts(now: Instant, { node, thread, idle }: StallCandidate): boolean {
     const { context } = this;
     if (thread.call === 'sync') this.#syncedAt.set(node, now);
-    const isOverdue = !this.#hasStalled && now >= this.#after(this.#plan.start, times.overdue);
+    const isOverdue =
+      this.#sites === undefined && !this.#hasStalled && now >= this.#after(this.#plan.start, times.overdue);
     // The others do not notice a stall on a node that is cut off, and it would end the partition before their election.
     const isCutOff = [...context.active.values()].some(
       ({ fault, nodes }) => fault.kind === 'partition' && nodes.includes(node),
@@ -117,7 +124,9 @@ export class StallScheduler extends FaultScheduler<Stage> {
     return fitsActiveFaults({ kind: 'pause', nodes: [node], thread }, context, isBounded);
   }
 
-  #isDue(now: Instant, node: NodeId, { call, text }: StallCandidate['thread']): boolean {
+  #isDue(now: Instant, node: NodeId, thread: StallSite): boolean {
+    if (this.#sites !== undefined) return this.#sites.includes(identifyStallSite(thread));
+    const { call, text } = thread;
     if (call === 'sync') return this.random.chance(syncProbability);
     const [{ all, afterSync }, aim] = [this.#lines, this.#aim];
     const followsSync = now - (this.#syncedAt.get(node) ?? -Infinity) < times.afterSync * this.#pace;
@@ -135,6 +144,7 @@ export class StallScheduler extends FaultScheduler<Stage> {
     const end = this.#after(now, min + (max - min) * this.random.unit());
     const planned = { fault, targets: `a thread of ${node}`, nodes: fault.nodes };
     this.#hasStalled = true;
+    this.#sites?.splice(this.#sites.indexOf(identifyStallSite(fault.thread)), 1);
     this.tracker.start(now, { nemesis: 'pause', variant: 'thread', ...planned }, () => end, effects);
     this.#write(now, node, end, effects);
   }

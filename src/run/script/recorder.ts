@@ -21,6 +21,7 @@ import {
   byThread,
   routeName,
 } from '../plan/script.ts';
+import type { PlayedScenario } from '../schedule/failovers/recording.ts';
 import { ScriptedChoices } from './scripted-choices.ts';
 
 interface RecordedStream {
@@ -33,6 +34,8 @@ interface RecordedStream {
 export class ScriptRecorder implements Choices {
   /** The roles that the nodes took. The driver sets them when the run ends. */
   roles: readonly RoleChange[] = [];
+  /** The scenarios of `--fault-pattern failovers`. The driver adds each one when it starts. */
+  readonly scenarios: PlayedScenario[] = [];
   readonly adapter: ScriptAdapter | undefined;
   readonly #plan: RunPlan;
   /** Null unless the run itself follows a script. */

@@ -54,11 +54,13 @@ export class MainExtension {
 /**
  * Whether the main phase may be extended. Runs with a schedule are not, because their times are fixed. Protocol runs
  * with short faults are not extended either: such faults leave enough time for operations, and these runs must be fast.
+ * The same holds for the scenarios that shrinking repeats.
  */
 const mayExtend = (test: Test): boolean =>
   (traitsOf(test.plan.environment).hasVirtualTime || openTimes(test).includes('timeLimit')) &&
   isFaulty(test) &&
   test.plan.pattern.kind !== 'schedule' &&
+  !('scenarios' in test.plan.pattern) &&
   (paceIn(test.plan) === undefined || capabilitiesOf(test.system).isSupervised);
 
 /**

@@ -1,6 +1,7 @@
 /** The settings of `--fault-pattern failovers`, and the nemeses whose faults it plans. */
 import type { ShortFaultPlan } from '../fault-rotation.ts';
 import { type NemesisSelection, callsAdmin, changesMembers, stallsThreads } from '../selection.ts';
+import type { PlayedScenario } from './recording.ts';
 
 export interface FailoverOptions {
   /** The number of clients that send their calls to each node. It limits the writes that a cut-off leader gets. */
@@ -10,6 +11,10 @@ export interface FailoverOptions {
    * majority. Otherwise the missing nodes return, and the faults continue.
    */
   readonly endsAtStall: boolean;
+  /** The scenarios of an earlier run. If set, only these are played, and threads stall only at their sites. */
+  readonly repeats?: readonly PlayedScenario[] | undefined;
+  /** Called when a scenario starts. Its record is filled in while it plays. */
+  readonly onScenario?: ((played: PlayedScenario) => void) | undefined;
 }
 
 /** `selections` are the nemeses for which `servesFailovers` is true. */

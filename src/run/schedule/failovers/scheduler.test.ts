@@ -7,6 +7,8 @@ import type { ChurnHook, Nemesis } from '../../../nemesis/nemesis.ts';
 import type { FaultRecord } from '../fault-record.ts';
 import { shortFaultStyles } from '../short-fault-style.ts';
 import { nemesis, run } from '../testing/schedule-run.ts';
+import type { FailoverOptions } from './plan.ts';
+import type { PlayedScenario } from './recording.ts';
 
 const hook =
   (create: (nodes: readonly NodeId[], all: readonly NodeId[]) => Fault): ChurnHook =>
@@ -28,15 +30,15 @@ const listActive = (faults: readonly FaultRecord[], at = Infinity) =>
 const listSidelined = (faults: readonly FaultRecord[], at = Infinity): readonly NodeId[] =>
   listActive(faults, at).flatMap(({ variant, nodes }) => (variant === 'sideline' ? nodes : []));
 
-type Options = Partial<Parameters<typeof run>[0]> & { within?: number; clientsPerNode?: number; endsAtStall?: boolean };
+type Options = Partial<Parameters<typeof run>[0]> & Partial<FailoverOptions> & { within?: number };
 
 /** The pace is a second. The first node that is not sidelined leads, and every such node accepts writes. */
 function play(
   nemeses: readonly Nemesis[],
-  { within = 60, clientsPerNode = 8, endsAtStall = true, ...more }: Options = {},
+  { within = 60, clientsPerNode = 8, endsAtStall = true, repeats, onScenario, ...more }: Options = {},
 ) {
   const { nodes = nodeNames(3) } = more;
-  const failovers = { clientsPerNode, endsAtStall };
+  const failovers = { clientsPerNode, endsAtStall, repeats, onScenario };
   return run({
     nemeses,
     anyVariant: nemeses.flatMap(({ name }) => (name === 'disk' ? [] : name)),
@@ -179,4 +181,32 @@ test('the stall of a thread brings back the sidelined node', () => {
 test('a nemesis with a named variant keeps its periodic faults', () => {
   const { faults } = play([partition, kill], { anyVariant: ['partition'] });
   expect(new Set(faults.flatMap((one) => (one.nemesis === 'kill' ? one.variant : [])))).toEqual(new Set(['any']));
+});
+
+describe('recorded scenarios', () => {
+  function record(nemeses: readonly Nemesis[], options: Options = {}) {
+    const played: PlayedScenario[] = [];
+    return { played, ...play(nemeses, { ...options, onScenario: (one) => played.push(one) }) };
+  }
+
+  test('are played again with another seed, and the run ends after them', () => {
+    const original = record([partition]).played.slice(2, 5);
+    const { played, finishedAt } = record([partition], { seed: 2, repeats: original });
+    expect(played.map(({ index }) => index)).toEqual(original.map(({ index }) => index));
+    expect(finishedAt).toBeLessThan(seconds(30));
+  });
+
+  test('make the same choices with another seed', () => {
+    const nemeses = [partition, disk('slow'), admin];
+    const { played, faults } = record(nemeses, { within: 0.6 });
+    const describeFaults = (all: typeof faults) => all.map(({ targets, startAt }) => `${targets} at ${startAt}`);
+    expect(describeFaults(play(nemeses, { seed: 2, repeats: played }).faults)).toEqual(describeFaults(faults));
+  });
+
+  test('include the site of the stall that has ended them', () => {
+    const thread = { call: 'log', text: 'elected', functions: [] } as const;
+    const fault = { kind: 'pause', nodes: nodeNames(3).slice(2), thread } as const;
+    const { played } = record([partition], { stalls: [{ at: milliseconds(600), fault }] });
+    expect(played.slice(0, 2).map(({ stalls }) => stalls)).toEqual([[thread], []]);
+  });
 });

@@ -14,6 +14,7 @@ import { type CompletedOperation, FaultScheduler } from '../scheduler.ts';
 import type { SchedulerContext } from '../scheduler-context.ts';
 import { Deck, FailoverCluster } from './cluster.ts';
 import type { FailoverPlan } from './plan.ts';
+import { type PlayedScenario, ScenarioRandom } from './recording.ts';
 import { type Scenario, awaitThread, listScenarios } from './scenarios.ts';
 import { type Steps, type Wait, awaitWrite } from './waits.ts';
 
@@ -31,7 +32,10 @@ const silenceProbability = 0.5;
 
 export class FailoverScheduler extends FaultScheduler<Stage> {
   readonly #plan: FailoverPlan;
-  readonly #scenarios: Deck<Scenario>;
+  readonly #random: ScenarioRandom;
+  readonly #scenarios: readonly Scenario[];
+  readonly #deck: Deck<Scenario>;
+  readonly #played: PlayedScenario[] = [];
   /** The scenarios to play before the next one is drawn. */
   readonly #queued: Scenario[];
   /** Both are null before the first scenario. */
@@ -40,12 +44,15 @@ export class FailoverScheduler extends FaultScheduler<Stage> {
   /** Whether the other schedulers must wait, so that their faults cure nothing before the next successful write. */
   #isUndisturbed = false;
 
-  constructor(plan: FailoverPlan, context: SchedulerContext, random: Random) {
+  constructor(plan: FailoverPlan, context: SchedulerContext, source: Random) {
+    const random = new ScenarioRandom(source);
     super(context, random);
     const { opening, weighted } = listScenarios(plan);
     this.#plan = plan;
-    this.#scenarios = new Deck(weighted, random);
-    this.#queued = [...opening];
+    this.#random = random;
+    this.#scenarios = weighted;
+    this.#deck = new Deck(weighted, random);
+    this.#queued = plan.repeats === undefined ? [...opening] : [];
     this.stage = { kind: 'waiting', wait: { until: plan.first }, diskCalls: 0, until: plan.first };
   }
 
@@ -83,7 +90,8 @@ export class FailoverScheduler extends FaultScheduler<Stage> {
         yield { until: cluster.after(1) };
         continue;
       }
-      const scenario = this.#queued.shift() ?? this.#scenarios.draw();
+      const scenario = this.#startScenario(cluster.now);
+      if (scenario === undefined) break;
       cluster.setClientsPaused(random.chance(silenceProbability));
       yield* scenario(cluster);
       this.#isUndisturbed = true;
@@ -97,12 +105,29 @@ export class FailoverScheduler extends FaultScheduler<Stage> {
     cluster.moment.effects.finished(cluster.isStalled);
   }
 
+  /** Chooses the next scenario, and starts its record. Returns undefined if all scenarios have been repeated. */
+  #startScenario(startedAt: Instant): Scenario | undefined {
+    const { repeats, onScenario } = this.#plan;
+    const repeated = repeats?.[this.#played.length];
+    const scenario =
+      this.#queued.shift() ?? (repeats === undefined ? this.#deck.draw() : repeated && this.#scenarios[repeated.index]);
+    const index = this.#scenarios.findIndex((one) => one === scenario);
+    // The wait for a stalled thread is not listed. It belongs to the record of the scenario that the stall has ended.
+    if (index < 0) return scenario;
+    const played = { index, startedAt, draws: {}, stalls: [] };
+    this.#played.push(played);
+    this.#random.startScenario(played.draws, repeated?.draws);
+    onScenario?.(played);
+    return scenario;
+  }
+
   /** Abandons the current scenario, and heals its faults. */
-  override onThreadStall(now: Instant, { nodes }: ThreadStall, effects: ScheduleEffects): void {
+  override onThreadStall(now: Instant, { nodes, thread }: ThreadStall, effects: ScheduleEffects): void {
     if (this.stage === null) return;
     this.tracker.releaseAll(now, effects);
     [this.#steps, this.#isUndisturbed] = [null, false];
     this.#queued.unshift((cluster) => awaitThread(cluster, nodes));
+    this.#played.at(-1)?.stalls.push(thread);
     this.#inspect(now, null, effects);
   }
 
