@@ -38,6 +38,7 @@ it('starts at the counterexample, with the last earlier write and the faults tha
     unconfirmed: [],
     anomaly: undefined,
     rule: undefined,
+    scenarios: [],
     roles: [
       { node: nodeId('n1'), role: 'leader', at: instant(900 * ms) },
       { node: nodeId('n2'), role: 'leader', at: instant(9000 * ms) },

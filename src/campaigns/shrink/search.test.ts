@@ -23,6 +23,7 @@ const failedWith = (fields: Partial<FailedTrial> = {}): FailedTrial => ({
   roles: [],
   anomaly: undefined,
   rule: undefined,
+  scenarios: [],
   ...fields,
 });
 

@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
-import { instant } from '../../core/time.ts';
+import { instant, seconds } from '../../core/time.ts';
 import { type RunPlan, type Test, scriptIn } from '../../run/plan/plan.ts';
+import { faultsIn } from '../../run/plan/script.ts';
 import { fakeTest } from '../../run/testing/fake-test.ts';
 import { call, heal, inject, kill, scriptOf } from '../../run/testing/scripts.ts';
 import { shrinkSimulation } from './shrink-simulation.ts';
@@ -33,6 +34,7 @@ async function shrink(
       calls,
       unconfirmed: [],
       roles: [],
+      scenarios: [],
       anomaly: anomalies[calls.length - 1],
       rule: rules[calls.length - 1],
     };
@@ -77,4 +79,51 @@ it.each([
 ] as const)('keeps a broken rule if the smaller run has the rule %s', async (rule, operations) => {
   const { shrunk } = await shrink('protocol', [], [rule, 'minority-commit']);
   expect(shrunk?.after.operations).toBe(operations);
+});
+
+/** Shrinks a store's run of eight scenarios. Each has one fault, and a script fails only with all of its faults. */
+async function shrinkFailovers(short: { readonly rule: FailedTrial['rule']; readonly isRepeatable: boolean }) {
+  const test = fakeTest();
+  const all = Array.from({ length: 8 }, (_, index) => ({ index, startedAt: instant(index), draws: {}, stalls: [] }));
+  const runner: RunTrial = async ({ plan }) => {
+    const scenarios = plan.pattern.kind === 'failovers' ? (plan.pattern.scenarios ?? all) : [];
+    // The cluster of a short run is ready sooner.
+    const readyAt = (scenarios === all ? 2000 : 1000) * ms;
+    const actions = scenarios.map((_, id) => inject(readyAt + id, id, kill('n1')));
+    const script = scriptIn(plan) ?? scriptOf({ seed: plan.seed, actions, end: { at: instant(3000 * ms) } });
+    const isShort = script.seed !== test.plan.seed;
+    const fails =
+      faultsIn(script).length === (isShort ? 1 : 8) && (short.isRepeatable || !isShort || scenarios.length > 0);
+    const details = {
+      flatScript: null,
+      trace: '',
+      visibleAt: null,
+      calls: [],
+      unconfirmed: [],
+      roles: [],
+      anomaly: undefined,
+    };
+    const rule = isShort ? short.rule : 'minority-commit';
+    return { steps: 1, work: 1, failed: fails ? { ...details, script, scenarios, rule } : null };
+  };
+  const result = await shrinkSimulation({
+    test: {
+      ...test,
+      plan: { ...test.plan, pattern: { kind: 'failovers', pace: seconds(1) } },
+      system: { ...test.system, kind: 'store' } as Test['system'],
+    },
+    failure: { kind: 'violation', model: 'linearizable' },
+    from: null,
+    runners: [runner],
+    budget: { work: 300, timeUsed: () => 0 },
+  });
+  return [result?.shrunk?.before.faults, result?.shrunk?.after.faults];
+}
+
+it.each([
+  ['replaces the original', { rule: 'minority-commit', isRepeatable: true }, 1],
+  ['is dropped if its script passes', { rule: 'minority-commit', isRepeatable: false }, 8],
+  ['is dropped if it lacks the broken rule', { rule: undefined, isRepeatable: true }, 8],
+] as const)('a run with fewer scenarios %s', async (_, short, faults) => {
+  expect(await shrinkFailovers(short)).toEqual([8, faults]);
 });

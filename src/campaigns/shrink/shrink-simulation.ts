@@ -1,7 +1,8 @@
 /**
  * Shrinks a simulated failure. The run is recorded as a script, which the passes then reduce. Removing one fault from
  * a long run usually changes all later roles, so a long run may not shrink far. In that case, the search looks for the
- * same failure in short runs with the same options, and shrinks those too.
+ * same failure in short runs with the same options, and shrinks those too. A store's run of failovers is first reduced
+ * to a few of its scenarios instead.
  */
 import { type NodeWarning, warningKinds } from '../../core/node-warnings.ts';
 import { UsageError } from '../../core/errors.ts';
@@ -24,6 +25,7 @@ import {
   removeSingleCauses,
 } from './passes.ts';
 import { programPasses } from './program-passes.ts';
+import { shortenScenarios } from './scenario-search.ts';
 import { type Budget, type Problem, Search, Trials, candidatePlan, withoutRepeats } from './search.ts';
 import type { FailedTrial, RunTrial, TrialRequest } from '../trials/trial.ts';
 
@@ -45,8 +47,11 @@ export interface SimulationOptions {
  * found.
  */
 const maxFineFaults = 16;
-/** The fractions of the budget at which reducing and the final passes end. The rest tests which faults are needed. */
-const limits = { reduce: 0.8, final: 0.9 };
+/**
+ * The fractions of the budget at which the search for fewer scenarios, reducing and the final passes end. The rest tests
+ * which faults are needed.
+ */
+const limits = { scenarios: 0.5, reduce: 0.8, final: 0.9 };
 /**
  * The rounds that search for shorter runs. A round ends when the result is within its goal, after `work` units, or when
  * the fraction `limit` of the whole budget is used. The fine-grained passes then continue until `fineLimit`.
@@ -94,7 +99,8 @@ export async function shrinkSimulation(options: SimulationOptions): Promise<RunP
   if (first === null) return null;
   const before = plan.shrunk?.before ?? measure(replayed?.best ?? { ...plan, script: original.failed.script });
   onChange(first);
-  const best = await findSmallest(first, shrinking.keepsCluster ? null : others);
+  const shorter = shrinking.keepsCluster ? await startWithFewerScenarios(problem, original.failed) : null;
+  const best = await findSmallest(shorter ?? first, shrinking.keepsCluster ? null : others);
   if (!isSlow) await best.apply(removeIncidentalCauses);
   await reduceFinely(best);
   const reducedCost = trials.isOver ? null : cost(best.best);
@@ -143,6 +149,19 @@ async function startSearch(problem: Problem, { script, flatScript }: FailedTrial
     candidates.map((candidate) => ({ plan: candidatePlan({ plan, failure }, candidate), failure, candidate })),
   );
   return found && new Search(problem, found.request.candidate, found);
+}
+
+/** Starts a search from a store's run with fewer scenarios. Returns null if none fails, or if its script does not. */
+async function startWithFewerScenarios(problem: Problem, original: FailedTrial): Promise<Search | null> {
+  problem.trials.limit = limits.scenarios;
+  const shorter = await shortenScenarios(problem, original);
+  if (shorter === original) return null;
+  problem.trials.limit = limits.reduce;
+  // The shorter run has another seed, so its cluster was ready at another time.
+  const readyAt = shorter.script.actions[0]?.at;
+  const search = await startSearch({ ...problem, readyAt, allows: keepsCluster(problem.plan, readyAt) }, shorter);
+  if (search !== null) problem.onChange(search);
+  return search;
 }
 
 /**

@@ -12,6 +12,7 @@ import type { RunPlan } from '../../run/plan/plan.ts';
 import { run } from '../../run/run.ts';
 import { ScriptRecorder } from '../../run/script/recorder.ts';
 import type { Script } from '../../run/plan/script.ts';
+import type { PlayedScenario } from '../../run/schedule/failovers/recording.ts';
 import type { RunReport } from '../../report/run-report.ts';
 import { type Alignment, ElectionAlignment } from './election-alignment.ts';
 import { type Failure, showsFailure } from './failure.ts';
@@ -54,6 +55,8 @@ export interface FailedTrial {
   /** The indexes of the faults that did not take effect, in the order of injection. */
   readonly unconfirmed: readonly number[];
   readonly roles: readonly RoleChange[];
+  /** The scenarios of `--fault-pattern failovers`. Empty for any other pattern, and for a script. */
+  readonly scenarios: readonly PlayedScenario[];
   /** The name of the violation, such as `lost write`. */
   readonly anomaly: string | undefined;
   /** The kind of rule that a node broke before the failure. */
@@ -106,6 +109,7 @@ export async function runTrial(
     ),
     unconfirmed: report.faults.flatMap(({ proof }, index) => (proof.held ? [] : [index])),
     roles: recorder.roles,
+    scenarios: recorder.scenarios,
     anomaly: findAnomaly(report.incidents ?? []),
     // Do not count an exit after a thread stall as a broken rule. Shrinking preserves broken rules, so it would keep
     // the stall even if the failure does not need it.

@@ -1,0 +1,67 @@
+/**
+ * Shortens a run of `--fault-pattern failovers` before its script is edited. An edit of a store's script changes when the
+ * later elections end and which nodes win them, so the remaining faults miss their moments. This search instead plays a
+ * few consecutive scenarios again, with their recorded choices, on a new cluster with another seed.
+ */
+import { isPlainRead } from '../../run/judge/coverage/coverage.ts';
+import { callsIn, faultsIn } from '../../run/plan/script.ts';
+import type { PlayedScenario } from '../../run/schedule/failovers/recording.ts';
+import type { FailedTrial } from '../trials/trial.ts';
+import type { Problem } from './search.ts';
+
+/** A run with this many faults is short enough for the passes that edit its script. */
+const fewFaults = 6;
+/** The most scenarios in a short run, and the most seeds with which the same scenarios are tried. */
+const limits = { scenarios: 4, seeds: 20 };
+
+/** Returns the failing run with the fewest faults that was found within the budget. That may be `original`. */
+export async function shortenScenarios(
+  { plan, failure, trials }: Pick<Problem, 'plan' | 'failure' | 'trials'>,
+  original: FailedTrial,
+): Promise<FailedTrial> {
+  const { pattern } = plan;
+  let [best, seed] = [original, plan.seed];
+  while (pattern.kind === 'failovers' && countFaults(best) > fewFaults) {
+    const faults = countFaults(best);
+    const requests = listExcerpts(best).map((scenarios, index) => ({
+      plan: { ...plan, seed: seed + 1 + index, pattern: { ...pattern, scenarios } },
+      failure,
+    }));
+    const found = await trials.findFirst(requests, (failed) => countFaults(failed) < faults);
+    if (found === null) break;
+    [best, seed] = [found.failed, found.request.plan.seed];
+  }
+  return best;
+}
+
+const countFaults = ({ script }: FailedTrial): number => faultsIn(script).length;
+
+/**
+ * Returns the index of the scenario that has most likely caused the failure. A lost write may be noticed long afterward,
+ * so this is the scenario of the counterexample's last update. Without such an update, it is the last scenario.
+ */
+function findSuspect({ script, calls }: FailedTrial, scenarios: readonly PlayedScenario[]): number {
+  const update = callsIn(script).findLast(({ f }, index) => calls[index] === 'evidence' && !isPlainRead(f));
+  return Math.max(
+    0,
+    scenarios.findLastIndex(({ startedAt }) => startedAt <= (update?.at ?? Infinity)),
+  );
+}
+
+/**
+ * Lists the excerpts of a run, which are consecutive scenarios, in the order in which to try them. Each is listed once per
+ * seed. Short excerpts near the suspect come first and recur most often. The others get their turn too, because a bug may
+ * stay hidden until a later failover.
+ */
+function listExcerpts(failed: FailedTrial): readonly (readonly PlayedScenario[])[] {
+  const all = failed.scenarios.filter(({ startedAt }) => startedAt <= (failed.visibleAt ?? Infinity));
+  const suspect = findSuspect(failed, all);
+  const tries: { readonly excerpt: readonly PlayedScenario[]; readonly rank: number }[] = [];
+  for (let last = all.length - 1; last >= 0; last--)
+    for (let length = 1; length <= Math.min(last + 1, limits.scenarios, failed.scenarios.length - 1); length++) {
+      const excerpt = all.slice(last + 1 - length, last + 1);
+      const weight = length * (Math.abs(last - suspect) + 1);
+      for (let round = 1; round <= limits.seeds; round++) tries.push({ excerpt, rank: round * weight });
+    }
+  return tries.toSorted((one, other) => one.rank - other.rank).map(({ excerpt }) => excerpt);
+}
