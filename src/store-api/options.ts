@@ -86,14 +86,15 @@ export function validateExplored(store: StoreDefinition, title: string): void {
   for (const option of normalizeOptions(store.options)) {
     const { name, explored, secret } = option;
     const field = `The field explored of the option ${name} of ${title}`;
+    if ('explore' in option) throw unknownName(`field of the option ${name} of ${title}`, 'explore', ['explored']);
     if (explored === undefined) continue;
     if (secret === true) throw new UsageError(`${field} is not allowed, because the option is a secret. Remove it.`);
     if (!Array.isArray(explored) || explored.length === 0)
       throw new UsageError(`${field} must be a list with at least one value.`);
     for (const value of explored as readonly Options[string][]) {
       const has = `${field} has ${JSON.stringify(value)}`;
-      if (!isAllowed(value, option))
-        throw new UsageError(`${has}, which does not fit the option's type, choices or range.`);
+      const wanted = explainMisfit(value, option);
+      if (wanted !== null) throw new UsageError(`${has}, but the option takes ${wanted}.`);
       if (describeClaims({ ...defaults, [name]: value }) !== describeClaims(defaults))
         throw new UsageError(
           `${has}, which changes what the store claims. Remove it, and test it with --set ${name}=VALUE.`,
@@ -102,12 +103,14 @@ export function validateExplored(store: StoreDefinition, title: string): void {
   }
 }
 
-function isAllowed(value: unknown, { fallback, choices, range }: OptionDefinition): boolean {
-  if (typeof value !== typeof fallback) return false;
-  if (typeof value === 'string') return choices?.includes(value) ?? true;
-  if (typeof value !== 'number') return true;
-  const [min, max] = range ?? [-Number.MAX_VALUE, Number.MAX_VALUE];
-  return value >= min && value <= max && (Number.isSafeInteger(value) || !Number.isInteger(fallback));
+/** Describes the values that the option takes. Returns null if `value` is one of them. */
+function explainMisfit(value: unknown, { fallback, choices, range }: OptionDefinition): string | null {
+  if (typeof value !== typeof fallback) return `a ${typeof fallback}`;
+  if (typeof value === 'string' && choices?.includes(value) === false) return `one of ${choices.join(', ')}`;
+  if (typeof value !== 'number') return null;
+  if (Number.isInteger(fallback) && !Number.isSafeInteger(value)) return 'a whole number';
+  const [min, max] = range ?? [-Infinity, Infinity];
+  return value >= min && value <= max ? null : `a number from ${min} to ${max}`;
 }
 
 export const defaultOptions = (options?: OptionFields): Options =>

@@ -131,7 +131,7 @@ export function drawProgramRun(
   const nodeCount = base.nodeCount ?? (needsSpare ? 5 : size);
   const drawing = { base, widest, style, nodeCount, pace, turn };
   // Some wrong results come only after a failover, so the clients of a program wait for several.
-  const isPatient = Boolean(turn) && style !== store;
+  const isPatient = Boolean(turn);
   const { attemptTimeout } = defaultsForSystem(widest.system, widest.plan);
   const wait = Math.max(attemptTimeout, rounded(isPatient ? Math.max(pace, Math.min(8 * pace, maxWait)) : pace));
   const operationTimeout = base.operationTimeout ?? Math.max(base.attemptTimeout ?? 0, wait);

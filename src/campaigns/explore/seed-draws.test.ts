@@ -205,6 +205,13 @@ describe('the swarm of a store', () => {
     expect([drawFailovers().length, drawFailovers({}, { replacesLeader: false }).length]).toEqual([120, 0]);
   });
 
+  it('adds a named nemesis to many failovers, or leaves most seeds to the other patterns if it has no scenario', () => {
+    const changing = drawFailovers({ nemesis: ['partition', 'membership'] }).filter(({ nemesis }) =>
+      nemesis?.includes('membership'),
+    );
+    expect([changing.length > 50, drawFailovers({ nemesis: ['partition', 'clock'] }).length]).toEqual([true, 40]);
+  });
+
   it('changes the members of clusters of odd and even size, unless the node count is given', () => {
     const listCounts = (more: Partial<PlanRequest>) =>
       new Set(

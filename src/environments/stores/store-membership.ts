@@ -49,7 +49,7 @@ interface Poll {
   /** The answer of a majority of the other nodes, or null if no answer has a majority. */
   readonly isMember: boolean | null;
   readonly isUnanimous: boolean;
-  /** Whether the answer has lasted for `stableTime`. It excuses nodes that never answer, such as corrupted ones. */
+  /** Whether the answer has lasted for `stableTime`. It then counts even if some nodes never respond. */
   readonly isStable: boolean;
   readonly text: string;
 }
@@ -69,7 +69,7 @@ const stableTime = seconds(4);
 const confirms = (poll: Poll, isMember: boolean): boolean =>
   poll.isMember === isMember && (poll.isUnanimous || poll.isStable);
 
-/** Unanimity does not show that a removal has failed, because some stores report only committed changes. */
+/** Whether the store has refused the removal. The answer must be stable, because a pending removal may not be visible yet. */
 const showsRefusal = ({ isMember, isStable }: Poll): boolean => isMember === true && isStable;
 
 const isResolved = (poll: Poll): boolean => confirms(poll, false) || showsRefusal(poll);

@@ -1,5 +1,7 @@
 import { expect, test } from 'vitest';
 import { seconds } from '../../core/time.ts';
+import { nodeNames } from '../../core/ids.ts';
+import type { Fault } from '../../environments/faults.ts';
 import type { System } from '../../protocol/system.ts';
 import type { RunPlan } from '../plan/plan.ts';
 import { Journal } from '../history/journal.ts';
@@ -7,7 +9,7 @@ import { marksOf } from '../history/marks.ts';
 import { type FakeBehaviour, FakeCluster } from '../testing/fake-cluster.ts';
 import { fakeTest } from '../testing/fake-test.ts';
 import { drive } from './driver.ts';
-import { nextCallsAt } from './supervised-liveness.ts';
+import { hasLastingEffect, nextCallsAt, withRequiredProgress } from './supervised-liveness.ts';
 
 type Refuses = NonNullable<FakeBehaviour['refuses']>;
 
@@ -81,5 +83,39 @@ test('with --liveness, a majority must serve on its own', async () => {
 test('no node stays down if no operation has ever succeeded', async () => {
   expect((await run(() => true, { liveness: true })).stalls).toEqual([
     expect.stringMatching(/^With all nodes healthy/),
+  ]);
+});
+
+test.each([
+  [false, 'partition', 1],
+  [false, 'membership', 0],
+  [true, 'partition', 2],
+  [true, 'membership', 2],
+])(
+  'with anyMajorityServes %s and a past %s, a store of five must serve with %d nodes down',
+  (isDeclared, kind, down) => {
+    const [base, nodes] = [fakeTest({ nemesis: ['cut'] }), nodeNames(5)];
+    const system = { ...base.system, kind: 'store', anyMajorityServes: isDeclared } as System;
+    const [claim] = withRequiredProgress(
+      { ...base, system, plan: { ...base.plan, liveness: true } },
+      [{ kind } as Fault],
+      true,
+    );
+    expect([0, 1, 2, 3].findLast((count) => claim?.live(nodes.slice(count), nodes).length !== 0)).toBe(down);
+  },
+);
+
+test('a disk fault has a lasting effect only if it fails a call', () => {
+  const problems = [
+    { type: 'slow' },
+    { type: 'call', effect: 'power' },
+    { type: 'call', effect: 'eio' },
+    { type: 'full' },
+  ];
+  expect(problems.map((trouble) => hasLastingEffect({ kind: 'disk', trouble } as Fault))).toEqual([
+    false,
+    false,
+    true,
+    true,
   ]);
 });

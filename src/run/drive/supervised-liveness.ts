@@ -59,13 +59,15 @@ export function nextCallsAt({ plan, system }: Test, waited: number, recoveryTime
   return waited < start + burst ? waited : Math.min(3 * start, recoveryTime);
 }
 
-/** Returns the system's claims, extended by the progress that `--recovery-time` requires. */
-export function withRequiredProgress(test: Test, hasWorked: boolean): readonly Claim[] {
+/** Returns the system's claims, extended by the progress that `--recovery-time` requires after these faults. */
+export function withRequiredProgress(test: Test, faults: readonly Fault[], hasWorked: boolean): readonly Claim[] {
   const { plan, system, workload } = test;
-  // If no operation has succeeded, nodes that are down would wrongly appear to be the reason.
-  const needsAll = !plan.liveness || !hasWorked;
-  // A store may keep only three replicas, however many nodes it has, unless it declares that any majority serves.
+  // Unless a store declares that any majority serves, it may keep only three replicas however many nodes it has, and a
+  // node that has just rejoined may have no vote yet.
   const isDeclared = system.kind === 'store' && system.anyMajorityServes === true;
+  const mayLackVoter = !isDeclared && faults.some(({ kind }) => kind === 'membership');
+  // If no operation has succeeded, nodes that are down would wrongly appear to be the reason.
+  const needsAll = !plan.liveness || !hasWorked || mayLackVoter;
   const maxDown = needsAll ? 0 : capabilitiesOf(system).mayHideShards && !isDeclared ? 1 : Infinity;
   const live = (healthy: readonly NodeId[], nodes: readonly NodeId[]): readonly string[] =>
     2 * healthy.length > nodes.length && nodes.length - healthy.length <= maxDown

@@ -140,7 +140,7 @@ export type PlannedPattern =
   | { readonly kind: 'long' }
   /** Simulation only: short faults in quick succession. */
   | { readonly kind: 'bursts'; readonly pace: Duration }
-  /** Simulation only: one leader after another is cut off and flooded with writes. */
+  /** Simulation only: scenarios around changes of leader (see schedule/failovers/). */
   | {
       readonly kind: 'failovers';
       readonly pace: Duration;

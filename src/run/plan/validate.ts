@@ -99,7 +99,7 @@ function validateFaultBursts({ plan, selections }: Test): void {
     throw new UsageError(
       '--fault-pattern churn needs a nemesis that can remove nodes from the quorum. Add partition, pause, kill or packets.',
     );
-  // With failovers, the other nemeses keep their periodic faults.
+  // With failovers, a named variant of any other nemesis keeps its periodic faults.
   const aimed = pattern === 'failovers' ? ['partition'] : capable;
   const variant = plan.nemeses.find((name) => aimed.some((one) => name.startsWith(`${one}:`)));
   if (variant !== undefined)

@@ -59,7 +59,7 @@ export function owesFullRecovery({
   return (
     cluster.findings().length === 0 &&
     isUnobstructed(test) &&
-    !faults.some((fault) => hasLastingEffect(fault) || lastingKinds.includes(fault.kind)) &&
+    !faults.some(hasLastingEffect) &&
     test.plan.nodes.every((node) => whyMayStayDown(test, faults, node) === null)
   );
 }

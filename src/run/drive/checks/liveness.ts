@@ -323,7 +323,7 @@ export class Liveness {
     }
   }
 
-  /** False if the healthy nodes are no majority without a node that did not rejoin. No progress is required then. */
+  /** Whether the healthy nodes are still a majority if the nodes that did not rejoin count as down. */
   get #keepsMajority(): boolean {
     const { injector, nodes } = this.#options;
     const faults = [...injector.removals, ...this.#faults.map(({ fault }) => fault)];
@@ -424,7 +424,7 @@ const hasWorked = ({ test, events }: LivenessOptions): boolean =>
 const progressClaims = (options: LivenessOptions): readonly Claim[] =>
   options.test.plan.recoveryTime === undefined
     ? claimsOf(options.test)
-    : withRequiredProgress(options.test, hasWorked(options));
+    : withRequiredProgress(options.test, pastFaults(options), hasWorked(options));
 
 const findCandidates = ({ test, nodes, events, injector }: LivenessOptions, claims: readonly Claim[]): Candidates => ({
   claims,

@@ -408,7 +408,7 @@ function tallyOperations({
   mayRefuseMembership = false,
 }: OperationsInput): (f: string) => FunctionTally {
   const overlaps = overlapsAnyFault(faults);
-  // A refused membership change is retried for so long that it may fill the run, so it does not discount a success.
+  // A refused membership change may last the whole run, so successes during it still count as fault-free.
   const discountsSuccess = overlapsAnyFault(
     faults.filter((one) => !mayRefuseMembership || !isMembershipChange(one) || (one.proof.held && one.healed.held)),
   );

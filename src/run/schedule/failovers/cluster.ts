@@ -36,7 +36,7 @@ export class FailoverCluster {
   /** The scheduler replaces this before a scenario continues. */
   moment: Moment;
   sidelined: readonly NodeId[] = [];
-  /** The nodes that are most likely to lag: those that have returned last, or a node with a stalled thread. */
+  /** The nodes most likely to lag: the last to return, or one with a slow disk or a stalled thread. */
   lagging: readonly NodeId[] = [];
   /** Whether a write has succeeded that started after the last fault was injected or healed. */
   hasWritten = false;
@@ -61,7 +61,7 @@ export class FailoverCluster {
     this.moment = moment;
     this.#tracker = tracker;
     const able = plan.selections.filter(({ nemesis }) => nemesis.churn?.sideline !== undefined);
-    // A partition counts twice, because it alone lets the sidelined nodes act on an outdated state.
+    // Partitions are drawn twice as often, because a node that is cut off keeps running on stale state.
     this.#sidelines = new Deck([...able, this.partition], this.random);
   }
 

@@ -23,7 +23,7 @@ export type Scenario = (cluster: FailoverCluster) => Steps;
 export interface Scenarios {
   /** The scenarios that start the run, so that even a short run uses the nemeses that have a scenario of their own. */
   readonly opening: readonly Scenario[];
-  /** The scenarios to draw from afterward. Each is listed as often as its share of the run. */
+  /** The scenarios to draw from afterward. Each is repeated according to its weight. */
   readonly weighted: readonly Scenario[];
 }
 
@@ -39,7 +39,7 @@ export function listScenarios(plan: FailoverPlan): Scenarios {
     { scenario: interruptRecovery, weight: 6, isSelected: selections.some(canCrash) },
   ].filter(({ isSelected }) => isSelected);
   const general = [
-    // Threads stall at rare steps, and most of those belong to an election.
+    // Most thread stalls occur during elections, so cause many elections.
     { scenario: deposeLeader, weight: hasThreadStalls ? 36 : 1 },
     { scenario: moveFault, weight: 2 },
     { scenario: catchUp, weight: 3 },
@@ -61,7 +61,7 @@ const maxBurst = 24;
 
 const canCrash = ({ nemesis }: NemesisSelection): boolean => nemesis.churn?.restart !== undefined;
 
-/** Sidelines a minority for a time of very mixed length. It usually spares the nodes that return, so that they are needed. */
+/** Sidelines a minority for 0.25 to 9 paces. It avoids the nodes that have just returned, so that the quorum needs them. */
 function* moveFault(cluster: FailoverCluster): Steps {
   const { random } = cluster;
   if (random.chance(0.6)) yield* reunite(cluster);
@@ -101,6 +101,8 @@ function* dependOnFollower(cluster: FailoverCluster, crashProbability = 0.4): St
   cluster.setClientsPaused(true);
   const leader = cluster.findLeader();
   const followers = others(cluster.present, [leader]);
+  // Another scheduler may have removed the only follower meanwhile.
+  if (followers.length === 0) return;
   let follower = followers.find((node) => spared.includes(node)) ?? random.pick(followers);
   if (random.chance(0.7)) {
     // The clients are paused, so a follower that writes to its disk now does something unusual, such as truncate its log.
@@ -128,7 +130,7 @@ function* interruptElections(cluster: FailoverCluster): Steps {
   cluster.setClientsPaused(true);
   let leader = cluster.findLeader();
   for (let left = 3 + random.below(3); left > 0; left--) {
-    // Only the first leader has served. It gets a backlog, which a later leader must then replicate or overwrite.
+    // Only the first leader has committed writes. Send it more, which a later leader must replicate or overwrite.
     const hasServed = cluster.hasWritten;
     cluster.sideline(cluster.pickNodes(drawSize(cluster), [leader], cluster.sidelined), cluster.partition);
     if (hasServed) cluster.sendWrites(leader, Math.min(cluster.plan.clientsPerNode, maxBurst));
@@ -157,7 +159,7 @@ const awaitSyncs = (cluster: FailoverCluster, nodes: readonly NodeId[], count: n
   diskCalls: { kind: 'sync', nodes, count },
 });
 
-/** Lets a follower fall behind, and depends on it as soon as it starts to catch up. Late messages may still reach it then. */
+/** Lets a follower fall behind, then makes the quorum need it while it catches up and delayed messages still arrive. */
 function* catchUp(cluster: FailoverCluster): Steps {
   const nodes = cluster.pickNodes(1, [], [cluster.findLeader()]);
   cluster.sideline(nodes);
@@ -297,9 +299,13 @@ function* maintainCluster(cluster: FailoverCluster): Steps {
   else yield* leaveBareMajority(cluster, node);
   for (let left = 1 + random.below(4); left > 0; left--) {
     const timedOut = yield* callAdminFunctions(cluster, node);
-    if (timedOut !== null) return yield* repeatAdminCall(cluster, node, timedOut);
+    if (timedOut !== null) {
+      yield* repeatAdminCall(cluster, node, timedOut);
+      return;
+    }
     // Move on to another node, because a call may have moved the leadership there.
-    node = random.pick(others(cluster.present, [node]));
+    const rest = others(cluster.present, [node]);
+    if (rest.length > 0) node = random.pick(rest);
   }
 }
 
@@ -348,7 +354,7 @@ function startAdminCall(cluster: FailoverCluster, node: NodeId, name: string): W
   return { until: cluster.after(maxRequestPaces), isOver: () => cluster.hasEnded(id) };
 }
 
-/** Follows the stall of a thread. The sidelined nodes return, so that the others can continue without the stalled one. */
+/** Runs while a thread is stalled. Brings back the sidelined nodes, so that a quorum exists without the stalled node. */
 export function* awaitThread(cluster: FailoverCluster, stalled: readonly NodeId[]): Steps {
   cluster.bringBack();
   cluster.lagging = stalled;

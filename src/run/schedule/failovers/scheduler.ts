@@ -26,7 +26,7 @@ type Stage = { readonly until: Instant } & (
 );
 
 /** The probability that a scenario is followed by a wait for a successful write. */
-const patienceProbability = 0.85;
+const awaitWriteProbability = 0.85;
 /** The probability that the clients make no calls of their own during a scenario, so that they add nothing to the logs. */
 const silenceProbability = 0.5;
 
@@ -85,8 +85,10 @@ export class FailoverScheduler extends FaultScheduler<Stage> {
   *#play(cluster: FailoverCluster): Steps {
     const { random } = cluster;
     while (cluster.now < this.#plan.until) {
-      // A node that has not rejoined yet may be needed for a majority, so no other node may be sidelined.
+      // A node that is being replaced may need all others to rejoin, so no node may be sidelined until then.
       if (cluster.members.length < this.context.nodes.length) {
+        cluster.bringBack();
+        cluster.setClientsPaused(false);
         yield { until: cluster.after(1) };
         continue;
       }
@@ -95,7 +97,7 @@ export class FailoverScheduler extends FaultScheduler<Stage> {
       cluster.setClientsPaused(random.chance(silenceProbability));
       yield* scenario(cluster);
       this.#isUndisturbed = true;
-      if (cluster.isStalled || random.chance(patienceProbability)) yield* awaitWrite(cluster);
+      if (cluster.isStalled || random.chance(awaitWriteProbability)) yield* awaitWrite(cluster);
       this.#isUndisturbed = false;
       if (cluster.isStalled && this.#plan.endsAtStall) break;
       if (cluster.isStalled) cluster.bringBack();
@@ -112,7 +114,7 @@ export class FailoverScheduler extends FaultScheduler<Stage> {
     const scenario =
       this.#queued.shift() ?? (repeats === undefined ? this.#deck.draw() : repeated && this.#scenarios[repeated.index]);
     const index = this.#scenarios.findIndex((one) => one === scenario);
-    // The wait for a stalled thread is not listed. It belongs to the record of the scenario that the stall has ended.
+    // `awaitThread` gets no record of its own. Its draws go into the record of the scenario that it interrupted.
     if (index < 0) return scenario;
     const played = { index, startedAt, draws: {}, stalls: [] };
     this.#played.push(played);

@@ -18,8 +18,8 @@ export interface Wait {
 /** A `yield` returns the node whose disk call has ended the wait, or null. */
 export type Steps<Result = void> = Generator<Wait, Result, NodeId | null>;
 
-/** In multiples of the pace. `patience` is how long a connected majority gets to accept a write. */
-const times = { patience: 10, firstRetry: 0.15, maxRetry: 1 };
+/** In multiples of the pace. `writeTimeout` is how long a connected majority gets to accept a write. */
+const times = { writeTimeout: 10, firstRetry: 0.15, maxRetry: 1 };
 
 /** After this many answered updates, `fillLog` adds another concurrent write. */
 const updatesPerWriter = 8;
@@ -31,7 +31,7 @@ export const waitBetween = (cluster: FailoverCluster, min: number, max: number):
 
 /** Sends writes until one succeeds that started after the last change. Returns false if the cluster seems stalled. */
 export function* awaitWrite(cluster: FailoverCluster): Steps<boolean> {
-  const deadline = cluster.after(times.patience);
+  const deadline = cluster.after(times.writeTimeout);
   for (let retry = times.firstRetry; !cluster.hasWritten && !cluster.isStalled; retry *= 1.3) {
     cluster.sendWrites(cluster.random.pick(cluster.present), 1);
     yield { until: cluster.after(Math.min(retry, times.maxRetry)), isOver: () => cluster.hasWritten };
