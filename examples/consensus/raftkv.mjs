@@ -1,8 +1,5 @@
-// Tests hashicorp/raft through the key-value server in server.go. On Debian:
-//
-//   apt-get install golang-go golang-github-hashicorp-raft-dev golang-github-hashicorp-raft-boltdb-dev
-//   GO111MODULE=off GOPATH=/usr/share/gocode go build -o examples/consensus/raftkv examples/consensus/server.go
-//   harness explore --system examples/consensus/raftkv.mjs
+// Tests hashicorp/raft through the key-value server in server.go. docs/consensus-libraries.md shows how to build that
+// server, and explains each field of this definition.
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import { fileURLToPath } from 'node:url';
@@ -103,7 +100,6 @@ async function changeMembers(leader, members) {
 export default defineStore({
   name: 'raftkv',
   summary: 'A key-value server on hashicorp/raft',
-  nodeCount: 3,
   ports: { client: 8080, peer: 9090 },
   // The defaults are those of the library. A short run reaches snapshots and full batches only with smaller values.
   options: {

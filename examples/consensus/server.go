@@ -1,4 +1,4 @@
-// A small key-value server on hashicorp/raft. raftkv.mjs describes it to harness, and shows how to build it.
+// A small key-value server on hashicorp/raft. raftkv.mjs describes it to harness.
 //
 // Clients send one JSON request per line over TCP, and receive one JSON response per line. The server has no request
 // timeout: a request waits until the library answers it.
