@@ -27,6 +27,8 @@ test('counts seeds rather than faults, and names the fields that the definition 
       status, so that harness sees the leader and aims faults at it
       peek, so that harness compares the replicas at the end of each seed
       admin, so that harness takes snapshots or transfers the leadership around failovers
+      members and setMembers, if the store can replace a node, so that harness does so during partitions
+      options with explored values, such as a low snapshot threshold, so that short runs reach more code
       anyMajorityServes: true, if any node can lead, so that one that cannot fails the seed"
   `);
 });
