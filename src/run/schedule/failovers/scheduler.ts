@@ -16,7 +16,7 @@ import { Deck, FailoverCluster } from './cluster.ts';
 import type { FailoverPlan } from './plan.ts';
 import { type PlayedScenario, ScenarioRandom } from './recording.ts';
 import { type Scenario, awaitThread, listScenarios } from './scenarios.ts';
-import { type Steps, type Wait, awaitWrite } from './waits.ts';
+import { type Steps, type Wait, awaitWrite, waitBetween } from './waits.ts';
 
 /** `until` is the end of the stage. */
 type Stage = { readonly until: Instant } & (
@@ -29,6 +29,16 @@ type Stage = { readonly until: Instant } & (
 const awaitWriteProbability = 0.85;
 /** The probability that the clients make no calls of their own during a scenario, so that they add nothing to the logs. */
 const silenceProbability = 0.5;
+
+/**
+ * Lets operations succeed without a fault, which a conclusive run needs. A store skips this, because its main phase is
+ * extended if necessary.
+ */
+function* rest(cluster: FailoverCluster): Steps {
+  cluster.bringBack();
+  cluster.setClientsPaused(false);
+  yield waitBetween(cluster, 0.8, 1.6);
+}
 
 export class FailoverScheduler extends FaultScheduler<Stage> {
   readonly #plan: FailoverPlan;
@@ -101,6 +111,7 @@ export class FailoverScheduler extends FaultScheduler<Stage> {
       this.#isUndisturbed = false;
       if (cluster.isStalled && this.#plan.endsAtStall) break;
       if (cluster.isStalled) cluster.bringBack();
+      if (!this.#plan.style.context.isStore) yield* rest(cluster);
     }
     // End the main phase at once, because many more writes could repair a replica that is stuck.
     cluster.setClientsPaused(false);
