@@ -15,9 +15,9 @@ import { findDecider, hasTraceableReads, keyType, unclaimedFunctions } from '../
 import {
   type Test,
   claimsNothing,
-  claimsOf,
   faultNemesisNames,
   keepsKeys,
+  progressClaimsOf,
   requiredNemesisNames,
   scheduleIn,
   scriptIn,
@@ -208,7 +208,7 @@ function extractFindings(
     return [finding];
   });
   const functions = test.workload.functions(test.plan.workloadOptions);
-  const { findings, excused } = excuseFindings(recorded, claimsOf(test), functions, facts);
+  const { findings, excused } = excuseFindings(recorded, progressClaimsOf(test), functions, facts);
   const starts = excuseRefusedStarts(test, facts, findings);
   return { excused, ...starts, findings: [...starts.findings, ...failOnEvents(test, facts)] };
 }

@@ -277,6 +277,16 @@ export function claimsOf({ system, plan, workload }: Pick<Test, 'system' | 'plan
   return [{ ...convergence, ...claim }];
 }
 
+/**
+ * The claims that say when the system must make progress. `--claim` names only a consistency model, so `--liveness`
+ * still tests the progress that the system's own claims guarantee, within their assumptions.
+ */
+export function progressClaimsOf(test: Pick<Test, 'system' | 'plan' | 'workload'>): readonly Claim[] {
+  const { plan } = test;
+  const needsOwn = plan.claim !== undefined && plan.liveness && plan.recoveryTime === undefined;
+  return [...claimsOf(test), ...(needsOwn ? claimsOf({ ...test, plan: { ...plan, claim: undefined } }) : [])];
+}
+
 /** The system's claims under the plan's options, ignoring `--claim`. Throws a UsageError if it rejects the options. */
 export const ownClaims = ({ system, plan }: Pick<Test, 'system' | 'plan'>): readonly Claim[] =>
   system.claims(systemOptionsOf(plan), plan.nodes, maxRoundTrip(plan.network));

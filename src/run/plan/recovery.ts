@@ -8,7 +8,7 @@ import type { Cluster } from '../../environments/environment.ts';
 import type { Claim } from '../../protocol/claim.ts';
 import { allowsProgress } from './network.ts';
 import { timeoutScale } from './options.ts';
-import { type Test, claimsOf, scriptIn } from './plan.ts';
+import { type Test, claimsOf, progressClaimsOf, scriptIn } from './plan.ts';
 import { scriptAllowsProgress } from './script-progress.ts';
 
 /** The guaranteed recovery time, or the reason why none applies to this run. */
@@ -58,7 +58,7 @@ export function recoveryGuarantee(test: Test): Recovery {
   }
   const why = explainObstruction(test);
   if (why !== null) return { kind: 'none', why };
-  const claims = claimsOf(test);
+  const claims = progressClaimsOf(test);
   if (claims.some(({ operationTime = 0 }) => operationTime > test.plan.operationTimeout))
     return { kind: 'none', why: 'an operation may take longer than the clients wait (--operation-timeout)' };
   const claimed = claims.flatMap((claim) => claim.recoversWithin ?? []);

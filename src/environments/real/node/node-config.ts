@@ -40,7 +40,11 @@ export interface NodeConfig {
 
 const number = v.pipe(v.number(), v.finite());
 const integer = v.pipe(v.number(), v.safeInteger());
-const node = v.pipe(v.string(), v.regex(/^[\w-]+$/, 'is not a valid node name'));
+const nodeName = v.pipe(v.string(), v.regex(/^[\w-]+$/, 'is not a valid node name'));
+const node = v.pipe(
+  nodeName,
+  v.transform((name) => name as NodeId),
+);
 const address = v.pipe(
   v.string(),
   v.rawCheck(({ dataset, addIssue }) => {
@@ -67,6 +71,9 @@ const byName = <Name extends v.GenericSchema<string>, Value extends v.GenericSch
     v.record(name, value),
   );
 
+/** One schema for each field of `Fields`, even an optional one. The compiler then rejects a field without a schema. */
+type SchemasFor<Fields> = { readonly [name in keyof Fields]-?: v.GenericSchema<unknown, Fields[name]> };
+
 const schema = v.pipe(
   exactly({
     system: v.string(),
@@ -74,7 +81,9 @@ const schema = v.pipe(
       bug: v.nullable(v.string()),
       values: byName(v.string(), v.union([v.string(), number, v.boolean()])),
       byzantine: v.exactOptional(v.array(node)),
-    }),
+      claim: v.exactOptional(v.string()),
+      valueBytes: v.exactOptional(integer),
+    } satisfies SchemasFor<SystemOptions>),
     sync: v.picklist(['always', 'every-second']),
     self: node,
     nodes: v.pipe(v.array(node), v.minLength(1)),
@@ -83,12 +92,12 @@ const schema = v.pipe(
     seed: integer,
     epoch: number,
     listen: exactly({ peers: address, clients: address }),
-    peers: byName(node, address),
+    peers: byName(nodeName, address),
     directory: v.pipe(v.string(), v.minLength(1)),
     clockFile: v.optional(v.string()),
     logLevel: v.picklist(['events', 'frames']),
     exitWithStdin: v.boolean(),
-  }),
+  } satisfies SchemasFor<NodeConfig>),
   v.rawCheck(({ dataset, addIssue }) => {
     if (!dataset.typed) return;
     const { self, nodes, members, peers } = dataset.value;
@@ -109,5 +118,5 @@ export function parseNodeConfig(text: string): NodeConfig {
   }
   const parsed = v.safeParse(schema, json);
   if (!parsed.success) throw new Error(`The configuration of the node is invalid:\n${v.summarize(parsed.issues)}`);
-  return parsed.output as unknown as NodeConfig;
+  return parsed.output;
 }

@@ -36,7 +36,7 @@ import type { Claim } from '../../../protocol/claim.ts';
 import type { Call } from '../../../protocol/client.ts';
 import type { Outcome } from '../../../protocol/outcomes.ts';
 import { byzantineNodes } from '../../plan/byzantine.ts';
-import { type RunPlan, type Test, claimsOf, paceIn, scriptIn } from '../../plan/plan.ts';
+import { type RunPlan, type Test, paceIn, progressClaimsOf, scriptIn } from '../../plan/plan.ts';
 import { type Mark, type MarkOf, marksOf, tourVariant } from '../../history/marks.ts';
 import type { Ending, LivenessPlan } from '../../plan/script.ts';
 import { isLivenessClaimed } from '../../plan/script-progress.ts';
@@ -198,7 +198,7 @@ export class Liveness {
   start(): void {
     const { injector, test, cluster } = this.#options;
     if (this.#isSupervised) cluster.simulation?.stabilizeNetwork();
-    const isLimited = claimsOf(test).some(({ assumes }) => assumes.maxDown !== undefined);
+    const isLimited = progressClaimsOf(test).some(({ assumes }) => assumes.maxDown !== undefined);
     const settled = (): void => {
       this.#settledAt = this.#options.world.now();
       this.#deadline = plus(this.#settledAt, this.#limit);
@@ -423,7 +423,7 @@ const hasWorked = ({ test, events }: LivenessOptions): boolean =>
 
 const progressClaims = (options: LivenessOptions): readonly Claim[] =>
   options.test.plan.recoveryTime === undefined
-    ? claimsOf(options.test)
+    ? progressClaimsOf(options.test)
     : withRequiredProgress(options.test, pastFaults(options), hasWorked(options));
 
 const findCandidates = ({ test, nodes, events, injector }: LivenessOptions, claims: readonly Claim[]): Candidates => ({
