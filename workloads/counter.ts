@@ -59,9 +59,10 @@ export const counter: Workload = {
       change: { f: 'increment', input: (_count, random) => 1 + random.below(Number(values['max-increment'])) },
     });
   },
-  final: ({ values }) =>
+  final: ({ values, convergesWithin }) =>
     settledReads({
       ...recentKeys(values),
+      timeout: convergesWithin,
       f: 'count',
       shows: (read: Json, increments) => Number(read) >= increments.reduce((sum, { value }) => sum + Number(value), 0),
     }),

@@ -53,9 +53,10 @@ export const set: Workload = {
       change: { f: 'add', input: (count) => count },
     });
   },
-  final: ({ values }) =>
+  final: ({ values, convergesWithin }) =>
     settledReads({
       ...recentKeys(values),
+      timeout: convergesWithin,
       f: 'elements',
       shows: (read, adds) => {
         const present = new Set(read as readonly Json[]);

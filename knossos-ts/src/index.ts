@@ -122,7 +122,8 @@ export type {
   Verdict,
   WriteShortage,
 } from './verdict.ts';
-export { CatchingUp, type Peek } from './consistency/convergence/convergence.ts';
+export { readPeekRounds, type PeekRound } from './consistency/convergence/peek-rounds.ts';
+export { CatchingUp, defaultConvergenceTime, lastPeeks, type Peek } from './consistency/convergence/convergence.ts';
 export {
   judgeConvergence,
   type Convergence,

@@ -65,8 +65,10 @@ export type RunOptions = StoreOption &
     faultPattern: FaultPattern;
     /** Whether runs end with a liveness phase. By default, `test` has none, and some seeds of `explore` have one. */
     liveness: boolean;
-    /** The time within which a simulated node program or store must serve again. By default, `explore` derives it. */
+    /** The time within which replicas must converge, and a simulated node program or store must serve again. */
     recoveryTime: Seconds;
+    /** Like `recoveryTime`, but only for serving again. By default, `explore` derives it. */
+    stallTime: Seconds;
     /** The old version for the nemesis `upgrade`: a folder with its programs, such as `./old/bin`, or an image. */
     upgradeFrom: string;
     /** The length of the main phase. */
@@ -171,6 +173,7 @@ type NotInSweeps =
   | 'faultPattern'
   | 'liveness'
   | 'recoveryTime'
+  | 'stallTime'
   | 'upgradeFrom'
   | 'seeds'
   | 'bug'

@@ -66,6 +66,7 @@ export function buildSharedRequest(options: TestOptions, source: Source | undefi
     operationTimeout: options.operationTimeout,
     timing: options.timing,
     recoveryTime: options.recoveryTime,
+    stallTime: options.stallTime,
     nodeCount: (nodes ?? nodeNames)?.length ?? nodeCount,
     concurrency: options.concurrency?.toString(),
     faultPattern: faultPattern?.name,

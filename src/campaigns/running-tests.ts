@@ -48,7 +48,9 @@ const phases = {
 } as const;
 
 /** Returns the remaining time during the main phase (`38 s left`), otherwise the name of the phase (`final reads`). */
-export function phaseText({ phase, left, outage }: Pick<Progress, 'phase' | 'left' | 'outage'>): string {
+export function phaseText({ phase, left, outage, convergenceLeft }: Omit<Progress, 'counts' | 'active'>): string {
+  if (convergenceLeft !== undefined)
+    return `waiting up to ${Math.ceil(convergenceLeft)} s for the replicas to converge`;
   const wait = left === 0 && (phase === 'main' || phase === 'quiesce') ? (outage?.maxWait ?? Infinity) : Infinity;
   if (wait < Infinity) return `waiting up to ${Math.ceil(wait)} s for the cluster to recover`;
   return phase === 'main' ? describeTimeLeft(left) : phases[phase];

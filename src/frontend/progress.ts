@@ -72,18 +72,18 @@ async function createView<State>(
   };
 }
 
-export const progressLine = ({ phase, counts, active, left, outage }: Progress): string =>
+export const progressLine = ({ counts, active, outage, ...rest }: Progress): string =>
   [
     `${counts.ok + counts.fail + counts.info} operations (${counts.ok} ok, ${counts.fail} fail, ${counts.info} info)`,
     active.length === 0 ? 'no fault' : active.join('; '),
     ...(outage === undefined ? [] : [outage.text]),
-    phaseText({ phase, left, outage }),
+    phaseText({ ...rest, outage }),
   ].join(' · ');
 
 const progressBlock = (progress: Progress): string => {
-  const { phase, counts, active, left, outage } = progress;
+  const { counts, active, outage } = progress;
   return [
-    `  ${phaseText({ phase, left, outage })}`,
+    `  ${phaseText(progress)}`,
     `  operations  ${counts.ok} ok, ${counts.fail} fail, ${counts.info} info`,
     `  fault       ${active.length === 0 ? 'none' : active.join('; ')}`,
     ...(outage === undefined ? [] : [`  outage      ${outage.text}`]),

@@ -10,13 +10,19 @@ import type { Call } from '../protocol/client.ts';
 import { type FinalReadsPlan, finalReads, readEverywhere } from './final-reads.ts';
 import type { Generator, GeneratorContext, GeneratorEvent, GeneratorStep } from './generator.ts';
 
-/** How long to keep repeating reads. Shorter than the harness's timeout for the final phase. */
-const timeout = seconds(25);
+/** How long to keep repeating reads by default. Shorter than the harness's timeout for the final phase. */
+export const defaultSettleTimeout: Duration = seconds(25);
 /** The initial backoff between passes. It doubles after each pass. */
 const initialBackoff = milliseconds(100);
 const maxBackoff = seconds(2);
 
-export interface SettledReadsPlan extends FinalReadsPlan {
+/**
+ * The shortest pause between two polls after waiting for this long. It is 0 for the first half minute. It then grows with
+ * the wait, so that waiting ten times as long takes only 36 more polls.
+ */
+export const longWaitPause = (waited: number): number => (waited < seconds(30) ? 0 : Math.round(waited / 15));
+
+export interface SettledReadsPlan extends FinalReadsPlan, Pick<RepeatPlan, 'timeout'> {
   readonly f: string;
   /**
    * Whether the result of a read reflects all of `calls`, which are the successful updates of the key that was read.
@@ -27,6 +33,7 @@ export interface SettledReadsPlan extends FinalReadsPlan {
 export const settledReads = (plan: SettledReadsPlan): Generator =>
   repeatReads({
     f: plan.f,
+    timeout: plan.timeout,
     firstPass: finalReads(plan),
     expect(completions) {
       const updates = completions.filter(({ call, outcome }) => call.f !== plan.f && outcome.type === 'ok');
@@ -45,6 +52,8 @@ export type IsSettled = (read: Json, key: string) => boolean;
 
 interface RepeatPlan {
   readonly f: string;
+  /** Default: `defaultSettleTimeout`. */
+  readonly timeout?: Duration | undefined;
   /** The first pass of reads. Any wait before its first read counts toward the timeout. */
   readonly firstPass: Generator;
   /**
@@ -111,9 +120,11 @@ class SettledReads implements Generator {
     }
     const step = this.#state.reads.next(context);
     if (step.kind !== 'done') return { ...step, rest: this.#with({ reads: step.rest }) };
-    if (unsettled.size === 0 || since(startedAt, context.now) >= timeout) return step;
+    const [waited, { timeout = defaultSettleTimeout }] = [since(startedAt, context.now), plan];
+    if (unsettled.size === 0 || waited >= timeout) return step;
+    const pause = nanoseconds(Math.max(this.#state.backoff, Math.min(longWaitPause(waited), timeout - waited)));
     const backoff = nanoseconds(Math.min(2 * this.#state.backoff, maxBackoff));
-    return this.#with({ backoff, resumeAt: plus(context.now, this.#state.backoff) }).next(context);
+    return this.#with({ backoff, resumeAt: plus(context.now, pause) }).next(context);
   }
 
   update(event: GeneratorEvent): Generator {

@@ -223,4 +223,6 @@ export interface WorkloadPlan {
   readonly timeLimit: Duration;
   readonly nodeCount: number;
   readonly concurrency: number;
+  /** How long the replicas may take to converge. Final reads that miss an update are repeated for that long. */
+  readonly convergesWithin?: Duration | undefined;
 }

@@ -63,7 +63,7 @@ export interface Claim {
   readonly operationTime?: Duration;
   /**
    * For `eventual`: the maximum time, after the last fault has healed, until `keys` keys have the same value on all
-   * nodes. Default: as long as the harness waits for convergence.
+   * nodes. Default: three minutes.
    */
   convergesWithin?(keys: number): Duration;
   /**

@@ -199,6 +199,8 @@ interface StoreChecks {
   readonly intendedExits?: readonly string[] | undefined;
   /** Whether all replicas must end with the same values once the faults have healed. Default: false. */
   readonly converges?: boolean;
+  /** The longest time that the replicas may take to agree. Default: three minutes. */
+  readonly convergesWithin?: Duration;
   /** Whether the other nodes must serve, whichever leader is cut off. Default: false. */
   readonly anyMajorityServes?: boolean;
   /** Whether the nodes that serve clients are stateless replicas, which elect no leader and need no majority. */

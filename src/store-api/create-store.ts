@@ -533,11 +533,21 @@ function missingPackage(store: string, error: unknown): UsageError | null {
 }
 
 /** Returns the fields that say how a store behaves during and after faults. */
-const describeRecovery = ({ mayNeedRepair, intendedExits, converges, anyMajorityServes }: RecoveryFields) => ({
+const describeRecovery = ({
+  mayNeedRepair,
+  intendedExits,
+  converges,
+  convergesWithin,
+  anyMajorityServes,
+}: RecoveryFields) => ({
   mayNeedRepair: mayNeedRepair === true,
   intendedExits,
   ...(converges !== undefined && { converges }),
+  ...(convergesWithin !== undefined && { convergesWithin: seconds(convergesWithin) }),
   ...(anyMajorityServes !== undefined && { anyMajorityServes }),
 });
 
-type RecoveryFields = Pick<StoreDefinition, 'mayNeedRepair' | 'intendedExits' | 'converges' | 'anyMajorityServes'>;
+type RecoveryFields = Pick<
+  StoreDefinition,
+  'mayNeedRepair' | 'intendedExits' | 'converges' | 'convergesWithin' | 'anyMajorityServes'
+>;

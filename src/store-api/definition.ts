@@ -459,9 +459,14 @@ export interface CheckFields<C extends StoreClient> {
   readonly intendedExits?: readonly string[];
   /**
    * Set this if every replica catches up by itself once the faults have healed. In simulation, replicas that still differ
-   * after the recovery time then fail the run. Requires `peek`. Default: false, and a difference is only a note.
+   * after `convergesWithin` then fail the run. Requires `peek`. Default: false, and a difference is only a note.
    */
   readonly converges?: boolean;
+  /**
+   * The longest time, in seconds, that the replicas may take to agree once the writes have stopped and the faults have
+   * healed. It applies to the claim `eventual` and to `converges`. `--recovery-time` overrides it. Default: 180.
+   */
+  readonly convergesWithin?: number;
   /**
    * Set this if any majority of the nodes elects a leader and serves. In simulation, each leader is cut off in turn, and
    * the run fails unless the others serve within the recovery time. Requires `status`. Default: false, and an outage is

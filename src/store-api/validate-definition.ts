@@ -71,6 +71,7 @@ const kinds: { readonly [field in keyof Required<StoreDefinition>]: string } = {
   mayNeedRepair: 'boolean',
   intendedExits: 'list',
   converges: 'boolean',
+  convergesWithin: 'number',
   anyMajorityServes: 'boolean',
   settings: 'function',
   likelyCause: 'function',
@@ -160,11 +161,8 @@ export function validateDefinition(given: object): void {
   validateOrigin(store, store.compose !== undefined, title);
   validateCount(store.nodeCount, `nodeCount of ${title}`);
   if (store.roles !== undefined) validateRoles(given as StoreDefinition, title);
-  const { failoverWithin = 1 } = store;
-  if (!(failoverWithin > 0 && failoverWithin <= maxFailoverSeconds))
-    throw new UsageError(
-      `The field failoverWithin of ${title} must be in seconds, above 0 and at most ${maxFailoverSeconds}; got ${failoverWithin}.`,
-    );
+  validateSeconds(store.failoverWithin, maxFailoverSeconds, `failoverWithin of ${title}`);
+  validateSeconds(store.convergesWithin, maxConvergenceSeconds, `convergesWithin of ${title}`);
   if (claimed.length === 0 && store.invariants === undefined)
     throw new UsageError(`The field claim of ${title} must list at least one model.`);
 }
@@ -325,3 +323,10 @@ function typeName(value: unknown): string {
 
 const formatValue = (value: unknown): string =>
   typeof value === 'function' ? 'a function' : (JSON.stringify(value) ?? String(value));
+
+const maxConvergenceSeconds = 36_000;
+
+function validateSeconds(value: number | undefined, max: number, field: string): void {
+  if (value !== undefined && !(value > 0 && value <= max))
+    throw new UsageError(`The field ${field} must be in seconds, above 0 and at most ${max}; got ${value}.`);
+}

@@ -42,7 +42,7 @@ const counterWorkload = (name: string, summary: string, minDelta: number, fracti
       fraction,
       input: (_count, random) => minDelta + random.below(maxDelta - minDelta + 1),
     }),
-  final: () => readUntilSettled(expectSum),
+  final: (plan) => readUntilSettled(expectSum, plan),
   recorded: recordedUpdatesAndReads('add', 'value'),
   api: {
     claim: { model: 'eventual', operations, assumes: {}, live: () => [] },

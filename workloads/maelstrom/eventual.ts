@@ -7,15 +7,21 @@ import { groupBy } from '../../src/core/group-by.ts';
 import { noKey } from '../../src/core/ids.ts';
 import type { Json } from '../../src/core/json.ts';
 import type { Random } from '../../src/core/random.ts';
-import { type Instant, inSeconds, plus, seconds } from '../../src/core/time.ts';
+import { type Instant, inSeconds, nanoseconds, plus, seconds } from '../../src/core/time.ts';
 import { readEverywhere } from '../../src/generators/final-reads.ts';
 import type { Generator } from '../../src/generators/generator.ts';
 import { integerInput } from '../../src/generators/inputs.ts';
-import { type Completion, type IsSettled, repeatReads } from '../../src/generators/settled-reads.ts';
+import {
+  type Completion,
+  type IsSettled,
+  defaultSettleTimeout,
+  repeatReads,
+} from '../../src/generators/settled-reads.ts';
 import {
   type ProgramWorkload,
   type Property,
   type PropertyResult,
+  type WorkloadPlan,
   excuseOverdue,
 } from '../../src/generators/workload.ts';
 import type { Call } from '../../src/protocol/client.ts';
@@ -51,9 +57,13 @@ const convergenceTime = seconds(10);
  * Waits for the nodes to converge, and then reads at each node. Eventual consistency has no deadline, so the reads are
  * repeated for a while if any result has not settled.
  */
-export const readUntilSettled = (expect: (completions: readonly Completion[]) => IsSettled): Generator =>
+export const readUntilSettled = (
+  expect: (completions: readonly Completion[]) => IsSettled,
+  { convergesWithin }: WorkloadPlan,
+): Generator =>
   repeatReads({
     f: read.f,
+    timeout: nanoseconds(Math.max(defaultSettleTimeout, convergesWithin ?? 0)),
     firstPass: { next: (context) => readAt(plus(context.now, convergenceTime)).next(context) },
     expect,
   });

@@ -49,7 +49,7 @@ function setWorkload(name: string, summary: string, names: Names, more: { hasTop
     property: { name: 'eventual', check },
     remarks: (history, _values, finalFrom) => lateConvergenceRemarks(history, finalFrom ?? null, check),
     generator: () => updatesAndReads({ f: names.add, fraction: 0.5, input: (count) => count }),
-    final: () => readUntilSettled(expectElements),
+    final: (plan) => readUntilSettled(expectElements, plan),
     recorded: recordedUpdatesAndReads(names.add, names.elements),
     api: {
       ...more,

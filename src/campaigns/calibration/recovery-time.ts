@@ -25,6 +25,8 @@ const programRecovery = { floor: 30, floorWithFailover: 30, entriesPerTimeout: 5
 const storeRecovery = { floor: 120, floorWithFailover: 60, entriesPerTimeout: Infinity, followsChurn: false };
 const recoveryOf = ({ kind }: Test['system']) => (kind === 'program' ? programRecovery : storeRecovery);
 
+const hasDeadline = ({ stallTime, recoveryTime }: PlanRequest): boolean => (stallTime ?? recoveryTime) !== undefined;
+
 /** Returns the shortest recovery time that is derived for the system, in seconds. */
 function minRecoveryTime(system: Test['system'], measured: Measurements): number {
   const floor = recoveryOf(system)[measured.failsOver ? 'floorWithFailover' : 'floor'];
@@ -60,14 +62,14 @@ export function drawLiveness(
     drawn.faultPattern === 'failovers' || (recoveryOf(system).followsChurn && drawn.quorumChurn !== undefined);
   const liveness =
     measured.failsOver && (hasLastMajority || seeded(drawn.seed).fork('minority down').chance(minorityDown));
-  if (base.recoveryTime !== undefined) return { ...drawn, liveness };
+  if (hasDeadline(base)) return { ...drawn, liveness };
   if (policy.isDeep !== true || explainSlowSystem(base, measured) !== null) return drawn;
   const { timeLimit = 0, rate = 0 } = drawn;
   const backoff = 2 * timeLimit;
   const logRepair = (rate * timeLimit * measured.timeout) / 1000 / recoveryOf(system).entriesPerTimeout;
   const time = Math.ceil(Math.max(minRecoveryTime(system, measured), backoff, logRepair));
-  const recoveryTime = Math.min(time, durationLimits['recovery-time'][1]);
-  return { ...drawn, recoveryTime, liveness };
+  // The measurements say nothing about how soon replicas converge, so the derived time applies only to stalls.
+  return { ...drawn, stallTime: Math.min(time, durationLimits['stall-time'][1]), liveness };
 }
 
 /** Describes which stalls a search can detect. Applies only to a search that computes its own recovery times. */
@@ -77,7 +79,7 @@ export function describeRecoveryTime(
   policy: SearchPolicy,
   measured: Measurements,
 ): readonly Remark[] {
-  if (policy.isDeep !== true || base.liveness !== true || base.recoveryTime !== undefined) return [];
+  if (policy.isDeep !== true || base.liveness !== true || hasDeadline(base)) return [];
   const why = explainSlowSystem(base, measured);
   const caveat = `Stalls are not findings, because ${why}. To detect them, use --recovery-time TIME.`;
   if (why !== null) return [{ short: caveat, long: caveat }];

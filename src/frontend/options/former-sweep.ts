@@ -30,6 +30,7 @@ export function toSweep({ sweep, nemesis, ...given }: ExploreArguments): SweepAr
     search: given.search,
     seeds: given.seeds,
     'recovery-time': given.recoveryTime,
+    'stall-time': given.stallTime,
     'check-determinism': given.checkDeterminism,
   });
   if (conflict !== undefined)

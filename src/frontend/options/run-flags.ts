@@ -160,7 +160,10 @@ const timing = withReader(
   'how slow a store is, as in start=40s,latency=50ms,failover=30s,restart=20s; timeouts, faults and the time limit follow (default: measured, see docs/reference/timing.md)',
 );
 
-const recoverySummary = 'fail if a simulated node program or store still serves nothing this long after healing';
+const recoveryTime = withTime(
+  "how long replicas may take to converge (default: the system's own bound, or 3m); in simulation, it also sets --stall-time",
+);
+const stallSummary = 'fail if a simulated node program or store still serves nothing this long after healing';
 
 const faultBursts = hidden(patternSettings.timeout, 'TIME');
 
@@ -183,7 +186,8 @@ const faultTiming = {
   'quorum-churn': hidden(patternSettings.changes, 'N'),
   'churn-profile': hidden(patternSettings.profile, 'NAME'),
   liveness: toggle('at the end, keep some nodes healthy, fail the others permanently, and require progress'),
-  'recovery-time': withTime(`${recoverySummary} (default: no limit)`),
+  'recovery-time': recoveryTime,
+  'stall-time': withTime(`${stallSummary} (default: no limit)`),
   'upgrade-from': upgradeFrom,
 };
 
@@ -423,9 +427,10 @@ export const exploreFlags = ({ systems, stores, workloads, nemeses }: Choices): 
     ),
     'fault-bursts': faultBursts,
     liveness: onByDefault(
-      'never add --liveness or --recovery-time to a run; by default, some runs end with a liveness phase',
+      'never add --liveness or --stall-time to a run; by default, some runs end with a liveness phase',
     ),
-    'recovery-time': withTime(`${recoverySummary} (default: at least 40 of its timeouts)`),
+    'recovery-time': recoveryTime,
+    'stall-time': withTime(`${stallSummary} (default: at least 40 of its timeouts)`),
     'upgrade-from': upgradeFrom,
   }),
   ...formerSweepFlags,

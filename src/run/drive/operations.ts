@@ -20,6 +20,7 @@ import { isReadOnly } from '../../protocol/key-value.ts';
 import type { Outcome } from '../../protocol/outcomes.ts';
 import { splitCall, splitOutcome } from '../../protocol/scans.ts';
 import { clientId } from '../../protocol/wire.ts';
+import { finalReadsBound } from '../plan/convergence-wait.ts';
 import { type Test, simulationSeed, systemOptionsOf, workloadPlanOf } from '../plan/plan.ts';
 import type { JournalEntry } from '../history/journal.ts';
 import { Repeats } from './repeats.ts';
@@ -79,7 +80,7 @@ const maxLateSweeps = 10;
  * generator.
  */
 export function createOperations(
-  { plan, system, workload }: Test,
+  test: Test,
   nodes: readonly NodeId[],
   hooks: Pick<
     OperationsOptions,
@@ -87,12 +88,13 @@ export function createOperations(
   >,
   main?: Generator,
 ): Operations {
+  const { plan, system, workload } = test;
   const random = seeded(simulationSeed(plan));
   const workloadPlan = workloadPlanOf(plan);
   const workloadRandom = random.fork('workload');
   const interpreter = new Interpreter({
     main: main ?? rate(plan.rate, workload.generator(workloadPlan)),
-    final: workload.final(workloadPlan),
+    final: workload.final({ ...workloadPlan, convergesWithin: finalReadsBound(test) }),
     nodes,
     concurrency: plan.concurrency,
     random: workloadRandom,

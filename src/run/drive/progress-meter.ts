@@ -28,7 +28,16 @@ export class ProgressMeter {
     const isRetrying = phase === 'final' && this.#lastOk > run.enteredAt;
     const isDown = !isRetrying && this.#lastCompletion - this.#lastOk >= seconds(3);
     const outage = isDown ? this.#describeOutage(run, world.now()) : undefined;
-    return { phase, counts: run.operations.counts, active, left, outage };
+    const convergenceLeft =
+      phase === 'end' ? 0 : (run.enteredAt + (run.convergenceWait ?? 0) - world.now()) / seconds(1);
+    return {
+      phase,
+      counts: run.operations.counts,
+      active,
+      left,
+      outage,
+      ...(convergenceLeft > 0 && { convergenceLeft }),
+    };
   }
 
   #describeOutage({ cluster, watches, phase, deadline }: RunState, now: Instant): Progress['outage'] {

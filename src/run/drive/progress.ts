@@ -9,6 +9,8 @@ export interface Progress {
   readonly active: readonly string[];
   /** Seconds remaining in the main phase. Infinity if a director ends that phase. */
   readonly left: number;
+  /** The number of seconds that the replicas still have to converge. Set only while the run waits for that. */
+  readonly convergenceLeft?: number | undefined;
   /**
    * Set once operations have failed for 3 s without a success, except while final reads are retried. `maxWait` is the
    * number of seconds left for a recovery, and may be Infinity.

@@ -61,6 +61,8 @@ export class RunState {
   phase: Phase = 'setup';
   enteredAt: Instant;
   deadline: Instant;
+  /** The longest time for which the current phase waits for the replicas to converge. Null if it does not wait for that. */
+  convergenceWait: Duration | null = null;
   interrupted = false;
   hasStalled = false;
 
@@ -118,6 +120,7 @@ export class RunState {
     if (this.phase === 'main' && this.test.plan.network.repairLoss !== undefined)
       this.cluster.simulation?.stabilizeNetwork();
     this.phase = phase;
+    this.convergenceWait = null;
     this.enteredAt = this.world.now();
     this.deadline = plus(this.world.now(), limit);
     this.mark({ mark: 'phase', phase, ...more });

@@ -120,6 +120,11 @@ export type Mark =
   | ({ readonly mark: 'remark' } & Worded)
   | { readonly mark: 'observation'; readonly observation: Observation }
   | { readonly mark: 'counters'; readonly counters: { readonly [name: string]: number } }
+  /**
+   * The run stopped waiting for `nodes` to agree. `bound` is the time within which they had to, and null if they were
+   * compared only briefly. knossos-ts reads this mark and `peek` when it checks a history file.
+   */
+  | { readonly mark: 'unconverged'; readonly nodes: readonly string[]; readonly bound: Duration | null }
   | {
       readonly mark: 'peek';
       /** Starts at 1. */
@@ -335,6 +340,7 @@ const markSchema: v.GenericSchema<unknown, Mark> = v.variant('mark', [
   v.object({ mark: v.picklist(['note', 'remark']), text, observations: details(observation) }),
   v.object({ mark: v.literal('observation'), observation }),
   v.object({ mark: v.literal('counters'), counters: v.record(text, number) }),
+  v.object({ mark: v.literal('unconverged'), nodes: v.array(text), bound: v.nullable(duration) }),
   v.object({ mark: v.literal('peek'), round: number, node: text, values: v.record(text, json) }),
 ]);
 

@@ -34,9 +34,10 @@ import { failOnEvents } from './excuses/excuses.ts';
 import { excuseFailedRestarts } from './excuses/failed-restarts.ts';
 import { type AfterRefusals, excuseAfterRefusals } from './excuses/refusals.ts';
 import { excuseRefusedStarts } from './excuses/refused-starts.ts';
+import { describeWait, excuseShortWait } from './models/convergence-time.ts';
 import { type CheckLimits, claimedProperty, modelReports } from './models/model-reports.ts';
 import { checkProperty, checkSettlement } from './models/property.ts';
-import { checkConvergence, checkReplicaCoverage, excuseShortWait } from './models/replicas.ts';
+import { checkConvergence, checkReplicaCoverage } from './models/replicas.ts';
 import type { OutcomeInput } from './verdict/outcome.ts';
 import { findUnservingNodes } from './verdict/unserving-nodes.ts';
 
@@ -83,6 +84,7 @@ export async function judgeRun(
   const counted = countFailures(test, injected, { models: checked, findings: recorded }, isComplete);
   const { models, findings, refusedCalls } = counted;
 
+  const wait = recording.imported ? [] : describeWait(test, marks, counted, replicas === null ? 'final' : 'converge');
   const compared = checkReplicaCoverage(replicas, models, plan.nodes.length);
   const coverage = [...counted.coverage, ...findCoverage(recording, injected, end, finalFrom, counted), ...compared];
   return {
@@ -91,7 +93,7 @@ export async function judgeRun(
     findings,
     coverage,
     checks: accountForChecks(test, injected, finalFrom),
-    notes: [...new Set(models.flatMap(({ note }) => note ?? [])), ...counted.notes, ...setAside.notes],
+    notes: [...wait, ...new Set(models.flatMap(({ note }) => note ?? [])), ...counted.notes, ...setAside.notes],
     refusedCalls,
     refusedToStart: setAside.refusedToStart,
     hasFailedFirstStart: setAside.hasFailedFirstStart,
@@ -146,7 +148,7 @@ function checkEventual(
   const intact = honestNodes(test).filter((node) => !damaged.includes(node));
   const excuse = isHalfUpgraded
     ? `the run ended with two versions, and ${refusal ?? 'their replicas differ'}`
-    : excuseShortWait(test, marks);
+    : excuseShortWait(test, marks, 'converge');
   const replicas = checkConvergence(operations, marks, intact, { ...options, excuse });
   // Agreement proves nothing if no node held a value, for example because all nodes abstained.
   const isVacuous =
@@ -154,7 +156,11 @@ function checkEventual(
     (replicas?.found.valid === true || (capabilitiesOf(test.system).mayHideShards && replicas?.report.keys === 0)) &&
     marks.every(({ mark }) => mark.mark !== 'peek' || Object.values(mark.values).every((value) => value === null));
   if (replicas !== null && !isVacuous) return { replicas, eventual: replicas.found };
-  return { replicas: null, ...checkSettlement(workload, operations, isComplete && !isHalfUpgraded, finalFrom) };
+  const shortWait = excuseShortWait(test, marks, 'final');
+  return {
+    replicas: null,
+    ...checkSettlement(workload, operations, isComplete && !isHalfUpgraded, finalFrom, shortWait),
+  };
 }
 
 /**

@@ -22,6 +22,7 @@ import {
   type derivableTimes,
   scheduleIn,
 } from './plan.ts';
+import { usesConvergenceTime } from './convergence-wait.ts';
 import { claimDefaults, withFallbacks, workloadFallbacks, workloadOptionsOf } from './options.ts';
 import { formatNetwork } from './network.ts';
 import { defaultNodes } from './nodes.ts';
@@ -89,7 +90,7 @@ function planFlags(test: Test): readonly string[] {
   if (cpus !== null) args.push(`--node-cpus ${cpus}`);
   if (plan.assertions === false) args.push('--no-assertions');
   if (plan.liveness) args.push('--liveness');
-  if (plan.recoveryTime !== undefined) args.push(`--recovery-time ${inSeconds(plan.recoveryTime)}`);
+  args.push(...recoveryFlags(test));
   if (typeof plan.upgradeFrom === 'string') args.push(`--upgrade-from ${quote(plan.upgradeFrom)}`);
   if (plan.stopsEarly === true) args.push('--stop-early');
   if (plan.claim !== undefined) args.push(`--claim ${plan.claim}`);
@@ -259,3 +260,13 @@ export const quote = (value: string): string =>
     .split(/(?<==)(\$HARNESS_\w+)(?=,|$)/)
     .map((part, index) => (index % 2 === 1 ? `"${part}"` : part === '' && index > 0 ? '' : quoteLiteral(part)))
     .join('');
+
+/** A deadline for progress needs its own flag only where `--recovery-time` would also change the wait for replicas. */
+function recoveryFlags(test: Test): readonly string[] {
+  const { recoveryTime, convergenceTime } = test.plan;
+  const stated = usesConvergenceTime(test) ? convergenceTime : recoveryTime;
+  return [
+    ...(stated === undefined ? [] : [`--recovery-time ${inSeconds(stated)}`]),
+    ...(recoveryTime === undefined || recoveryTime === stated ? [] : [`--stall-time ${inSeconds(recoveryTime)}`]),
+  ];
+}

@@ -9,6 +9,7 @@ import { listProperties } from '../../generators/workload.ts';
 import type { Claim } from '../../protocol/claim.ts';
 import { type Guarantee, anyConsistencyModels, findGuarantee, isQueueModel } from '../../protocol/guarantees.ts';
 import { adminFunctions } from '../../protocol/store-accessors.ts';
+import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
 import { churnPresets } from '../schedule/churn/profile.ts';
 import { patternNames } from '../schedule/real/pattern.ts';
 import { forStore, listNemeses, parseSelection, readSelection, withRoles } from '../schedule/selection.ts';
@@ -17,6 +18,7 @@ import type { Bug, System } from '../../protocol/system.ts';
 import { currentOptionName, renameKeys } from '../../core/aliases.ts';
 import { strictestAssumptions } from './assumptions.ts';
 import { type Catalogue, find, findSystem, systemFor } from './catalogue.ts';
+import { usesConvergenceTime } from './convergence-wait.ts';
 import { type PatternRequest, choosePattern } from './fault-pattern.ts';
 import { readUpgrade } from './upgrade.ts';
 import { type EnvironmentFaults, faultSupport, optInFaults } from './fault-support.ts';
@@ -95,6 +97,8 @@ export interface PlanRequest {
   readonly liveness?: boolean | undefined;
   /** In seconds. */
   readonly recoveryTime?: number | undefined;
+  /** In seconds. */
+  readonly stallTime?: number | undefined;
   readonly upgradeFrom?: string | undefined;
   /** Starts the nodes from prepared data folders. Only for stores in simulation. */
   readonly prepared?: true | undefined;
@@ -172,7 +176,7 @@ export function expand(request: PlanRequest, environment: EnvironmentChoice, cat
     network: parseNetwork(request.network),
     nodeLimits: { memory: null, cpus: null, ...request.nodeLimits },
     ...readTiming(request, system),
-    ...readLiveness(request),
+    liveness: request.liveness ?? false,
     ...readUpgrade(request, selections),
     ...readPrepared(request, system.kind === 'store' && traitsOf(environment.name).simulatesHardware),
     ...readSearchSettings(request),
@@ -181,7 +185,7 @@ export function expand(request: PlanRequest, environment: EnvironmentChoice, cat
   };
   const parts = { plan, system: restricted, bug, workload, selections };
   const pattern = choosePattern(parts, readPattern(request), includesAll(nemesis));
-  const test = { ...parts, plan: { ...plan, pattern } };
+  const test = { ...parts, plan: { ...plan, pattern, ...readRecovery(request, parts) } };
   validate(test);
   return test;
 }
@@ -233,10 +237,28 @@ function workloadDefaults(
   return { ...fallbacks, ...claimDefaults(workload, claims), ...workloadOptionsOf(bug, workload) };
 }
 
-const readLiveness = ({ liveness = false, recoveryTime }: PlanRequest): Pick<RunPlan, 'liveness' | 'recoveryTime'> => ({
-  liveness,
-  ...(recoveryTime === undefined ? {} : { recoveryTime: seconds(checkDuration('recovery-time', recoveryTime)) }),
-});
+/** Applies `--recovery-time` to each of the two deadlines that the run has: that of progress, and that of convergence. */
+function readRecovery(request: PlanRequest, test: Test): Pick<RunPlan, 'recoveryTime' | 'convergenceTime'> {
+  const read = (flag: 'recovery-time' | 'stall-time', value: number | undefined) =>
+    value === undefined ? undefined : seconds(checkDuration(flag, value));
+  const [stated, stall] = [read('recovery-time', request.recoveryTime), read('stall-time', request.stallTime)];
+  const { claimsLiveness } = capabilitiesOf(test.system);
+  const detectsStalls = !claimsLiveness && traitsOf(test.plan.environment).hasVirtualTime;
+  const convergenceTime = stated !== undefined && usesConvergenceTime(test) ? stated : undefined;
+  if (!detectsStalls && (stall !== undefined || stated !== convergenceTime)) {
+    const flag = stall === undefined ? '--recovery-time' : '--stall-time';
+    throw new UsageError(
+      claimsLiveness
+        ? `The claims of ${test.system.name} determine its recovery time. Remove ${flag}.`
+        : `${flag} detects stalls only in simulation. Add --env sim, or remove the flag.`,
+    );
+  }
+  const recoveryTime = detectsStalls ? (stall ?? stated) : undefined;
+  return {
+    ...(recoveryTime !== undefined && { recoveryTime }),
+    ...(convergenceTime !== undefined && { convergenceTime }),
+  };
+}
 
 function readPattern({ faultPattern, faultBursts, quorumChurn, churnProfile }: PlanRequest): PatternRequest {
   return {

@@ -102,10 +102,12 @@ export interface RunPlan {
   /** Whether a liveness phase follows the main phase (see drive/checks/liveness.ts). */
   readonly liveness: boolean;
   /**
-   * `--recovery-time`: the time within which a node program or a store must serve again. If set, the run has a liveness
-   * phase even without `liveness`, in which all nodes are healthy.
+   * `--recovery-time` or `--stall-time`: the time within which a simulated node program or store must serve again. If
+   * set, the run has a liveness phase even without `liveness`, in which all nodes are healthy.
    */
   readonly recoveryTime?: Duration | undefined;
+  /** `--recovery-time`: the time within which the replicas must agree. Unlike `recoveryTime`, no search derives it. */
+  readonly convergenceTime?: Duration | undefined;
   /** Set if the nodes of a store start on an old version. */
   readonly upgradeFrom?: UpgradeSource | undefined;
   /** Set if the nodes of a simulated store start from prepared data folders, as after a restart. */
@@ -389,6 +391,7 @@ export const durationLimits = {
   'nemesis-interval': [0.01, 86_400],
   'fault-pattern timeout': [0.01, 3_600],
   'recovery-time': [0.1, 36_000],
+  'stall-time': [0.1, 36_000],
   'attempt-timeout': [0.01, 3_600],
   'operation-timeout': [0.01, 3_600],
 } as const;

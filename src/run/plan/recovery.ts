@@ -1,11 +1,7 @@
-/**
- * The deadlines that follow from a system's claims: how soon it must serve again after all faults have healed, and how
- * soon its replicas must agree.
- */
+/** The deadlines that follow from a system's claims: how soon it must serve again after all faults have healed. */
 import { traitsOf } from '../../core/environment-traits.ts';
 import { type Duration, milliseconds, seconds } from '../../core/time.ts';
 import type { Cluster } from '../../environments/environment.ts';
-import type { Claim } from '../../protocol/claim.ts';
 import { allowsProgress } from './network.ts';
 import { timeoutScale } from './options.ts';
 import { type Test, claimsOf, progressClaimsOf, scriptIn } from './plan.ts';
@@ -116,54 +112,8 @@ export function servingRequirement(
   return faults.isHealedExceptMembership && within <= maxMembershipRecovery ? 'members' : null;
 }
 
-/** The minimum wait for convergence, also used if the claims state no time. */
-const minWait = seconds(30);
-/** The minimum wait for agreement. It allows for several rounds of polling. */
-const minAgreementWait = seconds(2);
-/**
- * The maximum wait for convergence. Eventual consistency sets no bound, but a run must end. If a system claims a longer
- * convergence time, divergence at the end of the wait is not a violation.
- */
-export const maxWait: Duration = seconds(300);
-
-/** The time within which replicas with this many keys must converge, according to the claims. */
-export const convergesWithin = (claims: readonly Pick<Claim, 'convergesWithin'>[], keys: number): Duration =>
-  Math.max(minWait, ...claims.map((claim) => claim.convergesWithin?.(keys) ?? 0)) as Duration;
-
-/** How long to wait for replicas to agree if no claim guarantees it. The result is then only a statistic. */
-const unclaimedWait = seconds(1);
-/**
- * How long to wait for a real store's replicas to agree if no claim guarantees it. A replica may first have to
- * reconnect and copy a snapshot.
- */
-export const realStoreWait: Duration = seconds(15);
-
 export const isRealStore = ({ system, plan }: Test): boolean =>
   system.kind === 'store' && !traitsOf(plan.environment).hasVirtualTime;
-
-/**
- * The time within which all nodes must hold the same values. Null if no claim guarantees that, or if no recovery time
- * applies to this run.
- */
-export function agreesWithin(test: Test, keys: number): Duration | null {
-  const claimed = claimsOf(test).flatMap((claim) => claim.agreesWithin?.(keys) ?? []);
-  if (claimed.length === 0 || recoveryGuarantee(test).kind !== 'guaranteed') return null;
-  return Math.max(minAgreementWait, ...claimed) as Duration;
-}
-
-/** How long the harness waits for the replicas to agree after the last write. */
-export function agreementLimit(test: Test, keys: number): Duration {
-  if (test.workload.peeks === true) return capWait(convergesWithin(claimsOf(test), keys));
-  const eventual = claimsOf(test).some(({ model }) => model === 'eventual');
-  return eventual
-    ? capWait(convergesWithin(claimsOf(test), keys))
-    : (agreesWithin(test, keys) ?? (isRealStore(test) ? realStoreWait : unclaimedWait));
-}
-
-const capWait = (within: Duration): Duration => Math.min(within, maxWait) as Duration;
-
-/** Whether the harness waits for the full convergence time, so that any remaining divergence violates the claim. */
-export const mustAgreeWithin = (within: Duration): boolean => within <= maxWait;
 
 /** The minimum recovery deadline. Polling cannot reliably detect a faster recovery. */
 export const minRecoveryLimit: Duration = milliseconds(500);

@@ -12,14 +12,10 @@ import { supportedBy, unsupported } from './workload-support.ts';
 
 export function validate(test: Test): void {
   const { plan, system, workload } = test;
-  const { isSupervised, claimsLiveness, alwaysSimulatesNetwork, hasClientLibrary } = capabilitiesOf(system);
-  const { simulatesHardware, hasVirtualTime, hasNodeAccess } = traitsOf(plan.environment);
+  const { isSupervised, alwaysSimulatesNetwork, hasClientLibrary } = capabilitiesOf(system);
+  const { simulatesHardware, hasNodeAccess } = traitsOf(plan.environment);
   if (plan.assertions === false && (!simulatesHardware || isSupervised))
     throw new UsageError('--no-assertions works only for protocols in simulation. Remove it.');
-  if (plan.recoveryTime !== undefined && claimsLiveness)
-    throw new UsageError(`The claims of ${system.name} determine its recovery time. Remove --recovery-time.`);
-  if (plan.recoveryTime !== undefined && !hasVirtualTime)
-    throw new UsageError('--recovery-time works only in simulation. Add --env sim, or remove the flag.');
   validateUpgrade(test);
   if (plan.attemptTimeout > plan.operationTimeout)
     throw new UsageError(

@@ -201,6 +201,7 @@ const schema: v.GenericSchema<unknown, PlanFile> = v.object({
     nodeLimits: v.optional(nodeLimits, { memory: null, cpus: null }),
     liveness: v.optional(v.boolean(), false),
     recoveryTime: v.optional(duration),
+    convergenceTime: v.optional(duration),
     upgradeFrom: v.optional(v.union([v.string(), v.literal(true)])),
     prepared: v.optional(v.literal(true)),
     optionalNemeses: v.optional(v.array(v.string())),

@@ -12,6 +12,12 @@ import type { Operation, Value } from '../../history/operation.ts';
 import { operationsByKey } from '../../intake/operations-in.ts';
 import { isList, sameValue, showKey, showValue, valueKey, type ValueKey } from '../../history/value.ts';
 
+/**
+ * The time that replicas get to converge if their store states no bound, in nanoseconds. Production stores may repair
+ * their replicas once a minute, or take two minutes to notice a dead connection.
+ */
+export const defaultConvergenceTime = 180e9;
+
 export type ConvergenceVerdict =
   | { readonly valid: true }
   | { readonly valid: false; readonly sentence: string; readonly peeks: readonly Peek[] }
@@ -48,6 +54,11 @@ export interface ConvergenceOptions {
    * values in a different form than clients write them.
    */
   readonly onlyCompare?: true;
+  /**
+   * Returns the reason why two final values that differ prove no divergence, such as a wait that was too short. The
+   * key's verdict is then `unknown`. Default: every difference between settled replicas is a divergence.
+   */
+  readonly excuse?: (one: Peek, other: Peek) => string | undefined;
 }
 
 /** Checks that the replicas converged. `operations` are the client operations. `samples` must be sorted by time. */
@@ -63,8 +74,8 @@ export function judgeConvergence(
   const catchingUp = new CatchingUp();
   for (const peek of samples) catchingUp.note(peek);
   const isCatchingUp = (replica: string): boolean => catchingUp.includes(replica);
-  const { onlyCompare = false } = options;
-  const judging: KeyCheckOptions = { replicas, abstains, initial, isCatchingUp, onlyCompare };
+  const { onlyCompare = false, excuse = () => undefined } = options;
+  const judging: KeyCheckOptions = { replicas, abstains, initial, isCatchingUp, onlyCompare, excuse };
   const judged = new Map<ValueKey, JudgedKey>();
   let unread: Writes | undefined;
   // Process one key at a time, because the writes of a long run would not all fit in memory at once.
@@ -94,7 +105,7 @@ export function judgeConvergence(
   }
   const [unseen] = verdict.valid === true ? (unread?.all ?? []) : [];
   if (unseen !== undefined) {
-    const detail = `key ${showKey(unseen.key)} was written but not read from any replica after the run`;
+    const detail = `${nameKey(unseen.key)} was written but not read from any replica after the run`;
     verdict = { valid: 'unknown', detail };
   }
   const isConverged = agreed.size === keys.size && keys.size > 0;
@@ -115,6 +126,16 @@ function finalPeeks(peeks: readonly Peek[]): Map<ValueKey, Map<string, Peek>> {
     keys.set(name, finals.set(peek.replica, peek));
   }
   return keys;
+}
+
+/** Returns each replica's last peek of the key that a violation is about. `violating` are the peeks of its verdict. */
+export function lastPeeks(
+  peeks: readonly Peek[],
+  [violating]: readonly Peek[],
+  abstains: NonNullable<ConvergenceOptions['abstains']>,
+): readonly Peek[] {
+  const finals = finalPeeks(peeks).get(valueKey(violating?.key ?? null));
+  return [...(finals?.values() ?? [])].filter(({ replica, key }) => !abstains(replica, key));
 }
 
 /** The writes to one key. */
@@ -171,6 +192,7 @@ interface KeyCheckOptions {
   readonly initial: Value;
   readonly isCatchingUp: (replica: string) => boolean;
   readonly onlyCompare: boolean;
+  readonly excuse: NonNullable<ConvergenceOptions['excuse']>;
 }
 
 interface JudgedKey {
@@ -181,7 +203,7 @@ interface JudgedKey {
 
 function judgeKey(
   finals: ReadonlyMap<string, Peek>,
-  { replicas, abstains, initial, isCatchingUp, onlyCompare }: KeyCheckOptions,
+  { replicas, abstains, initial, isCatchingUp, onlyCompare, excuse }: KeyCheckOptions,
   writes: Writes,
 ): JudgedKey {
   const all = [...finals.values()];
@@ -189,34 +211,37 @@ function judgeKey(
   const lost: readonly Operation[] = [];
   if (first === undefined) return { verdict: { valid: true }, lost };
   const settled = all.filter(({ replica }) => !isCatchingUp(replica));
-  const diverged = findDifferingPair(settled);
+  const pair = findDifferingPair(settled);
+  // If that pair is excused, try the latest peeks, which had the most time to converge.
+  const latest = pair && findDifferingPair(settled.toSorted((one, other) => other.time - one.time));
+  const diverged = [pair, latest].find((peeks) => peeks !== undefined && excuse(...peeks) === undefined);
   if (diverged !== undefined) {
     const [one, other] = diverged;
-    const sentence = `Replicas diverged on key ${showKey(one.key)}: ${one.replica} ended with ${showValue(one.value)} and ${other.replica} with ${showValue(other.value)}.`;
+    const sentence = `Replicas diverged${mentionKey('on', one)}: ${one.replica} ended with ${showValue(one.value)} and ${other.replica} with ${showValue(other.value)}.`;
     return { verdict: { valid: false, sentence, peeks: diverged }, lost };
   }
   const late = findDifferingPair(all)?.find(({ replica }) => isCatchingUp(replica));
-  if (late !== undefined) {
+  const doubt = latest ? excuse(...latest) : late && `replica ${late.replica} was still catching up at the last read`;
+  if (doubt !== undefined) {
     // Check all peeks, not just the final ones. A lagging replica may temporarily hold the value of a failed write, but
     // never a value that no operation tried to write.
     for (const peek of onlyCompare ? [] : all) {
       const invented = findUnwritten(peek.value, writes, writes.tried, initial);
       if (invented === undefined) continue;
-      const sentence = `Replica ${peek.replica} ended with ${showValue(peek.value)} for key ${showKey(peek.key)}, but no operation ever tried to write ${showValue(invented)}.`;
+      const sentence = `Replica ${peek.replica} ended with ${showValue(peek.value)}${mentionKey('for', peek)}, but no operation ever tried to write ${showValue(invented)}.`;
       return { verdict: { valid: false, sentence, peeks: [peek] }, lost };
     }
-    const detail = `replica ${late.replica} was still catching up at the last read`;
-    return { verdict: { valid: 'unknown', detail }, lost };
+    return { verdict: { valid: 'unknown', detail: doubt }, lost };
   }
   const unwritten = onlyCompare ? undefined : findUnwritten(first.value, writes, writes.values, initial);
   if (unwritten !== undefined) {
-    const sentence = `All replicas ended with ${showValue(first.value)} for key ${showKey(first.key)}, but no successful or indeterminate operation wrote ${showValue(unwritten)}.`;
+    const sentence = `All replicas ended with ${showValue(first.value)}${mentionKey('for', first)}, but no successful or indeterminate operation wrote ${showValue(unwritten)}.`;
     return { verdict: { valid: false, sentence, peeks: [first] }, lost };
   }
   const unseen = replicas.find((replica) => !finals.has(replica) && !abstains(replica, first.key));
   if (unseen === undefined)
     return { verdict: { valid: true }, agreed: first, lost: onlyCompare ? [] : lostWrites(writes, first.value) };
-  const detail = `key ${showKey(first.key)} was not read from replica ${unseen} after the run`;
+  const detail = `${nameKey(first.key)} was not read from replica ${unseen} after the run`;
   return { verdict: { valid: 'unknown', detail }, lost };
 }
 
@@ -233,6 +258,12 @@ const findUnwritten = (
   sameValue(value, initial)
     ? undefined
     : toElements(value, writes).find((part) => !sameValue(part, initial) && !written.has(valueKey(part)));
+
+/** A history of a single register has no keys. */
+export const nameKey = (key: Value): string => (key === null ? 'the register' : `key ${showKey(key)}`);
+
+const mentionKey = (preposition: string, { key }: Peek): string =>
+  key === null ? '' : ` ${preposition} ${nameKey(key)}`;
 
 /** Returns two peeks with different values, if there are any. */
 function findDifferingPair([first, ...others]: readonly Peek[]): readonly [Peek, Peek] | undefined {

@@ -16,7 +16,7 @@ function play(answers: { readonly [node: string]: readonly Json[] }, rounds: num
     needsOwner,
     nodes: Object.keys(answers) as NodeId[],
     keys: ['x'],
-    world: { after: (_delay, fire) => (waiting.push(fire), () => {}) },
+    world: { now: () => 0 as Instant, after: (_delay, fire) => (waiting.push(fire), () => {}) },
     until: 0 as Instant,
     faults: {
       peek: (node: NodeId, _key: string, answer: Done<Json | undefined>) => {
@@ -89,7 +89,7 @@ test('responses that arrive after stop are ignored', () => {
   const { stop } = pollReplicas({
     nodes: ['n1' as NodeId],
     keys: ['x'],
-    world: { after: () => expect.unreachable('asked again') },
+    world: { now: () => 0 as Instant, after: () => expect.unreachable('asked again') },
     until: 0 as Instant,
     faults: { peek: (_node, _key, answer) => void answers.push(answer) },
     mark: (mark) => marks.push(mark) as Instant,

@@ -2,7 +2,7 @@
  * The last phase of a run: checks that the replicas converge. It compares every key that was ever used across all
  * nodes, until they agree or the deadline passes. Divergence is a finding if a claim guarantees agreement; otherwise it
  * is only a statistic in the report. If a store's definition sets `converges`, its replicas must agree within
- * `--recovery-time`.
+ * `convergenceBound`.
  */
 import type { Observation, ObservationOf } from '../../../core/observations.ts';
 import { CatchingUp } from 'knossos-ts';
@@ -17,6 +17,7 @@ import {
   type Cancel,
   milliseconds,
   nanoseconds,
+  seconds,
 } from '../../../core/time.ts';
 import type { World } from '../../../environments/environment.ts';
 import type { Faults } from '../../../environments/faults.ts';
@@ -26,7 +27,8 @@ import { others } from '../../../nemesis/grudge.ts';
 import { dissentingNodes } from '../../judge/models/replicas.ts';
 import type { Test } from '../../plan/plan.ts';
 import type { Mark, MarkOf } from '../../history/marks.ts';
-import { agreesWithin, maxWait } from '../../plan/recovery.ts';
+import { agreementLimit, agreesWithin, convergenceBound, decidesEventual } from '../../plan/convergence-wait.ts';
+import { longWaitPause } from '../../../generators/settled-reads.ts';
 import { capabilitiesOf } from '../../../protocol/system-capabilities.ts';
 
 export interface ConvergenceCheckOptions extends Pick<PollOptions, 'kept'> {
@@ -46,7 +48,12 @@ export interface ConvergenceCheckOptions extends Pick<PollOptions, 'kept'> {
 /** After this many rounds without an answer from a node, the check of `converges` no longer waits for that node. */
 const maxSilentRounds = 5;
 
+/** A replica that keeps receiving new values gets twice its bound to catch up, and at least this long. */
+const minCatchUpTime = seconds(300);
+
 export class ConvergenceCheck {
+  /** The time that the replicas are owed before a difference counts against them. Null if it never does. */
+  readonly bound: Duration | null;
   readonly #options: ConvergenceCheckOptions;
   readonly #poller: ReplicaPoller;
   readonly #startedAt: Instant;
@@ -64,10 +71,13 @@ export class ConvergenceCheck {
   constructor(options: ConvergenceCheckOptions) {
     this.#options = options;
     const { test, world } = options;
-    const until = plus(world.now(), maxWait);
     const needsOwner = capabilitiesOf(test.system).mayHideShards;
     const isDeclared = options.mustAgree && test.system.kind === 'store' && test.system.converges === true;
-    this.#recoveryTime = isDeclared ? (test.plan.recoveryTime ?? null) : null;
+    this.bound = isDeclared || decidesEventual(test) ? convergenceBound(test, options.keys.length) : null;
+    this.#recoveryTime = isDeclared ? this.bound : null;
+    const limit = this.bound ?? agreementLimit(test, options.keys.length);
+    const until = plus(world.now(), nanoseconds(Math.max(minCatchUpTime, 2 * limit)));
+    const due = this.bound === null ? undefined : plus(world.now(), this.bound);
     this.#startedAt = world.now();
     this.#silent = options.nodes;
     const onRound = (answers: ReadonlyMap<NodeId, Values>): void => {
@@ -83,16 +93,21 @@ export class ConvergenceCheck {
       const unconfirmed = [...earlier.values()].filter(({ held }) => held.some(({ replica }) => !answers.has(replica)));
       this.#differences = [...current, ...unconfirmed];
     };
-    this.#poller = pollReplicas({ ...options, needsOwner, backoff: test.workload.peeks !== true, until, onRound });
+    this.#poller = pollReplicas({ ...options, needsOwner, backoff: test.workload.peeks !== true, until, due, onRound });
   }
 
-  /** Whether to wait beyond `agreementLimit`, because a replica is still catching up. */
+  /** Whether to wait beyond the deadline of the phase, because a replica may still catch up. */
   get isCatchingUp(): boolean {
     const now = this.#options.world.now();
     const awaitsAnswers = this.#silent.length > 0 && this.#rounds < maxSilentRounds;
     const mayBeStuck =
       (awaitsAnswers || this.#differences.length > 0) && now - this.#startedAt < 2 * (this.#recoveryTime ?? 0);
     return (mayBeStuck && this.#stuck.length === 0) || this.#poller.isCatchingUp(now);
+  }
+
+  /** The mark for a wait that ended without agreement. It lets the history be checked without the plan. */
+  get timeoutMark(): Mark {
+    return { mark: 'unconverged', nodes: this.#options.nodes, bound: this.bound };
   }
 
   get #stuck(): readonly Difference[] {
@@ -119,7 +134,7 @@ export class ConvergenceCheck {
     const { test, keys, mustAgree } = this.#options;
     const within = mustAgree ? agreesWithin(test, keys.length) : null;
     const difference = this.#poller.difference();
-    if (within === null || difference === null) return null;
+    if (within === null || difference === null || within > (this.bound ?? Infinity)) return null;
     const time = Number(inSeconds(within).toPrecision(3));
     return { text: `${time} s after the last operation, the nodes still differ: ${difference}.` };
   }
@@ -151,7 +166,7 @@ const batchSize = 200;
 export interface PollOptions {
   readonly nodes: readonly NodeId[];
   readonly keys: readonly string[];
-  readonly world: Pick<World, 'after'>;
+  readonly world: Pick<World, 'now' | 'after'>;
   readonly faults: Pick<Faults, 'peek'>;
   /**
    * The keys that must exist at the end. Polling continues while one of them is absent, because its value may still be
@@ -165,6 +180,8 @@ export interface PollOptions {
   readonly needsOwner?: boolean;
   /** Whether to increase the pause after every round. */
   readonly backoff?: boolean;
+  /** When the replicas must agree. A round starts at that time, so that no verdict rests on earlier values. */
+  readonly due?: Instant | undefined;
   /** The hard deadline, which applies even if replicas are still catching up. */
   readonly until: Instant;
   /** Appends a mark to the history and returns its time. */
@@ -180,7 +197,10 @@ type Values = MarkOf<'peek'>['values'];
 export interface ReplicaPoller {
   /** Stops polling. No callback is called after this. */
   readonly stop: Cancel;
-  /** Whether to keep waiting: some node has recently received a new value, and `until` has not passed. */
+  /**
+   * Whether to keep waiting, because some node has recently received a new value, or because the nodes differed in a
+   * round that started before `due`. False once `until` has passed.
+   */
   readonly isCatchingUp: (now: Instant) => boolean;
   /** Describes a difference found in the last round. Null if there was none, or if a node did not respond. */
   readonly difference: () => string | null;
@@ -205,34 +225,42 @@ export function pollReplicas(options: PollOptions): ReplicaPoller {
     const all = [...latest.values()];
     return all.length < nodes.length ? [] : options.keys.filter((key) => all.every((one) => !Object.hasOwn(one, key)));
   };
-  const poll = (round: number, previous: Values | null): void =>
+  const startedAt = world.now();
+  let { until, due = startedAt } = options;
+  /** When the last finished round started, and a difference that it found. */
+  let [latestAt, difference]: [Instant, string | null] = [startedAt, null];
+  const poll = (round: number, previous: Values | null, roundAt = world.now()): void =>
     readReplicas(options, (answers) => {
       if (stopped) return;
-      latest = answers;
+      [latest, latestAt, difference] = [answers, roundAt, describeDifference(answers)];
       options.onRound?.(answers);
       for (const [node, values] of answers) {
         const time = mark({ mark: 'peek', round, node, values });
         for (const [key, value] of Object.entries(values)) catchingUp.note({ replica: node, key, value, time });
       }
-      const isAgreed = answers.size > 0 && answers.size === nodes.length && describeDifference(answers) === null;
+      const isAgreed = answers.size > 0 && answers.size === nodes.length && difference === null;
       const agreed = isAgreed ? Object.fromEntries([...answers.values()].flatMap(Object.entries<Json>)) : null;
       const isComplete = agreed !== null && unowned().length === 0 && kept.every((key) => agreed[key] !== null);
       if (isComplete && previous !== null && sameJson(agreed, previous)) return done();
       const factor = backoff ? Math.min(maxBackoff, backoffFactor ** (round - 1)) : 1;
-      cancel = world.after(nanoseconds(Math.round(pollInterval * factor)), () => poll(round + 1, agreed));
+      const pause = Math.max(
+        Math.round(pollInterval * factor),
+        isComplete ? 0 : longWaitPause(world.now() - startedAt),
+      );
+      const untilDue = roundAt < due ? Math.max(0, due - world.now()) : Infinity;
+      cancel = world.after(nanoseconds(Math.min(pause, untilDue)), () => poll(round + 1, agreed));
     });
   poll(1, null);
   const stop = (): void => {
     stopped = true;
     cancel?.();
   };
-  let { until } = options;
   return {
     stop,
     unowned,
-    difference: () => (latest.size === nodes.length ? describeDifference(latest) : null),
-    isCatchingUp: (now) => now < until && catchingUp.goesOn(),
-    extend: (by) => void (until = plus(until, by)),
+    difference: () => (latest.size === nodes.length ? difference : null),
+    isCatchingUp: (now) => now < until && (catchingUp.goesOn() || (latestAt < due && difference !== null)),
+    extend: (by) => void ([until, due] = [plus(until, by), plus(due, by)]),
   };
 }
 

@@ -12,6 +12,7 @@ import type { Cluster, World } from '../../../environments/environment.ts';
 import { readAt } from '../../../generators/final-reads.ts';
 import type { Call } from '../../../protocol/client.ts';
 import { finalReadId } from '../../judge/coverage/coverage.ts';
+import { finalReadsBound } from '../../plan/convergence-wait.ts';
 import type { Test } from '../../plan/plan.ts';
 import type { EndedOperation, Operations } from '../operations.ts';
 import { finalLimit } from '../time-limits.ts';
@@ -64,7 +65,7 @@ export class FinalReads {
     const { test, cluster, requirement, operations } = this.#options;
     const recoveryTime = requirement === null ? 0 : (recoversWithin(test, cluster) ?? 0);
     const forKeys = Math.max(0, operations.keys.length - baseKeys) * timePerKey;
-    const wait = test.workload.finalWait?.(test.plan.workloadOptions) ?? 0;
+    const wait = test.workload.finalWait?.(test.plan.workloadOptions) ?? finalReadsBound(test) ?? 0;
     return (Math.max(finalLimit, recoveryTime + 2 * test.plan.operationTimeout) + forKeys + wait) as Duration;
   }
 

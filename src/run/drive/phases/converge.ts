@@ -1,14 +1,21 @@
 /** The converge phase compares the replicas until they agree, or until its deadline. */
 import { operationsIn } from 'knossos-ts';
+import { nanoseconds, seconds } from '../../../core/time.ts';
 import { findKeptKeys } from '../../judge/models/replicas.ts';
 import { honestNodes } from '../../plan/byzantine.ts';
 import { canPeek, keepsKeys } from '../../plan/plan.ts';
 import { ConvergenceCheck } from '../checks/convergence.ts';
 import { owesFullRecovery } from '../checks/durability.ts';
 import { Liveness } from '../checks/liveness.ts';
-import { agreementLimit } from '../../plan/recovery.ts';
+import { agreementLimit } from '../../plan/convergence-wait.ts';
 import { RunPhase } from './phase.ts';
 import type { QuiescePhase } from './quiesce.ts';
+
+/**
+ * How long to wait for the nodes to report the value of a set or a counter. A store's `peek` often supports only
+ * registers, and the final reads have already waited for convergence. Values that differ still get the whole bound.
+ */
+const maxSettledWait = seconds(30);
 
 export class ConvergePhase extends RunPhase {
   /** Null until this phase starts. */
@@ -19,11 +26,13 @@ export class ConvergePhase extends RunPhase {
     const { test, world, faults, operations, injector, journal, interrupted, mark } = this.run;
     if (interrupted || !canPeek(test.system)) return this.go.end();
     const { keys } = operations;
-    this.run.enter('converge', agreementLimit(test, keys.length));
+    const maxWait = test.workload.settlement !== undefined && test.system.kind === 'store' ? maxSettledWait : Infinity;
+    this.run.enter('converge', nanoseconds(Math.min(agreementLimit(test, keys.length), maxWait)));
     const nodes = honestNodes(test).filter((node) => !injector.corrupted.has(node));
     const mustAgree = mustRecover || this.#owesConvergence(round);
     const kept = keepsKeys(test) ? findKeptKeys(operationsIn(journal.events)) : [];
     this.check = new ConvergenceCheck({ test, nodes, keys, kept, world, faults, mustAgree, mark, done: this.go.next });
+    this.run.convergenceWait = this.check.bound ?? agreementLimit(test, keys.length);
   }
 
   advance(): void {
@@ -31,6 +40,7 @@ export class ConvergePhase extends RunPhase {
     if (run.interrupted) return this.go.end();
     if (!run.isLate || check?.isCatchingUp === true) return;
     const { omission = null, difference = null, divergence = null } = check ?? {};
+    if (check !== null) run.mark(check.timeoutMark);
     if (omission !== null) run.observe(omission);
     if (difference !== null) run.observe(difference);
     if (divergence !== null)

@@ -1,5 +1,6 @@
 /** The final phase makes the workload's final reads, and then checks that a store's acknowledged data is readable. */
 import { type Duration, instant, plus } from '../../../core/time.ts';
+import { finalReadsBound } from '../../plan/convergence-wait.ts';
 import { scriptIn } from '../../plan/plan.ts';
 import { FinalReads } from '../checks/final-reads.ts';
 import { finalLimit } from '../time-limits.ts';
@@ -23,6 +24,7 @@ export class FinalPhase extends RunPhase {
     this.reads = new FinalReads({ test, cluster, world, operations, requirement, corrupted: injector.corrupted, done });
     const timeLeft = recovery.hasRecovered ? recoveryLimit - recovery.downFor : 0;
     this.run.enter('final', Math.max(this.reads.limit, timeLeft) as Duration);
+    this.run.convergenceWait = finalReadsBound(test) ?? null;
     this.reads.start();
   }
 

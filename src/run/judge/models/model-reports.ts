@@ -2,8 +2,7 @@
  * Builds the report for each consistency model of a run: whether it is claimed, whether the claim is enforced, and the
  * checker's verdict.
  */
-import type { HistoryEvent, Value } from 'knossos-ts';
-import { inSeconds } from '../../../core/time.ts';
+import type { HistoryEvent } from 'knossos-ts';
 import { type Property, listProperties } from '../../../generators/workload.ts';
 import type { Claim } from '../../../protocol/claim.ts';
 import { type Guarantee, anyConsistencyModels, isQueueModel } from '../../../protocol/guarantees.ts';
@@ -12,7 +11,6 @@ import type { ModelReport } from '../../../report/run-report.ts';
 import type { RunConditions } from '../../facts/run-facts.ts';
 import { isApplicable, uncoveredBy } from '../../plan/checkable-claims.ts';
 import { findExceededAssumption } from '../assumptions.ts';
-import { convergesWithin, mustAgreeWithin } from '../../plan/recovery.ts';
 import { type CheckBudget, checkModels } from './consistency.ts';
 import { type ModelResult, undecided } from './model-result.ts';
 import type { LoggedFault } from '../../facts/fault-log.ts';
@@ -71,7 +69,7 @@ export async function modelReports(input: ModelInput): Promise<ModelReport[]> {
     const found = decided.get(model) ?? undecided('not checked');
     const uncovered = claim === undefined ? null : whyNotCovered(claim, test);
     const exceeded = claim === undefined || uncovered !== null ? null : findExceededAssumption(claim, conditions);
-    const exemption = claim === undefined ? null : (uncovered ?? exceeded ?? whyStoppedWaiting(claim, found, events));
+    const exemption = uncovered ?? exceeded;
     const summary = exemption === null ? found.summary : `${found.summary}; not enforced, because ${exemption}`;
     return {
       model,
@@ -95,19 +93,6 @@ const noPeeks = ({ workload }: Test): ModelResult =>
       ? 'the run ended before the final values of the nodes were read'
       : `the ${workload.name} workload does not compare the final values of the nodes`,
   );
-
-/**
- * Excuses diverged replicas if the claim gives them more time to converge than the harness waited. Returns the
- * explanation, or null if the excuse does not apply.
- */
-function whyStoppedWaiting(claim: Claim, { valid }: ModelResult, events: readonly HistoryEvent[]): string | null {
-  if (claim.model !== 'eventual' || valid !== false) return null;
-  const keys = new Set<Value>();
-  for (const { key } of events) if (key !== undefined) keys.add(key);
-  const within = convergesWithin([claim], keys.size);
-  if (mustAgreeWithin(within)) return null;
-  return `these options allow replicas ${Number(inSeconds(within).toPrecision(3))} s to converge, which is longer than the harness waits`;
-}
 
 /** Explains which of the workload's functions the claim does not cover, or returns null if it covers all. */
 function whyNotCovered(claim: Claim, test: Test): string | null {

@@ -33,17 +33,24 @@ function toModelResult(result: PropertyResult): ModelResult {
   };
 }
 
-/** Checks convergence from the final reads, for workloads that do not read the nodes' values directly. */
+/**
+ * Checks convergence from the final reads, for workloads that do not read the nodes' values directly. `excuse` is the
+ * reason why those reads may still be stale.
+ */
 export function checkSettlement(
   workload: Workload,
   operations: readonly Operation[],
   isComplete: boolean,
   finalFrom: number,
+  excuse?: string,
 ): { readonly eventual?: ModelResult } {
   if (workload.settlement === undefined) return {};
   if (!isComplete) return { eventual: undecided('the run ended before the final reads finished') };
   const { valid, summary } = workload.settlement(operations, finalFrom);
   if (valid !== false) return { eventual: { valid, summary, keys: noKeys, counterexamples: [] } };
+  // A violation that remains if no read counts as final, such as an invented value, does not depend on the wait.
+  if (excuse !== undefined && workload.settlement(operations, Infinity).valid !== false)
+    return { eventual: undecided(`${summary}, but ${excuse}`) };
   const refutation = { sentence: `${summary}.`, operations: [], cycle: [], verified: false };
   return { eventual: { valid, summary, keys: noKeys, counterexamples: [], refutation } };
 }

@@ -9,7 +9,9 @@ import {
   type Value,
   deltaAtomicity,
   judgeConvergence,
+  lastPeeks,
   linearizability,
+  readPeekRounds,
   stalenessOf,
   effectsOf,
 } from 'knossos-ts';
@@ -18,8 +20,6 @@ import { groupBy } from '../../../core/group-by.ts';
 import { describeObservation } from '../../../core/observation-text.ts';
 import { ofKind } from '../../../core/observations.ts';
 import { inMilliseconds, nanoseconds } from '../../../core/time.ts';
-import { formatElapsed } from '../../../core/time-format.ts';
-import { isRealStore, realStoreWait } from '../../plan/recovery.ts';
 import type { Test } from '../../plan/plan.ts';
 import type {
   ConvergenceReport,
@@ -30,11 +30,9 @@ import type {
   StalenessReport,
 } from '../../../report/run-report.ts';
 import { type ModelResult, undecided } from './model-result.ts';
-import { type MarkEvent, type MarkOf, observationsIn } from '../../history/marks.ts';
+import { type MarkEvent, observationsIn } from '../../history/marks.ts';
 import { GroupHistory } from '../../facts/group-history.ts';
 import { valueId } from '../../facts/value-id.ts';
-
-type PeekMark = { readonly at: number; readonly mark: MarkOf<'peek'> };
 
 interface Replicas {
   readonly report: ConvergenceReport;
@@ -70,32 +68,22 @@ export function checkConvergence(
     excuse = isComplete ? undefined : 'the run ended before the replicas had time to converge',
   }: Readonly<{ isComplete: boolean; onlyCompare: boolean; keepsKeys?: boolean; excuse?: string | undefined }>,
 ): Replicas | null {
-  const all = marks.flatMap(({ at, mark }): PeekMark[] => (mark.mark === 'peek' ? [{ at, mark }] : []));
-  const last = Math.max(0, ...all.map(({ mark }) => mark.round));
-  const present = new Map<string, MarkOf<'peek'>['values']>();
-  for (const { mark } of all) if (mark.round === last) present.set(mark.node, mark.values);
-  const abstains = (node: string, key: Value): boolean => {
-    const values = present.get(node);
-    return values !== undefined && !Object.hasOwn(values, key as string);
-  };
-  const peeks = all
-    .filter(({ mark }) => present.has(mark.node))
-    .flatMap(({ at, mark }) =>
-      Object.entries(mark.values).map(([key, value]): Peek => ({ replica: mark.node, key, value, time: at })),
-    );
+  const rounds = marks.flatMap(({ at, mark }) => (mark.mark === 'peek' ? [{ ...mark, time: at }] : []));
   const healed = marks.findLast(({ mark }) => mark.mark === 'phase' && mark.phase === 'quiesce');
-  if (all.length === 0 || healed === undefined) return null;
+  if (rounds.length === 0 || healed === undefined) return null;
+  const { peeks, abstains, lastRound: present } = readPeekRounds(rounds);
   const judged = judgeConvergence(operations, peeks, {
     since: healed.at,
     replicas: nodes,
     abstains,
+    excuse: () => excuse,
     ...(onlyCompare ? { onlyCompare } : {}),
   });
   const { agreed, timeToConverge, lost } = judged;
   const isAbsent = (key: string): boolean => [...present.values()].every((values) => (values[key] ?? null) === null);
   const absent =
     keepsKeys && isComplete && judged.verdict.valid === true ? findKeptKeys(operations).filter(isAbsent) : [];
-  const verdict = refuteAbsence(absent, peeks) ?? excuseDivergence(judged.verdict, excuse);
+  const verdict = refuteAbsence(absent, peeks) ?? judged.verdict;
   const lostByGroup = new GroupHistory(marks).countByGroup(lost);
   const report: ConvergenceReport = {
     valid: verdict.valid,
@@ -118,27 +106,13 @@ export function checkConvergence(
       report,
       lost,
       found: { valid: false, summary, ...empty, refutation },
-      divergent: lastPeeks(peeks, verdict.peeks).filter(({ replica, key }) => !abstains(replica, key)),
+      divergent: lastPeeks(peeks, verdict.peeks, abstains),
     };
   }
   const compared = countCompared([...present.values()], report.keys);
   const copies = compared === null ? '' : `; ${pluralize(compared, 'key')} had more than one copy to compare`;
   const found = { valid: true, summary: describeConvergence(report) + copies, ...empty };
   return { report, lost, found, divergent: [], comparedKeys: nodes.length === 1 ? 0 : compared };
-}
-
-/**
- * Excuses diverged replicas if the run waited less than half of `realStoreWait` for them to converge. This applies only
- * to stores that ran in real time. Older versions of harness waited just one second, which is too short for a replica
- * that is copying a snapshot.
- */
-export function excuseShortWait(test: Test, marks: readonly MarkEvent[]): string | undefined {
-  const [from, to] = (['converge', 'end'] as const).map(
-    (phase) => marks.findLast(({ mark }) => mark.mark === 'phase' && mark.phase === phase)?.at,
-  );
-  if (!isRealStore(test) || from === undefined || to === undefined || 2 * (to - from) >= realStoreWait)
-    return undefined;
-  return `the replicas were compared for only ${formatElapsed(to - from)}, so a node may still have been catching up`;
 }
 
 /**
@@ -191,15 +165,6 @@ export function dissentingNodes(peeks: readonly Pick<Peek, 'replica' | 'value'>[
   return largest.length === second.length ? peeks.map(({ replica }) => replica) : few;
 }
 
-/** Returns each node's last value for one key. The first entry of `about` determines the key. */
-const lastPeeks = (peeks: readonly Peek[], about: readonly Peek[]): readonly Peek[] => [
-  ...new Map(peeks.filter(({ key }) => key === about[0]?.key).map((peek) => [peek.replica, peek])).values(),
-];
-
-/** Downgrades divergence to unknown if `detail` excuses it. A value that was never written remains a violation. */
-const excuseDivergence = (verdict: ConvergenceVerdict, detail: string | undefined): ConvergenceVerdict =>
-  detail !== undefined && verdict.valid === false && verdict.peeks.length > 1 ? { valid: 'unknown', detail } : verdict;
-
 function describeConvergence({ keys, nodes, after, lost }: ConvergenceReport): string {
   const time = `${formatCount(Math.ceil(inMilliseconds(nanoseconds(after ?? 0))))} ms`;
   const losses = lost === 0 ? '' : `; at least ${pluralize(lost, 'acknowledged write')} lost`;
@@ -207,7 +172,7 @@ function describeConvergence({ keys, nodes, after, lost }: ConvergenceReport): s
 }
 
 /** Counts the keys that more than one node holds. Returns null if every node holds every key. */
-function countCompared(finals: readonly MarkOf<'peek'>['values'][], keys: number): number | null {
+function countCompared(finals: readonly object[], keys: number): number | null {
   const held = finals.flatMap((values) => Object.keys(values));
   if (held.length === finals.length * keys) return null;
   return [...groupBy(held, (key) => key).values()].filter(({ length }) => length > 1).length;
