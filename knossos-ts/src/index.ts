@@ -122,8 +122,15 @@ export type {
   Verdict,
   WriteShortage,
 } from './verdict.ts';
+export type { EventualVerdict } from './consistency/verdict.ts';
 export { readPeekRounds, type PeekRound } from './consistency/convergence/peek-rounds.ts';
-export { CatchingUp, defaultConvergenceTime, lastPeeks, type Peek } from './consistency/convergence/convergence.ts';
+export {
+  CatchingUp,
+  defaultConvergenceTime,
+  dissentingReplicas,
+  lastPeeks,
+  type Peek,
+} from './consistency/convergence/convergence.ts';
 export {
   judgeConvergence,
   type Convergence,

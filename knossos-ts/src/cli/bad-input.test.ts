@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { formatNames } from '../formats/catalogue.ts';
 import { fileModels } from '../invariants/catalogue.ts';
 import { Script } from '../testing/script.ts';
-import { modelsAndLevels } from '../consistency/options.ts';
+import { modelNames } from '../consistency/options.ts';
 import { writeFile, run, serialize } from './testing/run-command.ts';
 
 const good = new Script().does(1, 'write', 41, null).does(3, 'read', null, 41).events;
@@ -18,7 +18,7 @@ describe('bad input prints what to do and exits with 254', () => {
     ],
     [
       ['check', 'a', '--models', 'causal,sequental'],
-      `Unknown consistency model "sequental". Did you mean sequential? Known: all, ${modelsAndLevels.join(', ')}.`,
+      `Unknown consistency model "sequental". Did you mean sequential? Known: all, ${modelNames.join(', ')}.`,
     ],
     [
       ['check', 'a', '-m', 'set', '--models', 'all'],

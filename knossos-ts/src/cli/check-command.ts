@@ -6,12 +6,12 @@ import {
   repeatableReadNote,
   standardModelName,
 } from '../consistency/model-names.ts';
-import { modelsAndLevels } from '../consistency/options.ts';
+import { modelNames } from '../consistency/options.ts';
 import { overallVerdict } from '../consistency/verdict.ts';
 import { checkFile } from '../file/check-file.ts';
 import { checkModelsFile, type ModelsFileOptions } from '../file/check-models-file.ts';
 import { loadCheckedHistory, type CheckedHistory } from '../file/checked-history.ts';
-import type { CheckFileOptions, Detection, FileOptions } from '../file/file-options.ts';
+import type { CheckFileOptions, Detection } from '../file/file-options.ts';
 import { withPlainFile } from '../file/plain-file.ts';
 import { withCopy } from '../file/temporary-file.ts';
 import { formatNames } from '../formats/catalogue.ts';
@@ -203,7 +203,6 @@ function parseModelFlags(flags: CheckFlags): CheckFileOptions {
     ...optional('model', model),
     ...shared,
     ...optional('allowNegativeBalances', flags['allow-negative-balances']),
-    ...optional('finalReads', flags['final-reads']),
   };
 }
 
@@ -217,14 +216,16 @@ function parseModelsFlags(names: string, flags: CheckFlags): ModelsFileOptions {
   return { ...parseSharedFlags(flags), models };
 }
 
-function parseModelName(name: string): (typeof modelsAndLevels)[number] | undefined {
+function parseModelName(name: string): (typeof modelNames)[number] | undefined {
   const unsupported = describeUnsupportedModel(name);
   if (unsupported !== undefined) throw new UsageError(unsupported);
-  const known = modelsAndLevels.find((one) => one === checkedModelName(name));
-  return known ?? parseChoice('consistency model', name, modelsAndLevels, ['all']);
+  const known = modelNames.find((one) => one === checkedModelName(name));
+  return known ?? parseChoice('consistency model', name, modelNames, ['all']);
 }
 
-function parseSharedFlags(flags: CheckFlags): Pick<FileOptions, 'initial' | 'budget' | 'ties' | 'witness' | 'workers'> {
+function parseSharedFlags(
+  flags: CheckFlags,
+): Pick<CheckFileOptions, 'finalReads' | 'initial' | 'budget' | 'ties' | 'witness' | 'workers'> {
   const seconds = parseAmount('time-limit', flags['time-limit'], 'seconds');
   const megabytes = parseAmount('memory', flags.memory, 'megabytes');
   const budget = {
@@ -236,6 +237,7 @@ function parseSharedFlags(flags: CheckFlags): Pick<FileOptions, 'initial' | 'bud
     ...optional('initial', flags.init === undefined ? undefined : parseInitial(flags.init)),
     ...(seconds === undefined && megabytes === undefined ? {} : { budget }),
     ...optional('ties', parseChoice('tie rule', flags.ties, ['concurrent', 'ordered'])),
+    ...optional('finalReads', flags['final-reads']),
     ...(flags.witness === true ? { witness: true } : {}),
   };
 }

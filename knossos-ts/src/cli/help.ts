@@ -18,12 +18,12 @@ export const help: string = `knossos-ts: checks whether a history of concurrent 
                          For Elle's transactions, use list-append, or key-value for rw-register.
       --models MODELS    all, or a comma-separated list of consistency models (for cas registers and lists):
                          ${consistencyModels.slice(0, 5).join(', ')},
-                         ${consistencyModels.slice(5).join(', ')}
+                         ${consistencyModels.slice(5).join(', ')}, eventual
                          or isolation levels (for transactions): read-uncommitted, read-committed, read-atomic,
                          snapshot-isolation, serializable, strict-serializable. Except for read-atomic, the
                          prefix strong-session- adds process order to a level, and strong- adds real-time order
                          (strong-serializable is strict-serializable). Elle's names, such as PL-2.99, work too.
-                         all includes neither regular nor the isolation levels.
+                         all leaves out regular, eventual and the isolation levels.
   -f, --format FORMAT    the format of the file (default: detected from its first lines):
 ${formatLines.join('\n')}
       --init VALUE       the initial value of the object, as JSON: 0, -5, '"a"' (default null)
@@ -38,7 +38,7 @@ ${formatLines.join('\n')}
                          EDN and JSON: a read of nil matches any value, as in Knossos' test data
       --allow-negative-balances
                          bank: accounts may be overdrawn
-      --final-reads      sets, counters and queues: the reads after the last update are final, so they cannot be stale
+      --final-reads      sets, counters, queues and eventual: the reads after the last update are final, not stale
       --ignore-fields NAMES
                          a comma-separated list of fields that are irrelevant to the verdict
 

@@ -12,6 +12,7 @@ import type { TieRule } from '../intake/time-ties.ts';
 import type { TransactionAnalysis } from '../transactions/analysis.ts';
 import { peek } from '../transactions/history-kind.ts';
 import type { Analysis } from '../verdict.ts';
+import { checkEventualModel } from './convergence/eventual-model.ts';
 import { Deciders } from './deciders.ts';
 import { impossibleCounterexample } from './evidence/counterexample.ts';
 import { preferDoubleSwap, type SearchContext, useFirstCounterexamples } from './first-counterexample.ts';
@@ -20,7 +21,7 @@ import type { HistoryIndex, Indexed } from './index/history-index.ts';
 import { normalizeResults } from './index/normalize-results.ts';
 import { levelsSummary, levelVerdict } from './level-verdicts.ts';
 import { consistencyModels, realTimeModels, type ConsistencyModel } from './models.ts';
-import { type ModelsOptions, requestedLevels, requestedModels, wantsRealTime } from './options.ts';
+import { type ModelsOptions, requestedLevels, requestedModels, wantsEventual, wantsRealTime } from './options.ts';
 import { buildRegularIndex } from './regular.ts';
 import { addVerdicts, judgeTransactional, notForTransactions, transactionOptions } from './transactional.ts';
 import { type ModelsAnalysis, type ModelVerdict, Verdicts, withoutSessions } from './verdict.ts';
@@ -86,6 +87,7 @@ export class ModelsCheck {
   #indexed: Indexed | { readonly kind: 'none'; readonly verdict: ModelVerdict } | undefined;
   #analysis: Analysis | undefined;
   #transactions: TransactionAnalysis | undefined;
+  #eventual: ModelsAnalysis['eventual'];
   #shared: Deciders | undefined;
 
   constructor(options: ModelsOptions) {
@@ -103,7 +105,12 @@ export class ModelsCheck {
    * Yields between steps.
    */
   *judgeWeakest(history: Iterable<HistoryEvent>): Generator<void> {
-    if (!this.#readHistory(history)) return;
+    const isRead = this.#readHistory(history);
+    if (wantsEventual(this.#options))
+      this.#eventual = isRead
+        ? checkEventualModel(this.events, this.#operations, this.#options)
+        : this.#time.late('stopped while reading the history');
+    if (!isRead || (this.#eventual !== undefined && this.#wanted.size === 0)) return;
     this.#hasSessions = !hasOverlappingCalls(this.events);
     if (!this.#hasSessions) {
       for (const model of consistencyModels)
@@ -353,6 +360,7 @@ export class ModelsCheck {
     }
     return {
       ...this.#verdicts.summary(requestedModels(this.#options)),
+      ...(this.#eventual && { eventual: this.#eventual }),
       linearizability: this.#analysis,
       ...(wantsRealTime(this.#options) ? { tied: this.#tied } : {}),
       milliseconds: clock() - this.#time.startedAt,
@@ -444,7 +452,7 @@ export class TimeLimit {
     return () => this.isLate() || clock() >= until;
   }
 
-  late(detail: string): ModelVerdict {
+  late(detail: string): Extract<ModelVerdict, { valid: 'unknown' }> {
     return { valid: 'unknown', reason: this.#signal?.aborted === true ? 'aborted' : 'time', detail };
   }
 

@@ -9,10 +9,10 @@ import { consistencyModels, realTimeModels, type ConsistencyModel } from './mode
 export interface ModelsOptions {
   /**
    * The consistency models and isolation levels to check. Other models are checked only if that helps to decide a
-   * listed model. `all` includes neither `regular` nor the isolation levels. The result lists an alias under the
+   * listed model. `all` leaves out `regular`, `eventual` and the isolation levels. The result lists an alias under the
    * name of the model that was checked.
    */
-  readonly models: 'all' | readonly (ConsistencyModel | IsolationLevel | ModelAlias)[];
+  readonly models: 'all' | readonly (ConsistencyModel | IsolationLevel | ModelAlias | 'eventual')[];
   /** The initial value of every key. Default: null. Lists start empty. */
   readonly initial?: Value;
   /**
@@ -20,6 +20,8 @@ export interface ModelsOptions {
    * isolation levels, because the order within a process does not depend on timestamps.
    */
   readonly ties?: TieRule;
+  /** For `eventual`: whether the reads after a key's last update are final, however soon they follow. Default: false. */
+  readonly finalReads?: boolean;
   /** The total budget for all models. */
   readonly budget?: Partial<Budget>;
   /** Operation ids in the order in which the store claims to have applied them. The order is verified, not trusted. */
@@ -29,8 +31,14 @@ export interface ModelsOptions {
   readonly signal?: AbortSignal;
 }
 
-/** The names that `models` accepts, other than `all` and aliases. */
+/** The names that `models` accepts, other than `all`, `eventual` and aliases. */
 export const modelsAndLevels: readonly (ConsistencyModel | IsolationLevel)[] = [...consistencyModels, ...allLevels];
+
+export const modelNames: readonly ((typeof modelsAndLevels)[number] | 'eventual')[] = [
+  ...consistencyModels,
+  'eventual',
+  ...allLevels,
+];
 
 /**
  * Returns the requested consistency models.
@@ -39,11 +47,11 @@ export const modelsAndLevels: readonly (ConsistencyModel | IsolationLevel)[] = [
  */
 export function requestedModels({ models }: Pick<ModelsOptions, 'models'>): ReadonlySet<ConsistencyModel> {
   if (models === 'all') return new Set(consistencyModels.filter((model) => model !== 'regular'));
-  const unknown = models.find((model) => !modelsAndLevels.some((name) => name === checkedModelName(model)));
+  const unknown = models.find((model) => !modelNames.some((name) => name === checkedModelName(model)));
   if (unknown === undefined) return new Set(namedIn(models, consistencyModels));
   throw new Error(
     describeUnsupportedModel(unknown) ??
-      `Unknown consistency model "${unknown}". Available: all, ${modelsAndLevels.join(', ')}`,
+      `Unknown consistency model "${unknown}". Available: all, ${modelNames.join(', ')}`,
   );
 }
 
@@ -55,6 +63,9 @@ const namedIn = <Name extends string>(names: readonly string[], known: readonly 
 /** The isolation levels that are requested by name, strongest first. */
 export const requestedLevels = ({ models }: Pick<ModelsOptions, 'models'>): readonly IsolationLevel[] =>
   models === 'all' ? [] : namedIn(models, allLevels);
+
+export const wantsEventual = ({ models }: Pick<ModelsOptions, 'models'>): boolean =>
+  models !== 'all' && namedIn(models, ['eventual']).length > 0;
 
 /** Whether a requested model or level depends on real time. */
 export const wantsRealTime = (options: Pick<ModelsOptions, 'models'>): boolean =>

@@ -1,7 +1,9 @@
 /** The results of checking consistency models. */
+import type { Evidence } from '../evidence.ts';
 import type { TransactionAnalysis } from '../transactions/analysis.ts';
 import type { IsolationAnomaly, IsolationLevel } from '../transactions/levels.ts';
 import type { Analysis, UnknownReason } from '../verdict.ts';
+import type { Peek } from './convergence/convergence.ts';
 import type { ModelCounterexample, Edge } from './evidence/edges.ts';
 import { type ConsistencyModel, consistencyModels, maximal, weakerThan, weakest } from './models.ts';
 
@@ -43,6 +45,16 @@ export type IsolationVerdict =
   | { readonly valid: false; readonly counterexample: LevelCounterexample }
   | Extract<ModelVerdict, { valid: 'unknown' }>;
 
+export type EventualVerdict =
+  | { readonly valid: true; readonly summary: string }
+  | {
+      readonly valid: false;
+      readonly counterexample: Evidence<never>;
+      /** Each replica's final value for the offending key. Empty if the counterexample has operations instead. */
+      readonly held: readonly Peek[];
+    }
+  | Extract<ModelVerdict, { valid: 'unknown' }>;
+
 export interface ModelsAnalysis {
   /** The verdict for each requested model. */
   readonly verdicts: ReadonlyMap<ConsistencyModel, ModelVerdict>;
@@ -51,6 +63,8 @@ export interface ModelsAnalysis {
    * by name.
    */
   readonly levels?: ReadonlyMap<IsolationLevel, IsolationVerdict>;
+  /** The verdict on eventual consistency, if it was requested. `verdicts`, `holds` and `breaks` do not include it. */
+  readonly eventual?: EventualVerdict;
   /** The strongest models that hold. */
   readonly holds: readonly ConsistencyModel[];
   /** The weakest models that are violated. */
@@ -70,8 +84,12 @@ export interface ModelsAnalysis {
  * Combines the verdicts of all requested models and levels: false if any is violated, otherwise `unknown` if any is
  * undecided, otherwise true.
  */
-export function overallVerdict({ verdicts, levels }: Pick<ModelsAnalysis, 'verdicts' | 'levels'>): boolean | 'unknown' {
-  const all = [...verdicts.values(), ...(levels?.values() ?? [])].map(({ valid }) => valid);
+export function overallVerdict({
+  verdicts,
+  levels,
+  eventual,
+}: Pick<ModelsAnalysis, 'verdicts' | 'levels' | 'eventual'>): boolean | 'unknown' {
+  const all = [...verdicts.values(), ...(levels?.values() ?? []), eventual].map((verdict) => verdict?.valid);
   if (all.includes(false)) return false;
   return all.includes('unknown') ? 'unknown' : true;
 }

@@ -3,7 +3,7 @@
  * models cannot be checked one key at a time.
  */
 import { checkModels } from '../consistency/check-models.ts';
-import { requestedLevels, requestedModels, type ModelsOptions } from '../consistency/options.ts';
+import { requestedLevels, requestedModels, wantsEventual, type ModelsOptions } from '../consistency/options.ts';
 import { TransactionStream } from '../consistency/transaction-stream.ts';
 import { overallVerdict, type ModelsAnalysis } from '../consistency/verdict.ts';
 import { renamer, vocabularies } from '../data-types/function-names.ts';
@@ -68,10 +68,11 @@ export async function checkPlainModels(
   if (overallVerdict(analysis) !== false) return analysis;
   const doubt = await findFileDoubt(path, analysis, deadline, async (createRewrite, milliseconds) => {
     const limited = { ...options, budget: { ...options.budget, milliseconds } };
-    const { verdicts, levels } = await checkRewritten(path, limited, performance.now(), createRewrite);
+    const { verdicts, levels, eventual } = await checkRewritten(path, limited, performance.now(), createRewrite);
     const again = [
       ...recheckedViolations(analysis.verdicts, verdicts),
       ...recheckedViolations(analysis.levels, levels),
+      ...(analysis.eventual?.valid === false && eventual !== undefined ? [eventual] : []),
     ];
     return again.find(({ valid }) => valid === false) ?? again.find(({ valid }) => valid !== true) ?? { valid: true };
   });
@@ -124,14 +125,14 @@ async function readAndCheck(
   pass: Pass,
   options: ModelsFileOptions,
   history: { hasAppends: boolean },
-  mayStream = true,
+  mayStream = !wantsEventual(options),
 ): Promise<ModelsFileAnalysis> {
   const events: HistoryEvent[] = [];
   const seen = new ObservationTracker();
   const initial = new InitialReadFinder(options.initial);
   const rename = renamer(vocabularies['key-value']);
   let stream: TransactionStream | undefined;
-  let isBeforeWrites = mayStream;
+  let isBeforeWrites = true;
   const { facts, stopped } = await readPass(pass, (recorded) => {
     const event = recorded.process === 'nemesis' ? recorded : rename(recorded);
     seen.add(event);
@@ -141,7 +142,7 @@ async function readAndCheck(
     if (!isBeforeWrites || !hasWrite(event)) return;
     isBeforeWrites = false;
     history.hasAppends = inferKindFromWrite(event) === 'lists';
-    if (event.f !== 'txn' || hasCompare(event)) return;
+    if (!mayStream || event.f !== 'txn' || hasCompare(event)) return;
     stream = new TransactionStream(inferKindFromWrite(event), options);
     for (const earlier of events.splice(0)) stream.add(earlier);
   });
@@ -184,6 +185,7 @@ function unreadAnalysis(options: ModelsOptions, verdict: Undecided): ModelsAnaly
   return {
     verdicts,
     ...(levels.size === 0 ? {} : { levels }),
+    ...(wantsEventual(options) && { eventual: verdict }),
     holds: [],
     breaks: [],
     linearizability: undefined,

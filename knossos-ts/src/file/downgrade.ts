@@ -57,7 +57,14 @@ export function downgradeViolatedModels<A extends ModelsAnalysis>(analysis: A, w
     ]),
   );
   const linearizability = analysis.linearizability && downgradeViolations(analysis.linearizability, why);
-  return downgradeLevels({ ...analysis, ...summarize(verdicts), linearizability }, why, (_level, valid) => !valid);
+  const eventual = analysis.eventual?.valid === false && {
+    eventual: unknown(`${analysis.eventual.counterexample.sentence} ${why}`),
+  };
+  return downgradeLevels(
+    { ...analysis, ...summarize(verdicts), ...eventual, linearizability },
+    why,
+    (_level, valid) => !valid,
+  );
 }
 
 /**

@@ -1,5 +1,6 @@
 /** Markers: nemesis events whose `f` declares a limitation of the whole history. */
-import type { HistoryEvent } from './operation.ts';
+import type { HistoryEvent, Value } from './operation.ts';
+import { isRecord } from './value.ts';
 
 /**
  * Marks a history that records only the order within each process. The order of events across processes is arbitrary,
@@ -22,3 +23,10 @@ export const overlappingCalls = 'overlapping-calls';
 export const marksOverlap = ({ process, f }: HistoryEvent): boolean => process === 'nemesis' && f === overlappingCalls;
 
 export const hasOverlappingCalls = (events: readonly HistoryEvent[]): boolean => events.some(marksOverlap);
+
+/** Returns the fields of the event if it is a mark of this kind, which harness adds to the history of a run. */
+export const readMark = (
+  { process, f, value }: HistoryEvent,
+  kind: string,
+): { readonly [name: string]: Value } | undefined =>
+  process === 'nemesis' && f === kind && isRecord(value) && value['mark'] === kind ? value : undefined;

@@ -3,9 +3,8 @@
  * because any earlier read may be stale. Only a marker makes a read final for certain: a flag, or the final phase of a
  * run. In a history without markers, the reads after a quiet period are inferred to be final.
  */
-import { noRealTime, overlappingCalls } from '../history/markers.ts';
+import { noRealTime, overlappingCalls, readMark } from '../history/markers.ts';
 import type { HistoryEvent, Operation } from '../history/operation.ts';
-import { isList } from '../history/value.ts';
 
 /** The minimum pause between events, in nanoseconds, after which the following reads are inferred to be final. */
 export const minQuietPeriod = 5e9;
@@ -83,9 +82,9 @@ export class FinalPhaseFinder {
   readonly #quiet = new QuietPeriodFinder<HistoryEvent>();
 
   addNemesis(event: HistoryEvent, position: number): void {
-    const { f, value } = event;
     this.#quiet.add(event, false);
-    if (f !== 'phase' || typeof value !== 'object' || value === null || isList(value) || value['mark'] !== f) return;
+    const value = readMark(event, 'phase');
+    if (value === undefined) return;
     this.#run ??= { finalFrom: null, isComplete: false };
     if (value['phase'] === 'final') this.#run.finalFrom = position;
     if (value['phase'] === 'end') this.#run.isComplete = value['interrupted'] !== true && value['fellBehind'] !== true;
@@ -108,10 +107,25 @@ export class FinalPhaseFinder {
     return this.#flagged.has(called);
   }
 
-  /** The final phase that the history itself declares. */
-  get declared(): FinalPhase {
-    if (this.#run !== undefined) return finalPhaseAfter(this.#run.isComplete ? this.#run.finalFrom : null);
-    return (reads) => reads.filter((read) => this.isFlagged(read));
+  /** Whether harness recorded the history. */
+  get hasPhases(): boolean {
+    return this.#run !== undefined;
+  }
+
+  /**
+   * Returns the final phase that starts at `inferredStart`, or else the phase that the history declares. If that phase
+   * has no reads and `assumesFinalReads` is set, all reads after the last update are final.
+   */
+  select(inferredStart: number | undefined, assumesFinalReads: boolean): FinalPhase {
+    return (reads) => {
+      const final = inferredStart === undefined ? this.#declared(reads) : reads.filter(({ id }) => id >= inferredStart);
+      return final.length === 0 && assumesFinalReads ? reads : final;
+    };
+  }
+
+  #declared(reads: readonly Operation[]): readonly Operation[] {
+    if (this.#run !== undefined) return finalPhaseAfter(this.#run.isComplete ? this.#run.finalFrom : null)(reads);
+    return reads.filter((read) => this.isFlagged(read));
   }
 
   /** The index of the invocation that starts the inferred final phase. Undefined if the history has markers. */

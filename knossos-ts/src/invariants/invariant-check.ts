@@ -8,7 +8,7 @@ import { valueKey, type ValueKey } from '../history/value.ts';
 import { createOperation } from '../intake/packed-operations.ts';
 import type { TieRule } from '../intake/time-ties.ts';
 import type { Analysis, Verdict } from '../verdict.ts';
-import { FinalPhaseFinder, type FinalPhase } from './final-phase.ts';
+import { FinalPhaseFinder } from './final-phase.ts';
 import { invariants, type InvariantName } from './catalogue.ts';
 import { undecided, type InvariantOptions, type KeyChecker } from './invariant.ts';
 
@@ -98,11 +98,7 @@ export class InvariantCheck {
 
   #verdict(checker: KeyChecker, inferredStart: number | undefined): Verdict {
     const { needsFinalReads = false } = invariants[this.#name];
-    const select: FinalPhase = (reads) => {
-      const final =
-        inferredStart === undefined ? this.#finalPhase.declared(reads) : reads.filter(({ id }) => id >= inferredStart);
-      return final.length === 0 && this.#assumesFinalReads ? reads : final;
-    };
+    const select = this.#finalPhase.select(inferredStart, this.#assumesFinalReads);
     const verdict = checker.verdict(select, inferredStart !== undefined && !this.#assumesFinalReads);
     const isUnconfirmed = verdict.valid === true && needsFinalReads && this.#finalPhase.isInterrupted;
     return isUnconfirmed ? undecided('the run ended before its final reads were complete') : verdict;

@@ -42,10 +42,10 @@ const isOk = ({ type }: Operation): boolean => type === 'ok';
 const byInvocation = (one: Operation, other: Operation): number => one.called - other.called;
 
 /**
- * The base class of the eventual set and eventual counter checkers. It keeps only the reads that may turn out to be
- * final, so memory does not grow with the length of the main phase.
+ * Collects the reads of one key. It keeps only the reads that may turn out to be final, so memory does not grow with the
+ * length of the main phase.
  */
-export abstract class EventualChecker<Analysis extends EventualAnalysis> implements KeyChecker {
+export class ReadCollector {
   /** The reads that were invoked after the latest update so far. */
   #trailing: Operation[] = [];
   /** The reads that the history flags as final. */
@@ -56,16 +56,12 @@ export abstract class EventualChecker<Analysis extends EventualAnalysis> impleme
   #afterPause: Operation[] = [];
   /** The first operation of each process, and the last node that served it. */
   readonly #processes = new Map<number, Process>();
-  #warning: string | undefined;
   #lastSuccess: Operation | undefined;
   #lastUpdateCalled = -1;
   #lastUpdateCompletedAt: number | undefined;
 
-  protected abstract record(operation: Operation): void;
-  protected abstract analyzeReads(last: LastReads): Analysis;
-
-  add(operation: Operation, isFlagged: boolean = false): void {
-    this.record(operation);
+  /** Adds an operation. Operations must arrive in completion order. */
+  add(operation: Operation, isFlagged: boolean): void {
     const { process, node, f, type, called, invokedAt, completedAt } = operation;
     const known = this.#processes.get(process);
     if (known === undefined) this.#processes.set(process, { first: called, node });
@@ -84,12 +80,35 @@ export abstract class EventualChecker<Analysis extends EventualAnalysis> impleme
     }
   }
 
+  select(phase: FinalPhase, finality: Finality): LastReads {
+    const candidates = [...this.#trailing, ...this.#flagged].toSorted(byInvocation);
+    const final = phase(candidates);
+    const isPremature = (read: Operation): boolean =>
+      read.called < this.#lastUpdateCalled && !this.#afterPause.includes(read);
+    if (final.length > 0) return new LastReads(final, finality, isPremature, this.#processes);
+    const reads = candidates.length > 0 || this.#lastSuccess === undefined ? candidates : [this.#lastSuccess];
+    return new LastReads(reads, 'none', isPremature, this.#processes);
+  }
+}
+
+/** The base class of the eventual set and eventual counter checkers. */
+export abstract class EventualChecker<Analysis extends EventualAnalysis> extends ReadCollector implements KeyChecker {
+  #warning: string | undefined;
+
+  protected abstract record(operation: Operation): void;
+  protected abstract analyzeReads(last: LastReads): Analysis;
+
+  override add(operation: Operation, isFlagged: boolean = false): void {
+    this.record(operation);
+    super.add(operation, isFlagged);
+  }
+
   /**
    * Returns the verdict. It is stricter than that of `analyze`: the history does not pass if some reader's final read
    * never succeeded.
    */
   verdict(phase: FinalPhase, isInferred: boolean): Verdict {
-    const last = this.#select(phase, isInferred ? 'inferred' : 'declared');
+    const last = this.select(phase, isInferred ? 'inferred' : 'declared');
     const [{ verdict }, { unserved, retried }] = [this.analyzeReads(last), last.findUnserved()];
     this.#warning =
       retried &&
@@ -103,17 +122,7 @@ export abstract class EventualChecker<Analysis extends EventualAnalysis> impleme
   }
 
   analyze(phase: FinalPhase): Analysis {
-    return this.analyzeReads(this.#select(phase, 'declared'));
-  }
-
-  #select(phase: FinalPhase, finality: Finality): LastReads {
-    const candidates = [...this.#trailing, ...this.#flagged].toSorted(byInvocation);
-    const final = phase(candidates);
-    const isPremature = (read: Operation): boolean =>
-      read.called < this.#lastUpdateCalled && !this.#afterPause.includes(read);
-    if (final.length > 0) return new LastReads(final, finality, isPremature, this.#processes);
-    const reads = candidates.length > 0 || this.#lastSuccess === undefined ? candidates : [this.#lastSuccess];
-    return new LastReads(reads, 'none', isPremature, this.#processes);
+    return this.analyzeReads(this.select(phase, 'declared'));
   }
 }
 
@@ -149,6 +158,14 @@ export class LastReads {
 
   get finalReads(): readonly Operation[] {
     return this.areFinal ? this.reads : [];
+  }
+
+  /** The final reads that each reader attempted, including those that failed, by the reader's name. */
+  get attemptsByReader(): ReadonlyMap<string, readonly Operation[]> {
+    return groupBy(
+      this.areFinal ? this.#attempts.flat() : [],
+      (read) => this.#nodeOf(read) ?? `process ${read.process}`,
+    );
   }
 
   /** A read that timed out may not name its node, so this falls back to the node of the process. */

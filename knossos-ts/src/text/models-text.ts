@@ -4,7 +4,13 @@
  */
 import type { Edge, ModelCounterexample } from '../consistency/evidence/edges.ts';
 import { notForTransactions } from '../consistency/transactional.ts';
-import type { ModelVerdict, IsolationVerdict, LevelCounterexample } from '../consistency/verdict.ts';
+import {
+  overallVerdict,
+  type EventualVerdict,
+  type ModelVerdict,
+  type IsolationVerdict,
+  type LevelCounterexample,
+} from '../consistency/verdict.ts';
 import type { ModelsFileAnalysis } from '../file/check-models-file.ts';
 import { describeFields } from '../formats/ignored-fields.ts';
 import { printable } from '../history/printable.ts';
@@ -24,11 +30,16 @@ export function modelsText(analysis: ModelsFileAnalysis): string {
   const whyUndecided = [...(transactions?.verdicts.values() ?? [])].find((one) => one.valid === 'unknown')?.detail;
   const ofLevels = levels === undefined ? isolation && isolationText(isolation, whyUndecided) : levelsText(levels);
   const shown = levels === undefined && isolation !== undefined ? weakestAnomalies(isolation) : [];
+  const eventual = analysis.eventual === undefined ? [] : [eventualText(analysis.eventual), ''];
+  // The first line must show the verdict that decides the exit code.
+  const isEventualFirst = analysis.eventual?.valid === overallVerdict(analysis);
   const [verdict, ...details] = [
+    ...(isEventualFirst ? eventual : []),
     ...(ofLevels === undefined
       ? []
       : [...ofLevels, ...writeCycleNote(analysis), ...(lost === undefined ? [] : [`- ${lost.sentence}`]), '']),
     ...(verdicts.size === 0 ? [] : [...verdictsText(analysis, new Set(shown.map(({ sentence }) => sentence))), '']),
+    ...(isEventualFirst ? [] : eventual),
     `${pluralize(operations, 'operation')} (${format}) read in ${formatElapsed(readMilliseconds)} and checked in ${formatElapsed(milliseconds - readMilliseconds)}.`,
   ];
   const { ignoredFields } = analysis;
@@ -73,6 +84,12 @@ function verdictsText({ verdicts, holds, breaks }: ModelsFileAnalysis, shown: Re
     ...(skipped > 0 ? [`  unknown: ${pluralize(skipped, 'model')} that cannot be applied to transactions`] : []),
     ...broken,
   ];
+}
+
+function eventualText(verdict: EventualVerdict): string {
+  if (verdict.valid === 'unknown') return `Eventual consistency is unknown: ${verdict.detail}.`;
+  if (verdict.valid) return `Eventual consistency holds: ${verdict.summary}.`;
+  return `Eventual consistency is broken. ${verdict.counterexample.sentence}`;
 }
 
 const listedOrNone = (models: readonly string[]): string => (models.length === 0 ? 'none' : listed(models));

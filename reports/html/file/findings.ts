@@ -4,6 +4,7 @@
  */
 import {
   type CheckedHistory,
+  type EventualVerdict,
   type FileAnalysis,
   type IsolationVerdict,
   type ModelsFileAnalysis,
@@ -24,7 +25,7 @@ export interface Violation {
   /** Whether the title names a known anomaly. */
   readonly isNamed: boolean;
   readonly sentence: string;
-  readonly evidence: Extract<Evidence, { readonly kind: 'key' | 'cycle' }>;
+  readonly evidence: Extract<Evidence, { readonly kind: 'key' | 'cycle' | 'replicas' }>;
 }
 
 export interface Findings {
@@ -85,7 +86,7 @@ const toSentence = (text: string): string => capitalize(text).replace(/[.]?$/, '
 type Refuted = Extract<ModelVerdict | IsolationVerdict, { readonly valid: false }>['counterexample'];
 
 function ofModels(analysis: ModelsFileAnalysis): Findings {
-  const { verdicts, levels } = analysis;
+  const { verdicts, levels, eventual } = analysis;
   const valid = overallVerdict(analysis);
   const isolation = isolationFindings(analysis);
   const ofBreaks = analysis.breaks.flatMap((model) => refutationOf(verdicts.get(model)));
@@ -93,13 +94,20 @@ function ofModels(analysis: ModelsFileAnalysis): Findings {
   const refuted = [...isolation.refuted, ...ofBreaks].filter(
     ({ sentence }, index, all) => all.findIndex((one) => one.sentence === sentence) === index,
   );
-  const holds = nouns([...isolation.holds, ...analysis.holds]);
-  const breaks = nouns(isolation.breaks.length > 0 ? isolation.breaks : analysis.breaks);
-  const open = nouns([...(levels ?? []), ...verdicts].flatMap(([name, one]) => (one.valid === 'unknown' ? name : [])));
+  const violations = [
+    ...refuted.map(cycleViolation),
+    ...(eventual?.valid === false ? [eventualViolation(eventual)] : []),
+  ];
+  const name = (models: readonly string[], verdict: Findings['valid']): string =>
+    [...models, ...(eventual?.valid === verdict ? ['eventual'] : [])].map(modelNoun).join(', ');
+  const holds = name([...isolation.holds, ...analysis.holds], true);
+  const breaks = name(isolation.breaks.length > 0 ? isolation.breaks : analysis.breaks, false);
+  const undecided = [...(levels ?? []), ...verdicts].flatMap(([model, one]) => (one.valid === 'unknown' ? model : []));
+  const open = name(undecided, 'unknown');
   const held = holds === '' ? '' : ` The history satisfies ${holds}.`;
   const texts = {
     true: [held.trim(), 'No requested model is violated.'],
-    false: [`The history violates ${breaks}.`, `${refuted[0]?.sentence ?? ''}${held}`],
+    false: [`The history violates ${breaks}.`, `${violations[0]?.sentence ?? ''}${held}`],
     unknown: ['The check is undecided.', `It could not decide ${open}.${held}`],
   } as const;
   const [headline, summary] = texts[`${valid}`];
@@ -108,13 +116,21 @@ function ofModels(analysis: ModelsFileAnalysis): Findings {
     valid,
     headline,
     summary: [summary, analysis.transactions?.lostAppends?.sentence ?? []].flat().join(' '),
-    violations: refuted.map(cycleViolation),
+    violations,
     // Some keys may be linearizable even if the whole history is not.
     isConfirmed: (_, found, isWhole) => found === overall || (overall === false && !isWhole),
   };
 }
 
-const nouns = (models: readonly string[]): string => models.map(modelNoun).join(', ');
+function eventualViolation({ counterexample, held }: Extract<EventualVerdict, { readonly valid: false }>): Violation {
+  const { sentence, operations, verified, impossible = -1 } = counterexample;
+  const finals = held.map(({ replica, value, time }) => ({ node: replica, value, at: time }));
+  const evidence: Violation['evidence'] =
+    held[0] === undefined
+      ? { kind: 'cycle', operations, impossible, alsoImpossible: [], reasons: [], verified }
+      : { kind: 'replicas', key: held[0].key, held: finals, lost: null };
+  return { title: `Violation of ${modelNoun('eventual')}`, isNamed: false, sentence, evidence };
+}
 
 const refutationOf = (verdict: ModelVerdict | IsolationVerdict | undefined): readonly Refuted[] =>
   verdict?.valid === false ? [verdict.counterexample] : [];

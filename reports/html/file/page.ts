@@ -91,7 +91,8 @@ function notesList({ name, history, notes }: CheckedFile, axis: TimeAxis): Marku
 /** Lists the verdict of each model, if several were checked. */
 function modelsSection({ analysis }: CheckedHistory): Markup | null {
   if ('model' in analysis) return null;
-  const { levels, transactions, verdicts: models } = analysis;
+  const { levels, transactions, verdicts: ordering, eventual } = analysis;
+  const models = [...ordering, ...(eventual === undefined ? [] : [['eventual', eventual] as const])];
   const isolation = [...(transactions?.isolation?.levels ?? [])].map(([level, valid]) => [level, { valid }] as const);
   return html`<section id="models" aria-labelledby="models-title">
     <div class="section-head">
@@ -116,7 +117,7 @@ function fileHistory(
   axis: TimeAxis,
   operations: readonly Operation[],
 ): Markup {
-  const evidence = findings.violations.map((violation) => violation.evidence);
+  const evidence = listCounterexamples(findings);
   const marks = {
     impossible: new Set(evidence.map(({ impossible }) => Math.floor(impossible))),
     stale: new Set<number>(),
@@ -148,6 +149,9 @@ function fileHistory(
 
 const maxWindows = 20;
 
+const listCounterexamples = ({ violations }: Findings) =>
+  violations.flatMap(({ evidence }) => (evidence.kind === 'replicas' ? [] : evidence));
+
 function orderSource(
   { analysis, operations, dataType, initial }: CheckedHistory,
   findings: Findings,
@@ -168,7 +172,7 @@ function orderSource(
     model: dataType,
     initial,
     isWhole,
-    firstKeys: findings.violations.flatMap(({ evidence }) => evidence.operations.slice(-1).map(({ key }) => key)),
+    firstKeys: listCounterexamples(findings).flatMap((evidence) => evidence.operations.slice(-1).map(({ key }) => key)),
     isConfirmed: (key, valid) => findings.isConfirmed(key, valid, isWhole),
   };
 }

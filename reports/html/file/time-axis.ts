@@ -16,6 +16,8 @@ export interface TimeAxis {
    * explanations quote.
    */
   readonly isAsWritten: boolean;
+  /** The file's timestamp at which the axis starts. Null on an axis of positions. */
+  readonly origin: number | null;
   /** A sentence that explains the axis. */
   readonly note: string;
 }
@@ -37,6 +39,7 @@ export function chooseTimeAxis({ events, ties, analysis }: CheckedHistory): Time
       events: events.map((event) => ({ ...event, time: Math.max(0, event.time - origin) })),
       isUntimed: false,
       isAsWritten: origin === 0,
+      origin,
       note,
     };
   }
@@ -47,7 +50,7 @@ export function chooseTimeAxis({ events, ties, analysis }: CheckedHistory): Time
         ? 'The file has no timestamps, or they are too close together to be nanoseconds.'
         : 'The timestamps contradict the order in which the events were checked.';
   const note = `The axis shows the position of each event, not time. ${why}`;
-  return { events: byPosition(events, ties === 'concurrent'), isUntimed: true, isAsWritten: false, note };
+  return { events: byPosition(events, ties === 'concurrent'), isUntimed: true, isAsWritten: false, origin: null, note };
 }
 
 const isClient = ({ process }: HistoryEvent): boolean => process !== 'nemesis';

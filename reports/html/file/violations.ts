@@ -1,9 +1,11 @@
 /** The violations section of a history file's page, which reuses the components of a run's incidents. */
-import type { Operation } from 'knossos-ts';
+import { type Operation, dissentingReplicas } from 'knossos-ts';
 import { pluralize } from '../../../src/core/format.ts';
 import type { SceneWithNotes } from '../incidents/build-scene.ts';
 import { renderEvidence } from '../incidents/case.ts';
+import { type Replicas, addFinalValues, findWrites, laneName } from '../incidents/node-lanes.ts';
 import { buildArrows, drawnOperations, operationLanes } from '../incidents/operation-lanes.ts';
+import type { Lane } from '../incidents/scene.ts';
 import { foldedIncident } from '../incidents/section.ts';
 import { type Content, type Markup, html } from '../markup.ts';
 import type { Violation } from './findings.ts';
@@ -15,11 +17,9 @@ const maxViolations = 11;
  * Renders the drawing and the proof. `timed` maps ids to operations whose times are on the page's axis. A counterexample
  * is drawn only if the page includes all its operations.
  */
-export function violationBody(
-  { evidence }: Violation,
-  timed: ReadonlyMap<number, Operation>,
-  { isUntimed, isAsWritten }: TimeAxis,
-): Markup {
+export function violationBody({ evidence }: Violation, timed: ReadonlyMap<number, Operation>, axis: TimeAxis): Markup {
+  if (evidence.kind === 'replicas') return renderEvidence(evidence, drawReplicas(evidence, axis));
+  const { isUntimed, isAsWritten } = axis;
   const shown = onAxis(evidence, timed, isAsWritten);
   const isComplete = evidence.operations.every(({ id }) => timed.has(Math.floor(id)));
   return renderEvidence(shown, draw(isComplete ? shown : { ...shown, operations: [] }, isUntimed || !isComplete));
@@ -41,7 +41,28 @@ export function otherViolations(
   </section>`;
 }
 
-type Evidence = Violation['evidence'];
+type Evidence = Exclude<Violation['evidence'], Replicas>;
+
+/** Draws the writes of the final values, and below them a lane with the final value of each replica. */
+function drawReplicas(evidence: Replicas, { events, origin, isUntimed }: TimeAxis): SceneWithNotes {
+  const held = evidence.held.map((one) => ({
+    ...one,
+    at: origin === null ? (events.at(-1)?.time ?? 0) : one.at - origin,
+  }));
+  const dissenters = dissentingReplicas(held.map(({ node, value }) => ({ replica: node, value })));
+  const replicas = held.map(({ node }): Lane => {
+    const offending = dissenters.length < held.length && dissenters.includes(node);
+    return { kind: 'node', name: laneName(node), offending, subtitle: '', items: [] };
+  });
+  const writes = { operations: findWrites(evidence, events), impossible: -1, alsoImpossible: [], reasons: [] };
+  const end = Math.max(...held.map(({ at }) => at));
+  const lanes = [
+    ...operationLanes(writes, end, 'lost'),
+    ...addFinalValues(replicas, { ...evidence, held }, dissenters),
+  ];
+  const scene = { title: 'Final values of the replicas', lanes, faults: [], arrows: [], quiet: [] };
+  return { scene: isUntimed ? { ...scene, isUntimed } : scene, notes: [] };
+}
 
 /**
  * Replacements for the checker's reasons, which quote the file's timestamps. Used if the page's axis shows different

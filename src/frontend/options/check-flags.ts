@@ -16,7 +16,7 @@ export const historyFileFlags: FlagsFor<Omit<HistoryOptions, MaelstromOption>> =
   models: withReader(
     asNames,
     'NAMES',
-    `instead of --model, check these consistency models: ${consistencyModels.join(', ')}, isolation levels such as read-atomic, snapshot-isolation and serializable, or all (all but regular and read-atomic)`,
+    `instead of --model, check these consistency models: ${consistencyModels.join(', ')}, eventual, isolation levels such as read-atomic, snapshot-isolation and serializable, or all (all but regular, eventual and read-atomic)`,
   ),
   format: withValue('NAME', `file format: ${formatNames.join(', ')} (default: detected from the first lines)`),
   init: withValue('JSON', 'initial value (default null)'),
@@ -37,7 +37,9 @@ export const historyFileFlags: FlagsFor<Omit<HistoryOptions, MaelstromOption>> =
   ),
   'nil-reads-match-anything': toggle('EDN and JSON: let a read of nil match any value, as in the test data of Knossos'),
   'allow-negative-balances': toggle('with --model bank: allow accounts to be overdrawn'),
-  'final-reads': toggle('sets, counters and queues: treat the reads after the last update as final, not as stale'),
+  'final-reads': toggle(
+    'sets, counters, queues and eventual consistency: treat the reads after the last update as final, not as stale',
+  ),
   'ignore-fields': withReader(
     asNames,
     'NAMES',

@@ -24,7 +24,7 @@ export type HistoryOptions = Optional<{
   nilReadsMatchAnything: boolean;
   /** Allows the accounts of the bank model to be overdrawn. */
   allowNegativeBalances: boolean;
-  /** Treats the reads after the last update of a set, counter or queue as final. */
+  /** Treats the reads after the last update as final, for a set, a counter, a queue or the model `eventual`. */
   finalReads: boolean;
   /**
    * The fields of the history to ignore, because they are irrelevant to the verdict. Any other unused field is

@@ -8,6 +8,7 @@
  * loses some writes by design.
  */
 import { attemptedValue, observedValue, producedValue } from '../../data-types/register-values.ts';
+import { groupBy } from '../../grouping.ts';
 import type { Operation, Value } from '../../history/operation.ts';
 import { operationsByKey } from '../../intake/operations-in.ts';
 import { isList, sameValue, showKey, showValue, valueKey, type ValueKey } from '../../history/value.ts';
@@ -136,6 +137,15 @@ export function lastPeeks(
 ): readonly Peek[] {
   const finals = finalPeeks(peeks).get(valueKey(violating?.key ?? null));
   return [...(finals?.values() ?? [])].filter(({ replica, key }) => !abstains(replica, key));
+}
+
+/** Returns the replicas that disagree with the most common value, or all replicas if there is a tie. */
+export function dissentingReplicas(peeks: readonly Pick<Peek, 'replica' | 'value'>[]): readonly string[] {
+  const groups = [...groupBy(peeks, ({ value }) => valueKey(value)).values()];
+  const [largest = [], second = []] = groups.toSorted((one, other) => other.length - one.length);
+  return peeks
+    .filter((peek) => largest.length === second.length || !largest.includes(peek))
+    .map(({ replica }) => replica);
 }
 
 /** The writes to one key. */

@@ -5,7 +5,7 @@
  * `convergenceBound`.
  */
 import type { Observation, ObservationOf } from '../../../core/observations.ts';
-import { CatchingUp } from 'knossos-ts';
+import { CatchingUp, dissentingReplicas } from 'knossos-ts';
 import { groupBy } from '../../../core/group-by.ts';
 import type { NodeId } from '../../../core/ids.ts';
 import { type Json, sameJson } from '../../../core/json.ts';
@@ -24,7 +24,6 @@ import type { Faults } from '../../../environments/faults.ts';
 import { formatElapsed } from '../../../core/time-format.ts';
 import { joinNames, pluralize } from '../../../core/format.ts';
 import { others } from '../../../nemesis/grudge.ts';
-import { dissentingNodes } from '../../judge/models/replicas.ts';
 import type { Test } from '../../plan/plan.ts';
 import type { Mark, MarkOf } from '../../history/marks.ts';
 import { agreementLimit, agreesWithin, convergenceBound, decidesEventual } from '../../plan/convergence-wait.ts';
@@ -281,7 +280,7 @@ export function findDifferences(answers: ReadonlyMap<NodeId, Values>): readonly 
 
 /** Returns the nodes that disagree with the most common value of some key. */
 export const listDissenters = (differences: readonly Difference[]): readonly string[] =>
-  [...new Set(differences.flatMap(({ held }) => dissentingNodes(held)))].toSorted();
+  [...new Set(differences.flatMap(({ held }) => dissentingReplicas(held)))].toSorted();
 
 const maxValueLength = 60;
 

@@ -2,7 +2,7 @@
  * Extracts symptoms from the results of a run. A symptom is a failure as seen on one key, on one node or in one model.
  * Symptoms with a common cause are later grouped into an incident.
  */
-import { type Operation, type Counterexample, type Value, type Peek, effectsOf } from 'knossos-ts';
+import { type Operation, type Counterexample, type Value, type Peek, effectsOf, dissentingReplicas } from 'knossos-ts';
 import { formatTime } from '../../../core/time-format.ts';
 import { groupBy } from '../../../core/group-by.ts';
 import { type Incident, keyEvidence } from '../../../report/incident.ts';
@@ -16,7 +16,6 @@ import {
   groupFindings,
   isDurabilityKind,
 } from '../../facts/findings.ts';
-import { dissentingNodes } from '../../judge/models/replicas.ts';
 import { valueId } from '../../facts/value-id.ts';
 import { type KeyHistory, nameKeyAnomaly, nameTransactionAnomaly } from '../../facts/anomalies.ts';
 import { explainCycle } from './cycle-reasons.ts';
@@ -221,7 +220,7 @@ export function replicaSymptom({ models, divergence, findings, peeks, operations
     promised: model?.judged === true || finding !== undefined,
     window: { from: last?.completedAt ?? to, to },
     keys: [key],
-    nodes: dissentingNodes(peeks),
+    nodes: dissentingReplicas(peeks),
     evidence: {
       kind: 'replicas',
       key,

@@ -32,7 +32,6 @@ import type {
 import { type ModelResult, undecided } from './model-result.ts';
 import { type MarkEvent, observationsIn } from '../../history/marks.ts';
 import { GroupHistory } from '../../facts/group-history.ts';
-import { valueId } from '../../facts/value-id.ts';
 
 interface Replicas {
   readonly report: ConvergenceReport;
@@ -150,19 +149,6 @@ function refuteAbsence([key]: readonly string[], peeks: readonly Peek[]): Conver
   if (key === undefined) return null;
   const sentence = `A write to key ${key} was acknowledged, but the key ended absent from all its replicas.`;
   return { valid: false, sentence, peeks: peeks.filter((peek) => peek.key === key) };
-}
-
-/** Returns the nodes that disagree with the most common value, or all nodes if there is a tie. */
-export function dissentingNodes(peeks: readonly Pick<Peek, 'replica' | 'value'>[]): readonly string[] {
-  const groups = new Map<string, string[]>();
-  for (const { replica, value } of peeks) {
-    const group = groups.get(valueId(value));
-    if (group === undefined) groups.set(valueId(value), [replica]);
-    else group.push(replica);
-  }
-  const [largest = [], second = []] = [...groups.values()].toSorted((one, other) => other.length - one.length);
-  const few = peeks.map(({ replica }) => replica).filter((node) => !largest.includes(node));
-  return largest.length === second.length ? peeks.map(({ replica }) => replica) : few;
 }
 
 function describeConvergence({ keys, nodes, after, lost }: ConvergenceReport): string {
