@@ -24,6 +24,7 @@ import {
   primaryTargets,
   randomPrimaryRemarks,
 } from '../run/plan/plan.ts';
+import { stopEarlyRemarks } from '../run/drive/watches/violation-watch.ts';
 import type { FinishedRun } from '../run/finish.ts';
 import { formatBatch, formatKeep, formatVerdict } from './campaign-text.ts';
 import { withNodes } from './nodes.ts';
@@ -110,6 +111,7 @@ function describePlan(
     ...notes,
     ...describeMembers(system),
     ...(choosesWorkload ? [`Workload: ${plan.workload}, because no --workload was given.`] : []),
+    ...stopEarlyRemarks(planned),
     // A single run prints these remarks in its summary instead.
     ...(seeds === 1 ? [] : [...campaignRemarks(planned), ...randomPrimaryRemarks(plan.system, targets)]),
   ];

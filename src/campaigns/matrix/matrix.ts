@@ -3,6 +3,7 @@ import { availableParallelism } from 'node:os';
 import type { Definitions } from '../../catalogue/configuration.ts';
 import { traitsOf } from '../../core/environment-traits.ts';
 import { resolvePullPolicy } from '../../environments/docker/images/pull-policy.ts';
+import { stopEarlyRemarks } from '../../run/drive/watches/violation-watch.ts';
 import { quote } from '../../run/plan/command.ts';
 import { type EnvironmentChoice, unlessAborted, chooseEnvironment, openEnvironment } from '../environments.ts';
 import { type Observer, note } from '../events.ts';
@@ -68,6 +69,7 @@ export async function matrix(
     if (cell?.kind === 'impossible') progress.skip(index, cell.reason);
   }
   const tests = listTests(progress.left.map((index) => cells[index]));
+  for (const remark of new Set(tests.flatMap(stopEarlyRemarks))) note(observer, remark);
   if (tests.length === 0) return progress;
   const chosen = await unlessAborted(openEnvironment(choice, tests, { pull, observer }, signal), signal);
   if (chosen === null) return progress;

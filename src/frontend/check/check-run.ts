@@ -11,12 +11,15 @@ import { loadSavedDefinitions } from '../../catalogue/configuration.ts';
 import { resolveToCheck } from '../../catalogue/resolve-store.ts';
 import { UsageError, messageOf } from '../../core/errors.ts';
 import type { RunReport } from '../../report/run-report.ts';
+import type { Recording } from '../../run/facts/recording.ts';
 import { defaultCheckLimits } from '../../run/judge/models/model-reports.ts';
+import { quote } from '../../run/plan/command.ts';
+import { withClaim } from '../../run/plan/expand.ts';
 import { toUsageError } from '../../run/results/history-errors.ts';
 import { readRecording } from '../../run/results/read-run.ts';
 import type { RunFolder } from '../../run/results/run-folders.ts';
 import { peekPlan } from '../../run/results/stored-plan.ts';
-import { finish } from '../../run/finish.ts';
+import { type FinishedRun, finish } from '../../run/finish.ts';
 import { type CheckArguments, historyFileFlags, maelstromFlags, listGiven } from '../options/check-flags.ts';
 import { updateVerdict } from '../records/update-verdict.ts';
 import { showRun } from '../run-reports.ts';
@@ -31,7 +34,7 @@ export async function checkRun(path: string, options: CheckArguments, terminal: 
   const unused = listGiven({ ...historyFileFlags, ...maelstromFlags }, options)[0];
   if (unused !== undefined && existsSync(path))
     throw new UsageError(
-      `--${unused} applies only to a history file. Remove it: ${path} is a run, and its plan determines how it is checked.`,
+      `--${unused} applies only to a history file. Remove it: ${path} is a run. To judge it by another model, use --claim MODEL.`,
     );
   const plan = peekPlan(path) ?? { system: '', source: null };
   const resolveOrigin = resolveToCheck(Object.values(readReport(path)?.services ?? {}));
@@ -40,17 +43,33 @@ export async function checkRun(path: string, options: CheckArguments, terminal: 
   if (recording.torn) terminal.note('Warning: the last line of the history is incomplete and was ignored.');
   try {
     const store = options.store ?? defaultResultsFolder;
-    const finished = await finish(
-      { ...recording, customResultsFolder: customResultsFolder({ store }) },
-      defaultCheckLimits,
-      folder,
+    const saved = { ...recording, customResultsFolder: customResultsFolder({ store }) };
+    const { claim } = options;
+    const finished = await (claim === undefined
+      ? finish(saved, defaultCheckLimits, folder)
+      : judgeByClaim(saved, folder, claim, options));
+    await showRun(
+      { terminal, reports: claim === undefined ? config.reports : [], json: options.json === true },
+      finished,
     );
-    await showRun({ terminal, reports: config.reports, json: options.json === true }, finished);
-    updateResultsIndex(folder, finished.report, terminal.note);
+    if (claim === undefined) updateResultsIndex(folder, finished.report, terminal.note);
     return runResult(finished.report.outcome, finished, store);
   } catch (error) {
     throw toUsageError(join(path, 'history.jsonl'), error);
   }
+}
+
+/** Judges the run by another model. Reads the logs in its folder, but changes none of its files. */
+async function judgeByClaim(
+  recording: Recording,
+  folder: RunFolder,
+  claim: string,
+  { config }: CheckArguments,
+): Promise<FinishedRun> {
+  const test = withClaim(recording.test, claim);
+  const { report, ...finished } = await finish({ ...recording, test }, defaultCheckLimits, { ...folder, write() {} });
+  const command = `${programName()} check ${quote(folder.path || '.')} --claim ${quote(claim)}${config === undefined ? '' : ` --config ${quote(config)}`}`;
+  return { ...finished, report: { ...report, command, files: [] }, folder: null };
 }
 
 /**

@@ -7,7 +7,7 @@ import type { Result } from '../result.ts';
 import { defaultResultsFolder } from '../../campaigns/options.ts';
 import { UsageError } from '../../core/errors.ts';
 import { latestRun } from '../../run/results/run-folders.ts';
-import { type CheckArguments, historyFileFlags, maelstromFlags, listGiven } from '../options/check-flags.ts';
+import { type CheckArguments, historyFileFlags, listGiven } from '../options/check-flags.ts';
 import type { Invocation } from '../options/work-flags.ts';
 import type { Terminal } from '../terminal.ts';
 
@@ -26,10 +26,14 @@ export async function showCheck(
     return (await import('./check-run.ts')).checkRun(path, options, terminal);
   if (options.config !== undefined)
     throw new UsageError(`--config applies only to a run folder. Remove it: ${path} is a history file without a plan.`);
-  const workload = await findMaelstromWorkload(path, options);
-  if (workload !== undefined)
-    return (await import('./check-maelstrom.ts')).checkMaelstrom(path, workload, options, terminal);
-  return (await import('./check-history.ts')).checkHistory(path, options, terminal);
+  const asked = await chooseChecker(path, options);
+  if (asked.workload === undefined) return (await import('./check-history.ts')).checkHistory(path, asked, terminal);
+  const other = findFileFlag(asked);
+  if (other !== undefined)
+    throw new UsageError(
+      `--${options.workload ? 'workload' : 'claim'} and --${other} cannot be used together. Remove one of them.`,
+    );
+  return (await import('./check-maelstrom.ts')).checkMaelstrom(path, asked.workload, asked, terminal);
 }
 
 /** Whether the path is a file, a pipe, or a folder that is not a run folder. */
@@ -38,21 +42,18 @@ function isStandaloneHistory(path: string): boolean {
   return found !== undefined && !(found.isDirectory() && existsSync(join(path, 'test.json')));
 }
 
+/** Returns a given flag that does not apply to a log or a history of Maelstrom. */
+const findFileFlag = (options: CheckArguments): string | undefined =>
+  listGiven(historyFileFlags, options).find((flag) => !['time-limit', 'format', 'ignore-fields'].includes(flag));
+
 /**
- * Returns the value of `--workload`. Without that flag, detects the workload from the path of a Maelstrom results
- * folder, `WORKLOAD/TIME`. Detection is skipped if a flag for other kinds of history files is given.
+ * Returns the options with `workload` set if a workload checks the history. Without `--workload`, it is detected from the
+ * path of a Maelstrom results folder, `WORKLOAD/TIME`, unless a flag for other kinds of history files is given.
  */
-async function findMaelstromWorkload(path: string, options: CheckArguments): Promise<string | undefined> {
-  const given = listGiven(maelstromFlags, options)[0];
-  const other = listGiven(historyFileFlags, options).find(
-    (flag) => !['time-limit', 'format', 'ignore-fields'].includes(flag),
-  );
-  if (given !== undefined && other !== undefined)
-    throw new UsageError(`--${given} and --${other} cannot be used together. Remove one of them.`);
-  const workload = options.workload ?? (other === undefined ? await detectWorkload(path) : undefined);
-  if (workload !== undefined || given === undefined) return workload;
-  if (options.claim === 'log-integrity' || options.claim === 'at-least-once-log') return 'log';
-  throw new UsageError('--claim applies only to a log or a history of Maelstrom. Add --workload, or use --models.');
+async function chooseChecker(path: string, options: CheckArguments): Promise<CheckArguments> {
+  const workload = options.workload ?? (findFileFlag(options) === undefined ? await detectWorkload(path) : undefined);
+  if (workload !== undefined) return { ...options, workload };
+  return options.claim === undefined ? options : (await import('./claim-options.ts')).translateClaim(options);
 }
 
 async function detectWorkload(path: string): Promise<string | undefined> {

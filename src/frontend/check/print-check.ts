@@ -15,6 +15,7 @@ import type * as builtIn from '../../catalogue/built-in.ts';
 import { UsageError, ignoreErrors } from '../../core/errors.ts';
 import type { CheckArguments } from '../options/check-flags.ts';
 import type { Terminal } from '../terminal.ts';
+import { describeUncheckedClaims } from './run-claims.ts';
 
 export interface PrintContext {
   /** If set, the result includes the history, truncated to this number of events. */
@@ -47,13 +48,14 @@ export async function printCheck(
     const context = { signal: terminal.signal, maxEvents, input, onUnrecognized };
     const result = await checkCommand(path, toCheckFlags(options), context);
     if (log !== undefined) return { log };
-    const { output, notes, verdict, detected } = result;
+    const { output, verdict, detected } = result;
+    const notes = result.notes.concat(describeUncheckedClaims(path, result.analysis) ?? []);
     for (const note of notes) terminal.note(note);
     if (detected?.fit === 'partial') suggestWorkload(detected.functions, await loadCatalogue(), terminal);
     terminal.print(output);
     if (options.json === true && verdict !== undefined && verdict.valid !== true)
       terminal.note(verdict.valid === false ? verdict.counterexample.sentence : verdict.detail);
-    return result;
+    return { ...result, notes };
   } catch (error) {
     if (log !== undefined) return { log };
     const isUsage = error instanceof CheckUsageError || error instanceof TemporaryFileError;

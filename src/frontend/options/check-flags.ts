@@ -9,9 +9,8 @@ import { type SavedRunArguments, savedRunFlags } from './saved-run-flags.ts';
 import { asName, asNames, asSeconds, optionName } from './values.ts';
 
 export type CheckArguments = SavedRunArguments & HistoryOptions;
-type MaelstromOption = 'workload' | 'claim';
 
-export const historyFileFlags: FlagsFor<Omit<HistoryOptions, MaelstromOption>> = inGroup('History files', {
+export const historyFileFlags: FlagsFor<Omit<HistoryOptions, 'workload' | 'claim'>> = inGroup('History files', {
   model: withValue('NAME', `data type or invariant: ${fileModels.join(', ')} (default: detected from the operations)`),
   models: withReader(
     asNames,
@@ -47,18 +46,22 @@ export const historyFileFlags: FlagsFor<Omit<HistoryOptions, MaelstromOption>> =
   ),
 });
 
-export const maelstromFlags: FlagsFor<Pick<HistoryOptions, MaelstromOption>> = inGroup(
-  "Logs and Maelstrom's histories",
-  {
-    workload: withValue(
-      'NAME',
-      'check the history as a run of this workload of Maelstrom, such as broadcast, or as a log (default: detected for logs, and from a folder store/NAME/TIME)',
-    ),
-    claim: withValue('MODEL', "consistency model to check, in place of the workload's own"),
-  },
-);
+export const maelstromFlags: FlagsFor<Pick<HistoryOptions, 'workload'>> = inGroup("Logs and Maelstrom's histories", {
+  workload: withValue(
+    'NAME',
+    'check the history as a run of this workload of Maelstrom, such as broadcast, or as a log (default: detected for logs, and from a folder store/NAME/TIME)',
+  ),
+});
 
-export const checkFlags: FlagsFor<CheckArguments> = { ...savedRunFlags, ...historyFileFlags, ...maelstromFlags };
+export const checkFlags: FlagsFor<CheckArguments> = {
+  claim: withValue(
+    'MODEL',
+    "the model to check, such as linearizable, sequential or eventual; a run's saved verdict stays as it is (default: a run's own claims, or detected from a file's operations)",
+  ),
+  ...savedRunFlags,
+  ...historyFileFlags,
+  ...maelstromFlags,
+};
 
 /** Returns those of the flags whose options are set. */
 export const listGiven = (flags: Flags, options: CheckArguments): readonly string[] =>

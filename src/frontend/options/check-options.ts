@@ -33,6 +33,6 @@ export type HistoryOptions = Optional<{
   ignoreFields: readonly string[];
   /** The Maelstrom workload that recorded the history, or `log`. */
   workload: string;
-  /** The consistency model to check in place of that workload's own. */
+  /** The model to check, in place of a run's or a workload's own claims. A run's saved verdict stays as it is. */
   claim: string;
 }>;

@@ -214,7 +214,9 @@ function extractFindings(
     return [finding];
   });
   const functions = test.workload.functions(test.plan.workloadOptions);
-  const { findings, excused } = excuseFindings(recorded, progressClaimsOf(test), functions, facts);
+  // Include the system's own claims even without `--liveness`, because a saved run may get its `--claim` afterward.
+  const claims = progressClaimsOf({ ...test, plan: { ...test.plan, liveness: true } });
+  const { findings, excused } = excuseFindings(recorded, claims, functions, facts);
   const starts = excuseRefusedStarts(test, facts, findings);
   return { excused, ...starts, findings: [...starts.findings, ...failOnEvents(test, facts)] };
 }

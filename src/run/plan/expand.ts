@@ -48,7 +48,7 @@ import {
   rateLimits,
 } from './plan.ts';
 import { readSecrets } from './secret-options.ts';
-import { validate, validateSchedule } from './validate.ts';
+import { validate, validateClaim, validateSchedule } from './validate.ts';
 import { restrictTo, defaultWorkload, usualWorkload } from './workload-support.ts';
 import { defaultsForSystem } from './timing.ts';
 import type { Script } from './script.ts';
@@ -407,6 +407,13 @@ export function resolveToRun(plan: RunPlan, environment: EnvironmentChoice, cata
   const selected = { ...test, selections: select(plan.nemeses, subject, environment, catalogue).selections };
   validateSchedule(selected);
   return selected;
+}
+
+/** Returns the test of a saved run as if it had been given `--claim`. Throws a UsageError if it cannot check that model. */
+export function withClaim(test: Test, name: string): Test {
+  const claimed = { ...test, plan: { ...test.plan, claim: findModel(name, test.workload) } };
+  validateClaim(claimed);
+  return claimed;
 }
 
 function findBug(system: System, name: string): Bug {

@@ -6,7 +6,7 @@ import { affectedNodes } from '../../environments/faults.ts';
 import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
 import { hasRealShortFaults } from '../schedule/real/pattern.ts';
 import { areClaimsDecidable } from './checkable-claims.ts';
-import { type Test, isFaulty, supportsLargeValues, valueBytesOf, hasFixedFaults, paceIn } from './plan.ts';
+import { type Test, canPeek, isFaulty, supportsLargeValues, valueBytesOf, hasFixedFaults, paceIn } from './plan.ts';
 import { validateUpgrade } from './upgrade.ts';
 import { supportedBy, unsupported } from './workload-support.ts';
 
@@ -34,10 +34,7 @@ export function validate(test: Test): void {
     throw new UnsupportedError(`${system.name} declares no repair messages. Remove repair-loss from --network.`);
   if (hasClientLibrary && plan.network.clientDelay !== undefined)
     throw new UnsupportedError('The clients of a store cannot be delayed. Remove client from --network.');
-  if (plan.claim !== undefined && !areClaimsDecidable(test))
-    throw new UsageError(
-      `The workload ${workload.name} cannot check ${plan.claim}. Choose another --workload, or ${workload.decides.length === 0 ? 'remove --claim' : `pass one of these to --claim: ${workload.decides.map(({ model }) => model).join(', ')}`}.`,
-    );
+  validateClaim(test);
   if (valueBytesOf(plan) > 0 && !supportsLargeValues(test))
     throw new UnsupportedError('Only the values of a store can be padded. Remove value-bytes from --set.');
   validateFaultBursts(test);
@@ -49,6 +46,19 @@ export function validate(test: Test): void {
       `With --nemesis-interval ${inSeconds(plan.nemesisInterval)} and --time-limit ${inSeconds(plan.timeLimit)}, few ` +
         'or no faults would be injected. Shorten the interval or raise the time limit.',
     );
+}
+
+/** Throws a UsageError if the workload cannot check the model of `--claim`. */
+export function validateClaim(test: Test): void {
+  const { plan, system, workload } = test;
+  if (plan.claim === undefined || areClaimsDecidable(test)) return;
+  if (plan.claim === 'eventual' && system.kind === 'store' && !canPeek(system))
+    throw new UsageError(
+      `To check eventual with the workload ${workload.name}, harness must read each node's own copy. Add peek to the definition of ${system.name}, or test with --workload set or counter.`,
+    );
+  throw new UsageError(
+    `The workload ${workload.name} cannot check ${plan.claim}. Choose another --workload, or ${workload.decides.length === 0 ? 'remove --claim' : `pass one of these to --claim: ${workload.decides.map(({ model }) => model).join(', ')}`}.`,
+  );
 }
 
 function validateOperations({ plan, system, workload }: Test): void {

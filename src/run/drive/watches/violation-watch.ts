@@ -2,10 +2,12 @@
  * Checks each key while the run is in progress, so that the run can stop at the first violation. This is sound because
  * later events cannot undo a violation. Expensive checks time out here and are left to the final analysis.
  */
-import { HistoryError, type HistoryEvent, checkSync } from 'knossos-ts';
+import { HistoryError, type HistoryEvent, checkSync, consistencyModels } from 'knossos-ts';
 import { traitsOf } from '../../../core/environment-traits.ts';
 import { type Duration, type Instant, seconds, since } from '../../../core/time.ts';
-import { keyType } from '../../plan/checkable-claims.ts';
+import type { Guarantee } from '../../../protocol/guarantees.ts';
+import { listModels } from '../../../report/reasons.ts';
+import { isEnforceable, keyType, uncoveredBy } from '../../plan/checkable-claims.ts';
 import { type Test, claimsOf } from '../../plan/plan.ts';
 import { checkTransactionModels } from '../../judge/models/transactions.ts';
 
@@ -108,20 +110,36 @@ export class ViolationWatch {
 const isDue = ({ events, judged }: Watched, idle: Duration): boolean =>
   events.length >= Math.max(minEvents, 2 * judged) || idle >= checkAfterIdle;
 
+/** Returns the claimed models that can be checked during the run, one key at a time. */
+function listWatched(test: Test): readonly Guarantee[] {
+  const { workload } = test;
+  const claimed = claimsOf(test).flatMap((claim) => (uncoveredBy(claim, test).length === 0 ? claim.model : []));
+  if (claimed.includes('linearizable') && keyType(workload) !== undefined) return ['linearizable'];
+  return [...checkTransactionModels(claimed, workload, [], 1).keys()];
+}
+
+/** Returns a remark on the claims whose violation does not end a run with `--stop-early`. */
+export function stopEarlyRemarks(test: Test): readonly string[] {
+  if (test.plan.stopsEarly !== true) return [];
+  const watched = listWatched(test);
+  // A violation of a weaker model also violates linearizability, so it stops the run too.
+  const implied: readonly Guarantee[] = watched.includes('linearizable') ? consistencyModels : watched;
+  const unwatched = claimsOf(test).filter((claim) => isEnforceable(claim, test) && !implied.includes(claim.model));
+  const models = listModels([...new Set(unwatched.map(({ model }) => model))]);
+  return unwatched.length === 0
+    ? []
+    : [`--stop-early cannot watch ${models}, which harness checks only after the run.`];
+}
+
 function createJudge(test: Test): Judge | null {
-  const { workload, plan } = test;
-  const functions = workload.functions(plan.workloadOptions);
-  const claimed = claimsOf(test)
-    .filter(({ operations }) => functions.every((f) => operations.includes(f)))
-    .map(({ model }) => model);
-  const model = keyType(workload);
+  const { workload } = test;
+  const [claimed, model] = [listWatched(test), keyType(workload)];
+  if (claimed.length === 0) return null;
   if (claimed.includes('linearizable') && model !== undefined)
     return (events, limit) =>
       findsViolation(
         () => checkSync(events, { model, ties: 'ordered', budget: { milliseconds: limit } }).verdict.valid,
       );
-  const decidable = checkTransactionModels(claimed, workload, [], 1);
-  if (decidable.size === 0) return null;
   return (events, limit) =>
     findsViolation(
       () =>
