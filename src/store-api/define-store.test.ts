@@ -55,6 +55,7 @@ const refusals: readonly (readonly [change: object, message: string])[] = [
   [{ roles: { primary: {} } }, 'Rename the role primary of the store mykv: kill:primary already has another meaning.'],
   [{ roles: { a: { count: 2 }, b: {} }, nodeCount: 2 }, 'need at least 3 nodes (a: 2, b: 1 or more); got 2.'],
   [{ failoverWithin: 5000 }, 'The field failoverWithin of the store mykv must be in seconds'],
+  [{ convergesWithin: 0 }, 'The field convergesWithin of the store mykv must be in seconds'],
   [{ isolation: 'serialisable' }, 'Unknown isolation of the store mykv "serialisable". Did you mean serializable?'],
 ];
 

@@ -102,7 +102,10 @@ function checkInvariant(name: InvariantName, events: readonly HistoryEvent[], op
   const isQuiet = ({ f }: HistoryEvent): boolean => canonicalName(f, vocabularyOf(name)) === 'read';
   const readAt = operations.find(({ id }) => id === impossible)?.invokedAt ?? 0;
   const waited = readAt - (events.findLast((event) => !isQuiet(event))?.time ?? 0);
-  const mayBeLate = (kind === 'lost-write' || kind === 'stale-read') && inferredFinalPhase !== undefined && waited < defaultConvergenceTime;
+  const mayBeLate =
+    (kind === 'lost-write' || kind === 'stale-read') &&
+    inferredFinalPhase !== undefined &&
+    waited < defaultConvergenceTime;
   if (mayBeLate)
     return unknown(`${sentence} However, that read is only inferred to be final; ${describeShortWait(waited)}`);
   return { valid: false, counterexample: { sentence, operations, impossible, cycle: [], verified: false }, held: [] };

@@ -48,7 +48,7 @@ export function findPeekedValues(events: readonly HistoryEvent[], areFinal: bool
       ? nodes.filter((node) => typeof node === 'string')
       : [...new Set(rounds.map(({ node }) => node))],
     excuse: (one, other) =>
-      areFinal || bound !== null
+      areFinal || bound !== null || other.time - since >= defaultConvergenceTime
         ? undefined
         : `${describeDifference(one, other)}, but ${describeShortWait(other.time - since)}`,
     gap:

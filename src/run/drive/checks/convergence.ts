@@ -113,7 +113,7 @@ export class ConvergenceCheck {
     return this.#differences.filter(({ lasted }) => lasted >= (this.#recoveryTime ?? Infinity));
   }
 
-  /** Describes how the replicas differed in the last round. Null if they agreed, or if `--recovery-time` is not set. */
+  /** Describes how the replicas differed in the last round. Null if they agreed, or if the run has no recovery time. */
   get difference(): ObservationOf<'differing-replicas'> | null {
     if (this.#options.test.plan.recoveryTime === undefined || this.#differences.length === 0) return null;
     const [keys, nodes] = [this.#differences.map(({ key }) => key), listDissenters(this.#differences)];

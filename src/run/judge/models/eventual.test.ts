@@ -75,28 +75,46 @@ test('is unknown if a node does not respond', async () => {
   expect(silent.outcome).toMatchObject({ kind: 'unknown', exitCode: 2 });
 });
 
-/** Makes the three nodes converge after `wait` seconds. Polling rounds are 200 ms apart. */
-function agreeingAfter(wait: number): FakeBehaviour {
-  let left = (wait / 0.2) * 3;
-  return { peek: (node) => ({ ok: true, value: left-- > 0 && node === 'n3' ? 1 : 2 }) };
+/** Makes n1 and n2 hold 2. The value of n3 depends on the seconds that have passed since the first peek. */
+function lagging(valueAfter: (waited: number) => number): FakeBehaviour {
+  let start: number | undefined;
+  return { peek: (node, now) => ({ ok: true, value: node === 'n3' ? valueAfter((now - (start ??= now)) / 1e9) : 2 }) };
 }
 
-test('waits as long as the claim allows, and no longer', async () => {
-  const late = agreeingAfter(60);
-  expect((await reportOf(late, true, { convergesWithin: () => seconds(90) })).outcome.exitCode).toBe(0);
-  expect((await reportOf(agreeingAfter(60))).outcome.exitCode).toBe(1);
-  expect((await reportOf(agreeingAfter(120), true, { convergesWithin: () => seconds(90) })).outcome.exitCode).toBe(1);
+const agreeingAfter = (wait: number): FakeBehaviour => lagging((waited) => (waited < wait ? 1 : 2));
+
+test.each([undefined, 90, 4800])(
+  'waits out a claimed bound of %s s, or else three minutes, and no longer',
+  async (bound) => {
+    const claim = bound === undefined ? {} : { convergesWithin: () => seconds(bound) };
+    const wait = bound ?? 180;
+    expect((await reportOf(agreeingAfter(wait - 0.1), true, claim)).outcome.exitCode).toBe(0);
+    const { outcome } = await reportOf(agreeingAfter(wait + 1), true, claim);
+    expect(outcome.exitCode).toBe(1);
+    expect(outcome.reasons[0]).toMatch(new RegExp(`waited ${wait}(\\.\\d)? s .* --recovery-time`));
+  },
+);
+
+test('stops waiting soon after the nodes agree', async () => {
+  expect((await reportOf(agreeingAfter(60))).durations.run).toBeLessThan(75);
+});
+
+test('polls less often as the wait grows', async () => {
+  const times: number[] = [];
+  await reportOf(
+    lagging((waited) => (times.push(waited), 1)),
+    true,
+    { convergesWithin: () => seconds(3000) },
+  );
+  expect(times.filter((waited) => waited > 300).length).toBeLessThan(40);
 });
 
 test('keeps waiting while a node makes progress, and is unknown if the node never catches up', async () => {
-  const agreeing = ({ wait, end }: { wait: number; end: number }): FakeBehaviour => {
-    let rounds = 0;
-    // Advance to another written value only every five seconds, so that the values do not run out.
-    const held = (): number => (++rounds * 0.2 < wait ? 3 + Math.floor((rounds * 0.2) / 5) : end);
-    return { peek: (node) => ({ ok: true, value: node === 'n3' ? held() : 2 }) };
-  };
-  expect((await reportOf(agreeing({ wait: 60, end: 2 }))).outcome.exitCode).toBe(0);
-  for (let wait = 41; wait <= 51; wait += 2)
+  // Advance to another written value only every ten seconds, so that the values do not run out.
+  const agreeing = ({ wait, end }: { wait: number; end: number }): FakeBehaviour =>
+    lagging((waited) => (waited < wait ? 3 + Math.floor(waited / 10) : end));
+  expect((await reportOf(agreeing({ wait: 240, end: 2 }))).outcome.exitCode).toBe(0);
+  for (let wait = 191; wait <= 231; wait += 8)
     expect((await reportOf(agreeing({ wait, end: 1 }))).outcome.exitCode).toBe(1);
   const { outcome, models } = await reportOf(agreeing({ wait: 1e6, end: 2 }));
   expect(outcome).toMatchObject({ kind: 'unknown', exitCode: 2 });
@@ -106,8 +124,8 @@ test('keeps waiting while a node makes progress, and is unknown if the node neve
 });
 
 test('does not count the time during which the harness was suspended', async () => {
-  const standstill = { from: instant(8e9), to: instant(68e9) };
-  expect((await reportOf({ ...agreeingAfter(10), stall: standstill })).outcome.exitCode).toBe(0);
+  const standstill = { from: instant(8e9), to: instant(308e9) };
+  expect((await reportOf({ ...agreeingAfter(400), stall: standstill })).outcome.exitCode).toBe(0);
   expect((await reportOf({ ...agreeingAfter(1e6), stall: standstill })).outcome.exitCode).toBe(1);
 });
 
@@ -131,19 +149,6 @@ test('is unknown if the run is cut short during divergence, but still violated b
   };
   expect(await cut((node) => (node === 'n3' ? 1 : 2))).toBe(2);
   expect(await cut(() => 'rubbish')).toBe(1);
-});
-
-test('is not enforced if the claim allows more time than the harness waits', async () => {
-  const { outcome, models } = await reportOf(agreeingAfter(1e6), true, { convergesWithin: () => seconds(4800) });
-  expect(outcome).toMatchObject({ kind: 'inconclusive', exitCode: 2 });
-  expect(models.find(({ model }) => model === 'eventual')).toMatchObject({
-    judged: false,
-    summary:
-      'the 3 nodes agree on 0 of 1 key; not enforced, because these options allow replicas 4800 s to converge, ' +
-      'which is longer than the harness waits',
-  });
-  const soon = await reportOf({}, true, { convergesWithin: () => seconds(4800) });
-  expect(soon.outcome.exitCode).toBe(0);
 });
 
 test('diverged replicas are an incident even if no claim forbids them', async () => {
