@@ -122,7 +122,7 @@ export type {
   Verdict,
   WriteShortage,
 } from './verdict.ts';
-export type { EventualVerdict } from './consistency/verdict.ts';
+export type { EventualVerdict } from './consistency/convergence/eventual-model.ts';
 export { readPeekRounds, type PeekRound } from './consistency/convergence/peek-rounds.ts';
 export {
   CatchingUp,

@@ -12,7 +12,7 @@ beforeAll(async () => {
   const faults = '--time-limit 6 --nemesis-interval 2 --nemesis partition:one';
   await simulate(`--system raft --set reads=local ${faults} --store stale`);
   await simulate(`--system quorum --bug lost-hint --set keys=100 ${faults} --store diverged`);
-  await simulate(`--system quorum --set keys=100,anti-entropy=off,handoff=off ${faults} --store brief`);
+  await simulate(`--system quorum --set keys=100,antiEntropy=off,handoff=off,readRepair=off ${faults} --store brief`);
 });
 afterAll(() => project[Symbol.dispose]());
 

@@ -11,7 +11,7 @@ import { isList } from '../history/value.ts';
 import type { TieRule } from '../intake/time-ties.ts';
 import type { TransactionAnalysis } from '../transactions/analysis.ts';
 import { peek } from '../transactions/history-kind.ts';
-import type { Analysis } from '../verdict.ts';
+import type { Analysis, Verdict } from '../verdict.ts';
 import { checkEventualModel } from './convergence/eventual-model.ts';
 import { Deciders } from './deciders.ts';
 import { impossibleCounterexample } from './evidence/counterexample.ts';
@@ -452,7 +452,7 @@ export class TimeLimit {
     return () => this.isLate() || clock() >= until;
   }
 
-  late(detail: string): Extract<ModelVerdict, { valid: 'unknown' }> {
+  late(detail: string): Extract<Verdict, { valid: 'unknown' }> {
     return { valid: 'unknown', reason: this.#signal?.aborted === true ? 'aborted' : 'time', detail };
   }
 

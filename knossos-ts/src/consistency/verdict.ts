@@ -1,9 +1,8 @@
 /** The results of checking consistency models. */
-import type { Evidence } from '../evidence.ts';
 import type { TransactionAnalysis } from '../transactions/analysis.ts';
 import type { IsolationAnomaly, IsolationLevel } from '../transactions/levels.ts';
 import type { Analysis, UnknownReason } from '../verdict.ts';
-import type { Peek } from './convergence/convergence.ts';
+import type { EventualVerdict } from './convergence/eventual-model.ts';
 import type { ModelCounterexample, Edge } from './evidence/edges.ts';
 import { type ConsistencyModel, consistencyModels, maximal, weakerThan, weakest } from './models.ts';
 
@@ -43,16 +42,6 @@ export type LevelCounterexample = Omit<IsolationAnomaly, 'anomaly'> & Partial<Pi
 export type IsolationVerdict =
   | { readonly valid: true }
   | { readonly valid: false; readonly counterexample: LevelCounterexample }
-  | Extract<ModelVerdict, { valid: 'unknown' }>;
-
-export type EventualVerdict =
-  | { readonly valid: true; readonly summary: string }
-  | {
-      readonly valid: false;
-      readonly counterexample: Evidence<never>;
-      /** Each replica's final value for the offending key. Empty if the counterexample has operations instead. */
-      readonly held: readonly Peek[];
-    }
   | Extract<ModelVerdict, { valid: 'unknown' }>;
 
 export interface ModelsAnalysis {

@@ -2,11 +2,11 @@
  * Formats the result of checking consistency models and isolation levels: one line per model, followed by the
  * counterexamples for the weakest violated models.
  */
+import type { EventualVerdict } from '../consistency/convergence/eventual-model.ts';
 import type { Edge, ModelCounterexample } from '../consistency/evidence/edges.ts';
 import { notForTransactions } from '../consistency/transactional.ts';
 import {
   overallVerdict,
-  type EventualVerdict,
   type ModelVerdict,
   type IsolationVerdict,
   type LevelCounterexample,

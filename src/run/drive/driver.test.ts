@@ -68,8 +68,8 @@ describe('a run', () => {
     });
     const from = events.find(({ f, value }) => f === 'phase' && (value as { phase: string }).phase === 'converge');
     const took = ((events.at(-1)?.time ?? 0) - (from?.time ?? 0)) / 1e9;
-    expect(took).toBeGreaterThan(29);
-    expect(took).toBeLessThan(31);
+    expect(took).toBeGreaterThan(179);
+    expect(took).toBeLessThan(181);
     expect(marks.filter(({ mark }) => mark === 'peek').length).toBeGreaterThan(300);
     expect(cluster.waiting).toBe(0);
   });

@@ -4,16 +4,27 @@
  */
 import { canonicalName } from '../../data-types/function-names.ts';
 import { MalformedOperation } from '../../data-types/malformed.ts';
+import type { Evidence } from '../../evidence.ts';
 import type { HistoryEvent, Operation, Value } from '../../history/operation.ts';
 import { isList } from '../../history/value.ts';
 import { type InvariantName, vocabularyOf } from '../../invariants/catalogue.ts';
 import { InvariantCheck } from '../../invariants/invariant-check.ts';
+import type { Verdict } from '../../verdict.ts';
 import { duration, pluralize } from '../../wording.ts';
 import { normalizeResults } from '../index/normalize-results.ts';
 import type { ModelsOptions } from '../options.ts';
-import type { EventualVerdict } from '../verdict.ts';
-import { defaultConvergenceTime, judgeConvergence, lastPeeks } from './convergence.ts';
+import { defaultConvergenceTime, judgeConvergence, lastPeeks, type Peek } from './convergence.ts';
 import { type FinalValues, describeShortWait, findPeekedValues, findReadValues, isRead } from './final-values.ts';
+
+export type EventualVerdict =
+  | { readonly valid: true; readonly summary: string }
+  | {
+      readonly valid: false;
+      readonly counterexample: Evidence<never>;
+      /** Each replica's final value for the offending key. Empty if the counterexample has operations instead. */
+      readonly held: readonly Peek[];
+    }
+  | Extract<Verdict, { valid: 'unknown' }>;
 
 const unknown = (detail: string): EventualVerdict => ({ valid: 'unknown', reason: 'error', detail });
 
