@@ -268,7 +268,7 @@ describe('the swarm of a store', () => {
       ...seen,
     });
     const drawn = Array.from({ length: 30 }, (__, seed) => draw(seed));
-    expect(Math.min(...drawn.map(({ stallTime = Infinity }) => stallTime))).toBe(min);
+    expect(Math.min(...drawn.map((one) => one.stallTime ?? one.recoveryTime ?? Infinity))).toBe(min);
     expect(drawn.some(({ liveness }) => liveness === true)).toBe(isDown);
   });
 

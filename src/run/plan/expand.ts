@@ -4,7 +4,7 @@ import { UsageError } from '../../core/errors.ts';
 import { type NemesisList, includesAll } from '../../core/nemesis-list.ts';
 import type { Settings } from '../../core/settings.ts';
 import { unknownName } from '../../core/suggest.ts';
-import { seconds } from '../../core/time.ts';
+import { type Duration, seconds } from '../../core/time.ts';
 import { listProperties } from '../../generators/workload.ts';
 import type { Claim } from '../../protocol/claim.ts';
 import { type Guarantee, anyConsistencyModels, findGuarantee, isQueueModel } from '../../protocol/guarantees.ts';
@@ -239,9 +239,8 @@ function workloadDefaults(
 
 /** Applies `--recovery-time` to each of the two deadlines that the run has: that of progress, and that of convergence. */
 function readRecovery(request: PlanRequest, test: Test): Pick<RunPlan, 'recoveryTime' | 'convergenceTime'> {
-  const read = (flag: 'recovery-time' | 'stall-time', value: number | undefined) =>
-    value === undefined ? undefined : seconds(checkDuration(flag, value));
-  const [stated, stall] = [read('recovery-time', request.recoveryTime), read('stall-time', request.stallTime)];
+  const stated = readDuration('recovery-time', request.recoveryTime);
+  const stall = readDuration('stall-time', request.stallTime);
   const { claimsLiveness } = capabilitiesOf(test.system);
   const detectsStalls = !claimsLiveness && traitsOf(test.plan.environment).hasVirtualTime;
   const convergenceTime = stated !== undefined && usesConvergenceTime(test) ? stated : undefined;
@@ -263,7 +262,7 @@ function readRecovery(request: PlanRequest, test: Test): Pick<RunPlan, 'recovery
 function readPattern({ faultPattern, faultBursts, quorumChurn, churnProfile }: PlanRequest): PatternRequest {
   return {
     profile: findName('churn profile', churnProfile, churnPresets),
-    pace: faultBursts === undefined ? undefined : seconds(checkDuration('fault-pattern timeout', faultBursts)),
+    pace: readDuration('fault-pattern timeout', faultBursts),
     changes: quorumChurn === undefined ? undefined : checkInteger('--fault-pattern changes', quorumChurn, 1, 100_000),
     name: findName('fault pattern', faultPattern, patternNames),
   };
@@ -436,6 +435,9 @@ function parseConcurrency(text: string, nodeCount: number): number {
     `--concurrency must be 1 to 10000 clients, for example 10, or 2n for twice the number of nodes; got "${text}".`,
   );
 }
+
+const readDuration = (flag: keyof typeof durationLimits, value: number | undefined): Duration | undefined =>
+  value === undefined ? undefined : seconds(checkDuration(flag, value));
 
 function checkDuration(flag: keyof typeof durationLimits, value: number): number {
   const [min, max] = durationLimits[flag];
