@@ -1,6 +1,7 @@
 # Tests the systems in containers under every nemesis, using the commands in the manual, and searches new seeds in
 # simulation. The results are uploaded, so that a failure can be inspected later and reproduced with the command in its
-# report. A private repository pays for its minutes, so its scheduled runs take turns; docs/guides/ci.md has the costs.
+# report. A private repository pays for its minutes, so there only the job `smoke` covers every system each night, and
+# the longer jobs take turns; docs/guides/ci.md has the costs.
 name: nightly
 
 on:
@@ -18,7 +19,7 @@ permissions:
 
 env:
   # The duration of each search in simulation.
-  SEARCH_TIME: ${{ github.event.repository.visibility == 'public' && '1h' || '5m' }}
+  SEARCH_TIME: ${{ github.event.repository.visibility == 'public' && '1h' || '2m' }}
   # Each night uses a new range of seeds.
   FIRST_SEARCH_SEED: ${{ github.run_number }}000000
 
@@ -40,19 +41,52 @@ jobs:
         with:
           node-version: 20
       - run: npm ci
-      # A full run has every job. Other runs have one system and one store, and the weekly jobs on every seventh night.
+      # A full run has every job. Other runs have one system, one store on every second night, and the weekly jobs on
+      # every seventh night.
       - id: plan
         run: |
           ./bin/harness list --json | node -e '
             const { systems } = JSON.parse(fs.readFileSync(0, "utf8"));
             const [full, night] = [process.env.IS_FULL === "true", Number(process.env.GITHUB_RUN_NUMBER)];
-            const choose = (wanted) => {
+            const choose = (wanted, interval) => {
               const names = systems.filter(({ kind, name }) => kind === wanted && name !== "mongodb").map(({ name }) => name);
-              return full ? names : [names[night % names.length]];
+              if (full) return names;
+              return night % interval === 0 ? [names[(night / interval) % names.length]] : [];
             };
-            const plan = { systems: choose("protocol"), stores: choose("service"), weekly: full || night % 7 === 0, full };
+            const plan = { systems: choose("protocol", 1), stores: choose("service", 2), weekly: full || night % 7 === 0, full };
             for (const [name, value] of Object.entries(plan)) console.log(name + "=" + JSON.stringify(value));
           ' >>"$GITHUB_OUTPUT"
+
+  smoke:
+    name: four systems in containers, and all in simulation
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    env:
+      HARNESS_ARTIFACT: reports-smoke
+      TIME_LIMIT: '20'
+    steps:
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
+        with:
+          node-version: 20
+      - run: npm ci
+      - run: >-
+          ./bin/harness matrix --env docker --system raft,quorum,two-phase-commit,craq --nemesis partition,kill,clock
+          --time-limit "$TIME_LIMIT" --fail-on-skip
+      # The default matrix has every reference system in the registry, under each fault that its claims allow. The seed
+      # is fixed, because a single new seed may be inconclusive by chance. The job `systems` searches new seeds.
+      - if: ${{ !cancelled() }}
+        run: ./bin/harness matrix --env sim --seeds 1 --seed 1
+      - uses: actions/upload-artifact@v7
+        if: always()
+        with:
+          name: ${{ env.HARNESS_ARTIFACT }}
+          path: |
+            store
+            !store/latest
+            !store/*/latest
+          if-no-files-found: error
+          retention-days: 30
 
   systems:
     name: ${{ matrix.system }} in containers and in simulation
@@ -104,6 +138,7 @@ jobs:
   stores:
     name: known results of ${{ matrix.store }}
     needs: plan
+    if: needs.plan.outputs.stores != '[]'
     runs-on: ubuntu-24.04
     timeout-minutes: 45
     strategy:

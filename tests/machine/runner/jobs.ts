@@ -65,6 +65,7 @@ export const jobCases: readonly JobCase[] = [
     budgets: { SEARCH_TIME: '5s', TIME_LIMIT: '15', SEEDS: '8' },
     uploads: { 'reports-quorum': report },
   },
+  { file: nightly, job: 'smoke', budgets: { TIME_LIMIT: '15' }, uploads: { 'reports-smoke': report } },
   { file: ci, job: 'tests', matrix: { node: '26' } },
   { file: ci, job: 'everything' },
 ];
