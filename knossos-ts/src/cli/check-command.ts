@@ -249,8 +249,9 @@ function parseAmount(flag: string, text: string | undefined, unit: string): numb
   throw new UsageError(`--${flag} must be a number of ${unit}; got "${text}".`);
 }
 
-/** Parses JSON, and also accepts Clojure's `nil`. */
+/** Parses JSON, and also accepts Clojure's `nil` and keywords. */
 function parseInitial(text: string): Value {
+  if (/^:\S+$/.test(text)) return text;
   const parsed = readJson(text === 'nil' ? 'null' : text);
   if (parsed !== undefined) return parsed.value as Value;
   throw new UsageError(`--init must be JSON, for example 0, null or '"text"'; got ${text}.`);

@@ -20,6 +20,7 @@ import type { HistoryEvent, Value } from '../history/operation.ts';
 import { showValue } from '../history/value.ts';
 import type { ReadingFacts } from './file-options.ts';
 import { describeFile, whyUnread, type FileFacts, type Pass, type Undecided } from './file-pass.ts';
+import { withoutInitialKeywords } from './initial-keywords.ts';
 import { orderFile, type OrderedFile, type Reading, inLineOrder } from './ordered-file.ts';
 import { heapLimit } from './read-events.ts';
 
@@ -117,7 +118,7 @@ async function judgeSorted<Result extends object>(
     ...combination,
     judge(open, milliseconds = Infinity) {
       const deadline = Math.min(pace.deadline, performance.now() + milliseconds);
-      return judge({ open, pace: { ...pace, deadline }, initial, startedAt });
+      return judge(withoutInitialKeywords({ open, pace: { ...pace, deadline }, initial, startedAt }));
     },
   };
   let broken: BrokenRule;

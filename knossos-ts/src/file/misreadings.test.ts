@@ -7,6 +7,80 @@ const check = (text: string, ...flags: string[]) => run(['check', '-', ...flags]
 const codeOf = async (text: string, ...flags: string[]): Promise<number> => (await check(text, ...flags)).code;
 const table = (...rows: string[]): string => `${rows.join('\n')}\n`;
 
+describe('an initial keyword that means "not found"', () => {
+  test.for([
+    ['read -> :nil; write 5; read -> 5', '":nil"', 0],
+    ['read -> :nil; cas [:nil 5]; read -> 5', ':nil', 0],
+    ['read -> :none; write 5; delete; read -> :none', ':none', 0],
+    ['cas [1 2] -> {:swapped false, :current :nil}; read -> :nil', ':nil', 0],
+    ['cas [1 2] -> :not-found; read -> :not-found', ':not-found', 2],
+    ['txn [[:r 1 nil] [:r 2 nil]] -> [[:r 1 :nil] [:r 2 0]]', '{"1": ":nil", "2": 0}', 0],
+    ['write 5; read -> :nil', ':nil', 1],
+    ['read -> :nil; write 5', ':red', 1],
+  ] as const)('is read as the values are: %s with --init %s exits with %i', async ([line, initial, code]) => {
+    const codeWith = (...flags: string[]) => codeOf(sequentialEdn(line), '--init', initial, ...flags);
+
+    expect([await codeWith(), await codeWith('--models', 'linearizable')]).toEqual([code, code]);
+  });
+});
+
+describe('the advice', () => {
+  test('for a step that a client only logs is a named process, which works', async () => {
+    const step = (process: string) => `{:process ${process}, :type :info, :f :start-capture, :value "eth0"}\n`;
+    const errors = new Set<string>();
+    for (const line of ['write 1; read -> 1', 'write [0 1]; read [0 nil] -> [0 1]']) {
+      errors.add((await check(step('1') + sequentialEdn(line))).err);
+      expect(await codeOf(step('"helper"') + sequentialEdn(line))).toBe(0);
+    }
+    expect([...errors]).toMatchInlineSnapshot(`
+      [
+        "standard input: Line 1: process 1 logs start-capture as info without having invoked it. If that step changes no data, remove its events, or give them a named process such as "helper". Otherwise, record an invoke event before it.",
+      ]
+    `);
+  });
+
+  test('for a missing value names the fields that may hold it, in each format', async () => {
+    const read = '"process": 0, "f": "read", "key": "a"';
+    const histories = [
+      table('{"client": 1, "op": "read", "key": "a", "observed": 4, "latency": 1, "start": 3, "end": 4}'),
+      table('client,op,key,sent,ttl,start,end', '0,write,a,4,9,1,2'),
+      table('{:process 0, :type :invoke, :f :read}', '{:process 0, :type :ok, :f :read, :observed 4}'),
+      table(`{${read}, "type": "invoke"}`, `{${read}, "type": "ok", "observed": 4}`),
+      table(
+        `{"index": 0, "time": 0, ${read}, "type": "invoke", "value": null}`,
+        `{"index": 1, "time": 1, ${read}, "type": "ok", "observed": 4}`,
+      ),
+    ];
+    const errors = [];
+    for (const history of histories) errors.push((await check(history)).err);
+
+    expect(errors).toMatchInlineSnapshot(`
+      [
+        "standard input: Line 1: expected "value" to be the result of the read, found no such field; if it is in the field "observed", rename that field to "value". Otherwise, write null if there was no value, and do not omit zeros (no omitempty in Go).",
+        "standard input: Line 2: expected "value" to be the input of the write, found no such field; if it is in one of the fields "sent", "ttl", rename that field to "value". Otherwise, write null if there was no value, and do not omit zeros (no omitempty in Go).",
+        "standard input: Line 2: expected :value to be the result of the read, found no such field; if it is in the field "observed", rename that field to "value". Otherwise, write null if there was no value, and do not omit zeros (no omitempty in Go).",
+        "standard input: Line 2: expected "value" to be the result of the read, found no such field; if it is in the field "observed", rename that field to "value". Otherwise, write null if there was no value, and do not omit zeros (no omitempty in Go).",
+        "standard input: Line 2: expected "value" to be a value, or null, found no such field; if it is in the field "observed", rename that field to "value". Otherwise, write null if there was no value, and do not omit zeros (no omitempty in Go).",
+      ]
+    `);
+  });
+
+  test('for a read of a whole row is about the values, since the names are right', async () => {
+    expect((await check(sequentialEdn('write 8; read -> ["row" 8]'))).err).toMatchInlineSnapshot(
+      `"No model matches the values of the operations (write and read); the closest is cas-register. Record each result in the form in which it was written, such as one column instead of the whole row. Or choose a model with --model."`,
+    );
+  });
+});
+
+test.for([
+  ['add 2; add 1; add 2; info read', 'eventual-counter'],
+  ['add 1; add 2; info read', 'eventual-set'],
+  ['add [0 1]; add [1 1]; info read [0 nil]', 'eventual-set'],
+  ['add 2; add 2; read -> [2]', 'eventual-set'],
+] as const)('repeated adds mean a counter only if no read succeeded: %s is an %s', async ([line, model]) => {
+  expect(JSON.parse((await check(sequentialEdn(line), '--output', 'json')).out)).toMatchObject({ model });
+});
+
 describe('a bank', () => {
   const transfer = 'transfer {:from 0, :to 1, :amount 3}';
 

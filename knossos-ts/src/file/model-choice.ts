@@ -7,7 +7,7 @@ import { partFunction } from '../data-types/cells.ts';
 import { renamer, canonicalName } from '../data-types/function-names.ts';
 import { partsIn } from '../history/results.ts';
 import type { HistoryEvent, Value } from '../history/operation.ts';
-import { isList } from '../history/value.ts';
+import { isList, sameValue } from '../history/value.ts';
 import { isInvariant, vocabularyOf, type FileModel } from '../invariants/catalogue.ts';
 import { downgradeViolations } from './downgrade.ts';
 import type { FileAnalysis, Detection } from './file-options.ts';
@@ -129,6 +129,8 @@ interface View {
   /** Returns the usage of `r`, `w` or `append` within transactions. */
   readonly part: (f: string) => Usage;
   readonly lock: Readonly<LockUsage>;
+  /** Whether another process repeated the first add of a number. */
+  readonly repeatsAdd: boolean;
 }
 
 const only = (kinds: number, allowed: number): boolean => (kinds & ~(allowed | kind.null)) === 0;
@@ -170,6 +172,13 @@ const fitsCounter = ({ of }: View): boolean =>
   of('add').inputs !== 0 &&
   only(of('read').results, kind.number | (only(of('add').inputs, kind.number) ? kind.text : 0));
 
+/**
+ * Whether the history fits a set: it has adds, and its reads return lists. If no read succeeded, the adds decide,
+ * because tests add unique elements to a set, but the same few amounts to a counter.
+ */
+const fitsSet = ({ of, repeatsAdd }: View): boolean =>
+  of('add').inputs !== 0 && (of('read').results === 0 ? !repeatsAdd : only(of('read').results, kind.list));
+
 /** The candidate models, in order of preference. */
 const candidates: readonly (readonly [FileModel, (view: View) => boolean])[] = [
   ['append-string', fitsText],
@@ -177,7 +186,7 @@ const candidates: readonly (readonly [FileModel, (view: View) => boolean])[] = [
   ['key-value', fitsRegister],
   ['list-append', ({ of, part }) => part('w').inputs === 0 && (of('append').inputs | of('txn').inputs) !== 0],
   ['bank', ({ of }) => of('transfer').inputs !== 0],
-  ['eventual-set', ({ of }) => of('add').inputs !== 0 && only(of('read').results, kind.list)],
+  ['eventual-set', fitsSet],
   ['eventual-counter', fitsCounter],
   ['unordered-queue', ({ of }) => (of('enqueue').inputs | of('dequeue').inputs | of('drain').inputs) !== 0],
   ['owned-lock', fitsOwnedLock],
@@ -235,6 +244,8 @@ export class ModelDetector {
   readonly #parts = new UsageTable<Value>();
   readonly #lock = new LockUsage();
   #hasLocks = false;
+  #firstAdd: HistoryEvent | undefined;
+  #repeatsAdd = false;
   #detection: Detection | undefined;
 
   /** The model detected from the events added so far. Adding an event twice does not change it. */
@@ -269,6 +280,11 @@ export class ModelDetector {
     if (f === 'txn' && this.#addParts(partsIn(value) ?? [], isResult)) isNew = true;
     if (isNew) this.#hasLocks ||= canonicalName(f, vocabularyOf('mutex')) !== undefined;
     if (this.#hasLocks && this.#lock.add(event)) isNew = true;
+    if (!isResult && f === 'add' && typeof value === 'number' && !this.#repeatsAdd) {
+      const first = (this.#firstAdd ??= event);
+      this.#repeatsAdd = value === first.value && event.process !== first.process && sameValue(event.key, first.key);
+      isNew ||= this.#repeatsAdd;
+    }
     if (isNew) this.#detection = undefined;
     return isNew;
   }
@@ -319,6 +335,7 @@ export class ModelDetector {
       of: (f) => this.#functions.merged((name) => canonicalName(name, vocabulary) === f),
       part: (f) => this.#parts.merged((name) => partFunction(name) === f),
       lock: this.#lock,
+      repeatsAdd: this.#repeatsAdd,
     };
   }
 }

@@ -134,6 +134,34 @@ test.each(cases)('%s gives the same answer in events and in records', async (_ti
   }
 });
 
+test('a field is tried as the outcome only if it may have changed at completion', async () => {
+  const setting = { both: { sync: false, ttl: 0 } };
+  const repeated = staleRead(setting, setting, {});
+  const changed = staleRead({ ...setting, after: { sync: true } }, setting, {});
+  const codes = [];
+  for (const history of [asEvents(repeated), asEvents(changed), asRecords(repeated)])
+    codes.push((await check(history)).code);
+
+  expect(codes).toEqual([1, 2, 2]);
+});
+
+test.for([
+  ['large stamps', 1, [2 ** 40, 2 ** 41]],
+  ['large stamps in quotes', 1, ['1700000000000065536', '1700000000000131072']],
+  ['many small stamps', 1, Array.from({ length: 40 }, (_, at) => 401 + at)],
+  ['a stamp and a 0', 2, [2 ** 40, 0]],
+  ['a stamp and an error code', 2, [2 ** 40, 503]],
+  ['error codes of 32 bits', 2, [0x80004004, 0x80004005]],
+] as const)('a stale read after writes with %s exits with %i', async ([, code, stamps]) => {
+  const history = asEvents([
+    { f: 'read', after: { cas: 0 } },
+    ...stamps.map((cas, at) => ({ f: 'write', input: at, after: { cas } })),
+    { f: 'read', result: 0, after: { cas: stamps[0] } },
+  ]);
+
+  expect((await check(history)).code).toBe(code);
+});
+
 test('consistency models and isolation levels are rechecked too', async () => {
   const transactions = [
     { f: 'txn', input: [['append', 'x', 1]], result: [['append', 'x', 1]], both: { key: null, table: 'a' } },

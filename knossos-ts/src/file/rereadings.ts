@@ -5,12 +5,12 @@
  */
 import { withAliases } from '../data-types/function-names.ts';
 import { isSameField, mayBeKeyOrOutcome } from '../formats/ignored-fields.ts';
-import { keywordName } from '../formats/names.ts';
+import { keywordName, readers } from '../formats/names.ts';
 import { meansSuccess } from '../formats/operation-records.ts';
 import { recordedProcess } from '../formats/well-formed.ts';
 import { groupBy } from '../grouping.ts';
 import type { EventType, Value } from '../history/operation.ts';
-import { isList, isRecord, showValue, valueKey } from '../history/value.ts';
+import { isList, isRecord, sameValue, showValue, valueKey } from '../history/value.ts';
 import { listed } from '../wording.ts';
 import type { WrittenEvent } from './written-file.ts';
 
@@ -109,6 +109,35 @@ const statedFailures: readonly ((value: Value) => boolean)[] = [
 /** Whether the value could be an error code or message. Any value could, unless it is blank or means success. */
 const mayBeError = (value: Value): boolean => !isBlank(value) && !meansSuccess(value);
 
+/**
+ * Whether the field is a setting of the call: every completion repeats the value of its invocation. Two events from
+ * one line do not show that, because a record of a whole operation gives all its fields to both events.
+ */
+const isSetting = (operations: readonly WrittenOperation[], name: string): boolean =>
+  operations.every(
+    ({ invocation, completion }) =>
+      completion === undefined ||
+      (invocation?.line !== completion.line && sameValue(readField(invocation, name), readField(completion, name))),
+  );
+
+/** Status codes fit in 32 bits, and one history has few different ones. */
+const [maxStatusCode, maxStatusCodes] = [2 ** 32, 32];
+
+/**
+ * Whether the field holds version stamps: positive integers that are too large or too varied to be status codes. A read
+ * of a missing key may have the stamp 0. An update may not, because its 0 could mean that it failed.
+ */
+function holdsVersions(succeeded: readonly WrittenOperation[], name: string): boolean {
+  const stamps = new Set<number>();
+  for (const { completion } of succeeded) {
+    const value = readField(completion, name);
+    if (value === null || (value === 0 && readers.has(keywordName(completion?.fields['f']) ?? ''))) continue;
+    if (typeof value === 'object' || !/^[1-9]\d*$/.test(String(value))) return false;
+    stamps.add(Number(value));
+  }
+  return stamps.size > maxStatusCodes || (stamps.size > 0 && Math.min(...stamps) > maxStatusCode);
+}
+
 type Read = (operation: WrittenOperation) => Value;
 
 /**
@@ -164,7 +193,10 @@ function* listRereadings(
   for (const name of keys) yield reread([name], 'key', keyOf([name]));
   if (keys.length > 1) yield reread(keys, 'key', keyOf(keys));
   const byFunction = [...groupBy(succeeded, ({ completion }) => valueKey(completion?.fields['f'] ?? null)).values()];
-  for (const name of ignored.filter(mayBeKeyOrOutcome))
+  const outcomes = ignored.filter(
+    (name) => mayBeKeyOrOutcome(name) && !isSetting(all, name) && !holdsVersions(succeeded, name),
+  );
+  for (const name of outcomes)
     for (const isFailure of [...statedFailures, mayBeError]) {
       const read: Read = ({ completion }) => completion?.type === 'ok' && isFailure(readField(completion, name));
       // For `mayBeError`, the result must vary among the calls of one function. A value that all those calls have, such

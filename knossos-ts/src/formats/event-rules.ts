@@ -61,7 +61,8 @@ export function invalidEventError(value: Fields, line: number): HistoryError {
 }
 
 function missingHint(field: string, names: readonly string[]): string {
-  if (field === 'value') return missingValueHint;
+  if (field === 'value')
+    return missingValueHint(names.filter((name) => name !== 'final' && !rules.some((rule) => rule.field === name)));
   if (field === 'key') return ', found nothing';
   if (field === 'index' || field === 'time') return ', found nothing; set it on all events or on none';
   return missingField(field, names, (name) => `"${name}"`);

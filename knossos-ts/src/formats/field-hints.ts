@@ -1,5 +1,6 @@
 /** Hints that explain how to fix a missing or invalid field of an event. */
 import type { Value } from '../history/operation.ts';
+import { describeFields } from './ignored-fields.ts';
 
 /**
  * Returns the hint for a missing field. `names` are the fields that the event does have, and `label` formats a field
@@ -46,5 +47,9 @@ const withoutQuotes = '; write the number without quotes';
 
 const types: ReadonlySet<string> = new Set(['invoke', 'ok', 'fail', 'info']);
 
-export const missingValueHint: string =
-  ', found no such field; write null if there was no value, and do not omit zeros (no omitempty in Go)';
+/** Returns the hint for a missing value. `unknown` are the event's unknown fields, one of which may hold the value. */
+export function missingValueHint(unknown: readonly string[]): string {
+  const names = `${unknown.length > 1 ? 'one of ' : ''}${describeFields(unknown)}`;
+  const rename = unknown.length === 0 ? '' : `if it is in ${names}, rename that field to "value". Otherwise, `;
+  return `, found no such field; ${rename}write null if there was no value, and do not omit zeros (no omitempty in Go)`;
+}

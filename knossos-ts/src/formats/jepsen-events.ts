@@ -13,7 +13,7 @@ import { isCount, isType } from './event-rules.ts';
 import { ExactTimes, isNoTime, withWrittenTime } from './exact-times.ts';
 import { missingField, invalidFieldHint, missingValueHint } from './field-hints.ts';
 import type { EventFields, FormatOptions, ReaderOptions } from './format.ts';
-import { reportField } from './ignored-fields.ts';
+import { mayMatter, reportField } from './ignored-fields.ts';
 import { LineOrder } from './line-order.ts';
 import { isNonClient, mutators, keywordName, readers } from './names.ts';
 import { observed } from './observations.ts';
@@ -22,7 +22,6 @@ import { parseNanoseconds } from './operation-records.ts';
 import { hasParts, TransactionNames } from './transaction-names.ts';
 import { isTransaction, plainParts, withReadPlaceholders } from './transaction-values.ts';
 import { withoutVersion } from './versions.ts';
-import { uninvoked } from './well-formed.ts';
 import { withValue } from './with-value.ts';
 
 /** The known fields of a map, as written. Names in the values may still have the leading colon of a keyword. */
@@ -114,7 +113,10 @@ export class JepsenEvents {
     const frame = this.#frame(map);
     if (frame.process !== 'nemesis' && !hasIndex(map) && isNoTime(map.time))
       this.#options.clocks?.add(frame.process, frame.type, unknown);
-    const event = withWrittenTime(this.isAsWritten ? asWritten(frame, map) : this.#event(frame, map), map.time);
+    const event = withWrittenTime(
+      this.isAsWritten ? asWritten(frame, map) : this.#event(frame, map, unknown),
+      map.time,
+    );
     this.order.add(event, { index: hasIndex(map), time: !isNoTime(map.time) }, map.line);
     return event;
   }
@@ -141,7 +143,7 @@ export class JepsenEvents {
     return { index, time, process: this.#process(map), type: this.#type(map) };
   }
 
-  #event(frame: Frame, map: JepsenMap): HistoryEvent {
+  #event(frame: Frame, map: JepsenMap, unknown: Unused | undefined): HistoryEvent {
     const { index, time, process, type } = frame;
     const named = keywordName(map.f) ?? (isTransaction(map.value ?? null) ? 'txn' : undefined);
     if (named === undefined || named === '') throw this.#malformed(map, 'f', 'the name of a function');
@@ -150,9 +152,8 @@ export class JepsenEvents {
     const f = this.#names.functionOf(process, type, named, isKeyed ? raw[1] : raw);
     // The fields are listed explicitly, because object spread is several times slower.
     if (process === 'nemesis') return withRest({ index, time, process, type, f, key: null, value: raw }, map);
-    if (type === 'ok' && this.#lacksResult(f, map))
-      throw this.#malformed(map, 'value', 'the result of the read', missingValueHint);
-    if (type === 'invoke') this.#checkInput(f, map);
+    if (type === 'ok' && this.#lacksResult(f, map)) throw this.#missingValue(map, 'the result of the read', unknown);
+    if (type === 'invoke') this.#checkInput(f, map, unknown);
     const isStep = this.#drains.isStep(process, type, f);
     const { key, value: given } = this.#split(map, f, type, process);
     if (isStep) {
@@ -183,9 +184,17 @@ export class JepsenEvents {
     );
   }
 
-  #checkInput(f: string, map: JepsenMap): void {
+  #checkInput(f: string, map: JepsenMap, unknown: Unused | undefined): void {
     const line = this.#omitted.findMissing(f, map.value !== undefined, map.line);
-    if (line !== undefined) throw this.#malformed({ line }, 'value', `the input of the ${f}`, missingValueHint);
+    if (line !== undefined)
+      throw this.#missingValue({ ...map, line }, `the input of the ${f}`, line === map.line ? unknown : []);
+  }
+
+  #missingValue(map: JepsenMap, expected: string, unknown: Unused = unknownFieldsOf(map)): HistoryError {
+    const names = unknown.flatMap(([name, value = null]) =>
+      value !== null && mayMatter(name, this.#options, value) ? [name] : [],
+    );
+    return this.#malformed({ line: map.line }, 'value', expected, missingValueHint(names));
   }
 
   #type(map: JepsenMap): EventType {
@@ -247,7 +256,8 @@ export class JepsenEvents {
     }
     // A transaction that only writes needs no result.
     if (value === null && (type === 'fail' || type === 'info' || f === 'txn')) return { key: null, value: null };
-    if (type !== 'invoke' && invocation === undefined) throw uninvoked(process, f, map.line);
+    // `WellFormed` reports a completion without an invocation.
+    if (type !== 'invoke' && invocation?.f !== f) return { key: null, value };
     throw this.#malformed(map, 'value', 'a pair [key value]', singleObjectHint);
   }
 

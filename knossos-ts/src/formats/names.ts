@@ -20,6 +20,9 @@ export const updates: Functions = withAliases([...mutatorNames, 'cas', 'transfer
 
 const otherClientFunctions = withAliases('read dequeue contains cas txn drain transfer send poll'.split(' '));
 
+/** Whether the function reads or changes an object in some model. */
+export const isClientFunction = (f: string): boolean => mutators.has(f) || otherClientFunctions.has(f);
+
 /**
  * Whether an event belongs to the nemesis or another non-client process. Jepsen treats every non-numeric process as a
  * non-client. Here, such a process counts as a client if it reads or writes, because skipping its writes would cause
@@ -30,5 +33,5 @@ export function isNonClient(process: Value | undefined, f: Value | undefined, va
   if (name === 'nemesis') return true;
   if (name === undefined || /^[\d\s.-]*$/.test(name)) return false;
   const called = keywordName(f);
-  return called !== undefined && !mutators.has(called) && !otherClientFunctions.has(called) && !hasParts(value ?? null);
+  return called !== undefined && !isClientFunction(called) && !hasParts(value ?? null);
 }

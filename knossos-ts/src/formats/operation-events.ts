@@ -26,7 +26,10 @@ interface Call {
    * be reused after the call.
    */
   isSpare: boolean;
-  /** The record's fields that the operation does not use. Undefined unless the option `allFields` is set. */
+  /**
+   * The record's fields that the operation does not use. They are kept only with the option `allFields`, or if the
+   * record has no value, so that the error can name them.
+   */
   readonly unused: Unused | undefined;
 }
 
@@ -70,7 +73,8 @@ export class OperationEvents {
       )
         this.#unknown.add(name);
     }
-    const kept = this.#options.allFields === true ? unused : undefined;
+    const lacksValue = (readers.has(operation.f) ? operation.result : operation.input) === undefined;
+    const kept = this.#options.allFields === true || (lacksValue && unused.length > 0) ? unused : undefined;
     checkMemory(this.#calls.push({ operation, process: 0, isOpen: false, isSpare: false, unused: kept }), line);
   }
 

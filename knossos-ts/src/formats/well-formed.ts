@@ -6,6 +6,7 @@
 import { ByProcess } from './by-process.ts';
 import { withWrittenTime, writtenTime } from './exact-times.ts';
 import type { FormatName, FormatOptions } from './format.ts';
+import { isClientFunction } from './names.ts';
 import { observed, withoutErrorResult } from './observations.ts';
 import { TransactionNames } from './transaction-names.ts';
 import { withReadPlaceholders } from './transaction-values.ts';
@@ -79,6 +80,7 @@ export class WellFormed {
       this.#open.set(process, normalized);
       return timed(normalized, written);
     }
+    if (type === 'info' && f !== invocation?.f && !isClientFunction(f)) throw helperStep(process, f, line);
     if (invocation === undefined) throw uninvoked(process, f, line);
     if (type === 'ok' && (written.error?.text ?? '') !== '') this.#options.onInterpretation?.('okWithError', line);
     if (written.final === true && invocation.final !== true)
@@ -125,6 +127,13 @@ const busy = (process: number, f: string, invocation: HistoryEvent, line: number
   broken(
     line,
     `process ${process} invokes ${f} while its ${invocation.f} is in progress; give concurrent clients different process numbers`,
+  );
+
+/** The error for an `info` event that only logs a step. It cannot be skipped, because the step may have changed data. */
+const helperStep = (process: number, f: string, line: number): BrokenRule =>
+  broken(
+    line,
+    `process ${process} logs ${f} as info without having invoked it. If that step changes no data, remove its events, or give them a named process such as "helper". Otherwise, record an invoke event before it`,
   );
 
 const isCasResult = (value: Value): boolean => typeof fieldOf(value, 'swapped') === 'boolean';

@@ -1,4 +1,5 @@
 /** Builds the notes and warnings that accompany the verdict on a history file. */
+import { canonicalName } from '../data-types/function-names.ts';
 import type { ModelsAnalysis } from '../consistency/verdict.ts';
 import { describeFields } from '../formats/ignored-fields.ts';
 import { pluralize, listed, count, duration } from '../wording.ts';
@@ -8,7 +9,7 @@ import { typeName } from '../explain/recording-mistakes.ts';
 import type { Value } from '../history/operation.ts';
 import { abridged, isRecord, showKey, showValue } from '../history/value.ts';
 import type { TieRule } from '../intake/time-ties.ts';
-import { invariants, isInvariant, type FileModel } from '../invariants/catalogue.ts';
+import { invariants, isInvariant, vocabularyOf, type FileModel } from '../invariants/catalogue.ts';
 import { minQuietPeriod } from '../invariants/final-phase.ts';
 import { usesRealTime } from '../transactions/levels.ts';
 import { initFlag } from './analysis-text.ts';
@@ -53,6 +54,8 @@ export function readingNotes(analysis: FileFacts, holds: boolean, ties?: TieRule
 
 function detectionNote({ model, functions, fit }: Detection): string {
   const names = functions.length > 10 ? abridged(functions, showKey) : listed(functions.map(showKey));
+  if (fit === 'partial' && functions.every((f) => canonicalName(f, vocabularyOf(model)) !== undefined))
+    return `No model matches the values of the operations (${names}); the closest is ${model}. Record each result in the form in which it was written, such as one column instead of the whole row. Or choose a model with --model.`;
   if (fit === 'partial')
     return `No model matches the operations (${names}); the closest is ${model}. Rename the operations: a register has read and write, a queue enqueue and dequeue, a lock acquire and release, and a log send and poll. Or choose a model with --model.`;
   const rule = isInvariant(model) ? `: ${invariants[model].rule}` : '';

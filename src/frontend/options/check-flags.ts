@@ -49,7 +49,7 @@ export const historyFileFlags: FlagsFor<Omit<HistoryOptions, 'workload' | 'claim
 export const maelstromFlags: FlagsFor<Pick<HistoryOptions, 'workload'>> = inGroup("Logs and Maelstrom's histories", {
   workload: withValue(
     'NAME',
-    'check the history as a run of this workload of Maelstrom, such as broadcast, or as a log (default: detected for logs, and from a folder store/NAME/TIME)',
+    'check the history as a run of this workload of Maelstrom, such as broadcast, or as a log (default: detected for logs, and if PATH is a folder store/NAME/TIME that has node-logs)',
   ),
 });
 
