@@ -77,9 +77,9 @@ describe('a verdict', () => {
     expect(verdicts.get('read-your-writes')).toMatchObject({ valid: false, counterexample: { impossible: 6 } });
   });
 
-  test('is unknown where an observed value has two writers, unless the history is linearizable', () => {
-    const twice = checkSync(historyOf('w x 1; r x 1', 'w x 1; r x 1', '; ; r x 0'), { models: 'all', initial: 0 });
-    expect(twice.verdicts.get('sequential')).toMatchObject({ valid: 'unknown', reason: 'ambiguous' });
+  test('is unknown where an observed value has two writers, unless the history has a sequential order', () => {
+    const twice = checkSync(historyOf('w x 1; r x 1', 'w x 1; r x 1; r x 0'), { models: 'all', initial: 0 });
+    expect(twice.verdicts.get('causal')).toMatchObject({ valid: 'unknown', reason: 'ambiguous' });
     expect(checkSync(historyOf('w x 1; r x 1', 'w x 1; r x 1'), { models: 'all', initial: 0 }).holds).toEqual([
       'linearizable',
     ]);
@@ -136,8 +136,8 @@ describe('a register that holds lists', () => {
 describe('a failed cas without the current value', () => {
   test('may have seen the successor of either of two writes of the absent value', () => {
     const script = new Script().does(0, 'write', 1, null).does(0, 'cas', [1, 5], { swapped: false });
-    const undecided = checkSync(script.does(1, 'write', 1, null).events, { models: ['sequential'] });
-    expect(undecided.verdicts.get('sequential')).toMatchObject({ valid: 'unknown', reason: 'absence' });
+    const withoutSuccessor = checkSync(script.does(1, 'write', 1, null).events, { models: ['sequential'] });
+    expect(withoutSuccessor.breaks).toEqual(['sequential']);
     const { events } = script.does(1, 'write', 2, null).does(0, 'read', null, 2);
     expect(checkSync(events, { models: ['sequential'] }).holds).toEqual(['sequential']);
   });
@@ -153,7 +153,7 @@ describe('a failed cas without the current value', () => {
     expect([...verdicts.values()].map(({ valid }) => valid)).toEqual([true, true]);
   });
 
-  test('leaves the models unknown if it fits nowhere', () => {
+  test('refutes sequential consistency and leaves weaker models unknown if it fits nowhere', () => {
     // Given a session that reads 1, fails a cas from 1, and reads 1 again, although no other value is written.
     const history = [
       ...historyOf('w x 1', 'r x 1'),
@@ -161,10 +161,9 @@ describe('a failed cas without the current value', () => {
       ...historyOf('w x 1', ' ; r x 1').slice(2),
     ].map((event, index) => ({ ...event, index, process: index < 2 ? 0 : 1 }));
     const { verdicts } = checkSync(history, { initial: 0, models: ['sequential', 'pram'] });
-    expect([...verdicts.values()].map((verdict) => verdict.valid === 'unknown' && verdict.reason)).toEqual([
-      'absence',
-      'absence',
-    ]);
+    expect(
+      [...verdicts.values()].map((verdict) => (verdict.valid === 'unknown' ? verdict.reason : verdict.valid)),
+    ).toEqual([false, 'absence']);
   });
 });
 

@@ -3,6 +3,7 @@ import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
 import { check, checkSync } from '../check/check.ts';
 import { defaultBudget, type Budget, type SyncCheckOptions } from '../check/options.ts';
 import { unlessTimeUp, createWatch, TimeUp } from '../check/watch.ts';
+import type { DataTypeName } from '../data-types/catalogue.ts';
 import { withoutCycle } from '../evidence.ts';
 import { hasOverlappingCalls, marksNoRealTime, needsRealTime } from '../history/markers.ts';
 import type { HistoryEvent, Operation } from '../history/operation.ts';
@@ -16,9 +17,10 @@ import { checkEventualModel } from './convergence/eventual-model.ts';
 import { Deciders } from './deciders.ts';
 import { impossibleCounterexample } from './evidence/counterexample.ts';
 import { preferDoubleSwap, type SearchContext, useFirstCounterexamples } from './first-counterexample.ts';
-import { buildIndex } from './index/build-index.ts';
+import { buildIndex, isListHistory } from './index/build-index.ts';
 import type { HistoryIndex, Indexed } from './index/history-index.ts';
 import { normalizeResults } from './index/normalize-results.ts';
+import { checkInterleavings } from './interleaving/interleaving.ts';
 import { levelsSummary, levelVerdict } from './level-verdicts.ts';
 import { consistencyModels, realTimeModels, type ConsistencyModel } from './models.ts';
 import { type ModelsOptions, requestedLevels, requestedModels, wantsEventual, wantsRealTime } from './options.ts';
@@ -63,13 +65,19 @@ export function checkModelsSync(history: Iterable<HistoryEvent>, options: Models
 // Checks one history against the requested consistency models. Linearizability is delegated to `check`. The other
 // models are checked on a shared history index, weakest first. If a model is violated, so are all stronger models. If a
 // model holds, so do all weaker models. Before the expensive checks, a fast path looks for a sequential order of all
-// operations. If the fast path succeeds, those checks are skipped.
+// operations. If the fast path succeeds, those checks are skipped. If the index cannot tell which update a read
+// observed, a search of the sessions' interleavings decides sequential consistency.
+
+/** The data types that the history index supports. */
+const indexedTypes: ReadonlySet<DataTypeName | undefined> = new Set(['register', 'cas-register', 'list-append']);
 
 export class ModelsCheck {
   readonly #options: ModelsOptions;
   readonly #budget: Budget;
   readonly #time: TimeLimit;
   readonly #wanted: ReadonlySet<ConsistencyModel>;
+  /** The requested data type, unless the history index supports it. */
+  readonly #otherType: DataTypeName | undefined;
   readonly #verdicts = new Verdicts();
   events: readonly HistoryEvent[] = [];
   #operations: readonly Operation[] = [];
@@ -92,6 +100,7 @@ export class ModelsCheck {
 
   constructor(options: ModelsOptions) {
     this.#options = options;
+    this.#otherType = indexedTypes.has(options.dataType) ? undefined : options.dataType;
     this.#budget = { ...defaultBudget, ...options.budget };
     this.#time = new TimeLimit(this.#budget.milliseconds, options.signal);
     // If isolation levels were requested, also check sequential consistency. In a history without transactions, the
@@ -175,6 +184,8 @@ export class ModelsCheck {
   }
 
   #index(): Indexed | { readonly kind: 'none'; readonly verdict: ModelVerdict } {
+    if (this.#otherType !== undefined)
+      return { kind: 'ambiguous', detail: `this model cannot be checked for the data type ${this.#otherType}` };
     try {
       this.#operations = normalizeResults(this.#operations);
       return buildIndex(this.#operations, this.#options.initial ?? null, createWatch(this.#time.isLate));
@@ -246,10 +257,11 @@ export class ModelsCheck {
   }
 
   linearizabilityOptions(): SyncCheckOptions {
-    const areLists = peek(this.events).kind === 'lists';
     const { initial } = this.#options;
     const isTransactional = this.#operations.some(({ f }) => f === 'txn');
-    const model = areLists ? 'list-append' : isTransactional ? 'key-value' : 'cas-register';
+    const otherType = isTransactional ? undefined : this.#otherType;
+    const areLists = otherType === undefined && peek(this.events).kind === 'lists';
+    const model = otherType ?? (areLists ? 'list-append' : isTransactional ? 'key-value' : 'cas-register');
     // Reserve half of the time for sequential consistency, which is checked if linearizability is violated or times
     // out.
     const budget = { milliseconds: Math.max(this.#time.left() / 2, 1), bytes: this.#budget.bytes };
@@ -300,14 +312,37 @@ export class ModelsCheck {
       this.#tryOrder(deciders);
       this.#decide('sequential', deciders, indexed.index);
     }
-    if (this.#onlyWithTies) this.#judgeTies();
     yield;
     if (indexed !== undefined) {
       const judged = [...this.#verdicts.of(this.#wanted).keys()];
       yield* useFirstCounterexamples(this.#verdicts, judged, this.#operations, this.#searchContext());
       if (indexed.kind === 'indexed') preferDoubleSwap(this.#verdicts, indexed.index, this.#operations);
     }
+    yield* this.#judgeInterleavings();
+    if (this.#onlyWithTies) this.#judgeTies();
     if (this.#wanted.has('regular') && !this.#verdicts.has('regular')) yield* this.#judgeRegular();
+  }
+
+  /** Checks sequential consistency if the index could not decide it, and a requested model may depend on it. */
+  *#judgeInterleavings(): Generator<void> {
+    const known = this.#verdicts.get('sequential');
+    const isOpen =
+      known === undefined
+        ? this.#indexed?.kind === 'ambiguous'
+        : known.valid === 'unknown' && known.reason === 'absence';
+    const isUseful = [...this.#wanted].some(
+      (one) => one !== 'regular' && typeof this.#verdicts.get(one)?.valid !== 'boolean',
+    );
+    if (!isOpen || !isUseful) return;
+    const name = this.#otherType ?? (isListHistory(this.#operations) ? 'list-append' : 'cas-register');
+    const { initial = null } = this.linearizabilityOptions();
+    const context = { initial, bytes: this.#budget.bytes, isLate: this.#time.isLate };
+    try {
+      const verdict = yield* checkInterleavings(name, this.#operations, context, () => this.#time.refinementDeadline());
+      this.#verdicts.set('sequential', verdict);
+    } catch (error) {
+      this.#verdicts.set('sequential', this.#time.undecided(error));
+    }
   }
 
   /**
@@ -316,6 +351,7 @@ export class ModelsCheck {
    */
   *#judgeRegular(): Generator<void> {
     if (this.#operations.some(({ f }) => f === 'txn')) return;
+    if (this.#otherType !== undefined) return;
     if (this.events.some(marksNoRealTime)) {
       this.#verdicts.put('regular', { valid: 'unknown', reason: 'error', detail: needsRealTime });
       return;

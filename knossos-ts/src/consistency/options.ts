@@ -1,5 +1,6 @@
 /** Options for checking consistency models. */
 import type { Budget } from '../check/options.ts';
+import type { DataTypeName } from '../data-types/catalogue.ts';
 import type { Value } from '../history/operation.ts';
 import type { TieRule } from '../intake/time-ties.ts';
 import { allLevels, impliesLevel, type IsolationLevel } from '../transactions/levels.ts';
@@ -13,6 +14,11 @@ export interface ModelsOptions {
    * name of the model that was checked.
    */
   readonly models: 'all' | readonly (ConsistencyModel | IsolationLevel | ModelAlias | 'eventual')[];
+  /**
+   * The data type of every key. Default: registers or lists, depending on the operations. For other data types, only
+   * linearizability and sequential consistency can be refuted. Transactions ignore this option.
+   */
+  readonly dataType?: DataTypeName;
   /** The initial value of every key. Default: null. Lists start empty. */
   readonly initial?: Value;
   /**

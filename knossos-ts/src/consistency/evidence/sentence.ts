@@ -136,7 +136,7 @@ function swapSentence(cycle: readonly Edge[], byId: OperationsById): Statement |
 
 const formatNode = ({ node }: Operation): string => (node === undefined ? '' : ` at node ${node}`);
 
-const formatKey = ({ key }: Operation, preposition: string): string =>
+export const formatKey = ({ key }: Operation, preposition: string): string =>
   key === null ? '' : ` ${preposition} key ${showKey(key)}`;
 
 const describe = (operation: Operation): string => `Process ${operation.process} ${phrase(operation, 'past')}`;

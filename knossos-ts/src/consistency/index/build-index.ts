@@ -5,7 +5,8 @@ import { effectsOf } from '../../data-types/effects.ts';
 import { casInput, casResult } from '../../data-types/register-values.ts';
 import { groupBy } from '../../grouping.ts';
 import type { Operation, Value } from '../../history/operation.ts';
-import { isList, sameValue, showKey, showValue, valueKey, type ValueKey } from '../../history/value.ts';
+import { isList, sameValue, showValue, valueKey, type ValueKey } from '../../history/value.ts';
+import { formatKey } from '../evidence/sentence.ts';
 import {
   nothing,
   type Absence,
@@ -297,7 +298,7 @@ function casToDraft(operation: Operation, key: number): Draft {
   const { current } = result;
   if (current === undefined) return { operation, key, observed: undefined, produced: undefined, absent: from };
   if (sameValue(current, from)) {
-    const sentence = `Process ${operation.process}'s cas from ${showValue(from)} on key ${showKey(operation.key)} failed, although the reported current value, ${showValue(current)}, is the expected one.`;
+    const sentence = `Process ${operation.process}'s cas from ${showValue(from)}${formatKey(operation, 'on')} failed, although the reported current value, ${showValue(current)}, is the expected one.`;
     throw impossible('contradiction', operation, [], sentence);
   }
   return { operation, key, observed: current, produced: undefined, absent: undefined };
@@ -375,7 +376,7 @@ export class Producers {
   }
 
   #ambiguity({ operation }: Draft, value: Value): string {
-    return `process ${operation.process} observed ${showValue(value)} on key ${showKey(operation.key)}, which more than one operation may have written; these models can only be checked if each observed value has a unique writer`;
+    return `process ${operation.process} observed ${showValue(value)}${formatKey(operation, 'on')}, which more than one operation may have written; this model can only be checked if each observed value has a unique writer`;
   }
 
   #thinAir({ operation, key }: Draft, value: Value): IndexingAborted {
@@ -386,7 +387,7 @@ export class Producers {
         valueKey(other.key) === valueKey(sameKey) &&
         effectsOf(other).attempts.some((one) => valueKey(one.value) === name),
     );
-    const observation = `Process ${operation.process} observed ${showValue(value)} on key ${showKey(operation.key)}`;
+    const observation = `Process ${operation.process} observed ${showValue(value)}${formatKey(operation, 'on')}`;
     if (failed === undefined) {
       return impossible('thin-air', operation, [], `${observation}, but no operation wrote that value.`);
     }
@@ -439,8 +440,8 @@ export class VersionTree {
       const producer = this.#producers.of(draft, element);
       before ??= this.#elementsOf(node);
       if (before.has(producer)) {
-        const { process, key } = draft.operation;
-        const sentence = `Process ${process} read a list from key ${showKey(key)} that contains ${showValue(element)} twice, although it was appended only once.`;
+        const { process } = draft.operation;
+        const sentence = `Process ${process} read a list${formatKey(draft.operation, 'from')} that contains ${showValue(element)} twice, although it was appended only once.`;
         throw impossible('duplicate', draft.operation, [], sentence);
       }
       before.add(producer);

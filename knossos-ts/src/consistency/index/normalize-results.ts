@@ -10,10 +10,10 @@ import { MalformedOperation } from '../../data-types/malformed.ts';
 export function normalizeResults(operations: readonly Operation[]): readonly Operation[] {
   // Reject a history that has only reads and failed unsupported operations. Otherwise a bank history whose transfers
   // all failed would look like a register that was never written.
-  const unsupported = operations.find(({ type, f }) => type === 'fail' && !functions.has(f));
+  const unsupported = operations.find(({ type, f }) => type === 'fail' && !indexedFunctions.has(f));
   if (
     unsupported !== undefined &&
-    operations.every(({ type, f }) => f === 'read' || (type === 'fail' && !functions.has(f)))
+    operations.every(({ type, f }) => f === 'read' || (type === 'fail' && !indexedFunctions.has(f)))
   )
     throw new MalformedOperation(
       `Expected read, write, delete, cas or append, found ${unsupported.f} in operation ${unsupported.id}`,
@@ -23,12 +23,12 @@ export function normalizeResults(operations: readonly Operation[]): readonly Ope
   const dataType = isList ? listAppend(null) : keyValue(null);
   const read = dataType.reader?.(operations) ?? ((operation: Operation) => operation);
   return operations.map((operation) =>
-    operation.type === 'fail' || !functions.has(operation.f) ? operation : rejectedWriteAsRead(read(operation)),
+    operation.type === 'fail' || !indexedFunctions.has(operation.f) ? operation : rejectedWriteAsRead(read(operation)),
   );
 }
 
 /** The operation types (`f`) that the index supports. Any other type is an error. */
-const functions: ReadonlySet<string> = new Set(['read', 'write', 'delete', 'cas', 'append']);
+export const indexedFunctions: ReadonlySet<string> = new Set(['read', 'write', 'delete', 'cas', 'append']);
 
 /** If a write or delete was rejected and reported the current value, converts it into a read of that value. */
 function rejectedWriteAsRead(operation: Operation): Operation {

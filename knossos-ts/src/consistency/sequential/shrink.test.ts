@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { register } from '../../data-types/register.ts';
 import type { Operation } from '../../history/operation.ts';
 import { verifyNoOrder } from './shrink.ts';
 
@@ -23,6 +24,6 @@ test.each([
     const other = ['w x a,"b', 'w y c', 'w other over'];
     const reader = ['r one over', 'r other over', `r x ${left}`, `r y ${right}`];
 
-    expect(verifyNoOrder(operationsOf(one, other, reader), null, () => false)).toBe(false);
+    expect(verifyNoOrder(operationsOf(one, other, reader), register(null), () => false)).toBe(false);
   },
 );

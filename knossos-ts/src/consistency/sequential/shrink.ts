@@ -4,6 +4,8 @@
  * remaining operation observes. Neither kind of removal can make a legal history illegal.
  */
 import { TimeUp, createWatch } from '../../check/watch.ts';
+import { Rejection, type DataType } from '../../data-types/data-type.ts';
+import { casRegister } from '../../data-types/register.ts';
 import { observedValue, producedValue } from '../../data-types/register-values.ts';
 import type { Operation, Value } from '../../history/operation.ts';
 import { sameValue, valueKey } from '../../history/value.ts';
@@ -47,7 +49,8 @@ export function shrinkToCounterexample(
     sentence: `An exhaustive search found no order of these ${many} that respects the order within each process and explains every result.`,
     operations,
     cycle: [],
-    verified: verifyNoOrder(operations, initial, isLate) && operations.every((one) => history.includes(one)),
+    verified:
+      verifyNoOrder(operations, casRegister(initial), isLate) && operations.every((one) => history.includes(one)),
   };
 }
 
@@ -102,28 +105,32 @@ function isRefuted(operations: readonly Operation[], initial: Value, isLate: () 
   }
 }
 
-// Verifies that a set of operations has no sequential order. The search here is independent of the search in
-// `schedule.ts`. It tracks a position in each session and a value for each key, whereas `schedule.ts` tracks writes and
-// their readers.
+// Verifies that a set of operations has no sequential order. The search here is independent of the searches that
+// find violations: it tries every interleaving, without any of their pruning.
 
 /** The maximum number of states to visit. */
 const maxStates = 100_000;
 
 /**
  * Returns true if no order exists. Returns false if an order exists or the search reaches its state or time limit.
- * Supports registers only. Indeterminate operations are assumed to have taken effect.
+ * Indeterminate operations need not take effect.
  */
-export function verifyNoOrder(operations: readonly Operation[], initial: Value, isLate: () => boolean): boolean {
+export function verifyNoOrder(
+  operations: readonly Operation[],
+  dataType: DataType<unknown>,
+  isLate: () => boolean,
+): boolean {
   const names = [...new Set(operations.map(({ process }) => process))];
   const sessions = names.map((name) => operations.filter(({ process }) => process === name));
   const keys = [...new Set(operations.map(({ key }) => valueKey(key)))];
   const seen = new Set<string>();
-  const first = { next: sessions.map(() => 0), values: keys.map(() => initial) };
+  const first = { next: sessions.map(() => 0), values: keys.map(() => dataType.init) };
   const open = [first];
   for (let state = open.pop(); state !== undefined; state = open.pop()) {
     const { next, values } = state;
-    if (next.every((at, session) => at === sessions[session]?.length)) return false;
-    const name = `${next.join()} ${valueKey(values)}`;
+    if (next.every((at, session) => sessions[session]!.every(({ type }, index) => index < at || type === 'info')))
+      return false;
+    const name = `${next.join()} ${valueKey(values.map((value) => dataType.key(value)))}`;
     if (seen.has(name)) continue;
     if (seen.size === maxStates || isLate()) return false;
     seen.add(name);
@@ -131,13 +138,9 @@ export function verifyNoOrder(operations: readonly Operation[], initial: Value, 
       const operation = session[next[number] as number];
       if (operation === undefined) return;
       const key = keys.indexOf(valueKey(operation.key));
-      const observed = observedValue(operation);
-      if (observed !== undefined && !sameValue(values[key] as Value, observed)) return;
-      const produced = producedValue(operation);
-      open.push({
-        next: next.with(number, (next[number] as number) + 1),
-        values: produced === undefined ? values : values.with(key, produced),
-      });
+      const after = dataType.step(values[key], operation);
+      if (after instanceof Rejection) return;
+      open.push({ next: next.with(number, (next[number] as number) + 1), values: values.with(key, after) });
     });
   }
   return true;
