@@ -21,8 +21,8 @@ describe('bad input prints what to do and exits with 254', () => {
       `Unknown consistency model "sequental". Did you mean sequential? Known: all, ${modelNames.join(', ')}.`,
     ],
     [
-      ['check', 'a', '-m', 'set', '--models', 'all'],
-      '--model and --models cannot be used together. Remove one of them.',
+      ['check', 'a', '-m', 'bank', '--models', 'all'],
+      '--model bank and --models cannot be used together. Remove one of them.',
     ],
     [['check', 'a', '-m', 'set', '-f', 'xml'], `Unknown format "xml". Known: ${formatNames.join(', ')}.`],
     [['check', 'a', '-m', 'set', '--output', 'html'], 'Unknown output "html". Known: text, json.'],

@@ -19,7 +19,7 @@ import { readJson } from '../formats/json-text.ts';
 import type { ReadOptions } from '../formats/read-history.ts';
 import { HistoryError } from '../history/history-error.ts';
 import type { Value } from '../history/operation.ts';
-import { fileModels, initialProblem } from '../invariants/catalogue.ts';
+import { fileModels, initialProblem, isInvariant } from '../invariants/catalogue.ts';
 import { analysisJson, analysisText } from '../text/analysis-text.ts';
 import { modelsText } from '../text/models-text.ts';
 import { readingNotes } from '../text/reading-notes.ts';
@@ -208,12 +208,13 @@ function parseModelFlags(flags: CheckFlags): CheckFileOptions {
 
 /** `names` is `all` or a comma-separated list. */
 function parseModelsFlags(names: string, flags: CheckFlags): ModelsFileOptions {
-  for (const flag of ['model', 'witness'] as const) {
-    if (flags[flag] !== undefined)
-      throw new UsageError(`--${flag} and --models cannot be used together. Remove one of them.`);
-  }
+  if (flags.witness !== undefined)
+    throw new UsageError('--witness and --models cannot be used together. Remove one of them.');
+  const { model } = parseModelFlags(flags);
+  if (model !== undefined && isInvariant(model))
+    throw new UsageError(`--model ${model} and --models cannot be used together. Remove one of them.`);
   const models = names === 'all' ? names : names.split(',').flatMap((name) => parseModelName(name) ?? []);
-  return { ...parseSharedFlags(flags), models };
+  return { ...parseSharedFlags(flags), ...optional('dataType', model), models };
 }
 
 function parseModelName(name: string): (typeof modelNames)[number] | undefined {

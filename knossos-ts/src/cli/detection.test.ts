@@ -143,12 +143,19 @@ test.each<[string, string, string]>([
   ]);
 });
 
-test.each(['read -> #{}; add 1; read -> #{1}', 'read -> [10 10]; transfer {}', 'read -> [10 10]; fail transfer {}'])(
-  '%s violates no consistency model',
-  async (line) => {
-    expect((await check(line, '--models', 'all')).code).toBe(2);
-  },
-);
+test.each([
+  ['read -> #{}; add 1; read -> #{1}', 0],
+  ['read -> [10 10]; transfer {}', 2],
+  ['read -> [10 10]; fail transfer {}', 2],
+])('%s violates no consistency model', async (line, code) => {
+  expect((await check(line, '--models', 'all')).code).toBe(code);
+});
+
+test('--model names the data type for --models', async () => {
+  const line = 'enqueue 1; enqueue 2; dequeue -> 2';
+  expect((await check(line, '--models', 'linearizable')).code).toBe(0);
+  expect((await check(line, '--models', 'linearizable', '--model', 'fifo-queue')).code).toBe(1);
+});
 
 test('consistency models accept aliases of function names', async () => {
   expect((await check('put 1; put 2; get -> 1', '--models', 'linearizable')).code).toBe(1);

@@ -2,7 +2,6 @@
  * Checks which consistency models the history in a file satisfies. The file is never partitioned by key, because these
  * models cannot be checked one key at a time.
  */
-import { checkModels } from '../consistency/check-models.ts';
 import { requestedLevels, requestedModels, wantsEventual, type ModelsOptions } from '../consistency/options.ts';
 import { TransactionStream } from '../consistency/transaction-stream.ts';
 import { overallVerdict, type ModelsAnalysis } from '../consistency/verdict.ts';
@@ -23,6 +22,7 @@ import {
 import { ObservationTracker, type Observations } from './observations.ts';
 import type { ReadingFacts, FileAnalysis } from './file-options.ts';
 import { InitialReadFinder, type InitialRead } from './initial-read.ts';
+import { checkDetectedType } from './check-detected-type.ts';
 import { judgeInOrder } from './check-in-order.ts';
 import { readPass, recheckDeadline, withTimeLeft, type Pass, type Undecided } from './file-pass.ts';
 import { heapLimit } from './read-events.ts';
@@ -97,7 +97,11 @@ async function checkRewritten(
   const rewritten = (pass: Pass): Pass =>
     createRewrite === undefined
       ? pass
-      : { ...pass, open: () => rewriteReading(pass.open(), renamer(vocabularies['key-value']), createRewrite()) };
+      : {
+          ...pass,
+          open: () =>
+            rewriteReading(pass.open(), renamer(vocabularies[options.dataType ?? 'key-value']), createRewrite()),
+        };
   const analysis = await judgeInOrder<ModelsFileAnalysis>(
     path,
     options,
@@ -130,7 +134,7 @@ async function readAndCheck(
   const events: HistoryEvent[] = [];
   const seen = new ObservationTracker();
   const initial = new InitialReadFinder(options.initial);
-  const rename = renamer(vocabularies['key-value']);
+  const rename = renamer(vocabularies[options.dataType ?? 'key-value']);
   let stream: TransactionStream | undefined;
   let isBeforeWrites = true;
   const { facts, stopped } = await readPass(pass, (recorded) => {
@@ -154,7 +158,7 @@ async function readAndCheck(
     ...seen.summary(),
     ...initial.summary(),
   });
-  if (stream === undefined) return whole(await checkModels(events, limited));
+  if (stream === undefined) return whole(await checkDetectedType(events, limited));
   const streamed = stream.judge(limited);
   if (streamed === undefined) return readAndCheck(pass, options, history, false);
   if (streamed.isFinal) return whole(streamed.analysis);
