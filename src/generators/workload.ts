@@ -35,6 +35,7 @@ export interface Workload {
   readonly mayFailOften?: true;
   /**
    * The consistency models that can be checked on the workload's histories, each with the knossos-ts data type to use.
+   * An entry for `linearizable` also serves a claim of `sequential`.
    */
   readonly decides: readonly {
     readonly model: AnyConsistencyModel;

@@ -16,11 +16,13 @@ export const findDecider = (
   model: Guarantee,
 ): Workload['decides'][number] | undefined =>
   decides.find((one) => one.model === model) ??
+  // Sequential consistency needs only the data type that the workload names for linearizability.
+  decides.find((one) => model === 'sequential' && one.model === 'linearizable') ??
   (isAnyTransactionModel(model) && !isTransactionModel(model)
     ? decides.find((one) => isAnyTransactionModel(one.model) && isolationDataTypes.includes(one.dataModel))
     : undefined);
 
-/** Data types in which a read identifies the write it observed. The weaker models can only be checked for these. */
+/** Data types in which a read identifies the write it observed. Models weaker than sequential need such reads. */
 const traceableTypes: ReadonlySet<string> = new Set<DataTypeName>(['register', 'cas-register', 'list-append']);
 
 export const dataTypeOf = (workload: Workload, model: AnyConsistencyModel | undefined): string | undefined =>

@@ -71,12 +71,23 @@ test('a process that misses its own write violates the claim, and the result nam
 });
 
 test('a model that the workload cannot check is unknown, with a reason', async () => {
-  const found = await checkModels(['sequential'], scribble, history('0 w 1', '0 w 2', '1 r 1'), limits);
+  const found = await checkModels(['causal'], scribble, history('0 w 1', '0 w 2', '1 r 1'), limits);
 
-  expect(found.get('sequential')).toMatchObject({
+  expect(found.get('causal')).toMatchObject({
     valid: 'unknown',
     summary: 'the scribble workload cannot check this model',
   });
+});
+
+test.each([
+  ['1 r 2', true],
+  ['0 r 2', false],
+])('sequential consistency of a counter that ends with %s is %s', async (read, valid) => {
+  const counter: Workload = { ...scribble, decides: [{ model: 'linearizable', dataModel: 'counter', operations }] };
+  const events = history('0 w 1', '0 w 1', '0 w 1', read).map((event) =>
+    event.f === 'write' ? { ...event, f: 'increment', value: null } : event,
+  );
+  expect(await verdicts(['sequential'], events, counter)).toEqual({ sequential: [valid, undefined] });
 });
 
 test('finds the strongest models that hold and the weakest models that are violated', () => {

@@ -81,7 +81,7 @@ export async function checkModels(
   }
   const weaker = decidable.filter((model) => model !== 'linearizable');
   const milliseconds = Math.max(budget.milliseconds - (performance.now() - startedAt), 1);
-  for (const [model, one] of await checkWeakerModels(events, weaker, { ...budget, milliseconds }))
+  for (const [model, one] of await checkWeakerModels(events, weaker, dataType, { ...budget, milliseconds }))
     found.set(model, one);
   return found;
 }
@@ -94,7 +94,7 @@ export function reportDataType(workload: Workload): { readonly dataType?: DataTy
 
 const isDecidable = (workload: Workload, model: AnyConsistencyModel): boolean => {
   const dataType = dataTypeOf(workload, model) ?? '';
-  return model === 'linearizable' ? isDataType(dataType) : hasTraceableReads(dataType);
+  return model === 'linearizable' || model === 'sequential' ? isDataType(dataType) : hasTraceableReads(dataType);
 };
 
 function whyUndecided(workload: Workload, model: AnyConsistencyModel): string {
@@ -184,13 +184,14 @@ function describeKeys({ proven, violated, undecided: open, untested = 0 }: Model
 async function checkWeakerModels(
   events: readonly HistoryEvent[],
   models: readonly ConsistencyModel[],
+  dataType: DataTypeName,
   { milliseconds, bytes }: CheckBudget,
 ): Promise<readonly (readonly [ConsistencyModel, ModelResult])[]> {
   if (models.length === 0) return [];
   const reason = checkMemory(events);
   if (reason !== null) return models.map((model) => [model, undecided(reason)] as const);
   try {
-    const { verdicts } = await check(events, { models, ties: 'ordered', budget: { milliseconds, bytes } });
+    const { verdicts } = await check(events, { models, dataType, ties: 'ordered', budget: { milliseconds, bytes } });
     return [...verdicts].map(([model, verdict]) => [model, toModelResult(verdict)] as const);
   } catch (error) {
     return models.map((model) => [model, crashed(error)] as const);
