@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { writtenHistory } from '../../testing/written-history.ts';
-import { operationLanes, mergeReasons } from './operation-lanes.ts';
+import { drawnOperations, operationLanes, mergeReasons } from './operation-lanes.ts';
 
 /** Returns the labels for one write per key, with a constraint from the first write to the last. */
 function labels(keys: string): readonly string[] {
@@ -32,4 +32,14 @@ test('constraints on the same two operations are merged', () => {
     { before: 1, after: 2, rule: 'real-time', why: 'Only #1 wrote it. #1 finished before #2 began.' },
     { before: 2, after: 3, rule: 'reads-from', why: 'Only #2 wrote it.' },
   ]);
+});
+
+test('a truncated drawing without a cycle keeps the operations of the offending process', () => {
+  const add = { f: 'add', key: null, input: 1, output: null, type: 'ok' } as const;
+  const operations = Array.from({ length: 40 }, (_, id) => {
+    const times = { called: id, returned: id, invokedAt: id, completedAt: id };
+    return { ...add, ...times, id, process: id < 37 ? 0 : 1 };
+  });
+  const drawn = drawnOperations({ kind: 'cycle', operations, impossible: 39, alsoImpossible: [], reasons: [] });
+  expect(drawn.slice(-4).map(({ id }) => id)).toEqual([20, 37, 38, 39]);
 });

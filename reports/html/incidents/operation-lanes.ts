@@ -17,9 +17,13 @@ export type DrawnEvidence = Pick<OperationEvidence, 'operations' | 'impossible' 
 /** Returns the operations to draw, in invocation order. */
 export function drawnOperations(evidence: DrawnEvidence): readonly Operation[] {
   const chain = evidence.kind === 'key' ? shortestChain(evidence) : dropUnrelatedKeys(evidence);
-  return chain
+  const offending = chain.find(({ id }) => id === evidence.impossible);
+  // A violation without a cycle usually lies within one session, so a truncated drawing keeps that session.
+  const isPreferred = ({ process }: Operation): boolean =>
+    evidence.kind === 'cycle' && evidence.reasons.length === 0 && process === offending?.process;
+  return [...chain.filter(isPreferred), ...chain.filter((one) => !isPreferred(one))]
     .filter(({ id }, index) => index < maxOperations || id === evidence.impossible)
-    .toSorted((one, other) => one.invokedAt - other.invokedAt);
+    .toSorted((one, other) => one.invokedAt - other.invokedAt || chain.indexOf(one) - chain.indexOf(other));
 }
 
 /**
