@@ -32,6 +32,10 @@ export function phrase(operation: Operation, form: PhraseForm, style: PhraseStyl
   return phrases[form](style.showsId);
 }
 
+/** Returns a phrase such as ` from key 17`, or an empty string in a history without keys. */
+export const formatKey = ({ key }: Operation, preposition: string): string =>
+  key === null ? '' : ` ${preposition} key ${showKey(key)}`;
+
 /** Returns ` on key 17 at node n1`, omitting the parts that do not apply. */
 export const describeLocation = ({ key, node }: Operation): string =>
   `${key === null ? '' : ` on key ${showKey(key)}`}${node === undefined ? '' : ` at node ${node}`}`;

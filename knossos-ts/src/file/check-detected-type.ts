@@ -29,10 +29,12 @@ export async function checkDetectedType(
   if ((dataType === 'counter' || dataType === 'set') && !ofClients.some((one) => isUnclear(one, dataType)))
     return analysis;
   const meaning = dataType === 'counter' ? ', whose add returns the new count or nothing,' : '';
-  return downgradeViolatedModels(
+  const doubted = downgradeViolatedModels(
     analysis,
     `The data type ${dataType}${meaning} was detected automatically; to enforce it, add --model ${dataType}`,
   );
+  // The check of eventual consistency does not use the detected data type.
+  return analysis.eventual === undefined ? doubted : { ...doubted, eventual: analysis.eventual };
 }
 
 const needsDataType = ({ process, f }: HistoryEvent): boolean =>

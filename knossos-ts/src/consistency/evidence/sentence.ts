@@ -2,10 +2,10 @@
  * Explains a cycle in one sentence. Common patterns have their own wording. For any other cycle, the sentence lists the
  * edges.
  */
-import { phrase } from '../../data-types/phrase.ts';
+import { formatKey, phrase } from '../../data-types/phrase.ts';
 import { expectedValue } from '../../data-types/register-values.ts';
 import type { Operation } from '../../history/operation.ts';
-import { sameValue, showKey, showValue } from '../../history/value.ts';
+import { sameValue, showValue } from '../../history/value.ts';
 import { formatGap } from '../../transactions/graph/describe.ts';
 import type { Edge } from './edges.ts';
 import { describeOperation } from './explainer.ts';
@@ -135,9 +135,6 @@ function swapSentence(cycle: readonly Edge[], byId: OperationsById): Statement |
 }
 
 const formatNode = ({ node }: Operation): string => (node === undefined ? '' : ` at node ${node}`);
-
-export const formatKey = ({ key }: Operation, preposition: string): string =>
-  key === null ? '' : ` ${preposition} key ${showKey(key)}`;
 
 const describe = (operation: Operation): string => `Process ${operation.process} ${phrase(operation, 'past')}`;
 

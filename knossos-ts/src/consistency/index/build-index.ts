@@ -2,11 +2,11 @@
 import { unwatched, type Watch } from '../../check/watch.ts';
 import { renameHint } from '../../data-types/function-names.ts';
 import { effectsOf } from '../../data-types/effects.ts';
+import { formatKey } from '../../data-types/phrase.ts';
 import { casInput, casResult } from '../../data-types/register-values.ts';
 import { groupBy } from '../../grouping.ts';
 import type { Operation, Value } from '../../history/operation.ts';
 import { isList, sameValue, showValue, valueKey, type ValueKey } from '../../history/value.ts';
-import { formatKey } from '../evidence/sentence.ts';
 import {
   nothing,
   type Absence,

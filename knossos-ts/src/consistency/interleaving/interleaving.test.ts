@@ -32,6 +32,13 @@ test('a counterexample keeps the writes that could explain its reads, and no oth
   });
 });
 
+test('a read of a set may need an indeterminate add, and an add that waits for another key', () => {
+  const script = new Script('x').does(0, 'read', null, [1, 2]).invoke(1, 'add', 1).info(1, 'add');
+  const { events } = script.does(2, 'add', 9, 9).does(2, 'add', 2, null);
+  const history = events.map((event) => (event.value === 9 ? { ...event, key: 'y' } : event));
+  expect(judge(history, { dataType: 'set', initial: null })).toEqual({ valid: true });
+});
+
 test('an exhausted budget gives unknown', () => {
   // Given an odd count, which none of the many subsets of the even amounts explains.
   const script = new Script().does(0, 'read', null, 1_001);
