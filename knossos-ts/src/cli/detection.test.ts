@@ -151,6 +151,12 @@ test.each([
   expect((await check(line, '--models', 'all')).code).toBe(code);
 });
 
+test.each(['read -> 0; add 1; read -> 1', 'add 1; add 2; read -> 3'])('%s needs no --init', async (line) => {
+  const result = await check(line, '--models', 'sequential');
+  expect(result.code).toBe(0);
+  expect(JSON.stringify(result)).not.toContain('--init');
+});
+
 test('--model names the data type for --models', async () => {
   const line = 'enqueue 1; enqueue 2; dequeue -> 2';
   expect((await check(line, '--models', 'linearizable')).code).toBe(0);

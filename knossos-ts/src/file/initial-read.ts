@@ -3,6 +3,7 @@
  * cause is a missing `--init`. Events are examined while the file is read, because the check of consistency models does
  * not keep transactions in memory.
  */
+import { withAliases } from '../data-types/function-names.ts';
 import { initialOf } from '../data-types/key-value.ts';
 import { strictEffectsOf, type KeyedValue } from '../data-types/effects.ts';
 import { FirstWrites } from '../explain/recording-mistakes.ts';
@@ -15,6 +16,8 @@ import { MalformedOperation } from '../data-types/malformed.ts';
 /** The number of leading events to examine. A wrong initial value shows up early in a history. */
 const maxEvents = 10_000;
 
+const increments = withAliases(['add'], ['insert']);
+
 export interface InitialRead {
   readonly process: number;
   readonly key: Value;
@@ -26,6 +29,7 @@ export class InitialReadFinder {
   readonly #invocations = new Map<number, HistoryEvent>();
   readonly #writes = new FirstWrites();
   #events = 0;
+  #hasIncrements = false;
   #found: { readonly operation: Operation; readonly seen: KeyedValue } | undefined;
   /** Whether some read has confirmed the assumed initial value, which rules out a different value. */
   #isRefuted = false;
@@ -52,11 +56,14 @@ export class InitialReadFinder {
   summary(): { readonly initialRead?: InitialRead } {
     if (this.#found === undefined || this.#isRefuted) return {};
     const { operation, seen } = this.#found;
+    // A counter starts at 0 by default, so a read of 0 needs no other initial value.
+    if (this.#hasIncrements && seen.value === 0 && this.#assumed === null) return {};
     return this.#writes.isInitialRead(operation, seen) ? { initialRead: { process: operation.process, ...seen } } : {};
   }
 
   #invoke(process: number, event: HistoryEvent): void {
     this.#invocations.set(process, event);
+    this.#hasIncrements ||= increments.has(event.f);
     const operation = operationFrom(event);
     for (const written of strictEffectsOf(operation).attempts) this.#writes.add(operation, written);
   }
