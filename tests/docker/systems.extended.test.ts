@@ -1,29 +1,33 @@
-/** Runs the registered systems on real nodes. It is in this folder because these tests run one at a time. */
-import { describe, expect, it } from 'vitest';
-import { sampleSize } from '../../knossos-ts/src/testing/sample-size.ts';
+/** Runs the four main systems in containers, and checks each run and its bare history against the three main models. */
+import { expect, it } from 'vitest';
 import { needs } from '../../src/environments/testing/needs.ts';
-import { systems } from '../../systems/index.ts';
 import { TempProject } from '../integration/temp-project.ts';
-import { planTest } from '../scripts/runs.ts';
 import { whyNoEngine } from './engine.ts';
 
-/** Returns partition and kill, except where they would exceed the assumptions of the system's claims. */
-const toleratedNemeses = (system: string): readonly string[] =>
-  planTest({ system, nemesis: ['all'], seed: 1 }).plan.nemeses.filter((name) => ['partition', 'kill'].includes(name));
+async function expectExit(project: TempProject, command: string, expected: number): Promise<void> {
+  const { code, out, err } = await project.harness(...command.split(' '));
+  expect(code, `${command}\n${out}\n${err}`).toBe(expected);
+}
 
-const environments = ['local', 'docker'];
+const test = 'test --env docker --node-count 3 --rate 60 --time-limit 20 --nemesis-interval 3 --seed 1';
 
-describe.each(environments)('with --env %s', (env) => {
-  // The smallest sample runs each system in one of the two environments.
-  const names = Object.keys(systems).filter(
-    (_, index) => (index + environments.indexOf(env)) % sampleSize(2, 1, 1) === 0,
-  );
-
-  it.each(names)('%s passes', needs(env === 'docker' ? whyNoEngine : null), async (system) => {
+it.each(['quorum', 'two-phase-commit', 'raft', 'craq'])(
+  '%s satisfies all three models',
+  needs(whyNoEngine),
+  async (system) => {
     using project = new TempProject();
-    const faults = `--nemesis ${toleratedNemeses(system).join(',') || 'none'} --nemesis-interval 3`;
-    const words = `test --env ${env} --system ${system} ${faults} --time-limit 15 --seed 1`;
-    const { code, out, err } = await project.harness(...words.split(' '));
-    expect(code, `${out}\n${err}`).toBe(0);
-  });
+    // Only this claim makes the run wait for the replicas. The other two can be checked afterward.
+    await expectExit(project, `${test} --system ${system} --nemesis partition,kill,clock --claim eventual`, 0);
+    await expectExit(project, 'check store/latest/history.jsonl --models linearizable,sequential,eventual', 0);
+  },
+);
+
+it.each([
+  ['raft --bug stale-read --nemesis partition:primary', 'linearizable'],
+  ['raft --bug drop-session-token --nemesis partition', 'sequential'],
+  ['quorum --bug lost-hint --nemesis partition:one --set keys=100 --recovery-time 5', 'eventual'],
+])('%s violates %s', needs(whyNoEngine), async (flags, claim) => {
+  using project = new TempProject();
+  await expectExit(project, `${test} --system ${flags} --claim ${claim}`, 1);
+  await expectExit(project, `check store/latest/history.jsonl --claim ${claim}`, 1);
 });

@@ -12,6 +12,6 @@ it.each([
   const run = await project.harness(
     ...`test --system ./slow.mjs --time-limit 5 --rate 20 --seed 1 ${flags}`.split(' '),
   );
-  expect(run.code, run.out + run.err).toBe(code);
+  expect(run.code, `${run.out}\n${run.err}`).toBe(code);
   expect((await project.harness('check', 'store/latest/history.jsonl', '--claim', 'eventual')).code).toBe(code);
 });

@@ -15,7 +15,7 @@ export const historyFileFlags: FlagsFor<Omit<HistoryOptions, 'workload' | 'claim
   models: withReader(
     asNames,
     'NAMES',
-    `instead of --model, check these consistency models: ${consistencyModels.join(', ')}, eventual, isolation levels such as read-atomic, snapshot-isolation and serializable, or all (all but regular, eventual and read-atomic)`,
+    `instead of linearizability, check these consistency models: ${consistencyModels.join(', ')}, eventual, isolation levels such as read-atomic, snapshot-isolation and serializable, or all (all but regular, eventual and read-atomic)`,
   ),
   format: withValue('NAME', `file format: ${formatNames.join(', ')} (default: detected from the first lines)`),
   init: withValue('JSON', 'initial value (default null)'),

@@ -4,7 +4,7 @@ import type { JsonText, Optional, Path, Seconds } from '../../core/option-values
 export type HistoryOptions = Optional<{
   /** The data type or invariant of a history file. Default: detected. */
   model: string;
-  /** The consistency models or isolation levels to check instead of `model`. */
+  /** The consistency models or isolation levels to check instead of linearizability. */
   models: readonly string[];
   /** The file format. Default: detected. */
   format: string;
