@@ -1,5 +1,5 @@
 /** `--claim` asks for a model: in a run, for a saved run, and for a bare history. */
-import { readFileSync, readdirSync, statSync } from 'node:fs';
+import { readFileSync, readdirSync, statSync, writeFileSync } from 'node:fs';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { RunReport } from '../../src/report/run-report.ts';
 import { TempProject } from './temp-project.ts';
@@ -12,7 +12,9 @@ beforeAll(async () => {
   const faults = '--time-limit 6 --nemesis-interval 2 --nemesis partition:one';
   await simulate(`--system raft --set reads=local ${faults} --store stale`);
   await simulate(`--system quorum --bug lost-hint --set keys=100 ${faults} --store diverged`);
-  await simulate(`--system quorum --set keys=100,antiEntropy=off,handoff=off,readRepair=off ${faults} --store brief`);
+  await simulate(
+    `--system quorum --bug lost-hint --workload register --claim regular --set keys=100 ${faults} --store brief`,
+  );
 });
 afterAll(() => project[Symbol.dispose]());
 
@@ -83,4 +85,22 @@ it.each([
 ])('--stop-early says that it cannot watch %s: %s', async (claim, isSaid) => {
   const { out, err } = await simulate(`--system raft --time-limit 1 --stop-early --claim ${claim}`);
   expect((out + err).includes('--stop-early cannot watch')).toBe(isSaid);
+});
+
+it.each([
+  ['a lock that is held twice', 'linearizable', 1, 'acquire; acquire'],
+  ['a stale read of a set', 'linearizable', 1, 'add 1; read []; read [1]'],
+  ['a stale read of a list', 'linearizable', 1, 'append 1; read []'],
+  ['a read of a whole row', 'sequential', 2, 'write 1; read {"v":1}'],
+  ['an empty string for a missing key', 'sequential', 2, 'write "a"; read ""'],
+] as const)('%s with --claim %s exits with %i', async (_, claim, code, calls) => {
+  const events = calls
+    .split('; ')
+    .map((call) => [call.split(' ')[0], JSON.parse(call.split(' ')[1] ?? 'null')])
+    .flatMap(([f, value], process) => [
+      { process, type: 'invoke', f, value: f === 'read' ? null : value },
+      { process, type: 'ok', f, value },
+    ]);
+  writeFileSync(project.path('calls.json'), JSON.stringify(events));
+  expect(await harness(`check calls.json --claim ${claim}`)).toMatchObject({ code });
 });

@@ -51,6 +51,8 @@ export interface CheckContext {
   readonly input: AsyncIterable<string | Uint8Array>;
   /** Stops the check early. Keys that are already decided keep their verdicts. */
   readonly signal?: AbortSignal | undefined;
+  /** Whether to enforce linearizability even for a data type that is checked against a weaker model by default. */
+  readonly claimsLinearizability?: boolean | undefined;
   /** Width of the terminal in columns. Undefined if the output is not a terminal. */
   readonly width?: number | undefined;
   /** If set, the result includes the history, truncated to this number of events. */
@@ -89,37 +91,49 @@ export async function checkCommand(path: string, flags: CheckFlags, context: Che
   const { signal, width } = context;
   const common = { ...parseReadFlags(flags), ...optional('signal', signal) };
   const isJson = parseChoice('output', flags.output, ['text', 'json']) === 'json';
-  if (flags.models !== undefined) {
-    const options = { ...common, ...parseModelsFlags(flags.models, flags) };
-    const { analysis, advice, ...loaded } = await checkAndLoad(path, context, options, checkModelsFile);
+  const { ties } = parseSharedFlags(flags);
+  const { analysis, advice, ...loaded } = await (flags.models === undefined
+    ? checkAndLoad(
+        path,
+        context,
+        { ...common, ...parseModelFlags(flags) },
+        context.claimsLinearizability === true ? checkLinearizable : checkFile,
+      )
+    : checkAndLoad(path, context, { ...common, ...parseModelsFlags(flags.models, flags) }, checkModelsFile));
+  if (!('model' in analysis)) {
     const valid = overallVerdict(analysis);
-    const meaning = flags.models.split(',').map(standardModelName).includes('repeatable-read')
-      ? [`Note: ${repeatableReadNote}`]
-      : [];
+    const names = flags.models?.split(',').map(standardModelName) ?? [];
+    const meaning = names.includes('repeatable-read') ? [`Note: ${repeatableReadNote}`] : [];
     return {
       exitCode: toExitCode(valid),
       output: isJson ? analysisJson(analysis) : modelsText(analysis),
-      notes: [
-        ...readingNotes(analysis, valid === true || analysis.holds.length > 0, options.ties),
-        ...meaning,
-        ...advice,
-      ],
+      notes: [...readingNotes(analysis, valid === true || analysis.holds.length > 0, ties), ...meaning, ...advice],
       analysis,
       ...loaded,
     };
   }
-  const options = { ...common, ...parseModelFlags(flags) };
-  const { analysis, advice, ...loaded } = await checkAndLoad(path, context, options, checkFile);
   const { verdict, model } = analysis;
   return {
     exitCode: toExitCode(verdict.valid),
     output: isJson ? analysisJson(analysis) : analysisText(analysis, { model, ...optional('width', width) }),
-    notes: [...readingNotes(analysis, verdict.valid === true, options.ties), ...advice],
+    notes: [...readingNotes(analysis, verdict.valid === true, ties), ...advice],
     analysis,
     verdict,
     ...optional('detected', analysis.detected),
     ...loaded,
   };
+}
+
+/**
+ * Prefers the default check, which handles larger files and knows the variants of each data type. That check does not
+ * enforce linearizability for sets, counters, lists and transactions, because many stores guarantee less for them.
+ */
+async function checkLinearizable(file: string, options: CheckFileOptions): Promise<CheckedHistory['analysis']> {
+  const analysis = await checkFile(file, options);
+  const { model, verdict, detected } = analysis;
+  const isLenient = detected?.fit === 'strict' || detected?.functions.includes('txn') === true;
+  const isExcused = isLenient && verdict.valid === 'unknown' && verdict.reason === 'error';
+  return isInvariant(model) || isExcused ? checkModelsFile(file, { ...options, models: ['linearizable'] }) : analysis;
 }
 
 /**

@@ -2,7 +2,7 @@
 import { checkModels } from '../consistency/check-models.ts';
 import { indexedFunctions } from '../consistency/index/normalize-results.ts';
 import type { ModelsOptions } from '../consistency/options.ts';
-import type { ModelsAnalysis } from '../consistency/verdict.ts';
+import { overallVerdict, type ModelsAnalysis } from '../consistency/verdict.ts';
 import { canonicalName, vocabularies } from '../data-types/function-names.ts';
 import type { HistoryEvent } from '../history/operation.ts';
 import { initialProblem, isInvariant } from '../invariants/catalogue.ts';
@@ -18,10 +18,10 @@ export async function checkDetectedType(
   events: readonly HistoryEvent[],
   options: ModelsOptions,
 ): Promise<ModelsAnalysis> {
-  if (options.dataType !== undefined || !events.some(needsDataType)) return checkModels(events, options);
-  const [detector, ofClients] = [new ModelDetector(), events.filter(isOfClient)];
-  for (const event of ofClients) detector.add(event);
-  const { model, fit } = detector.detection;
+  if (options.dataType !== undefined) return checkModels(events, options);
+  if (!events.some(needsDataType)) return doubtRegister(await checkModels(events, options), events, options);
+  const ofClients = events.filter(isOfClient);
+  const { model, fit } = detect(ofClients).detection;
   const dataType = model === 'eventual-counter' ? 'counter' : model === 'eventual-set' ? 'set' : model;
   if (fit === 'partial' || isInvariant(dataType) || initialProblem(dataType, options.initial ?? null) !== undefined)
     return checkModels(events, options);
@@ -35,6 +35,38 @@ export async function checkDetectedType(
   );
   // The check of eventual consistency does not use the detected data type.
   return analysis.eventual === undefined ? doubted : { ...doubted, eventual: analysis.eventual };
+}
+
+function detect(ofClients: readonly HistoryEvent[]): ModelDetector {
+  const detector = new ModelDetector();
+  for (const event of ofClients) detector.add(event);
+  return detector;
+}
+
+/** Downgrades the violations of a register whose reads seem to be recorded in another form than its writes. */
+function doubtRegister(
+  analysis: ModelsAnalysis,
+  events: readonly HistoryEvent[],
+  { initial }: ModelsOptions,
+): ModelsAnalysis {
+  if (overallVerdict(analysis) !== false) return analysis;
+  const { detection, usages } = detect(events.filter(isOfClient));
+  const advice = 'to take the values as they are, add --model cas-register';
+  if (detection.model === 'cas-register' && detection.fit === 'partial')
+    return downgradeViolatedModels(analysis, `The reads return collections, which no operation wrote; ${advice}`);
+  const { verdicts, eventual } = analysis;
+  const values = [
+    ...[...verdicts.values()].flatMap((one) =>
+      one.valid === false ? one.counterexample.operations.map(({ output }) => output) : [],
+    ),
+    ...(eventual?.valid === false ? eventual.held.map(({ value }) => value) : []),
+  ];
+  const mayMeanMissing = usages.emptyString !== 'value' || detection.model === 'append-string';
+  if (!mayMeanMissing || initial === '' || !values.includes('')) return analysis;
+  return downgradeViolatedModels(
+    analysis,
+    `An empty string may stand for a missing key, which should be recorded as null; ${advice}`,
+  );
 }
 
 const needsDataType = ({ process, f }: HistoryEvent): boolean =>

@@ -18,6 +18,7 @@ export function translateClaim({ claim: name, ...options }: CheckArguments): Che
       `--claim and --${options.models ? 'models' : 'model'} cannot be used together. Remove one of them.`,
     );
   if (isQueueModel(claim)) return { ...options, model: claim };
+  if (claim === 'linearizable') return { ...options, claim };
   if (anyConsistencyModels.some((model) => model === claim)) return { ...options, models: [claim] };
   const workload = isLogModel(claim)
     ? 'log'

@@ -45,7 +45,13 @@ export async function printCheck(
     if (path !== '-' && mentionsSendAndPoll(path))
       log = await readIfLog(path, options, /^:?send$/i).catch(ignoreMalformed);
     if (log !== undefined) return { log };
-    const context = { signal: terminal.signal, maxEvents, input, onUnrecognized };
+    const context = {
+      signal: terminal.signal,
+      maxEvents,
+      input,
+      onUnrecognized,
+      claimsLinearizability: options.claim === 'linearizable',
+    };
     const result = await checkCommand(path, toCheckFlags(options), context);
     if (log !== undefined) return { log };
     const { output, verdict, detected } = result;
