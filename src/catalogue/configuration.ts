@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { definedStores } from '../../systems/stores/index.ts';
-import { currentFlagName, renameKeys } from '../core/aliases.ts';
+import { currentFlagName, renameKeys, currentSystemName } from '../core/aliases.ts';
 import { UsageError, messageOf } from '../core/errors.ts';
 import { compiledModules } from '../core/compiled-modules.ts';
 import { upgradeNemesis } from '../nemesis/nemesis.ts';
@@ -92,18 +92,19 @@ async function loadFiles(given: LoadOptions, own: Catalogue, client = selectClie
   const system = given.system ?? renameKeys(config.defaults ?? {}, currentFlagName)['system']?.toString();
   const { store, file } = (await loadSelectedStore(system, client)) ?? {};
   const source = describeSource(file, found, config);
+  const systems = {
+    ...own.systems,
+    ...definedStores,
+    ...byName([...(config.systems ?? []).map(enterSystem), ...(store === undefined ? [] : [store])]),
+  };
   return {
     ...(source === undefined ? {} : { source }),
     catalogue: {
-      systems: {
-        ...own.systems,
-        ...definedStores,
-        ...byName([...(config.systems ?? []).map(enterSystem), ...(store === undefined ? [] : [store])]),
-      },
+      systems,
       workloads: { ...own.workloads, ...byName(config.workloads) },
       nemeses: { ...own.nemeses, ...byName(config.nemeses?.map(upgradeNemesis)) },
     },
-    system: store?.name ?? system,
+    system: store?.name ?? (system && currentSystemName(system, systems)),
     config,
   };
 }

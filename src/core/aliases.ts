@@ -1,8 +1,8 @@
 /**
- * The hidden aliases of flags, `--network` keys and `--set` options. Input may use an alias; help, completion and printed
- * commands use only the current names. Stored plans and records are upgraded when they are read, so that a run from an
- * earlier release still counts as the same test. In test.json and results.json, options keep their original names,
- * because other programs read those fields.
+ * The hidden aliases of flags, systems, nemeses, `--network` keys and `--set` options. Input may use an alias; help,
+ * completion and printed commands use only the current names. Stored plans and records are upgraded when they are read,
+ * so that a run from an earlier release still counts as the same test. In test.json and results.json, options keep their
+ * original names, because other programs read those fields.
  */
 import { type MessageSite, describeSite, opaqueRequest } from './messages.ts';
 
@@ -67,6 +67,21 @@ const optionAliases: ReadonlyMap<string, Aliases> = new Map([
 export const currentFlagName = (flag: string): string => renamedFlags.get(flag) ?? flagSynonyms.get(flag) ?? flag;
 
 export const currentNetworkKey = (key: string): string => networkKeys.get(key) ?? key;
+
+const systemAliases = aliases({ '2pc': 'two-phase-commit' });
+const nemesisAliases = aliases({ crash: 'kill', skew: 'clock', 'clock-skew': 'clock' });
+
+/** Resolves the name before any colon. A key of `defined` is no alias, because a configuration may use any name. */
+const resolveName = (known: Aliases, text: string, defined: object): string =>
+  text.replace(/^[^:]+/, (name) => (Object.hasOwn(defined, name) ? name : (known.get(name) ?? name)));
+
+/** Resolves the alias in `2pc` or `2pc:BUG`, unless one of `systems` has that name. */
+export const currentSystemName = (text: string, systems: object = {}): string =>
+  resolveName(systemAliases, text, systems);
+
+/** Resolves the alias in `crash` or `crash:primary`, unless one of `nemeses` has that name. */
+export const currentNemesisName = (text: string, nemeses: object = {}): string =>
+  resolveName(nemesisAliases, text, nemeses);
 
 type OwnerKind = 'system' | 'workload';
 

@@ -7,6 +7,7 @@ import type { Source } from '../../run/plan/plan.ts';
 import type { LoadOptions } from '../selection.ts';
 import { buildSolution } from './build.ts';
 import { type Solution, readSolution } from './solution.ts';
+import { currentNemesisName } from '../../core/aliases.ts';
 
 export interface PreparedLab {
   readonly source: Source;
@@ -29,7 +30,8 @@ export async function prepareLab(given: LoadOptions): Promise<PreparedLab> {
   if (!['raft', 'kvraft', service].includes(workload))
     throw unknownName('workload of --lab', workload, ['raft', 'kvraft']);
   const isService = workload !== 'raft';
-  requireWritten(solution, isService, namesNemesis(given.nemesis, { name: 'kill' }));
+  const nemeses = given.nemesis?.map((name) => currentNemesisName(name));
+  requireWritten(solution, isService, namesNemesis(nemeses, { name: 'kill' }));
   return {
     source: { flag: 'lab', path: solution.folder, executable: await buildSolution(solution, isService), defaults: [] },
     workload: isService ? service : workload,

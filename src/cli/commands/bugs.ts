@@ -50,6 +50,7 @@ import { writeAtomically } from '../../run/results/atomic-write.ts';
 import { readCount, readNumber, readString } from '../flag-values.ts';
 import { hashBuiltCode } from './code-hash.ts';
 import { type PlantedBugRequest, type BugFilter, createTarget, plantedBugs } from './planted-bugs.ts';
+import { currentSystemName } from '../../core/aliases.ts';
 
 /**
  * The path of the project's track record. The page is updated only if it already exists and the scoreboard ran with at
@@ -64,7 +65,11 @@ function parseFilter(flags: FlagValues): BugFilter {
     throw new UsageError(
       `${system} is a store, which has no planted bugs. Search for real ones with: ${programName()} explore --system ${system}`,
     );
-  return { system, bug: readString(flags, 'bug'), nemesis: readString(flags, 'nemesis') };
+  return {
+    system: system && currentSystemName(system),
+    bug: readString(flags, 'bug'),
+    nemesis: readString(flags, 'nemesis'),
+  };
 }
 
 export async function bugsCommand(flags: FlagValues, terminal: Terminal): Promise<number> {

@@ -18,6 +18,7 @@ import type { FlagValues } from '../../frontend/options/flag.ts';
 import { type Terminal, interruptible } from '../../frontend/terminal.ts';
 import { writeAtomically } from '../../run/results/atomic-write.ts';
 import { readCount, readString } from '../flag-values.ts';
+import { currentSystemName } from '../../core/aliases.ts';
 
 /** A fixed seed, so that the page changes only with the code. */
 const defaultSeed = 1;
@@ -38,7 +39,9 @@ export async function listClaims(flags: FlagValues, terminal: Terminal): Promise
   for (const flag of ['seed', 'output'])
     if (flags[flag] !== undefined)
       throw new UsageError(`--${flag} needs --measured. Add --measured, or remove --${flag}.`);
-  const all = listOptionSets(catalogue).filter(({ system }) => name === undefined || system === name);
+  const all = listOptionSets(catalogue).filter(
+    ({ system }) => name === undefined || system === currentSystemName(name),
+  );
   if (name !== undefined && all.length === 0) throw unknownName('system', name, Object.keys(catalogue.systems));
   terminal.print(flags['json'] === true ? toJson(all) : claimsTable(all).join('\n'));
   return 0;

@@ -18,6 +18,7 @@ import { terminalWidth } from '../columns.ts';
 import { readString } from '../flag-values.ts';
 import { listCap, listClaims } from './list-claims.ts';
 import { type Listing, formatDetails, formatOverview } from './list-text.ts';
+import { currentNemesisName, currentSystemName } from '../../core/aliases.ts';
 
 /** Resolves to the exit code. */
 export async function listCommand(flags: FlagValues, terminal: Terminal): Promise<number> {
@@ -47,7 +48,8 @@ async function loadAvailable(note: Terminal['note']): Promise<Available> {
   }
 }
 
-function filterByName(name: string, { systems, workloads, programWorkloads, nemeses, reports }: Listing): Listing {
+function filterByName(name: string, all: Listing): Listing {
+  const { systems, workloads, programWorkloads, nemeses, reports } = all;
   const isNamed = (part: { readonly name: string }): boolean => part.name === name;
   const found = {
     systems: systems.filter(isNamed),
@@ -57,6 +59,8 @@ function filterByName(name: string, { systems, workloads, programWorkloads, neme
     reports: reports.filter(isNamed),
   };
   if (Object.values(found).some((parts) => parts.length > 0)) return found;
+  const current = currentSystemName(currentNemesisName(name));
+  if (current !== name) return filterByName(current, all);
   const known = [systems, workloads, programWorkloads, nemeses, reports].flatMap((parts) =>
     parts.map((part) => part.name),
   );

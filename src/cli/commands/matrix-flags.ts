@@ -7,7 +7,7 @@ import type { MatrixRecord } from '../../campaigns/matrix/progress.ts';
 import { type MatrixOptions, defaultResultsFolder } from '../../campaigns/options.ts';
 import { catalogue as builtIn } from '../../catalogue/built-in.ts';
 import { type LoadedDefinitions, isFile, loadDefinitions, withResolved } from '../../catalogue/configuration.ts';
-import { currentFlagName } from '../../core/aliases.ts';
+import { currentFlagName, currentNemesisName, currentSystemName } from '../../core/aliases.ts';
 import { UsageError } from '../../core/errors.ts';
 import { checkDefaults, listDefaults } from '../../frontend/options/defaults.ts';
 import { type FlagValues, noChoices, readOptions } from '../../frontend/options/flag.ts';
@@ -43,7 +43,8 @@ export async function loadMatrix(given: FlagValues): Promise<MatrixSettings> {
     workload: flags['workloads'],
     nemesis: flags['nemeses'],
   });
-  const options = withFormerFlags({ ...readOptions(table, { ...flags, nemesis: undefined }), ...axes });
+  const typed = withFormerFlags({ ...readOptions(table, { ...flags, nemesis: undefined }), ...axes });
+  const options = { ...typed, ...resolveAliases(typed, definitions) };
   requireSharedSeed(options);
   const describe: Resumption['describe'] = ({ env, seed }) =>
     selectWorkFlags(
@@ -52,6 +53,12 @@ export async function loadMatrix(given: FlagValues): Promise<MatrixSettings> {
     );
   return { options: { ...options, assertions: flags['assertions'] !== false, earlier, describe }, definitions };
 }
+
+const resolveAliases = ({ system, nemesis, bug }: MatrixArguments, { catalogue }: LoadedDefinitions) => ({
+  ...(system && { system: system.map((name) => currentSystemName(name, catalogue.systems)) }),
+  ...(nemesis && { nemesis: nemesis.map((list) => list.map((name) => currentNemesisName(name, catalogue.nemeses))) }),
+  ...(bug?.includes(':') === true && { bug: currentSystemName(bug, catalogue.systems) }),
+});
 
 /**
  * Renames the axis flags to the plural keys that the matrix record uses. The singular keys are reserved for the

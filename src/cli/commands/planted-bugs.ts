@@ -12,6 +12,7 @@ import { programName } from '../../campaigns/installation.ts';
 import type { SeedPool } from '../../campaigns/seeds/seed-pool.ts';
 import { planTest } from '../../campaigns/run-test.ts';
 import { ownedBy } from '../../core/settings.ts';
+import { currentNemesisName } from '../../core/aliases.ts';
 
 export interface PlantedBugRequest {
   readonly system: string;
@@ -48,7 +49,7 @@ export function plantedBugs({
           request: {
             system: name,
             workload,
-            nemesis: nemesis?.split(',').map((one) => one.trim()) ?? nemeses,
+            nemesis: nemesis?.split(',').map((one) => currentNemesisName(one.trim())) ?? nemeses,
             nodeCount,
             nemesisInterval,
             set,

@@ -22,6 +22,7 @@ import type { Terminal } from '../../frontend/terminal.ts';
 import { type Change, findChanges } from '../../report/changes.ts';
 import type { RunSummary } from '../../report/run-summary.ts';
 import { readCount, readString } from '../flag-values.ts';
+import { currentSystemName } from '../../core/aliases.ts';
 
 /** The first three verdicts are indexed by exit code. */
 const verdicts = ['passed', 'failed', 'undecided', 'tolerated'];
@@ -35,8 +36,10 @@ export async function runsCommand(flags: FlagValues, { print, note }: Terminal):
   const limit = flags['limit'] === undefined && json ? Infinity : readCount(flags, 'limit', 20);
   const records = loadRecords({ store, history: readString(flags, 'past-results') });
   const changes = findChanges(records);
+  const recorded = Object.fromEntries(records.flatMap(({ rows }) => rows.map((row) => [row.system, row])));
   const isWanted = (row: RunSummary): boolean =>
-    (system === undefined || row.system === system) && (verdict === undefined || nameVerdict(row) === verdict);
+    (system === undefined || row.system === currentSystemName(system, recorded)) &&
+    (verdict === undefined || nameVerdict(row) === verdict);
   const rows = records.toReversed().flatMap((record) =>
     newFailuresFirst(record.rows)
       .filter(isWanted)

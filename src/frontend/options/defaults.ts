@@ -1,6 +1,6 @@
 /** Applies the `defaults` of the user's configuration to the options of a command. */
 import type { LoadedDefinitions } from '../../catalogue/configuration.ts';
-import { currentFlagName, faultPatternSettings, renameKeys } from '../../core/aliases.ts';
+import { currentFlagName, faultPatternSettings, renameKeys, currentNemesisName } from '../../core/aliases.ts';
 import { UsageError } from '../../core/errors.ts';
 import { unknownName } from '../../core/suggest.ts';
 import { type FlagValues, type Flags, noChoices, readOptions } from './flag.ts';
@@ -30,7 +30,10 @@ export function listDefaults(
   );
 }
 
-/** Fills in the options that are missing from `given`. `applies` selects the defaults by flag name. */
+/**
+ * Fills in the options that are missing from `given`, and resolves the aliases of nemeses. `applies` selects the defaults
+ * by flag name.
+ */
 export function withDefaults<Options extends TestArguments>(
   given: Options,
   definitions: LoadedDefinitions,
@@ -40,8 +43,14 @@ export function withDefaults<Options extends TestArguments>(
     ([flag]) => applies(flag) && !Object.hasOwn(given, optionName(flag)),
   );
   const configured = readOptions(testFlags(noChoices), Object.fromEntries(defaults));
-  const { workload } = definitions;
-  return withFormerFlags({ ...configured, ...given, ...(workload !== undefined && { workload }) });
+  const { workload, catalogue } = definitions;
+  const nemesis = (given.nemesis ?? configured.nemesis)?.map((name) => currentNemesisName(name, catalogue.nemeses));
+  return withFormerFlags({
+    ...configured,
+    ...given,
+    ...(nemesis && { nemesis }),
+    ...(workload !== undefined && { workload }),
+  });
 }
 
 /** @throws UsageError if a default in the configuration is not a flag, and so would have no effect. */
