@@ -39,6 +39,7 @@ export const counter: Workload = {
   name: 'counter',
   summary: 'Increments and reads of counters; every acknowledged increment must count exactly once.',
   options,
+  readOption: 'read-fraction',
   functions: () => functions,
   accepts: callsWith({ increment: (amount) => integerInput(amount) && Number(amount) > 0, count: noInput }),
   updates: ['increment'],

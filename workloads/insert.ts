@@ -48,6 +48,7 @@ export const insert: Workload = {
   name: 'insert',
   summary: 'Inserts and reads of single keys. Only the first insert of each key may succeed.',
   options,
+  readOption: 'read',
   functions: () => ['read', 'insert'],
   accepts: callsWith({ read: noInput, insert: integerInput }),
   decides: [{ model: 'linearizable', dataModel: 'put-if-absent', operations: ['read', 'insert'] }],

@@ -185,6 +185,7 @@ export const register: Workload = {
   name: 'register',
   summary: 'Reads, writes, compare-and-sets and optional deletes of single keys. Keys are replaced as the run goes on.',
   options,
+  readOption: 'read',
   functions: (values) => ['read', ...(['write', 'cas', 'delete'] as const).filter((f) => parseWeights(values)[f] > 0)],
   needs: (values) => (usesScans(values) ? ['scan'] : []),
   accepts: callsWith({

@@ -34,6 +34,7 @@ export const set: Workload = {
   name: 'set',
   summary: 'Adds elements to sets and reads whole sets. Every acknowledged element must be present at the end.',
   options,
+  readOption: 'read-fraction',
   functions: () => functions,
   accepts: callsWith({ add: integerInput, elements: noInput }),
   decides: [

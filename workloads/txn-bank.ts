@@ -194,6 +194,7 @@ export const txnBank: Workload = {
   name: 'txn-bank',
   summary: 'Transfers between accounts, as two-key transactions, and reads of one account or all accounts.',
   options,
+  readOption: 'read',
   functions: () => operations,
   accepts: callsWith({ read: noInput, txn: partsInput({ r: noInput, c: integerInput, w: isBalance }) }),
   decides: transactionModels.map((model) => ({ model, dataModel: 'versioned-registers', operations })),

@@ -16,6 +16,8 @@ export interface Workload {
   check?(values: OptionValues): void;
   /** Returns the functions that the workload generates with these options. */
   functions(values: OptionValues): readonly string[];
+  /** The name of the option that, if set to 0, leaves all reads to the final phase. */
+  readonly readOption?: string;
   /** Returns the further functions that a client needs, which the history records under one of `functions`. */
   needs?(values: OptionValues): readonly string[];
   /**

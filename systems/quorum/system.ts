@@ -67,6 +67,8 @@ export const quorum: DeclaredSystem<QuorumTypes> = {
   claims: (given, nodes, exchange = slowRoundTrip) => deriveClaims(parseSettings(given, nodes.length), exchange),
   remarks: (given, nodes) => {
     const settings = parseSettings(given, nodes.length);
+    // A planted bug may break the guarantee that overlapping quorums give.
+    if (given.bug !== null && quorumsOverlap(settings)) return [];
     const { n, r, w, versions } = settings;
     const latest = versions === 'stamp' ? 'the latest write' : 'the write with the highest wall-clock timestamp';
     return [

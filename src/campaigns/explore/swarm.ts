@@ -11,7 +11,7 @@ import { type Random, seeded } from '../../core/random.ts';
 import { isEnforceable } from '../../run/plan/checkable-claims.ts';
 import type { PlanRequest } from '../../run/plan/expand.ts';
 import { longestTimeout } from '../../run/plan/options.ts';
-import { type Test, canFollowBroadcasts, claimsOf, progressClaimsOf } from '../../run/plan/plan.ts';
+import { type Test, canFollowBroadcasts, claimsOf, claimsProgress } from '../../run/plan/plan.ts';
 import { rounded } from '../calibration/calibration.ts';
 import { userSettings } from '../request.ts';
 import { countSpared, drawKnobs, drawSystem, needsAccurateTimeouts, nodeCountsFor } from './draw-options.ts';
@@ -56,10 +56,6 @@ export function drawSwarm(base: PlanRequest, widest: Test, seed: number, search:
   // inconclusive.
   return claimsProgress(widest) ? drawn : { ...drawn, liveness: false };
 }
-
-/** Whether some claim guarantees progress, at least while all nodes are healthy. */
-const claimsProgress = (test: Test): boolean =>
-  progressClaimsOf(test).some((claim) => claim.live(test.plan.nodes, test.plan.nodes).length > 0);
 
 /**
  * For a fraction of the seeds, draws a run whose clock faults exceed the system's assumed maximum clock error. Such a

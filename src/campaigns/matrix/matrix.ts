@@ -20,6 +20,7 @@ import { cellTitle, countSeeds, listTests, ownCells, planCells } from './plan-ma
 import { type MatrixPlan, type MatrixRecord, Progress, requireSameCells } from './progress.ts';
 import { type CellRow, runCell } from './run-cell.ts';
 import pLimit from 'p-limit';
+import { listPlanWarnings } from '../../run/judge/coverage/plan-warnings.ts';
 
 export type MatrixEvent =
   /** The options are valid. Opening the environment comes next, and may take long. */
@@ -73,6 +74,8 @@ export async function matrix(
   if (tests.length === 0) return progress;
   const chosen = await unlessAborted(openEnvironment(choice, tests, { pull, observer }, signal), signal);
   if (chosen === null) return progress;
+  for (const warning of listPlanWarnings(listTests(cells), shared, chosen.environment, definitions.catalogue))
+    note(observer, warning);
   const setup = { chosen, catalogue: definitions.catalogue, store, keepData: options.keepData, observer };
   await runCells(
     { ...options, seeds: options.seeds ?? countSeeds(cells, choice), cells, titles, progress, setup, entries },

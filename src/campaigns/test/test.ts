@@ -6,7 +6,7 @@ import { includesAll } from '../../core/nemesis-list.ts';
 import { resolvePullPolicy } from '../../environments/docker/images/pull-policy.ts';
 import type { RunOutcome } from '../../report/run-report.ts';
 import { type PlanRequest, expand, listOmittedVariants } from '../../run/plan/expand.ts';
-import { type RunPlan, type Test, defaultsOf, scheduleIn } from '../../run/plan/plan.ts';
+import { type Test, defaultsOf } from '../../run/plan/plan.ts';
 import { timeLimitFor } from '../../run/plan/scheduled-faults.ts';
 import { readSchedule } from '../../run/results/schedule-file.ts';
 import type { FinishedRun } from '../../run/finish.ts';
@@ -21,6 +21,7 @@ import { type Setup, planTest, runTest } from '../run-test.ts';
 import { type BatchResult, runBatch } from '../seeds/run-batch.ts';
 import { SeedPool } from '../seeds/seed-pool.ts';
 import { requireFolder } from '../writable.ts';
+import { listPlanWarnings } from '../../run/judge/coverage/plan-warnings.ts';
 
 export type TestEvent =
   /** The options are valid. Opening the environment comes next, and may take long. */
@@ -55,10 +56,10 @@ export async function test(
   const planned = expand(request, choice, catalogue);
   requireSafeSeeds(request.seed, seeds);
   observer.emit({ type: 'planned', test: planned, request });
-  warnOfLateFaults(planned.plan, observer);
 
   const chosen = await unlessAborted(openEnvironment(choice, [planned], { pull, observer }, signal), signal);
   if (chosen === null) return { kind: 'interrupted' };
+  for (const warning of listPlanWarnings([planned], request, chosen.environment, catalogue)) note(observer, warning);
   const setup = await entries.addTo({ request, chosen, catalogue, store, keepData, observer, onProgramLine }, signal);
   const opened = planTest(setup, request.seed);
   if (includesAll(request.nemesis)) observer.emit({ type: 'nemeses-selected', test: opened });
@@ -115,16 +116,6 @@ function loadSchedule({ schedule: file, matchRoles, liveness, nemesis }: TestOpt
 /** Extends the default time limit, whether built in or configured, to cover the schedule. */
 const coverSchedule = ({ schedule }: PlanRequest, name: EnvironmentName, configured?: number): number | undefined =>
   schedule === undefined ? configured : Math.max(configured ?? defaultsOf(name).timeLimit, timeLimitFor(schedule));
-
-function warnOfLateFaults(plan: RunPlan, observer: Observer): void {
-  const schedule = scheduleIn(plan);
-  if (schedule?.timesFrom === undefined || schedule.faults.every(({ at }) => at < plan.timeLimit)) return;
-  const needed = `--time-limit ${timeLimitFor(schedule)}`;
-  note(
-    observer,
-    `Warning: ${schedule.file} has faults after the time limit, so the run cannot pass. It needs ${needed}.`,
-  );
-}
 
 /** Returns a callback that emits the selected lines of a node program, or undefined if none are selected. */
 function followProgram(options: TestOptions, { source }: Definitions, { emit }: Observer): Setup['onProgramLine'] {

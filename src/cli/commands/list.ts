@@ -19,6 +19,7 @@ import { readString } from '../flag-values.ts';
 import { listCap, listClaims } from './list-claims.ts';
 import { type Listing, formatDetails, formatOverview } from './list-text.ts';
 import { currentNemesisName, currentSystemName } from '../../core/aliases.ts';
+import { listCheckableModels } from '../../run/plan/checkable-claims.ts';
 
 /** Resolves to the exit code. */
 export async function listCommand(flags: FlagValues, terminal: Terminal): Promise<number> {
@@ -97,8 +98,8 @@ function buildListing({ catalogue: { systems, workloads, nemeses }, config: { re
         workloadOptions: bug.workloadOptions,
       })),
     })),
-    workloads: Object.values(workloads).map(listWorkload),
-    programWorkloads: Object.values(maelstromWorkloads).map(listWorkload),
+    workloads: Object.values(workloads).map((workload) => listWorkload(workload, true)),
+    programWorkloads: Object.values(maelstromWorkloads).map((workload) => listWorkload(workload, false)),
     nemeses: Object.values(nemeses).map(({ name, summary, variants }) => ({
       name,
       summary,
@@ -112,11 +113,11 @@ function buildListing({ catalogue: { systems, workloads, nemeses }, config: { re
   };
 }
 
-const listWorkload = ({ name, summary, options, decides, property }: Workload): Listing['workloads'][number] => ({
-  name,
-  summary,
-  decides: [...decides.map(({ model }) => model), ...(property === undefined ? [] : [property.name])],
-  options,
+const listWorkload = (workload: Workload, hasPeeks: boolean): Listing['workloads'][number] => ({
+  name: workload.name,
+  summary: workload.summary,
+  decides: listCheckableModels(workload, hasPeeks),
+  options: workload.options,
 });
 
 const defaultOptions = (options: readonly OptionDefinition[]) => ({

@@ -70,6 +70,12 @@ export function mainPhase(marks: readonly MarkEvent[]): { readonly from: number;
   return main === undefined || next === undefined ? null : { from: main.at, to: next.at };
 }
 
+/** Whether the main phase lasted until the time limit. Quorum churn ends it earlier once all its changes are done. */
+export function reachedTimeLimit({ timeLimit }: RunPlan, marks: readonly MarkEvent[]): boolean {
+  const main = mainPhase(marks);
+  return main !== null && main.to - main.from >= timeLimit;
+}
+
 /** Counts the leader changes of all groups. Returns null if no leader was ever seen. */
 export function countLeaderChanges(marks: readonly MarkEvent[]): number | null {
   const groups = marks.flatMap(({ mark }) => (mark.mark === 'leader' ? [mark.group] : []));

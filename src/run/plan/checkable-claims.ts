@@ -7,6 +7,7 @@ import {
   type AnyTransactionModel,
   type Guarantee,
   isAnyTransactionModel,
+  anyConsistencyModels,
 } from '../../protocol/guarantees.ts';
 import { type Test, canPeek, claimsOf } from './plan.ts';
 
@@ -58,17 +59,31 @@ export const unclaimedFunctions = (test: Test): readonly string[] =>
     .filter((f) => !claimsOf(test).some(({ operations }) => operations.includes(f)));
 
 /**
- * Whether the test can check the model. Register values are compared across nodes after every run, so `eventual` needs
- * no other support from the workload.
+ * Lists the models that the workload can check. If the nodes' own values can be read (`hasPeeks`), registers are compared
+ * across nodes after every run, so `eventual` needs no other support from the workload.
  */
-const isDecidable = ({ workload, system }: Test, model: Guarantee): boolean =>
-  listProperties(workload).some(({ name }) => name === model) ||
-  findDecider(workload, model) !== undefined ||
-  (model === 'eventual' && canPeek(system) && hasTraceableReads(keyType(workload) ?? ''));
+export const listCheckableModels = (workload: Workload, hasPeeks: boolean): readonly Guarantee[] => [
+  ...new Set<Guarantee>([
+    ...workload.decides.map(({ model }) => model),
+    ...anyConsistencyModels.filter((model) => findDecider(workload, model) !== undefined),
+    ...(hasPeeks && hasTraceableReads(keyType(workload) ?? '') ? (['eventual'] as const) : []),
+    ...listProperties(workload).map(({ name }) => name),
+  ]),
+];
 
-/** A claim applies if it covers all of the workload's functions, or if the workload can check its model. */
+const isDecidable = ({ workload, system }: Test, model: Guarantee): boolean =>
+  listCheckableModels(workload, canPeek(system)).includes(model);
+
+/**
+ * A claim applies if it covers all of the workload's functions, or if the workload can check its model. Reads alone do not
+ * make a claim about transactions apply, although it covers them.
+ */
 export const isApplicable = (claim: Claim, test: Test): boolean =>
-  uncoveredBy(claim, test).length === 0 || findDecider(test.workload, claim.model) !== undefined;
+  (uncoveredBy(claim, test).length === 0 && !(onlyReads(test) && isAnyTransactionModel(claim.model))) ||
+  findDecider(test.workload, claim.model) !== undefined;
+
+export const onlyReads = ({ workload, plan }: Test): boolean =>
+  workload.functions(plan.workloadOptions).every((f) => f === 'read');
 
 /** Returns the workload's functions that the claim does not cover. */
 export const uncoveredBy = (claim: Claim, { workload, plan }: Test): readonly string[] =>

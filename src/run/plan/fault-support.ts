@@ -76,6 +76,12 @@ function protocolSupport(
 ): Support {
   const all = new Map(limitations).set('kill:power', noPowerLoss).set('corrupt', noCorruption);
   for (const [fault, reason] of protocolLimitations) all.set(fault, reason);
+  if (!faults.has('disk')) all.set('disk', `The disks of ${system.name} can fail only in simulation. Use --env sim.`);
+  if (!faults.has('clock') && !all.has('clock'))
+    all.set(
+      'clock',
+      `The environment ${name} cannot change the clocks of ${system.name}. Use --env docker or --env sim.`,
+    );
   if (!traitsOf(name).simulatesHardware) all.set('clock:within-bound', noSmallSteps);
   if (system.membership?.transfer === undefined) all.set('membership:transfer', noTransfer(system));
   return { faults, limitations: all };

@@ -5,7 +5,7 @@ import { inSeconds } from '../../core/time.ts';
 import { affectedNodes } from '../../environments/faults.ts';
 import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
 import { hasRealShortFaults } from '../schedule/real/pattern.ts';
-import { areClaimsDecidable } from './checkable-claims.ts';
+import { areClaimsDecidable, listCheckableModels, onlyReads } from './checkable-claims.ts';
 import { type Test, canPeek, isFaulty, supportsLargeValues, valueBytesOf, hasFixedFaults, paceIn } from './plan.ts';
 import { validateUpgrade } from './upgrade.ts';
 import { supportedBy, unsupported } from './workload-support.ts';
@@ -57,28 +57,32 @@ export function validateClaim(test: Test): void {
       `To check eventual with the workload ${workload.name}, harness must read each node's own copy. Add peek to the definition of ${system.name}, or test with --workload set or counter.`,
     );
   throw new UsageError(
-    `The workload ${workload.name} cannot check ${plan.claim}. Choose another --workload, or ${workload.decides.length === 0 ? 'remove --claim' : `pass one of these to --claim: ${workload.decides.map(({ model }) => model).join(', ')}`}.`,
+    `The workload ${workload.name} cannot check ${plan.claim}. Choose another --workload, or ${workload.decides.length === 0 ? 'remove --claim' : `pass one of these to --claim: ${listCheckableModels(workload, canPeek(system)).join(', ')}`}.`,
   );
 }
 
-function validateOperations({ plan, system, workload }: Test): void {
+function validateOperations(test: Test): void {
+  const { plan, system, workload } = test;
   const isRestricted = system.restrictOperations?.({ bug: plan.bug, values: plan.systemOptions }) !== undefined;
-  const onlyReads = workload.functions(plan.workloadOptions).every((f) => f === 'read');
-  if (isRestricted && onlyReads && !system.operations.includes('write'))
+  if (isRestricted && onlyReads(test) && !system.operations.includes('write'))
     throw new UnsupportedError(
       `With these options, ${system.name} supports only ${supportedBy(system).join(', ')}, so the workload ${workload.name} would write nothing. Choose another --workload.`,
     );
   const missing = unsupported(workload, system, plan.workloadOptions);
   if (missing.length === 0) return;
   const weighted = workload.options.find(({ shareOf = '' }) => missing.includes(shareOf))?.shareOf;
-  const advice = weighted === undefined ? '' : `, or set the weight of ${weighted} to 0`;
+  const cause = workload.options.find(
+    ({ name, fallback }) => unsupported(workload, system, { ...plan.workloadOptions, [name]: fallback }).length === 0,
+  );
+  const otherwise = cause === undefined ? 'Choose another workload' : `Remove ${cause.name} from --set`;
+  const advice = weighted === undefined ? otherwise : `Choose another workload, or set the weight of ${weighted} to 0`;
   const hasOwnClient =
     capabilitiesOf(system).discoversOperations && plan.source !== null && plan.source.client === undefined;
   const hint =
     hasOwnClient && weighted !== undefined ? ` To test ${weighted}, add that function to the store's client.` : '';
   throw new UnsupportedError(
     `The workload ${workload.name} uses ${missing.join(', ')}, which ${system.name} does not support${isRestricted ? ' with these options' : ''} ` +
-      `(it supports ${supportedBy(system).join(', ')}). Choose another workload${advice}.${hint}`,
+      `(it supports ${supportedBy(system).join(', ')}). ${advice}.${hint}`,
   );
 }
 
@@ -110,7 +114,7 @@ function validateFaultBursts({ plan, selections }: Test): void {
   const variant = plan.nemeses.find((name) => aimed.some((one) => name.startsWith(`${one}:`)));
   if (variant !== undefined)
     throw new UsageError(
-      `Fault bursts choose their own targets. Use ${variant.replace(/:.*/, '')} instead of ${variant}.`,
+      `--fault-pattern ${pattern} chooses its own targets. Use ${variant.replace(/:.*/, '')} instead of ${variant}.`,
     );
 }
 

@@ -52,6 +52,10 @@ export interface CoverageInput extends FaultCoverageInput {
   readonly recoveryFrom?: number | undefined;
   /** When quorum churn ended, in nanoseconds. Undefined if the run had no quorum churn. */
   readonly churnEnd?: number | undefined;
+  /** Whether the main phase lasted until the time limit. Default: false. */
+  readonly reachedTimeLimit?: boolean;
+  /** Whether the system has the function `write`, even if the workload does not use it. Default: false. */
+  readonly supportsWrites?: boolean;
 }
 
 /**
@@ -83,7 +87,9 @@ type OperationsInput = Pick<
   | 'recoveryFrom'
   | 'schedule'
   | 'advice'
->;
+  | 'supportsWrites'
+> &
+  Partial<Pick<CoverageInput, 'clients'>>;
 
 /** Checks that each function succeeded often enough, and that its results were not trivial. */
 export function checkOperationCoverage(input: OperationsInput): readonly Coverage[] {
@@ -146,7 +152,7 @@ function checkResults(input: OperationsInput, tallyFor: (f: string) => FunctionT
     ...(functions.includes('insert') ? [insertsConflicted(tallyFor('insert'))] : []),
     ...(functions.includes('txn') ? [transactionsCommitted(operations)] : []),
     ...(functions.every((f) => f === 'txn') ? [readsFoundValues(operations)] : []),
-    ...(functions.some((f) => ['read', 'elements', 'dequeue'].includes(f)) ? [readsObservedWrites(input)] : []),
+    ...(mustObserveWrites(functions) ? [readsObservedWrites(input)] : []),
     ...(functions.includes('count') ? [incrementsObserved(tallyFor('count'))] : []),
     ...(functions.includes('acquire') ? [locksChanged(tallyFor('acquire'), tallyFor('release'))] : []),
   ];
@@ -209,7 +215,7 @@ function succeededOutsideFaults(
  * the last one could satisfy all other coverage items.
  */
 export function wroteDuringChurn(
-  { operations, faults: [first] }: Pick<CoverageInput, 'operations' | 'faults'>,
+  { operations, faults: [first], reachedTimeLimit }: Pick<CoverageInput, 'operations' | 'faults' | 'reachedTimeLimit'>,
   until: number,
 ): Coverage {
   const name = 'writes during shifts';
@@ -220,8 +226,8 @@ export function wroteDuringChurn(
     if (type === 'ok' && completedAt > from && completedAt < until && !effectsOf(operation).readOnly) ok++;
   }
   if (ok > 0) return { name, met: true, text: `Writes succeeded ${times(ok)} during quorum churn.` };
-  const text = 'Raise the changes of --fault-pattern.';
-  return unmet(name, 'No write succeeded during quorum churn.', { flag: 'fault-pattern', text });
+  const moreChanges: Advice = { flag: 'fault-pattern', text: 'Raise the changes of --fault-pattern.' };
+  return unmet(name, 'No write succeeded during quorum churn.', reachedTimeLimit === true ? runLonger() : moreChanges);
 }
 
 function casSwapped({ accepted: swapped }: FunctionTally): Coverage {
@@ -293,16 +299,26 @@ function readsFoundValues(operations: readonly Operation[]): Coverage {
   return { name, met: false, text };
 }
 
-function readsObservedWrites({ functions, operations }: OperationsInput): Coverage {
+/** Whether a run with these functions needs a read that saw another process's write. */
+export const mustObserveWrites = (functions: readonly string[]): boolean =>
+  functions.some((f) => ['read', 'elements', 'dequeue'].includes(f));
+
+export const moreClients: Advice = { text: 'Raise --concurrency to 2 or more.' };
+
+export const adviseWrites = (supportsWrites = false): Advice => ({
+  text: supportsWrites ? 'Set the weight of write above 0.' : 'Check that the client has a function named "write".',
+});
+
+function readsObservedWrites({ functions, operations, clients, supportsWrites }: OperationsInput): Coverage {
   const name = 'reads observed writes';
   let observed = 0;
   // A transaction spans several keys. Other workloads can be scanned one key at a time.
   const parts = functions.includes('txn') ? [operations] : operationsByKey(operations);
   for (const part of parts) observed += countObservedWrites(part);
   if (observed > 0) return { name, met: true, text: `Reads saw another process's write ${times(observed)}.` };
-  if (functions.every((f) => f === 'read'))
-    return { name, met: false, text: 'Nothing was written. Check that the client has a function named "write".' };
-  return unmet(name, "No read saw another process's write.", runLonger('use fewer keys'));
+  if (functions.every((f) => f === 'read')) return unmet(name, 'Nothing was written.', adviseWrites(supportsWrites));
+  const advice = clients?.concurrency === 1 ? moreClients : runLonger('use fewer keys');
+  return unmet(name, "No read saw another process's write.", advice);
 }
 
 /** Marks a key-value pair that more than one process wrote. */

@@ -20,6 +20,7 @@ import {
   missedDeadlines,
   namedTargets,
   servingNodes,
+  reachedTimeLimit,
 } from '../../facts/recording.ts';
 import { checkFixCoverage, checkScriptCoverage, checkSeedRepeated } from './script-coverage.ts';
 
@@ -61,6 +62,7 @@ export function findCoverage(
     mayFailOften: workload.mayFailOften === true,
     imported,
     functions: workload.functions(plan.workloadOptions),
+    supportsWrites: imported === undefined && system.operations.includes('write'),
     hasProperty: workload.property !== undefined,
     ended,
     interrupted,
@@ -70,6 +72,7 @@ export function findCoverage(
       plan.recoveryTime === undefined
         ? undefined
         : marks.find(({ mark }) => mark.mark === 'phase' && mark.phase === 'liveness')?.index,
+    reachedTimeLimit: reachedTimeLimit(plan, marks),
     churnEnd: plan.pattern.kind !== 'churn' ? undefined : (mainPhase(marks)?.to ?? Infinity),
   });
   const main = imported === undefined ? mainPhase(marks) : null;

@@ -34,11 +34,11 @@ import {
   type Ending,
   type Recording,
   countLeaderChanges,
-  mainPhase,
   missedDeadlines,
   namedTargets,
   servingNodes,
   systemTitle,
+  reachedTimeLimit,
 } from '../../facts/recording.ts';
 import { scriptRemarks } from '../coverage/script-coverage.ts';
 import { upgradeRemarks } from '../coverage/upgrades.ts';
@@ -127,12 +127,6 @@ const findMissingVariants = (plan: RunPlan, faults: readonly LoggedFault[]): rea
     : plan.nemeses.filter(
         (name) => name.includes(':') && !faults.some(({ begin }) => `${begin.nemesis}:${begin.variant}` === name),
       );
-
-/** Whether the main phase lasted until the time limit. Quorum churn ends it earlier once all its changes are done. */
-function reachedTimeLimit({ timeLimit }: RunPlan, marks: readonly MarkEvent[]): boolean {
-  const main = mainPhase(marks);
-  return main !== null && main.to - main.from >= timeLimit;
-}
 
 /** Explains that `--stop-early` ended the main phase. */
 function describeEarlyStop({ at }: MarkEvent, marks: readonly MarkEvent[], planned: number): string {
