@@ -1,0 +1,126 @@
+/**
+ * Runs `harness test` with random combinations of flags. Whatever the flags, harness must not crash or blame a correct
+ * system, `check` must reach the same verdict, and the printed command must repeat the run.
+ */
+import { existsSync, mkdirSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { execa } from 'execa';
+import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
+import { sampleSize } from '../../../knossos-ts/src/testing/sample-size.ts';
+import { needs } from '../../../src/environments/testing/needs.ts';
+import { noChoices } from '../../../src/frontend/options/flag.ts';
+import { testFlags } from '../../../src/frontend/options/run-flags.ts';
+import { type CommandResult, TempProject, program } from '../temp-project.ts';
+import { type Combination, drawFlags, drawnFlags, mayFail, toWords, undrawnFlags } from './draw-flags.ts';
+
+const firstSeed = Number(process.env['FIRST_SEED'] ?? 1);
+const counts = { sim: sampleSize(5, 12, 200), local: sampleSize(1, 2, 20), docker: sampleSize(0, 0, 20) };
+const whyNoEngine = counts.docker === 0 ? null : (await import('../../docker/engine.ts')).whyNoEngine;
+const refused = 254;
+
+const project = new TempProject();
+const read = (...parts: readonly string[]): string => readFileSync(project.path(...parts), 'utf8');
+const readJson = (...parts: readonly string[]) => JSON.parse(read(...parts)) as { readonly [field: string]: unknown };
+
+/** Returns the folder of a run that has saved its plan in the results folder, if there is one. */
+const findRun = (store: string): string | undefined =>
+  listFolders(store)
+    .flatMap(listFolders)
+    .findLast((folder) => existsSync(project.path(folder, 'test.json')));
+
+const listFolders = (parent: string): readonly string[] =>
+  (existsSync(project.path(parent)) ? readdirSync(project.path(parent), { withFileTypes: true }) : []).flatMap(
+    (entry) => (entry.isDirectory() ? `${parent}/${entry.name}` : []),
+  );
+
+beforeAll(async () => {
+  // Keep the annotations and the summary of `--reporter github` out of the CI job that runs this test.
+  vi.spyOn(process.stdout, 'write').mockReturnValue(true);
+  vi.stubEnv('GITHUB_STEP_SUMMARY', project.path('summary.md'));
+  mkdirSync(project.path('known'));
+  writeFileSync(project.path('empty.config.mjs'), 'export default {};\n');
+  const flags = '--system raft --env sim --node-count 3 --nemesis partition,kill --nemesis-interval 1 --time-limit 3';
+  await project.inProcess(...`test ${flags} --seed 1 --store recorded`.split(' '));
+});
+afterAll(() => project[Symbol.dispose]());
+
+test('every flag of test is either drawn or left out for a reason', () => {
+  const listed = [...Object.keys(drawnFlags), ...Object.values(undrawnFlags).flat()];
+  expect(listed.toSorted()).toEqual([...Object.keys(testFlags(noChoices)), 'verbose'].toSorted());
+});
+
+function expectReports({ json, reporter = '', seeds }: Combination, { code, out }: CommandResult): void {
+  // Several runs on real nodes print one line each.
+  const documents = seeds === undefined || out.startsWith('{\n') ? [out] : out.split('\n');
+  if (json === 'on') for (const text of documents) expect(JSON.parse(text)).toBeTypeOf('object');
+  if (json === 'record.json') expect(readJson(json)['exitCode']).toBe(code);
+  if (reporter.includes('junit')) expect(read('junit.xml')).toContain('<testcase');
+}
+
+async function expectSameVerdict(run: string, store: string): Promise<void> {
+  const { outcome } = readJson(run, 'results.json');
+  const { code } = await project.inProcess('check', run, '--store', store);
+  expect(readJson(run, 'results.json')['outcome']).toEqual(outcome);
+  expect(outcome).toMatchObject({ exitCode: code });
+}
+
+async function expectRepeatable(run: string, { env, store }: Combination): Promise<void> {
+  const { command, plan } = readJson(run, 'test.json');
+  const again = `${store}-again`;
+  const printed = String(command)
+    .replace(/^.*? test /, 'test ')
+    .replace(/ --store \S+/, '');
+  const words = [...printed.replaceAll("'", '').split(' '), '--store', again];
+  await (env === 'sim' ? project.inProcess(...words) : runUntilPlanned(words, again));
+  const repeated = findRun(again) ?? expect.unreachable(`No run was saved by: ${printed}`);
+  expect(readJson(repeated, 'test.json')['plan']).toEqual(plan);
+  if (env === 'sim') expect(read(repeated, 'history.jsonl') === read(run, 'history.jsonl'), 'same history').toBe(true);
+}
+
+/** Interrupts the run once it has saved its plan, because real nodes would not repeat the history anyway. */
+async function runUntilPlanned(words: readonly string[], store: string): Promise<void> {
+  const running = execa(process.execPath, [program, ...words], {
+    cwd: project.folder,
+    reject: false,
+    timeout: 280_000,
+  });
+  await expect.poll(() => running.exitCode !== null || findRun(store) !== undefined, { interval: 50 }).toBe(true);
+  running.kill('SIGINT');
+  await running;
+}
+
+/** Resolves to the exit code. */
+async function checkCombination(flags: Combination): Promise<number> {
+  const { store = '', seeds } = flags;
+  for (const file of ['junit.xml', 'record.json']) rmSync(project.path(file), { force: true });
+  const result = await project.inProcess('test', ...toWords(flags));
+  const { code } = result;
+  const text = `${result.out}\n${result.err}`;
+  const allowed = [2, refused, ...(text.includes('the run cannot pass') ? [] : [0]), ...(mayFail(flags) ? [1] : [])];
+  expect(allowed, text).toContain(code);
+  expect(text).not.toMatch(/^\s+at .*:\d+:\d+|undefined|NaN|\[object /m);
+  const run = findRun(store);
+  // A refusal must come before the run starts. Of several seeds, those that pass need not be saved.
+  if (code === refused || seeds === undefined) expect(run === undefined, text).toBe(code === refused);
+  if (code !== refused) expectReports(flags, result);
+  if (run !== undefined) {
+    await expectSameVerdict(run, store);
+    await expectRepeatable(run, flags);
+  }
+  return code;
+}
+
+for (const [env, count] of Object.entries(counts).filter(([, size]) => size > 0))
+  describe(`in ${env}`, needs(env === 'docker' ? whyNoEngine : null), () => {
+    const combinations = Array.from({ length: count }, (_, index) => drawFlags(env, firstSeed + index));
+    const accepted: Combination[] = [];
+
+    for (const flags of combinations)
+      test(`harness test ${toWords(flags).join(' ')}`, async () => {
+        if ((await checkCombination(flags)) !== refused) accepted.push(flags);
+      });
+
+    test('most combinations ran, and one of those had --claim', () => {
+      expect(accepted.length).toBeGreaterThan(count / 2);
+      expect(accepted.some(({ claim }) => claim !== undefined)).toBe(true);
+    });
+  });
