@@ -89,6 +89,7 @@ test('the report states whether R > N - W holds for the run', () => {
       "R = 1 <= N - W = 5 - 1: a read quorum can miss every replica that has the latest write.",
     ]
   `);
+  expect(quorum.remarks?.({ bug: 'stale-quorum', values: {} }, nodeNames(3))).toEqual([]);
   // With a slow clock, the latest acknowledged write can have an old stamp, so no replica has to keep it.
   expect(remarks({ versions: 'wall-clock' }, 3)).toMatchInlineSnapshot(`
     [

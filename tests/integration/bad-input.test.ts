@@ -128,7 +128,7 @@ describe('bad arguments', () => {
     ],
     [
       ['test', '--env', 'local', '--system', 'raft', '--nemesis', 'clock'],
-      'The environment local does not support the nemesis clock, which needs: clock. It supports: partition, kill, pause, membership, packets.',
+      'The environment local cannot change the clocks of raft. Use --env docker or --env sim.',
     ],
     [
       test('--system raft --nemesis none,kill'),

@@ -77,7 +77,7 @@ it('a workload is rejected if the system does not support its operations', async
 it('harness list shows the models that each workload can check', async () => {
   const details = async (name: string): Promise<string> => (await project.inProcess('list', name)).out;
 
-  expect(await details('insert')).toContain('Can check: linearizable\n');
+  expect(await details('insert')).toContain('Can check: linearizable, sequential\n');
   expect(await details('txn-bank')).toContain('Can check: strict-serializable, session-serializable, serializable\n');
   expect(await details('two-phase-commit')).toContain('Claims by default: linearizable, strict-serializable\n');
 });
