@@ -48,6 +48,13 @@ test('--liveness needs reads before the final phase', () => {
   expect(warn({ liveness: true, workload: 'set', set: { 'read-fraction': 0 } })).toMatchSnapshot();
 });
 
+test('--liveness needs a guarantee of progress for a function of the workload', () => {
+  // With so few sessions, Raft guarantees progress only for reads.
+  const request = { liveness: true, set: { maxSessions: 2 } };
+  expect(warn({ ...request, workload: 'lock' })).toMatchSnapshot();
+  expect(warn({ ...request, workload: 'register' })).toEqual([]);
+});
+
 test('the warning about a claim names a workload that can check it', () => {
   const raft = catalogue.systems['raft'] as System;
   const known = { ...catalogue, systems: { raft: { ...raft, claims: () => [plainClaim('causal', raft.operations)] } } };

@@ -11,7 +11,7 @@ import { type Random, seeded } from '../../core/random.ts';
 import { isEnforceable } from '../../run/plan/checkable-claims.ts';
 import type { PlanRequest } from '../../run/plan/expand.ts';
 import { longestTimeout } from '../../run/plan/options.ts';
-import { type Test, canFollowBroadcasts, claimsOf, claimsProgress } from '../../run/plan/plan.ts';
+import { type Test, canFollowBroadcasts, claimsOf, liveFunctions } from '../../run/plan/plan.ts';
 import { rounded } from '../calibration/calibration.ts';
 import { userSettings } from '../request.ts';
 import { countSpared, drawKnobs, drawSystem, needsAccurateTimeouts, nodeCountsFor } from './draw-options.ts';
@@ -54,7 +54,7 @@ export function drawSwarm(base: PlanRequest, widest: Test, seed: number, search:
   const drawn = drawBeyondClockBound(base, widest, seed, policy) ?? drawRequest(base, widest, seed, policy);
   // Turn the liveness phase off if the system claims no progress. The phase would be skipped, which makes the seed
   // inconclusive.
-  return claimsProgress(widest) ? drawn : { ...drawn, liveness: false };
+  return liveFunctions(widest).length > 0 ? drawn : { ...drawn, liveness: false };
 }
 
 /**

@@ -289,9 +289,9 @@ export function progressClaimsOf(test: Pick<Test, 'system' | 'plan' | 'workload'
   return [...claimsOf(test), ...(needsOwn ? claimsOf({ ...test, plan: { ...plan, claim: undefined } }) : [])];
 }
 
-/** Whether some claim guarantees progress, at least while all nodes are healthy. */
-export const claimsProgress = (test: Test): boolean =>
-  progressClaimsOf(test).some((claim) => claim.live(test.plan.nodes, test.plan.nodes).length > 0);
+/** The functions for which some claim guarantees progress, at least while all nodes are healthy. */
+export const liveFunctions = (test: Test): readonly string[] =>
+  progressClaimsOf(test).flatMap((claim) => claim.live(test.plan.nodes, test.plan.nodes));
 
 /** The system's claims under the plan's options, ignoring `--claim`. Throws a UsageError if it rejects the options. */
 export const ownClaims = ({ system, plan }: Pick<Test, 'system' | 'plan'>): readonly Claim[] =>

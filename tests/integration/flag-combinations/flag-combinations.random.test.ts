@@ -98,6 +98,8 @@ async function checkCombination(flags: Combination): Promise<number> {
   const allowed = [2, refused, ...(text.includes('the run cannot pass') ? [] : [0]), ...(mayFail(flags) ? [1] : [])];
   expect(allowed, text).toContain(code);
   expect(text).not.toMatch(/^\s+at .*:\d+:\d+|undefined|NaN|\[object /m);
+  if (/no claim guarantees progress\.|workload cannot check this model\./.test(text))
+    expect(text).toMatch(/^Warning: /m);
   const run = findRun(store);
   // A refusal must come before the run starts. Of several seeds, those that pass need not be saved.
   if (code === refused || seeds === undefined) expect(run === undefined, text).toBe(code === refused);

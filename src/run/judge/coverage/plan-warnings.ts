@@ -6,7 +6,7 @@ import { areClaimsDecidable, isEnforceable, onlyReads, uncoveredBy } from '../..
 import type { PlanRequest } from '../../plan/expand.ts';
 import { type EnvironmentFaults, faultSupport } from '../../plan/fault-support.ts';
 import { workloadFallbacks } from '../../plan/options.ts';
-import { type Test, canPeek, claimsOf, claimsProgress, isFaulty, scheduleIn } from '../../plan/plan.ts';
+import { type Test, canPeek, claimsOf, isFaulty, liveFunctions, scheduleIn } from '../../plan/plan.ts';
 import { timeLimitFor } from '../../plan/scheduled-faults.ts';
 import { unsupported } from '../../plan/workload-support.ts';
 import { adviseWrites, moreClients, mustObserveWrites } from './coverage.ts';
@@ -61,8 +61,8 @@ function checkLiveness(test: Test): string | null {
   const { plan, system, workload } = test;
   // With a recovery time, the phase needs no claim, and requires only the functions that the clients have called.
   if (!plan.liveness || plan.recoveryTime !== undefined) return null;
-  if (!claimsProgress(test))
-    return `No claim of ${system.name} guarantees progress, so the run cannot pass. Remove --liveness.`;
+  if (!workload.functions(plan.workloadOptions).some((f) => liveFunctions(test).includes(f)))
+    return `No claim of ${system.name} guarantees progress with this workload and these options, so the run cannot pass. Remove --liveness.`;
   if (workload.readOption === undefined || plan.workloadOptions[workload.readOption] !== 0) return null;
   return `--liveness waits for reads, but with ${workload.readOption}=0 only the final phase reads, so the run is unlikely to pass. Remove that setting, or --liveness.`;
 }
