@@ -44,8 +44,8 @@ test('a matrix warns once, and accepts a fault pattern if any cell has faults', 
 });
 
 test('--liveness needs reads before the final phase', () => {
-  expect(warn({ liveness: true, set: { read: 0 } })).toMatchSnapshot();
-  expect(warn({ liveness: true, workload: 'set', set: { 'read-fraction': 0 } })).toMatchSnapshot();
+  expect(warn({ liveness: true, set: { read: 0 } })).toMatchSnapshot('register');
+  expect(warn({ liveness: true, workload: 'set', set: { 'read-fraction': 0 } })).toMatchSnapshot('set');
 });
 
 test('--liveness needs a guarantee of progress for a function of the workload', () => {
@@ -64,7 +64,7 @@ test('the warning about a claim names a workload that can check it', () => {
 
 test('a schedule needs an environment that can inject its faults', () => {
   const fault = { kind: 'packets', links: [], weather: { type: 'hold' } } as const;
-  const held = { fault, label: 'held', nodes: nodeNames(1), nemesis: 'packets', variant: 'hold' };
+  const held = { fault, targets: 'n1', nodes: nodeNames(1), nemesis: 'packets', variant: 'hold' };
   const schedule = { file: 'schedule.json', faults: [{ ...held, at: instant(0), until: instant(1) }] };
   const limitations = new Map([['packets:hold', 'Unsupported.'] as const]);
   expect(warn({ schedule }, { ...sim, name: 'docker', limitations })).toMatchSnapshot();

@@ -30,7 +30,7 @@ export async function prepareLab(given: LoadOptions): Promise<PreparedLab> {
   if (!['raft', 'kvraft', service].includes(workload))
     throw unknownName('workload of --lab', workload, ['raft', 'kvraft']);
   const isService = workload !== 'raft';
-  const nemeses = given.nemesis?.map((name) => currentNemesisName(name));
+  const nemeses = given.nemesis?.map((one) => currentNemesisName(one));
   requireWritten(solution, isService, namesNemesis(nemeses, { name: 'kill' }));
   return {
     source: { flag: 'lab', path: solution.folder, executable: await buildSolution(solution, isService), defaults: [] },

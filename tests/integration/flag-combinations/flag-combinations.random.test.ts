@@ -51,9 +51,9 @@ test('every flag of test is either drawn or left out for a reason', () => {
 function expectReports({ json, reporter = '', seeds }: Combination, { code, out }: CommandResult): void {
   // Several runs on real nodes print one line each.
   const documents = seeds === undefined || out.startsWith('{\n') ? [out] : out.split('\n');
-  if (json === 'on') for (const text of documents) expect(JSON.parse(text)).toBeTypeOf('object');
-  if (json === 'record.json') expect(readJson(json)['exitCode']).toBe(code);
-  if (reporter.includes('junit')) expect(read('junit.xml')).toContain('<testcase');
+  expect(() => json === 'on' && documents.map((text): unknown => JSON.parse(text))).not.toThrow();
+  expect(json !== 'record.json' || readJson(json)['exitCode'] === code, 'the record has the exit code').toBe(true);
+  expect(!reporter.includes('junit') || read('junit.xml').includes('<testcase'), 'JUnit has a test case').toBe(true);
 }
 
 async function expectSameVerdict(run: string, store: string): Promise<void> {
@@ -71,9 +71,10 @@ async function expectRepeatable(run: string, { env, store }: Combination): Promi
     .replace(/ --store \S+/, '');
   const words = [...printed.replaceAll("'", '').split(' '), '--store', again];
   await (env === 'sim' ? project.inProcess(...words) : runUntilPlanned(words, again));
-  const repeated = findRun(again) ?? expect.unreachable(`No run was saved by: ${printed}`);
+  const repeated = findRun(again);
+  if (repeated === undefined) throw new Error(`No run was saved by: ${printed}`);
   expect(readJson(repeated, 'test.json')['plan']).toEqual(plan);
-  if (env === 'sim') expect(read(repeated, 'history.jsonl') === read(run, 'history.jsonl'), 'same history').toBe(true);
+  expect(env !== 'sim' || read(repeated, 'history.jsonl') === read(run, 'history.jsonl'), 'same history').toBe(true);
 }
 
 /** Interrupts the run once it has saved its plan, because real nodes would not repeat the history anyway. */
@@ -88,27 +89,20 @@ async function runUntilPlanned(words: readonly string[], store: string): Promise
   await running;
 }
 
-/** Resolves to the exit code. */
-async function checkCombination(flags: Combination): Promise<number> {
-  const { store = '', seeds } = flags;
-  for (const file of ['junit.xml', 'record.json']) rmSync(project.path(file), { force: true });
-  const result = await project.inProcess('test', ...toWords(flags));
-  const { code } = result;
-  const text = `${result.out}\n${result.err}`;
-  const allowed = [2, refused, ...(text.includes('the run cannot pass') ? [] : [0]), ...(mayFail(flags) ? [1] : [])];
-  expect(allowed, text).toContain(code);
-  expect(text).not.toMatch(/^\s+at .*:\d+:\d+|undefined|NaN|\[object /m);
-  if (/no claim guarantees progress\.|workload cannot check this model\./.test(text))
-    expect(text).toMatch(/^Warning: /m);
-  const run = findRun(store);
-  // A refusal must come before the run starts. Of several seeds, those that pass need not be saved.
-  if (code === refused || seeds === undefined) expect(run === undefined, text).toBe(code === refused);
-  if (code !== refused) expectReports(flags, result);
-  if (run !== undefined) {
-    await expectSameVerdict(run, store);
-    await expectRepeatable(run, flags);
-  }
-  return code;
+/** Lists what is wrong with the exit code and the output. */
+function listProblems(flags: Combination, code: number, text: string, isSaved: boolean): readonly string[] {
+  const wasForeseeable = /no claim guarantees progress\.|workload cannot check this model\./.test(text);
+  const problems = {
+    'harness crashed': ![0, 1, 2, refused].includes(code) || /^\s+at .*:\d+:\d+/m.test(text),
+    'a correct system was blamed': code === 1 && !mayFail(flags),
+    'a message has an unformatted value': /undefined|NaN|\[object /.test(text),
+    'the warning was wrong': code === 0 && text.includes('the run cannot pass'),
+    'a warning is missing': wasForeseeable && !/^Warning: /m.test(text),
+    'the refusal came after the run had started': code === refused && isSaved,
+    // Of several seeds, those that pass need not be saved.
+    'the run was not saved': code !== refused && flags.seeds === undefined && !isSaved,
+  };
+  return Object.entries(problems).flatMap(([problem, isFound]) => (isFound ? problem : []));
 }
 
 for (const [env, count] of Object.entries(counts).filter(([, size]) => size > 0))
@@ -118,7 +112,17 @@ for (const [env, count] of Object.entries(counts).filter(([, size]) => size > 0)
 
     for (const flags of combinations)
       test(`harness test ${toWords(flags).join(' ')}`, async () => {
-        if ((await checkCombination(flags)) !== refused) accepted.push(flags);
+        const { store = '' } = flags;
+        for (const file of ['junit.xml', 'record.json']) rmSync(project.path(file), { force: true });
+        const result = await project.inProcess('test', ...toWords(flags));
+        const [text, run] = [`${result.out}\n${result.err}`, findRun(store)];
+        expect(listProblems(flags, result.code, text, run !== undefined), `Output:\n${text}`).toEqual([]);
+        if (result.code === refused) return;
+        accepted.push(flags);
+        expectReports(flags, result);
+        if (run === undefined) return;
+        await expectSameVerdict(run, store);
+        await expectRepeatable(run, flags);
       });
 
     test('most combinations ran, and one of those had --claim', () => {
