@@ -140,7 +140,7 @@ function relax(dataType: DataType<unknown>, all: Operations, core: Operations): 
   return [...core, ...others.map((one, at) => ({ ...pending(one), process: firstUnused - at }))];
 }
 
-/** Returns a few operations that no use of the other updates can explain. Prefers early operations. */
+/** Returns a few operations that have no legal order, whichever other updates take effect. Prefers early operations. */
 function shrink(dataType: DataType<unknown>, all: Operations, limits: SearchLimits): Operations {
   let core = all;
   unlessTimeUp(() => {

@@ -2,6 +2,7 @@
  * The rules that prune the search for a sequential order of registers, counters and sets. A data type's own lookahead
  * is not used, because it may rely on real time.
  */
+import { findFirstIndex } from '../../binary-search.ts';
 import { amountOf, countSeen, sum, type Count } from '../../data-types/counter.ts';
 import type { DataType } from '../../data-types/data-type.ts';
 import { observedValue, producedValue } from '../../data-types/register-values.ts';
@@ -67,7 +68,10 @@ function pruneCounter(operations: readonly Operation[], initial: Count): Pruning
     .toSorted((one, other) => Number(countSeen(one)) - Number(countSeen(other)));
   return {
     isDeadEnd(state, update, isPending) {
-      const lowest = observers.find(isPending);
+      // This rule has already made sure that no observer of a lower count is pending.
+      let at = findFirstIndex(observers.length, (index) => countSeen(observers[index]!)! >= (state as Count));
+      while (at < observers.length && !isPending(observers[at]!)) at++;
+      const lowest = observers[at];
       return lowest !== undefined && sum(state as Count, added(update)) > (countSeen(lowest) as Count);
     },
   };
