@@ -4,9 +4,10 @@ import { needs } from '../../src/environments/testing/needs.ts';
 import { TempProject } from '../integration/temp-project.ts';
 import { whyNoEngine } from './engine.ts';
 
-async function expectExit(project: TempProject, command: string, expected: number): Promise<void> {
+/** Resolves to the exit code, followed by the command's output so that a failed assertion shows it. */
+async function run(project: TempProject, command: string): Promise<string> {
   const { code, out, err } = await project.harness(...command.split(' '));
-  expect(code, `${command}\n${out}\n${err}`).toBe(expected);
+  return `exit ${code}:\n${out}\n${err}`;
 }
 
 const test = 'test --env docker --node-count 3 --rate 60 --time-limit 20 --nemesis-interval 3 --seed 1';
@@ -17,8 +18,12 @@ it.each(['quorum', 'two-phase-commit', 'raft', 'craq'])(
   async (system) => {
     using project = new TempProject();
     // Only this claim makes the run wait for the replicas. The other two can be checked afterward.
-    await expectExit(project, `${test} --system ${system} --nemesis partition,kill,clock --claim eventual`, 0);
-    await expectExit(project, 'check store/latest/history.jsonl --models linearizable,sequential,eventual', 0);
+    expect(await run(project, `${test} --system ${system} --nemesis partition,kill,clock --claim eventual`)).toMatch(
+      /^exit 0:/,
+    );
+    expect(await run(project, 'check store/latest/history.jsonl --models linearizable,sequential,eventual')).toMatch(
+      /^exit 0:/,
+    );
   },
 );
 
@@ -28,6 +33,6 @@ it.each([
   ['quorum --bug lost-hint --nemesis partition:one --set keys=100 --recovery-time 5', 'eventual'],
 ])('%s violates %s', needs(whyNoEngine), async (flags, claim) => {
   using project = new TempProject();
-  await expectExit(project, `${test} --system ${flags} --claim ${claim}`, 1);
-  await expectExit(project, `check store/latest/history.jsonl --claim ${claim}`, 1);
+  expect(await run(project, `${test} --system ${flags} --claim ${claim}`)).toMatch(/^exit 1:/);
+  expect(await run(project, `check store/latest/history.jsonl --claim ${claim}`)).toMatch(/^exit 1:/);
 });

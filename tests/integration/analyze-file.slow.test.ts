@@ -90,7 +90,10 @@ it('checks several consistency models with --models', async () => {
 });
 
 it.each<[readonly string[], string]>([
-  [['--models', 'all', '--model', 'bank'], '--model bank and --models cannot be used together. Remove one of them.'],
+  [
+    ['--models', 'all', '--model', 'bank'],
+    '--model bank is an invariant, but a consistency model needs a data type. Remove --model.',
+  ],
   [['--format', 'yaml'], `Unknown format "yaml". Known: ${formatNames.join(', ')}.`],
   [['--init', 'zero'], `--init must be JSON, for example 0, null or '"text"'; got zero.`],
   [['--time-limit', 'x'], '--time-limit must be a number of seconds, or a duration such as 250ms, 30s or 5m; got "x".'],

@@ -22,7 +22,7 @@ describe('bad input prints what to do and exits with 254', () => {
     ],
     [
       ['check', 'a', '-m', 'bank', '--models', 'all'],
-      '--model bank and --models cannot be used together. Remove one of them.',
+      '--model bank is an invariant, but a consistency model needs a data type. Remove --model.',
     ],
     [['check', 'a', '-m', 'set', '-f', 'xml'], `Unknown format "xml". Known: ${formatNames.join(', ')}.`],
     [['check', 'a', '-m', 'set', '--output', 'html'], 'Unknown output "html". Known: text, json.'],

@@ -223,15 +223,18 @@ function parseModelFlags(flags: CheckFlags): CheckFileOptions {
 /** `names` is `all` or a comma-separated list. */
 function parseModelsFlags(names: string, flags: CheckFlags): ModelsFileOptions {
   if (flags.witness !== undefined)
-    throw new UsageError('--witness and --models cannot be used together. Remove one of them.');
+    throw new UsageError('--witness works only with the default check of linearizability. Remove it.');
   const { model } = parseModelFlags(flags);
   if (model !== undefined && isInvariant(model))
-    throw new UsageError(`--model ${model} and --models cannot be used together. Remove one of them.`);
+    throw new UsageError(
+      `--model ${model} is an invariant, but a consistency model needs a data type. Remove --model.`,
+    );
   const models = names === 'all' ? names : names.split(',').flatMap((name) => parseModelName(name) ?? []);
   return { ...parseSharedFlags(flags), ...optional('dataType', model), models };
 }
 
 function parseModelName(name: string): (typeof modelNames)[number] | undefined {
+  if (name === 'all') throw new UsageError('--models all cannot be combined with other models. List each model.');
   const unsupported = describeUnsupportedModel(name);
   if (unsupported !== undefined) throw new UsageError(unsupported);
   const known = modelNames.find((one) => one === checkedModelName(name));

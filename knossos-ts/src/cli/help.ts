@@ -16,7 +16,7 @@ export const help: string = `knossos-ts: checks whether a history of concurrent 
                          ${dataTypeNames.slice(6).join(', ')}
                          or an invariant that allows stale reads: ${invariantNames.join(', ')}
                          For Elle's transactions, use list-append, or key-value for rw-register.
-      --models MODELS    all, or comma-separated consistency models (those after sequential need registers or lists):
+      --models MODELS    all, or comma-separated consistency models (causal-memory to regular: registers and lists):
                          ${consistencyModels.slice(0, 5).join(', ')},
                          ${consistencyModels.slice(5).join(', ')}, eventual
                          or isolation levels (for transactions): read-uncommitted, read-committed, read-atomic,

@@ -3,6 +3,7 @@
  * process observed another process's write, almost every order is legal. Writes are tracked only until the first such
  * observation, which usually happens early.
  */
+import { indexedFunctions } from '../consistency/index/normalize-results.ts';
 import { partFunction } from '../data-types/cells.ts';
 import { elementsOf, strictEffectsOf } from '../data-types/effects.ts';
 import { ByProcess } from '../formats/by-process.ts';
@@ -60,6 +61,9 @@ export class ObservationTracker {
       if (this.#successful.size < 2) this.#successful.add(process);
     }
     if (this.#observed !== false) return;
+    // Without a model, only the values of registers and lists can be traced to their writers.
+    if (this.#model === undefined && event.f !== 'txn' && !indexedFunctions.has(event.f))
+      return this.#settle(undefined);
     try {
       if (type === 'invoke') this.#invoke(process, event);
       else this.#complete(process, event);

@@ -198,7 +198,16 @@ function decidedBy(analysis: Analysis | FileAnalysis): string {
  * operation that never returned) becomes null.
  */
 export const analysisJson = (analysis: Analysis | ModelsAnalysis): string =>
-  printableLines(JSON.stringify(analysis, jsonReplacer, 2));
+  printableLines(JSON.stringify('verdicts' in analysis ? withEventual(analysis) : analysis, jsonReplacer, 2));
+
+/** Lists eventual consistency with the other models, so that a script that reads only `breaks` sees its violation. */
+function withEventual({ eventual, ...analysis }: ModelsAnalysis): object {
+  if (eventual === undefined) return analysis;
+  const add = (models: readonly string[], valid: boolean) =>
+    eventual.valid === valid ? [...models, 'eventual'] : models;
+  const verdicts = { ...Object.fromEntries(analysis.verdicts), eventual };
+  return { ...analysis, verdicts, holds: add(analysis.holds, true), breaks: add(analysis.breaks, false) };
+}
 
 function jsonReplacer(_name: string, value: unknown): unknown {
   if (typeof value === 'bigint') return String(value);

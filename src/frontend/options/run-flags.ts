@@ -161,7 +161,7 @@ const timing = withReader(
 );
 
 const recoveryTime = withTime(
-  "how long replicas may take to converge (default: the system's own bound, or 3m); in simulation, it also sets --stall-time",
+  "how long replicas may take to converge (default: the system's own bound, or 3m; 25s for a node program); in simulation, it also sets --stall-time",
 );
 const stallSummary = 'fail if a simulated node program or store still serves nothing this long after healing';
 

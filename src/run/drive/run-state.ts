@@ -8,7 +8,7 @@ import type { Faults } from '../../environments/faults.ts';
 import { type Phase, phases } from '../history/phase.ts';
 import { type Test, scriptIn } from '../plan/plan.ts';
 import type { Journal } from '../history/journal.ts';
-import { type Mark, markEvent } from '../history/marks.ts';
+import { type Mark, type MarkOf, markEvent } from '../history/marks.ts';
 import type { ScriptRecorder } from '../script/recorder.ts';
 import type { Position } from '../plan/script.ts';
 import type { Director } from './director.ts';
@@ -111,7 +111,11 @@ export class RunState {
     return now;
   };
 
-  enter(phase: Exclude<Phase, 'setup' | 'end'>, limit: Duration, more: { readonly violated?: true } = {}): void {
+  enter(
+    phase: Exclude<Phase, 'setup' | 'end'>,
+    limit: Duration,
+    more: Pick<MarkOf<'phase'>, 'violated' | 'bound'> = {},
+  ): void {
     assertSimulation(
       phases.indexOf(phase) > phases.indexOf(this.phase),
       () => `the phase ${phase} follows ${this.phase}`,

@@ -70,6 +70,8 @@ export type Mark =
       readonly phase: 'main' | 'liveness' | 'heal' | 'quiesce' | 'final' | 'converge' | 'end';
       /** For `heal`: whether a violation ended the main phase early. */
       readonly violated?: boolean | undefined;
+      /** For `final`: how long the replicas may take to converge. Reads that miss an update are repeated that long. */
+      readonly bound?: Duration;
       /** For `end`: whether the run was stopped before its time limit. */
       readonly interrupted?: boolean | undefined;
       /** For `end`: whether the run fell far behind the real clock. */
@@ -284,6 +286,7 @@ const markSchema: v.GenericSchema<unknown, Mark> = v.variant('mark', [
     mark: v.literal('phase'),
     phase: v.picklist(['main', 'liveness', 'heal', 'quiesce', 'final', 'converge', 'end']),
     violated: v.optional(v.boolean()),
+    bound: v.exactOptional(duration),
     interrupted: v.optional(v.boolean()),
     fellBehind: v.optional(v.boolean()),
     coverageGaps: v.optional(v.array(text)),

@@ -106,7 +106,7 @@ export interface RunPlan {
    * set, the run has a liveness phase even without `liveness`, in which all nodes are healthy.
    */
   readonly recoveryTime?: Duration | undefined;
-  /** `--recovery-time`: the time within which the replicas must agree. Unlike `recoveryTime`, no search derives it. */
+  /** `--recovery-time`: the time within which the replicas must agree. Only the user sets it, never `explore`. */
   readonly convergenceTime?: Duration | undefined;
   /** Set if the nodes of a store start on an old version. */
   readonly upgradeFrom?: UpgradeSource | undefined;

@@ -269,8 +269,8 @@ const findUnwritten = (
     ? undefined
     : toElements(value, writes).find((part) => !sameValue(part, initial) && !written.has(valueKey(part)));
 
-/** A history of a single register has no keys. */
-export const nameKey = (key: Value): string => (key === null ? 'the register' : `key ${showKey(key)}`);
+/** A history of a single object has no keys. */
+export const nameKey = (key: Value): string => (key === null ? 'the object' : `key ${showKey(key)}`);
 
 const mentionKey = (preposition: string, { key }: Peek): string =>
   key === null ? '' : ` ${preposition} ${nameKey(key)}`;

@@ -72,6 +72,18 @@ test.each<[string, boolean | 'unknown', Events[]]>([
   ['a set that lost an element, which peek cannot see', false, [add, finals(10, [], []), peeks(11, null, null)]],
   ['a set whose inferred final reads are early', 'unknown', [add, reads(10, [[1], []])]],
   ['a counter whose inferred final reads are late', false, [add, reads(200, [1, 0])]],
+  ['a set without final reads', 'unknown', [add, reads(1, [[1], [1]])]],
+  ['a counter with a node that was never read', 'unknown', [add, call(1, 'n3', 'add', 1), finals(10, 2, 2)]],
+  [
+    'a set that a run read only briefly',
+    'unknown',
+    [add, mark(2, 'phase', { phase: 'final' }), reads(27, [[1], []]), end],
+  ],
+  [
+    'a set that a run read for its whole bound',
+    false,
+    [add, mark(2, 'phase', { phase: 'final', bound: 5e9 }), reads(7, [[1], []]), end],
+  ],
   ['a queue', 'unknown', [call(0, 'n1', 'enqueue', 1)]],
 ])('the verdict on %s is %s', (_, valid, parts) => {
   expect(checkSync(toHistory(parts), { models: ['eventual'] }).eventual?.valid).toBe(valid);
@@ -92,7 +104,7 @@ test('--final-reads makes early reads final, and --models all leaves the model o
     {
       "code": 1,
       "err": "",
-      "out": "Eventual consistency is broken. Replicas diverged on key x: n1 ended with 1 and n2 with 2. They had N ms to converge.
+      "out": "Eventual consistency is broken. Replicas diverged on key x: n1 ended with 1 and n2 with 2. The replicas had N ms to converge.
 
     Strongest models that hold: sequential. Weakest broken models: none.
 
@@ -102,6 +114,8 @@ test('--final-reads makes early reads final, and --models all leaves the model o
     ",
     }
   `);
+  const { out } = await check(history, '--models', 'eventual', '--final-reads', '--output', 'json');
+  expect(JSON.parse(out)).toMatchObject({ verdicts: { eventual: { valid: false } }, breaks: ['eventual'] });
   expect((await check(history, '--models', 'all')).out).not.toMatch(/eventual/i);
 });
 
@@ -114,4 +128,9 @@ test('a divergence is unknown if an ignored field may be part of the key', async
   }));
   expect((await check(history, '--models', 'eventual')).code).toBe(2);
   expect((await check(history, '--models', 'eventual', '--ignore-fields', 'table')).code).toBe(1);
+});
+
+test('a counter gets no note that its reads observed no write', async () => {
+  const history = toHistory([add, call(1, 'n2', 'add', 1), finals(10, 2, 2)]);
+  expect(await check(history, '--models', 'eventual')).toMatchObject({ code: 0, err: '' });
 });

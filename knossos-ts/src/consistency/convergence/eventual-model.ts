@@ -2,9 +2,10 @@
  * Checks a history for eventual consistency. That model says nothing about the order of operations, so it neither
  * implies another model nor follows from one. It is decided by the values with which the replicas ended.
  */
-import { canonicalName } from '../../data-types/function-names.ts';
+import { canonicalName, renamer } from '../../data-types/function-names.ts';
 import { MalformedOperation } from '../../data-types/malformed.ts';
 import type { Evidence } from '../../evidence.ts';
+import { readMark } from '../../history/markers.ts';
 import type { HistoryEvent, Operation, Value } from '../../history/operation.ts';
 import { isList } from '../../history/value.ts';
 import { type InvariantName, vocabularyOf } from '../../invariants/catalogue.ts';
@@ -28,6 +29,10 @@ export type EventualVerdict =
 
 const unknown = (detail: string): EventualVerdict => ({ valid: 'unknown', reason: 'error', detail });
 
+const noFinalReads = unknown(
+  'the history has no successful final read; stop the writes, heal the faults, wait, and then read each key on every node, recording the fields node and final: true (in EDN, :final? true); if the reads after the last write are final, use --final-reads',
+);
+
 const registerFunctions: ReadonlySet<string> = new Set(['read', 'write', 'cas', 'delete', 'append', 'insert']);
 
 /** `recorded` are the operations of `events`. Peeks take precedence over final reads, as they do in a run of harness. */
@@ -46,16 +51,13 @@ export function checkEventualModel(
   if (foreign !== undefined) {
     const invariant = operations.some(({ output }) => isList(output)) ? 'eventual-set' : 'eventual-counter';
     if (canonicalName(foreign.f, vocabularyOf(invariant)) !== undefined)
-      return checkInvariant(invariant, events, options);
+      return checkInvariant(invariant, events, operations, options);
     return unknown(
       `this model applies to registers, lists, sets and counters, but operation ${foreign.id} is a ${foreign.f}`,
     );
   }
   const read = findReadValues(events, operations, finalReads);
-  if (read !== undefined) return judge(operations, read, initial);
-  return unknown(
-    'the history has no successful final read; stop the writes, heal the faults, wait, and then read each key on every node, recording the fields node and final: true (in EDN, :final? true); if the reads after the last write are final, use --final-reads',
-  );
+  return read === undefined ? noFinalReads : judge(operations, read, initial);
 }
 
 /** Whether each final value must equal a written value, or be a list of appended values. */
@@ -66,6 +68,10 @@ function isTraceable(operations: readonly Operation[]): boolean {
       registerFunctions.has(f) && f !== 'insert' && !(appends && f === 'read' && typeof output === 'string'),
   );
 }
+
+/** In a history without timestamps, the times are the positions of the events, so a tiny wait means nothing. */
+const describeWait = (waited: number): string =>
+  waited < 1e5 ? '' : ` The replicas had ${duration(waited)} to converge.`;
 
 function judge(
   recorded: readonly Operation[],
@@ -88,7 +94,7 @@ function judge(
   if (verdict.valid === 'unknown') return unknown(verdict.detail);
   if (!verdict.valid) {
     const waited = Math.min(...verdict.peeks.map(({ time }) => time)) - values.since;
-    const wait = verdict.peeks.length > 1 && waited >= 1e9 ? ` They had ${duration(waited)} to converge.` : '';
+    const wait = verdict.peeks.length > 1 ? describeWait(waited) : '';
     const counterexample = { sentence: verdict.sentence + wait, operations: [], cycle: [], verified: false };
     return { valid: false, counterexample, held: lastPeeks(peeks, verdict.peeks, values.abstains) };
   }
@@ -103,21 +109,45 @@ function judge(
   };
 }
 
-function checkInvariant(name: InvariantName, events: readonly HistoryEvent[], options: ModelsOptions): EventualVerdict {
+/** Checks a set or a counter. Unlike the invariant alone, this requires several replicas, and enough time for them. */
+function checkInvariant(
+  name: InvariantName,
+  events: readonly HistoryEvent[],
+  all: readonly Operation[],
+  options: ModelsOptions,
+): EventualVerdict {
   const check = new InvariantCheck(name, options);
   for (const event of events) check.add(event);
-  const { verdict, inferredFinalPhase } = check.judge();
-  if (verdict.valid === 'unknown') return verdict;
-  if (verdict.valid) return { valid: true, summary: 'the last reads show every acknowledged update' };
+  const { verdict, keys, inferredFinalPhase } = check.judge();
+  const [rename, { finalReads = false }] = [renamer(vocabularyOf(name)), options];
+  // A name such as `final-read` marks a read as final, so it must not be replaced.
+  const finals = findReadValues(
+    events.map((event) => (isRead(event.f) ? event : rename(event))),
+    all.map(rename),
+    finalReads,
+  );
+  const runPhase = events.map((event) => readMark(event, 'phase')).find((mark) => mark?.['phase'] === 'final');
+  if (verdict.valid !== false) {
+    if (finals === undefined) return noFinalReads;
+    if (verdict.valid === 'unknown')
+      return keys.map((key) => key.verdict).find((one) => one.valid === 'unknown') ?? verdict;
+    // A run of harness sends its final reads to every node, but a leader may answer them all.
+    if (finals.gap !== undefined && runPhase === undefined) return unknown(finals.gap);
+    return { valid: true, summary: 'the final reads show every acknowledged update' };
+  }
   const { kind, sentence, operations, impossible } = verdict.counterexample;
-  const isQuiet = ({ f }: HistoryEvent): boolean => canonicalName(f, vocabularyOf(name)) === 'read';
-  const readAt = operations.find(({ id }) => id === impossible)?.invokedAt ?? 0;
-  const waited = readAt - (events.findLast((event) => !isQuiet(event))?.time ?? 0);
-  const mayBeLate =
-    (kind === 'lost-write' || kind === 'stale-read') &&
-    inferredFinalPhase !== undefined &&
-    waited < defaultConvergenceTime;
-  if (mayBeLate)
-    return unknown(`${sentence} However, that read is only inferred to be final; ${describeShortWait(waited)}`);
-  return { valid: false, counterexample: { sentence, operations, impossible, cycle: [], verified: false }, held: [] };
+  const missesUpdate = kind === 'lost-write' || kind === 'stale-read';
+  const waited = (operations.find(({ id }) => id === impossible)?.invokedAt ?? 0) - (finals?.since ?? 0);
+  // A run records a bound only if it repeats its final reads for as long as the store may take.
+  const hadTime = runPhase === undefined ? inferredFinalPhase === undefined : finalReads || 'bound' in runPhase;
+  if (missesUpdate && !hadTime && waited < defaultConvergenceTime)
+    return unknown(`${sentence} However, ${describeShortWait(waited)}`);
+  const counterexample = {
+    sentence: sentence + (missesUpdate ? describeWait(waited) : ''),
+    operations,
+    impossible,
+    cycle: [],
+    verified: false,
+  };
+  return { valid: false, counterexample, held: [] };
 }

@@ -58,11 +58,11 @@ export function findPeekedValues(events: readonly HistoryEvent[], areFinal: bool
   };
 }
 
-/** The final reads of one register, with its other operations. */
-interface Register {
+/** The final reads of one key, with its other operations. */
+interface KeyReads {
   readonly operations: readonly Operation[];
   readonly last: LastReads;
-  /** The nodes that served the register at any time, and the processes that made a final read without naming a node. */
+  /** The nodes that served the key at any time, and the processes that made a final read without naming a node. */
   readonly replicas: ReadonlySet<string>;
 }
 
@@ -70,7 +70,7 @@ const isUpdate = ({ f, type }: Operation): boolean => f !== 'read' && type !== '
 
 /**
  * Returns the results of the final reads, or undefined if none succeeded. Reads are final by the same rules as for sets
- * and counters. With `areFinal`, all reads after a key's last update are, unless the history marks others.
+ * and counters. With `areFinal`, all reads after a key's last update count as final, unless the history marks others.
  */
 export function findReadValues(
   events: readonly HistoryEvent[],
@@ -79,7 +79,7 @@ export function findReadValues(
 ): FinalValues | undefined {
   const finder = findFinalPhase(events);
   const phase = finder.select(finder.inferredStart, areFinal);
-  const registers = new Map<ValueKey, Register>();
+  const keys = new Map<ValueKey, KeyReads>();
   const reads = new Map<Peek, Operation>();
   for (const [name, own] of groupBy(operations, ({ key }) => valueKey(key))) {
     const collector = new ReadCollector();
@@ -92,7 +92,7 @@ export function findReadValues(
         replicas.add(replica);
         reads.set({ replica, key: read.key, value: read.output, time: read.invokedAt }, read);
       }
-    registers.set(name, { operations: own, last, replicas });
+    keys.set(name, { operations: own, last, replicas });
   }
   if (reads.size === 0) return undefined;
   // harness makes the final reads of a register without a pause, so they are no more certain than inferred ones.
@@ -103,17 +103,17 @@ export function findReadValues(
   return {
     peeks,
     since,
-    replicas: [...new Set([...registers.values()].flatMap(({ replicas }) => [...replicas]))],
-    abstains: (replica, key) => registers.get(valueKey(key))?.replicas.has(replica) !== true,
+    replicas: [...new Set([...keys.values()].flatMap(({ replicas }) => [...replicas]))],
+    abstains: (replica, key) => keys.get(valueKey(key))?.replicas.has(replica) !== true,
     excuse(one, other) {
       const waited = Math.min(one.time, other.time) - since;
       const doubt =
         needsLongWait && waited < defaultConvergenceTime
           ? `their reads are only inferred to be final; ${describeShortWait(waited)}`
-          : doubtReads(registers.get(valueKey(one.key))!, reads.get(one)!, reads.get(other)!);
+          : doubtReads(keys.get(valueKey(one.key))!, reads.get(one)!, reads.get(other)!);
       return doubt && `${describeDifference(one, other)}, but ${doubt}`;
     },
-    gap: [...registers.values()].map(findGap).find((gap) => gap !== undefined),
+    gap: [...keys.values()].map(findGap).find((gap) => gap !== undefined),
   };
 }
 
@@ -132,7 +132,7 @@ function findFinalPhase(events: readonly HistoryEvent[]): FinalPhaseFinder {
 }
 
 /** Explains why two final reads may differ although the replicas converge, or returns undefined. */
-function doubtReads({ operations, last }: Register, one: Operation, other: Operation): string | undefined {
+function doubtReads({ operations, last }: KeyReads, one: Operation, other: Operation): string | undefined {
   if (!last.provesLoss(one, false) || !last.provesLoss(other, false))
     return 'the writes had not ended, or a repeated final read failed, so the replicas may only need more time';
   // A write that is indeterminate or still in progress may take effect between two reads. The difference counts only if
@@ -152,12 +152,15 @@ function doubtReads({ operations, last }: Register, one: Operation, other: Opera
   );
 }
 
-function findGap({ operations, last }: Register): string | undefined {
+function findGap({ operations, last, replicas }: KeyReads): string | undefined {
   const { unserved } = last.findUnserved();
   if (unserved !== undefined)
     return `process ${unserved.process}'s final read did not succeed, so its node was not compared`;
   const update = operations.findLast(isUpdate);
-  if (update === undefined || last.finalReads.filter(({ called }) => called > update.called).length > 1)
-    return undefined;
-  return `${nameKey(update.key)} has no two final reads to compare; end the test with a read of each key on every node`;
+  if (update === undefined) return undefined;
+  const readers = last.attemptsByReader;
+  const unread = [...replicas].find((replica) => !readers.has(replica));
+  if (unread !== undefined) return `${unread} served ${nameKey(update.key)}, but has no final read of it`;
+  if (last.finalReads.filter(({ called }) => called > update.called).length > 1) return undefined;
+  return `${nameKey(update.key)} has final reads from fewer than two replicas; end the test with a read of each key on every node`;
 }

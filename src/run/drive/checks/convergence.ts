@@ -51,7 +51,7 @@ const maxSilentRounds = 5;
 const minCatchUpTime = seconds(300);
 
 export class ConvergenceCheck {
-  /** The time that the replicas are owed before a difference counts against them. Null if it never does. */
+  /** How long the replicas may differ before they count as diverged. Null if they are compared only briefly. */
   readonly bound: Duration | null;
   readonly #options: ConvergenceCheckOptions;
   readonly #poller: ReplicaPoller;
@@ -66,6 +66,7 @@ export class ConvergenceCheck {
   /** The nodes that have failed at least one peek in every round. */
   #silent: readonly NodeId[];
   #rounds = 0;
+  #hasValues = false;
 
   constructor(options: ConvergenceCheckOptions) {
     this.#options = options;
@@ -81,6 +82,7 @@ export class ConvergenceCheck {
     this.#silent = options.nodes;
     const onRound = (answers: ReadonlyMap<NodeId, Values>): void => {
       this.#rounds++;
+      this.#hasValues ||= [...answers.values()].some((values) => Object.keys(values).length > 0);
       this.#silent = others(this.#silent, [...answers.keys()]);
       const earlier = new Map(this.#differences.map((one) => [one.key, one]));
       const current = findDifferences(answers).map((one) => {
@@ -102,6 +104,11 @@ export class ConvergenceCheck {
     const mayBeStuck =
       (awaitsAnswers || this.#differences.length > 0) && now - this.#startedAt < 2 * (this.#recoveryTime ?? 0);
     return (mayBeStuck && this.#stuck.length === 0) || this.#poller.isCatchingUp(now);
+  }
+
+  /** Whether `peek` seems not to support the workload's sets or counters. The final reads then decide convergence. */
+  get isUnsupported(): boolean {
+    return this.#options.test.workload.settlement !== undefined && !this.#hasValues && this.#rounds >= maxSilentRounds;
   }
 
   /** The mark for a wait that ended without agreement. It lets the history be checked without the plan. */

@@ -1,6 +1,5 @@
 /** The converge phase compares the replicas until they agree, or until its deadline. */
 import { operationsIn } from 'knossos-ts';
-import { nanoseconds, seconds } from '../../../core/time.ts';
 import { findKeptKeys } from '../../judge/models/replicas.ts';
 import { honestNodes } from '../../plan/byzantine.ts';
 import { canPeek, keepsKeys } from '../../plan/plan.ts';
@@ -11,12 +10,6 @@ import { agreementLimit } from '../../plan/convergence-wait.ts';
 import { RunPhase } from './phase.ts';
 import type { QuiescePhase } from './quiesce.ts';
 
-/**
- * How long to wait for the nodes to report the value of a set or a counter. A store's `peek` often supports only
- * registers, and the final reads have already waited for convergence. Values that differ still get the whole bound.
- */
-const maxSettledWait = seconds(30);
-
 export class ConvergePhase extends RunPhase {
   /** Null until this phase starts. */
   check: ConvergenceCheck | null = null;
@@ -26,8 +19,7 @@ export class ConvergePhase extends RunPhase {
     const { test, world, faults, operations, injector, journal, interrupted, mark } = this.run;
     if (interrupted || !canPeek(test.system)) return this.go.end();
     const { keys } = operations;
-    const maxWait = test.workload.settlement !== undefined && test.system.kind === 'store' ? maxSettledWait : Infinity;
-    this.run.enter('converge', nanoseconds(Math.min(agreementLimit(test, keys.length), maxWait)));
+    this.run.enter('converge', agreementLimit(test, keys.length));
     const nodes = honestNodes(test).filter((node) => !injector.corrupted.has(node));
     const mustAgree = mustRecover || this.#owesConvergence(round);
     const kept = keepsKeys(test) ? findKeptKeys(operationsIn(journal.events)) : [];
@@ -38,9 +30,9 @@ export class ConvergePhase extends RunPhase {
   advance(): void {
     const { run, check } = this;
     if (run.interrupted) return this.go.end();
-    if (!run.isLate || check?.isCatchingUp === true) return;
+    if (check?.isUnsupported !== true && (!run.isLate || check?.isCatchingUp === true)) return;
     const { omission = null, difference = null, divergence = null } = check ?? {};
-    if (check !== null) run.mark(check.timeoutMark);
+    if (check?.isUnsupported === false) run.mark(check.timeoutMark);
     if (omission !== null) run.observe(omission);
     if (difference !== null) run.observe(difference);
     if (divergence !== null)

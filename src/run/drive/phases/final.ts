@@ -23,8 +23,9 @@ export class FinalPhase extends RunPhase {
     const done = (): void => this.#checkDurability(recovery);
     this.reads = new FinalReads({ test, cluster, world, operations, requirement, corrupted: injector.corrupted, done });
     const timeLeft = recovery.hasRecovered ? recoveryLimit - recovery.downFor : 0;
-    this.run.enter('final', Math.max(this.reads.limit, timeLeft) as Duration);
-    this.run.convergenceWait = finalReadsBound(test) ?? null;
+    const bound = finalReadsBound(test);
+    this.run.enter('final', Math.max(this.reads.limit, timeLeft) as Duration, bound === undefined ? {} : { bound });
+    this.run.convergenceWait = bound ?? null;
     this.reads.start();
   }
 

@@ -34,7 +34,7 @@ export function excuseShortWait(test: Test, marks: readonly MarkEvent[], phase: 
   const keys = new Set(marks.flatMap(({ mark }) => (mark.mark === 'peek' ? Object.keys(mark.values) : [])));
   const bound = phase === 'final' ? (finalReadsBound(test) ?? 0) : agreementLimit(test, keys.size);
   if (waited + clockTolerance >= bound) return undefined;
-  return `the run waited only ${formatElapsed(waited)} for the replicas, which may take ${formatElapsed(bound)} to converge`;
+  return `the run waited only ${formatElapsed(waited)} for the replicas, which may take ${formatElapsed(bound)} to converge; to wait that long, test again with --claim eventual`;
 }
 
 /** Says how long the run waited and how to allow more, if it failed after its wait for convergence had run out. */

@@ -166,3 +166,19 @@ test('diverged replicas are an incident even if no claim forbids them', async ()
     [{ sentence: 'Replicas diverged on key k: n1 ended with 2 and n3 with 1.', promised: false }],
   ]);
 });
+
+test('a set is judged by its final reads, without a long wait, if peek cannot read it', async () => {
+  const plain = eventualTest(false, {});
+  const { report, history } = await run({
+    test: { ...plain, workload: { ...plain.workload, settlement: () => ({ valid: true, summary: '' }) } },
+    environment: fakeEnvironment({ peek: () => ({ ok: false, error: 'wrong type' }) }),
+    resultsFolder: null,
+    version: '1',
+    program: 'harness',
+    limits: { milliseconds: 10_000, bytes: 2 ** 26, workers: 0 },
+    signal: never,
+  });
+  expect(report.outcome.exitCode).toBe(0);
+  expect(report.durations.run).toBeLessThan(10);
+  expect(history.map(({ value }) => value)).toContainEqual({ mark: 'phase', phase: 'final', bound: 180e9 });
+});
