@@ -1,4 +1,4 @@
-/** One subject for each way to draw a plan, and for each fault scheduler of protocols. The extended test has all. */
+/** One subject for each way to draw a plan, and for each fault scheduler of protocols. The extended test has all plans. */
 import { expect, it } from 'vitest';
 import { register } from '../../../workloads/register.ts';
 import { hashPlans, hashTraces, released } from './hashes.ts';
@@ -13,6 +13,6 @@ it('a new option of a built-in workload is never drawn', () => {
   expect(hashPlans('quorum', workloads)).toBe(released.plans['quorum']);
 });
 
-it.each(['raft', 'three-phase-commit'])('seeds keep their traces for %s', async (system) => {
+it.each(Object.keys(released.traces))('seeds keep their traces for %s', async (system) => {
   expect(await hashTraces(system)).toBe(released.traces[system]);
 });
