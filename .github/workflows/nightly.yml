@@ -250,9 +250,6 @@ jobs:
       SAMPLES: ${{ inputs.samples || (needs.plan.outputs.full == 'true' && 'more' || 'few') }}
     steps:
       - uses: actions/checkout@v7
-        with:
-          # One check installs harness from a git URL, which needs the whole history.
-          fetch-depth: 0
       # .ci/run installs MongoDB with micromamba.
       - uses: mamba-org/setup-micromamba@v3
         with:
@@ -262,19 +259,19 @@ jobs:
           node-version: 20
       # Simulated servers run in user namespaces, which Ubuntu restricts by default.
       - run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
-      # Needs root to install missing packages and to inject network faults. The cluster of the part "kubernetes" needs
-      # cgroup v1, which the runners lack. That part and the long part "machine" have jobs of their own. The part
-      # "workflows" imitates these runners, so it is not needed on them.
-      - run: sudo env "PATH=$PATH" "SAMPLES=$SAMPLES" .ci/run --extended --except kubernetes machine workflows
+      # Needs root to install missing packages and to inject network faults.
+      - run: sudo env "PATH=$PATH" "SAMPLES=$SAMPLES" .ci/run --extended
 
-  machine:
-    name: containers as an ordinary user, with both image stores
-    needs: plan
-    if: needs.plan.outputs.weekly == 'true'
+  release:
+    name: checks before a release
+    if: github.event_name == 'workflow_dispatch'
     runs-on: ubuntu-24.04
     timeout-minutes: 120
     steps:
       - uses: actions/checkout@v7
+        with:
+          # One check installs harness from a git URL, which needs the whole history.
+          fetch-depth: 0
       - uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
@@ -282,12 +279,13 @@ jobs:
         with:
           node-version: 20
       - run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
-      - run: sudo env "PATH=$PATH" .ci/run --extended machine
+      # The lane "kubernetes" has a job of its own, because its usual cluster needs cgroup v1, which the runners lack. The
+      # lane "runner" imitates these runners, so it is not needed on them.
+      - run: sudo env "PATH=$PATH" .ci/run --release machine bugs setups
 
   kubernetes:
     name: Kubernetes tests on kind
-    needs: plan
-    if: needs.plan.outputs.weekly == 'true'
+    if: github.event_name == 'workflow_dispatch'
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     env:
@@ -320,7 +318,7 @@ jobs:
           kind create cluster --name "$KIND_CLUSTER_NAME" --config tests/kubernetes/cluster/kind.yaml --wait 5m
           kubectl --context "$HARNESS_TEST_CONTEXT" wait nodes --all --for condition=Ready --timeout 5m
           for image in "$RUNNER_TEMP"/images/*.tar; do kind load image-archive "$image" --name "$KIND_CLUSTER_NAME"; done
-      - run: .ci/run --extended kubernetes
+      - run: .ci/run --release kubernetes
       - run: kind export logs "$RUNNER_TEMP/logs" --name "$KIND_CLUSTER_NAME"
         if: failure()
       - uses: actions/upload-artifact@v7

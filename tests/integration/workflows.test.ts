@@ -73,15 +73,15 @@ test('every change is tested on each major version of Node that harness supports
   ]);
 });
 
-test('the nightly workflow runs every extended part but "workflows", and gives the part "kubernetes" a cluster', () => {
-  const { extended, machine, kubernetes } = workflows.get(join(folder, 'nightly.yml'))?.jobs ?? {};
-  const commands = [extended, machine, kubernetes].map((job) =>
+test('the nightly workflow runs every lane but "runner", and gives the lane "kubernetes" a cluster', () => {
+  const { extended, release, kubernetes } = workflows.get(join(folder, 'nightly.yml'))?.jobs ?? {};
+  const commands = [extended, release, kubernetes].map((job) =>
     job?.steps.flatMap(({ run = '' }) => /\.ci\/run .*/.exec(run) ?? []),
   );
   expect(commands).toEqual([
-    ['.ci/run --extended --except kubernetes machine workflows'],
-    ['.ci/run --extended machine'],
-    ['.ci/run --extended kubernetes'],
+    ['.ci/run --extended'],
+    ['.ci/run --release machine bugs setups'],
+    ['.ci/run --release kubernetes'],
   ]);
   expect(kubernetes).toMatchObject({ env: { KIND_CLUSTER_NAME: 'harness', HARNESS_TEST_CONTEXT: 'kind-harness' } });
 });

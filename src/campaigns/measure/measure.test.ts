@@ -6,7 +6,9 @@ import { simulated } from '../environments.ts';
 
 describe('a measurement', () => {
   it('returns null if it is interrupted', async () => {
-    expect(await measure({ ...simulated(), catalogue, note: () => {}, seed: 1, signal: AbortSignal.abort() })).toBeNull();
+    expect(
+      await measure({ ...simulated(), catalogue, note: () => {}, seed: 1, signal: AbortSignal.abort() }),
+    ).toBeNull();
   });
 
   it('uses the fewest supported workloads that cover all models', () => {

@@ -26,13 +26,6 @@ const actions: { readonly [name: string]: Action } = {
     inputs: ['node-version'],
     script: 'ls -d "$RUNNER_TOOL_CACHE/node/$INPUT_NODE_VERSION/bin" >>"$GITHUB_PATH"',
   },
-  'mamba-org/setup-micromamba': {
-    inputs: ['init-shell'],
-    script: `
-      install -D /srv/micromamba ~/micromamba-bin/micromamba
-      echo ~/micromamba-bin >>"$GITHUB_PATH"
-      echo "MAMBA_ROOT_PREFIX=$HOME/micromamba" >>"$GITHUB_ENV"`,
-  },
   // The cache is a file in the machine, so a job on a new machine finds none.
   'actions/cache/restore': {
     inputs: ['path', 'key', 'restore-keys'],

@@ -73,8 +73,6 @@ cat "$root/etc/ssl/certs/ca-certificates.crt" >>"$root/etc/ssl/host.crt"
 printf 'registry=%s\ncafile=/etc/ssl/host.crt\nprefer-offline=true\n' "$(npm config get registry)" |
   tee "$root$tools"/node/{20,22,24,26}/etc/npmrc "$root"/{root,home/runner}/.npmrc >/dev/null
 echo 'ssl_verify: /etc/ssl/host.crt' | install -D -m 644 /dev/stdin "$root/etc/conda/.condarc"
-# Only the stand-in for setup-micromamba puts this program on the PATH.
-install -D "$(command -v micromamba)" "$root/srv/micromamba"
 cp "$here/environment" "$here/ubuntu.specs" "$root/etc"
 install "$here/sysctl.sh" "$root/usr/sbin/sysctl"
 [ -e "$root/srv/images/postgres.tar.gz" ] || "$here/../images.sh" "$1/images" "$root/srv"

@@ -1,22 +1,20 @@
 /** Runs the steps of a job on a machine, with the variables and files that GitHub's runner gives them. */
 import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect } from 'vitest';
 import { artifacts, origin, resolveStep } from './actions.ts';
 import type { JobCase } from './jobs.ts';
 import { type Runner, formatExports, quote } from './runner.ts';
 import type { Contexts, Strings } from './workflow.ts';
-import { checkout, expand, expandAll, expandMatrix, formatStep, isEnabled, readWorkflow } from './workflow.ts';
+import { expand, expandAll, expandMatrix, formatStep, isEnabled, readWorkflow } from './workflow.ts';
 
-const { version } = JSON.parse(readFileSync(join(checkout, 'package.json'), 'utf8')) as { version: string };
 const temp = '/home/runner/work/_temp';
 
-/** The `github` context of a run on a version tag, which release.yml requires. */
+/** The `github` context of a run on the main branch. */
 const github = {
   actions: 'true',
-  ref: `refs/tags/v${version}`,
-  ref_name: `v${version}`,
+  ref: 'refs/heads/main',
+  ref_name: 'main',
   repository: 'owner/repository',
   run_attempt: '1',
   run_id: '1000',
@@ -64,7 +62,7 @@ async function runScript(runner: Runner, script: string, variables: Strings, pat
  * that it needs. If a step fails, the later steps run as their conditions say, and then its error is thrown.
  */
 export async function runJob(runner: Runner, jobCase: JobCase, repository: string, needs: Contexts): Promise<Strings> {
-  const { file, trigger = 'workflow_dispatch', matrix = {}, budgets = {}, omitted = [], uploads = {} } = jobCase;
+  const { file, trigger = 'workflow_dispatch', matrix = {}, budgets = {}, uploads = {} } = jobCase;
   const workflow = readWorkflow(file);
   const job = workflow.jobs[jobCase.job];
   if (job === undefined) throw new Error(`${file} has no job ${jobCase.job}.`);
@@ -105,10 +103,9 @@ export async function runJob(runner: Runner, jobCase: JobCase, repository: strin
   const errors: unknown[] = [];
   for (const step of job.steps) {
     const title = formatStep(step);
-    if (omitted.some((start) => title.startsWith(start))) continue;
     if (!isEnabled(step, contexts, errors.length > 0)) {
       if (errors.length > 0 || step.if === 'failure()') continue;
-      throw new Error(`The condition of the step "${title}" is false. Omit it in jobs.ts.`);
+      throw new Error(`The condition of the step "${title}" is false.`);
     }
     const { script, inputs } = resolveStep(step);
     const variables = { ...env, ...expandAll({ ...step.env, ...inputs }, contexts), ...defaults };

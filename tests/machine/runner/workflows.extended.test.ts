@@ -86,10 +86,7 @@ describe('on a stand-in for a runner', { ...needs(whyNoRunner), timeout: 2 * max
     });
   });
 
-  for (const jobCase of jobCases) {
-    const { file, job, omitted } = jobCase;
-    test(`the job ${job} of ${file} ${omitted === undefined ? 'passes' : 'is set up'}`, async () => {
-      await expect(runOnce(jobCase)).resolves.toBeDefined();
-    });
-  }
+  test.for(jobCases)('the job $job of $file passes', async (jobCase) => {
+    await expect(runOnce(jobCase)).resolves.toBeDefined();
+  });
 });

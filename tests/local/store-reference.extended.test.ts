@@ -1,7 +1,7 @@
 /** Runs the complete definition in docs/reference/store-reference.md as a reader would. */
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { ApiProject } from './api-project.ts';
+import { ApiProject } from '../integration/api-project.ts';
 
 const page = readFileSync(new URL('../../docs/reference/store-reference.md', import.meta.url), 'utf8');
 

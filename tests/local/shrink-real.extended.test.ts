@@ -2,7 +2,7 @@
 import { readFileSync, readdirSync, readlinkSync, writeFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import type { RunReport } from '../../src/report/run-report.ts';
-import { TempProject } from './temp-project.ts';
+import { TempProject } from '../integration/temp-project.ts';
 
 /**
  * After a restart, this server answers reads with a value that was never written. A run therefore fails if and only if

@@ -3,7 +3,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import type { RunReport } from '../../src/report/run-report.ts';
 import type { CommandRecord, RunSummary } from '../../src/report/run-summary.ts';
-import { TempProject } from './temp-project.ts';
+import { TempProject } from '../integration/temp-project.ts';
 
 /** Replaces text in a file of the example. Fails if the text is missing. */
 function edit(project: TempProject, file: string, ...changes: readonly (readonly [from: string, to: string])[]): void {

@@ -1,8 +1,8 @@
 /** Tests runs that receive signals from a terminal or another process. */
 import { readFileSync } from 'node:fs';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { TempProject } from './temp-project.ts';
-import { hasServed, readHistory, isAlive, runAndSignal } from './signaled-run.ts';
+import { TempProject } from '../integration/temp-project.ts';
+import { hasServed, readHistory, isAlive, runAndSignal } from '../integration/signaled-run.ts';
 
 let project: TempProject;
 beforeEach(() => {
