@@ -12,6 +12,8 @@ const shared = { isolate: false, unstubEnvs: true, maxWorkers: '100%' };
 /** Options for tests that need the whole machine. They run last, one file at a time. */
 const alone = { fileParallelism: false, sequence: { groupOrder: 2 } };
 
+const setupFiles = 'tests/integration/show-last-command.ts';
+
 /** The file name suffixes that each mode runs. */
 const endingsOf: { readonly [mode: string]: string } = {
   slow: '.{slow,random}',
@@ -65,9 +67,13 @@ export default defineConfig(({ mode }) => {
       projects: [
         project('knossos-ts', 'knossos-ts', { ...shared, setupFiles: 'knossos-ts/src/testing/cpu-time.ts' }),
         project('unit', '{src,systems,workloads,nemeses,reports}', shared),
-        project('whole', 'tests', { exclude: ['tests/{docker,browser}/**'], ...programs, ...(slow ? {} : shared) }),
+        project('whole', 'tests', {
+          exclude: ['tests/{docker,browser}/**'],
+          ...programs,
+          ...(slow ? { setupFiles } : shared),
+        }),
         project('pages', 'tests/browser', programs),
-        project('docker', 'tests/docker', alone),
+        project('docker', 'tests/docker', { ...alone, setupFiles }),
       ],
     },
   };
