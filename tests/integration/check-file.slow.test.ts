@@ -26,7 +26,7 @@ it.each([
   ['check ids.txt', 2],
   ['check good.txt --model regster --json', 254],
   ['check good.txt --config harness.config.ts', 254],
-  ['check good.txt --claim causal', 254],
+  ['check good.txt --claim causal', 0],
   ['check ids.txt --workload unique-id', 254],
   ['check good.txt --html page.html', 0],
 ])('harness %s exits with %i', async (line, code) => {

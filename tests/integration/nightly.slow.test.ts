@@ -66,10 +66,11 @@ test('in a full run, every system and store has its own job, and a failing job d
 });
 
 test('in other runs, the systems and stores take turns', () => {
-  const cycle = 7 * systemNames.length * storeNames.length;
-  expect([plan(cycle, false), plan(cycle + 1, false)]).toEqual([
+  const cycle = 2 * 7 * systemNames.length * storeNames.length;
+  expect([0, 1, 2].map((night) => plan(cycle + night, false))).toEqual([
     { systems: [systemNames[0]], stores: [storeNames[0]], weekly: true, full: false },
-    { systems: [systemNames[1]], stores: [storeNames[1]], weekly: false, full: false },
+    { systems: [systemNames[1]], stores: [], weekly: false, full: false },
+    { systems: [systemNames[2]], stores: [storeNames[1]], weekly: false, full: false },
   ]);
 });
 

@@ -95,25 +95,6 @@ test('the smoke test runs every night, with four systems in containers and all i
   ).toEqual(['--env docker --system raft,quorum,two-phase-commit,craq --fail-on-skip', '--env sim']);
 });
 
-test('the nightly plan rotates the systems every night and the stores every second night, unless the run is full', () => {
-  const step = workflows.get(join(folder, 'nightly.yml'))?.jobs['plan']?.steps.at(-1);
-  const [, script = ''] = step?.run?.split("'") ?? [];
-  const kinds = { a: 'protocol', b: 'protocol', x: 'service', y: 'service' };
-  const input = JSON.stringify({ systems: Object.entries(kinds).map(([name, kind]) => ({ name, kind })) });
-  const plan = (night: number, isFull = false): string => {
-    const env = { GITHUB_RUN_NUMBER: String(night), IS_FULL: String(isFull) };
-    return spawnSync(process.execPath, ['-e', script], { env, input, encoding: 'utf8' })
-      .stdout.trim()
-      .replaceAll('\n', ' ');
-  };
-  expect([plan(6), plan(7), plan(8), plan(9, true)]).toEqual([
-    'systems=["a"] stores=["y"] weekly=false full=false',
-    'systems=["b"] stores=[] weekly=true full=false',
-    'systems=["a"] stores=["x"] weekly=false full=false',
-    'systems=["a","b"] stores=["x","y"] weekly=true full=true',
-  ]);
-});
-
 test.for(['github', 'gitlab'])(
   'the example for %s fails if one of its faults is skipped, and uploads no node data',
   (service) => {

@@ -1,8 +1,8 @@
 /** Tests the measurements behind the consistency page. */
 import { describe, expect, it } from 'vitest';
-import { measure, workloadsFor } from './measure.ts';
-import { catalogue } from '../../catalogue/built-in.ts';
-import { simulated } from '../environments.ts';
+import { measure, workloadsFor } from '../../src/campaigns/measure/measure.ts';
+import { catalogue } from '../../src/catalogue/built-in.ts';
+import { simulated } from '../../src/campaigns/environments.ts';
 
 describe('a measurement', () => {
   it('returns null if it is interrupted', async () => {
