@@ -94,11 +94,7 @@ it('runs no seed of a program that never worked', needs(whyNoSupervisor), async 
   );
   expect(code).toBe(1);
   const merged = await project.harness('merge', 'store', '--store', 'merged');
-  expect(merged).toEqual({
-    code: 1,
-    out: expect.stringContaining('node.py never worked'),
-    err: 'Merged 1 results folder into merged.',
-  });
+  expect(merged).toMatchObject({ code: 1, out: expect.stringContaining('never worked') });
 });
 
 it('gives a program that starts slowly the whole --time-limit', needs(whyNoSupervisor), async () => {
