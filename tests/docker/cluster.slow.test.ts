@@ -137,7 +137,7 @@ describe('in containers', needs(whyNoEngine), () => {
     expect(cluster.findings()).toEqual([]);
   });
 
-  test('a node that starts with a skewed wall clock logs the true time', async () => {
+  test('a node that restarts with a skewed wall clock logs the true time, and its data is saved', async () => {
     const cluster = await deploy();
     await inject(cluster, 1, { kind: 'clock', nodes: [n1], skew: { type: 'bump', by: seconds(-100) } });
     await inject(cluster, 2, { kind: 'kill', nodes: [n1] });
@@ -147,18 +147,12 @@ describe('in containers', needs(whyNoEngine), () => {
     const restart = lines.find(({ text }) => text.startsWith('incarnation 2'));
     expect(restart?.at).toBeGreaterThan(killed);
     expect(restart?.at).toBeLessThan(cluster.world.now());
-  });
-
-  test("a node's data is saved to the deployment's folder, even after a restart", async () => {
-    const cluster = await deploy();
-    await inject(cluster, 1, { kind: 'kill', nodes: [n1] });
-    await heal(cluster, 1);
     await cluster[Symbol.asyncDispose]();
     expect(existsSync(join(directory, 'n1/data/log'))).toBe(true);
   });
 
   test('a node has no capabilities, a read-only root, and no exposed ports', async () => {
-    const cluster = await deploy();
+    const cluster = await deploy({ nodes: [n1] });
     const { HostConfig: node } = await container(cluster, 'n1').inspect();
     const { HostConfig: sidecar } = await container(cluster, 'n1-net').inspect();
     expect(node).toMatchObject({
@@ -187,7 +181,7 @@ describe('in containers', needs(whyNoEngine), () => {
       PidsLimit: hasPids,
     } = (await engine.docker.info()) as { [name: string]: boolean };
     const refusal = await open(limits.cpus).then(() => null, messageOf);
-    const cluster = await deploy({}, await open(hasCpus ? limits.cpus : null));
+    const cluster = await deploy({ nodes: [n1] }, await open(hasCpus ? limits.cpus : null));
     const { HostConfig: node } = await container(cluster, 'n1').inspect();
 
     expect(refusal?.includes('Remove --node-cpus')).toBe(hasCpus ? undefined : true);

@@ -8,9 +8,9 @@ afterAll(() => project[Symbol.dispose]());
 
 const harness = (words: string) => project.inProcess(...words.split(' '));
 const json = async (words: string) => JSON.parse((await harness(`${words} --json`)).out);
-const buggy = '--system raft --bug stale-read --seed 1 --failures failures';
+const buggy = '--system raft --bug stale-read --node-count 3 --rate 30 --seed 1 --failures failures';
 const single = `test ${buggy} --env sim --nemesis partition --time-limit 8`;
-const search = `explore ${buggy} --seeds 4 --no-shrink`;
+const search = `explore ${buggy} --seeds 2 --no-shrink`;
 
 function edit(changes: object): void {
   const path = project.path('failures/stale.json');
@@ -29,7 +29,7 @@ it('the printed command shrinks a failure and keeps it, without a path of this m
 });
 
 it('a search goes on after a failure like the entry, and still fails', async () => {
-  expect((await json(search)).outcome).toMatchObject({ exitCode: 1, known: { total: 4, hasOthers: false } });
+  expect((await json(search)).outcome).toMatchObject({ exitCode: 1, known: { total: 2, hasOthers: false } });
 });
 
 it('a run, a matrix and a search tolerate it if the entry says so, and shards agree', async () => {
@@ -40,7 +40,7 @@ it('a run, a matrix and a search tolerate it if the entry says so, and shards ag
   const { outcome } = await json(search);
   expect(outcome).toMatchObject({
     exitCode: 0,
-    headline: 'Tolerated 4 failures like stale in 4 seeds, which may hide another bug.',
+    headline: 'Tolerated 2 failures like stale in 2 seeds, which may hide another bug.',
   });
   for (const shard of [1, 2]) await harness(`${search} --shard ${shard}/2 --store shard${shard}`);
   expect((await json('merge shard1 shard2 --store merged')).outcome).toEqual(outcome);

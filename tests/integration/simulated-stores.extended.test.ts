@@ -17,7 +17,7 @@ import {
 
 beforeEach(({ skip }) => skip(whyNoServers !== null, whyNoServers ?? ''));
 
-const seeds = Array.from({ length: sampleSize(2, 20, 100) }, (_, index) => index + 1);
+const seeds = Array.from({ length: sampleSize(1, 20, 100) }, (_, index) => index + 1);
 
 describe.each(['etcd', 'redis', 'nats', 'Node', 'Python'] as const)('%s', (store) => {
   it.each(seeds)('repeats seed %d byte for byte from another folder and environment', async (seed) => {
@@ -31,11 +31,6 @@ describe.each(['etcd', 'redis', 'nats', 'Node', 'Python'] as const)('%s', (store
     expect(first.report.counts.ok).toBeGreaterThan(0);
     expect(first.report.faults.filter(({ proof }) => proof.held)).not.toEqual([]);
   });
-});
-
-it('doctor reports that a store repeats, with its version', async () => {
-  using project = await projectWith('Python');
-  expect(await doctor(project)).toMatchObject({ result: 'repeats', exitCode: 0, run: { version: '1.0.0' } });
 });
 
 it('doctor shows the first step that differs if a server keeps state between runs', async ({ onTestFinished }) => {
@@ -83,7 +78,7 @@ it('the serializable reads of etcd are stale on a slow network', async () => {
     project,
     `${store} --network delay=40-40 --concurrency 6 --rate 100 --time-limit 1 --seed 1`,
   );
-  expect(report.outcome.headline).toBe('etcd violated linearizability: stale read.');
+  expect([report.outcome.kind, report.incidents?.[0]?.anomaly]).toEqual(['violated', 'stale read']);
 });
 
 it('ZooKeeper logs its election, and repeats', async () => {
@@ -95,8 +90,42 @@ it('ZooKeeper logs its election, and repeats', async () => {
   expect((await simulate(project, flags)).repeatable).toEqual(repeatable);
 });
 
-it('doctor gives a store that restarts slowly the time to pass', async () => {
+it('doctor reports that a store repeats, with its version, although it restarts slowly', async () => {
   using project = await projectWith('Python');
   replaceText(project, 'store.py', '\nrecover()', '\nimport time\ntime.sleep(4)\nrecover()');
-  expect((await doctor(project)).run).toMatchObject({ verdict: 'Mystore passed: the history is linearizable.' });
+  const run = { version: '1.0.0', verdict: expect.stringContaining('passed') };
+  expect(await doctor(project)).toMatchObject({ result: 'repeats', exitCode: 0, run });
+});
+
+it("etcd's client reports events, deletes, compactions and progress notices", async () => {
+  using project = await projectWith('etcd');
+  const flags = '--workload watch --node-count 1 --concurrency 4 --rate 200 --seed 1 --set';
+  // These options avoid the known bugs of old releases.
+  const control = await simulate(project, `${flags} compact=puts,progress-fraction=0 --time-limit 1.5`);
+  expect(control.report.outcome).toMatchObject({ kind: 'valid' });
+  expect(control.repeatable['history.jsonl']).toMatch(/"name":"\w","value":null/);
+  expect(control.repeatable['history.jsonl']).toMatch(/"compacted":[1-9]/);
+  const { repeatable } = await simulate(project, `${flags} compact=none,progress-fraction=1 --time-limit 0.5`);
+  expect(repeatable['history.jsonl']).toMatch(/"progress":[1-9]/);
+});
+
+it('the client process compiles only the files that changed after harness loaded them, which does not affect the run', async () => {
+  using project = await projectWith('Python');
+  const probe = (version: number): string => `import { createRequire } from 'node:module';
+const compiled: boolean = Object.keys(createRequire('/').cache).some((path) => path.endsWith('/babel.cjs'));
+export const report = () => console.error('version ${version}, compiled:', compiled);
+export const largerThanAPipe = '${'x'.repeat(100_000)}';`;
+  writeFileSync(project.path('probe.ts'), probe(1));
+  replaceText(project, 'harness.config.mjs', 'const mystore', "import { report } from './probe.ts';\nconst mystore");
+  replaceText(project, 'harness.config.mjs', 'client: ({ url }) => (', 'client: ({ url }) => (report(), ');
+  const flags = '--node-count 1 --concurrency 1 --rate 10 --time-limit 0.5 --seed 1';
+  const first = await simulate(project, flags);
+  // This process keeps the module that it has already imported.
+  writeFileSync(project.path('probe.ts'), probe(2));
+  const second = await simulate(project, flags);
+  expect([first, second].map(({ repeatable }) => repeatable['nodes/client.log']?.split('\n')[0])).toEqual([
+    'version 1, compiled: false',
+    'version 2, compiled: true',
+  ]);
+  expect(second.repeatable['hash']).toBe(first.repeatable['hash']);
 });

@@ -1,5 +1,4 @@
 /** End-to-end tests of real servers in simulation. Needs etcd, Python, a C compiler and user namespaces. */
-import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { beforeEach, expect, it } from 'vitest';
@@ -14,18 +13,6 @@ it('etcd is linearizable under faults, and repeats from another folder and envir
   expect(confirmedFaults(run)).toEqual(new Set(['partition', 'kill']));
 });
 
-it("etcd's client reports events, deletes, compactions and progress notices", async () => {
-  using project = await projectWith('etcd');
-  const flags = '--workload watch --node-count 1 --concurrency 4 --rate 200 --seed 1 --set';
-  // These options avoid the known bugs of old releases.
-  const control = await simulate(project, `${flags} compact=puts,progress-fraction=0 --time-limit 1.5`);
-  expect(control.report.outcome.headline).toBe('etcd passed: the history satisfies watch integrity.');
-  expect(control.repeatable['history.jsonl']).toMatch(/"name":"\w","value":null/);
-  expect(control.repeatable['history.jsonl']).toMatch(/"compacted":[1-9]/);
-  const { repeatable } = await simulate(project, `${flags} compact=none,progress-fraction=1 --time-limit 0.5`);
-  expect(repeatable['history.jsonl']).toMatch(/"progress":[1-9]/);
-});
-
 const shortRun = '--node-count 1 --concurrency 2 --rate 25 --time-limit 1 --seed 1';
 const ignoreWrites = ['    data[path] = value\n\n\nclass', '\n\nclass'] as const;
 
@@ -34,27 +21,6 @@ it('a violation has a diagram, although the client turned out to have no cas', a
   replaceText(project, 'store.py', ...ignoreWrites);
   const { report } = await simulate(project, shortRun);
   expect([report.outcome.kind, 'messageTrace' in report]).toEqual(['violated', true]);
-});
-
-it('the client process compiles only the files that changed after harness loaded them, which does not affect the run', async () => {
-  using project = await projectWith('Python');
-  const probe = (version: number): string => `import { createRequire } from 'node:module';
-const compiled: boolean = Object.keys(createRequire('/').cache).some((path) => path.endsWith('/babel.cjs'));
-export const report = () => console.error('version ${version}, compiled:', compiled);
-export const largerThanAPipe = '${'x'.repeat(100_000)}';`;
-  writeFileSync(project.path('probe.ts'), probe(1));
-  replaceText(project, 'harness.config.mjs', 'const mystore', "import { report } from './probe.ts';\nconst mystore");
-  replaceText(project, 'harness.config.mjs', 'client: ({ url }) => (', 'client: ({ url }) => (report(), ');
-  const flags = '--node-count 1 --concurrency 1 --rate 10 --time-limit 0.5 --seed 1';
-  const first = await simulate(project, flags);
-  // This process keeps the module that it has already imported.
-  writeFileSync(project.path('probe.ts'), probe(2));
-  const second = await simulate(project, flags);
-  expect([first, second].map(({ repeatable }) => repeatable['nodes/client.log']?.split('\n')[0])).toEqual([
-    'version 1, compiled: false',
-    'version 2, compiled: true',
-  ]);
-  expect(second.repeatable['hash']).toBe(first.repeatable['hash']);
 });
 
 it('a violation after a refused UDP broadcast is inconclusive', async () => {

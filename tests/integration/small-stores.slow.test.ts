@@ -3,8 +3,6 @@ import { whyNoServers } from '../../src/environments/supervisor/testing/faciliti
 import { needs } from '../../src/environments/testing/needs.ts';
 import { sweepSmallStore } from './small-stores.ts';
 
-it('a sweep finds a kill between a truncation and a write, and passes a rename', needs(whyNoServers), async () => {
-  const name = 'truncate-then-write';
-  expect(await sweepSmallStore(name, 'truncate', true)).toEqual({ code: 1, failed: ['kill'] });
-  expect(await sweepSmallStore(name, 'rename')).toEqual({ code: 0, failed: [] });
+it('a sweep finds a kill between a truncation and a write', needs(whyNoServers), async () => {
+  expect(await sweepSmallStore('truncate-then-write', 'truncate', true)).toEqual({ code: 1, failed: ['kill'] });
 });

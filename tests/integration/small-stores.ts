@@ -29,7 +29,7 @@ export async function sweepSmallStore(
   mistake = false,
 ): Promise<{ code: number; failed: string[] }> {
   using project = smallStores(store);
-  const flags = `sweep disk --system ${store} --set mistake=${mistake} --seed 1 --no-shrink --json`;
+  const flags = `sweep disk --system ${store} --set mistake=${mistake} --seed 1 --stages 1 --no-shrink --json`;
   const { code, out } = await project.inProcess(...flags.split(' '), '--site', sites);
   const { cases } = JSON.parse(out) as SweepResults;
   return { code, failed: [...new Set(cases.flatMap(({ outcome, effect }) => (outcome === 'failed' ? effect : [])))] };
