@@ -4,23 +4,29 @@
 import assert from 'node:assert/strict';
 import * as lib from '../lib.mjs';
 
-const { check, exits } = lib;
+const { cached, check, exits } = lib;
 const unknown = '--zz-no-such-flag';
 
-/** Releases share many command lines, and each needs to run only once. */
-function cached(run) {
-  const results = new Map();
-  return (line) => results.get(line) ?? results.set(line, run(line)).get(line);
+const { main } = await import('../../dist/program/main.js');
+
+/** Runs a command line of harness in this process. Starting a process would take far longer than refusing a flag. */
+async function runInProcess(line) {
+  const ended = { out: '', err: '' };
+  const print = (text) => void (ended.out += `${text}\n`);
+  const note = (text) => void (ended.err += `${text}\n`);
+  process.chdir(lib.scratch);
+  const code = await main(line.trim().split(/\s+/), { print, note, colour: false });
+  return { code, ...ended };
 }
 
 const harness = cached(lib.harness);
 const knossos = cached(lib.knossos);
-const programs = { harness, 'knossos-ts': knossos };
+const programs = { harness: cached(runInProcess), 'knossos-ts': knossos };
 /** What keeps a command harmless even if it should run. */
 const always = { test: '--env sim', matrix: '--env sim', doctor: '--env sim', clean: '--runs --store none' };
 
-function complaint(run, line) {
-  const ended = run(`${line} ${unknown}`);
+async function complaint(run, line) {
+  const ended = await run(`${line} ${unknown}`);
   exits(254, ended);
   return ended.err;
 }
@@ -29,21 +35,21 @@ function addProgram(program, commands) {
   const run = programs[program];
   // If a complaint names only the first unknown flag, one call is enough. Otherwise two complaints are compared.
   let namesOnlyFirst = false;
-  check(`${program} tells unknown flags and commands from known ones`, () => {
-    const text = complaint(run, `${program === 'harness' ? 'runs' : 'check none'} --zz-another`);
+  check(`${program} tells unknown flags and commands from known ones`, async () => {
+    const text = await complaint(run, `${program === 'harness' ? 'runs' : 'check none'} --zz-another`);
     assert.ok(text.includes('zz-another'), `the unknown flag is not named: ${text}`);
     namesOnlyFirst = !text.includes(unknown.slice(2));
-    exits(254, run('zz-no-such-command none'));
+    exits(254, await run('zz-no-such-command none'));
   });
   for (const [command, flags] of Object.entries(commands))
-    check(`${program} ${command} and its flags (${flags.length})`, () => {
+    check(`${program} ${command} and its flags (${flags.length})`, async () => {
       const start = `${command} ${always[command] ?? ''}`;
-      const text = complaint(
+      const text = await complaint(
         run,
         `${start} ${flags.filter((flag) => !start.includes(flag.split(/[ =]/)[0])).join(' ')}`,
       );
       assert.ok(
-        text.includes(unknown.slice(2)) && (namesOnlyFirst || text === complaint(run, start)),
+        text.includes(unknown.slice(2)) && (namesOnlyFirst || text === (await complaint(run, start))),
         `not accepted: ${text}`,
       );
     });

@@ -1,5 +1,7 @@
 // `harness list` still has the systems, bugs, options, workloads, nemeses and reports of frozen/names.json.
-import { answer, check, harness, hasAll } from '../lib.mjs';
+import { answer, cached, check, harness, hasAll } from '../lib.mjs';
+
+const runOnce = cached(harness);
 
 const listWords = ({ bugs = [], options = [], variants = [], operations = [], decides = [] }) => [
   ...[...bugs, ...options, ...variants].map(({ name }) => name),
@@ -14,7 +16,7 @@ export function addChecks({ frozen, keepsFields }) {
   // 4764323 has frozen its names as flags, and checks them in its part `commands`.
   if (lists?.systems === undefined) return;
   check('the names that harness list shows', () => {
-    const list = answer(0, harness('list --json'));
+    const list = answer(0, runOnce('list --json'));
     if ('list' in frozen('fields')) keepsFields('list', list);
     for (const [kind, wanted] of Object.entries(lists)) {
       hasAll(
