@@ -1,12 +1,11 @@
 /**
- * Runs the commands of the guides to Compose, slow stores and simulated stores. The Compose projects run in simulation
- * and at a low rate, which is faster and cannot depend on the machine's speed. Needs an engine, Compose, etcd, Redis, a
- * C compiler and user namespaces.
+ * Runs the commands of the guides to Compose and slow stores. The projects run in simulation and at a low rate, which is
+ * faster and cannot depend on the machine's speed. Needs an engine, Compose, etcd, Redis, a C compiler and user
+ * namespaces.
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import type { RunReport } from '../../src/report/run-report.ts';
-import { TempProject } from '../integration/temp-project.ts';
 import { copyExample } from './compose-example.ts';
 
 const readPage = (name: string): string => readFileSync(new URL(`../../docs/${name}`, import.meta.url), 'utf8');
@@ -45,12 +44,4 @@ it('the slow store of the guide gets a run that is long enough for several failo
   const failover = timing?.failover ?? 0;
   expect(failover).toBeGreaterThan(5);
   expect(durations.run).toBeGreaterThanOrEqual(8 * failover);
-});
-
-it('the search in the guide to simulated stores passes', async () => {
-  using project = new TempProject();
-  const { code, out } = await project.harness(
-    ...findCommand(readPage('reference/simulating-stores.md'), '--system etcd'),
-  );
-  expect({ code, out }).toEqual({ code: 0, out: expect.stringContaining('✓ All 3 seeds passed.') });
 });

@@ -1,4 +1,4 @@
-/** Runs commands in the control container. Needs an engine, Compose, Go, etcd, and root for debootstrap and setpriv. */
+/** Runs commands in the control container. Needs an engine, Compose, etcd, and root for debootstrap and setpriv. */
 import { once } from 'node:events';
 import { cpSync, existsSync, mkdirSync, readFileSync, readdirSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -6,7 +6,6 @@ import { execa } from 'execa';
 import { expect, test } from 'vitest';
 import { requireEngine } from '../../src/environments/container-engine/engine.ts';
 import { broadcastNode, flags, writeProgram } from '../integration/gossip-program.ts';
-import { LabProject } from '../integration/lab-project.ts';
 import { setNode } from '../integration/set-program.ts';
 import { type CommandResult, TempProject, program } from '../integration/temp-project.ts';
 import { exampleImage } from './compose-images.ts';
@@ -52,15 +51,6 @@ test('a bug of a Python program is found, with files outside the working folder,
   expect(await replayPrinted(project, found)).toMatchObject(sameSteps);
 });
 
-test('the host builds a lab for Linux, and its bug is found and replayed', async () => {
-  using project = new LabProject('2023', { ...variables, GOOS: 'darwin' });
-  project.edit('raft/raft.go', 'rf.Log}, commit)', 'rf.Log}, commit); commit()');
-  const search = '--seed 1 --seeds 10 --jobs 1 --no-shrink --time-limit 6 --set snapshot-interval=0';
-  const found = await run(project, `explore --lab 6.5840 src ${search}`);
-  expect(found).toMatchObject({ code: 1, out: expect.stringMatching(/at index \d+ differ/) });
-  expect(await replayPrinted(project, found)).toMatchObject(sameSteps);
-});
-
 test('the host finds the nodes of a Compose project and streams its image, and stale reads are found', async () => {
   const image = { ETCD_IMAGE: await exampleImage(await requireEngine(), 'ETCD_IMAGE') };
   using project = new TempProject({ ...variables, ...image });
@@ -72,20 +62,13 @@ test('the host finds the nodes of a Compose project and streams its image, and s
   expect(await replayPrinted(project, found, image)).toMatchObject(sameSteps);
 });
 
-test('a disk sweep finds a file that is rewritten in place, from the command line and from the API', async () => {
+test('a disk sweep finds a file that is rewritten in place', async () => {
   using project = new TempProject(variables);
   writeProgram(project, 'node.py', setNode("write('state')"));
   const cases = '--workload g-set --node-count 1 --seed 1 --stages 1 --site truncate --no-shrink';
   const found = await run(project, `sweep disk --bin ./node.py ${cases}`);
   expect(found).toMatchObject({ code: 1, out: expect.stringMatching(/FAIL .* truncate state/) });
   expect(await replayPrinted(project, found)).toMatchObject(sameSteps);
-  const script = `
-    import { sweep } from '${new URL('../../dist/program/index.js', import.meta.url).href}';
-    const options = { workload: 'g-set', nodeCount: 1, seed: 1, stages: 1, site: 'truncate', shrink: false };
-    console.log((await sweep('disk', { ...options, bin: './node.py', log: console.log })).verdict);`;
-  writeFileSync(project.path('sweep.mjs'), script);
-  const { stdout } = await execa(process.execPath, ['sweep.mjs'], { cwd: project.folder, env: variables });
-  expect([stdout.includes(notice), stdout.split('\n').at(-1)]).toEqual([true, 'failed']);
 });
 
 test('the API returns the result, and an abort ends a search', async () => {

@@ -49,35 +49,27 @@ class OrdinaryProject extends TempProject {
   }
 }
 
-export interface SimulatedProject {
+interface SimulatedProject {
   /** The shell script that the node runs before it starts the server of the kv example. */
   readonly script: string;
-  /** The shell script of a job that the node waits for. Both have the same volume at /var/lib/kv. */
-  readonly job?: string;
-  readonly replicas?: number;
   readonly flags: string;
   /** The content of the file schedule.json. */
-  readonly schedule?: object;
+  readonly schedule: object;
 }
 
 /** Returns root's run, and then the user's. */
-export async function simulateAsBoth(simulated: SimulatedProject): Promise<readonly StoreRun[]> {
-  const { script, job, replicas = 1, flags, schedule } = simulated;
+export async function simulateAsBoth({ script, flags, schedule }: SimulatedProject): Promise<readonly StoreRun[]> {
   const image = await exampleImage(await requireEngine(), 'NODE_IMAGE');
-  const volumes = [job === undefined ? '/var/lib/kv' : 'data:/var/lib/kv', './server.mjs:/server.mjs:ro'];
-  const service = (text: string): object => ({ image, command: ['sh', '-ec', text], volumes });
-  const kv = { ...service(`${script}; exec node /server.mjs`), expose: ['8080'], deploy: { replicas } };
-  const services =
-    job === undefined
-      ? { kv }
-      : { kv: { ...kv, depends_on: { init: { condition: 'service_completed_successfully' } } }, init: service(job) };
+  const volumes = ['/var/lib/kv', './server.mjs:/server.mjs:ro'];
+  const command = ['sh', '-ec', `${script}; exec node /server.mjs`];
+  const services = { kv: { image, command, volumes, expose: ['8080'] } };
   using asRoot = new TempProject();
   using asUser = new OrdinaryProject();
   const runs: StoreRun[] = [];
   for (const project of [asRoot, asUser]) {
     cpSync(join(checkout, 'examples/compose/kv'), project.folder, { recursive: true });
-    writeFileSync(project.path('compose.yaml'), JSON.stringify({ name: 'kv', services, volumes: { data: {} } }));
-    writeFileSync(project.path('schedule.json'), JSON.stringify(schedule ?? {}));
+    writeFileSync(project.path('compose.yaml'), JSON.stringify({ name: 'kv', services }));
+    writeFileSync(project.path('schedule.json'), JSON.stringify(schedule));
     replaceText(project, 'client.mjs', 'claim:', `${decidedFields(services)} name: 'kv', claim:`);
     runs.push(await simulate(project, `${composeFlags.join(' ')} --rate 25 --seed 1 ${flags}`, 'harness'));
   }

@@ -25,7 +25,7 @@ describe('a store in containers', needs(whyNoEngine), () => {
        console.log(life, 'as', process.getuid());`,
     );
     // The example keeps its data in memory and loses it when killed, so the run does not pass.
-    const run = 'test --env docker --nemesis kill:all --time-limit 8 --nemesis-interval 2';
+    const run = 'test --env docker --nemesis kill:all --time-limit 8 --nemesis-interval 2 --seed 1';
     const { code, err } = await project.harness(...run.split(' '));
     expect(err).not.toMatch(/failed/);
     expect(code).toBeGreaterThan(0);

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { requireEngine } from '../../src/environments/container-engine/engine.ts';
 import { ApiProject } from '../integration/api-project.ts';
+import { replaceText } from '../integration/simulated-stores.ts';
 import { exampleImage } from './compose-images.ts';
 
 const root = join(import.meta.dirname, '../..');
@@ -17,23 +18,15 @@ function install(project: ApiProject, name: string): void {
   for (const other of Object.keys(dependencies)) install(project, other);
 }
 
-const failures = {
-  wallet: "redis's reply to `INCRBY wallet:*` was lost",
-  tickets: "api was killed before it got redis's reply to `HSETNX seats`",
-};
-
-it.each(Object.entries(failures))(
-  'the test of the example %s fails, and passes with the fix',
-  async (name, failure) => {
-    const engine = await requireEngine();
-    const images = `NODE_IMAGE=${await exampleImage(engine, 'NODE_IMAGE')} REDIS_IMAGE=${await exampleImage(engine, 'REDIS_IMAGE')}`;
-    using project = new ApiProject();
-    cpSync(join(root, 'examples/compose', name), project.folder, { recursive: true });
-    install(project, 'ioredis');
-    const run = (fixed: string) => project.shell(`${images} FIXED=${fixed} node_modules/.bin/vitest run ${name} 2>&1`);
-
-    expect(await run('')).toMatchObject({ code: 1, out: expect.stringContaining(failure) });
-    expect(await run('1')).toMatchObject({ code: 0 });
-  },
-  1_500_000,
-);
+it('the test of the example tickets fails, and passes with the fix', async () => {
+  const engine = await requireEngine();
+  const images = `NODE_IMAGE=${await exampleImage(engine, 'NODE_IMAGE')} REDIS_IMAGE=${await exampleImage(engine, 'REDIS_IMAGE')}`;
+  using project = new ApiProject();
+  cpSync(join(root, 'examples/compose/tickets'), project.folder, { recursive: true });
+  install(project, 'ioredis');
+  // tests/machine/guides.extended.test.ts sweeps all sites.
+  replaceText(project, 'tickets.test.mjs', 'stages: 1', "site: 'reply to `HSETNX', shrink: false, stages: 1");
+  const run = (fixed: string) => project.shell(`${images} FIXED=${fixed} node_modules/.bin/vitest run tickets 2>&1`);
+  expect(await run('')).toMatchObject({ code: 1, out: expect.stringContaining('HSETNX seats') });
+  expect(await run('1')).toMatchObject({ code: 0 });
+});

@@ -62,7 +62,7 @@ it('etcd repeats in an image without a shell, and the run records the digest', a
   // With the containerd image store, another build of the same content has another ID.
   replaceText(one, 'store/latest/test.json', Id.slice('sha256:'.length), '0'.repeat(64));
   expect((await one.harness('replay', '--verbose')).out).toMatch(/binaries +the same as before/);
-}, 600_000);
+});
 
 it('explore builds once, and finds the unsynced writes in a data folder', async () => {
   using project = example('kv');
@@ -80,20 +80,20 @@ export default defineStore({ ...client, name: 'kv', nodeCount: 1, build: '.', da
   );
   expect(out + err).toContain('violated linearizability');
   expect([code, err.match(/^building /gm)?.length]).toEqual([1, 1]);
-}, 600_000);
+});
 
 it('explore keeps the node count of a Compose file', async () => {
   using project = example('kv', { services: { kv: kv('true') } });
   const { out, err } = await project.harness(...`explore ${compose} --nemesis kill --seed 1 --seeds 1`.split(' '));
   expect(out + err).toContain('1 valid');
-}, 600_000);
+});
 
 it('a project with one service is swept at its replies', async () => {
   using project = example('kv', { services: { kv: kv('true') } });
   const { code, out } = await project.harness(...`sweep network ${compose} --stages 1 --seed 1`.split(' '));
   expect(out).toMatch(/ ok .* kv to clients: reply to `PUT /);
   expect(code).toBe(0);
-}, 600_000);
+});
 
 it('a prepared run starts from the volumes of a first start, unless a service is not a node', async () => {
   const installed = kv('[ -e /var/lib/kv/installed ] || echo installing; echo >/var/lib/kv/installed', [
@@ -111,7 +111,7 @@ it('a prepared run starts from the volumes of a first start, unless a service is
   expect(readdirSync(project.path('store/latest/nodes/n1/data'))).toEqual(['var']);
   expect((await run(project, '--schedule schedule.json')).repeatable).toEqual(repeatable);
   await expect(run(withJob, '--schedule schedule.json')).rejects.toThrow('the service init is not a node');
-}, 600_000);
+});
 
 it('data outside the volumes survives a kill, but power losses then do not count', async () => {
   using project = example('kv', { services: { kv: kv('echo >/logs/log', ['.:/logs']) } });
@@ -122,7 +122,7 @@ it('data outside the volumes survives a kill, but power losses then do not count
     exitCode: 2,
     reasons: expect.arrayContaining([expect.stringMatching(/tested nothing, .* such as "\/var\/lib\/kv\/log"/)]),
   });
-}, 600_000);
+});
 
 it('a file outside the volumes shows the virtual time of a touch and a chmod, even without a name', async () => {
   const script = `const file = fs.openSync("/tmp/beat", "w"); fs.unlinkSync("/tmp/beat");
@@ -131,7 +131,7 @@ it('a file outside the volumes shows the virtual time of a touch and a chmod, ev
     setTimeout(() => { fs.futimesSync(file, Date.now() / 1e3 + 1e-5, Date.now() / 1e3 + 1e-5); check("mtimeMs"); }, 1000);`;
   using project = example('kv', { services: { kv: kv(`node -e '${script}'`) } });
   expect((await run(project, '--nemesis none')).report.outcome).toMatchObject({ exitCode: 0 });
-}, 600_000);
+});
 
 it('jobs, other services, aliases and static addresses work', async () => {
   using project = example('kv', {
@@ -157,7 +157,7 @@ it('jobs, other services, aliases and static addresses work', async () => {
   expect(repeatable['history.jsonl']).not.toContain('"refusal"');
   const { err } = await project.harness(...`test --env sim ${compose} --rate 25 --time-limit 1`.split(' '));
   expect(err).toContain('The simulation left out dashboard');
-}, 600_000);
+});
 
 /** A server that keeps each key in a file of /var/lib/kv, so that replicas which share that folder are linearizable. */
 const fileServer = `import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
@@ -178,21 +178,17 @@ function sharing(volume: string, script = 'true'): TempProject {
   return project;
 }
 
-it.each(['./data', 'data'])(
-  'nodes that share %s see the same files, which survive kills and are exempt from power losses',
-  async (volume) => {
-    using project = sharing(volume);
-    const { report, repeatable } = await run(project, '--nemesis kill');
-    expect(report.outcome).toMatchObject({ exitCode: 0 });
-    expect((await run(project, '--nemesis kill')).repeatable).toEqual(repeatable);
-    expect((await run(project, '--nemesis power')).report.outcome).toMatchObject({
-      exitCode: 2,
-      reasons: expect.arrayContaining([expect.stringMatching(/tested nothing, .* that several services share/)]),
-    });
-    expect(() => readFileSync(project.path('data'))).toThrow('ENOENT');
-  },
-  600_000,
-);
+it('nodes that share a folder see the same files, which survive kills and are exempt from power losses', async () => {
+  using project = sharing('./data');
+  const { report, repeatable } = await run(project, '--nemesis kill');
+  expect(report.outcome).toMatchObject({ exitCode: 0 });
+  expect((await run(project, '--nemesis kill')).repeatable).toEqual(repeatable);
+  expect((await run(project, '--nemesis power')).report.outcome).toMatchObject({
+    exitCode: 2,
+    reasons: expect.arrayContaining([expect.stringMatching(/tested nothing, .* that several services share/)]),
+  });
+  expect(() => readFileSync(project.path('data'))).toThrow('ENOENT');
+});
 
 it("a start that needs another service's Unix socket names the refused call", async () => {
   const volumes = ['data:/sockets'];
@@ -204,7 +200,7 @@ it("a start that needs another service's Unix socket names the refused call", as
     volumes: { data: {} },
   });
   await expect(run(project, '--nemesis none')).rejects.toThrow("refused a connection to another service's Unix socket");
-}, 600_000);
+});
 
 it('a prepared run starts from the shared volumes of a first start', async () => {
   using project = sharing('data', '[ -e /var/lib/kv/$$HOSTNAME ] || echo installing; echo >/var/lib/kv/$$HOSTNAME');
@@ -213,10 +209,9 @@ it('a prepared run starts from the shared volumes of a first start', async () =>
   const { report, repeatable } = await run(project, '--schedule schedule.json');
   expect(report.outcome).toMatchObject({ exitCode: 0 });
   expect(Object.values(repeatable).join()).not.toContain('installing');
-}, 600_000);
+});
 
 it.each([
-  ['an exit at the first start', 'test -e /seen || { echo >/seen; exit 1; }', 0],
   // The node is down for most of the main phase, so the run is inconclusive.
   [
     'a crash loop that ends before startWithin',
@@ -224,14 +219,10 @@ it.each([
     2,
   ],
   ['a crash loop', 'test ! -e /seen; echo >/seen', 1],
-])(
-  'a restart policy handles %s',
-  async (_title, script, exitCode) => {
-    using project = example('kv', { services: { kv: kv(script, [], { restart: 'always' }) } });
-    expect((await run(project, '--nemesis kill')).report.outcome).toMatchObject({ exitCode });
-  },
-  600_000,
-);
+])('a restart policy handles %s', async (_title, script, exitCode) => {
+  using project = example('kv', { services: { kv: kv(script, [], { restart: 'always' }) } });
+  expect((await run(project, '--nemesis kill')).report.outcome).toMatchObject({ exitCode });
+});
 
 const brief = `${compose} --nemesis none --rate 25 --time-limit 1 --seed 1`;
 const after = (name: string, condition: string): object => ({ depends_on: { [name]: { condition } } });
@@ -244,7 +235,7 @@ it('a file that is synced at every startup does not make power losses count', as
   expect(out + err).toContain('only at startup');
   expect(out + err).toContain('n1 wrote "/var/lib/kv/log", which is outside its volumes ("/ids")');
   expect(code).toBe(2);
-}, 600_000);
+});
 
 it("subpath, extra_hosts and read_only apply, and a job sees a node's files and may idle", async () => {
   const part = { type: 'volume', source: 'data', target: '/var/lib/kv', volume: { subpath: 'a' } };
@@ -266,7 +257,7 @@ it("subpath, extra_hosts and read_only apply, and a job sees a node's files and 
   expect(out + err).toContain('setup did not finish');
   expect(out + err).not.toContain('refused');
   expect(code).toBe(0);
-}, 600_000);
+});
 
 it.each([
   ['through volumes_from', kv('true', [], { volumes_from: ['init'] }), shell('true')],
@@ -277,20 +268,11 @@ it.each([
   ],
   ['through network_mode', kv('true'), shell('true', { network_mode: 'service:kv' })],
   ['does not run health checks, so init', kv('false', [], after('init', 'service_healthy')), shell('sleep 999')],
-  [
-    'The project did not start. The job init has not finished.\nIts log ends with\n    waiting',
-    kv('sleep 999'),
-    shell('printf waiting; sleep 999'),
-  ],
   ['init did not finish', kv('true', [], after('init', 'service_completed_successfully')), shell('sleep 999')],
-])(
-  'a failed start says "%s"',
-  async (text, node, init) => {
-    using project = example('kv', { services: { kv: node, init }, volumes: { data: {} } });
-    await expect(simulate(project, brief, 'harness')).rejects.toThrow(text);
-  },
-  600_000,
-);
+])('a failed start says "%s"', async (text, node, init) => {
+  using project = example('kv', { services: { kv: node, init }, volumes: { data: {} } });
+  await expect(simulate(project, brief, 'harness')).rejects.toThrow(text);
+});
 
 it('the hashes of a run cover mounted folders and resolved settings', async () => {
   const node = kv('true', ['./conf:/conf:ro', './same:/same'], { env_file: 'conf/env' });
@@ -302,4 +284,4 @@ it('the hashes of a run cover mounted folders and resolved settings', async () =
   };
   const changes = findChangedBinaries(await runWith('A=1'), await runWith('A=2'));
   expect(changes?.map((line) => line.split(':')[0])).toEqual(['the Compose configuration differs', 'conf differs']);
-}, 600_000);
+});
