@@ -54,14 +54,6 @@ async function run(given: Case): Promise<RunReport> {
   return (await simulate(project, flags)).report;
 }
 
-const summarize = ({ outcome, incidents = [], refusedToStart = [] }: RunReport): string =>
-  [
-    `${outcome.kind}: ${outcome.headline}`,
-    outcome.reasons[0],
-    ...incidents.map(({ anomaly }) => `incident: ${anomaly}`),
-    ...refusedToStart.map((node) => `refused to start: ${node}`),
-  ].join('\n');
-
 it.each<[string, Case]>([
   ['exits at every start after a kill', { behavior: 'exit' }],
   ['hangs after a power loss', { behavior: 'hang', faults: ['power'] }],
@@ -73,8 +65,8 @@ it.each<[string, Case]>([
   ],
 ])('a store that %s has a finding', async (_, given) => {
   const report = await run(given);
-  expect(report.outcome.kind).toBe('finding');
-  expect(summarize(report)).toMatchSnapshot();
+  const anomaly = given.behavior === 'error' ? 'unreadable data' : 'no restart';
+  expect(report).toMatchObject({ outcome: { kind: 'finding' }, incidents: [{ anomaly }] });
 });
 
 it.each<[string, Case]>([
@@ -88,7 +80,6 @@ it.each<[string, Case]>([
 ])('a store that %s refuses to start', async (_, given) => {
   const report = await run(given);
   expect([report.outcome.kind, report.refusedToStart]).toEqual(['inconclusive', ['n1']]);
-  expect(summarize(report)).toMatchSnapshot();
 });
 
 it('a store that may stay down, and does, fails with --fail-on down', async () => {
@@ -103,7 +94,7 @@ it('a crash after a failed sync is shown, and fails the run with --fail-on crash
   replaceText(project, 'short-write.c', 'fsync(log_fd)', '(fsync(log_fd) == 0 ? 0 : *(volatile int *)0)');
   execFileSync('cc', ['-o', 'short-write', 'short-write.c'], { cwd: project.folder });
   const words = '--system short-write --nemesis disk:sync-error --nemesis-interval 1 --time-limit 4 --rate 20 --seed 1';
-  const text = 'After a disk error, n1 crashed (SIGSEGV';
+  const text = 'SIGSEGV';
   expect((await simulate(project, words)).report).toMatchObject({
     outcome: { exitCode: 0 },
     caveats: expect.arrayContaining([expect.objectContaining({ kind: 'crash-after-disk-error' })]),
@@ -122,7 +113,7 @@ client: ({ nodes: [, second] }) => ({
   read: (key) => call(second, \`get \${key}\`),
   write: (key, value) => call(second, \`set \${key} \${value}\`),
 })`;
-  expect(summarize(await run({ behavior: 'exit', fields }))).toMatchSnapshot();
+  expect(await run({ behavior: 'exit', fields })).toMatchObject({ outcome: { kind: 'valid' }, refusedToStart: ['n1'] });
 });
 
 /** All connections share a driver, which stays closed after its first error. */

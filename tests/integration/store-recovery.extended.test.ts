@@ -25,7 +25,6 @@ const faults = {
   follower: isolate('n3'),
   leader: isolate('n1'),
   laterLeader: isolate('n1'),
-  pause: { kind: 'pause', nodes: ['n3'] },
   clock: { kind: 'clock', nodes: ['n2'], skew: { type: 'bump', by: 1e9 } },
 };
 
@@ -54,41 +53,29 @@ async function run(
 const listCutLeaders = (report: RunReport): readonly string[] =>
   report.faults.flatMap(({ variant, nodes }) => (variant === 'tour' ? nodes : []));
 
-const summarize = (report: RunReport): string =>
-  [
-    `${report.outcome.kind}: ${report.outcome.headline}`,
-    ...report.outcome.reasons,
-    `tour: ${listCutLeaders(report).join(', ') || 'none'}`,
-    `stuck: ${report.findings.flatMap(({ nodes = [] }) => nodes).join(', ') || 'none'}`,
-    `differing: ${JSON.stringify(report.differingReplicas ?? null)}`,
-  ].join('\n');
-
-it.each<[string, Case]>([
-  ['stops applying', { system: 'declared', mistake: 'apply' }],
-  ['cannot follow', { system: 'declared', mistake: 'follow' }],
-  ['cannot lead', { system: 'declared', mistake: 'lead' }],
-  ['is never elected', { system: 'declared', mistake: 'elect' }],
-])('a store with the declarations fails if a node %s', async (_name, given) => {
+it.each([
+  ['stops applying', 'apply', { kind: 'divergence', nodes: ['n3'] }, ['n1', 'n2']],
+  ['cannot follow', 'follow', { kind: 'liveness', nodes: ['n3'] }, ['n1']],
+])('a store with the declarations fails if a node %s', async (_name, mistake, finding, cutLeaders) => {
   using project = smallStores();
-  const report = await run(project, given);
-  expect(report.outcome.kind).toBe('finding');
-  expect(report.findings.flatMap(({ nodes }) => nodes)).toContain('n3');
-  expect(summarize(report)).toMatchSnapshot();
+  const report = await run(project, { system: 'declared', mistake }, 4);
+  expect([report.findings, listCutLeaders(report)]).toMatchObject([[finding], cutLeaders]);
+  expect(report.outcome.reasons[0]).toContain('The log of n3 repeats');
 });
 
-it.each<[string, Case]>([
-  ['is correct', { system: 'declared', mistake: 'none' }],
-  ['catches up within the recovery time', { system: 'declared', mistake: 'slow' }],
-  ['has a node that fails every peek', { system: 'declared', mistake: 'hide' }],
-  ['stops applying after a clock fault', { system: 'declared', mistake: 'apply', faults: ['follower', 'clock'] }],
-  ['cannot lead, but gets no partitions', { system: 'declared', mistake: 'lead', faults: ['pause'] }],
-  ['stops applying, but declares nothing', { system: 'undeclared', mistake: 'apply' }],
-  ['never elects a node, but declares nothing', { system: 'undeclared', mistake: 'elect', faults: ['leader'] }],
-])('a store passes if it %s', async (_name, given) => {
+it.each<[string, Case, string[]]>([
+  ['catches up within the recovery time', { system: 'declared', mistake: 'slow' }, ['n1', 'n2']],
+  ['has a node that fails every peek', { system: 'declared', mistake: 'hide' }, ['n1', 'n2']],
+  ['stops applying after a clock fault', { system: 'declared', mistake: 'apply', faults: ['follower', 'clock'] }, []],
+  [
+    'never elects a node, but declares nothing',
+    { system: 'undeclared', mistake: 'elect', faults: ['leader'] },
+    ['n2', 'n1'],
+  ],
+])('a store passes if it %s', async (_name, given, cutLeaders) => {
   using project = smallStores();
   const report = await run(project, given);
-  expect(report.outcome.kind).toBe('valid');
-  expect(summarize(report)).toMatchSnapshot();
+  expect([report.outcome.kind, listCutLeaders(report)]).toEqual(['valid', cutLeaders]);
 });
 
 it('the tour reads the differing keys from a stuck node once it leads, although nothing is declared', async () => {

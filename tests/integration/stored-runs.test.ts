@@ -1,4 +1,4 @@
-/** Excerpts of real runs on Compose and Kubernetes, rechecked without their Compose files and clusters. */
+/** The wording of saved runs, which are rechecked without their servers, Compose files and clusters. */
 import { expect, it } from 'vitest';
 import { summaryText } from '../../reports/console.ts';
 import type { RunReport } from '../../src/report/run-report.ts';
@@ -77,4 +77,19 @@ it('starts with the lost update of NATS that happened while no fault was active'
       others      1 more incident: lost update on n2 (nats-1) at 54 s
       outage      The longest outage lasted 8.32 s: no operation succeeded from 42.1 s to 50.4 s. It started during “pause n3 (leader)”, which left a majority connected. Other outages: No operation succeeded for 8.1 s from 18.7 s, starting during “stop n2 (leader)” and “pause n3 (leader)”. No operation succeeded for 6.92 s from 33 s, starting during “stop n1 (leader)” and “pause n3”. No operation succeeded for 1.44 s from 28.6 s, starting while no fault was active. More outages are in results.json."
   `);
+});
+
+// These runs of simulated stores come from the cases of store-durability and store-recovery.extended.test.ts.
+it.each([
+  'no-restart',
+  'unreadable-key',
+  'refusal-after-full-disk',
+  'stuck-leader',
+  'stuck-replica',
+  'failing-peeks',
+  'undeclared-divergence',
+  'undeclared-stall',
+])('explains the verdict of the run %s', async (name) => {
+  const { kind, headline, reasons } = (await recheck(name)).outcome;
+  expect([`${kind}: ${headline}`, ...reasons].join('\n')).toMatchSnapshot();
 });

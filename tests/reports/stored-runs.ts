@@ -1,7 +1,7 @@
 /** Rechecks copies of the stored runs that the tests have. */
-import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { showCheck } from '../../src/frontend/check/check.ts';
 import type { RunReport } from '../../src/report/run-report.ts';
@@ -21,7 +21,11 @@ async function recheck(name: string): Promise<RecordedRun> {
   try {
     const path = join(root, 'store', 'runs', name);
     cpSync(new URL(`../fixtures/stored-runs/${name}`, import.meta.url), path, { recursive: true });
-    writeFileSync(join(path, 'history.jsonl'), gunzipSync(readFileSync(join(path, 'history.jsonl.gz'))));
+    for (const file of readdirSync(path).filter((one) => one.endsWith('.gz')))
+      writeFileSync(join(path, basename(file, '.gz')), gunzipSync(readFileSync(join(path, file))));
+    // The runs of the small stores load their definitions from the project's folder.
+    for (const file of ['harness.config.mjs', 'replicated.mjs'])
+      cpSync(new URL(`../fixtures/small-stores/${file}.txt`, import.meta.url), join(root, file));
     let output = '';
     const terminal = { print: (line: string) => void (output += line), note: () => {}, colour: false };
     await showCheck({ json: true }, terminal, { path, flags: {} });
