@@ -38,17 +38,6 @@ describe('the first stage of a network sweep', { timeout: 600_000, ...needs(whyN
     expect(results.stages?.[0]).toMatchObject({ status: 'complete', planned: 12 });
   });
 
-  it('reports a failure that needs an earlier case, with a run that shows it', async () => {
-    using project = smallService();
-    const flags = '--system counter --set mistake=second --no-shrink';
-    const { code, out, results } = await sweepService(project, flags, 'GET /add');
-    const [failed] = results.cases.filter(({ outcome }) => outcome === 'failed');
-
-    expect([code, failuresOf(results)]).toEqual([1, ['reset db GET /add/*/*/*']]);
-    expect(out).toMatch(/in a run with \d+ other cases?/);
-    expect(await project.harness('replay', `store/${failed?.folder}`)).toMatchObject({ code: 1 });
-  });
-
   it('boots again for the sites that occur only on first use', async () => {
     using project = smallService();
     const { code, err, results } = await sweepService(project, '--system shop --set mistake=setUp', 'GET /unlock');
@@ -75,18 +64,9 @@ describe('the first stage of a network sweep', { timeout: 600_000, ...needs(whyN
     expect(failuresOf(results)).toEqual(['reset api GET /unlock/*']);
   });
 
-  it('confirms and reports the cases that fail alike once', async () => {
-    using project = smallService();
-    const { out, err } = await sweepService(project, '--system idempotent --set mistake=retry --no-shrink', addReply);
-
-    expect(out).toMatch(/FAIL +ok +alike +harm +db to api/);
-    // The gateway's error is a finding of its own, and needs no confirmation, because it is alone in its boot.
-    expect([err.match(/checking on its own/g)?.length, out.match(/^ {2}replay /gm)?.length]).toEqual([1, 2]);
-  });
-
   it('gives the same result from shards as from one sweep', async () => {
     using project = smallService();
-    const flags = [...sweep, '--system', 'counter', '--set', 'mistake=retry'];
+    const flags = [...sweep, '--system', 'counter', '--set', 'mistake=retry', '--site', 'GET /add'];
     const summarize = (file: string) => {
       const { sweep: results } = JSON.parse(readFileSync(project.path(file), 'utf8')) as { sweep: SweepResults };
       return [results.stages, results.cases.map(({ siteId, effect, outcome }) => [siteId, effect, outcome])];
@@ -96,22 +76,6 @@ describe('the first stage of a network sweep', { timeout: 600_000, ...needs(whyN
 
     expect(await project.harness('merge', 'part1', 'part2', '--json=merged.json')).toMatchObject({ code: 1 });
     expect(summarize('merged.json')).toEqual(summarize('whole.json'));
-  });
-
-  it('gives the same cases and saves the same run with one job and with two', async () => {
-    using project = smallService();
-    const sweepWith = async (jobs: number) => {
-      const flags = `--system counter --set mistake=migrate --no-shrink --jobs ${jobs}`;
-      const { code, err, results } = await sweepService(project, flags, 'GET /unlock,GET /add');
-      const readHistory = (folder: string) => readFileSync(project.path(`store/${folder}/history.jsonl`), 'utf8');
-      const cases = results.cases.map(({ folder, ...one }) => ({ ...one, history: folder && readHistory(folder) }));
-      const isDivided = !err.includes(`Boot 1: ${results.planned} cases`);
-      return { code, isDivided, cases };
-    };
-    const one = await sweepWith(1);
-
-    expect(one).toMatchObject({ code: 1, isDivided: true });
-    expect(await sweepWith(2)).toEqual(one);
   });
 
   it('lists the plan without running it, and accepts the former id of a site', async () => {

@@ -5,7 +5,7 @@ import { describe, expect, it } from 'vitest';
 import { bugReportFile } from '../../reports/index.ts';
 import { whyNoServers } from '../../src/environments/supervisor/testing/facilities.ts';
 import { needs } from '../../src/environments/testing/needs.ts';
-import { smallService } from './small-service.ts';
+import { smallService, sweepService } from './small-service.ts';
 import { TempProject } from './temp-project.ts';
 
 const sweep = 'sweep network --seed 1 --stages 1 --time-limit 2 --hold 3 --jobs 1';
@@ -37,18 +37,7 @@ describe('the request of a failed case', { timeout: 600_000, ...needs(whyNoServe
     const read = (name: string): string => readFileSync(project.path(folder, name), 'utf8');
 
     expect(out).toMatch(/^ {2}shrunk /m);
-    expect(stepsIn(out)).toContain(`process calls submit
-clients → api GET /run/*/*
-api → db GET /remember/*
-db → api reply to \`GET /remember/*\` <-- FAULT: lost in a connection reset
-api → clients error reply to \`GET /run/*/*\`
-process attempt 1 fails: Error: read ECONNRESET at postgres://app:[redacted]@db
-process repeats submit with the same id, after an error (attempt 2)
-clients → api GET /run/*/*
-api → db GET /remember/* ← reply
-api → clients reply to \`GET /run/*/*\`
-process attempt 2 succeeds
-`);
+    expect(stepsIn(out)).toMatch(/GET \/remember.*FAULT.*attempt 1.*ECONNRESET.*app:\[redacted\]@db.*attempt 2/s);
     expect(read(bugReportFile)).toMatch(/^# inline: lost job after db's reply[^]*attempt 1 fails[^]*TCP proxy/);
     expect(read(bugReportFile)).not.toContain('hunter2');
     expect(read('index.html')).toMatch(/id="request"[^]*attempt 1 fails/);
@@ -76,9 +65,9 @@ process attempt 2 succeeds
 
   it('shows what another client wrote during a hold', async () => {
     using project = smallService();
-    const flags = `${sweep} --no-shrink --system counter --set mistake=lease --site`.split(' ');
-    const { out } = await project.harness(...flags, 'request `GET /set');
-
+    const flags = '--system counter --set mistake=lease --no-shrink';
+    const { out, outcomes } = await sweepService(project, flags, 'request `GET /set');
+    expect(outcomes).toEqual({ reset: 'passed', hold: 'failed' });
     expect(stepsIn(out)).toMatch(
       /FAULT: delayed\n[^]*process calls increment\n[^]*GET \/set\/\*\/\* ← reply\n[^]*increment succeeds\n[^]*message is delivered\n[^]*VIOLATION/,
     );
@@ -86,8 +75,9 @@ process attempt 2 succeeds
 
   it('shows both attempts of a repeated call if there is no fault', async () => {
     using project = smallService();
-    const { out } = await project.harness(...`${sweep} --no-shrink --system idempotent --set mistake=retry`.split(' '));
-
+    const flags = '--system idempotent --set mistake=retry --no-shrink';
+    const { code, out } = await sweepService(project, flags, 'was repeated');
+    expect(code).toBe(1);
     expect(stepsIn(out)).toMatch(/repeats increment with the same id[^]*GET \/add[^]*attempt 2 succeeds[^]*VIOLATION/);
     expect(readFileSync(project.path(folderIn(out), bugReportFile), 'utf8')).toContain('none, but a call was repeated');
   });

@@ -26,7 +26,7 @@ function rebuild(project: TempProject, from: string, to: string): void {
 
 it('leads with the call, and shrinks to a script that finds its site in another build, too', async () => {
   using project = smallStores(name);
-  const { code, out } = await sweep(project, '--set mistake=true --site truncate');
+  const { code, out } = await sweep(project, '--set mistake=true --stages 1 --site truncate');
   expect([code, out]).toEqual([
     1,
     expect.stringMatching(/✗ n1 was killed right after its truncation of `.*`, in `set`/),
@@ -34,7 +34,14 @@ it('leads with the call, and shrinks to a script that finds its site in another 
   const [, folder = ''] = /harness replay (\S+)/.exec(out) ?? [];
   expect(readFileSync(project.path(folder, 'index.html'), 'utf8')).toContain('was killed right after its truncation');
   expect(out).toContain(`${folder}/bug-report.md`);
-  expect(readFileSync(project.path(folder, 'bug-report.md'), 'utf8')).toContain('These are all writes');
+  const bugReport = readFileSync(project.path(folder, 'bug-report.md'), 'utf8');
+  expect(bugReport).toContain('These are all writes');
+  // The report has the server's command, the stack of the call, and a recipe for strace.
+  expect(bugReport.match(/^(?:mkdir|rm |set \().*/gm)).toEqual([
+    expect.stringMatching(/truncate-then-write \/tmp\/data\/n1 127.0.0.1 7000 true$/),
+    expect.stringMatching(/^set \(truncate-then-write\+0x[\da-f]+\)$/),
+    expect.stringMatching(/ -P \/tmp\/data\/n1\/sim-k\d+ .* -e inject=openat:delay_exit=10s:when=\d/),
+  ]);
   expect(await listRuns(project)).toMatchObject([{ exitCode: 1, shrunk: { folder: folder.replace('store/', '') } }]);
   rebuild(project, '  int fd = open(mistake', '  getpid();\n  int fd = open(mistake');
   expect((await project.harness('replay', `${folder}/script.json`)).code).toBe(1);
