@@ -4,16 +4,41 @@ import { needs } from '../../src/environments/testing/needs.ts';
 import { whyNoCluster } from './cluster.ts';
 import { deployEtcd, isolateFirst, listed, members } from './store.ts';
 
+const page = readFileSync(new URL('../../docs/guides/kubernetes.md', import.meta.url), 'utf8');
+const target = '--env kubernetes --context harness-test --namespace db';
+
 describe('etcd on Kubernetes', needs(whyNoCluster), () => {
   let etcd: Awaited<ReturnType<typeof deployEtcd>>;
   beforeAll(async () => void (etcd = await deployEtcd()), 240_000);
   afterAll(() => etcd?.close(), 240_000);
 
+  /** Runs the guide's first command that contains the text, on the test's own namespace. */
+  function runFromGuide(text: string, ...flags: string[]) {
+    const command = page.match(/(?<=^ {4}npx harness ).*/gm)?.find((one) => one.includes(text));
+    if (command === undefined) throw new Error(`The page has no command with "${text}".`);
+    const words = command.replace(target, etcd.flags.join(' ')).replaceAll("'", '').split(' ');
+    return etcd.project.harness(...words, ...flags);
+  }
+
+  it("gets the guide's output from doctor, which leaves nothing to clean", async () => {
+    // The scheduler may put several pods on one machine.
+    const { out } = await runFromGuide('doctor');
+    const shown = out
+      .replace(/^harness .*\n\n/, '')
+      .replace(etcd.namespace.name, 'db')
+      .replace(/on \d machines?/, 'on 3 machines');
+
+    expect(page).toContain(`\`\`\`text\n${shown}\n\`\`\``);
+    expect(await runFromGuide('clean')).toMatchObject({ code: 0, out: 'Nothing to remove.' });
+  });
+
   it('is found, passes under all four faults, and is left as it was', async () => {
-    const { code, out, err } = await etcd.test('--nemesis partition,kill,stop,pause --seed 1');
+    const { code, out, err } = await runFromGuide('partition,kill', '--nemesis', 'stop,pause', '--rate', '20');
 
     expect(`${err}\n${out}`).toContain('all confirmed and healed');
     expect([code, err]).toEqual([0, expect.stringContaining(listed)]);
+    const lines = `${err}\n${out}`.match(/^(?: {2}etcd-0, |To skip this step|Nodes: |✓ ).*/gm);
+    expect(lines?.filter((line) => page.includes(`\n${line}\n`))).toHaveLength(4);
     const evidence = etcd.marks().flatMap(({ mark, text }) => (mark === 'begun' ? text : []));
     for (const text of [
       'also lost the API server',
@@ -31,15 +56,13 @@ describe('etcd on Kubernetes', needs(whyNoCluster), () => {
   });
 
   it('serves stale reads if they are serializable, again in a replay, and the run is checked without the cluster', async () => {
-    const { code, out } = await etcd.test(
-      `${listed} --nemesis partition:primary --set reads=serializable --time-limit 20`,
-    );
+    const { code, out } = await runFromGuide('reads=serializable', '--rate', '20');
     expect({ code, out }).toEqual({ code: 1, out: expect.stringMatching(/stale read[^]*at node n\d \(etcd-\d\)/) });
 
     expect(await etcd.project.harness('replay')).toMatchObject({ code: 1 });
     const [path] = [process.env.PATH];
     process.env.PATH = '';
-    const checked = await etcd.project.harness('check', 'store/latest').finally(() => (process.env.PATH = path));
+    const checked = await runFromGuide('check').finally(() => (process.env.PATH = path));
     expect(checked).toMatchObject({ code: 1, out: expect.stringContaining('(etcd-') });
   });
 
