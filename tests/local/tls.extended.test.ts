@@ -65,12 +65,12 @@ echo hostssl all all all trust clientcert=verify-ca >pg_hba.conf`,
   },
   {
     name: 'etcd',
-    // The library logs in on a connection of its own.
+    // The library logs in on a connection of its own. At the default cost of bcrypt, that times out on a busy machine.
     options: { password: 'secret' },
     async start(folder, port) {
       const [plain, peer] = [`http://127.0.0.1:${await freePort()}`, `http://127.0.0.1:${await freePort()}`];
       await folder.start(
-        `exec etcd --listen-client-urls https://127.0.0.1:${port},${plain} --advertise-client-urls ${plain} --listen-peer-urls ${peer} --initial-advertise-peer-urls ${peer} --initial-cluster default=${peer} --client-cert-auth --trusted-ca-file ca.crt --cert-file server.crt --key-file server.key`,
+        `exec etcd --listen-client-urls https://127.0.0.1:${port},${plain} --advertise-client-urls ${plain} --listen-peer-urls ${peer} --initial-advertise-peer-urls ${peer} --initial-cluster default=${peer} --bcrypt-cost 4 --client-cert-auth --trusted-ca-file ca.crt --cert-file server.crt --key-file server.key`,
       );
       const address = addressAt(etcd, Number(new URL(plain).port));
       await awaitReady(etcd, address);
