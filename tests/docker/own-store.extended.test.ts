@@ -2,8 +2,17 @@
 import { readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { needs } from '../../src/environments/testing/needs.ts';
+import type { RunReport } from '../../src/report/run-report.ts';
 import { TempProject } from '../integration/temp-project.ts';
 import { whyNoEngine } from './engine.ts';
+
+const readReport = (project: TempProject): RunReport =>
+  JSON.parse(readFileSync(project.path('store/latest/results.json'), 'utf8')) as RunReport;
+
+function expectConfirmedFaults({ faults }: RunReport): void {
+  expect(faults).not.toEqual([]);
+  expect(faults.filter(({ proof, healed }) => !proof.held || !healed.held)).toEqual([]);
+}
 
 describe('a store in containers', needs(whyNoEngine), () => {
   it('can write to its folder without being root, and gets a new command for each incarnation', async () => {
@@ -26,9 +35,9 @@ describe('a store in containers', needs(whyNoEngine), () => {
     );
     // The example keeps its data in memory and loses it when killed, so the run does not pass.
     const run = 'test --env docker --nemesis kill:all --time-limit 8 --nemesis-interval 2 --seed 1';
-    const { code, err } = await project.harness(...run.split(' '));
-    expect(err).not.toMatch(/failed/);
-    expect(code).toBeGreaterThan(0);
+    expect(await project.harness(...run.split(' '))).toMatchObject({ code: expect.toBeOneOf([1, 2]) });
+    expect(readReport(project).findings).toEqual([]);
+    expectConfirmedFaults(readReport(project));
     const nodes = project.path('store', 'latest', 'nodes');
     const logs = readdirSync(nodes).map((name) => readFileSync(`${nodes}/${name}/node.log`, 'utf8'));
     for (const log of logs) {
@@ -40,8 +49,7 @@ describe('a store in containers', needs(whyNoEngine), () => {
     using project = new TempProject();
     await project.harness('init');
     const run = 'test --env docker --nemesis packets --time-limit 8 --nemesis-interval 2 --seed 1';
-    const { code, out } = await project.harness(...run.split(' '));
-    expect(out).toMatch(/faults: (\d+) injected, (?:all )?confirmed and healed/);
-    expect(code).toBe(0);
+    expect(await project.harness(...run.split(' '))).toMatchObject({ code: 0 });
+    expectConfirmedFaults(readReport(project));
   });
 });
