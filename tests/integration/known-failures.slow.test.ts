@@ -8,7 +8,7 @@ afterAll(() => project[Symbol.dispose]());
 
 const harness = (words: string) => project.inProcess(...words.split(' '));
 const json = async (words: string) => JSON.parse((await harness(`${words} --json`)).out);
-const buggy = '--system raft --bug stale-read --node-count 3 --rate 30 --seed 1 --failures failures';
+const buggy = '--system raft --bug stale-read --seed 1 --failures failures';
 const single = `test ${buggy} --env sim --nemesis partition --time-limit 8`;
 const search = `explore ${buggy} --seeds 2 --no-shrink`;
 
