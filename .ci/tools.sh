@@ -22,13 +22,15 @@ install_tools() {
   # The first packages build images without a registry, and the others are the stores under test.
   local wanted=(iptables iproute2 iputils-ping libfaketime)
   wanted+=(etcd-server redis-server redis-sentinel nats-server postgresql zookeeper default-jre-headless)
-  wanted+=(mariadb-server galera-4 rsync pgbouncer openssl)
+  wanted+=(mariadb-server galera-4 rsync pgbouncer openssl python3)
   wanted+=(golang-github-hashicorp-raft-dev golang-github-hashicorp-raft-boltdb-dev)
   has go || wanted+=(golang-go)
-  has python3 || wanted+=(python3)
   has cc || wanted+=(gcc libc6-dev)
   has gdb || wanted+=(gdb)
   .ci/install-packages "${wanted[@]}"
+  # A version manager's python3 is a script that starts dozens of processes. In a simulation, that takes longer than most
+  # runs, so the tests use the system's interpreter.
+  mkdir -p "$cache/python" && ln -sf /usr/bin/python3 "$cache/python/" && PATH=$cache/python:$PATH
   has chromium || .ci/install-packages chromium
   # The browser tests are faster in Debian's headless shell. Ubuntu has no such package.
   dpkg --status chromium-common >/dev/null 2>&1 && .ci/install-packages chromium-headless-shell
