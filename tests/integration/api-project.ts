@@ -3,7 +3,7 @@ import { cpSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
-import { type CommandResult, TempProject, program } from './temp-project.ts';
+import { type CommandResult, TempProject, program, remember } from './temp-project.ts';
 
 const root = fileURLToPath(new URL('../../', import.meta.url));
 
@@ -25,7 +25,7 @@ export class ApiProject extends TempProject {
     const env = { NO_COLOR: '1', npm_config_offline: 'true' };
     const options = { cwd: this.folder, shell: true, reject: false, timeout: 800_000, env } as const;
     const { exitCode, stdout, stderr } = await execa(command, options);
-    return { code: exitCode ?? -1, out: stdout, err: stderr };
+    return remember([command], { code: exitCode ?? -1, out: stdout, err: stderr });
   }
 
   /**

@@ -17,9 +17,9 @@ export interface CommandResult {
 /** The last command of the current test, with its output. `show-last-command.ts` prints it if the test fails. */
 export const lastCommand = { text: '' };
 
-function remember(words: readonly string[], result: CommandResult): CommandResult {
+export function remember(command: readonly string[], result: CommandResult): CommandResult {
   const { code, out, err } = result;
-  lastCommand.text = `harness ${words.join(' ')} exited with ${code}:\n${err.slice(-4000)}\n${out.slice(0, 8000)}`;
+  lastCommand.text = `${command.join(' ')} exited with ${code}:\n${err.slice(-4000)}\n${out.slice(0, 8000)}`;
   return result;
 }
 
@@ -42,7 +42,7 @@ export class TempProject implements Disposable {
       timeout: 280_000,
       env: this.#variables,
     });
-    return remember(words, { code: exitCode ?? -1, out: stdout, err: stderr });
+    return remember(['harness', ...words], { code: exitCode ?? -1, out: stdout, err: stderr });
   }
 
   /** Runs the CLI in a child process, and sends SIGINT, as Ctrl-C does, once `marker` appears in its output. */
@@ -58,7 +58,7 @@ export class TempProject implements Disposable {
     running.stdout.on('data', listen);
     running.stderr.on('data', listen);
     const { exitCode, stdout, stderr } = await running;
-    return remember(words, { code: exitCode ?? -1, out: stdout, err: stderr });
+    return remember(['harness', ...words], { code: exitCode ?? -1, out: stdout, err: stderr });
   }
 
   /**
@@ -79,7 +79,7 @@ export class TempProject implements Disposable {
     process.argv = [process.execPath, program, ...words];
     try {
       const code = await main(words, terminal);
-      return remember(words, { code, out: result.out.join('\n'), err: result.err.join('\n') });
+      return remember(['harness', ...words], { code, out: result.out.join('\n'), err: result.err.join('\n') });
     } finally {
       process.argv = argv;
       process.chdir(cwd);
