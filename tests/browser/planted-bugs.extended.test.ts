@@ -32,12 +32,16 @@ interface Planted {
   readonly nemesis: string;
 }
 
-/** The smallest sample has the first bug of each system. */
-const planted: readonly Planted[] = Object.values(systems).flatMap(({ name: system, bugs }) =>
-  bugs
-    .slice(0, sampleSize(1, Infinity, Infinity))
-    .map(({ name, nemeses }) => ({ system, bug: name, nemesis: nemeses.join(',') })),
-);
+/** These bugs come first, and form the smallest sample. Their pages show a key, a session and transactions. */
+const firstBugs = ['raft stale-read', 'raft drop-session-token', 'two-phase-commit vote-not-logged'];
+const rank = ({ system, bug }: Planted): number => (firstBugs.includes(`${system} ${bug}`) ? 0 : 1);
+
+const planted: readonly Planted[] = Object.values(systems)
+  .flatMap(({ name: system, bugs }) =>
+    bugs.map(({ name, nemeses }) => ({ system, bug: name, nemesis: nemeses.join(',') })),
+  )
+  .toSorted((one, other) => rank(one) - rank(other))
+  .slice(0, sampleSize(firstBugs.length, Infinity, Infinity));
 
 /** The models that knossos-ts can check, and so confirm independently of the report. */
 const libraryModels: readonly string[] = [...consistencyModels, ...transactionModels];

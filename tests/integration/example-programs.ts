@@ -11,7 +11,7 @@ export function projectWithExamples(): TempProject {
   return project;
 }
 
-export async function buildRaft(project: TempProject, executable = 'raft'): Promise<void> {
+export async function buildRaft(project: TempProject, executable: string): Promise<void> {
   await execa('go', ['build', '-o', executable, 'raft.go'], { cwd: project.folder });
 }
 

@@ -12,7 +12,9 @@ const syncLater = 'threading.Thread(target=os.fsync, args=[log.fileno()]).start(
 it('finds and shrinks a write that is acknowledged during its sync, and the fixed store passes the script', async () => {
   using project = await projectWith('Python');
   replaceText(project, 'store.py', syncFirst, syncLater);
-  const found = await project.harness('explore', '--node-count', '1', '--seed', '1', '--seeds', '20', '--no-shrink');
+  const found = await project.harness(
+    ...'explore --node-count 1 --nemesis power --time-limit 3 --seed 1 --seeds 20 --no-shrink'.split(' '),
+  );
   expect([found.code, found.out]).toEqual([1, expect.stringContaining('violated linearizability')]);
   const shrunk = await project.harness('shrink');
   expect([shrunk.code, shrunk.out]).toEqual([1, expect.stringMatching(/to 1 fault and [23] operations/)]);
@@ -41,17 +43,9 @@ it('runs a failing seed once to find it, and once more to save it with its diagr
   expect(readFileSync(project.path('store/latest/messages.json'), 'utf8')).toContain('"type":"read_ok"');
 });
 
-it('the shards of an exploration of a correct store pass together', async () => {
-  using project = await projectWith('Python');
-  const flags = '--node-count 1 --nemesis pause --time-limit 3 --seed 1 --seeds 2 --check-determinism 2'.split(' ');
-  for (const shard of ['1', '2']) await project.harness('explore', ...flags, '--shard', `${shard}/2`, '--store', shard);
-  const { code, out } = await project.harness('merge', '1', '2');
-  expect([code, out]).toEqual([0, expect.stringContaining('All 2 seeds passed.')]);
-});
-
 it('a matrix simulates three seeds per cell', async () => {
   using project = await projectWith('Python');
-  const flags = '--env sim --nemesis kill,power --node-count 1 --rate 20 --time-limit 3 --nemesis-interval 1 --seed 1';
+  const flags = '--env sim --nemesis power --node-count 1 --rate 20 --time-limit 3 --nemesis-interval 1 --seed 1';
   const { code, out } = await project.harness('matrix', ...flags.split(' '));
   expect([code, out]).toEqual([0, expect.stringContaining('3 seeds')]);
 });

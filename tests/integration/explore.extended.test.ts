@@ -24,7 +24,6 @@ describe('harness explore', () => {
     const { code, out } = await explore(
       '--nemesis partition,kill,pause --seeds 16 --seed 1 --check-determinism 4 --verbose',
     );
-    expect(out.split('\n')[0]).toMatchInlineSnapshot(`"Exploring raft in simulation: 16 seeds, starting at 1."`);
     expect(out).toContain('All 16 seeds passed.');
     expect(out).toMatch(/ {2}seeds {7}16 \(1 to 16\): \d+ valid/);
     expect(out).toContain('  run twice   4 seeds, to check determinism');

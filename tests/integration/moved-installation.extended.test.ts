@@ -1,4 +1,4 @@
-/** A simulated store must not depend on where harness is installed. Needs Redis, NATS and user namespaces. */
+/** A simulated store must not depend on where harness is installed. Needs NATS and user namespaces. */
 import { cpSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
@@ -11,9 +11,9 @@ beforeEach(({ skip }) => skip(whyNoServers !== null, whyNoServers ?? ''));
 
 const root = join(import.meta.dirname, '../..');
 
-// Redis has a random password, and the NATS client has random inbox names.
-it.each(['redis', 'nats'] as const)('%s replays exactly from another installation', async (store) => {
-  using project = await projectWith(store);
+// The client has random inbox names.
+it('NATS replays exactly from another installation', async () => {
+  using project = await projectWith('nats');
   await simulate(project, `--node-count 3 --concurrency 3 --rate 25 --time-limit 1 --seed 1`);
   using copy = new TempProject({}, `harness-${'long-'.repeat(20)}`);
   for (const path of ['bin', 'dist', 'package.json', 'src/environments/supervisor/native'])

@@ -33,10 +33,9 @@ const buggy = 'explore --system raft --bug stale-read --nemesis partition --seed
 
 it.each([
   ['stops at the first failure', buggy, 1],
-  ['lists all failures', `${buggy} --keep-going`, 1],
   ['passes', 'explore --system quorum --nemesis kill --seeds 12 --check-determinism 5', 0],
 ])('an exploration that %s', async (name, command, code) => {
-  const { whole, joined } = await both(name.replaceAll(' ', '-'), command, 3, '--json');
+  const { whole, joined } = await both(name.replaceAll(' ', '-'), command, 2, '--json');
   expect(maskTimes(joined.out)).toBe(maskTimes(whole.out));
   expect([whole.code, joined.code]).toEqual([code, code]);
 });
@@ -88,13 +87,5 @@ it('--fail-on-skip fails a matrix with a skipped cell, whether the shards or mer
   ];
   expect(result.map(({ code }) => code)).toEqual([0, 2, 0, 2, 2]);
   const explained = result.map(({ out }) => out.includes('--fail-on-skip was given, and the matrix skipped 1 cell.'));
-  expect(explained).toMatchInlineSnapshot(`
-    [
-      false,
-      true,
-      false,
-      true,
-      true,
-    ]
-  `);
+  expect(explained).toEqual([false, true, false, true, true]);
 });

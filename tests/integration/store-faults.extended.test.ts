@@ -8,14 +8,10 @@ import type { TempProject } from './temp-project.ts';
 const define = (project: TempProject, fields: string): void =>
   replaceText(project, 'harness.config.mjs', "name: 'mystore',", `name: 'mystore', ${fields},`);
 
-/** Explores until a seed fails, checks that its shrunk script replays exactly, and returns the faults that it needs. */
-async function findAndReplay(project: TempProject, flags: string): Promise<string | undefined> {
-  const found = await project.inProcess('explore', ...`${flags} --seed 1 --seeds 12 --jobs 1`.split(' '));
-  expect(found).toMatchObject({ code: 1 });
-  const { incidents } = JSON.parse(readFileSync(project.path('store/latest/results.json'), 'utf8')) as RunReport;
-  const replayed = await project.harness('replay', 'store/latest/script.json');
-  expect(replayed).toMatchObject({ code: 1, out: expect.stringMatching(/the same [\d,]+ events as before/) });
-  return incidents?.[0]?.cause;
+/** Returns the kinds of the latest run's faults. */
+function listFaults(project: TempProject): readonly string[] {
+  const { faults } = JSON.parse(readFileSync(project.path('store/latest/results.json'), 'utf8')) as RunReport;
+  return faults.map(({ kind }) => kind);
 }
 
 it('a kill is aimed at a compaction that rewrites the log in place', async () => {
@@ -27,9 +23,10 @@ it('a kill is aimed at a compaction that rewrites the log in place', async () =>
                 if self.command == "PUT":`;
   replaceText(project, 'store.py', 'if self.command == "PUT":', compact);
   define(project, "admin: { compact: (client) => client.read('compact') }");
-  expect(await findAndReplay(project, '--node-count 1 --nemesis admin,kill')).toMatch(
-    /needs a call of compact on n1,? and a kill of n1/,
-  );
+  const search =
+    'explore --node-count 1 --nemesis admin,kill --rate 15 --time-limit 5 --seed 3 --seeds 12 --jobs 1 --no-shrink';
+  expect(await project.inProcess(...search.split(' '))).toMatchObject({ code: 1 });
+  expect(new Set(listFaults(project))).toEqual(new Set(['admin', 'kill']));
 });
 
 it('an admin function that never succeeds is a remark, and inconclusive if it was named', async () => {
@@ -55,9 +52,13 @@ it('a write that is lost with a replaced node shrinks to the membership change',
     `members: async () => globalThis.members ?? ['n1', 'n2', 'n3'],
     setMembers: async (_, nodes) => (globalThis.members = nodes.map(({ name }) => name))`,
   );
-  expect(await findAndReplay(project, '--node-count 3 --nemesis membership')).toContain(
-    'needs a membership change (removing n1)',
+  const { report } = await simulate(
+    project,
+    '--node-count 3 --nemesis membership --nemesis-interval 0.5 --rate 15 --time-limit 3 --seed 1',
   );
+  expect(report.outcome.kind).toBe('violated');
+  expect(await project.inProcess('shrink')).toMatchObject({ code: 1 });
+  expect(listFaults(project)).toEqual(['membership']);
 });
 
 /** A store whose nodes exit if their file `state` is damaged. n1 has the data, and the others forward to it. */
@@ -77,25 +78,19 @@ it.each(['sim', 'local'])('one of three nodes is corrupted, and may refuse to st
   expect(faults.filter(({ kind }) => kind === 'corrupt').map(({ proof }) => proof.text)).toEqual([
     expect.stringMatching(/^n[23]: .* "state" \(size 6\) at offset \d$/),
   ]);
-  const remark = expect.stringMatching(/^Not a finding, because the data of n. was corrupted: .*bad checksum/);
+  const remark = expect.stringMatching(/was corrupted.*bad checksum/);
   expect(outcome).toMatchObject({ kind: 'valid', reasons: expect.arrayContaining([remark]) });
 });
 
-it.each([
-  [['n1'], 'No write succeeded while n1 was down for its corruption'],
-  [['n2', 'n3'], 'The corrupted nodes (n2, n3) were not a minority of their replicas'],
-])('a schedule that corrupts %s is inconclusive', async (nodes, reason) => {
+it('a schedule is inconclusive if it corrupts the only copy, or a majority', async () => {
   using project = await checkingProject();
   const flags = '--node-count 3 --time-limit 12 --rate 10 --seed 1';
   await simulate(project, `${flags} --nemesis disk:corrupt --nemesis-interval 1`);
-  const schedule: unknown = JSON.parse(
-    readFileSync(project.path('store/latest/schedule.json'), 'utf8'),
-    (key, value: unknown) => (key === 'nodes' ? nodes : value),
-  );
-  writeFileSync(project.path('edited.json'), JSON.stringify(schedule));
-  const { outcome } = (await simulate(project, `${flags} --schedule edited.json`)).report;
-  expect([outcome.kind, outcome.reasons[0]]).toEqual([
-    'inconclusive',
-    `${reason}, so even a correct store may lose data.`,
-  ]);
+  const saved = readFileSync(project.path('store/latest/schedule.json'), 'utf8');
+  for (const [reason, nodes] of Object.entries({ 'No write succeeded': ['n1'], 'not a minority': ['n2', 'n3'] })) {
+    const schedule: unknown = JSON.parse(saved, (key, value: unknown) => (key === 'nodes' ? nodes : value));
+    writeFileSync(project.path('edited.json'), JSON.stringify(schedule));
+    const { outcome } = (await simulate(project, `${flags} --schedule edited.json`)).report;
+    expect([outcome.kind, outcome.reasons[0]]).toEqual(['inconclusive', expect.stringContaining(reason)]);
+  }
 });

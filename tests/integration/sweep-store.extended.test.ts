@@ -27,12 +27,9 @@ function rebuild(project: TempProject, from: string, to: string): void {
 it('leads with the call, and shrinks to a script that finds its site in another build, too', async () => {
   using project = smallStores(name);
   const { code, out } = await sweep(project, '--set mistake=true --stages 1 --site truncate');
-  expect([code, out]).toEqual([
-    1,
-    expect.stringMatching(/✗ n1 was killed right after its truncation of `.*`, in `set`/),
-  ]);
+  expect([code, out]).toEqual([1, expect.stringMatching(/✗ n1 .*truncation.*`set`/)]);
   const [, folder = ''] = /harness replay (\S+)/.exec(out) ?? [];
-  expect(readFileSync(project.path(folder, 'index.html'), 'utf8')).toContain('was killed right after its truncation');
+  expect(readFileSync(project.path(folder, 'index.html'), 'utf8')).toContain('after its truncation');
   expect(out).toContain(`${folder}/bug-report.md`);
   const bugReport = readFileSync(project.path(folder, 'bug-report.md'), 'utf8');
   expect(bugReport).toContain('These are all writes');
@@ -50,7 +47,7 @@ it('leads with the call, and shrinks to a script that finds its site in another 
 it('runs each case in exactly one shard, and merges the shards of both spellings into one verdict', async () => {
   using project = smallStores(name);
   const cases = async (flags: string, command = 'sweep disk'): Promise<readonly string[]> => {
-    const line = `${command} --system ${name} --seed 1 --site rename --json ${flags}`;
+    const line = `${command} --system ${name} --seed 1 --stages 1 --site rename --json ${flags}`;
     const { out } = await project.harness(...line.split(' '));
     return (JSON.parse(out) as SweepResults).cases.map((one) => JSON.stringify(one));
   };
@@ -64,7 +61,9 @@ it('runs each case in exactly one shard, and merges the shards of both spellings
     code: 0,
     out: expect.stringContaining(`✓ No failure in ${whole.length} cases at 1 call site.`),
   });
-  const repeat = expect.stringMatching(/harness sweep disk --system truncate-then-write --seed 1 --site rename$/);
+  const repeat = expect.stringMatching(
+    /harness sweep disk --system truncate-then-write --seed 1 --stages 1 --site rename$/,
+  );
   expect(JSON.parse((await project.harness('runs', '--store', 'both', '--json')).out)).toMatchObject([{ repeat }]);
   const statuses = async (...folders: string[]) => {
     const { code } = await project.harness(
@@ -74,7 +73,7 @@ it('runs each case in exactly one shard, and merges the shards of both spellings
       folders.join('-and-') + '-merged',
       '--json=all.json',
     );
-    return [code, ...new Set(readSweep(project, 'all.json').stages?.map(({ status }) => status))];
+    return [code, readSweep(project, 'all.json').stages?.[0]?.status];
   };
   expect([await statuses('a', 'b'), await statuses('a')]).toEqual([
     [0, 'complete'],

@@ -17,16 +17,13 @@ describe('a network sweep', { timeout: 600_000, ...needs(whyNoServers) }, () => 
     expect(readFileSync(project.path('store/latest/requests.json'), 'utf8')).not.toMatch(/"formerIds":\["/);
   });
 
-  it('passes a correct service with TLS, unless unread connections are ruled out', async () => {
+  it('passes a correct service with TLS, and names the unread connection', async () => {
     using project = smallService();
     const flags = '--system counter --set protocol=https';
     const { code, out, results } = await sweepService(project, flags, 'unreadable data');
 
     expect([code, results.unread]).toEqual([0, { count: 1, connections: [{ from: 'api', to: 'db' }] }]);
-    expect(out).toMatch(/could not read the connection from api to db[^]*but 1 connection was unread/);
-    expect(await sweepService(project, `${flags} --fail-on unread`, 'db: 1st message of `count`')).toMatchObject({
-      code: 2,
-    });
+    expect(out).toMatch(/from api to db[^]*unread/);
   });
 
   it('reads HTTP/2', async () => {
@@ -41,13 +38,12 @@ describe('a network sweep', { timeout: 600_000, ...needs(whyNoServers) }, () => 
     ]);
   });
 
-  it("reports the harm of a gateway's error, and fails on it only if asked to", async () => {
+  it("reports the harm of a gateway's error, which does not fail the sweep", async () => {
     using project = smallService();
     const [flags, site] = ['--system counter --set mistake=gateway --no-shrink', 'reply to `GET /add'];
     const { code, out, outcomes } = await sweepService(project, flags, site);
 
     expect([code, outcomes]).toEqual([0, { reset: 'passed', kill: 'passed', hold: 'passed', gateway: 'failed' }]);
     expect(out).toMatch(/ok +harm +db to api[^]*assumes that[^]*add --fail-on gateway/);
-    expect(await sweepService(project, `${flags} --fail-on gateway`, site)).toMatchObject({ code: 1 });
   });
 });

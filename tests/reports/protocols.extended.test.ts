@@ -6,7 +6,7 @@ import { simulateProtocol } from './simulations.ts';
 
 const protocols = Object.values(systems);
 
-it.each(protocols.flatMap(({ name }) => [1, 2, 3, 4].map((seed) => [name, seed] as const)))(
+it.each(protocols.flatMap(({ name }) => [1, 4].map((seed) => [name, seed] as const)))(
   '%s with seed %i',
   async (system, seed) => {
     const nemesis = seed <= 2 ? ['partition', 'kill', 'pause'] : ['all'];

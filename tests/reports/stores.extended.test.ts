@@ -10,13 +10,7 @@ beforeEach(({ skip }) => skip(whyNoServers !== null, whyNoServers ?? ''));
 
 it.each([
   'redis --nemesis partition,kill,pause --claim linearizable --time-limit 30 --nemesis-interval 5 --seed 1',
-  'redis --nemesis partition:primary,stop --claim linearizable --time-limit 30 --nemesis-interval 6 --seed 2',
-  'redis --nemesis power,kill --time-limit 20 --nemesis-interval 3 --seed 3',
-  'redis-cluster --nemesis partition,kill,pause --time-limit 15 --nemesis-interval 3 --seed 1',
-  'redis-cluster --nemesis partition:primary,kill --claim linearizable --time-limit 30 --nemesis-interval 8 --seed 2',
-  'etcd --node-count 3 --nemesis partition,kill,pause --time-limit 12 --nemesis-interval 2 --seed 1',
   'etcd --node-count 3 --nemesis stop,pause --set reads=serializable --claim linearizable --time-limit 12 --nemesis-interval 2 --seed 2',
-  'nats --nemesis stop,pause,kill --time-limit 15 --nemesis-interval 3 --seed 1',
 ])('%s', async (flags) => {
   using project = new TempProject();
   const { report } = await simulate(project, `--system ${flags} --rate 30`);

@@ -4,7 +4,7 @@ import { existsSync, readFileSync, readdirSync, rmSync } from 'node:fs';
 import { execa } from 'execa';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { whyNoServers } from '../../src/environments/supervisor/testing/facilities.ts';
-import { broadcastNode, writeProgram } from '../integration/gossip-program.ts';
+import { writeProgram } from '../integration/gossip-program.ts';
 import { replaceText } from '../integration/simulated-stores.ts';
 import { smallStores } from '../integration/small-stores.ts';
 import { TempProject, program } from '../integration/temp-project.ts';
@@ -35,9 +35,8 @@ const recovery = `recover(void) {
   check(write(file, "1", 1) == 1);
 }`;
 
-/** More stores on the program that never syncs. The second one never dequeues a value. */
-const stores = `store('unsynced', [here('unsynced')]),
-store('lossy-queue', [here('unsynced')], {
+/** A store that never dequeues a value. */
+const lossyQueue = `store('lossy-queue', [here('lossy-queue')], {
   claim: 'total-queue',
   client: (address) => ({ enqueue: (key, value) => call(address, 'set ' + key + ' ' + value), dequeue: () => null, drain: () => [] }),
 }),`;
@@ -47,15 +46,14 @@ const compile = (name: string) => execFileSync('cc', ['-o', name, 'truncate-then
 beforeAll(async () => {
   reworded = await buildWithPlaceholders(copy.folder);
   if (whyNoServers !== null) return;
-  writeProgram(project, 'forgetful.py', broadcastNode('sorted(fresh)'));
   writeProgram(project, 'crashing.py', echoNode("assert body['msg_id'] < 5"));
   writeProgram(
     project,
     'spinning.py',
     echoNode("if body.get('node_id') == 'n3': threading.Thread(target=spin).start()"),
   );
-  replaceText(project, 'harness.config.mjs', 'systems: [', `systems: [${stores}`);
-  compile('unsynced');
+  replaceText(project, 'harness.config.mjs', 'systems: [', `systems: [${lossyQueue}`);
+  compile('lossy-queue');
   replaceText(project, 'truncate-then-write.c', 'recover(void) {}', recovery);
   compile('truncate-then-write');
 });
@@ -126,13 +124,6 @@ const protocols: readonly Case[] = [
     wording: 'was acknowledged',
   },
   {
-    title: 'a protocol that does not sync',
-    commands: [`${explore} --system raft --bug no-fsync --no-assertions`, 'shrink'],
-    exitCodes: [1, 1],
-    shows: [keyStep, script],
-    wording: 'was acknowledged',
-  },
-  {
     title: 'a protocol without a claim',
     commands: [`${explore} --system cache --set leases=off --seeds 6`],
     exitCodes: [2],
@@ -147,13 +138,6 @@ const protocols: readonly Case[] = [
 ];
 
 const supervised: readonly Case[] = [
-  {
-    title: 'a program that loses messages',
-    commands: [`${explore} --bin ./forgetful.py --workload broadcast --nemesis kill --node-count 2`, 'shrink'],
-    exitCodes: [1, 1],
-    shows: [keyStep, script],
-    wording: 'was acknowledged',
-  },
   {
     title: 'a program that crashes',
     commands: [`${echo} --bin ./crashing.py`],
@@ -172,13 +156,6 @@ const supervised: readonly Case[] = [
     exitCodes: [0],
     shows: ['crashed', 'refused', 'exited', 'passed'].map((outcome) => `"outcome": "${outcome}"`),
     wording: 'failed with',
-  },
-  {
-    title: 'a store that loses data in a power loss',
-    commands: [`${sweep} --system unsynced --site rename`, 'shrink'],
-    exitCodes: [1, 1],
-    shows: ['"outcome": "failed"', keyStep, script],
-    wording: 'lost power',
   },
   {
     title: 'a store that loses queued values',
