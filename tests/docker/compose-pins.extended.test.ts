@@ -78,7 +78,7 @@ it.each([
 
   const { outcome, services, command } = JSON.parse(readStored(folder, 'results.json')) as Results;
   const stored = JSON.parse(readStored(folder, 'test.json')) as { command: string };
-  expect(exitCode, `${stdout}`).toBe(0);
+  expect({ exitCode, stdout }).toEqual({ exitCode: 0, stdout });
   expect([services, nodesWithOperations(folder)]).toEqual([{ n1, n2, n3 }, ['n1', 'n2']]);
   expect(command).toMatch(new RegExp(`--services ${n1}:\\d+,${n2}:\\d+,${n3}\\S*:faults `));
   expect(stored.command).toBe(command);

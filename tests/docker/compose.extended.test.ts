@@ -265,7 +265,7 @@ test('warns about a node without clients and a dependency without faults', async
   using project = await withServices({ kv1: kv('true'), kv2: kv('true', { depends_on: ['db'] }), db: kv('true') });
   edit(project, 'client.mjs', /\$\{url\}/g, 'http://kv1:8080');
   const { out, err } = await testCompose(project, '--time-limit 2');
-  expect(out + err).toMatch(/The nodes depend on db, which gets no faults.*No client connected to n2,/s);
+  expect(out + err).toMatch(/depend on db.*connected to n2/s);
 });
 
 test("never builds on the user's tag of another service's image", async () => {

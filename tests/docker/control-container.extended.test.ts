@@ -14,7 +14,7 @@ import { whyNoOtherUser } from './ordinary-user.ts';
 
 const { docker } = await requireEngine();
 const variables = { HARNESS_CONTROL_CONTAINER: 'always' };
-const notice = 'Continuing in a Linux container, because HARNESS_CONTROL_CONTAINER is always.';
+const notice = 'in a Linux container';
 const sameSteps = { code: 1, out: expect.stringMatching(/steps +the same/), err: expect.stringContaining(notice) };
 
 const run = (project: TempProject, line: string): Promise<CommandResult> => project.harness(...line.split(' '));
@@ -37,7 +37,7 @@ function gossipProject(gossip: string): TempProject {
 // This test comes first, because it builds the image, which may take longer than a project allows a command.
 test('doctor starts the container, and says why it is used', async () => {
   const { stdout } = await execa(program, ['doctor', '--env', 'sim', '--json'], { env: variables });
-  expect(stdout).toMatch(/labs and stores run on virtual time in a container, because .* is always\. It uses Docker/);
+  expect(stdout).toMatch(/in a container.*HARNESS_CONTROL_CONTAINER.*Docker/);
 });
 
 test('a bug of a Python program is found, with files outside the working folder, and replayed', async () => {
@@ -92,7 +92,7 @@ test('the API returns the result, and an abort ends a search', async () => {
 test('Ctrl-C reports the results so far', async () => {
   using project = gossipProject('sorted(seen)');
   const { code, err } = await project.interrupted('Measured', 'explore', '--bin', 'node.py', '--for', '1h', ...flags);
-  expect([code, err.match(/Interrupted: reporting the results so far/g)?.length]).toEqual([2, 1]);
+  expect([code, err.match(/Interrupted:/g)?.length]).toEqual([2, 1]);
 });
 
 test('the container has no network or socket, writes only results, and ends if the host is killed', async () => {

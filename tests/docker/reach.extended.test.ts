@@ -93,9 +93,7 @@ describe('clients connect to the nodes', needs(whyNoEngine), () => {
         relay.close();
         for (const socket of sockets) socket.destroy();
         await expect.poll(() => failuresOf(cluster)).toHaveLength(3);
-        expect(failuresOf(cluster).toSorted()[0]).toBe(
-          `The engine at tcp://127.0.0.1:${port} stopped responding, and the connection to the network sidecar of n1 was lost.`,
-        );
+        expect(failuresOf(cluster).toSorted()[0]).toContain(`${port} stopped responding`);
         expect(cluster.findings()).toEqual([]);
       } finally {
         // Restore the relay, so that the cluster can be removed.

@@ -28,5 +28,6 @@ it('the test of the example tickets fails, and passes with the fix', async () =>
   replaceText(project, 'tickets.test.mjs', 'stages: 1', "site: 'reply to `HSETNX', shrink: false, stages: 1");
   const run = (fixed: string) => project.shell(`${images} FIXED=${fixed} node_modules/.bin/vitest run tickets 2>&1`);
   expect(await run('')).toMatchObject({ code: 1, out: expect.stringContaining('HSETNX seats') });
+  replaceText(project, 'tickets.test.mjs', 'HSETNX', 'EVAL');
   expect(await run('1')).toMatchObject({ code: 0 });
 });

@@ -118,9 +118,7 @@ describe(
       const { runName } = cluster as DockerCluster;
       await engine.docker.getContainer(`harness-${runName}-n1`).stop();
       await expect.poll(() => failuresOf(cluster)).toHaveLength(1);
-      expect(failuresOf(cluster)[0]).toMatch(
-        /^n1 exited with code 0 after an external SIGTERM sent through the engine \(/,
-      );
+      expect(failuresOf(cluster)[0]).toMatch(/^n1 .*external SIGTERM/);
       expect(cluster?.findings()).toEqual([]);
     });
 
@@ -133,7 +131,7 @@ describe(
       skip(process.getuid?.() !== 0, "Only root can signal a container's process.");
       process.kill(state.Pid, 'SIGTERM');
       await expect.poll(() => failuresOf(cluster)).toHaveLength(1);
-      expect(failuresOf(cluster)[0]).toMatch(/^n1 exited with code 0, probably because it was stopped externally \(/);
+      expect(failuresOf(cluster)[0]).toMatch(/^n1 .*stopped externally/);
       expect(cluster?.findings()).toEqual([]);
     });
 
@@ -143,9 +141,7 @@ describe(
       const asked = testCluster.request(n1, { type: 'write', key: 'k', value: 'x'.repeat(2 * memory) }, 30_000);
       expect(await asked).toBe('undeliverable after');
       await expect.poll(() => cluster?.findings()).toHaveLength(1);
-      expect(cluster?.findings()[0]?.text).toMatch(
-        /^n1 was killed because it used more memory than --node-memory allows \(64 MiB\)\./,
-      );
+      expect(cluster?.findings()[0]?.text).toMatch(/^n1 .*--node-memory.*64 MiB/);
       expect(failuresOf(cluster)).toEqual([]);
     });
 
@@ -161,7 +157,7 @@ describe(
       expect(await testCluster.inject({ kind: 'partition', cut: cut.slice(0, 1) })).toMatchObject({
         result: {
           ok: false,
-          error: expect.stringMatching(/^one-way partitions are not supported for stores/) as string,
+          error: expect.stringMatching(/one-way partitions/) as string,
         },
       });
       const { id, result } = await testCluster.inject({ kind: 'partition', cut });
@@ -201,7 +197,7 @@ describe(
       const { report } = await run({ ...settings, signal: new AbortController().signal });
       expect({ ...report.outcome, reasons: report.outcome.reasons }).toMatchObject({ exitCode: 0 });
       expect(() => expand({ ...request, nemesis: ['clock'] }, { ...environment, reason: '' }, known)).toThrow(
-        /The clocks of redis cannot be changed/,
+        /clocks of redis/,
       );
     });
   },

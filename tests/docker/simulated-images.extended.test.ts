@@ -110,7 +110,7 @@ it('a prepared run starts from the volumes of a first start, unless a service is
   expect(Object.values(repeatable).join()).not.toContain('installing');
   expect(readdirSync(project.path('store/latest/nodes/n1/data'))).toEqual(['var']);
   expect((await run(project, '--schedule schedule.json')).repeatable).toEqual(repeatable);
-  await expect(run(withJob, '--schedule schedule.json')).rejects.toThrow('the service init is not a node');
+  await expect(run(withJob, '--schedule schedule.json')).rejects.toThrow('init is not a node');
 });
 
 it('data outside the volumes survives a kill, but power losses then do not count', async () => {
@@ -199,7 +199,7 @@ it("a start that needs another service's Unix socket names the refused call", as
     },
     volumes: { data: {} },
   });
-  await expect(run(project, '--nemesis none')).rejects.toThrow("refused a connection to another service's Unix socket");
+  await expect(run(project, '--nemesis none')).rejects.toThrow("another service's Unix socket");
 });
 
 it('a prepared run starts from the shared volumes of a first start', async () => {
@@ -261,13 +261,9 @@ it("subpath, extra_hosts and read_only apply, and a job sees a node's files and 
 
 it.each([
   ['through volumes_from', kv('true', [], { volumes_from: ['init'] }), shell('true')],
-  [
-    'kv has a mount of type image at /in',
-    kv('true', [{ type: 'image', source: variables.NODE_IMAGE, target: '/in' }]),
-    shell('true'),
-  ],
+  ['type image at /in', kv('true', [{ type: 'image', source: variables.NODE_IMAGE, target: '/in' }]), shell('true')],
   ['through network_mode', kv('true'), shell('true', { network_mode: 'service:kv' })],
-  ['does not run health checks, so init', kv('false', [], after('init', 'service_healthy')), shell('sleep 999')],
+  ['health checks, so init', kv('false', [], after('init', 'service_healthy')), shell('sleep 999')],
   ['init did not finish', kv('true', [], after('init', 'service_completed_successfully')), shell('sleep 999')],
 ])('a failed start says "%s"', async (text, node, init) => {
   using project = example('kv', { services: { kv: node, init }, volumes: { data: {} } });

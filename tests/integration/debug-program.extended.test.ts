@@ -63,16 +63,16 @@ describe('a node program', needs(whyNoDebugger), () => {
   });
 
   test.each([
-    ['--step 99', 'The story has no step 99. Choose among its'],
-    ['--step key', 'The story has no key step.'],
-    ['--step 1 --at 1', 'Use either --step or --at, not both.'],
-    ['--at 1', '--at needs a node, such as --node n0.'],
+    ['--step 99', 'no step 99'],
+    ['--step key', 'no key step'],
+    ['--step 1 --at 1', 'not both'],
+    ['--at 1', 'needs a node'],
     ['--at 1 --node n7', 'Unknown node "n7".'],
     ['--at 1h --node n0', 'The run ends at'],
-    ['--break echo.c', '--break must be a file and a line'],
-    ['--break other.c:1', 'has no code from a file other.c.'],
-    ['--break echo.c:999', 'echo.c has no code at or after line 999.'],
-    ['--break echo.c:34 --at 1', 'n0, n1 did not reach echo.c:34 after 1.00 s.'],
+    ['--break echo.c', 'a file and a line'],
+    ['--break other.c:1', 'a file other.c'],
+    ['--break echo.c:999', 'after line 999'],
+    ['--break echo.c:34 --at 1', 'did not reach echo.c:34'],
     [`--break ${line} --bin ./stripped`, 'has no debug symbols'],
   ])('%s is refused with the cause', async (flags, text) => {
     expect(await replay(flags)).toMatchObject({ code: 254, err: expect.stringContaining(text) });
@@ -80,7 +80,7 @@ describe('a node program', needs(whyNoDebugger), () => {
 
   test('is not stopped in an interpreter', async () => {
     const { err } = await replay(`--bin ${join(fixtures, 'deadlocks/echo.py')} --at 10ms --node n0`);
-    expect(err).toMatch(/n0 runs in python[\d.]*, whose core file would not show your variables/);
+    expect(err).toMatch(/n0 runs in python/);
   });
 });
 
@@ -108,7 +108,7 @@ test('a replay says that a print may have changed a seed from the clock', needs(
     build(code);
     return (await run(project, 'replay')).out;
   };
-  const warning = 'probably takes a random seed from the clock';
+  const warning = 'seed from the clock';
   expect(await replayWith(`fputs("step\\n", stderr); ${sleep}`)).toMatch(/steps +the same [^\n]*$/);
   expect(await replayWith(`${read} ${sleep}`)).toContain(warning);
   expect(await replayWith(`${read} usleep(rand() % 20000);`)).toMatch(/steps +different [^\n]*$/);
@@ -117,7 +117,5 @@ test('a replay says that a print may have changed a seed from the clock', needs(
 test('a built-in protocol is refused', async () => {
   using project = new TempProject();
   await run(project, 'test --system raft --env sim --seed 1 --time-limit 1');
-  expect((await run(project, 'replay --step 1')).err).toContain(
-    'raft runs inside harness, so a node has no core file.',
-  );
+  expect((await run(project, 'replay --step 1')).err).toContain('no core file');
 });

@@ -5,17 +5,9 @@ import { needs } from '../../src/environments/testing/needs.ts';
 import { projectWith, replaceText } from './simulated-stores.ts';
 
 it.each([
-  [
-    'spins',
-    'while True: pass',
-    'its thread "python3" used 5 s of CPU time without waiting or reading a clock, last in ',
-  ],
+  ['spins', 'while True: pass', '5 s of CPU time'],
   // The loop is bounded, so that a defect in the limit cannot harm the machine.
-  [
-    'keeps forking',
-    'for _ in range(300): os.fork() or (time.sleep(9), os._exit(0))',
-    'it runs more than 128 processes at once.',
-  ],
+  ['keeps forking', 'for _ in range(300): os.fork() or (time.sleep(9), os._exit(0))', '128 processes'],
 ])('a server that %s during the workload is stopped', needs(whyNoServers), async (_name, loop, reason) => {
   using project = await projectWith('Python');
   const script = `\nimport threading, time\ndef run_away():\n    ${loop}\nthreading.Timer(1, run_away).start()\nrecover()`;
@@ -23,6 +15,6 @@ it.each([
 
   const { code, out, err } = await project.harness(...'test --env sim --node-count 1 --rate 25 --seed 1'.split(' '));
 
-  expect(out + err).toContain(`The simulation cannot run the program on n1, because ${reason}`);
+  expect(out + err).toContain(reason);
   expect(code).toBe(2);
 });

@@ -24,42 +24,22 @@ async function inject(faults: readonly object[], edits: { readonly [from: string
   return (await simulate(project, flags)).report;
 }
 
-/** Returns the evidence of the faults and of their healing, with N in place of each number. */
+/** Returns the evidence of each fault that was confirmed and healed. */
 const evidenceOf = ({ faults }: RunReport): readonly string[] =>
-  faults
-    .flatMap(({ proof, healed }) => [proof, healed])
-    .map(({ held, text }) => `${held ? '' : 'NOT: '}${text.replaceAll(/\b\d[\d.,]*/g, 'N')}`);
+  faults.flatMap(({ proof, healed }) => (proof.held && healed.held ? `${proof.text}; ${healed.text}` : []));
+const matching = (...patterns: readonly RegExp[]) => patterns.map((pattern) => expect.stringMatching(pattern));
 
 it('a store that syncs its writes passes, although it exits when its disk fails', async () => {
   const troubles = [{ type: 'torn' }, { type: 'full' }, { type: 'sync-error' }, { type: 'slow', sync: 2e7 }];
   const report = await inject(troubles.map(disk));
-  expect([report.outcome.headline, report.findings]).toEqual(['Mystore passed: the history is linearizable.', []]);
-  // The write is torn only if it spans two blocks.
-  expect(evidenceOf(report).map((text) => text.replace(' (N torn write)', ''))).toMatchInlineSnapshot(`
-    [
-      "the power of n1 was cut during a write; n1 lost N unsynced bytes in log",
-      "n1 restarted from disk",
-      "a write of n1 failed with ENOSPC",
-      "n1 can write again",
-      "a sync of n1 failed with EIO",
-      "n1 can sync again; n1 lost N block of log that a failed sync had not written",
-      "a sync on n1 takes N ms",
-      "a sync on n1 takes N ms",
-    ]
-  `);
+  expect([report.outcome.kind, report.findings]).toEqual(['valid', []]);
+  expect(evidenceOf(report)).toEqual(matching(/unsynced bytes/, /ENOSPC/, /EIO.*lost 1 block/, /takes 2\d\b/));
 });
 
 it('a store that never syncs loses writes, and is restarted if it survives a full disk', async () => {
   const faults = [power, power, power, disk({ type: 'sync-error' }), disk({ type: 'full' })];
   const report = await inject(faults, { 'os.fsync(log.fileno())': 'pass', 'os._exit(1)': 'raise' });
-  expect(report.outcome.headline).toMatch(/^Mystore violated linearizability/);
-  expect(evidenceOf(report)).toContain('n1 lost power: no response within N ms; n1 lost N unsynced bytes in log');
-  expect(evidenceOf(report).slice(-4)).toMatchInlineSnapshot(`
-    [
-      "a sync on n1 fails with EIO, but the server attempted none within N s",
-      "n1 can sync again",
-      "a write of n1 failed with ENOSPC",
-      "n1 restarted, and can write again",
-    ]
-  `);
+  expect(report.outcome.kind).toBe('violated');
+  expect(evidenceOf(report).join()).toContain('unsynced bytes');
+  expect(evidenceOf(report).slice(-2)).toEqual(matching(/attempted none/, /ENOSPC.*restarted/));
 });

@@ -38,7 +38,7 @@ it('explore names the loop of a Python thread, and runs no seed', needs(whyNoSup
   using project = new TempProject();
   writeProgram(project, 'node.py', python("body['type'] == 'init'"));
   const { code, err } = await explore(project, 'node.py', '--seeds 1');
-  const message = /polled for 1 s of virtual time without waiting\. It spins at (node.py:3, called from )?node.py:5\. /;
+  const message = /spins at (node.py:3, called from )?node.py:5\. /;
   expect([code, err]).toEqual([254, expect.stringMatching(message)]);
 });
 

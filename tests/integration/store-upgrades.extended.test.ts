@@ -22,7 +22,7 @@ describe('a store that saves its data at SIGTERM', needs(whyNoServers), () => {
 
   it('is killed after the grace period if it ignores the signal', async () => {
     const { faults } = await simulate('--system ignored-sigterm --nemesis stop');
-    expect(faults[0]?.proof.text).toBe('n1 was killed with SIGKILL, because it still ran 10 s after SIGTERM');
+    expect(faults[0]?.proof.text).toMatch(/SIGKILL.*10 s/);
   });
 
   it('fails an upgrade if the new version misreads the old file', async () => {

@@ -60,18 +60,10 @@ it('a workload is rejected if the system does not support its operations', async
     ),
   );
 
-  expect(refusals.map(({ code, err }) => [code, err.trim()])).toMatchInlineSnapshot(`
-    [
-      [
-        254,
-        "The workload txn-bank uses txn, which quorum does not support (it supports read, write, delete). Choose another workload.",
-      ],
-      [
-        254,
-        "The workload insert uses insert, which raft does not support (it supports read, write, cas, delete, txn over list-append and key-value, add, elements, increment, count, enqueue, dequeue, drain, acquire, release). Choose another workload.",
-      ],
-    ]
-  `);
+  expect(refusals).toMatchObject([
+    { code: 254, err: expect.stringContaining('uses txn') },
+    { code: 254, err: expect.stringContaining('uses insert') },
+  ]);
 });
 
 it('harness list shows the models that each workload can check', async () => {

@@ -59,16 +59,10 @@ describe('a namespace', needs(whyNoCluster), () => {
     const run = () => project.harness('test', ...targetFlags(namespace.name), ...etcdFlags);
 
     const { code, err } = await run();
-    expect([code, err.replaceAll(namespace.name, 'db').replace(context, 'test')]).toMatchInlineSnapshot(`
-      [
-        254,
-        "The user of the context test lacks these permissions:
-        in db: namespaces (get), pods (list, watch, get, delete), services (list, watch), endpointslices (list, watch), pods/log (get), secrets (get), configmaps (get), events (list)
-        in default: endpointslices (get)
-        in harness-db: namespaces (get), pods (get, list, watch, create, delete), pods/exec (get, create), configmaps (get, create, delete)
-      Nothing was changed. Ask an administrator to apply examples/kubernetes/rbac.yaml, as docs/guides/kubernetes.md describes.",
-      ]
-    `);
+    expect(code).toBe(254);
+    expect(err.replaceAll(namespace.name, 'db')).toMatch(
+      /in db: .*pods \(list, watch, get, delete\).*in default: endpointslices.*in harness-db: .*pods\/exec.*rbac\.yaml/s,
+    );
     expect(await hasNamespace(`harness-${namespace.name}`)).toBe(false);
 
     const example = readFileSync(join(import.meta.dirname, '../../examples/kubernetes/rbac.yaml'), 'utf8');

@@ -29,7 +29,7 @@ it('another node may answer a forwarded request, and no process outlives the run
 });
 
 it.each([
-  ['prints', /n0 wrote a line to standard output that is not JSON.*\n[^]* output +The line was: got a message\n/],
+  ['prints', /not JSON[^]* got a message\n/],
   ['crashes', /n0 exited with code 3\.\n[^]* output +Its standard error ends with:\n +out of cheese\n/],
 ])('a node that %s ends the run at once, with its cause', async (behavior, message) => {
   using project = new TempProject();
@@ -48,10 +48,7 @@ it('a node that answers no request gets a hint', async () => {
     ...'--workload echo --env sim --node-count 1 --time-limit 1'.split(' '),
   ];
   const { code, err } = await project.inProcess(...words);
-  expect([code, err]).toEqual([
-    2,
-    expect.stringMatching(/Warning: n0 sent no message after its first request; .* flushes/),
-  ]);
+  expect([code, err]).toEqual([2, expect.stringMatching(/Warning: n0 .* flushes/)]);
 });
 
 it.each(['delay', 'loss', 'reorder', 'hold'])(

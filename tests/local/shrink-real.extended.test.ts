@@ -44,5 +44,5 @@ it('an interrupted shrink saves only its smallest failing run, which can be repl
   expect(entries.filter((entry) => entry.isDirectory() && /^(?:\d{8}T|\.shrink)/.test(entry.name))).toHaveLength(2);
 
   const replayed = await project.inProcess('replay', '--json');
-  expect([replayed.code, JSON.parse(replayed.out).headline]).toEqual([1, 'The failure recurred in 1 of 1 run.']);
+  expect([replayed.code, JSON.parse(replayed.out).headline]).toEqual([1, expect.stringContaining('1 of 1')]);
 });

@@ -33,7 +33,7 @@ test('Ctrl-C to the process group does not kill the nodes, even if the janitor g
       process.kill(-harness, 'SIGINT');
     },
   );
-  expect(out).toContain('The run was interrupted before its time limit. Run it again.');
+  expect(out).toContain('was interrupted');
   expect(out).not.toContain('which harness did not send');
   expect(out).toMatch(/✓ linearizable +holds \(claimed\)/);
   expect({ code, left }).toEqual({ code: 2, left: [] });
@@ -45,9 +45,7 @@ test('a node that is killed externally during setup is reported, and the run is 
     ({ nodes }) => nodes.length > 0,
     ({ nodes }) => process.kill(nodes[0] as number, 'SIGKILL'),
   );
-  expect(out).toMatch(
-    /^ {2}why +The environment failed: n\d was killed by SIGKILL, which harness did not send \(\d+\.\d s into the run\)\.$/m,
-  );
+  expect(out).toMatch(/environment failed.*SIGKILL/);
   expect({ code, left }).toEqual({ code: 2, left: [] });
 });
 

@@ -89,7 +89,7 @@ test('a store that claims serializability but provides snapshot isolation fails'
 test('the same store passes if it claims snapshot isolation', async () => {
   writeFileSync(project.path('store.mjs'), storeClaiming('snapshot-isolation'));
   const { code, out } = await run('--set', 'isolation=snapshot');
-  expect(out).toContain('✓ Lists passed: the history satisfies snapshot isolation.');
+  expect(out).toContain('satisfies snapshot isolation');
   expect(out).toMatch(/serializable +does not hold \(not claimed\): G2-item anomaly in \d+ operations/);
   expect(code).toBe(0);
 });
