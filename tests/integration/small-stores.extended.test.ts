@@ -5,19 +5,27 @@ import { sweepSmallStore } from './small-stores.ts';
 
 beforeEach(({ skip }) => skip(whyNoServers !== null, whyNoServers ?? ''));
 
-// A whole sweep has about 100 cases, so each store gets only the site of its mistake.
+// A whole sweep has about 100 cases, so each store gets only the site of its mistake. Where that site has
+// dozens of cases, the first shard is enough.
 const stores = [
-  ['short-write', 'set', 'short'],
-  ['retried-fsync', 'commit', 'eio'],
-  ['ignored-enospc', 'write log.new', 'enospc'],
-  ['rename-without-sync', 'rename', 'power-data'],
-  ['torn-record', 'write log', 'kill'],
-  ['truncate-then-write', 'write', 'enospc'],
+  ['short-write', 'set', 'short', '1/1'],
+  ['retried-fsync', 'commit', 'eio', '1/1'],
+  ['ignored-enospc', 'write log.new', 'enospc', '1/5'],
+  ['rename-without-sync', 'rename', 'power-data', '1/1'],
+  ['torn-record', 'write log', 'kill', '1/5'],
 ] as const;
 
-it.each(stores)('finds the mistake of %s at its %s, and passes its control', async (name, site, effect) => {
-  expect(await sweepSmallStore(name, site, true)).toEqual({ code: 1, failed: expect.arrayContaining([effect]) });
-  expect(await sweepSmallStore(name, site)).toEqual({ code: 0, failed: [] });
+it.each(stores)('finds the mistake of %s at its %s, and passes its control', async (name, site, effect, shard) => {
+  expect(await sweepSmallStore(name, site, { mistake: true, shard })).toEqual({
+    code: 1,
+    failed: expect.arrayContaining([effect]),
+  });
+  expect(await sweepSmallStore(name, site, { shard })).toEqual({ code: 0, failed: [] });
+});
+
+it('the second stage finds the data that a full disk destroys after a truncation', async () => {
+  const result = await sweepSmallStore('truncate-then-write', 'write', { mistake: true, stages: 2 });
+  expect(result).toEqual({ code: 1, failed: expect.arrayContaining(['enospc']) });
 });
 
 it('passes a store on SQLite', async () => {

@@ -26,10 +26,10 @@ export function smallStores(store = ''): TempProject {
 export async function sweepSmallStore(
   store: string,
   sites: string,
-  mistake = false,
+  { mistake = false, stages = 1, shard = '1/1' } = {},
 ): Promise<{ code: number; failed: string[] }> {
   using project = smallStores(store);
-  const flags = `sweep disk --system ${store} --set mistake=${mistake} --seed 1 --stages 1 --no-shrink --json`;
+  const flags = `sweep disk --system ${store} --set mistake=${mistake} --seed 1 --stages ${stages} --shard ${shard} --no-shrink --json`;
   const { code, out } = await project.inProcess(...flags.split(' '), '--site', sites);
   const { cases } = JSON.parse(out) as SweepResults;
   return { code, failed: [...new Set(cases.flatMap(({ outcome, effect }) => (outcome === 'failed' ? effect : [])))] };
