@@ -72,7 +72,7 @@ export default defineConfig(({ mode }) => {
           ...programs,
           ...(slow ? { setupFiles } : shared),
         }),
-        project('pages', 'tests/browser', programs),
+        project('pages', 'tests/browser', { ...programs, setupFiles }),
         project('docker', 'tests/docker', { ...alone, setupFiles }),
       ],
     },

@@ -332,6 +332,15 @@ test.each([
   });
 });
 
+test('names a stuck job before the node that may be waiting for it', async () => {
+  using project = await withServices({ kv: kv('sleep 999'), init: kv('sleep 999', { expose: [] }) });
+  edit(project, 'client.mjs', 'claim:', 'startWithin: 5, claim:');
+  expect(await testCompose(project, '--time-limit 1')).toMatchObject({
+    code: 254,
+    err: expect.stringContaining('init has not finished'),
+  });
+});
+
 test('publishes no port, and removes everything after SIGKILL', async () => {
   const volumes = ['/anonymous', './client.mjs:/file', './folder:/folder'];
   using project = await withServices({

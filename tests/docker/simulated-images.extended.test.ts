@@ -264,6 +264,7 @@ it.each([
   ['type image at /in', kv('true', [{ type: 'image', source: variables.NODE_IMAGE, target: '/in' }]), shell('true')],
   ['through network_mode', kv('true'), shell('true', { network_mode: 'service:kv' })],
   ['health checks, so init', kv('false', [], after('init', 'service_healthy')), shell('sleep 999')],
+  ['init has not finished', kv('sleep 999'), shell('sleep 999')],
   ['init did not finish', kv('true', [], after('init', 'service_completed_successfully')), shell('sleep 999')],
 ])('a failed start says "%s"', async (text, node, init) => {
   using project = example('kv', { services: { kv: node, init }, volumes: { data: {} } });

@@ -34,7 +34,8 @@ it('a failing afterRestart is named, and the lost writes that follow are not cou
   using project = await projectWith('Python');
   replaceText(project, 'store.py', '\nrecover()', '');
   addHook(project, "async () => { throw new Error('wrong key'); }");
-  const { exitCode, reasons } = (await run(project, 'sim')).outcome;
+  const { exitCode, headline, reasons } = (await run(project, 'sim')).outcome;
+  expect(headline).toContain('afterRestart');
   expect([exitCode, reasons[0]]).toEqual([2, expect.stringMatching(/wrong key.*linearizability/)]);
 });
 

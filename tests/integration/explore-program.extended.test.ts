@@ -26,7 +26,10 @@ it('finds and shrinks a lost message, and the fixed program passes the script', 
   expect(readFileSync(project.path('regression.json'), 'utf8')).toContain('"path": "./node.py"');
   const shrunk = await project.harness('shrink');
   expect([shrunk.code, shrunk.out]).toEqual([1, expect.stringMatching(/to 1 fault and 1 operation$/m)]);
-  expect(await project.inProcess('replay', '--bin', './fixed.py')).toMatchObject({ code: 0 });
+  expect(await project.inProcess('replay', '--bin', './fixed.py')).toMatchObject({
+    code: 0,
+    out: expect.stringContaining('program has changed'),
+  });
   const fixed = await project.inProcess('replay', 'regression.json', '--bin', './fixed.py');
   expect([fixed.code, fixed.out]).toEqual([0, expect.stringContaining('fixed.py passed the script')]);
 

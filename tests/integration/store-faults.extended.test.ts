@@ -8,11 +8,8 @@ import type { TempProject } from './temp-project.ts';
 const define = (project: TempProject, fields: string): void =>
   replaceText(project, 'harness.config.mjs', "name: 'mystore',", `name: 'mystore', ${fields},`);
 
-/** Returns the kinds of the latest run's faults. */
-function listFaults(project: TempProject): readonly string[] {
-  const { faults } = JSON.parse(readFileSync(project.path('store/latest/results.json'), 'utf8')) as RunReport;
-  return faults.map(({ kind }) => kind);
-}
+const readLatest = (project: TempProject): RunReport =>
+  JSON.parse(readFileSync(project.path('store/latest/results.json'), 'utf8')) as RunReport;
 
 it('a kill is aimed at a compaction that rewrites the log in place', async () => {
   using project = await projectWith('Python');
@@ -26,7 +23,7 @@ it('a kill is aimed at a compaction that rewrites the log in place', async () =>
   const search =
     'explore --node-count 1 --nemesis admin,kill --rate 15 --time-limit 5 --seed 3 --seeds 12 --jobs 1 --no-shrink';
   expect(await project.inProcess(...search.split(' '))).toMatchObject({ code: 1 });
-  expect(new Set(listFaults(project))).toEqual(new Set(['admin', 'kill']));
+  expect(new Set(readLatest(project).faults.map(({ kind }) => kind))).toEqual(new Set(['admin', 'kill']));
 });
 
 it('an admin function that never succeeds is a remark, and inconclusive if it was named', async () => {
@@ -58,7 +55,9 @@ it('a write that is lost with a replaced node shrinks to the membership change',
   );
   expect(report.outcome.kind).toBe('violated');
   expect(await project.inProcess('shrink')).toMatchObject({ code: 1 });
-  expect(listFaults(project)).toEqual(['membership']);
+  const { faults, incidents } = readLatest(project);
+  expect([faults.length, incidents?.[0]?.cause]).toEqual([1, expect.stringContaining('(removing n1)')]);
+  expect(await project.harness('replay')).toMatchObject({ code: 1, out: expect.stringMatching(/steps +the same/) });
 });
 
 /** A store whose nodes exit if their file `state` is damaged. n1 has the data, and the others forward to it. */

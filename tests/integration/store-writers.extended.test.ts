@@ -19,12 +19,13 @@ async function projectWithStatus(status: string): Promise<TempProject> {
 
 it('a store whose nodes all lead and share their data has no primary to aim at', async () => {
   using project = await projectWithStatus("{ leader: true, group: 'a' }");
-  const { report } = await simulate(project, `${flags} --nemesis partition,kill`);
+  const { report, repeatable } = await simulate(project, `${flags} --nemesis partition,kill`);
+  expect((await simulate(project, `${flags} --nemesis partition,kill`, 'harness')).repeatable).toEqual(repeatable);
   expect(report).toMatchObject({ outcome: { kind: 'valid' }, leaderChanges: null });
   expect(report.faults.filter(({ targets }) => targets.includes('primary'))).toEqual([]);
   expect(await project.inProcess('test', '--env', 'sim', '--nemesis', 'partition:primary')).toMatchObject({
     code: 254,
-    err: expect.stringContaining('has no leader'),
+    err: expect.stringMatching(/has no leader: n1, n2 and n3/),
   });
 });
 

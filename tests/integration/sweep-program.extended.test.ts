@@ -10,7 +10,7 @@ it('finds a file that is rewritten in place, and passes one that is renamed', ne
   using project = new TempProject();
   writeProgram(project, 'rewrite.py', setNode("write('state')"));
   writeProgram(project, 'rename.py', setNode("write('new'); os.rename('new', 'state')"));
-  const flags = '--workload g-set --node-count 1 --seed 1 --stages 1 --no-shrink'.split(' ');
+  const flags = '--workload g-set --node-count 1 --seed 1 --no-shrink'.split(' ');
   const failed = await project.harness('sweep', 'disk', '--bin', './rewrite.py', '--site', 'truncate', ...flags);
   expect([failed.code, failed.out]).toEqual([1, expect.stringMatching(/FAIL .* truncate state/)]);
   const replayed = await project.inProcess('replay');

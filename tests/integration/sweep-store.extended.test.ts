@@ -47,7 +47,7 @@ it('leads with the call, and shrinks to a script that finds its site in another 
 it('runs each case in exactly one shard, and merges the shards of both spellings into one verdict', async () => {
   using project = smallStores(name);
   const cases = async (flags: string, command = 'sweep disk'): Promise<readonly string[]> => {
-    const line = `${command} --system ${name} --seed 1 --stages 1 --site rename --json ${flags}`;
+    const line = `${command} --system ${name} --seed 1 --site rename --json ${flags}`;
     const { out } = await project.harness(...line.split(' '));
     return (JSON.parse(out) as SweepResults).cases.map((one) => JSON.stringify(one));
   };
@@ -61,9 +61,7 @@ it('runs each case in exactly one shard, and merges the shards of both spellings
     code: 0,
     out: expect.stringContaining(`✓ No failure in ${whole.length} cases at 1 call site.`),
   });
-  const repeat = expect.stringMatching(
-    /harness sweep disk --system truncate-then-write --seed 1 --stages 1 --site rename$/,
-  );
+  const repeat = expect.stringMatching(/harness sweep disk --system truncate-then-write --seed 1 --site rename$/);
   expect(JSON.parse((await project.harness('runs', '--store', 'both', '--json')).out)).toMatchObject([{ repeat }]);
   const statuses = async (...folders: string[]) => {
     const { code } = await project.harness(
@@ -73,7 +71,7 @@ it('runs each case in exactly one shard, and merges the shards of both spellings
       folders.join('-and-') + '-merged',
       '--json=all.json',
     );
-    return [code, readSweep(project, 'all.json').stages?.[0]?.status];
+    return [code, ...new Set(readSweep(project, 'all.json').stages?.map(({ status }) => status))];
   };
   expect([await statuses('a', 'b'), await statuses('a')]).toEqual([
     [0, 'complete'],

@@ -12,12 +12,16 @@ describe('etcd on Kubernetes', needs(whyNoCluster), () => {
   beforeAll(async () => void (etcd = await deployEtcd()), 240_000);
   afterAll(() => etcd?.close(), 240_000);
 
-  /** Runs the guide's first command that contains the text, on the test's own namespace. */
-  function runFromGuide(text: string, ...flags: string[]) {
+  /** Runs the guide's first command that contains the text, in the test's namespace. `addition` follows that text. */
+  function runFromGuide(text: string, addition = '') {
     const command = page.match(/(?<=^ {4}npx harness ).*/gm)?.find((one) => one.includes(text));
     if (command === undefined) throw new Error(`The page has no command with "${text}".`);
-    const words = command.replace(target, etcd.flags.join(' ')).replaceAll("'", '').split(' ');
-    return etcd.project.harness(...words, ...flags);
+    const words = command
+      .replace(text, text + addition)
+      .replace(target, etcd.flags.join(' '))
+      .replaceAll("'", '')
+      .split(' ');
+    return etcd.project.harness(...words);
   }
 
   it("gets the guide's output from doctor, which leaves nothing to clean", async () => {
@@ -33,7 +37,7 @@ describe('etcd on Kubernetes', needs(whyNoCluster), () => {
   });
 
   it('is found, passes under all four faults, and is left as it was', async () => {
-    const { code, out, err } = await runFromGuide('partition,kill', '--nemesis', 'stop,pause', '--rate', '20');
+    const { code, out, err } = await runFromGuide('partition,kill', ',stop,pause --rate 20');
 
     expect(`${err}\n${out}`).toContain('all confirmed and healed');
     expect([code, err]).toEqual([0, expect.stringContaining(listed)]);
@@ -56,7 +60,7 @@ describe('etcd on Kubernetes', needs(whyNoCluster), () => {
   });
 
   it('serves stale reads if they are serializable, again in a replay, and the run is checked without the cluster', async () => {
-    const { code, out } = await runFromGuide('reads=serializable', '--rate', '20');
+    const { code, out } = await runFromGuide('reads=serializable', ' --rate 20');
     expect({ code, out }).toEqual({ code: 1, out: expect.stringMatching(/stale read[^]*at node n\d \(etcd-\d\)/) });
 
     expect(await etcd.project.harness('replay')).toMatchObject({ code: 1 });

@@ -10,7 +10,7 @@ import { TempProject } from '../integration/temp-project.ts';
 import { planTest } from '../scripts/runs.ts';
 
 const systems = Object.keys(catalogue.systems);
-const seeds = sampleSize(6, 6, 30);
+const seeds = sampleSize(6, 30, 30);
 
 it.each([...systems, 'two-phase-commit --workload txn-bank'])('%s passes and is deterministic', async (system) => {
   using project = new TempProject();
