@@ -67,7 +67,7 @@ leave_lane() {
   trap '' TERM
   # `timeout` passes the signal on to its process group.
   [ -n "$working" ] && kill "$working" 2>/dev/null && wait "$working"
-  $cleanup
+  $cleanup || fail "$cleanup exited with $?"
   # Let the filter print the last lines. It never ends if a leaked process holds its pipe open.
   exec >/dev/null 2>&1
   timeout 5 tail --pid="$filter" --sleep-interval=0.1 -f /dev/null

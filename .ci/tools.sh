@@ -19,7 +19,7 @@ from_conda() { micromamba create --quiet --yes --override-channels --channel con
 has() { type "$@" >/dev/null 2>&1; }
 
 install_tools() {
-  # The first packages build images without a registry, and the others are the stores under test.
+  # These are the tools that go into images, the stores under test, and the programs that those need.
   local wanted=(iptables iproute2 iputils-ping libfaketime)
   wanted+=(etcd-server redis-server redis-sentinel nats-server postgresql zookeeper default-jre-headless)
   wanted+=(mariadb-server galera-4 rsync pgbouncer openssl python3)
