@@ -21,7 +21,10 @@ async function runInProcess(line) {
 
 const harness = cached(lib.harness);
 const knossos = cached(lib.knossos);
-const programs = { harness: cached(runInProcess), 'knossos-ts': knossos };
+const inProcess = cached(runInProcess);
+/** bin/harness has its own parser for these two commands, which only a new process reaches. */
+const runHarness = (line) => (/^(?:check|analyze) /.test(line) ? harness(line) : inProcess(line));
+const programs = { harness: runHarness, 'knossos-ts': knossos };
 /** What keeps a command harmless even if it should run. */
 const always = { test: '--env sim', matrix: '--env sim', doctor: '--env sim', clean: '--runs --store none' };
 

@@ -41,9 +41,9 @@ it("the Raft's bug passes a partition test, is found and shrunk, and is gone aft
   expect(messageTrace?.story.length).toBeGreaterThan(0);
 
   fixRaft(project);
-  // The guide ends with a long search, of which one seed shows that the command works.
-  expect(await follow(project, afterFix.replace('--seeds 50', '--seeds 1'))).toEqual([
+  // The guide ends with a long search, of which two seeds show that the command works.
+  expect(await follow(project, afterFix.replace('--seeds 50', '--seeds 2'))).toEqual([
     expect.stringMatching(/^exit 0\n/),
-    expect.stringMatching(/^exit [02]\n/),
+    expect.stringMatching(/^exit 0\n/),
   ]);
 });
