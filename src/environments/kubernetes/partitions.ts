@@ -13,7 +13,7 @@ import type { NodePod } from './node-pod.ts';
 import { type Service, addressesOf, declaredPorts } from './objects.ts';
 import { type Cut, listRules, serviceAddresses } from './partition-rules.ts';
 import type { Session } from './session.ts';
-import { type SocketCounters, findLeak, parseCounters } from './socket-counters.ts';
+import { type SocketCounters, findLeak, listThirdAddresses, parseCounters } from './socket-counters.ts';
 
 /** How often the rules are reinstalled. As a safeguard, they expire in the kernel 20 s after the last renewal. */
 const renewalMs = 4_000;
@@ -263,11 +263,9 @@ export class Partitions {
     if (open !== undefined) throw new HarnessError(`${open.from.node} can still connect to ${open.title}`);
     const later = await this.#readSockets(partition);
     for (const [one, other] of partition.pairs) {
-      const third = [...this.#nodes.values()]
-        .filter((node) => node !== one && node !== other)
-        .flatMap(({ pod }) => addressesOf(pod));
+      const third = [...this.#nodes.values()].filter((node) => node !== one && node !== other).map(({ pod }) => pod);
       const unrelated = new Set([
-        ...third,
+        ...listThirdAddresses([one.pod, other.pod], third, (pod) => this.#session.namespace.servicesOf(pod)),
         ...addressesOf(this.#session.agents.relayPod),
         ...this.#apiServers.map(({ host }) => host),
         '127.0.0.1',

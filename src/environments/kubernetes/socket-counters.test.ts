@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import { findLeak, parseCounters } from './socket-counters.ts';
+import type { Pod, Service } from './objects.ts';
+import { findLeak, listThirdAddresses, parseCounters } from './socket-counters.ts';
 
 const socket = (local: string, remote: string, sent: number, received: number) =>
   parseCounters(
@@ -17,4 +18,14 @@ test.each([
   ['a connection to a third node', [server(500, 100), server(900, 200)], ['10.7.0.1'], null],
 ] as const)('decides whether data leaks, given %s at the other pod', (_title, other, unrelated, via) => {
   expect(findLeak([client(101, 500), client(201, 900)], other, new Set(unrelated))).toBe(via);
+});
+
+test("a third pod's addresses include its own Service, but not a Service of all pods", () => {
+  const pods: readonly (Pod | undefined)[] = [0, 1, 2].map(
+    (index) => ({ status: { podIPs: [{ ip: `10.0.0.${index}` }] } }) as unknown as Pod,
+  );
+  const servicesOf = (pod: Pod | undefined) =>
+    ['10.96.1.1', `10.96.0.${pods.indexOf(pod)}`].map((ip) => ({ spec: { clusterIPs: [ip] } }) as unknown as Service);
+
+  expect(listThirdAddresses(pods.slice(0, 2), pods.slice(2), servicesOf)).toEqual(['10.0.0.2', '10.96.0.2']);
 });

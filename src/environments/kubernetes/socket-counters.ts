@@ -2,6 +2,8 @@
  * Finds a connection that still carries data between two pods. Behind source NAT or a proxy, neither end sees the
  * other's address, so the two ends are matched by their byte counts.
  */
+import { type Pod, type Service, addressesOf } from './objects.ts';
+import { serviceAddresses } from './partition-rules.ts';
 
 export interface SocketCounters {
   /** The local and the remote address. */
@@ -49,4 +51,18 @@ export function findLeak(one: Samples, other: Samples, unrelated: ReadonlySet<st
     theirs.some((end) => overlap(sent, end.received) && overlap(received, end.sent)),
   );
   return leak?.remote ?? null;
+}
+
+/**
+ * Returns the addresses of the `third` pods, and of the Services that lead to them but to neither pod of the `pair`. Both
+ * pods may exchange the same heartbeats with a third one, so those connections would look like the two ends of a leak.
+ */
+export function listThirdAddresses(
+  pair: readonly (Pod | undefined)[],
+  third: readonly (Pod | undefined)[],
+  servicesOf: (pod: Pod | undefined) => readonly Service[],
+): readonly string[] {
+  const ofPair = pair.flatMap(servicesOf).flatMap(serviceAddresses);
+  const ofThird = third.flatMap(servicesOf).flatMap(serviceAddresses);
+  return [...third.flatMap(addressesOf), ...ofThird.filter((address) => !ofPair.includes(address))];
 }
