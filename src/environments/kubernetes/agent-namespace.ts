@@ -3,7 +3,7 @@
  * record of the run.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { UsageError, clauseOf } from '../../core/errors.ts';
+import { HarnessError, UsageError, clauseOf } from '../../core/errors.ts';
 import { waitingFor } from '../../core/waits.ts';
 import type { KubernetesTarget } from '../../protocol/origin.ts';
 import { poll } from '../os/timeouts.ts';
@@ -47,6 +47,8 @@ const recordName = 'harness-run';
  */
 const temporary = 'harness-ts/temporary';
 const labels = { [temporary]: 'true' };
+/** How long the pods may take to disappear after their deletion. */
+const deletionTimeoutMs = 180_000;
 /** How long an agent or the relay may take to start, including the time to pull its image. */
 const startTimeoutMs = 180_000;
 const connectTimeoutMs = 30_000;
@@ -182,7 +184,19 @@ export class AgentNamespace {
 
   /** Deletes the pods of the agents and the relay. Each agent undoes its faults as its pod is deleted. */
   async deletePods(): Promise<void> {
-    await this.#kubectl.run(['delete', 'pods', `--namespace=${this.name}`, `--selector=${temporary}`]);
+    await this.#kubectl.run(['delete', 'pods', `--namespace=${this.name}`, `--selector=${temporary}`, '--wait=false']);
+    // Poll, because kubectl's own wait can outlast the timeout of a call, and does not say which pod it waits for.
+    const path = `${pathOf(this.name, 'pods')}?labelSelector=${encodeURIComponent(temporary)}`;
+    let left: readonly Pod[] = [];
+    const areGone = await poll(deletionTimeoutMs, async () => {
+      await sleep(500);
+      left = (await this.#kubectl.get<List<Pod>>(path)).items;
+      return left.length === 0 || null;
+    });
+    if (areGone === null)
+      throw new HarnessError(
+        `Kubernetes has not deleted ${left.map(({ metadata }) => metadata.name).join(', ')} in the namespace ${this.name}.`,
+      );
   }
 
   async remove(): Promise<void> {
