@@ -1,10 +1,10 @@
 /** Words the steps of a `RequestTrace` for the console, the page and the bug report. */
 import { type Operation, type Value, printable } from 'knossos-ts';
 import { pluralize } from '../src/core/format.ts';
+import { hideCredentials } from '../src/core/hide-credentials.ts';
 import { type MessageEffect, type SeenSite, nameMessage } from '../src/core/messages.ts';
 import { formatExactTime } from '../src/core/time-format.ts';
 import type { CallStep, MessageStep, RequestStep, RequestTrace } from '../src/report/request-trace.ts';
-import { hideCredentials } from './hide-credentials.ts';
 import { clip } from './wording.ts';
 
 export const requestCaveat =

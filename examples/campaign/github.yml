@@ -24,7 +24,7 @@ jobs:
           node-version: 24
       - run: npm ci
       - run: >-
-          npx harness explore --system raft --nemesis all --for 1h --seed ${{ github.run_number }}000000
+          npx --no -- harness explore --system raft --nemesis all --for 1h --seed ${{ github.run_number }}000000
           --shard ${{ matrix.shard }}/${{ strategy.job-total }} --keep-going --store shards/${{ matrix.shard }}
       - uses: actions/upload-artifact@v7
         if: always()
@@ -49,7 +49,7 @@ jobs:
           path: shards
           # Each artifact brings its own folder, because the action creates none if only one shard has uploaded.
           merge-multiple: true
-      - run: npx harness merge shards/*
+      - run: npx --no -- harness merge shards/*
       - uses: actions/upload-artifact@v7
         if: always()
         with:

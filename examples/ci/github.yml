@@ -39,7 +39,7 @@ jobs:
       - name: Replay the known failures
         run: |
           if [ -n "$(find failures -name '*.json' 2>/dev/null)" ]; then
-            npx harness replay failures
+            npx --no -- harness replay failures
           fi
       # Exclude symlinks, which would be uploaded as copies.
       - uses: actions/upload-artifact@v7
@@ -74,19 +74,19 @@ jobs:
       # Remove --keep-data to upload the data files of failed runs too, which can take hundreds of MB each.
       - name: Search in simulation
         run: >-
-          npx harness explore --nemesis "$FAULTS" --for "$SEARCH_TIME"
+          npx --no -- harness explore --nemesis "$FAULTS" --for "$SEARCH_TIME"
           --keep-data never --failures failures --past-results harness-history
       # The next two steps also run after a failed test, so that one bug does not hide another.
       - name: Test each fault in containers
         if: ${{ !cancelled() && steps.install.outcome == 'success' }}
         run: >-
-          npx harness matrix --env docker --nemesis "$FAULTS" --fail-on-skip --time-limit "$TIME_LIMIT"
+          npx --no -- harness matrix --env docker --nemesis "$FAULTS" --fail-on-skip --time-limit "$TIME_LIMIT"
           --keep-data never --failures failures --past-results harness-history
       - name: Replay the known failures
         if: ${{ !cancelled() && steps.install.outcome == 'success' }}
         run: |
           if [ -n "$(find failures -name '*.json' 2>/dev/null)" ]; then
-            npx harness replay failures --past-results harness-history
+            npx --no -- harness replay failures --past-results harness-history
           fi
       - uses: actions/cache/save@v6
         if: always()

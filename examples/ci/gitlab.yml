@@ -1,4 +1,4 @@
-# Tests your store in scheduled pipelines, and replays its known failures for each merge request. The results appear in
+# Tests your store in scheduled pipelines, and replays its known failures for each push. The results appear in
 # the pipeline's Tests tab. Copy these jobs to .gitlab-ci.yml in the repository of your store.
 # The jobs build the Compose file or Dockerfile that harness.config.mjs names; "npx harness init" drafts that file.
 # Docker-in-Docker and the simulation need a privileged runner, like GitLab.com's Linux runners.
@@ -34,14 +34,17 @@
 
 harness-replay:
   extends: .harness
+  # This job joins your branch pipelines. If your other jobs run in merge request pipelines, replace "push" with
+  # "merge_request_event". Otherwise do not: GitLab would create a second pipeline with just this job, and would let
+  # that pipeline decide whether a change can be merged.
   rules:
-    - if: $CI_PIPELINE_SOURCE == "merge_request_event"
+    - if: $CI_PIPELINE_SOURCE == "push"
   timeout: 30 minutes
   script:
     # "npx harness keep" creates the folder. Until then, there is nothing to replay.
     - |
       if [ -n "$(find failures -name '*.json' 2>/dev/null)" ]; then
-        npx harness replay failures --reporter junit=store/junit-replay.xml
+        npx --no -- harness replay failures --reporter junit=store/junit-replay.xml
       fi
 
 harness-nightly:
@@ -55,16 +58,16 @@ harness-nightly:
     # Without --seed, each night searches new seeds.
     # Remove --keep-data to upload the data files of failed runs too, which can take hundreds of MB each.
     - >-
-      npx harness explore --nemesis "$FAULTS" --for "$SEARCH_TIME"
+      npx --no -- harness explore --nemesis "$FAULTS" --for "$SEARCH_TIME"
       --keep-data never --failures failures --past-results harness-history
       --reporter junit=store/junit-explore.xml || status=$?
     - >-
-      npx harness matrix --env docker --nemesis "$FAULTS" --fail-on-skip --time-limit "$TIME_LIMIT"
+      npx --no -- harness matrix --env docker --nemesis "$FAULTS" --fail-on-skip --time-limit "$TIME_LIMIT"
       --keep-data never --failures failures --past-results harness-history
       --reporter junit=store/junit-matrix.xml || status=$?
     - |
       if [ -n "$(find failures -name '*.json' 2>/dev/null)" ]; then
-        npx harness replay failures --past-results harness-history --reporter junit=store/junit-replay.xml || status=$?
+        npx --no -- harness replay failures --past-results harness-history --reporter junit=store/junit-replay.xml || status=$?
       fi
     - exit "$status"
   # Keep the results of earlier nights for comparison.

@@ -10,6 +10,7 @@ import { clip } from '../wording.ts';
 import type { CallEffect } from '../../src/core/disk-calls.ts';
 import { formatCount, pluralize } from '../../src/core/format.ts';
 import { groupBy } from '../../src/core/group-by.ts';
+import { hideCredentials } from '../../src/core/hide-credentials.ts';
 import { isErrorLine } from '../../src/core/log-message.ts';
 import type { MessageEffect } from '../../src/core/messages.ts';
 import { formatExactTime } from '../../src/core/time-format.ts';
@@ -24,7 +25,6 @@ import type {
   NodeStart,
   TimedCall,
 } from '../../src/report/bug-facts.ts';
-import { hideCredentials } from '../hide-credentials.ts';
 import { describeStrace } from './strace-recipe.ts';
 
 /** The name of the report in the folder of its run. */

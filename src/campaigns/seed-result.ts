@@ -8,6 +8,7 @@ import type { Figures } from '../report/run-summary.ts';
 import { mainPhaseStart, marksOf } from '../run/history/marks.ts';
 import type { FinishedRun } from '../run/finish.ts';
 import type { FaultEffect } from '../core/fault-effects.ts';
+import { identifyInBuild } from '../run/facts/failure-identity.ts';
 import { finalReadsItem, memoryItem, scriptItem } from '../run/judge/coverage/coverage-item.ts';
 
 export interface SeedResult {
@@ -36,6 +37,8 @@ export interface SeedResult {
   /** Sorted by time. Absent if there are none. */
   readonly warnings?: readonly NodeWarning[];
   readonly symptoms?: RunReport['symptoms'];
+  /** Set if the seed failed. See `identifyInBuild`. */
+  readonly identity?: string | undefined;
   /** Set if the seed failed like an entry in the folder of failures. */
   readonly like?: Likeness | undefined;
   readonly unlike?: RunOutcome['unlike'];
@@ -166,6 +169,7 @@ export function seedResult(
     ...(report.warnings === undefined ? {} : { warnings: report.warnings }),
     ...(report.symptoms && {
       symptoms: report.symptoms,
+      identity: identifyInBuild(report),
       workload: plan.workload,
       isUntested: !hasTestedOthers(report),
     }),

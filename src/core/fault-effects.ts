@@ -32,7 +32,7 @@ export interface StalledThread {
  * How a node's process ended after a failed disk call. `crashed` means an invalid memory access or an unhandled null,
  * and `exited` means that the program stopped deliberately.
  */
-export type Reaction = 'crashed' | 'exited';
+type Reaction = 'crashed' | 'exited';
 
 /**
  * One effect of a fault on a node. Some faults wait for a single disk call or message. The kind `affected-call` means

@@ -1,5 +1,6 @@
 /** The wording of observations. */
-import { formatCount, pluralize } from './format.ts';
+import { describeCircumstance } from './exits.ts';
+import { capitalize, formatCount, pluralize, withPeriod } from './format.ts';
 import type { Observation, ObservationOf } from './observations.ts';
 import { formatElapsed } from './time-format.ts';
 
@@ -12,7 +13,6 @@ const texts: { readonly [Kind in Observation['kind']]: (observation: Observation
   unstarted: ({ state }) => state,
   'pending-restart': ({ node, since, error }) =>
     `${node} restarted at ${formatElapsed(since)}, and afterRestart has not succeeded since: ${error}. Check the function and the log of ${node}.`,
-  'late-start': ({ node, exit }) => `${node} had to be started more than once after a crash. ${exit}`,
   'silent-node': ({ state }) => state,
   'ignored-requests': ({ node, partialLine, isFlooding }) => {
     const silence = `${node} sent no message after its first request`;
@@ -20,10 +20,7 @@ const texts: { readonly [Kind in Observation['kind']]: (observation: Observation
     if (isFlooding) return `${silence}, and flooded standard error; look for an endless loop.`;
     return `${silence}; check that it handles this workload's requests, and flushes standard output after each message.`;
   },
-  'policy-restarts': ({ service, count, exit }) =>
-    `The restart policy restarted ${service} ${pluralize(count, 'time')}. ${exit}`,
-  'exit-after-message': ({ exit }) => `After a fault at a message, ${exit.split('\n', 3).join(' ')}`,
-  'crash-after-disk-error': ({ node, how }) => `After a disk error, ${node} ${how}.`,
+  exit: ({ text, exit }) => `${capitalize(describeCircumstance(exit))}, ${withPeriod(text.split('\n', 1).join())}`,
   'assertion-after-stall': ({ node, line }) =>
     `If ${node} does this on purpose, add to the store's definition: intendedExits: [${JSON.stringify(line)}]`,
   'repeated-call': ({ process, f, node, when }) =>
@@ -32,7 +29,7 @@ const texts: { readonly [Kind in Observation['kind']]: (observation: Observation
     `Attempt ${attempt} of process ${process} at ${node} ${error === undefined ? 'succeeded.' : `failed: ${error}`}`,
   'store-remark': ({ text }) => text,
   'pod-restarts': ({ node, count, cause }) =>
-    `Kubernetes restarted ${node} ${pluralize(count, 'time')} without a kill, which does not count against the store: ${cause}.`,
+    `Kubernetes restarted ${node} ${pluralize(count, 'time')} without a kill: ${cause}.`,
   'relay-outages': ({ count, length }) =>
     `harness lost its connection to the cluster ${pluralize(count, 'time')}, for ${formatElapsed(length)}. The calls that failed then do not count against the store.`,
   'failed-service': ({ exit }) => exit,

@@ -10,6 +10,7 @@
  * Observations are stored in the history, so never rename a kind or a field, and `redact` any text from a node. Times
  * are in nanoseconds.
  */
+import type { NodeExit } from './exits.ts';
 import type { NodeId } from './ids.ts';
 import type { Json } from './json.ts';
 import type { NodeWarning } from './node-warnings.ts';
@@ -36,10 +37,7 @@ export const ofKind = <Kind extends Observation['kind']>(
 
 export const environmentError = (message: string): Observation => ({ kind: 'environment-error', message });
 
-/**
- * Observations about a node's behavior. The fields `exit` and `state` are texts that describe how the node's process
- * ended or what state it is in, and that quote its log.
- */
+/** Observations about a node's behavior. A field `state` describes the node's process, and quotes its log. */
 type NodeObservation =
   /**
    * The simulation refused a system call that works on Linux. `call` names it, such as `splice`, and must fit the
@@ -66,6 +64,8 @@ type NodeObservation =
       readonly node: NodeId;
       /** How often the node has exited since the crash or error. All exits while faults are active count as one. */
       readonly exits: number;
+      /** The last of those exits. */
+      readonly exit?: NodeExit;
       /** Whether the node is listening but has received no data from any client. If so, the client may be stuck. */
       readonly isClientStuck: boolean;
       /** A text that describes the node's last exit or, if it has not exited, why it is not ready. */
@@ -73,8 +73,6 @@ type NodeObservation =
     }
   /** The store's `afterRestart` function has not succeeded since the node restarted. */
   | { readonly kind: 'pending-restart'; readonly node: string; readonly since: number; readonly error: string }
-  /** A node recovered from a crash only after further exits. */
-  | { readonly kind: 'late-start'; readonly node: NodeId; readonly exit: string }
   /** A node is running, but does not respond. */
   | { readonly kind: 'silent-node'; readonly node: NodeId; readonly state: string }
   /** A node program has answered no request. `partialLine` is its output that lacks a newline. */
@@ -84,30 +82,17 @@ type NodeObservation =
       readonly partialLine: string;
       readonly isFlooding: boolean;
     }
-  /** `isClean` is set if every exit had the code 0. */
+  /**
+   * A node or another service has exited by itself, and will be restarted. `text` describes the exit, and quotes the log.
+   * `fault` is the id of the last fault that had affected a message.
+   */
   | {
-      readonly kind: 'policy-restarts';
-      readonly service: string;
-      readonly count: number;
-      readonly exit: string;
-      readonly isClean?: true;
-    }
-  /** A node exited after a fault had affected a message, and was restarted. `fault` is the id of that fault. */
-  | {
-      readonly kind: 'exit-after-message';
-      readonly node: NodeId;
-      readonly fault: number;
-      readonly exit: string;
-      /** Set if the exit code was 0. Some workers leave it to their restart policy to reconnect. */
-      readonly isClean?: true;
-    }
-  /** A node crashed after a disk error, and was restarted. `how` is a phrase such as `crashed (SIGSEGV)`. */
-  | {
-      readonly kind: 'crash-after-disk-error';
-      readonly node: NodeId;
+      readonly kind: 'exit';
+      readonly node: string;
       readonly at: number;
-      readonly how: string;
-      readonly lines?: readonly string[];
+      readonly text: string;
+      readonly exit: NodeExit;
+      readonly fault?: number;
     }
   /** A node ended with the failed assertion or panic in `line` after one of its threads had stalled. That is a finding. */
   | { readonly kind: 'assertion-after-stall'; readonly node: NodeId; readonly line: string }

@@ -20,27 +20,66 @@ export const secretReference = (option: string): string => `$${secretVariable(op
 /** A shorter secret is redacted only as a whole word, so that `app` leaves `append` intact. */
 const minDistinctLength = 12;
 
-/** The secrets that this thread has seen, also as they appear in URLs and in JSON. */
+/** The secrets that this thread has seen, in each of their encodings. */
 const known = new Set<string>();
 let pattern: RegExp | null = null;
+
+const toHex = (text: string, digits: number, prefix = ''): string =>
+  text.replaceAll(/[^]/g, (unit) => prefix + unit.charCodeAt(0).toString(16).padStart(digits, '0'));
+
+const encodeForUrl = (text: string): string => ignoreErrors(() => encodeURIComponent(text)) ?? text;
+
+/** Returns the UTF-8 of a text, with one character for each byte. This layer has no `Buffer`. */
+const toBytes = (text: string): string =>
+  encodeForUrl(text).replaceAll(/%(..)/g, (_, hex: string) => String.fromCharCode(Number.parseInt(hex, 16)));
+
+const base64Digits = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/';
+
+/** Returns a value as it appears in JSON, in URLs and forms, in raw bytes, in hexadecimal and in Base64. */
+function listEncodings(value: string): readonly string[] {
+  const [bytes, inUrl] = [toBytes(value), encodeForUrl(value)];
+  const bits = bytes.replaceAll(/[^]/g, (byte) => byte.charCodeAt(0).toString(2).padStart(8, '0'));
+  // Inside a longer text, Base64 has three alignments. Keep the digits that do not depend on the neighboring bytes.
+  const base64 = [0, 2, 4].map((skipped) =>
+    (bits.slice(skipped).match(/.{6}/g) ?? []).map((digit) => base64Digits[Number.parseInt(digit, 2)]).join(''),
+  );
+  const urlSafe = base64.map((text) => text.replaceAll('+', '-').replaceAll('/', '_'));
+  const hex = toHex(bytes, 2);
+  const coded = [...base64, ...urlSafe, hex, hex.toUpperCase()].filter(({ length }) => length >= minDistinctLength);
+  return [value, JSON.stringify(value).slice(1, -1), inUrl, inUrl.replaceAll('%20', '+'), bytes, ...coded];
+}
+
+/** Returns a pattern for the ways to escape a character, because encoders disagree on which characters need that. */
+function matchSpellings(character: string): string {
+  const bytes = toBytes(character);
+  const [inUrl, inJson] = [toHex(bytes, 2, '%'), toHex(character, 4, '\\u')];
+  const spellings = new Set([`\\${character}`, inUrl, inUrl.toUpperCase(), inJson, bytes, character]);
+  return `(?:${Array.from(spellings, (text) => text.replaceAll(/[$()*+.?[\\\]^{|}]/g, String.raw`\$&`)).join('|')})`;
+}
 
 /** Makes `redact` remove these values from now on. */
 export function addSecrets(values: readonly (string | undefined)[]): void {
   const { size } = known;
   for (const value of values)
-    if (value !== undefined && value.trim() !== '')
-      known
-        .add(value)
-        .add(JSON.stringify(value).slice(1, -1))
-        .add(ignoreErrors(() => encodeURIComponent(value)) ?? value);
+    if (value !== undefined && value.trim() !== '') for (const text of listEncodings(value)) known.add(text);
   if (known.size === size) return;
   const alternatives = [...known]
     .toSorted((one, other) => other.length - one.length)
     .map((text) => {
-      const escaped = text.replaceAll(/[$()*+.?[\\\]^{|}]/g, String.raw`\$&`);
+      const escaped = text.replaceAll(/[^a-zA-Z0-9]/gu, matchSpellings);
       return text.length < minDistinctLength ? `(?<![a-zA-Z0-9])${escaped}(?![a-zA-Z0-9])` : escaped;
     });
   pattern = new RegExp(alternatives.join('|'), 'g');
 }
 
 export const redact = (text: string): string => (pattern === null ? text : text.replaceAll(pattern, '[redacted]'));
+
+/** A shorter part of a secret reveals little, and occurs by chance. */
+const minCutLength = 4;
+
+/** Removes the start of a secret from the end of a text that was truncated. */
+export function redactCut(text: string): string {
+  for (let start = 0; known.size > 0 && start <= text.length - minCutLength; start++)
+    for (const secret of known) if (secret.startsWith(text.slice(start))) return `${text.slice(0, start)}[redacted]`;
+  return text;
+}

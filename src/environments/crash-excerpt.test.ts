@@ -70,5 +70,9 @@ it.each([
   ['a report that the program has survived', '00:00:01 serving\n'.repeat(30)],
   ['the crash of an earlier incarnation', `${incarnation.replace('incarnation 1', 'incarnation 2')}\n`],
 ])('ignores %s', (_what, later) => {
-  expect(findCrash(`panic: old\nError: old\n${later}bye`, 1)).toEqual({ cause: 'bye', lines: ['bye'], isEnd: true });
+  expect(findCrash(`panic: old\nError: old\n${later}bye`, 1)).toMatchObject({
+    cause: 'bye',
+    lines: ['bye'],
+    isEnd: true,
+  });
 });

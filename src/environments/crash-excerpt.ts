@@ -2,66 +2,75 @@
 import { stripVTControlCharacters } from 'node:util';
 import { isRestartLine } from '../core/log-lines.ts';
 import { isErrorLine } from '../core/log-message.ts';
+import { redact } from '../core/secrets.ts';
 import { findUserFrame, startsTraceback, takeFirstTrace } from '../core/stack-trace.ts';
+import { type CrashFormat, crashFormats } from './crash-formats.ts';
 
 /** How much output is searched. Go follows the cause of a crash with the stacks of all goroutines. */
 export const maxCrashLength: number = 2 ** 20;
 
+export const quotedLogLines = 15;
+const maxQuoteLength = 300;
+
+/** Shortens a line of a program's output, and removes secrets and control characters. */
+export function quoteLine(line: string): string {
+  const text = redact(line)
+    .slice(0, maxQuoteLength)
+    .replace(/\p{Cc}/gu, ' ')
+    .trimEnd();
+  return line.length > maxQuoteLength ? `${text}…` : text;
+}
+
 export interface CrashExcerpt {
   /** One line, such as `panic: boom`. Falls back to the program's last line, or null if it printed nothing. */
   readonly cause: string | null;
-  /** The first line of the crash report, if a later line is its `cause`, as after Java's `Caused by`. */
+  /** The format of the crash report. Absent if the output ends without one. */
+  readonly format?: CrashFormat;
+  /** The first message of that report. A later line may be its `cause`, as after Java's `Caused by`. */
   readonly heading?: string;
   /** The innermost frame of user code, such as `raft.go:120`. Absent if the crash has no stack trace. */
   readonly frame?: string;
   /** The start of the crash report, or else the end of the output, without color codes. */
   readonly lines: readonly string[];
+  /** The program's own last lines since it was started. */
+  readonly own: readonly string[];
   /** Whether `lines` reach the end of the output. */
   readonly isEnd: boolean;
 }
 
-/** The first lines of reports after which a process ends. */
-const fatalStarts = [
-  /^(?:panic|fatal error|SIG[A-Z]+): /, // Go
-  /Assertion .*failed|^terminate called|^Segmentation fault|ERROR: \w+Sanitizer|^\*\*\* .* \*\*\*: terminated/, // C, C++
-  /^# A fatal error has been detected|^Error occurred during initialization of/, // Java
-  /^Fatal Python error: |^FATAL ERROR: /, // Python, Node.js
-  /^Kernel pid terminated|^init terminating in do_boot|^Runtime terminating during boot/, // Erlang
-  / # (?:==> \S+:\d+ '.*' is not true|Guru Meditation: |\w+ \S+ crashed by signal: )/, // Redis, Valkey
-];
-
-/** The first lines of uncaught errors in Java, Rust, and Node.js or Python. A process may survive them. */
-const errorStarts = [/^Exception in thread "/, /^thread '.*panicked at/, /^[\w.]*Error(?: \[\w+\])?: /];
-
 /** A report is unrelated to the exit if the program has logged more than this many lines after it. */
 const maxLaterLines = { fatal: 20, error: 5 };
 
-const timeOfDay = /\d\d:\d\d:\d\d/;
+export const timeOfDay: RegExp = /\d\d:\d\d:\d\d/;
 
 /** The lines that harness writes, which start with a time and a node, and those that Node.js adds to an error. */
 const noise = /^ *-?\d+\.\d{6} \S+ |^Node\.js v\d|^Emitted 'error' event/;
 
-export function findCrash(output: string, maxLines: number): CrashExcerpt {
+export function findCrash(
+  output: string,
+  maxLines: number,
+  formats: readonly CrashFormat[] = crashFormats,
+): CrashExcerpt {
   const all = stripVTControlCharacters(output)
     .split(/[\r\n]+/)
     .filter((line) => line.trim() !== '');
   // Look only at the output since the last restart. The line that harness logs for the first start is not used as a
   // boundary, because a program that fails at once may print its error before that line is written.
   const lines = all.slice(all.findLastIndex(isRestartLine) + 1);
-  const [fatal] = findStarts(lines, fatalStarts, (line) => timeOfDay.test(line), maxLaterLines.fatal);
-  const start = fatal ?? findStarts(lines, errorStarts, (line) => /^\S/.test(line), maxLaterLines.error).at(-1);
+  const report = findFatalReport(lines, formats) ?? findLastError(lines, formats);
+  const { start, format, heading } = report ?? {};
+  const isFatal = format !== undefined && format.isSurvivable !== true;
   const isEnd = start === undefined || start >= lines.length - maxLines;
-  const shown = isEnd && fatal === undefined ? all.slice(-maxLines) : lines.slice(start).slice(0, maxLines);
-  const recent = lines.slice(start ?? -4 * maxLines).filter((line) => !noise.test(line));
-  const traceback = fatal === undefined ? findLastTraceback(lines, start ?? 0) : null;
-  const cause = fatal === undefined ? (traceback?.at(-1) ?? findLastError(recent)) : readMessage(lines, fatal);
-  const frame = findUserFrame(traceback ?? (start === undefined ? [] : lines.slice(start, start + maxTraceLines)));
-  const heading = start === undefined ? null : readMessage(lines, start);
+  const own = lines.slice(start ?? -4 * maxLines).filter((line) => !noise.test(line));
+  const traceback = isFatal ? null : findLastTraceback(lines, start ?? 0);
+  const trace = traceback ?? (start === undefined ? [] : lines.slice(start, start + maxTraceLines));
+  const frame = findUserFrame(trace) ?? trace.map((line) => format?.position?.exec(line)?.[1]).find(Boolean);
   return {
-    cause,
-    ...(heading !== null && heading !== cause && { heading }),
-    ...(frame === null ? {} : { frame }),
-    lines: shown,
+    cause: isFatal || format?.consequence ? (heading ?? null) : (traceback?.at(-1) ?? findErrorLine(own)),
+    ...(report && { format: report.format, heading: report.heading }),
+    ...(frame !== undefined && { frame }),
+    own,
+    lines: isEnd && !isFatal ? all.slice(-maxLines) : lines.slice(start).slice(0, maxLines),
     isEnd,
   };
 }
@@ -76,19 +85,50 @@ function findLastTraceback(lines: readonly string[], start: number): readonly st
   return first + trace.length > Math.max(start, lines.length - maxLaterLines.error) ? trace : null;
 }
 
-/** Returns the indexes of the matching lines that at most `max` ordinary log lines follow. */
-function findStarts(
+interface Report {
+  /** The index of the first line. */
+  readonly start: number;
+  readonly format: CrashFormat;
+  readonly heading: string;
+}
+
+/** Returns the first of the fatal reports at the end of the output. The later ones come from crash handlers. */
+function findFatalReport(lines: readonly string[], formats: readonly CrashFormat[]): Report | undefined {
+  const fatal = formats.filter(({ isSurvivable }) => isSurvivable !== true);
+  const search = (some: readonly CrashFormat[]): readonly Report[] =>
+    listReports(lines, fatal, timeOfDay, Math.max(maxLaterLines.fatal, ...some.map((one) => one.maxLogLines ?? 0)));
+  // Search further back than usual only if a long report is among the candidates.
+  return search(search(fatal).map(({ format }) => format))[0];
+}
+
+/** Returns the last uncaught error, or the earlier error that has caused it. */
+function findLastError(lines: readonly string[], formats: readonly CrashFormat[]): Report | undefined {
+  const survivable = formats.filter(({ isSurvivable }) => isSurvivable);
+  const last = listReports(lines, survivable, /^\S/, maxLaterLines.error).at(-1);
+  const isCause = ({ format, heading }: Report): boolean => format.consequence?.test(heading) !== true;
+  if (last === undefined || isCause(last)) return last;
+  return listReports(lines, [last.format], timeOfDay, maxLaterLines.fatal).findLast(isCause) ?? last;
+}
+
+/** Returns the reports that at most `max` lines follow which match `ordinary`. */
+function listReports(
   lines: readonly string[],
-  patterns: readonly RegExp[],
-  isOrdinary: (line: string) => boolean,
+  formats: readonly CrashFormat[],
+  ordinary: RegExp,
   max: number,
-): readonly number[] {
-  const first = lines.flatMap((line, index) => (isOrdinary(line) ? [index] : [])).at(-max - 1) ?? 0;
-  return lines.flatMap((line, index) => (index >= first && patterns.some((one) => one.test(line)) ? [index] : []));
+): readonly Report[] {
+  const first = lines.flatMap((line, index) => (ordinary.test(line) ? [index] : [])).at(-max - 1) ?? 0;
+  return lines.flatMap((line, start) => {
+    const format = start < first ? undefined : formats.find((one) => one.start.test(line));
+    if (format === undefined) return [];
+    const message = format.start.exec(line)?.groups?.['message'] ?? readMessage(lines, start);
+    const rest = format.continuation?.exec(lines[start + 1] ?? '')?.[1];
+    return { start, format, heading: [message, rest].filter(Boolean).join(': ') };
+  });
 }
 
 /** Unindented lines take precedence, because stack frames and source excerpts are indented. */
-function findLastError(lines: readonly string[]): string | null {
+function findErrorLine(lines: readonly string[]): string | null {
   const unindented = lines.findLastIndex((line) => /^\S/.test(line) && isErrorLine(line));
   const index = unindented >= 0 ? unindented : lines.findLastIndex((line) => isErrorLine(line));
   return readMessage(lines, index >= 0 ? index : lines.length - 1);

@@ -5,6 +5,7 @@
 import type { Choices } from '../core/choices.ts';
 import type { ObservedCall } from '../core/disk-calls.ts';
 import type { EnvironmentName } from '../core/environment-traits.ts';
+import type { NodeExit } from '../core/exits.ts';
 import type { NodeId } from '../core/ids.ts';
 import type { RoleChange } from '../core/inspection.ts';
 import type { Observation, ObservationOf } from '../core/observations.ts';
@@ -368,7 +369,7 @@ export interface StoreFacts {
 export interface Finding {
   /**
    * - `crash`: a step of a protocol threw an exception.
-   * - `exit`: a node's process ended.
+   * - `exit`: a node's process ended, and nothing restarts it. Other exits are observations.
    * - `no-restart`: a node did not start again.
    * - `storm`: the nodes sent messages without end.
    * - `runaway`: a node is stuck in an endless loop, such as a step that never returns.
@@ -381,6 +382,8 @@ export interface Finding {
   readonly node: NodeId | '';
   readonly at: Instant;
   readonly text: string;
+  /** How the node has ended. Set for `crash` and `exit`, and for `no-restart` unless the node hangs. */
+  readonly exit?: NodeExit;
 }
 
 /** The control node's clock and connections. Operations are timed only by this monotonic clock. */

@@ -1,9 +1,10 @@
 /** The ways in which a node program can fail, and their messages. */
+import type { NodeExit } from '../core/exits.ts';
 import type { NodeId } from '../core/ids.ts';
-import { redact } from '../core/secrets.ts';
 import { findAbortedFrames, withPosition } from '../core/stack-trace.ts';
-import { type CrashExcerpt, findCrash } from './crash-excerpt.ts';
+import { type CrashExcerpt, findCrash, quoteLine, quotedLogLines } from './crash-excerpt.ts';
 import { type ProgramEnd, maxOutputBytes } from './program-process.ts';
+import { readExit } from './read-exit.ts';
 
 /**
  * An error that ends a node's program. The first line of the message is a sentence, and any further lines quote the
@@ -18,43 +19,17 @@ export class ProgramError extends Error {
   override readonly name: string = 'ProgramError';
   readonly kind: 'protocol' | 'exit' | 'unsupported' | 'spin';
   /** Set if `kind` is `exit`. */
-  readonly exit: ProgramExit | undefined;
+  readonly exit: NodeExit | undefined;
 
-  constructor(kind: ProgramError['kind'], message: string, exit?: ProgramExit) {
+  constructor(kind: ProgramError['kind'], message: string, exit?: NodeExit) {
     super(message);
     this.exit = exit;
     this.kind = kind;
   }
 }
 
-/** The facts about a program that has ended by itself, or could not be started. */
-export interface ProgramExit {
-  readonly end: OwnEnd;
-  /** Completes the sentence "n2 ...": `exited with code 70`. */
-  readonly how: string;
-  /** The program's last error, as `quoteCause` formats it. Null if none was found. */
-  readonly cause: string | null;
-  /** The start of the program's crash report, or else the end of its output. */
-  readonly lines: readonly string[];
-  /** The complete line of output that explains the exit. Set only for servers. */
-  readonly causeLine?: string;
-  /** Whether the log is empty. Set only for servers. */
-  readonly isSilent?: boolean;
-}
-
-const maxQuoteLength = 300;
 const quotedErrorLines = 12;
-export const quotedLogLines = 15;
 const quotedFrames = 4;
-
-/** Shortens a line of a program's output, and removes secrets and control characters. */
-export function quoteLine(line: string): string {
-  const text = redact(line)
-    .slice(0, maxQuoteLength)
-    .replace(/\p{Cc}/gu, ' ')
-    .trimEnd();
-  return line.length > maxQuoteLength ? `${text}…` : text;
-}
 
 /** Returns a phrase such as `panic: boom (raft.go:120)`. */
 export const quoteCause = ({ cause, frame }: CrashExcerpt): string =>
@@ -89,13 +64,9 @@ export function withOutput(sentence: string, log: string, isExplained = false): 
 
 type OwnEnd = Extract<ProgramEnd, { kind: 'exit' | 'exec' }>;
 
-/** Like `summarizeEnd`, but adds advice if the program could not be started. */
-export const describeEnd = (end: OwnEnd): string =>
-  `${summarizeEnd(end)}${end.kind === 'exec' ? '. Check that the program runs in a shell' : ''}`;
-
 /** Completes the sentence "n2 ...". */
-export function summarizeEnd(end: OwnEnd): string {
-  if (end.kind === 'exec') return `could not be started (${end.code})`;
+export function describeEnd(end: OwnEnd): string {
+  if (end.kind === 'exec') return `could not be started (${end.code}). Check that the program runs in a shell`;
   return end.signal === null ? `exited with code ${end.code}` : `was ended by ${end.signal}`;
 }
 
@@ -117,12 +88,7 @@ export function explainEnd(
       );
     }
     case 'exec':
-      return new ProgramError('exit', `${node} ${describeEnd(end)}.`, {
-        end,
-        how: summarizeEnd(end),
-        cause: null,
-        lines: [],
-      });
+      return new ProgramError('exit', `${node} ${describeEnd(end)}.`, readExit(null, ''));
     case 'flood':
       return new ProgramError(
         'protocol',
@@ -138,8 +104,8 @@ export function explainEnd(
   }
   const advice = end.code === 0 ? '; a node must keep reading standard input until it is stopped' : '';
   const crash = findCrash(stderr, quotedErrorLines);
-  const cause = crash.frame === undefined ? null : quoteCause(crash);
+  const cause = (crash.frame ?? crash.format) === undefined ? null : quoteCause(crash);
   const how = `${describeEnd(end)}${cause === null ? advice : ''}`;
   const message = `${node} ${how}${cause === null ? '.' : `: ${cause}`}${quoteErrors(stderr)}`;
-  return new ProgramError('exit', message, { end, how, cause, lines: crash.lines });
+  return new ProgramError('exit', message, readExit(end.signal ?? end.code, stderr, quotedErrorLines));
 }

@@ -1,7 +1,7 @@
 import { pathToFileURL } from 'node:url';
 import { expect, test } from 'vitest';
 import { ScriptedNode } from '../protocol/testing/scripted-runtime.ts';
-import { crashSummary, formatCrash } from './crash-format.ts';
+import { crashSummary, formatCrash } from './step-crash.ts';
 import { findSystemPosition } from './source-positions.ts';
 import { findLastException } from '../core/log-lines.ts';
 

@@ -34,7 +34,12 @@ function output(results: readonly SeedResult[], overrides: Partial<ExplorationDe
 
 const passed = fakeSeedResult(1);
 const violated = fakeSeedResult(2, { kind: 'violated', headline: 'Raft violated linearizability.' });
-const crashed = fakeSeedResult(3, { kind: 'finding', headline: 'Raft crashed.', reasons: ['n2 crashed:\n  log gap'] });
+const crashed = fakeSeedResult(3, {
+  kind: 'finding',
+  headline: 'Raft crashed.',
+  identity: 'crash',
+  reasons: ['n2 crashed:\n  log gap'],
+});
 
 it('marks the verdict of test --seeds like that of a single run', () => {
   const headline = (second: SeedResult) =>

@@ -117,7 +117,7 @@ async function observe(view: View, signal: AbortSignal): Promise<Observer<Explor
     summaries,
   } = view;
   const announce = json === true ? terminal.note : (text: string) => rows.print(text);
-  const repeat = ({ plan }: Test): string => singleSeedCommand(workFlags, plan.seed);
+  const repeat = ({ plan }: Test): string => singleSeedCommand(workFlags, plan.seed, view.options);
   const show = await showEvents(terminal, { progressEvery: rows.progressEvery, repeat });
   return {
     emit(event) {
@@ -202,7 +202,7 @@ function printResult({ options, terminal, rows, workFlags, summaries }: View, re
         runCommand: (name, path) => formatRunCommand(name, path, setup),
         keepCommand: rows.keepCommand,
         fullCommand,
-        shortCommand: (seed) => singleSeedCommand(workFlags, seed),
+        shortCommand: (seed) => singleSeedCommand(workFlags, seed, options),
       }),
     );
   for (const warning of result.saved.flatMap(formatSaveWarnings)) terminal.note(warning);

@@ -4,7 +4,12 @@
  */
 import { modelNoun } from './labels.ts';
 
-export type FailureSymptom =
+export type FailureSymptom = Symptom & {
+  /** The symptom that version 1.0 gave the same failure, so that old entries still match. New entries omit it. */
+  readonly former?: Symptom;
+};
+
+type Symptom =
   /**
    * A violated claim, with the protocol rule that a node broke, or else with the anomaly. `changesData` accompanies a
    * rule if acknowledged data was lost or changed, so that a stale read and a lost write always differ.
@@ -17,12 +22,26 @@ export type FailureSymptom =
       readonly anomaly?: string;
     }
   /** A stall, a crash or another finding. A crash has its message without numbers, and its source file if known. */
-  | { readonly kind: 'finding'; readonly finding: string; readonly message?: string; readonly file?: string }
+  | {
+      readonly kind: 'finding';
+      readonly finding: string;
+      readonly message?: string;
+      readonly file?: string;
+    }
   /** The outcome of one case of a sweep, with the case's fault and site. */
   | { readonly kind: 'case'; readonly outcome: string; readonly fault: string; readonly site: string };
 
 /** Returns a key that is equal for equal symptoms, whatever the order of their fields. */
-export const symptomKey = (symptom: FailureSymptom): string => JSON.stringify(symptom, Object.keys(symptom).toSorted());
+export const symptomKey = (symptom: FailureSymptom): string =>
+  JSON.stringify(
+    symptom,
+    Object.keys(symptom)
+      .filter((name) => name !== 'former')
+      .toSorted(),
+  );
+
+/** A replacer for `JSON.stringify`, for the files that store symptoms. */
+export const omitFormer = (key: string, value: unknown): unknown => (key === 'former' ? undefined : value);
 
 export const distinctSymptoms = (symptoms: readonly FailureSymptom[]): readonly FailureSymptom[] => [
   ...new Map(symptoms.map((one) => [symptomKey(one), one])).values(),
@@ -31,7 +50,8 @@ export const distinctSymptoms = (symptoms: readonly FailureSymptom[]): readonly 
 /** Whether `known` contains every one of `symptoms`. False if there are none. */
 export function areAllAmong(symptoms: readonly FailureSymptom[], known: readonly FailureSymptom[]): boolean {
   const keys = new Set(known.map(symptomKey));
-  return symptoms.length > 0 && symptoms.every((one) => keys.has(symptomKey(one)));
+  const isKnown = (one: FailureSymptom): boolean => [one, one.former ?? one].some((name) => keys.has(symptomKey(name)));
+  return symptoms.length > 0 && symptoms.every(isKnown);
 }
 
 /** The kinds of finding in which a process has ended, and only its own output can say why. */

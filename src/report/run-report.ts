@@ -13,6 +13,7 @@ import type {
   Value,
   ViolationKind,
 } from 'knossos-ts';
+import type { NodeExit } from '../core/exits.ts';
 import type { NodeWarning } from '../core/node-warnings.ts';
 import type { Json } from '../core/json.ts';
 import type { Caveat } from './caveats.ts';
@@ -579,6 +580,8 @@ export interface FindingReport {
   /** Nanoseconds since the start of the run. */
   readonly at: number;
   readonly text: string;
+  /** How the node has ended, if the finding is about a crash or an exit. Missing in older reports. */
+  readonly exit?: NodeExit | undefined;
   /** For a stall or a store's diverged replicas, the nodes that made no progress. Missing in older reports. */
   readonly nodes?: readonly string[];
   /**

@@ -298,9 +298,9 @@ describe('a node that exits by itself', () => {
     });
   });
 
-  test('is only a warning if its policy restarts it', async () => {
+  test('is excused if its policy restarts it', async () => {
     const { code, text } = await run('always');
-    expect(text).toContain('restart policy restarted n1');
+    expect(text).toContain('restart policy, n1');
     expect(code).not.toBe(1);
   });
 });

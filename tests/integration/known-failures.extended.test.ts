@@ -28,6 +28,13 @@ it('the printed command shrinks a failure and keeps it, without a path of this m
   });
 });
 
+it('keep takes the script of a run that was already shrunk', async () => {
+  const { from } = JSON.parse(readFileSync(project.path('store/latest/results.json'), 'utf8')).shrunk;
+  expect((await harness(`keep store/${from} --no-shrink --failures other --name again`)).out).toContain(
+    'again.script.json',
+  );
+});
+
 it('a search goes on after a failure like the entry, and still fails', async () => {
   expect((await json(search)).outcome).toMatchObject({ exitCode: 1, known: { total: 2, hasOthers: false } });
 });

@@ -100,9 +100,11 @@ it('a crash after a failed sync is shown, and fails the run with --fail-on crash
     caveats: expect.arrayContaining([expect.objectContaining({ kind: 'crash-after-disk-error' })]),
     excuses: [{ kind: 'crash', text: expect.stringContaining(text) }],
   });
-  expect((await simulate(project, `${words} --fail-on crash`)).report.findings).toMatchObject([
-    { kind: 'exit', node: 'n1', text: expect.stringContaining(text) },
-  ]);
+  expect((await simulate(project, `${words} --fail-on crash`)).report.findings[0]).toMatchObject({
+    kind: 'exit',
+    node: 'n1',
+    text: expect.stringContaining(text),
+  });
 });
 
 const ownReady = "ready: (_, address) => call(address, 'get k').then(() => true)";

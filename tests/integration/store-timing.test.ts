@@ -194,3 +194,9 @@ it('the measurements leave every nemesis its turn', async () => {
   const { faults } = await runStore({ set, nodeCount: 1, rate: 5, seed: 4, nemesis });
   expect(new Set(faults.map(({ begin }) => begin.nemesis))).toEqual(new Set(nemesis));
 });
+
+it('a store with failover=none gets no advice to wait for one', async () => {
+  const given = { timing: { failover: null }, nemesisInterval: 3, timeLimit: 20 };
+  const { report: paused } = await runStore({ ...given, set: slow, nemesis: ['pause:primary'] });
+  expect(paused.outcome.reasons).toContainEqual(expect.stringMatching(/^Failover was not tested.*failover=none\)\.$/));
+});

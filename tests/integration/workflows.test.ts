@@ -99,7 +99,7 @@ test.for(['github', 'gitlab'])(
   'the example for %s fails if one of its faults is skipped, and uploads no node data',
   (service) => {
     const text = readFileSync(join(root, `examples/ci/${service}.yml`), 'utf8');
-    expect(text).toMatch(/npx harness matrix .*--nemesis \S+ --fail-on-skip/);
+    expect(text).toMatch(/npx --no -- harness matrix .*--nemesis \S+ --fail-on-skip/);
     expect(text).toContain(' --keep-data never ');
   },
 );

@@ -91,8 +91,8 @@ it('the GitHub jobs run every shard once, and the last job merges them', () => {
   expect(shard).toEqual(Array.from(shard, (_, index) => index + 1));
   const commands = [explore, merge].map(({ steps }) => steps.flatMap(({ run = [] }) => run).at(-1));
   expect(commands).toEqual([
-    'npx harness explore --system raft --nemesis all --for 1h --seed ${{ github.run_number }}000000 --shard ${{ matrix.shard }}/${{ strategy.job-total }} --keep-going --store shards/${{ matrix.shard }}',
-    'npx harness merge shards/*',
+    'npx --no -- harness explore --system raft --nemesis all --for 1h --seed ${{ github.run_number }}000000 --shard ${{ matrix.shard }}/${{ strategy.job-total }} --keep-going --store shards/${{ matrix.shard }}',
+    'npx --no -- harness merge shards/*',
   ]);
   expect(merge.needs).toBe('explore');
 });

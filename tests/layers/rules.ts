@@ -126,7 +126,7 @@ export const layers: readonly Layer[] = [
   },
   { path: 'src/nemesis', allowed: ['src/core', 'src/environments/faults.ts'], external: false },
   { path: 'src/report', allowed: ['src/core', 'knossos-ts'], external: true },
-  { path: 'src/run', allowed: [...engine, ...interfaces, 'src/environments/crash-excerpt.ts'], external: true },
+  { path: 'src/run', allowed: [...engine, ...interfaces, 'src/environments/read-exit.ts'], external: true },
   { path: schedule, allowed: ['src/core', 'src/nemesis', 'src/environments/faults.ts'], external: false },
   {
     path: 'src/catalogue',
@@ -153,7 +153,6 @@ export const layers: readonly Layer[] = [
       ...belowCampaigns,
       rows,
       'reports/wording.ts',
-      'reports/hide-credentials.ts',
       'reports/shrinkage.ts',
       'reports/site/running-test.ts',
       `${real}/process-table.ts`,

@@ -99,3 +99,15 @@ it('what was tested has no secret and no folder of the machine', () => {
   const set = `binary=/opt/ci/17/db, password=${secretReference('password')}, url=pg://app:hunter2@db/x, keys=3`;
   expect(toTested(tested, set).options).toMatchInlineSnapshot(`"binary=db, url=pg://app:[redacted]@db/x, keys=3"`);
 });
+
+it.each([
+  ['open', ['a']],
+  ['fixed', ['a', 'a.script']],
+])('the earlier script of an entry that is %s gives the entries %j', (state, names) => {
+  const scripts = { 'a.script.json': '{ "plan": {} }', 'a.script-2.json': '{ "plan": {} }' };
+  const folder = folderWith({
+    ...scripts,
+    'a.json': json({ state, script: { file: 'a.script-2.json', symptoms: [] } }),
+  });
+  expect(readEntries(folder).map(({ name }) => name)).toEqual(names);
+});

@@ -1,6 +1,7 @@
 /**
  * Reads the folder of failures. An entry is the file NAME.json, which may name a script beside it. A script that no
- * entry names is an entry of its own, and counts as fixed.
+ * entry names is an entry of its own, and counts as fixed. The earlier scripts of a reopened entry, such as
+ * NAME.script.json, are skipped until that entry is fixed again.
  */
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { basename, dirname, join, relative, sep } from 'node:path';
@@ -43,7 +44,12 @@ const symptomSchema: v.GenericSchema<unknown, FailureSymptom> = v.variant('kind'
     changesData: v.exactOptional(v.literal(true)),
     anomaly: optional,
   }),
-  v.strictObject({ kind: v.literal('finding'), finding: text, message: optional, file: optional }),
+  v.strictObject({
+    kind: v.literal('finding'),
+    finding: text,
+    message: optional,
+    file: optional,
+  }),
   v.strictObject({ kind: v.literal('case'), outcome: text, fault: text, site: text }),
 ]);
 
@@ -94,7 +100,9 @@ export function readEntries(folder: string): readonly Entry[] {
     ),
   );
   const named = new Set(all.flatMap((entry) => (scriptPathOf(entry) === entry.path ? [] : scriptPathOf(entry))));
-  return all.filter(({ path }) => !named.has(path));
+  const open = new Set(all.flatMap(({ name, state }) => (state === 'open' ? name : [])));
+  const isSuspended = ({ name }: Entry): boolean => open.has(/^(.+)\.script(?:-\d+)?$/.exec(name)?.[1] ?? '');
+  return all.filter((entry) => !named.has(entry.path) && !isSuspended(entry));
 }
 
 function readEntry(path: string, name: string): Entry {

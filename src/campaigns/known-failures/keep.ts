@@ -1,13 +1,13 @@
 /** `keep`: adds a failed run to the folder of failures, either as a new entry or as further symptoms of an entry. */
 import { existsSync, readFileSync, realpathSync } from 'node:fs';
-import { dirname, isAbsolute, join } from 'node:path';
+import { dirname, isAbsolute, join, relative } from 'node:path';
 import { summarizeRun } from '../../../reports/rows/summary.ts';
 import { UsageError, ignoreErrors } from '../../core/errors.ts';
-import { distinctSymptoms } from '../../report/failure-symptom.ts';
-import { listSymptoms } from '../../run/explain/failure-symptoms.ts';
+import { distinctSymptoms, omitFormer } from '../../report/failure-symptom.ts';
+import { listSymptoms } from '../../run/facts/failure-identity.ts';
 import { scriptIn } from '../../run/plan/plan.ts';
 import { writeAtomically } from '../../run/results/atomic-write.ts';
-import { listEntries } from '../../run/results/run-folders.ts';
+import { listEntries, runFolders } from '../../run/results/run-folders.ts';
 import { formatScriptFile, peekPlan, readScriptFile, readStoredPlan } from '../../run/results/stored-plan.ts';
 import { type SavedSymptoms, failureFile } from '../failure-file.ts';
 import { programName } from '../installation.ts';
@@ -15,6 +15,8 @@ import { readReport } from '../saved-runs/saved-run.ts';
 import { type Entry, readEntries, savedSymptomsSchema, scriptPathOf } from './entries.ts';
 import { appliesTo, toTested } from './open-entries.ts';
 import * as v from 'valibot';
+import { hideCredentials } from '../../core/hide-credentials.ts';
+import { secretReference } from '../../core/secrets.ts';
 
 export interface KeepOptions {
   readonly name?: string | undefined;
@@ -95,7 +97,7 @@ export function withScript(entry: Entry, runFolder: string): Entry {
   const [stored, report, folder] = [readStoredPlan(runFolder), readReport(runFolder), dirname(entry.path)];
   const script = scriptIn(stored.plan);
   if (script === undefined || report?.outcome.exitCode !== 1) return entry;
-  // Never overwrite an earlier script. It stays in the folder as a regression test.
+  // Never overwrite an earlier script. It is a regression test again once the entry is fixed.
   const files = Array.from(
     { length: listEntries(folder).length + 1 },
     (_, index) => `${entry.name}.script${index === 0 ? '' : `-${index + 1}`}.json`,
@@ -108,18 +110,29 @@ export function withScript(entry: Entry, runFolder: string): Entry {
 /** Writes an entry with one line for each symptom, so that a review of the file is short. */
 export function writeEntry(entry: Entry): void {
   const { name: _, path, ...content } = entry;
-  const text = JSON.stringify(content, null, 2).replaceAll(/^( {4,})\{\n[^]*?\n\1\}/gm, (item) =>
+  const text = JSON.stringify(content, omitFormer, 2).replaceAll(/^( {4,})\{\n[^]*?\n\1\}/gm, (item) =>
     item.replaceAll(/\n */g, ' '),
   );
   writeAtomically(path, `${text}\n`);
 }
 
-/** Lists the options in the entry's script that should not be committed: absolute paths, and URLs with a password. */
+/** Lists the options in the entry's script that should not be committed: absolute paths, and likely credentials. */
 export function listUnportableOptions(entry: Entry): readonly string[] {
   const path = scriptPathOf(entry);
   const options = Object.entries(path === undefined ? {} : readScriptFile(path).plan.systemOptions);
-  return options.flatMap(([name, value]) => (isUnportable(String(value)) ? name : []));
+  return options.flatMap(([name, value]) => (isUnportable(name, String(value)) ? name : []));
 }
 
-const isUnportable = (value: string): boolean =>
-  (isAbsolute(value) && existsSync(value)) || /:\/\/[^/@\s]*:[^/@\s]+@/.test(value);
+const isUnportable = (name: string, value: string): boolean =>
+  (isAbsolute(value) && existsSync(value)) ||
+  (value !== secretReference(name) && hideCredentials(`${name}=${value}`) !== `${name}=${value}`);
+
+/** Returns the folder of the latest run that was shrunk from this one, even if the shrinking was interrupted. */
+export function findShrunkRun(folder: string): string | undefined {
+  const results = dirname(dirname(folder));
+  return runFolders(results)
+    .map(({ name }) => join(results, name))
+    .findLast(
+      (one) => peekPlan(one)?.shrunk?.from === relative(results, folder) && readReport(one)?.outcome.exitCode === 1,
+    );
+}

@@ -1,8 +1,8 @@
 /** Prepares the comparison of a command's failures with the open entries of the folder of failures. */
 import { printable } from 'knossos-ts';
-import { hideCredentials } from '../../../reports/hide-credentials.ts';
 import { messageOf } from '../../core/errors.ts';
 import { withPeriod } from '../../core/format.ts';
+import { hideCredentials } from '../../core/hide-credentials.ts';
 import { secretReference } from '../../core/secrets.ts';
 import { waitingFor } from '../../core/waits.ts';
 import { findLimitation } from '../../environments/supervisor/limitations.ts';
@@ -51,8 +51,12 @@ export interface CheckedEntry extends Entry {
 
 /** Returns the entry that has all of the symptoms. If several have, an entry that does not tolerate them wins. */
 export function findLike(symptoms: readonly FailureSymptom[], entries: readonly CheckedEntry[]): Likeness | undefined {
-  if (symptoms.some(isSilentExit)) return undefined;
-  const matches = entries.filter((entry) => areAllAmong(symptoms, entry.symptoms));
+  const matches = entries.filter((entry) =>
+    areAllAmong(
+      symptoms,
+      entry.symptoms.filter((one) => !isSilentExit(one)),
+    ),
+  );
   const entry =
     matches.find(({ tolerate }) => !tolerate) ?? matches.find(({ refusal }) => refusal === undefined) ?? matches[0];
   if (entry === undefined) return undefined;

@@ -8,7 +8,7 @@ import { upgradeFlags, upgradeSweepFlags } from '../../core/aliases.ts';
 import { seedRange } from '../../run/plan/shard.ts';
 import { type SeedTotals, mergeTotals, emptyTotals } from '../seeds/seed-totals.ts';
 import { writeAtomically } from '../../run/results/atomic-write.ts';
-import { readSeedFinding, readSeedReason } from '../../run/history/old-wording.ts';
+import { identifyOldSeed, readSeedReason } from '../../run/history/old-wording.ts';
 import type { RunReport } from '../../report/run-report.ts';
 import type { Shard } from '../../report/run-summary.ts';
 import type { SweepResults } from '../sweep/results.ts';
@@ -51,14 +51,14 @@ export function readShardResult(store: string, record: string): ShardResult | nu
   return { ...part, asked: upgradeSweepFlags(upgradeFlags(part.asked)), totals: withExcuses(withCauses(part.totals)) };
 }
 
-/** Fills in each missing `cause` by parsing the text of the reason, because older releases saved only that text. */
+/** Fills in each missing `cause` and `identity` by parsing text, because older releases saved only that text. */
 const withCauses = (totals: SeedTotals): SeedTotals => ({
   ...totals,
   doubts: totals.doubts.map((doubt) => ({ cause: readSeedReason(doubt.reason), ...doubt })),
-  failures: totals.failures.map((failure) => {
-    const [[finding], [reason = '']] = [failure.findings, failure.reasons];
-    return finding === undefined ? failure : { cause: readSeedFinding(finding, reason), ...failure };
-  }),
+  failures: totals.failures.map((one) => ({
+    identity: identifyOldSeed(one.headline, one.findings, one.reasons),
+    ...one,
+  })),
 });
 
 /**

@@ -1,45 +1,38 @@
 import { expect, it } from 'vitest';
 import type { NodeWarning } from '../../core/node-warnings.ts';
+import { identifyInBuild } from '../../run/facts/failure-identity.ts';
 import { groupFailures, selectExamples } from './failure-groups.ts';
 import type { SeedResult } from '../seed-result.ts';
 import { fakeSeedResult } from '../testing/seed-results.ts';
 
 const group = (...failures: readonly Partial<SeedResult>[]) =>
   groupFailures(failures.map((one, seed) => fakeSeedResult(seed, one))).map((all) => all.map(({ seed }) => seed));
-const finding = (kind: string, reason: string, error = reason) => ({
-  kind: 'finding' as const,
-  headline: reason,
-  findings: [kind],
-  reasons: [reason],
-  cause: { kind: 'finding' as const, finding: kind, nodes: [], count: 1, error },
+const finding = (kind: string, text: string) => ({
+  identity: identifyInBuild({ models: [], findings: [{ kind, node: 'n1', at: 0, text }] }),
 });
 const warned = (...kinds: readonly NodeWarning['kind'][]) => ({
   warnings: kinds.map((kind) => ({ kind, at: 0, nodes: [], term: 1, text: '' })),
 });
 
 it('separates anomalies', () => {
-  expect(group({ headline: 'stale read' }, { headline: 'lost write' }, { headline: 'stale read' })).toEqual([
+  expect(group({ identity: 'stale read' }, { identity: 'lost write' }, { identity: 'stale read' })).toEqual([
     [0, 2],
     [1],
   ]);
 });
 
-it('separates crashes by message and line, but not by node, count or value', () => {
+it('separates crashes by message and line, but not by node or value', () => {
   const reasons = [
-    'exit on n1: index -1 (raft.go:241)',
-    'exit on n1, n2 (12 times): index 1,024 (raft.go:241)',
-    'exit on n1: index -1 (raft.go:300)',
-    'exit on n1: nil map (raft.go:241)',
+    'n1: index -1 (raft.go:241)',
+    'n2: index 1,024 (raft.go:241)',
+    'n1: index -1 (raft.go:300)',
+    'n1: nil map (raft.go:241)',
   ];
-  expect(group(...reasons.map((reason) => finding('exit', reason, reason.slice(reason.indexOf(': ')))))).toEqual([
-    [0, 1],
-    [2],
-    [3],
-  ]);
+  expect(group(...reasons.map((reason) => finding('crash', reason)))).toEqual([[0, 1], [2], [3]]);
 });
 
 it('selects another anomaly before another warning of the same anomaly', () => {
-  const failures = [{}, {}, warned('lost-entry'), warned('double-vote'), { headline: 'stale read' }];
+  const failures = [{}, {}, warned('lost-entry'), warned('double-vote'), { identity: 'stale read' }];
   const results = failures.map((one, seed) => fakeSeedResult(seed, one));
   expect(selectExamples(results, 3).map(({ seed }) => seed)).toEqual([0, 4, 2]);
 });

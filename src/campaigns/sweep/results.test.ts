@@ -1,5 +1,14 @@
 import { describe, expect, test } from 'vitest';
-import { type CaseOutcome, type CaseResult, type SweepResults, judgeSweep, mergeSweeps } from './results.ts';
+import { areAllAmong } from '../../report/failure-symptom.ts';
+import { fakeSeedResult } from '../testing/seed-results.ts';
+import {
+  type CaseOutcome,
+  type CaseResult,
+  type SweepResults,
+  judgeSweep,
+  mergeSweeps,
+  toCaseResult,
+} from './results.ts';
 
 const result = (outcome: CaseOutcome): CaseResult => ({
   siteId: 'abc123',
@@ -312,4 +321,24 @@ test("the harm of a gateway's error fails a sweep only with --fail-on gateway, a
     { exitCode: 0 },
     { exitCode: 1 },
   ]);
+});
+
+test('--fail-on gateway is inconclusive if no case had a gateway, unless the user has selected the sites', () => {
+  expect(
+    [false, true].map((selectsSites) => judgeMessages([], { failOn: ['gateway'], selectsSites }).exitCode),
+  ).toEqual([2, 0]);
+});
+
+test("a memory error at a message is like version 1.0's entry for that crash, but a stall there is not", () => {
+  const site = { id: 'a', from: 'api', to: 'db', request: 'COMMIT' };
+  const planned = { siteId: 'a', problem: { type: 'message', site, effect: 'reset' } } as never;
+  const known = { kind: 'case', outcome: 'crashed', fault: 'reset', site: 'api to db: COMMIT' } as const;
+  const affectedCall = { evidence: '', reaction: '', effects: [] };
+  const results = ['exit', 'liveness'].map((finding) =>
+    toCaseResult(
+      planned,
+      fakeSeedResult(1, { kind: 'finding', affectedCall, symptoms: [{ kind: 'finding', finding }] }),
+    ),
+  );
+  expect(results.map(({ symptoms = [] }) => areAllAmong(symptoms, [known]))).toEqual([true, false]);
 });

@@ -67,6 +67,8 @@ interface CommonResult {
   readonly isUnconfirmed?: true;
   /** The symptoms of the case's run, followed by that of the case itself. Set only if the case may show a bug. */
   readonly symptoms?: readonly FailureSymptom[];
+  /** For a failed case, see `identifyInBuild`. Missing in results that an older version of harness wrote. */
+  readonly identity?: string | undefined;
   /** Set if the case is like an entry in the folder of failures. */
   readonly like?: Likeness | undefined;
   readonly unlike?: RunOutcome['unlike'];
@@ -138,7 +140,19 @@ export function toCaseResult(one: PlannedCase, result: SeedResult): CaseResult {
   const own = { ...identifyCase(one), outcome, kind, fault, text };
   if (!isFinding(own)) return own;
   const symptoms = [...(outcome === 'failed' ? (result.symptoms ?? []) : []), toSymptom(own)];
-  return { ...own, symptoms, ...(outcome === 'failed' && result.isUntested === true && { isUntested: true }) };
+  if (outcome !== 'failed') return { ...own, symptoms };
+  // In version 1.0, a memory error after a fault at a message had the outcome `crashed`.
+  const wasCrash =
+    isMessageCase(one) &&
+    fault !== null &&
+    result.symptoms?.every((it) => it.kind === 'finding' && it.finding === 'exit');
+  const former = wasCrash === true && { former: toSymptom({ ...own, outcome: 'crashed' }) };
+  return {
+    ...own,
+    symptoms: symptoms.map((it) => ({ ...it, ...former })),
+    identity: result.identity,
+    ...(result.isUntested === true && { isUntested: true }),
+  };
 }
 
 /** The number of functions that name a call site. Callers further out change more often, and say less. */
@@ -196,14 +210,14 @@ const findingOutcomes: readonly CaseOutcome[] = caseOutcomes.slice(0, caseOutcom
 export const isFinding = (one: CaseResult): boolean => findingOutcomes.includes(one.outcome) && !isUnstarted(one);
 
 /**
- * Returns a key that is equal for the cases of one finding. A failure's key includes its headline, so that a stale read
+ * Returns a key that is equal for the cases of one finding. A failure's key includes its identity, so that a stale read
  * does not hide a lost write. A place is a call site, or the messages between two services. The harm of a
  * gateway's error is a finding of its own, because it may not fail the sweep.
  */
 export function identifyFinding(one: CaseResult): string {
   const place = isMessageResult(one) ? placeOf(one.message) : one.siteId;
-  const text = one.outcome === 'failed' ? one.text : '';
-  return JSON.stringify([one.outcome, place, text, one.like?.name, one.effect === 'gateway']);
+  const identity = one.outcome === 'failed' ? (one.identity ?? one.text) : '';
+  return JSON.stringify([one.outcome, place, identity, one.like?.name, one.effect === 'gateway']);
 }
 
 /** The cases with the same result at one place. */
@@ -364,6 +378,11 @@ function listDoubts(results: SweepResults, why: string | undefined): readonly st
     reasons.push(...explainUntestedWrites(messages.map((one) => ({ ...one, isJudged: !isOpen(one) }))));
   if (results.failOn?.includes('unread') === true && messages.some(({ message }) => message.unread !== undefined))
     reasons.push('With --fail-on unread, a sweep passes only if it has read every connection.');
+  const isWhole = why === undefined && results.shard === undefined && results.selectsSites !== true;
+  if (isWhole && results.failOn?.includes('gateway') === true && !cases.some(({ effect }) => effect === 'gateway'))
+    reasons.push(
+      '--fail-on gateway has tested nothing, because no service got an HTTP/1 reply without TLS. Remove it.',
+    );
   if (reasons.length + results.cases.length === 0) reasons.push(`No case was run, because ${explainNoCase(results)}.`);
   return reasons;
 }

@@ -3,10 +3,10 @@
  * and times are ignored, because they change when a run is repeated or made smaller.
  */
 import { UsageError } from '../../core/errors.ts';
-import { type CrashIdentity, identifyCrash, isSameCrash } from '../../run/facts/findings.ts';
 import type { RunPlan } from '../../run/plan/plan.ts';
 import { modelNoun } from '../../report/labels.ts';
 import type { FindingReport, ModelReport, RunReport } from '../../report/run-report.ts';
+import { type FindingIdentity, toIdentity, isSameWhenShrunk } from '../../run/facts/failure-identity.ts';
 
 /** Plain data, so that it can be sent to a worker thread. */
 export type Failure =
@@ -25,12 +25,12 @@ export type Failure =
   /** Fewer calls succeeded than `--availability` requires. */
   | { readonly kind: 'unavailability' }
   /** Any other finding: an exception, an exit, a message storm or a failed client. */
-  | ({ readonly kind: 'crash' } & CrashIdentity);
+  | ({ readonly kind: 'crash' } & FindingIdentity);
 
 /** The parts of a `RunReport` that determine its failures. */
 export interface Verdicts extends Pick<RunReport, 'falseSuspicions'> {
   readonly models: readonly Pick<ModelReport, 'model' | 'judged' | 'valid'>[];
-  readonly findings: readonly Pick<FindingReport, 'kind' | 'node' | 'at' | 'text'>[];
+  readonly findings: readonly FindingReport[];
 }
 
 /** Returns the strongest violated claim, or else the earliest finding. Returns null if the run did not fail. */
@@ -85,15 +85,12 @@ const listFailures = ({ models, findings, falseSuspicions }: Verdicts): readonly
 function classifyFinding(finding: Verdicts['findings'][number]): Failure {
   if (finding.kind === 'divergence' || finding.kind === 'unsettled') return { kind: finding.kind };
   if (finding.kind === 'availability') return { kind: 'unavailability' };
-  return finding.kind === 'liveness' ? { kind: 'stall' } : { kind: 'crash', ...identifyCrash(finding) };
+  return finding.kind === 'liveness' ? { kind: 'stall' } : { kind: 'crash', ...toIdentity(finding) };
 }
 
 function isSameFailure(one: Failure, other: Failure): boolean {
   if (one.kind === 'violation' && other.kind === 'violation')
     return one.model === other.model && one.hasFalseSuspicion === other.hasFalseSuspicion;
   if (one.kind !== 'crash' || other.kind !== 'crash') return one.kind === other.kind;
-  // Compare these findings only by kind, because their details vary between runs:
-  // - `runaway`: an endless loop may be stopped at another place, or by another limit.
-  // - `unreadable`: the keys and the errors may differ.
-  return (one.finding === other.finding && ['runaway', 'unreadable'].includes(one.finding)) || isSameCrash(one, other);
+  return isSameWhenShrunk(one, other);
 }

@@ -13,8 +13,8 @@ import {
 import { dirname, join, relative, resolve } from 'node:path';
 import { execa } from 'execa';
 import { UsageError } from '../../core/errors.ts';
+import { quoteLine } from '../../environments/crash-excerpt.ts';
 import { cacheFolders, isOwnFolder } from '../../environments/os/cache-folders.ts';
-import { quoteLine } from '../../environments/program-error.ts';
 import { temporaryPath } from '../../run/results/atomic-write.ts';
 import { adapterPackage, createOverlay } from './overlay.ts';
 import type { Solution } from './solution.ts';

@@ -3,6 +3,7 @@ import { existsSync, realpathSync } from 'node:fs';
 import { printable } from 'knossos-ts';
 import type { Observer } from '../../campaigns/events.ts';
 import {
+  findShrunkRun,
   listUnportableOptions,
   planEntry,
   readSymptoms,
@@ -45,7 +46,7 @@ export async function keepCommand(flags: FlagValues, terminal: Terminal): Promis
   const advice = [
     ...listUnportableOptions(entry).map(
       (name) =>
-        `Warning: the script's option ${name} has a path of this machine or a password. Edit it before you commit it.`,
+        `Warning: the script's option ${name} has a path of this machine, or looks like a credential. Edit it before you commit it, or declare the option with secret: true.`,
     ),
     ...(found.symptoms.some(isSilentExit)
       ? ['A node exited without a message, so no later failure will be like this one.']
@@ -61,7 +62,7 @@ export async function keepCommand(flags: FlagValues, terminal: Terminal): Promis
     [
       `${isNew ? 'Added' : 'Updated'} the open entry ${entry.name} in ${entry.path}.`,
       field('tested', printable(Object.values(found.tested).filter(Boolean).join(', '))),
-      field('symptoms', found.symptoms.map((one) => printable(describeSymptom(one))).join('\n')),
+      field('symptoms', entry.symptoms.map((one) => printable(describeSymptom(one))).join('\n')),
       field(
         'script',
         scriptPathOf(entry) ??
@@ -73,7 +74,7 @@ export async function keepCommand(flags: FlagValues, terminal: Terminal): Promis
   return 0;
 }
 
-/** Shrinks a simulated failure that has not been shrunk, and returns the folder of the result. Otherwise returns `path`. */
+/** Returns the folder of the shrunk run, and shrinks the failure if necessary. Returns `path` if that is not possible. */
 async function findScriptedRun(
   path: string,
   entry: Entry,
@@ -83,7 +84,9 @@ async function findScriptedRun(
   // Shrinking moves the link `latest`.
   const [folder, { plan }] = [realpathSync(path), readPlan(path)];
   const isShrinkable = traitsOf(plan.environment).isDeterministic && readReport(path)?.outcome.exitCode === 1;
-  if (options.shrink === false || plan.shrunk !== undefined || !isShrinkable) return folder;
+  if (plan.shrunk !== undefined || !isShrinkable) return folder;
+  const shrunk = findShrunkRun(folder);
+  if (shrunk !== undefined || options.shrink === false) return shrunk ?? folder;
   // If the command continues in the control container, `record` makes the folder of failures writable there.
   const saved = await openPlacedRun(path, { ...options, record: entry.path });
   const observer: Observer = {

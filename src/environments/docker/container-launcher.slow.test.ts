@@ -202,7 +202,7 @@ describe.concurrent('the exit of a container', () => {
   ])(
     'with code %i counts against the system if the signal was not external or a step threw',
     async ([code, ending, how]) => {
-      expect(await exit(code, ending)).toEqual({ code, how });
+      expect(await exit(code, ending)).toEqual({ code, how, signal: /with (SIG\w+)/.exec(how)?.[1] });
     },
   );
 
@@ -212,7 +212,7 @@ describe.concurrent('the exit of a container', () => {
     [139, { sent: [15, 11] }, 'exited with code 139 after an external SIGSEGV sent through the engine'],
     [143, {}, 'was killed by SIGTERM, which harness did not send'],
   ])('with code %i is an interruption if the signal was external', async ([code, ending, how]) => {
-    expect(await exit(code, ending)).toEqual({ code, how, ...interruption });
+    expect(await exit(code, ending)).toMatchObject({ code, how, ...interruption });
   });
 
   it('with code 0 is an environment failure for a service, which exits cleanly only on request', async () => {

@@ -2,6 +2,7 @@
 import { isIP } from 'node:net';
 import { join } from 'node:path';
 import { UnsupportedError } from '../../core/errors.ts';
+import { summarizeExit, withCircumstances } from '../../core/exits.ts';
 import type { NodeId } from '../../core/ids.ts';
 import { type Observation, environmentError } from '../../core/observations.ts';
 
@@ -9,6 +10,7 @@ import { memberNameOf, portsOf } from '../../protocol/store-accessors.ts';
 import type { Endpoint } from '../../protocol/store-node.ts';
 import type { StoreSystem } from '../../protocol/system.ts';
 import type { Deployment } from '../environment.ts';
+import { readExit } from '../read-exit.ts';
 import { logEvents } from '../real/node-log.ts';
 import type { Attachment } from '../running/running-cluster.ts';
 import { type Kubectl, slicesPath } from './kubectl.ts';
@@ -46,20 +48,33 @@ export async function attachToPods(
   const logs = directory === null ? null : new PodLogs(kubectl, session.namespace, pods, directory);
   const { program: relay } = session.relay;
   const failures: Observation[] = [];
+  const exits: Observation[] = [];
   return {
     system: session.gateway.adapt(system),
     run: session.record.run,
     nodes: located,
     describe: memberOf,
     watchCrashLoops: () => watchCrashLoops(kubectl, session, system, timing?.current.start),
-    createFaults: (parts) =>
-      new PodFaults({
+    createFaults: (parts) => {
+      for (const pod of pods)
+        pod.onExit = (code) => {
+          const exit = withCircumstances(readExit(code, ''), 'restart-policy');
+          exits.push({
+            kind: 'exit',
+            node: pod.node,
+            at: parts.world.now(),
+            text: `${pod.node} ${summarizeExit(exit)}.`,
+            exit,
+          });
+        };
+      return new PodFaults({
         ...parts,
         nodes: byNode,
         partitions: new Partitions(session, byNode, apiServers),
         log: (node, text) =>
           directory === null ? undefined : logEvents(join(directory, node), parts.world.now(), node, text),
-      }),
+      });
+    },
     observations() {
       const problem = relay.downForMs > maxOutageMs ? `${relay.problem}.` : pods.find(({ loss }) => loss)?.loss;
       if (failures.length === 0 && problem) failures.push(environmentError(problem));
@@ -69,6 +84,7 @@ export async function attachToPods(
       const { count, totalMs } = relay.outages;
       const length = Math.round((totalMs + relay.downForMs) * 1e6);
       return [
+        ...exits,
         ...pods.flatMap((pod) => pod.observations()),
         ...(count === 0 ? [] : [{ kind: 'relay-outages', count, length } as const]),
       ];

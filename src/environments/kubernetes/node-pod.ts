@@ -26,12 +26,17 @@ export interface NodePodOptions {
  */
 const restartTimeoutMs = inMilliseconds(maxPodRestart) - 10_000;
 
+/** The exit codes after SIGKILL and SIGTERM, which the kubelet sends when a liveness probe fails. */
+const kubeletCodes = [137, 143];
+
 export class NodePod {
   readonly node: NodeId;
   readonly member: string;
   readonly port: number;
   /** Called when the container that serves the port runs again. */
   onRestart: () => void = () => {};
+  /** Called when that container has exited by itself, and Kubernetes has restarted it. */
+  onExit: (code: number) => void = () => {};
   /** Set once a restart that harness did not cause has destroyed the node's data. */
   loss: string | null = null;
   readonly #options: NodePodOptions;
@@ -204,6 +209,8 @@ export class NodePod {
       this.#ids.set(name, id);
       if (old === id || this.#ended.has(old)) continue;
       const { exitCode, reason } = statusesOf(pod).find((one) => one.name === name)?.lastState?.terminated ?? {};
+      const isOwnExit = name === this.#container && exitCode !== undefined && !kubeletCodes.includes(exitCode);
+      if (isOwnExit) this.onExit(exitCode);
       count(
         `the container ${name} exited${exitCode === undefined ? '' : ` with the code ${exitCode} (${reason})`}`,
         name === this.#container ? 'kill' : null,

@@ -73,14 +73,14 @@ it.each([
   const { ask, faults, log } = setUp(reaction);
   const full = { type: 'full' } as const;
   expect(await ask('inject', full)).toEqual({ ok: true, value: 'the disk of n1 is full: No space left on device' });
-  expect(faults.mayExit(node)).toBe(true);
+  expect(faults.circumstanceOf(node)).toBe('disk-error');
   expect((await ask('checkActive', full)).ok).toBe(true);
   expect(await ask('heal', full)).toEqual({
     ok: true,
     value: `the disk of n1 has free space again, and the node ${how}`,
   });
   expect(log).toEqual(done);
-  expect(faults.mayExit(node)).toBe(false);
+  expect(faults.circumstanceOf(node)).toBeUndefined();
 });
 
 it('detects that disk space was freed externally', async () => {

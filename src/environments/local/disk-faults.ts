@@ -3,6 +3,7 @@
  * disk is full is not at fault. It is restarted once the disk has space again, as an operator would do.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { Circumstance } from '../../core/exits.ts';
 import { formatElapsed } from '../../core/time-format.ts';
 import type { NodeId } from '../../core/ids.ts';
 import { inMilliseconds } from '../../core/time.ts';
@@ -40,8 +41,8 @@ export class DiskFaults implements FaultHandler {
     return this.#affected.get(node) === 'down';
   }
 
-  mayExit(node: NodeId): boolean {
-    return this.#affected.has(node);
+  circumstanceOf(node: NodeId): Circumstance | undefined {
+    return this.#affected.has(node) ? 'disk-error' : undefined;
   }
 
   async inject(_id: FaultId, fault: Fault): Promise<Result<string>> {

@@ -1,5 +1,5 @@
 /**
- * Decides whether a node's exit counts against the system under test. An exit counts only if the node's own program
+ * Tells a node's own exits from failures of the environment. An exit is judged only if the node's own program
  * caused it, through an exception, an exit code or a crash signal. Any other signal is external: it came from a service
  * manager, a terminal, a user or the kernel's out-of-memory killer. Kills by the harness never reach this code, because
  * the harness stops tracking a node before killing it.
@@ -10,6 +10,8 @@ import { exitCodes } from './node/exit-codes.ts';
 /** Describes how an incarnation of a node ended. */
 export interface Exit {
   readonly code: number | null;
+  /** The signal that has ended the program, if any. */
+  readonly signal?: string;
   /** Completes the sentence "n2 ...": `exited with code 70`. */
   readonly how: string;
   /** The error of the operating system or the container engine, if the program could not be launched. */
@@ -42,8 +44,8 @@ export const interruption: Pick<Exit, 'isEnvironmentFailure' | 'isInterruption'>
 /** Describes an exit caused by a signal that the harness did not send. */
 export const exitBySignal = (signal: string, code: number | null = null): Exit =>
   crashes.has(signal)
-    ? { code, how: `crashed with ${signal}` }
-    : { code, how: `was killed by ${signal}, which harness did not send`, ...interruption };
+    ? { code, signal, how: `crashed with ${signal}` }
+    : { code, signal, how: `was killed by ${signal}, which harness did not send`, ...interruption };
 
 /** Exit codes of the built-in node program that are not the system's fault; see exit-codes.ts. */
 const environmentExits: ReadonlyMap<number, (name: NodeId) => string> = new Map<number, (name: NodeId) => string>([

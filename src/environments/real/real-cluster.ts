@@ -33,6 +33,8 @@ import { NodeStartError, type StartFailure, isRefusal } from '../stores/start-fa
 import { createStore } from '../stores/store-cluster.ts';
 import { SuspicionWatch } from './suspicion-watch.ts';
 import { poll } from '../os/timeouts.ts';
+import { readExit } from '../read-exit.ts';
+import { toStepExit } from '../step-crash.ts';
 
 /** The Compose project that a platform runs. */
 interface RunningProject {
@@ -376,14 +378,26 @@ export class RealCluster implements Cluster {
       ...startTimeout(system),
       onStarted: () => this.#restartHook.started(name),
       onEnded: (incarnation) => this.#suspicions?.ended(name, incarnation),
-      onExit: (exit, text) => {
-        if (this.faults.mayExit(name)) return;
-        const at = this.world.now();
-        const explanation = explainExit(name, exit, isBuiltIn, text, inSeconds(at));
-        const kind = isBuiltIn && exit.code === exitCodes.crashed ? 'crash' : 'exit';
-        if (kind === 'crash' || exit.isInterruption === true) this.#reported.add(name);
+      onExit: (ended, text, log) => {
+        const [at, circumstances] = [this.world.now(), this.faults.circumstancesOf(name)];
+        const exit = { ...readExit(ended.signal ?? ended.code, log), circumstances };
+        if (circumstances.length > 0) {
+          // The fault's handler restarts the node in any case, but an external signal is no exit of the store.
+          if (ended.isInterruption !== true) this.#observations.push({ kind: 'exit', node: name, at, text, exit });
+          return;
+        }
+        const explanation = explainExit(name, ended, isBuiltIn, text, inSeconds(at));
+        const kind = isBuiltIn && ended.code === exitCodes.crashed ? 'crash' : 'exit';
+        if (kind === 'crash' || ended.isInterruption === true) this.#reported.add(name);
         const crash = kind === 'crash' ? readCrash(folder) : null;
-        if (explanation === null) this.#findings.push({ kind, node: name, at, text: crash ?? text });
+        if (explanation === null)
+          this.#findings.push({
+            kind,
+            node: name,
+            at,
+            text: crash ?? text,
+            exit: crash === null ? exit : toStepExit(crash),
+          });
         else this.#observations.push(environmentError(explanation));
       },
     });

@@ -1,5 +1,6 @@
 /** Faults on real nodes (processes or containers) and their links. Each result describes what was observed. */
 import { messageOf } from '../../core/errors.ts';
+import type { Circumstance } from '../../core/exits.ts';
 import type { NodeId } from '../../core/ids.ts';
 import type { Inspection } from '../../core/inspection.ts';
 import type { Json } from '../../core/json.ts';
@@ -37,8 +38,8 @@ const timeoutMs = 20_000;
 interface Downtime {
   /** Reports whether a fault requires the node to be down now. If this method is absent, only kills take nodes down. */
   isDown?(node: NodeId): boolean;
-  /** Reports whether a fault explains an exit of the node, so that it does not count against the store. */
-  mayExit?(node: NodeId): boolean;
+  /** Returns how a fault may explain an exit of the node. The handler must then restart the node. */
+  circumstanceOf?(node: NodeId): Circumstance | undefined;
 }
 
 /** Handles a fault kind that not every environment supports. */
@@ -120,9 +121,8 @@ export class RealFaults implements Faults {
     return this.#active.stopsGracefully(node);
   }
 
-  /** Reports whether a fault explains an exit of the node. */
-  mayExit(node: NodeId): boolean {
-    return this.#downtimes.some((faults) => faults.mayExit?.(node));
+  circumstancesOf(node: NodeId): readonly Circumstance[] {
+    return this.#downtimes.flatMap((faults) => faults.circumstanceOf?.(node) ?? []);
   }
 
   isCut(link: Link): boolean {

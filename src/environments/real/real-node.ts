@@ -87,8 +87,8 @@ export interface RealNodeOptions {
    * are down.
    */
   responds(incarnation: number): Promise<boolean>;
-  /** Called when the node exits unexpectedly. */
-  onExit(exit: Exit, text: string): void;
+  /** Called when the node exits unexpectedly. `log` is the end of its log. */
+  onExit(exit: Exit, text: string, log: string): void;
   /** Called whenever the node's program has been started. It may not listen yet. */
   readonly onStarted?: () => void;
   /** Called as soon as an incarnation is known to have ended, for any reason. */
@@ -258,7 +258,7 @@ export class RealNode {
     );
     if (seen !== 'stopped' || this.#current !== incarnation || this.#closed) return;
     const how = 'was paused by something other than harness';
-    this.#options.onExit({ code: null, how, ...interruption }, `${this.name} ${how}`);
+    this.#options.onExit({ code: null, how, ...interruption }, `${this.name} ${how}`, '');
   }
 
   #exited(incarnation: Incarnation, exit: Exit): void {
@@ -269,8 +269,9 @@ export class RealNode {
     // Only an unexpected exit gets here, because `#kill` clears the current incarnation before killing it.
     this.#failed = exit;
     const text = withLog(`${this.name} ${how}`, this.#options.folder, isExplained);
+    const log = readLog(this.#options.folder) ?? '';
     this.#log(this.#closed ? teardownText : how, downRoleText);
-    if (!this.#closed) this.#options.onExit(exit, text);
+    if (!this.#closed) this.#options.onExit(exit, text, log);
   }
 
   async #kill(): Promise<string> {

@@ -170,7 +170,7 @@ class RunningCluster implements Cluster {
     await new Promise<void>((resolve) => start(resolve));
   }
 
-  /** Always empty, because the harness does not judge the exits of nodes that it did not start. */
+  /** Always empty, because the nodes have their own supervisor. An exit that it reports is an observation. */
   findings(): readonly Finding[] {
     return [];
   }

@@ -1,6 +1,7 @@
 /** Builds the nodes of a simulated cluster, connects them to the network, clients and faults, and records crashes. */
 import { chosenStream } from '../../core/choices.ts';
 import { messageOf } from '../../core/errors.ts';
+import type { NodeExit } from '../../core/exits.ts';
 import type { NodeId } from '../../core/ids.ts';
 import { merge } from '../../core/merge.ts';
 import { type Observation, ofKind } from '../../core/observations.ts';
@@ -11,7 +12,7 @@ import type { Crash } from '../../protocol/host.ts';
 import { isClient } from '../../protocol/maelstrom/envelope.ts';
 import { asProtocol } from '../../protocol/system.ts';
 import { type ClientId, type MessageCounters, messageType } from '../../protocol/wire.ts';
-import { crashDetails } from '../crash-format.ts';
+import { crashDetails, crashSummary, toStepExit } from '../step-crash.ts';
 import { ProgramError } from '../program-error.ts';
 import { type NetworkParts, createInterruptions, createNetwork, resolveProfile } from './create-network.ts';
 import { EventLoop, type LoopOptions } from './event-loop.ts';
@@ -188,6 +189,7 @@ export class ClusterNodes {
       logClient: logs === null ? undefined : (line) => logs.addClientLine(line),
       onRefusal: (node, call) => this.#refused(node, call),
       onFailure: (failure) => this.fail(failure),
+      onServiceExit: (exit) => void this.observations.push(exit),
       isStartDisturbed: () => this.faults.affectedAtStart.length > 0,
     });
   }
@@ -274,13 +276,31 @@ export class ClusterNodes {
     const at = this.#timeline.now();
     if (error instanceof ProgramError) {
       const { kind, message, exit } = error;
-      if (exit !== undefined && this.faults.excuseExit(node, exit, message)) return this.#checkRestart(node);
+      if (exit !== undefined) return this.#exited(node, exit, message);
       if (kind !== 'unsupported' && kind !== 'spin') this.findings.push({ kind, node, at, text: message });
       else if (this.failure === undefined)
         this.fail(kind === 'spin' ? { kind, node, message } : { kind: 'environment-error', message });
     } else if ((this.programs ?? this.servers) !== undefined)
       this.fail({ kind: 'environment-error', message: `harness could not run ${node}: ${messageOf(error)}` });
-    else if (finding) this.findings.push({ kind: 'crash', node, at, text: crashDetails(error) });
+    else if (finding)
+      this.findings.push({ kind: 'crash', node, at, text: crashDetails(error), exit: toStepExit(crashSummary(error)) });
+    else {
+      // A protocol's node stops by design when its disk fails.
+      const exit: NodeExit = { kind: 'error', status: null, message: messageOf(error), circumstances: ['disk-error'] };
+      this.observations.push({ kind: 'exit', node, at, text: `${node} stopped: ${exit.message}`, exit });
+    }
+  }
+
+  #exited(node: NodeId, exit: NodeExit, text: string): void {
+    const { restarts, ...explained } = this.faults.exited(node, exit);
+    (restarts ? this.observations : this.findings).push({
+      kind: 'exit',
+      node,
+      at: this.#timeline.now(),
+      text,
+      ...explained,
+    });
+    if (restarts) this.#checkRestart(node);
   }
 }
 

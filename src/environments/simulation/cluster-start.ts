@@ -52,12 +52,20 @@ export function requireRunning(nodes: ClusterNodes, signal: AbortSignal): void {
 /** Records a failed start as the run's result if a fault has disturbed the start. Otherwise rethrows the error. */
 function judgeFailedStart(nodes: ClusterNodes, error: unknown): null {
   const { affectedAtStart } = nodes.faults;
-  const node = nodes.servers?.recoveries.unstartedNodes().find(({ exits }) => exits > 0)?.node ?? affectedAtStart[0];
+  const { node = affectedAtStart[0], exit } =
+    nodes.servers?.recoveries.unstartedNodes().find(({ exits }) => exits > 0) ?? {};
   if (node === undefined || !(error instanceof StartupError)) throw error;
   // A failed `setup` is not a finding, because it is test code from the store's definition and need not tolerate
   // faults.
   if (error.cause instanceof SetupError) nodes.fail({ kind: 'environment-error', message: error.message });
-  else nodes.findings.push({ kind: 'no-restart', node, at: nodes.loop.timeline.now(), text: error.message });
+  else
+    nodes.findings.push({
+      kind: 'no-restart',
+      node,
+      at: nodes.loop.timeline.now(),
+      text: error.message,
+      ...(exit && { exit }),
+    });
   nodes.loop.isAborted = nodes.hasFailedStart = true;
   return null;
 }

@@ -117,7 +117,6 @@ export class SimulatedCluster implements Cluster, Diagnostics, Simulation {
       ...(hasFailed ? [] : (programs?.finalObservations() ?? [])),
       ...(servers?.finalObservations() ?? []),
       ...(servers?.stalls.observations ?? []),
-      ...this.faults.finalObservations(),
       ...(loop.realTime?.finalObservations() ?? []),
     ];
   }

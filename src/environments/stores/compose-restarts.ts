@@ -2,7 +2,7 @@
  * The restart policy of a Compose service. Some stores exit by design, for example when a peer is not up yet, and rely
  * on being restarted. The engine cannot do this during a run, because the harness must see every exit.
  */
-import type { Observation } from '../../core/observations.ts';
+import type { Circumstance } from '../../core/exits.ts';
 import { type Duration, milliseconds, nanoseconds, seconds } from '../../core/time.ts';
 import type { RestartPolicy } from '../../protocol/compose-project.ts';
 
@@ -17,16 +17,17 @@ export interface ServiceExit {
   readonly isSuccess: boolean;
   /** Whether a fault or the start of the cluster may be the reason. */
   readonly isExpected: boolean;
-  /** One sentence. */
-  readonly text: string;
 }
+
+/** Returns the circumstances of an exit that a policy covers. `isReady` means that all nodes have become ready. */
+export const policyCircumstances = (isNode: boolean, isReady: boolean): readonly Circumstance[] =>
+  isReady && isNode ? ['restart-policy'] : ['restart-policy', isReady ? 'other-service' : 'first-start'];
 
 export class Restarts {
   /** Whether the service stays down because it kept exiting without a reason for the whole start timeout. */
   isCrashLoop = false;
   readonly #policy: RestartPolicy;
   readonly #startTimeout: Duration;
-  readonly #exits: ServiceExit[] = [];
   /** The exits since the service last recovered. */
   #loop: ServiceExit[] = [];
   /** The restarts that count toward the policy's limit. */
@@ -53,7 +54,6 @@ export class Restarts {
     const [first = exit, ...later] = this.#unexplained;
     this.isCrashLoop = later.length + 1 >= minCrashLoopExits && exit.at - first.at >= this.#startTimeout;
     if (this.isCrashLoop) return null;
-    this.#exits.push(exit);
     this.#isRestarting = true;
     return nanoseconds(Math.min(maxDelay, minDelay * 2 ** (this.#loop.length - 1)));
   }
@@ -65,18 +65,6 @@ export class Restarts {
   /** Whether the service has exited repeatedly without a reason, and may still recover. */
   isLooping(now: number): boolean {
     return !this.isCrashLoop && !this.hasRecovered(now) && this.#unexplained.length > 1;
-  }
-
-  /**
-   * Returns an observation that counts how often the restart policy restarted the service at or after `since`. Returns
-   * an empty list if there was no such restart.
-   */
-  observe(service: string, since: number): readonly Observation[] {
-    const exits = this.#exits.filter(({ at }) => at >= since);
-    const clean = exits.every(({ isSuccess }) => isSuccess) && { isClean: true as const };
-    return exits
-      .slice(0, 1)
-      .map(({ text }) => ({ kind: 'policy-restarts', service, count: exits.length, exit: text, ...clean }));
   }
 
   get #unexplained(): readonly ServiceExit[] {

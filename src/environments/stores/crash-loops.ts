@@ -11,8 +11,8 @@ import { waitingFor } from '../../core/waits.ts';
 import { type Member, isJob } from '../../protocol/members.ts';
 import { membersOf } from '../../protocol/store-accessors.ts';
 import type { StoreSystem } from '../../protocol/system.ts';
-import { findCrash } from '../crash-excerpt.ts';
-import { quoteCause, quotedLogLines, withOutput } from '../program-error.ts';
+import { findCrash, quotedLogLines } from '../crash-excerpt.ts';
+import { quoteCause, withOutput } from '../program-error.ts';
 import { isIdle } from './processes.ts';
 import { NodeStartError, isTimeout } from './start-failure.ts';
 

@@ -2,8 +2,8 @@
 import { posix } from 'node:path';
 import { HarnessError } from '../../core/errors.ts';
 import { type Duration, inSeconds } from '../../core/time.ts';
-import { findCrash } from '../crash-excerpt.ts';
-import { quoteCause, quoteLine, quotedLogLines, withOutput } from '../program-error.ts';
+import { findCrash, quoteLine, quotedLogLines } from '../crash-excerpt.ts';
+import { quoteCause, withOutput } from '../program-error.ts';
 
 /** The program has ended, or could not be launched. */
 export interface Ending {

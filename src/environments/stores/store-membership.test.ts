@@ -115,7 +115,7 @@ it.each([false, true])('stops, wipes and restarts a removed node (startBeforeAdd
     'n5 starts',
     'heal: n5 is a member according to n1 n2 n3 n4; n5 rejoined without data and lists itself as a member',
   ]);
-  expect(store.membership.mayExit(n5)).toBe(false);
+  expect(store.membership.circumstanceOf(n5)).toBeUndefined();
 });
 
 it('starts a returning node only once it is listed, and keeps trying after the timeout', async () => {
@@ -132,10 +132,10 @@ it('starts a returning node only once it is listed, and keeps trying after the t
       "n5 starts",
     ]
   `);
-  expect(store.membership.mayExit(n5)).toBe(false);
+  expect(store.membership.circumstanceOf(n5)).toBeUndefined();
 });
 
-it('restarts a node that exits while rejoining, without counting the exit against the store', async () => {
+it('restarts a node that exits while rejoining, and names that circumstance', async () => {
   const store = new FakeStore(true);
   await store.run('inject', withoutN5);
   store.refuses = true;
@@ -143,7 +143,7 @@ it('restarts a node that exits while rejoining, without counting the exit agains
   store.running.delete(n5);
   await wait(1);
   expect(store.log.slice(2)).toEqual(['n5 is wiped', 'n5 starts', 'n5 starts']);
-  expect(store.membership.mayExit(n5)).toBe(true);
+  expect(store.membership.circumstanceOf(n5)).toBe('rejoin');
 });
 
 it('asks a deposed leader first, does not believe it, and asks the other nodes without waiting for it', async () => {
@@ -203,7 +203,7 @@ it('does not take a removal for refused while the cluster has no leader', async 
   store.elect();
   store.start('inject', withoutN5);
   await store.run('heal', withoutN5, 15);
-  expect(store.membership.mayExit(n5)).toBe(true);
+  expect(store.membership.circumstanceOf(n5)).toBe('removal');
 });
 
 it('notices a removal that takes effect after the last request', async () => {

@@ -11,6 +11,7 @@
  */
 import { posix } from 'node:path';
 import { messageOf } from '../../core/errors.ts';
+import type { Circumstance } from '../../core/exits.ts';
 import type { NodeId } from '../../core/ids.ts';
 import { hasLeadership, isLeading } from '../../core/inspection.ts';
 import { type Cancel, milliseconds, seconds } from '../../core/time.ts';
@@ -94,12 +95,10 @@ export class StoreMembership {
     return this.#change?.stage === 'out' && this.#change.fault.node === node;
   }
 
-  /**
-   * Reports whether a membership fault explains an exit of the node. A node may exit when it learns that it was
-   * removed, or while it cannot rejoin.
-   */
-  mayExit(node: NodeId): boolean {
-    return this.#change?.fault.node === node;
+  /** Returns the circumstance of an exit of the node, from the request of its removal until it is a member again. */
+  circumstanceOf(node: NodeId): Circumstance | undefined {
+    if (this.#change?.fault.node !== node) return undefined;
+    return this.#change.stage === 'joining' ? 'rejoin' : 'removal';
   }
 
   /**

@@ -61,8 +61,13 @@ export function formatCommand(command: string, workFlags: FlagValues, overrides:
 }
 
 /** Returns the `explore` command that runs only `seed`. The same flags and seed draw the same options. */
-export const singleSeedCommand = (flags: FlagValues, seed: number): string =>
-  formatCommand('explore', flags, { seed, seeds: 1, for: undefined, 'keep-going': undefined });
+export const singleSeedCommand = (
+  flags: FlagValues,
+  seed: number,
+  { shrink }: Pick<ExploreOptions, 'shrink'> = {},
+): string =>
+  formatCommand('explore', flags, { seed, seeds: 1, for: undefined, 'keep-going': undefined }) +
+  (shrink === false ? ' --no-shrink' : '');
 
 /** Returns the command line of a sweep. The value of `sweep` in the flags is the kind of sweep: `disk` or `network`. */
 export const sweepCommandLine = ({ sweep, ...workFlags }: FlagValues, overrides: FlagValues): string =>

@@ -3,7 +3,7 @@ import type { NodeId } from '../../core/ids.ts';
 import type { FaultImpact, RunReport } from '../../report/run-report.ts';
 import { assumptionNotes } from '../explain/assumption-notes.ts';
 import { describeWorst, explainRun } from '../explain/explain-run.ts';
-import { listSymptoms } from '../explain/failure-symptoms.ts';
+import { listSymptoms } from '../facts/failure-identity.ts';
 import { reportTiming } from '../facts/measured-timing.ts';
 import { findFailedRestarts } from '../facts/restarts.ts';
 import { labelFaults, nameRoles } from '../explain/names.ts';
@@ -38,6 +38,7 @@ import { collectNotes } from '../judge/verdict/run-remarks.ts';
 import { withReleases } from '../facts/timeline.ts';
 import { adviseMoreTime, withLostNode, withoutTimingAdvice } from '../judge/verdict/timing-advice.ts';
 import { reportVersions } from '../judge/coverage/upgrades.ts';
+import { neverFailsOver } from '../plan/timing.ts';
 
 /** The minimum checking time per operation, in milliseconds. This raises the time limit for long runs. */
 const timePerOperation = 0.02;
@@ -84,6 +85,7 @@ export async function analyze(
   const verdict = reportVerdict({ ...judgment, findings, notes }, highlights, recording);
   const excuses = listExcuses(test, injected, {
     down: setAside.down,
+    exits: setAside.excusedExits,
     untolerated: [...setAside.excused, ...setAside.stalls],
     hasUnjudgedDifference: differences.length > 0,
   });
@@ -128,17 +130,26 @@ export async function analyze(
  * the time at which the fault stopped affecting its last node.
  */
 function measureImpact(
-  { test: { system }, events }: Recording,
+  { test, events }: Recording,
   facts: RunFacts,
   findings: RunReport['findings'],
   { onlyClaims }: CheckLimits,
 ) {
-  const { nodes, operations, marks, timeline } = facts;
+  const [{ nodes, operations, marks, timeline }, { system }] = [facts, test];
   const faults = withReleases(facts.faults, timeline);
   const [shards, end] = [new GroupHistory(marks), events.at(-1)?.time ?? 0];
   const services = onlyClaims === true ? [] : measureServices(operations, shards.divide(operations), marks, end);
   const roleOf = (node: NodeId): string | undefined => system.roleOf?.(node);
-  const cluster = { ...timeline, nodes, operations, marks, faults, shards, roleOf };
+  const cluster = {
+    ...timeline,
+    nodes,
+    operations,
+    marks,
+    faults,
+    shards,
+    roleOf,
+    neverFailsOver: neverFailsOver(test),
+  };
   const outages =
     services.length === 0
       ? undefined

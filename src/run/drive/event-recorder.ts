@@ -53,8 +53,7 @@ export class EventRecorder {
     const [observations, findings] = [this.#cluster.observations().slice(this.#polled), this.#cluster.findings()];
     this.#polled += observations.length;
     this.record(observations);
-    for (const { kind, node, at, text } of findings.slice(this.#findings))
-      this.#mark({ mark: 'finding', kind, node, at, text });
+    for (const finding of findings.slice(this.#findings)) this.#mark({ mark: 'finding', ...finding });
     this.#findings = findings.length;
   }
 

@@ -2,6 +2,7 @@
 import type { Observation } from '../../core/observations.ts';
 import type { Choices } from '../../core/choices.ts';
 import { assertSimulation } from '../../core/errors.ts';
+import type { NodeExit } from '../../core/exits.ts';
 import { type Duration, type Instant, plus } from '../../core/time.ts';
 import type { Cluster, World } from '../../environments/environment.ts';
 import type { Faults } from '../../environments/faults.ts';
@@ -134,8 +135,8 @@ export class RunState {
     this.events.record([observation]);
   }
 
-  addFinding(kind: string, node: string, text: string): void {
-    this.mark({ mark: 'finding', kind, node, at: this.world.now(), text });
+  addFinding(kind: string, node: string, text: string, exit?: NodeExit): void {
+    this.mark({ mark: 'finding', kind, node, at: this.world.now(), text, ...(exit && { exit }) });
   }
 
   addStall(text: string, nodes: readonly string[] = []): void {

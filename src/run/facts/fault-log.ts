@@ -1,7 +1,7 @@
 /** Reconstructs the faults of a run from its history: when each was requested, confirmed and healed. */
 import type { Operation } from 'knossos-ts';
 import type { Interval } from '../../report/incident.ts';
-import type { MarkEvent, MarkOf } from '../history/marks.ts';
+import { type MarkEvent, type MarkOf, observationsIn } from '../history/marks.ts';
 import { Spans } from './spans.ts';
 import { ofKind } from '../../core/observations.ts';
 import type { FaultEffect } from '../../core/fault-effects.ts';
@@ -51,17 +51,20 @@ export function faultLog(marks: readonly MarkEvent[]): readonly LoggedFault[] {
       });
       continue;
     }
-    for (const { fault: id, node, exit, isClean } of mark.mark === 'remark'
-      ? ofKind(mark.observations ?? [], 'exit-after-message')
-      : []) {
-      const fault = faults.get(id);
-      if (fault === undefined) continue;
-      const healed = { ...fault.healed, text: exit.split('\n', 3).join(' ') };
-      faults.set(id, { ...fault, healed, effects: [...fault.effects, { kind: isClean ? 'exited' : 'crashed', node }] });
-    }
     if (mark.mark !== 'begun' && mark.mark !== 'end' && mark.mark !== 'ended') continue;
     const fault = faults.get(mark.id);
     if (fault !== undefined) faults.set(mark.id, { ...fault, ...applyMark(fault, mark, index, at) });
+  }
+  // Add the first exit of each node after a fault at a message.
+  for (const { fault: id = NaN, node, text, exit } of ofKind(observationsIn(marks), 'exit')) {
+    const fault = faults.get(id);
+    if (fault === undefined || fault.effects.some((one) => one.node === node && one.kind !== 'affected-call')) continue;
+    const healed = { ...fault.healed, text: text.split('\n', 3).join(' ') };
+    faults.set(id, {
+      ...fault,
+      healed,
+      effects: [...fault.effects, { kind: exit.kind === 'clean' ? 'exited' : 'crashed', node }],
+    });
   }
   return [...faults.values()];
 }

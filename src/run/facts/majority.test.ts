@@ -10,12 +10,14 @@ const [n1, n2, n3] = [nodeId('n1'), nodeId('n2'), nodeId('n3')];
 const nodes = [n1, n2, n3];
 
 /** Assesses an outage from 10 s to 20 s in a cluster that n1 leads. */
-async function assess(...parts: (readonly TimedEvent[])[]) {
+const assess = (...parts: (readonly TimedEvent[])[]) => assessWith(false, parts);
+
+async function assessWith(neverFailsOver: boolean, parts: (readonly TimedEvent[])[]) {
   const run = { ...timedHistory(mark(0, { mark: 'leader', node: n1, term: 1 }), ...parts), nodes };
   const timeline = await buildTimeline({ ...run, environment: 'docker', readLogs: async () => {} });
   const cluster = { ...run, ...timeline, faults: withReleases(run.faults, timeline) };
   const outage = { from: 10e9, to: 20e9, hasEnded: true, failed: 50 };
-  const input = { ...cluster, shards: new GroupHistory(run.marks), roleOf: () => undefined };
+  const input = { ...cluster, shards: new GroupHistory(run.marks), roleOf: () => undefined, neverFailsOver };
   const { majority, majorityLoss } = withMajority(outage, outage.to, input);
   return { majority, loss: majorityLoss && { ...majorityLoss, at: majorityLoss.at / 1e9 } };
 }
@@ -62,4 +64,8 @@ it('counts a restarted node toward the majority only once it has answered', asyn
 
 it('claims nothing if two nodes of the majority reach each other only through a third', async () => {
   expect(await assess(fault(1, { kind: 'partition', cut: between([[n1], [n2]]) }, 9, 18))).toEqual({});
+});
+
+it('attributes no outage to a lost majority if the store never fails over', async () => {
+  expect(await assessWith(true, [kill(1, n3, 2, 18), kill(2, n2, 10.1, 18)])).toEqual({});
 });

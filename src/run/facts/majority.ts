@@ -19,6 +19,8 @@ export interface MajorityInput extends RestartInput {
   readonly shards: GroupHistory;
   /** Returns a node's fixed role, such as `router`. */
   readonly roleOf: (node: NodeId) => string | undefined;
+  /** Set for a system without elections, whose outages the loss of a majority does not explain. */
+  readonly neverFailsOver?: boolean;
 }
 
 /** `servedAt` is the time of the first success after the outage, or Infinity. */
@@ -26,7 +28,11 @@ export function withMajority(outage: Outage, servedAt: number, run: MajorityInpu
   // After a membership change, the plan's nodes no longer say what a majority is.
   if (run.faults.some(({ begin, begunAt }) => begin.fault.kind === 'membership' && begunAt < outage.to)) return outage;
   const [majority, majorityLoss] = [findMajority(outage, run), findLoss(outage, servedAt, run)];
-  return { ...outage, ...(majority && { majority }), ...(majorityLoss && { majorityLoss }) };
+  return {
+    ...outage,
+    ...(majority && { majority }),
+    ...(majorityLoss && run.neverFailsOver !== true && { majorityLoss }),
+  };
 }
 
 const membersOf = (group: string | undefined, at: number, { nodes, shards }: MajorityInput): readonly NodeId[] =>

@@ -41,8 +41,9 @@ import type { Fault } from '../../environments/faults.ts';
 import type { BrokenRing } from '../../report/run-report.ts';
 import type { Timing } from '../../protocol/store-timing.ts';
 import { callEffects, diskCallKinds } from '../../core/disk-calls.ts';
+import { type NodeExit, exitKinds } from '../../core/exits.ts';
 import type { FaultEffect } from '../../core/fault-effects.ts';
-import { withOldEffects } from './old-wording.ts';
+import { withOldEffects, withOldExit } from './old-wording.ts';
 
 export type Mark =
   | {
@@ -102,6 +103,7 @@ export type Mark =
       readonly text: string;
       /** For a stall or a store's diverged replicas, the nodes that made no progress. */
       readonly nodes?: readonly string[];
+      readonly exit?: NodeExit | undefined;
     }
   | {
       readonly mark: 'false-suspicion';
@@ -275,6 +277,9 @@ const effect = v.variant('kind', [
     fileCount: number,
   }),
 ]);
+const nodeExit = v.custom<NodeExit>((value) =>
+  v.is(v.object({ kind: v.picklist(exitKinds), circumstances: v.array(text) }), value),
+);
 const answer = { id: number, kind: text, held: v.boolean(), text, effects: details(effect) };
 const description = { nemesis: text, variant: text, targets: text, nodes: nodeNames };
 
@@ -309,7 +314,15 @@ const markSchema: v.GenericSchema<unknown, Mark> = v.variant('mark', [
     ),
   }),
   v.object({ mark: v.literal('led-majority'), node: text, since: number }),
-  v.object({ mark: v.literal('finding'), kind: text, node: text, at: number, text, nodes: details(text) }),
+  v.object({
+    mark: v.literal('finding'),
+    kind: text,
+    node: text,
+    at: number,
+    text,
+    nodes: details(text),
+    exit: v.exactOptional(v.fallback(v.optional(nodeExit), undefined)),
+  }),
   v.object({
     mark: v.literal('false-suspicion'),
     node: text,
@@ -370,7 +383,7 @@ export const markEvent = (at: Instant, mark: Mark): Omit<HistoryEvent, 'index'> 
 export function marksOf(events: readonly HistoryEvent[]): readonly MarkEvent[] {
   const marks: MarkEvent[] = [];
   for (const event of nemesisEventsIn(events)) {
-    const parsed = v.safeParse(markSchema, event.value);
+    const parsed = v.safeParse(markSchema, withOldExit(event.value, event.time));
     if (parsed.success)
       marks.push({
         index: event.index,

@@ -2,7 +2,10 @@
  * Recovers typed data from the messages of older runs, which stored only text. The patterns here match what released
  * versions wrote, so do not change them when you reword a message.
  */
+import type { Circumstance, NodeExit } from '../../core/exits.ts';
 import type { DataLoss, FaultEffect } from '../../core/fault-effects.ts';
+import { splitPosition } from '../../core/stack-trace.ts';
+import { readExit } from '../../environments/read-exit.ts';
 import type { VerdictReason } from '../../report/reasons.ts';
 
 interface Confirmation {
@@ -78,12 +81,56 @@ export const identifyOldReason = (text: string): string => text.replaceAll(/\d+/
 const refusedCalls = /^The failure may be due to the simulation, which does not support (.*)\. .* --env (\w+)\.$/;
 
 /**
- * Returns the first finding of a failed seed in a stored shard. Its reason has the form `crash on n1 (3 times): error`.
+ * Reads an exit from the text of a finding, which quotes the program's output in its indented lines. The finding about a
+ * node that hangs during its restart has no exit either, so its last error is found in the same way.
  */
-export const readSeedFinding = (finding: string, text: string): VerdictReason => ({
-  kind: 'finding',
-  finding,
-  nodes: [],
-  count: 1,
-  error: /: (.*)/.exec(text)?.[1] ?? '',
-});
+export function readQuotedExit(text: string): NodeExit {
+  const { summary, position } = splitPosition(text);
+  const [, code, signal = null] =
+    /exited with code (\d+)|(?:ended by |crashed with |crashed \()(SIG[A-Z]+)/.exec(summary) ?? [];
+  const quoted = text.split('\n').filter((line) => /^ +\S/.test(line));
+  const indent = Math.min(...quoted.map((line) => line.search(/\S/)));
+  const exit = readExit(
+    code === undefined ? signal : Number(code),
+    quoted.map((line) => line.slice(indent)).join('\n'),
+  );
+  return position === null ? exit : { ...exit, position };
+}
+
+/** Up to version 1.0, each circumstance of an exit had its own kind of observation. */
+const oldExits: { readonly [kind: string]: Circumstance } = {
+  'late-start': 'restart',
+  'policy-restarts': 'restart-policy',
+  'exit-after-message': 'message-fault',
+  'crash-after-disk-error': 'disk-error',
+};
+
+type OldExit = { readonly [Name in 'kind' | 'node' | 'service' | 'exit' | 'how']?: string } & {
+  readonly at?: number;
+  readonly fault?: number;
+  readonly isClean?: true;
+  readonly lines?: readonly string[];
+};
+
+/** Converts a stored mark with such an observation. `time` is the time of the mark. Returns other values unchanged. */
+export function withOldExit(value: unknown, time: number): unknown {
+  const mark = value as { readonly observation?: OldExit; readonly observations?: readonly OldExit[] } | null;
+  const old = mark?.observation ?? mark?.observations?.[0];
+  const circumstance = oldExits[old?.kind ?? ''];
+  if (old === undefined || circumstance === undefined) return value;
+  const { service, node = service, at = time, fault, isClean, how, lines = [] } = old;
+  const text = old.exit ?? [`${node} ${how}.`, ...lines].join('\n    ');
+  // Only a crash after a disk error was classified. The others count as error exits, which fail no run by default.
+  const quoted = readQuotedExit(text);
+  const kind = isClean || quoted.status === 0 ? 'clean' : how === undefined ? 'error' : 'memory-error';
+  const exit = { ...quoted, kind, circumstances: [circumstance] };
+  return { mark: 'observation', observation: { kind: 'exit', node, at, text, exit, fault } };
+}
+
+/** Returns the `identity` of a failed seed in a stored shard. A reason has the form `crash on n1 (3 times): error`. */
+export const identifyOldSeed = (
+  headline: string,
+  [finding]: readonly string[],
+  [reason = '']: readonly string[],
+): string =>
+  identifyOldReason(finding === undefined ? headline : `${finding} ${/^(?:crash|exit).*?: (.*)/.exec(reason)?.[1]}`);

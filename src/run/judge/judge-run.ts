@@ -31,6 +31,7 @@ import { findCoverage } from './coverage/run-coverage.ts';
 import { describeRefusal, listLeftBehind } from './coverage/upgrades.ts';
 import { judgeCorruption } from './excuses/corruption.ts';
 import { failOnEvents } from './excuses/excuses.ts';
+import { type JudgedExits, judgeExits } from './excuses/exits.ts';
 import { excuseFailedRestarts } from './excuses/failed-restarts.ts';
 import { type AfterRefusals, excuseAfterRefusals } from './excuses/refusals.ts';
 import { excuseRefusedStarts } from './excuses/refused-starts.ts';
@@ -93,7 +94,13 @@ export async function judgeRun(
     findings,
     coverage,
     checks: accountForChecks(test, injected, finalFrom),
-    notes: [...wait, ...new Set(models.flatMap(({ note }) => note ?? [])), ...counted.notes, ...setAside.notes],
+    notes: [
+      ...wait,
+      ...new Set(models.flatMap(({ note }) => note ?? [])),
+      ...counted.notes,
+      ...setAside.notes,
+      ...setAside.exitNotes,
+    ],
     refusedCalls,
     refusedToStart: setAside.refusedToStart,
     hasFailedFirstStart: setAside.hasFailedFirstStart,
@@ -207,7 +214,7 @@ function describeTest(
 function extractFindings(
   test: Test,
   facts: RunFacts,
-): ReturnType<typeof excuseFindings> & ReturnType<typeof excuseRefusedStarts> {
+): ReturnType<typeof excuseFindings> & ReturnType<typeof excuseRefusedStarts> & JudgedExits {
   const recorded = facts.marks.flatMap(({ mark }) => {
     if (mark.mark !== 'finding' || mark.kind === 'memory') return [];
     const { mark: _, ...finding } = mark;
@@ -218,5 +225,11 @@ function extractFindings(
   const claims = progressClaimsOf({ ...test, plan: { ...test.plan, liveness: true } });
   const { findings, excused } = excuseFindings(recorded, claims, functions, facts);
   const starts = excuseRefusedStarts(test, facts, findings);
-  return { excused, ...starts, findings: [...starts.findings, ...failOnEvents(test, facts)] };
+  const exits = judgeExits(
+    test,
+    facts,
+    starts,
+    recorded.filter(({ kind }) => kind === 'no-restart'),
+  );
+  return { excused, ...starts, ...exits, findings: [...exits.findings, ...failOnEvents(test, facts)] };
 }

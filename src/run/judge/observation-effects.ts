@@ -6,14 +6,14 @@ import type { RunPlan } from '../plan/plan.ts';
 import { type MarkEvent, observationsIn } from '../history/marks.ts';
 
 /**
- * None of these counts against the system.
+ * None of these effects counts against the system.
  *
  * - `failure`: the run ends at once, and is inconclusive.
  * - `incomplete`: a phase was not completed, so the run is at best inconclusive.
  * - `gap`: the run tested too little to pass. A violation still counts.
  * - `remark`: shown with the verdict, in the console, on the page and in results.json.
  * - `console-only`: printed as a warning after the run, and not shown on the page.
- * - `evidence`: shown only by the check that needs it, such as refusals.ts.
+ * - `evidence`: shown only by the check that needs it, such as refusals.ts. excuses/exits.ts may fail a run on an exit.
  */
 type Effect = 'failure' | 'incomplete' | 'gap' | 'remark' | 'console-only' | 'evidence';
 
@@ -37,16 +37,13 @@ const effects: { readonly [Kind in Observation['kind']]: Effect } = {
   'unused-volumes': 'gap',
 
   'store-remark': 'remark',
-  'exit-after-message': 'remark',
   'pod-restarts': 'remark',
   'relay-outages': 'remark',
   'unserving-majority': 'remark',
   'abandoned-tour': 'remark',
   'uncompared-replicas': 'remark',
 
-  'late-start': 'console-only',
   'ignored-requests': 'console-only',
-  'policy-restarts': 'console-only',
   'failed-service': 'console-only',
   'fell-behind': 'console-only',
   'unconnected-nodes': 'console-only',
@@ -67,7 +64,7 @@ const effects: { readonly [Kind in Observation['kind']]: Effect } = {
   'silent-node': 'evidence',
   'differing-replicas': 'evidence',
   'finished-tour': 'evidence',
-  'crash-after-disk-error': 'evidence',
+  exit: 'evidence',
   'assertion-after-stall': 'evidence',
 };
 

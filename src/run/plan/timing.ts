@@ -69,3 +69,7 @@ export const formatTiming = (timing: Timing): string =>
       return time === undefined ? [] : `${name}=${time === null ? 'none' : `${inSeconds(time)}s`}`;
     })
     .join();
+
+/** Whether no node takes over from the leader, as declared by the system or `--timing`, or as measured on real nodes. */
+export const neverFailsOver = (test: Test): boolean =>
+  test.system.hasFixedLeader === true || givenTiming(test).failover === null;

@@ -43,7 +43,7 @@ describe.for([
     writeFileSync(join(cwd, file), '');
     const stubs = `sudo() { :; }; apt-get() { :; }
       npm() { [ "$1" != '${failing}' ]; }
-      npx() { echo "$2"; [ "$2" != '${failing}' ]; }`;
+      npx() { [ "$1" = --no ] && echo "$4" && [ "$4" != '${failing}' ]; }`;
     const commands: string[] = [];
     const passed = runJobs(trigger, (script) => {
       const { status, stdout } = spawnSync('bash', ['-ec', `${stubs}\n${script}`], { cwd, encoding: 'utf8' });
@@ -70,7 +70,7 @@ describe.for([
     expect(run('schedule', 'failures/bug.json', failing)).toEqual({ passed: false, commands: all });
   });
 
-  test('stops if the installation fails, because npx would then download another package named harness', () => {
+  test('stops if the installation fails', () => {
     expect(run('schedule', 'failures/bug.json', 'ci')).toEqual({ passed: false, commands: [] });
   });
 });

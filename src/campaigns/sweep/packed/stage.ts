@@ -196,7 +196,7 @@ export class PackedStage {
     const one = record.case;
     const alike = this.#confirmed.get(key);
     if (alike !== undefined && (orderOf(alike.one) < orderOf(one) || !isFailing(alike.run))) {
-      const { kind, headline, cause, undecidable, coverage, symptoms, isUntested } = alike.run;
+      const { kind, headline, cause, undecidable, coverage, symptoms, identity, isUntested } = alike.run;
       const packed = this.#record(one, boot, record, {
         kind,
         headline,
@@ -204,6 +204,7 @@ export class PackedStage {
         undecidable,
         coverage,
         symptoms,
+        identity,
         isUntested,
       });
       this.results.set(one, { ...packed, result: { ...packed.result, isUnconfirmed: true } });

@@ -5,19 +5,25 @@
 import { once, setMaxListeners } from 'node:events';
 import { join } from 'node:path';
 import type Docker from 'dockerode';
+import { ignoreErrors } from '../../../core/errors.ts';
 import { type NodeId, serviceLabel } from '../../../core/ids.ts';
 import { inMilliseconds } from '../../../core/time.ts';
 import { waitingFor } from '../../../core/waits.ts';
-import { type Observation, environmentError } from '../../../core/observations.ts';
+import { type Observation, type ObservationOf, environmentError } from '../../../core/observations.ts';
 import type { ComposeProject, ComposeService } from '../../../protocol/compose-project.ts';
 import { isJob } from '../../../protocol/members.ts';
 import { portsOf } from '../../../protocol/store-accessors.ts';
 import type { NodePorts } from '../../../protocol/store-node.ts';
 import type { StoreSystem } from '../../../protocol/system.ts';
+import { maxCrashLength } from '../../crash-excerpt.ts';
+import { realClock } from '../../os/clock.ts';
+import { withOutput } from '../../program-error.ts';
+import { readExit } from '../../read-exit.ts';
+import { LogFollower } from '../../real/node-log.ts';
 import { identify } from '../../real/process-table.ts';
 import type { NodeLauncher } from '../../real/real-node.ts';
 import { StartOrder } from '../../stores/compose-order.ts';
-import { Restarts } from '../../stores/compose-restarts.ts';
+import { Restarts, policyCircumstances } from '../../stores/compose-restarts.ts';
 import { CrashLoopError, CrashLoops, type StartExit } from '../../stores/crash-loops.ts';
 import { Roster, type StoreRoster } from '../../stores/store-membership.ts';
 import { StoreStartError, addStuckServices, startTimeoutOf } from '../../stores/store-start.ts';
@@ -57,8 +63,10 @@ export class ComposeContainers implements NodeContainers {
   #oldImage: string | undefined;
   /** The nodes whose container has the old image. */
   readonly #outdated = new Set<NodeId>();
-  /** When the last node became ready. Restarts before that are routine. */
-  #readyAt = Infinity;
+  /** Whether all nodes have become ready. */
+  #isReady = false;
+  /** The exits that a restart policy has covered. */
+  readonly #exits: ObservationOf<'exit'>[] = [];
   readonly #started = new Set<NodeId>();
   readonly #sidecars = new Map<string, LauncherOptions['sidecar']>();
   #failStart: (error: unknown) => void = () => {};
@@ -205,7 +213,7 @@ export class ComposeContainers implements NodeContainers {
         throw error;
       },
     );
-    this.#readyAt = now();
+    this.#isReady = true;
     // Stop watching for crash loops once all nodes have started. Discovery keeps watching, because its nodes have only
     // been launched at this point, and may not be ready.
     if (this.#started.add(node).size === this.#context.deployment.nodes.length && !this.#isDiscovery)
@@ -242,13 +250,13 @@ export class ComposeContainers implements NodeContainers {
   }
 
   async awaitRestarts(node: NodeId): Promise<void> {
-    const container = this.container(this.#service(node));
-    if (container.observeRestarts(this.#readyAt).length > 0) await container.awaitRestarts();
+    const hasExited = this.#exits.some((one) => one.node === node && !one.exit.circumstances.includes('first-start'));
+    if (hasExited) await this.container(this.#service(node)).awaitRestarts();
   }
 
   /** The store cannot be judged without a service that a node depends on. */
   observations(): readonly Observation[] {
-    return this.#readyAt === Infinity
+    return !this.#isReady
       ? []
       : this.#failuresOf(this.#others.filter((service) => this.#isNeeded(service))).map(environmentError);
   }
@@ -262,7 +270,7 @@ export class ComposeContainers implements NodeContainers {
       ...this.#failuresOf(this.#others.filter((service) => !this.#isNeeded(service))).map(
         (exit) => ({ kind: 'failed-service', exit }) as const,
       ),
-      ...[...this.#containers.values()].flatMap((container) => container.observeRestarts(this.#readyAt)),
+      ...this.#exits,
     ];
   }
 
@@ -293,11 +301,23 @@ export class ComposeContainers implements NodeContainers {
 
   #add(service: ComposeService, options: Omit<ContainerOptions, 'container'>): ServiceContainer {
     const { name, node } = service;
+    const title = node === null || this.#isDiscovery ? name : `${node} (${serviceLabel(name)})`;
+    // Read only the output since the previous exit, so that an earlier crash report is not taken for this exit's.
+    const log = new LogFollower(options.folder);
+    const record = ({ code, how }: StartExit): void => {
+      const output = (ignoreErrors(() => log.readLines()) ?? []).join('\n').slice(-maxCrashLength);
+      const exit = { ...readExit(code, output), circumstances: policyCircumstances(node !== null, this.#isReady) };
+      const [at, text] = [realClock(this.#context.epoch).monotonic(), withOutput(`${title} ${how}`, output)];
+      this.#exits.push({ kind: 'exit', node: node ?? name, at, text, exit });
+    };
     const container = new ServiceContainer(
-      node === null || this.#isDiscovery ? name : `${node} (${serviceLabel(name)})`,
+      title,
       { ...options, container: () => this.#engineContainer(service) },
       new Restarts(service.restart, startTimeoutOf(this.#system)),
-      (exit) => void this.#onExit(name, exit).catch(this.#failStart),
+      (exit) => {
+        if (exit.isFinal !== true) record(exit);
+        void this.#onExit(name, exit).catch(this.#failStart);
+      },
     );
     this.#containers.set(name, container);
     return container;

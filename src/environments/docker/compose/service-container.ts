@@ -1,5 +1,4 @@
 /** The container of one Compose service: starts it, and waits for the conditions of `depends_on`. */
-import type { Observation } from '../../../core/observations.ts';
 import { text as readText } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type Docker from 'dockerode';
@@ -59,8 +58,7 @@ export class ServiceContainer implements NodeLauncher {
 
   #decide(exit: Exit, onRelaunch?: () => void): Duration | Exit {
     const { code } = exit;
-    const text = firstLine(this.#describe(exit));
-    const delay = this.#restarts.decide({ at: now(), isSuccess: code === 0, isExpected: !this.#hasRunEnded, text });
+    const delay = this.#restarts.decide({ at: now(), isSuccess: code === 0, isExpected: !this.#hasRunEnded });
     this.#onExit({ code, how: describeHow(exit), log: readLog(this.#options.folder) ?? '', isFinal: delay === null });
     if (this.#restarts.isCrashLoop)
       return { code, how: `keeps exiting after all faults were healed. It ${describeHow(exit)}` };
@@ -136,10 +134,6 @@ export class ServiceContainer implements NodeLauncher {
     if (this.#current === null || exits.some(({ code }) => code === 0) || (!isJob && exits.length === 0)) return null;
     const sentence = isJob ? `The job ${this.#title} has not finished` : `The service ${this.#title} has exited`;
     return withLog(sentence, this.#options.folder, true);
-  }
-
-  observeRestarts(since: number): readonly Observation[] {
-    return this.#restarts.observe(this.#title, since);
   }
 
   /** Waits until the container has recovered or stays down. */

@@ -11,7 +11,7 @@ import { instant } from '../../../core/time.ts';
 import { Host } from '../../../protocol/host.ts';
 import type { NodeRuntime } from '../../../protocol/node-runtime.ts';
 import { type AnyProtocolSystem, type System, asProtocol } from '../../../protocol/system.ts';
-import { formatCrash } from '../../crash-format.ts';
+import { formatCrash } from '../../step-crash.ts';
 import { parseAddress } from '../../os/address.ts';
 import { type Clock, realClock } from '../../os/clock.ts';
 import { RealDisk } from './disk.ts';

@@ -7,14 +7,13 @@ import type { NodeId } from '../../../core/ids.ts';
 import { formatElapsed } from '../../../core/time-format.ts';
 import { type Cancel, nanoseconds, seconds } from '../../../core/time.ts';
 import { type CallEffect, isCrashEffect } from '../../../core/disk-calls.ts';
+import { type NodeExit, hasCrashed, summarizeExit } from '../../../core/exits.ts';
 import { type DiskProblem, type Done, type Fault, type FaultId, failure, success } from '../../faults.ts';
-import type { ProgramExit } from '../../program-error.ts';
 import type { NodeDisks } from '../disk/server-disk.ts';
 import type { NodeFaults } from './node-faults.ts';
 import { type SimulatedParts, getNode } from './parts.ts';
 import { interveneAtCall, limitSpace } from './call-interventions.ts';
 import { describePowerLosses, listDataLosses } from '../disk/power-loss.ts';
-import { type Exit, classifyReaction } from '../server/server-end.ts';
 import type { FaultEffect } from '../../../core/fault-effects.ts';
 
 export type CallFault = Extract<Fault, { kind: 'disk' }> & {
@@ -35,7 +34,7 @@ interface ArmedFault {
   /** What the fault has done to each node so far. */
   readonly evidence: Map<NodeId, string>;
   /** How the nodes have ended after the error. */
-  readonly exits: Map<NodeId, Exit>;
+  readonly exits: Map<NodeId, NodeExit>;
   readonly losses: FaultEffect[];
   readonly cancels: Cancel[];
   onFired: () => void;
@@ -108,11 +107,15 @@ export class CallFaults {
     if (nodes.length === 0) return done(success('no call was affected'));
     const isCrash = trouble.type === 'call' && isCrashEffect(trouble.effect);
     const reactions = (isCrash ? [] : nodes).flatMap((node) => {
-      const reaction = exits.get(node)?.text ?? (getNode(this.#parts, node).running ? 'kept running' : 'was down');
+      const exit = exits.get(node);
+      const reaction = exit ? summarizeExit(exit) : getNode(this.#parts, node).running ? 'kept running' : 'was down';
       this.#nodes.kill(id, node);
       return [`${node} ${reaction}`, this.#disks.disk(node).dropCache() ?? []].flat();
     });
-    const effects = Array.from(isCrash ? [] : exits, ([node, { kind }]) => ({ kind, node }));
+    const effects = Array.from(isCrash ? [] : exits, ([node, exit]): FaultEffect => ({
+      kind: hasCrashed(exit) ? 'crashed' : 'exited',
+      node,
+    }));
     this.#nodes.release(id, nodes, () =>
       this.#nodes.confirmResponding(nodes, 'restarted', (result) =>
         done(result.ok ? success([...reactions, result.value].join('; '), effects) : result),
@@ -121,9 +124,9 @@ export class CallFaults {
   }
 
   /** Must be called when a node has exited after an error. */
-  exited(node: NodeId, exit: ProgramExit): void {
+  exited(node: NodeId, exit: NodeExit): void {
     for (const { evidence, exits } of [...this.#armed.values(), ...this.#early.values()])
-      if (evidence.has(node) && !exits.has(node)) exits.set(node, classifyReaction(exit));
+      if (evidence.has(node) && !exits.has(node)) exits.set(node, exit);
   }
 
   #arm(id: FaultId, { nodes, trouble }: CallFault): ArmedFault {

@@ -2,13 +2,13 @@
  * Dispatches the simulation's faults by kind. A fault is confirmed by observing its effect, not by checking the
  * injector's own state. The evidence is lost probes, an unanswered request, or a comparison with the control clock.
  */
+import { type Circumstance, type NodeExit, judgeExit, withCircumstances } from '../../../core/exits.ts';
 import type { Inspection } from '../../../core/inspection.ts';
 import type { NodeId } from '../../../core/ids.ts';
-import type { Observation } from '../../../core/observations.ts';
+import type { ObservationOf } from '../../../core/observations.ts';
 import type { Random } from '../../../core/random.ts';
 import { milliseconds, nanoseconds } from '../../../core/time.ts';
 import type { Json } from '../../../core/json.ts';
-import type { ProgramExit } from '../../program-error.ts';
 import type { SimulatedNode } from '../runtime/node.ts';
 import {
   type Countdown,
@@ -106,10 +106,6 @@ export class SimulatedFaults implements Faults {
     return this.#calls?.affectedAtStart ?? [];
   }
 
-  finalObservations(): readonly Observation[] {
-    return [...(this.#messages?.observations ?? []), ...(this.#serverDisks?.crashes.values() ?? [])];
-  }
-
   inject(id: FaultId, fault: Fault, done: Done<string>): void {
     const added = this.#active.add(id, fault);
     if (!added.ok) return done(added);
@@ -123,20 +119,36 @@ export class SimulatedFaults implements Faults {
   }
 
   /**
-   * Must be called when a node's program has exited. Returns true if the node will restart, because a fault explains
-   * the exit or a restart policy covers it.
+   * Must be called when a node's program has exited. Arranges a restart if a fault or a restart policy calls for one.
+   * Returns the exit with its circumstances, and the id of the last fault that has affected a message.
    */
-  excuseExit(node: NodeId, exit: ProgramExit, message: string): boolean {
+  exited(node: NodeId, exit: NodeExit): Pick<ObservationOf<'exit'>, 'exit' | 'fault'> & { readonly restarts: boolean } {
+    const [{ servers }, fault] = [this.#parts, this.#messages?.last];
+    const known: Circumstance[] = servers?.recoveries.isRecovering(node) === true ? ['restart'] : [];
+    const restart = (...more: readonly Circumstance[]) => ({
+      exit: withCircumstances(exit, ...known, ...more),
+      ...(fault !== undefined && { fault }),
+      restarts: true,
+    });
     this.#calls?.exited(node, exit);
-    this.#messages?.exited(node, message, exit.end.kind === 'exit' && exit.end.code === 0);
-    if (this.#serverMembers?.mayExit(node) === true) return true;
-    if (this.#serverDisks?.excuseExit(node, exit) === true) return true;
-    const afterStall = this.#parts.servers?.stalls.judgeExit(node, exit);
-    if (afterStall === 'bug') return false;
-    if (afterStall === 'excused') this.#parts.servers?.recoveries.expectRecovery(node);
-    const delay = this.#parts.servers?.recoveries.restartDelay(node, this.#active.size > 0) ?? null;
-    if (delay !== null) this.#nodes.restartAfter(delay, node);
-    return delay !== null;
+    if (fault !== undefined) {
+      known.push('message-fault');
+      servers?.recoveries.expectRecovery(node);
+    }
+    if (this.#serverDisks?.hasFailed(node) === true) known.push('disk-error');
+    // A membership change starts its node itself.
+    const change = this.#serverMembers?.circumstanceOf(node);
+    if (change !== undefined) return restart(change);
+    if (known.includes('disk-error')) return (this.#serverDisks?.restartLater(node), restart());
+    const stalled = withCircumstances(exit, ...(servers?.stalls.exited(node, exit) ?? []));
+    if (stalled.circumstances.length > 0) {
+      if (judgeExit(stalled) === 'fails') return { exit: stalled, restarts: false };
+      servers?.recoveries.expectRecovery(node);
+    }
+    const planned = servers?.recoveries.planRestart(node, exit, this.#active.size > 0) ?? null;
+    if (planned === null) return { exit, restarts: false };
+    this.#nodes.restartAfter(planned.delay, node);
+    return restart(...stalled.circumstances, ...planned.circumstances);
   }
 
   inspect(node: NodeId, done: Done<Inspection>): void {

@@ -4,8 +4,6 @@
  */
 import type { NodeId } from '../../../core/ids.ts';
 import { allConnections, describeMessageProblem, isTarget } from '../../../core/messages.ts';
-import type { Observation } from '../../../core/observations.ts';
-import { redact } from '../../../core/secrets.ts';
 import { formatElapsed } from '../../../core/time-format.ts';
 import { nanoseconds, seconds } from '../../../core/time.ts';
 import { type Done, type FaultId, type MessageFault, failure, success } from '../../faults.ts';
@@ -26,10 +24,8 @@ export class MessageFaults implements FaultHandler<MessageFault> {
   readonly #nodes: NodeFaults;
   /** The healing function of each active fault that killed a node or held a message. Resets need no healing. */
   readonly #healings = new Map<FaultId, (done: Done<string>) => void>();
-  /** The first exit of each node after each fault. */
-  readonly #exits = new Map<`${FaultId} ${NodeId}`, Observation>();
   /** The last fault that has affected a message. */
-  #last: FaultId | null = null;
+  last: FaultId | undefined;
 
   constructor(timeline: Timeline, servers: Servers, nodes: NodeFaults) {
     this.#timeline = timeline;
@@ -37,14 +33,10 @@ export class MessageFaults implements FaultHandler<MessageFault> {
     this.#nodes = nodes;
   }
 
-  get observations(): readonly Observation[] {
-    return [...this.#exits.values()];
-  }
-
   inject(id: FaultId, { links, weather: problem }: MessageFault, done: Done<string>): void {
     const [timeline, servers, { site, effect }] = [this.#timeline, this.#servers, problem];
     const confirm = (node: NodeId, details: string): void => {
-      this.#last = id;
+      this.last = id;
       done(success(`${describeMessageProblem(problem)} (${details})`, [{ kind: 'affected-call', node }]));
     };
     if (site.id === allConnections.id)
@@ -73,24 +65,6 @@ export class MessageFaults implements FaultHandler<MessageFault> {
     const healing = this.#healings.get(id) ?? (() => done(success('the service was free to reconnect')));
     this.#healings.delete(id);
     healing(done);
-  }
-
-  /**
-   * Records a node's exit, so that the node gets restarted. Does nothing until a fault has affected a message. Must be
-   * called on every exit, before the simulation decides whether to restart the node.
-   */
-  exited(node: NodeId, exit: string, isClean: boolean): void {
-    if (this.#last === null) return;
-    this.#servers.recoveries.expectRecovery(node);
-    const key = `${this.#last} ${node}` as const;
-    if (!this.#exits.has(key))
-      this.#exits.set(key, {
-        kind: 'exit-after-message',
-        node,
-        fault: this.#last,
-        exit: redact(exit),
-        ...(isClean && { isClean }),
-      });
   }
 
   #kill(id: FaultId, node: NodeId): void {

@@ -10,16 +10,12 @@
  */
 import { formatElapsed } from '../../../core/time-format.ts';
 import type { NodeId } from '../../../core/ids.ts';
-import type { Observation } from '../../../core/observations.ts';
-import { redact } from '../../../core/secrets.ts';
 import { type Cancel, type Duration, milliseconds, nanoseconds, seconds } from '../../../core/time.ts';
-import { type ProgramExit, quoteLine } from '../../program-error.ts';
 import { describePowerLosses, listDataLosses } from '../disk/power-loss.ts';
 import { type NodeDisks, type TimedCall, syncTime } from '../disk/server-disk.ts';
 import { type DiskProblem, type Done, type Fault, type FaultId, failure, success } from '../../faults.ts';
 import type { NodeFaults } from './node-faults.ts';
 import { type FaultHandler, type SimulatedParts, collectResults, endedEarly, getNode } from './parts.ts';
-import { classifyReaction } from '../server/server-end.ts';
 
 type DiskFault = Extract<Fault, { kind: 'disk' }>;
 
@@ -28,8 +24,6 @@ const restartDelay = seconds(1);
 const errorNames = { write: 'ENOSPC', sync: 'EIO' } as const;
 
 export class ServerDiskFaults implements FaultHandler<DiskFault> {
-  /** The first crash of each node after a disk error. A deliberate exit does not count as a crash. */
-  readonly crashes: Map<NodeId, Observation> = new Map();
   readonly #parts: SimulatedParts;
   readonly #disks: NodeDisks;
   readonly #nodes: NodeFaults;
@@ -75,22 +69,16 @@ export class ServerDiskFaults implements FaultHandler<DiskFault> {
     this.#causes.set(node, id);
   }
 
-  /** Must be called when a server has exited. If a fault explains the exit, schedules a restart and returns true. */
-  excuseExit(node: NodeId, exit: ProgramExit): boolean {
-    const id = this.#causes.get(node);
-    if (id === undefined || !this.#disks.disk(node).hasFailed) return false;
-    const { kind, text: how } = classifyReaction(exit);
-    if (kind === 'crashed' && !this.crashes.has(node))
-      this.crashes.set(node, {
-        kind: 'crash-after-disk-error',
-        node,
-        at: this.#parts.timeline.now(),
-        how: redact(how),
-        lines: exit.lines.map(quoteLine),
-      });
+  /** Whether a fault has made a disk call of the node's current incarnation fail. */
+  hasFailed(node: NodeId): boolean {
+    return this.#causes.has(node) && this.#disks.disk(node).hasFailed;
+  }
+
+  /** Restarts a node that has exited after such a failure. */
+  restartLater(node: NodeId): void {
+    const id = this.#causes.get(node) as FaultId;
     this.#nodes.keepDown(id, node);
     this.#parts.timeline.after(restartDelay, () => this.#nodes.release(id, [node], () => {}));
-    return true;
   }
 
   #slowDown(node: NodeId, sync: Duration, done: Done<string>): Cancel {

@@ -122,7 +122,7 @@ test('a mistake during the setup names the node and the remedy', () => {
       "n0 answered init with an "in_reply_to" that is not the request's "msg_id".
     The line was: {"src":"n0","dest":"c1000000000","body":{"type":"init_ok","in_reply_to":0}}",
       "n0 exited with code 0; a node must keep reading standard input until it is stopped.",
-      "n0 exited with code 2.
+      "n0 exited with code 2: panic: nil map
     Its standard error ends with:
       panic: nil map
       goroutine 1",

@@ -24,8 +24,9 @@ import { isService, serviceNames } from '../../../protocol/maelstrom/services.ts
 import { type TopologyName, buildTopology } from '../../../protocol/maelstrom/topologies.ts';
 import type { Effects, Input, Machine, NodeContext, ProtocolTypes } from '../../../protocol/protocol.ts';
 import type { MessageCounters, RequestBody } from '../../../protocol/wire.ts';
+import { quoteLine } from '../../crash-excerpt.ts';
 import { maxFrameBytes } from '../../lines.ts';
-import { ProgramError, explainEnd, quoteErrors, quoteLine } from '../../program-error.ts';
+import { ProgramError, explainEnd, quoteErrors } from '../../program-error.ts';
 import type { ProgramLog } from './program-log.ts';
 import type { ProgramProcess } from '../../program-process.ts';
 

@@ -15,7 +15,7 @@ import { type Crash, Host, type HostOptions } from '../../../protocol/host.ts';
 import type { NodeNetwork, NodeRuntime } from '../../../protocol/node-runtime.ts';
 import type { ProtocolTypes, Protocol, SystemOptions } from '../../../protocol/protocol.ts';
 import type { MessageCounters } from '../../../protocol/wire.ts';
-import { formatCrash } from '../../crash-format.ts';
+import { formatCrash } from '../../step-crash.ts';
 import { SimulatedClocks } from './clocks.ts';
 import { SimulatedDisk } from './disk.ts';
 import type { Transit } from './message-observer.ts';

@@ -1,5 +1,5 @@
 /** Describes what the supervisor knows about a server that has died or is silent. */
-import { quoteLine } from '../../program-error.ts';
+import { quoteLine } from '../../crash-excerpt.ts';
 import type { ProcessDiagnosis } from '../../supervisor/supervised-process.ts';
 
 const maxWaits = 5;

@@ -1,18 +1,8 @@
 /** Explains why a supervised server has ended. */
-import type { Reaction } from '../../../core/fault-effects.ts';
 import type { NodeId } from '../../../core/ids.ts';
-import { findCrash } from '../../crash-excerpt.ts';
-import {
-  ProgramError,
-  type ProgramExit,
-  describeEnd,
-  explainEnd,
-  quoteCause,
-  quoteLine,
-  quotedLogLines,
-  summarizeEnd,
-} from '../../program-error.ts';
+import { ProgramError, describeEnd, explainEnd } from '../../program-error.ts';
 import { type ProgramEnd, maxOutputBytes } from '../../program-process.ts';
+import { readExit } from '../../read-exit.ts';
 import { type StartFailure, classifyExit, describeProblem } from '../../stores/start-failure.ts';
 
 /** Describes the end of a server as a failure. Returns null if the simulation itself has stopped the server. */
@@ -30,17 +20,9 @@ function describeImageError(code: string): string {
 
 export function explainServerEnd(node: NodeId, end: ProgramEnd, output: string, isInImage: boolean): ProgramError {
   const failure = toFailure(node, end, output, isInImage);
-  if (failure !== null && (end.kind === 'exit' || end.kind === 'exec')) {
-    const crash = findCrash(failure.log ?? '', quotedLogLines);
-    const { cause, heading = '' } = findCrash(output, quotedLogLines);
-    return new ProgramError('exit', describeProblem(node, failure), {
-      end,
-      how: end.kind === 'exec' && isInImage ? describeImageError(end.code) : summarizeEnd(end),
-      cause: crash.cause === null ? null : quoteCause(crash),
-      lines: crash.lines,
-      causeLine: isAssertion(heading) ? heading : (cause ?? ''),
-      isSilent: output.trim() === '',
-    });
+  if (failure !== null) {
+    const status = end.kind === 'exit' ? (end.signal ?? end.code) : null;
+    return new ProgramError('exit', describeProblem(node, failure), readExit(status, failure.log ?? ''));
   }
   // Report too much log output as a limitation of the simulation, and not as a protocol violation.
   const reason = `it wrote more than ${maxOutputBytes / 2 ** 20} MiB of output within a second`;
@@ -51,38 +33,3 @@ export function explainServerEnd(node: NodeId, end: ProgramEnd, output: string, 
     isInImage ? 'docker' : 'local',
   );
 }
-
-export interface Exit {
-  readonly kind: Reaction;
-  /** How the node ended, as a phrase that follows the node's name, such as `crashed (SIGSEGV)`. */
-  readonly text: string;
-}
-
-/** The signs of an invalid memory access or an unhandled null, as opposed to a deliberate exit or panic. */
-const crashSigns = /\bSIG(?:SEGV|BUS|ILL|FPE)\b|runtime error: |NullPointerException/;
-
-/** Classifies an exit as a crash if its signal or the program's output matches `crashSigns`, and else as deliberate. */
-export function classifyReaction({ end, how, cause, lines, isSilent }: ProgramExit): Exit {
-  if (end.kind === 'exit' && end.signal !== null && crashSigns.test(end.signal)) {
-    if (isSilent === true) return crashed(`${end.signal}. It printed nothing`);
-    return crashed(cause === null ? end.signal : `${end.signal}: ${cause}`);
-  }
-  const line = [cause ?? '', ...lines.map(quoteLine)].find((one) => crashSigns.test(one));
-  return line === undefined ? { kind: 'exited', text: how } : crashed(line.slice(line.search(crashSigns)));
-}
-
-const crashed = (evidence: string): Exit => ({
-  kind: 'crashed',
-  text: `crashed (${evidence.replace(/[.:]? ?$/, '')})`,
-});
-
-/** The first lines of a failed assertion or a panic in C, Go, Rust and Java. */
-const assertionSigns = [
-  /Assertion .*failed/,
-  /^(?:panic|fatal error): /,
-  /^thread '.*panicked at/,
-  /\bAssertionError\b/,
-];
-
-/** Whether the line that explains an exit reports a failed assertion or a panic. */
-export const isAssertion = (causeLine: string): boolean => assertionSigns.some((sign) => sign.test(causeLine));

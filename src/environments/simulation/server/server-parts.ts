@@ -1,4 +1,5 @@
 /** The state shared by the modules that launch, start and recover a store's servers, and inject their faults. */
+import type { NodeExit } from '../../../core/exits.ts';
 import type { Observation } from '../../../core/observations.ts';
 import type { NodeId } from '../../../core/ids.ts';
 import type { Inspection } from '../../../core/inspection.ts';
@@ -46,6 +47,8 @@ export interface ServersOptions {
   readonly onRefusal: (node: string, call: string) => void;
   /** Called if the clients, or a Compose service that is not a node, can no longer run. */
   readonly onFailure: (failure: Observation) => void;
+  /** Called when a Compose service that is not a node has exited, and its policy restarts it. */
+  readonly onServiceExit: (exit: Observation) => void;
   /** Whether a fault has hit a node during its first start. */
   readonly isStartDisturbed: () => boolean;
 }
@@ -78,7 +81,7 @@ export interface Server {
    * Set after a crash or a disk error, and reset to null once the node is ready again. `isReached` is true if a client
    * has sent data to the node during this recovery.
    */
-  recovery: { exits: number; isReached: boolean } | null;
+  recovery: { exits: number; exit?: NodeExit; isReached: boolean } | null;
 }
 
 export interface ServerParts extends ServersOptions {

@@ -1,16 +1,16 @@
 /** Decides when a server restarts after an exit, and reports the servers that have not recovered. */
+import type { Circumstance, NodeExit } from '../../../core/exits.ts';
 import type { Observation, ObservationOf } from '../../../core/observations.ts';
 import type { NodeId } from '../../../core/ids.ts';
 import { type Duration, seconds } from '../../../core/time.ts';
 import { portsOf } from '../../../protocol/store-accessors.ts';
 import { withOutput } from '../../program-error.ts';
+import { policyCircumstances } from '../../stores/compose-restarts.ts';
 import type { ServerParts } from './server-parts.ts';
 import { describeSilence } from './server-start.ts';
 
 export class ServerRecoveries {
   readonly #parts: ServerParts;
-  /** A warning for each node that exited while recovering, but became ready on a later attempt. */
-  readonly lateStarts: Map<NodeId, Observation> = new Map();
 
   constructor(parts: ServerParts) {
     this.#parts = parts;
@@ -30,40 +30,49 @@ export class ServerRecoveries {
   }
 
   /**
-   * Must be called when a server has exited. Returns the delay after which it restarts, or null. A recovering server is
+   * Must be called when a server has exited. Returns null if it stays down. A recovering server is
    * retried even without a restart policy, because it may have to wait for a peer or for a lease to expire.
    */
-  restartDelay(node: NodeId, hasFaults: boolean): Duration | null {
-    const server = this.#parts.server(node);
+  planRestart(
+    node: NodeId,
+    exit: NodeExit,
+    hasFaults: boolean,
+  ): { readonly delay: Duration; readonly circumstances: readonly Circumstance[] } | null {
+    const [server, { project }] = [this.#parts.server(node), this.#parts];
     const { recovery } = server;
-    if (recovery !== null) recovery.exits = hasFaults ? 1 : recovery.exits + 1;
-    const exit = {
-      isSuccess: server.failure?.problem.kind === 'exited' && server.failure.problem.code === 0,
-      hasFaults: hasFaults || recovery !== null,
-      text: server.exit ?? '',
-    };
-    if (server.failure !== null) this.#parts.project?.onExit(node, server.failure);
-    const backoff = recovery && seconds(Math.min(20, 1.5 ** (recovery.exits - 1)));
-    const delay = this.#parts.project?.restartDelay(node, exit) ?? backoff;
-    server.isRestarted = delay !== null;
-    return delay;
+    if (recovery !== null) [recovery.exits, recovery.exit] = [hasFaults ? 1 : recovery.exits + 1, exit];
+    if (server.failure !== null) project?.onExit(node, server.failure);
+    const delay = project?.restartDelay(node, exit.status === 0, hasFaults || recovery !== null) ?? null;
+    server.isRestarted = delay !== null || recovery !== null;
+    if (project !== undefined && delay !== null)
+      return { delay, circumstances: policyCircumstances(true, project.isReady) };
+    return recovery && { delay: seconds(Math.min(20, 1.5 ** (recovery.exits - 1))), circumstances: [] };
+  }
+
+  /** Whether the node has not been ready since a fault took it down. */
+  isRecovering(node: NodeId): boolean {
+    return this.#parts.server(node).recovery !== null;
   }
 
   /** Must be called after each status poll. A successful poll ends the node's recovery. */
   onStatus(node: NodeId): void {
-    const [server, status] = [this.#parts.server(node), this.#parts.poller.status(node)];
-    if (status.ok && (server.recovery?.exits ?? 0) > 0)
-      this.lateStarts.set(node, { kind: 'late-start', node, exit: server.exit?.split('\n')[0] ?? '' });
-    if (status.ok) server.recovery = null;
+    if (this.#parts.poller.status(node).ok) this.#parts.server(node).recovery = null;
   }
 
   unstartedNodes(): readonly ObservationOf<'unstarted'>[] {
     return [...this.#parts.servers].flatMap(([node, { recovery, exit, log }]) => {
       const status = this.#parts.poller.status(node);
       if (recovery === null || status.ok) return [];
-      const { exits, isReached } = recovery;
+      const { exits, isReached, ...last } = recovery;
       const state = exits > 0 ? (exit ?? '') : withOutput(`It is not ready (${status.error})`, log.tail, true);
-      return { kind: 'unstarted', node, exits, state, isClientStuck: !isReached && this.#listensForClients(node) };
+      return {
+        kind: 'unstarted',
+        node,
+        exits,
+        ...last,
+        state,
+        isClientStuck: !isReached && this.#listensForClients(node),
+      };
     });
   }
 

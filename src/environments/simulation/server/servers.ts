@@ -235,7 +235,6 @@ export class Servers {
     return [
       ...new Map(untracked.map((one) => [one.kind, one])).values(),
       ...findUnusedVolumes(this.#options.images.size === 0 ? [] : this.#disks),
-      ...this.recoveries.lateStarts.values(),
       ...(this.#project?.finalObservations() ?? []),
       ...this.recoveries.findSilentNode(),
     ];

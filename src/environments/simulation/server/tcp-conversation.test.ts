@@ -118,6 +118,13 @@ test('an API with one path is named by its operation', () => {
   ).toEqual(['request `POST / GetItem`', 'request `POST /graphql Pay`', 'request `POST /rpc add`']);
 });
 
+test('a chunked JSON request is one site, even if its last chunk is a write of its own', () => {
+  const conversation = new TcpConversation('api', 'db', new Map());
+  const head = 'POST /pay HTTP/1.1\r\ncontent-type: application/json\r\ntransfer-encoding: chunked\r\n\r\n';
+  const sites = [`${head}2\r\n{}\r\n`, '0\r\n\r\n'].flatMap((text) => conversation.request(Buffer.from(text)));
+  expect(sites.map(nameMessage)).toEqual(['request `POST /pay`']);
+});
+
 test('pipelined HTTP requests are paired with their replies, whatever the bodies contain', () => {
   const replies = [
     'HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\n',

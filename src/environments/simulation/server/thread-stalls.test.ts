@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
+import { judgeExit } from '../../../core/exits.ts';
 import { nodeId } from '../../../core/ids.ts';
 import { milliseconds, nanoseconds } from '../../../core/time.ts';
 import type { StallSite } from '../../../core/thread-stalls.ts';
 import type { Result, StallCandidate, ThreadStall } from '../../faults.ts';
 import { Timeline } from '../runtime/timeline.ts';
-import type { ProgramExit } from '../../program-error.ts';
-import { explainServerEnd } from './server-end.ts';
+import { readExit } from '../../read-exit.ts';
 import { ThreadStalls } from './thread-stalls.ts';
 
 const elected: StallSite = { call: 'log', text: 'elected in term', functions: [] };
@@ -61,8 +61,12 @@ class Servers {
   }
 
   exit(node: string, code: number | null = 1, signal: string | null = null): boolean {
-    const { exit } = explainServerEnd(nodeId(node), { kind: 'exit', code, signal }, '', false);
-    return this.stalls.judgeExit(nodeId(node), exit as ProgramExit) === 'excused';
+    return this.judge(node, signal ?? code, '') === 'excused';
+  }
+
+  judge(node: string, status: number | string | null, output: string): string {
+    const exit = readExit(status, output);
+    return judgeExit({ ...exit, circumstances: this.stalls.exited(nodeId(node), exit) });
   }
 
   #log(text: string): void {
@@ -313,13 +317,6 @@ describe('the exit of a node', () => {
     expect([servers.heal().at(500).exit('n2'), servers.stalls.warnings.size]).toEqual([false, 0]);
   });
 
-  /** Judges an exit with this output, as the simulation does. */
-  const judgeOutput = ({ stalls }: Servers, output: string) =>
-    stalls.judgeExit(
-      nodeId('n1'),
-      explainServerEnd(nodeId('n1'), { kind: 'exit', code: 2, signal: null }, output, false).exit as ProgramExit,
-    );
-
   it.each([
     [
       'C',
@@ -353,7 +350,7 @@ describe('the exit of a node', () => {
     ],
   ])('is a bug if it is an assertion or a panic of %s, and the definition may declare its line', (_, report, line) => {
     const servers = withStalledThread();
-    expect(judgeOutput(servers, `12:00:01 elected\n${report}\n`)).toBe('bug');
+    expect(servers.judge('n1', 2, `12:00:01 elected\n${report}\n`)).toBe('fails');
     expect(servers.stalls.observations).toEqual([{ kind: 'assertion-after-stall', node: 'n1', line }]);
     expect(servers.stalls.warnings.size).toBe(0);
   });
@@ -366,7 +363,7 @@ describe('the exit of a node', () => {
       `thread 'x' panicked at a.rs:1:1:\n${'12:00:01 serving\n'.repeat(200)}`,
     ],
   ])('is excused after %s', (_, output) => {
-    expect(judgeOutput(withStalledThread(), output)).toBe('excused');
+    expect(withStalledThread().judge('n1', 2, output)).toBe('excused');
   });
 
   it('is not excused while the fault still waits for its site', () => {

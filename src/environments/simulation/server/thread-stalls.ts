@@ -6,19 +6,17 @@
  *
  * Only the release of a thread is an event of the cluster, so both ways give the same trace.
  */
+import { type Circumstance, type NodeExit, judgeExit, summarizeExit } from '../../../core/exits.ts';
 import type { NodeId } from '../../../core/ids.ts';
 import type { NodeWarning } from '../../../core/node-warnings.ts';
 import type { Observation } from '../../../core/observations.ts';
-import { redact } from '../../../core/secrets.ts';
 import { type StallSite, describeStallSite, generalizeLine, identifyStallSite } from '../../../core/thread-stalls.ts';
 import { formatElapsed } from '../../../core/time-format.ts';
 import { type Cancel, type Instant, instant, milliseconds, nanoseconds, seconds } from '../../../core/time.ts';
 import { type Done, type FaultId, type StallWatch, type ThreadStall, failure, success } from '../../faults.ts';
-import type { ProgramExit } from '../../program-error.ts';
 import type { Timeline } from '../runtime/timeline.ts';
 import { readStack } from '../disk/call-stack.ts';
 import { generalizePath } from '../disk/call-watch.ts';
-import { classifyReaction, isAssertion } from './server-end.ts';
 
 /** How long an injected fault waits for its site. */
 const siteTimeout = seconds(5);
@@ -151,21 +149,17 @@ export class ThreadStalls {
     this.#timeline.after(reactionTime, finish, false);
   }
 
-  /**
-   * Must be called when a node has exited. An exit during a stall or shortly after one is `excused`, because the node may
-   * have a watchdog. A failed assertion or a panic is a `bug` instead, unless the definition says that it is intended.
-   * Returns null if the exit has nothing to do with a stall, or is a crash.
-   */
-  judgeExit(node: NodeId, exit: ProgramExit): 'excused' | 'bug' | null {
+  /** Must be called when a node has exited. Returns the circumstances of an exit during a stall, or shortly after one. */
+  exited(node: NodeId, exit: NodeExit): readonly Circumstance[] {
     const stall = [...this.#stalls.values()].find(({ held }) => held?.node === node);
-    const { kind, text } = classifyReaction(exit);
-    const { causeLine = '' } = exit;
-    const at = this.#timeline.now();
-    const isRecent = stall !== undefined || at < (this.#releasedAt.get(node) ?? -Infinity) + shutdownTime;
-    if (kind !== 'exited' || !isRecent) return null;
-    if (isAssertion(causeLine) && !this.#intendedExits.some((part) => causeLine.includes(part))) {
-      this.observations.push({ kind: 'assertion-after-stall', node, line: redact(findStablePart(causeLine)) });
-      return 'bug';
+    const [at, text, { message = '' }] = [this.#timeline.now(), summarizeExit(exit), exit];
+    if (stall === undefined && at >= (this.#releasedAt.get(node) ?? -Infinity) + shutdownTime) return [];
+    const isIntended = this.#intendedExits.some((part) => message.includes(part));
+    const circumstances: readonly Circumstance[] = isIntended ? ['thread-stall', 'intended'] : ['thread-stall'];
+    if (judgeExit({ ...exit, circumstances }) === 'fails') {
+      if (exit.kind === 'assertion')
+        this.observations.push({ kind: 'assertion-after-stall', node, line: findStablePart(message) });
+      return circumstances;
     }
     if (stall !== undefined) stall.exit ??= text;
     this.#releasedAt.delete(node);
@@ -173,7 +167,7 @@ export class ThreadStalls {
     const warning = `${node} ${text} after one of its threads had stalled. ${advice}`;
     if (!this.warnings.has(node))
       this.warnings.set(node, { kind: 'exit-after-stall', at, nodes: [node], term: 0, text: warning });
-    return 'excused';
+    return circumstances;
   }
 
   #afterStep(fire: () => void): void {

@@ -5,6 +5,7 @@
  */
 import { type ObservationOf, ofKind } from '../../../core/observations.ts';
 import { type Operation, effectsOf, operationsIn } from 'knossos-ts';
+import type { NodeExit } from '../../../core/exits.ts';
 import { groupBy } from '../../../core/group-by.ts';
 import { pluralize } from '../../../core/format.ts';
 import { formatElapsed } from '../../../core/time-format.ts';
@@ -34,7 +35,7 @@ export interface DurabilityOptions {
   /** The store's usual deadlines for a recovery and for the first start. */
   readonly recovery: number;
   readonly startWithin: number;
-  readonly report: (kind: 'no-restart' | 'unreadable', node: string, text: string) => void;
+  readonly report: (kind: 'no-restart' | 'unreadable', node: string, text: string, exit?: NodeExit) => void;
 }
 
 /** When to stop waiting for a node that is allowed to stay down. Both thresholds must be reached. */
@@ -170,10 +171,10 @@ export class DurabilityCheck {
     return why !== null && !failsOnDown(test, why);
   }
 
-  #reportStart({ node, exits, state }: ObservationOf<'unstarted'>): string {
+  #reportStart({ node, exits, exit, state }: ObservationOf<'unstarted'>): string {
     const waited = formatElapsed(this.#options.world.now() - this.#healedAt);
     const attempts = exits === 0 ? '' : `, in ${pluralize(exits, 'attempt')}`;
-    this.#options.report('no-restart', node, `${node} did not start again within ${waited}${attempts}. ${state}`);
+    this.#options.report('no-restart', node, `${node} did not start again within ${waited}${attempts}. ${state}`, exit);
     return node;
   }
 }

@@ -34,12 +34,19 @@ test.each([
   ['L1a L1a n2 L1a L1a', 'n1 and n2 both led term 1 of a.'],
   ['L3 L3 kill F0 L1 L1', 'n1 restarted in term 0 after leading term 3.'],
   ['F3a F3a F3a kill F2a F2a F2a', 'n1 restarted in term 2 of a after following in term 3.'],
+  ['F7 L8 kill F1 L2 F3', 'n1 went back to term 2 after leading term 8.'],
+  ['F7 L8 F1 L2 L2 L2', 'n1 went back to term 2 after leading term 8.'],
+  ['F7 L8 kill F1 F1 F1', 'n1 restarted in term 1 after leading term 8.'],
+  ['F7 F7 F7 kill L2 F3', 'n1 went back to term 2 after following in term 7.'],
 ])('warns of %s', (script, text) => {
   expect(warnings(script)).toEqual([text]);
 });
 
 test.each<[string, string, System['kind']?]>([
   ['a non-atomic status', 'L1 L1 L2 F2 n2 L2 L2'],
+  ['an old role with a new term that was not yet durable', 'L3 L3 L6 kill F3 L4 L4'],
+  ['a term that was read while the node was loading, before its role', 'L3 L3 kill L1 L4 L4'],
+  ['a rejoining node that leads a cluster of its own', 'L3 L3 rejoin L3 L3 L1 L1'],
   ['leaders of different groups', 'L1a L1a n2 L1b L1b'],
   ['a move to another group', 'L3a L3a kill L1b L1b'],
   ['a loading node', 'L3 L3 kill F-1 F-1 F-1 F0 F0 F0 F1 F1 F3 F3 F3'],

@@ -8,16 +8,10 @@ import { groupBy } from '../../../core/group-by.ts';
 import { type Incident, keyEvidence } from '../../../report/incident.ts';
 import type { ModelReport, Refutation, FindingReport } from '../../../report/run-report.ts';
 import { type MarkEvent, tourVariant } from '../../history/marks.ts';
-import {
-  type Repeats,
-  failedNodes,
-  findSourceLocation,
-  firstLine,
-  groupFindings,
-  isDurabilityKind,
-} from '../../facts/findings.ts';
+import { type Repeats, failedNodes, firstLine, groupFindings, isDurabilityKind } from '../../facts/findings.ts';
 import { valueId } from '../../facts/value-id.ts';
 import { type KeyHistory, nameKeyAnomaly, nameTransactionAnomaly } from '../../facts/anomalies.ts';
+import { findSourceLocation } from '../../facts/failure-identity.ts';
 import { explainCycle } from './cycle-reasons.ts';
 import { findStall } from './stalls.ts';
 import { summarize } from './summary.ts';

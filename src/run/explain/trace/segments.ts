@@ -1,6 +1,7 @@
 /** Makes the TCP segments of a simulated store readable, without knowing the store's protocol. */
 import { pluralize } from '../../../core/format.ts';
-import { redact } from '../../../core/secrets.ts';
+import { hideCredentials } from '../../../core/hide-credentials.ts';
+import { redactCut } from '../../../core/secrets.ts';
 import type { Body } from '../../../protocol/wire.ts';
 import type { Segment } from '../../../report/message-trace.ts';
 import { shorten } from './story-event.ts';
@@ -28,7 +29,8 @@ const bytesAfterKey = 10;
 export function toSegment(body: Body, keys: readonly string[]): Segment | null {
   if (!('port' in body && 'connection' in body)) return null;
   const { port, connection, bytes = 0, text: raw = '' } = body as SegmentBody;
-  const [data, isTruncated] = [redact(raw), raw.length < bytes];
+  const isTruncated = raw.length < bytes;
+  const data = hideCredentials(isTruncated ? redactCut(raw) : raw);
   // Truncated data may end in the middle of a character. In streaming mode, the decoder ignores such an incomplete
   // character.
   const decoded = new TextDecoder().decode(Buffer.from(data, 'latin1'), { stream: isTruncated });

@@ -5,6 +5,7 @@
  */
 import { type Operation, type Value, effectsOf } from 'knossos-ts';
 import { findFirstIndex } from '../../../core/binary-search.ts';
+import { hasCrashed, summarizeExit } from '../../../core/exits.ts';
 import { groupBy } from '../../../core/group-by.ts';
 import type { NodeId } from '../../../core/ids.ts';
 import { ofKind } from '../../../core/observations.ts';
@@ -57,8 +58,10 @@ export function describePass(test: Test, run: Run): Pick<RunReport, 'settings' |
   const crash = run.faults.find(
     ({ begin, effects }) => begin.fault.kind !== 'packets' && effects.some(({ kind }) => kind === 'crashed'),
   );
-  const [observed] = ofKind(observationsIn(run.marks), 'crash-after-disk-error');
-  const evidence = crash?.healed.text ?? (observed && `${observed.node} ${observed.how}`);
+  const observed = ofKind(observationsIn(run.marks), 'exit').find(
+    ({ exit }) => exit.circumstances.includes('disk-error') && hasCrashed(exit),
+  );
+  const evidence = crash?.healed.text ?? (observed && `${observed.node} ${summarizeExit(observed.exit)}`);
   const caveats: readonly Caveat[] =
     evidence === undefined ? coverage : [{ kind: 'crash-after-disk-error', evidence }, ...coverage];
   return {

@@ -54,7 +54,9 @@ export function judgeCorruption(
   }
   // Excuse a node even if its corruption was not confirmed, because a file may still have changed. This cannot cause a
   // false pass, because an unconfirmed fault makes the run inconclusive.
-  const isExcused = ({ node, at }: FindingReport): boolean =>
+  // `judgeExits` has already judged the exits of these nodes, so any that remain fail because of `--fail-on crash`.
+  const isExcused = ({ node, at, exit }: FindingReport): boolean =>
+    exit?.circumstances.includes('corruption') !== true &&
     corruptedIn(corruptions.filter(({ begunAt }) => begunAt <= at)).includes(node);
   const exits = findings.filter(isExcused);
   const notes = corruptedIn(corruptions).flatMap((node) => {

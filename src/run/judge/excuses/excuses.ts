@@ -1,7 +1,8 @@
 /** Lists the events that did not count against the system. `--fail-on` can turn some of these events into findings. */
+import { nodeId } from '../../../core/ids.ts';
 import type { NodeWarning } from '../../../core/node-warnings.ts';
 import { describeObservation } from '../../../core/observation-text.ts';
-import { ofKind } from '../../../core/observations.ts';
+import { type Observation, ofKind } from '../../../core/observations.ts';
 import { formatElapsed } from '../../../core/time-format.ts';
 import type { Excuse } from '../../../report/excuses.ts';
 import type { FindingReport } from '../../../report/run-report.ts';
@@ -19,45 +20,37 @@ interface Run {
   readonly faults: readonly LoggedFault[];
 }
 
-/** Returns the crashes that a fault or a restart policy has excused. An exit with the code 0 is no crash. */
-const listCrashes = (marks: readonly MarkEvent[]): readonly Event[] =>
-  marks.flatMap((mark) =>
-    observationsIn([mark]).flatMap((one): readonly Event[] => {
-      if (one.kind === 'crash-after-disk-error')
-        return [
-          {
-            kind: 'crash',
-            node: one.node,
-            at: one.at,
-            text: [describeObservation(one), ...(one.lines ?? [])].join('\n    '),
-          },
-        ];
-      if ((one.kind !== 'exit-after-message' && one.kind !== 'policy-restarts') || one.isClean === true) return [];
-      const text = 'node' in one ? `After a fault at a message, ${one.exit}` : describeObservation(one);
-      return [{ kind: 'crash', node: 'node' in one ? one.node : '', at: mark.at, text }];
-    }),
-  );
-
-function toEvent(test: Test, { faults }: Run, { kind: rule, isFromStatus, nodes, at, text }: NodeWarning): Event {
+function toEvent(
+  test: Test,
+  { faults, marks }: Run,
+  { kind: rule, isFromStatus, nodes, at, text }: NodeWarning,
+): Event {
   const event = { node: nodes.at(-1) ?? '', at, text };
   if (rule === 'exit-after-stall') return { kind: 'crash', ...event };
   if (isFromStatus !== true) return { kind: 'warning', rule, ...event };
   // Excuse the warning if the store's data need not survive the earlier crashes. A node that lost its data may have
-  // lost its term too.
+  // lost its term too. Its own exit has the same effect as a kill.
   const earlier = faults.filter(({ begunAt }) => begunAt <= at).map(({ begin }) => begin.fault);
+  for (const exit of ofKind(observationsIn(marks), 'exit'))
+    if (exit.at <= at && nodes.includes(exit.node)) earlier.push({ kind: 'kill', nodes: [nodeId(exit.node)] });
   return test.system.kind === 'store' && exceedsSurvival(test, earlier)
     ? { kind: 'untolerated-fault', ...event }
     : { kind: 'status', rule, ...event };
 }
 
-const listEvents = (test: Test, run: Run): readonly Event[] => [
-  ...listCrashes(run.marks),
-  ...warningsIn(run.marks).map((warning) => toEvent(test, run, warning)),
-];
+/** exits.ts judges an exit after a stall, except in runs of version 1.0, which recorded only the warning. */
+function listEvents(test: Test, run: Run): readonly Event[] {
+  const hasExit = ofKind(observationsIn(run.marks), 'exit').some(({ exit }) =>
+    exit.circumstances.includes('thread-stall'),
+  );
+  return warningsIn(run.marks).flatMap((one) =>
+    hasExit && one.kind === 'exit-after-stall' ? [] : toEvent(test, run, one),
+  );
+}
 
 const isFailedOn = ({ plan }: Test, { kind }: Excuse): boolean => plan.failOn?.some((one) => one === kind) === true;
 
-/** Returns the findings that `--fail-on crash` and `--fail-on status` add. refused-starts.ts handles `down`. */
+/** Returns the findings that `--fail-on` makes of warnings. exits.ts handles `crash`, and refused-starts.ts `down`. */
 export const failOnEvents = (test: Test, run: Run): readonly FindingReport[] =>
   (test.plan.failOn === undefined ? [] : listEvents(test, run))
     .filter((event) => isFailedOn(test, event))
@@ -66,6 +59,7 @@ export const failOnEvents = (test: Test, run: Run): readonly FindingReport[] =>
 export interface ExcusedFindings {
   /** The findings about nodes that failed to restart, but were allowed to stay down. */
   readonly down: readonly FindingReport[];
+  readonly exits: readonly Observation[];
   /** The other findings that a fault has excused. */
   readonly untolerated: readonly FindingReport[];
   /** Whether the replicas differed at the end, and no check has judged that. */
@@ -81,6 +75,7 @@ export function listExcuses(test: Test, run: Run, excused: ExcusedFindings): rea
       kind,
       text: `The other nodes did not serve within ${formatElapsed(waited)} after the leader ${leader} was cut off.`,
     })),
+    ...excused.exits.map((one) => ({ kind: 'crash', text: describeObservation(one) }) as const),
     ...listEvents(test, run).filter((event) => !isFailedOn(test, event)),
     ...(excused.hasUnjudgedDifference ? ofKind(observations, 'differing-replicas') : []).map((one) => ({
       kind: one.kind,

@@ -40,8 +40,11 @@ import {
   systemTitle,
   reachedTimeLimit,
 } from '../../facts/recording.ts';
+import { neverFailsOver } from '../../plan/timing.ts';
 import { scriptRemarks } from '../coverage/script-coverage.ts';
 import { upgradeRemarks } from '../coverage/upgrades.ts';
+
+const noFailover = 'Failover was not tested, because no node takes over from the leader (failover=none).';
 
 const adminVariants = ({ plan, selections }: Test): readonly string[] =>
   hasFixedFaults(plan) ? [] : (selections.find(callsAdmin)?.variants.map(({ name }) => name) ?? []);
@@ -88,7 +91,7 @@ export function collectNotes(
     ...(refusal === null ? [] : [`${capitalize(refusal)}.`]),
     ...(plan.pattern.kind !== 'script' ? upgradeRemarks(injected, plan.nodes) : []),
     ...leaderlessRemarks(injected).concat(membershipRemarks(injected)),
-    ...(failover === null ? [] : [failover]),
+    ...(failover === null ? [] : [neverFailsOver(test) ? noFailover : failover]),
     ...(plan.pattern.kind !== 'script' ? unservedRemarks(injected) : []),
     ...(plan.pattern.kind !== 'script'
       ? finalReadRemarks({ operations, finalFrom, clients: plan, mayFailOften: workload.mayFailOften === true })

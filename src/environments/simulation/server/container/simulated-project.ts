@@ -11,7 +11,7 @@ import { type Dependency, isJob } from '../../../../protocol/members.ts';
 import type { Executable } from '../../../environment.ts';
 import type { ProgramEnd } from '../../../program-process.ts';
 import { StartOrder } from '../../../stores/compose-order.ts';
-import { Restarts } from '../../../stores/compose-restarts.ts';
+import { Restarts, policyCircumstances } from '../../../stores/compose-restarts.ts';
 import { type Activity, CrashLoopError, type CrashLoops } from '../../../stores/crash-loops.ts';
 import { StoreStartError, addStuckServices } from '../../../stores/store-start.ts';
 import { type StartFailure, isTimeout } from '../../../stores/start-failure.ts';
@@ -41,6 +41,7 @@ export interface ProjectOptions {
   readonly logService: ((name: string, line: string) => void) | undefined;
   readonly onRefusal: (name: string, call: string) => void;
   readonly onFailure: (failure: Observation) => void;
+  readonly onServiceExit: (exit: Observation) => void;
 }
 
 interface Member {
@@ -62,8 +63,6 @@ const maxHealthWait = seconds(10);
 
 const skipAdvice = (name: string): string => `If the store does not need ${name}, list it in skipServices.`;
 
-const firstSentence = (text: string): string => `${text.split(/\.? ?\n|\. /, 1)[0]}.`;
-
 function requireSupport({ name, node, sharingSettings, engineMounts = [] }: ComposeService): void {
   const unsupported = engineMounts.map(({ type, target }) => `has a mount of type ${type} at ${target}`);
   if (sharingSettings.length > 0)
@@ -84,7 +83,8 @@ export class SimulatedProject {
   readonly #order: StartOrder;
   /** The prepared contents of the shared volumes that no container has created yet. */
   readonly #unrestored: Map<string, FolderSnapshot>;
-  #readyAt = Infinity;
+  /** Whether all nodes have become ready. */
+  isReady = false;
 
   constructor(options: ProjectOptions) {
     this.#options = options;
@@ -113,7 +113,7 @@ export class SimulatedProject {
       member.isReady = true;
     });
     if (this.#members.some(({ isReady, host }) => !isReady && host.isNode)) return;
-    this.#readyAt = this.#options.timeline.now();
+    this.isReady = true;
     this.#options.loops[Symbol.dispose]();
   }
 
@@ -182,14 +182,9 @@ export class SimulatedProject {
   }
 
   /** Returns the delay after which the node's policy restarts it, or null. */
-  restartDelay(node: NodeId, exit: { isSuccess: boolean; hasFaults: boolean; text: string }): Duration | null {
-    const isExpected = exit.hasFaults || this.#readyAt === Infinity;
-    return this.#node(node).restarts.decide({
-      ...exit,
-      at: this.#options.timeline.now(),
-      isExpected,
-      text: firstSentence(exit.text),
-    });
+  restartDelay(node: NodeId, isSuccess: boolean, hasFaults: boolean): Duration | null {
+    const isExpected = hasFaults || !this.isReady;
+    return this.#node(node).restarts.decide({ at: this.#options.timeline.now(), isSuccess, isExpected });
   }
 
   finalObservations(): readonly Observation[] {
@@ -197,7 +192,6 @@ export class SimulatedProject {
     return [
       ...(services.length === 0 ? [] : [{ kind: 'skipped-services', services } as const]),
       ...this.#order.unfinished,
-      ...this.#members.flatMap(({ host, restarts }) => restarts.observe(host.name, this.#readyAt)),
     ];
   }
 
@@ -269,16 +263,18 @@ export class SimulatedProject {
 
   /** A service that fails for good makes the run inconclusive, because the nodes or the clients may need it. */
   #onEnd(member: Member, auxiliary: AuxiliaryService, end: ProgramEnd, output: string): void {
-    const [{ service, restarts }, { timeline, onFailure }] = [member, this.#options];
-    const { kind, message: text } = explainServerEnd(service.name as NodeId, end, output, true);
+    const [{ service, restarts }, { timeline, onFailure, onServiceExit }] = [member, this.#options];
+    const { kind, message: text, exit } = explainServerEnd(service.name as NodeId, end, output, true);
     const failure = toFailure(service.name as NodeId, end, output, true);
     if (failure !== null) this.#recordExit(member, failure);
     const isSuccess = end.kind === 'exit' && end.code === 0;
     const mayRestart = end.kind === 'exit' && !(isSuccess && this.#isJob(member));
-    const exit = { at: timeline.now(), isSuccess, isExpected: isSuccess, text: firstSentence(text) };
-    const delay = mayRestart ? restarts.decide(exit) : null;
-    if (delay !== null) timeline.after(delay, () => auxiliary.start(service));
-    else if (isSuccess) this.#finished.push(member);
+    const [at, circumstances] = [timeline.now(), policyCircumstances(false, this.isReady)];
+    const delay = mayRestart ? restarts.decide({ at, isSuccess, isExpected: isSuccess }) : null;
+    if (delay !== null && exit !== undefined) {
+      onServiceExit({ kind: 'exit', node: service.name, at, text, exit: { ...exit, circumstances } });
+      timeline.after(delay, () => auxiliary.start(service));
+    } else if (isSuccess) this.#finished.push(member);
     else {
       const lines = [text, ...this.#describeUnchecked(), skipAdvice(service.name)];
       const message = lines.join('\n');
@@ -297,7 +293,7 @@ export class SimulatedProject {
   }
 
   #describeUnchecked(): readonly string[] {
-    if (this.#unchecked.size === 0 || this.#readyAt !== Infinity) return [];
+    if (this.#unchecked.size === 0 || this.isReady) return [];
     return [
       `The simulation does not run health checks, so ${[...this.#unchecked].join(' and ')} may not have been ready. Make the dependent services retry, or test with --env docker.`,
     ];

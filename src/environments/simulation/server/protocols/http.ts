@@ -53,8 +53,11 @@ function* readHeaders(): Parser<Headers> {
   return headers;
 }
 
-/** Returns the start of the body. `defaultLength` applies if the headers give no length. */
-function* readBody(headers: Headers, defaultLength: number): Parser<string> {
+/**
+ * Returns the start of the body. `defaultLength` applies if the headers give no length. Set `isDeferred` if the message
+ * is reported after its body, whose chunks are then no messages of their own.
+ */
+function* readBody(headers: Headers, defaultLength: number, isDeferred = false): Parser<string> {
   const [maxLength, mark] = [65_536, markBody(headers)];
   if (!headers.has('transfer-encoding')) {
     const length = Number(headers.get('content-length') ?? defaultLength);
@@ -64,7 +67,7 @@ function* readBody(headers: Headers, defaultLength: number): Parser<string> {
   let body = '';
   for (let size; (size = Number.parseInt(yield* readLine(), 16)) !== 0; yield 'line') {
     body += (yield size).toString('latin1', 0, maxLength - body.length);
-    yield mark;
+    if (!isDeferred) yield mark;
   }
   yield* readHeaders();
   return body;
@@ -86,7 +89,7 @@ export const http: Protocol = {
           enqueue(pending, request);
           const isDeferred = awaitsBody(method, headers);
           if (!isDeferred) yield request;
-          const body = yield* readBody(headers, 0);
+          const body = yield* readBody(headers, 0, isDeferred);
           if (!isDeferred) continue;
           request.name = addOperation(request.name, body);
           yield request;

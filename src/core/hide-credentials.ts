@@ -2,7 +2,7 @@
  * Removes credentials from a text that is meant to be published. It removes the secrets that harness knows, and guesses
  * others from their names and formats.
  */
-import { isSecretName, redact } from '../src/core/secrets.ts';
+import { isSecretName, redact } from './secrets.ts';
 
 const mask = '[redacted]';
 
@@ -22,6 +22,7 @@ export function hideCredentials(text: string): string {
   const masked = text
     .replaceAll(/(-----BEGIN [A-Z ]*PRIVATE KEY-----)[^]*?(?=-----END)/gi, `$1${mask}`)
     .replaceAll(/(:\/\/[^\s:/@]*:)[^\s/@]+(?=@)/gi, `$1${mask}`)
+    .replaceAll(/(?<![\w.-])([\w.-]+:)\S{1,200}?(?=@(?:tcp6?|unix)\()/g, `$1${mask}`)
     .replaceAll(/\b(Bearer|Basic) [\w+/.~=-]{8,}/gi, `$1 ${mask}`);
   let [result, from] = ['', 0];
   for (const { index, 0: head, 1: quote = '', 2: name = '', 3: separator = '', 4: value = '' } of masked.matchAll(

@@ -2,7 +2,7 @@ import { afterAll, expect, test, vi } from 'vitest';
 
 // Other test files in this thread may have added secrets.
 vi.resetModules();
-const { addSecrets } = await import('../src/core/secrets.ts');
+const { addSecrets } = await import('./secrets.ts');
 const { hideCredentials } = await import('./hide-credentials.ts');
 afterAll(() => void vi.resetModules());
 

@@ -1,7 +1,8 @@
 /** Formats node crashes identically for the real and the simulated runtime. */
 import { inspect } from 'node:util';
 import { messageOf } from '../core/errors.ts';
-import { withPosition } from '../core/stack-trace.ts';
+import type { NodeExit } from '../core/exits.ts';
+import { splitPosition, withPosition } from '../core/stack-trace.ts';
 import type { Crash } from '../protocol/host.ts';
 import { ProgramError } from './program-error.ts';
 import { mapStackToSources, findSystemPosition } from './source-positions.ts';
@@ -18,4 +19,10 @@ export const crashDetails = (error: unknown): string => `${crashSummary(error)}\
 export function formatCrash({ finding, error }: Crash): string {
   if (error instanceof ProgramError) return error.message.split('\n', 1)[0] ?? '';
   return finding ? formatException(crashDetails(error)) : `the disk failed: ${messageOf(error)}`;
+}
+
+/** Returns the exit of a node whose step has thrown. `summary` comes from `crashSummary`, for real nodes through their log. */
+export function toStepExit(summary: string): NodeExit {
+  const { summary: message, position } = splitPosition(summary);
+  return { kind: 'assertion', status: null, message, ...(position !== null && { position }), circumstances: [] };
 }

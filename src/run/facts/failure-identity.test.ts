@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { areAllAmong, describeSymptom, isSilentExit } from '../../report/failure-symptom.ts';
 import type { RunReport } from '../../report/run-report.ts';
-import { listSymptoms } from './failure-symptoms.ts';
+import { listSymptoms } from './failure-identity.ts';
 
 const ofFinding = (kind: string, text: string) =>
   listSymptoms({ models: [], findings: [{ kind, node: 'n1', at: 0, text }] });
@@ -62,7 +62,7 @@ it("a crash of Redis has the message at its report's start, and not the advice a
     ofExit('n1 exited.', `7:M 01 Jan 2027 10:00:00.1 # ${line}`, 'Suspect RAM error? Test it.');
   expect(
     ["==> db.c:88 'de != NULL' is not true", 'Redis 7.0.15 crashed by signal: 11'].flatMap(crash).map(describeSymptom),
-  ).toEqual(["exit: ==> db.c:N 'de != NULL' is not true", 'exit without a message']);
+  ).toEqual(["exit: ==> db.c:N 'de != NULL' is not true (db.c)", 'exit without a message']);
 });
 
 it('an incident contributes all of its anomalies, also after a warning that is not about a rule', () => {

@@ -1,0 +1,79 @@
+import { readFileSync, readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import { readExit } from './read-exit.ts';
+
+const folder = join(import.meta.dirname, 'testdata/crashes');
+
+function readRecorded(file: string, status?: string) {
+  const [code, ...lines] = readFileSync(join(folder, file), 'utf8').split('\n');
+  return readExit(status ?? Number(code), lines.join('\n'));
+}
+
+it('reads the kind, the position and the message from the output of real crashes', () => {
+  const rows = readdirSync(folder)
+    .filter((file) => file.endsWith('.txt'))
+    .map((file) => {
+      const { kind, status, position = '-', message = '-' } = readRecorded(file);
+      return [file, kind, status, position, message].join(' | ');
+    });
+  expect(rows.join('\n')).toMatchInlineSnapshot(`
+    "asan.txt | memory-error | 1 | kv.cpp:15 | ==4713==ERROR: AddressSanitizer: heap-use-after-free on address 0x602000000a50 at pc 0x55c401ffe978 bp 0x7ffd58b73d10 sp 0x7ffd58b73d08
+    c-assert.txt | assertion | SIGABRT | kv.cpp:8 | kv: kv.cpp:8: int main(int, char**): Assertion \`name != "c-assert"' failed.
+    c-segfault.txt | memory-error | SIGSEGV | - | -
+    cpp-exception.txt | assertion | SIGABRT | - | terminate called after throwing an instance of 'std::runtime_error': snapshot missing
+    glibc-double-free.txt | memory-error | SIGABRT | - | free(): double free detected in tcache 2
+    glog-check-handled.txt | assertion | SIGABRT | kv.cpp:10 | Check failed: count == 7 (2 vs. 7) the log has a hole
+    glog-check.txt | assertion | SIGABRT | kv.cpp:10 | Check failed: count == 7 (2 vs. 7) the log has a hole
+    glog-fatal.txt | error | SIGABRT | kv.cpp:11 | disk stall detected
+    glog-segfault-handled.txt | memory-error | SIGSEGV | - | -
+    go-nil-in-module.txt | memory-error | 2 | log.go:3 | panic: runtime error: invalid memory address or nil pointer dereference
+    go-panic.txt | assertion | 2 | kv.go:4 | panic: the log has a hole
+    java-assert.txt | assertion | 1 | Kv.java:4 | Exception in thread "main" java.lang.AssertionError: the log has a hole
+    java-null.txt | memory-error | 1 | Kv.java:5 | Exception in thread "main" java.lang.NullPointerException: Cannot invoke "String.length()" because "Kv.leader" is null
+    node-assert.txt | assertion | 1 | kv.js:1 | AssertionError [ERR_ASSERTION]: the log has a hole
+    node-error.txt | error | 1 | kv.js:1 | Error: no quorum
+    python-assert.txt | assertion | 1 | kv.py:1 | AssertionError
+    python-error.txt | error | 1 | kv.py:1 | KeyError: 'term'
+    python-segfault.txt | memory-error | SIGSEGV | kv.py:1 | Fatal Python error: Segmentation fault
+    redis-assert.txt | assertion | SIGABRT | debug.c:530 | ==> debug.c:530 '1 == 2' is not true
+    redis-module-assert.txt | assertion | SIGABRT | module.c:2 | redis-server: module.c:2: RedisModule_OnLoad: Assertion \`!context' failed.
+    redis-segfault.txt | memory-error | SIGSEGV | - | -
+    rust-joined-panic.txt | assertion | 101 | kv.rs:1 | thread '<unnamed>' (5234) panicked at kv.rs:1:35: the log has a hole"
+  `);
+});
+
+it.each(['redis-assert.txt', 'redis-module-assert.txt'])(
+  'a crash of the crash handler does not hide the cause in %s',
+  (file) => {
+    expect(readRecorded(file, 'SIGSEGV')).toEqual({ ...readRecorded(file), kind: 'assertion', status: 'SIGSEGV' });
+  },
+);
+
+const caught = '12:00:00 WARN request failed\njava.lang.NullPointerException\n\tat Kv.get(Kv.java:3)\n';
+
+it.each([
+  ['a null that was handled long ago', `${caught}12:09:00 FATAL watchdog: disk stalled, exiting`, 'error'],
+  ['a null that was handled at an unknown time', `${caught}watchdog: disk stalled`, 'error'],
+  ['a null that was logged just before', `${caught}12:00:00 ERROR exiting with code 1`, 'memory-error'],
+  ['a line that only names a signal', '12:00:00 handling SIGSEGV\n12:00:00 error: no peer', 'error'],
+])('classifies an exit after %s', (_, output, kind) => {
+  expect(readExit(1, output).kind).toBe(kind);
+});
+
+const serving = 'serving\n'.repeat(5);
+
+it.each([
+  ["a helper's segmentation fault", 0, 'Segmentation fault', 'clean'],
+  ["a helper's segmentation fault", 1, `Segmentation fault\n${serving}`, 'error'],
+  ['a soft assertion', 'SIGSEGV', `Assertion x failed\n${serving}`, 'memory-error'],
+  ['a signal', 'SIGSEGV', 'SIGHUP: reloading', 'memory-error'],
+  [
+    'a dead thread',
+    1,
+    'Exception in thread "metrics" java.lang.NullPointerException\n12:09:00 FATAL watchdog',
+    'error',
+  ],
+])('%s that the program has survived does not decide the kind of an exit with %s', (_, status, output, kind) => {
+  expect(readExit(status, output).kind).toBe(kind);
+});

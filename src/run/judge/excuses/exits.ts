@@ -1,0 +1,100 @@
+/** Collects the exits of a run's nodes, and adds the circumstances that only the history and the plan show. */
+import { type ExitMeaning, judgeExit, mainCircumstance, withCircumstances } from '../../../core/exits.ts';
+import { pluralize } from '../../../core/format.ts';
+import { groupBy } from '../../../core/group-by.ts';
+import { describeObservation } from '../../../core/observation-text.ts';
+import { type ObservationOf, ofKind } from '../../../core/observations.ts';
+import { adviseOnExcuse } from '../../../report/excuses.ts';
+import type { FindingReport } from '../../../report/run-report.ts';
+import { toIdentity, isSameWhenShrunk } from '../../facts/failure-identity.ts';
+import { corruptedIn } from '../../facts/fault-log.ts';
+import { observationsIn } from '../../history/marks.ts';
+import type { Test } from '../../plan/plan.ts';
+import { listStartFaults } from '../../plan/scheduled-faults.ts';
+import type { FaultCoverageInput } from '../coverage/fault-coverage.ts';
+import { whyMayStayDown } from './refused-starts.ts';
+
+type Run = Pick<FaultCoverageInput, 'faults' | 'operations' | 'marks'>;
+type ExitEvent = ObservationOf<'exit'>;
+
+export interface JudgedExits {
+  /** The exits that fail the run, and all findings of other kinds. */
+  readonly findings: readonly FindingReport[];
+  readonly excusedExits: readonly ExitEvent[];
+  readonly exitNotes: readonly string[];
+}
+
+/**
+ * Judges the exits among `findings`, and those that were recorded as observations because the node was restarted.
+ * `unstarted` has the findings about nodes that never started again, and `down` those about nodes that were allowed
+ * to stay down.
+ */
+export function judgeExits(
+  test: Test,
+  run: Run,
+  { findings, down }: Record<'findings' | 'down', readonly FindingReport[]>,
+  unstarted: readonly FindingReport[],
+): JudgedExits {
+  const restarted = ofKind(observationsIn(run.marks), 'exit')
+    .filter((one) => !unstarted.some((finding) => isAttemptOf(finding, one)))
+    .map((one) => withLostData(test, run, one));
+  // A node that may stay down should refuse to start. If it crashes instead, that is an excused exit too.
+  const crashed = down.flatMap(({ node, at, text, exit }): readonly ExitEvent[] =>
+    exit?.kind === 'memory-error' || exit?.kind === 'assertion'
+      ? [{ kind: 'exit', node, at, text, exit: withCircumstances(exit, 'lost-data') }]
+      : [],
+  );
+  const exits = [...findings.filter(isExit), ...restarted, ...crashed].map((one) => withCorruption(run, one));
+  const select = (meaning: ExitMeaning): readonly ExitEvent[] =>
+    exits.filter(({ exit }) => judgeExit(exit, test.plan.failOn) === meaning);
+  const all = [...select('fails'), ...findings.filter((one) => !isExit(one))];
+  return {
+    findings: all.toSorted((one, other) => one.at - other.at),
+    excusedExits: select('excused'),
+    exitNotes: [
+      // An exit after a thread stall already has a warning.
+      ...summarize(select('excused').filter(({ exit }) => !exit.circumstances.includes('thread-stall'))).map(
+        (text) => `${text} ${adviseOnExcuse({ kind: 'crash', text })}`,
+      ),
+      ...summarize(select('noted')),
+    ],
+  };
+}
+
+const isExit = (finding: FindingReport): finding is ExitEvent => finding.kind === 'exit' && finding.exit !== undefined;
+
+/** Whether the exit is one of the failed starts that the finding already reports. */
+const isAttemptOf = (finding: FindingReport, one: ExitEvent): boolean =>
+  finding.node === one.node &&
+  one.exit.circumstances.includes('restart') &&
+  isSameWhenShrunk(toIdentity({ ...finding, kind: one.kind }), toIdentity(one));
+
+/** A corruption counts even if it was not confirmed, because a file may still have changed. */
+const withCorruption = ({ faults }: Run, one: ExitEvent): ExitEvent =>
+  corruptedIn(faults.filter(({ begunAt }) => begunAt <= one.at)).includes(one.node)
+    ? { ...one, exit: withCircumstances(one.exit, 'corruption') }
+    : one;
+
+/** Excuses a node that has not recovered from a fault which its data need not survive. A rejoining node has no data. */
+function withLostData(test: Test, { faults, operations }: Run, one: ExitEvent): ExitEvent {
+  const { node, at, exit } = one;
+  if (judgeExit(exit) !== 'fails' || exit.circumstances.includes('rejoin')) return one;
+  const served = operations.findLast((call) => call.type === 'ok' && call.node === node && call.completedAt <= at);
+  // A restarting node reads its files again, so any earlier fault may have damaged them.
+  const since = exit.circumstances.includes('restart') ? 0 : (served?.invokedAt ?? 0);
+  const earlier = faults.flatMap(({ begin, begunAt, active }) =>
+    begunAt <= at && active.to >= since ? begin.fault : [],
+  );
+  const why = whyMayStayDown(test, [...(since === 0 ? listStartFaults(test.plan) : []), ...earlier], node);
+  return why === null ? one : { ...one, exit: withCircumstances(exit, 'lost-data') };
+}
+
+/** Describes the first exit of each kind and circumstance, and counts the others. */
+const summarize = (exits: readonly ExitEvent[]): readonly string[] =>
+  Array.from(groupBy(exits, ({ exit }) => `${exit.kind} ${mainCircumstance(exit)}`).values(), ([first, ...others]) => {
+    const nodes = [...new Set(others.map(({ node }) => node))].join(', ');
+    return (
+      describeObservation(first) +
+      (nodes === '' ? '' : ` ${pluralize(others.length, 'more exit')} followed, on ${nodes}.`)
+    );
+  });
