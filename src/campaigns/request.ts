@@ -4,10 +4,13 @@ import { randomInt } from 'node:crypto';
 import type { Definitions, LoadedDefinitions } from '../catalogue/configuration.ts';
 import { UsageError } from '../core/errors.ts';
 import { namesNemesis } from '../core/nemesis-list.ts';
+import { unknownName } from '../core/suggest.ts';
 import type { PlanRequest } from '../run/plan/expand.ts';
 import { parseSettings } from '../run/plan/options.ts';
 import { type Source, type Test, isProgramSource } from '../run/plan/plan.ts';
-import type { TestOptions } from './options.ts';
+import { churnPresets } from '../run/schedule/churn/profile.ts';
+import { patternNames } from '../run/schedule/real/pattern.ts';
+import type { FaultPattern, TestOptions } from './options.ts';
 
 /** `suggested` are the systems to list if none was selected. */
 export function buildRequest(
@@ -69,10 +72,7 @@ export function buildSharedRequest(options: TestOptions, source: Source | undefi
     stallTime: options.stallTime,
     nodeCount: (nodes ?? nodeNames)?.length ?? nodeCount,
     concurrency: options.concurrency?.toString(),
-    faultPattern: faultPattern?.name,
-    faultBursts: faultPattern?.timeout,
-    quorumChurn: faultPattern?.changes,
-    churnProfile: faultPattern?.profile,
+    pattern: faultPattern && readPattern(faultPattern),
     assertions: options.assertions !== false,
     seed: options.seed ?? randomInt(2 ** 32),
     nodeLimits: { memory: options.nodeMemory ?? null, cpus: options.nodeCpus ?? null },
@@ -110,3 +110,21 @@ export const userSettings = ({ set = {} }: PlanRequest, { system, workload }: Te
     { owner: 'system', name: system.name, definitions: system.options },
     { owner: 'workload', name: workload.name, definitions: workload.options },
   ]);
+
+/** Converts the value of `--fault-pattern`. If it has no name, its settings imply one. */
+export function readPattern({ name: given, timeout, changes, profile }: FaultPattern): PlanRequest['pattern'] {
+  const isChurn = (changes ?? profile) !== undefined;
+  const implied = isChurn ? 'churn' : timeout === undefined ? undefined : 'bursts';
+  const name = findName('fault pattern', given, patternNames) ?? implied;
+  if (name === 'churn') return { name, timeout, changes, profile: findName('churn profile', profile, churnPresets) };
+  if (isChurn) throw new UsageError('Only --fault-pattern churn takes changes and a profile. Remove them.');
+  if (name !== 'long') return name && { name, timeout };
+  if (timeout === undefined) return { name };
+  throw new UsageError('--fault-pattern long takes no timeout. Remove it, or choose another pattern.');
+}
+
+function findName<Name extends string>(noun: string, given: string | undefined, known: readonly Name[]) {
+  const name = known.find((one) => one === given);
+  if (given !== undefined && name === undefined) throw unknownName(noun, given, known);
+  return name;
+}

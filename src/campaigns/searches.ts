@@ -1,7 +1,7 @@
 /**
  * The searches that `--search` selects. Once a search is released, each seed must keep producing the same plan for the
- * reference systems (see tests/integration/pinned). The plans that `deep` makes for programs and stores depend on
- * measurements, and may change.
+ * reference systems (see tests/integration/pinned). For programs and stores, a search only selects rows
+ * of the tables in explore/tables/, and what a seed draws may change.
  */
 import type { Workload } from '../generators/workload.ts';
 import type { ExploreOptions } from './options.ts';
@@ -15,9 +15,7 @@ export interface SearchPolicy {
   /** The probability that a seed's clock faults exceed the system's clock error bound. Ignored without a bound. */
   readonly beyondClockBound: number;
   /**
-   * Whether the search has these additions:
-   * - Programs and stores get longer runs of quorum churn (deep-turns.ts).
-   * - Programs that restore their state from files are also killed.
+   * Whether the search of a protocol has these additions:
    * - Some seeds use the `alternatives` of a system's options.
    * - Some seeds drop a protocol's repair messages (draw-repair-loss.ts).
    */

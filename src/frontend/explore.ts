@@ -30,7 +30,7 @@ import { withNodes } from './nodes.ts';
 import { placeProgram, placeSystems } from './placement.ts';
 import { createCommandRows } from './records/row-reporters.ts';
 import { Summaries, showSeed } from './run-reports.ts';
-import { describeReach } from './search-reach.ts';
+import { describeReach, describeSeedKinds } from './search-reach.ts';
 import { campaignRemarks, showEvents } from './show-events.ts';
 import { type Terminal, interruptible } from './terminal.ts';
 import type { Result } from './result.ts';
@@ -206,6 +206,8 @@ function printResult({ options, terminal, rows, workFlags, summaries }: View, re
       }),
     );
   for (const warning of result.saved.flatMap(formatSaveWarnings)) terminal.note(warning);
+  if (terminal.verbose && result.rotation !== undefined && totals.count > 0)
+    for (const line of describeSeedKinds(result.rotation, totals)) terminal.note(line);
   if (report.outcome.exitCode !== 0) return;
   const test = planTest(setup, setup.request.seed);
   for (const line of describeReach(test, totals, result.replacesLeader)) terminal.note(line);

@@ -1,9 +1,26 @@
-/** Says what a passing search of a store has reached, and what its definition lacks for the search to reach more. */
+/** Says what a search has reached, and what its flags or the store's definition lack for it to reach more. */
+import type { SeedRotation } from '../campaigns/explore/tables/seed-kind.ts';
 import type { SeedTotals } from '../campaigns/seeds/seed-totals.ts';
-import { formatCount, pluralize } from '../core/format.ts';
+import { formatCount, joinNames, pluralize } from '../core/format.ts';
+import { groupBy } from '../core/group-by.ts';
 import { adminFunctions, isStateless } from '../protocol/store-accessors.ts';
 import type { StoreSystem } from '../protocol/system.ts';
 import type { Test } from '../run/plan/plan.ts';
+
+/** Counts the seeds of each kind, and says what the other kinds would need. */
+export function describeSeedKinds({ rows, kindOf }: SeedRotation, { first, count }: SeedTotals): readonly string[] {
+  const drawn = groupBy(
+    Array.from({ length: count }, (_, index) => first + index),
+    (seed) => kindOf(seed).name,
+  );
+  const counts = rows.flatMap(({ name, lacks }) =>
+    lacks === undefined ? `${name} ${formatCount(drawn.get(name)?.length ?? 0)}` : [],
+  );
+  const omitted = [...groupBy(rows, ({ lacks }) => lacks)].flatMap(([lacks, own]) =>
+    lacks === undefined ? [] : `  ${joinNames(own.map(({ name }) => name))} would need ${lacks}.`,
+  );
+  return [`Seeds of each kind: ${counts.join(', ')}.`, ...omitted];
+}
 
 /** Returns no line for a protocol or a node program, and for a store that does not replicate its data. */
 export function describeReach(

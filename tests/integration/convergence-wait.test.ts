@@ -2,7 +2,6 @@
 import { expect, it } from 'vitest';
 import { drawLiveness } from '../../src/campaigns/calibration/recovery-time.ts';
 import type { Measurements } from '../../src/campaigns/calibration/calibration.ts';
-import { searches } from '../../src/campaigns/searches.ts';
 import { catalogue } from '../../src/catalogue/built-in.ts';
 import { repeatCommand } from '../../src/run/plan/command.ts';
 import { agreementLimit, finalReadsBound } from '../../src/run/plan/convergence-wait.ts';
@@ -47,7 +46,7 @@ it('on real nodes, --recovery-time sets no deadline for stalls', () => {
 it('the deadline that a search derives does not shorten the wait, even in the command that repeats a seed', () => {
   const base = { system: 'kv', seed: 1, liveness: true };
   const measured = { failsOver: true, timeout: 1000, latency: 1 } as Measurements;
-  const test = plan('sim', {}, drawLiveness(base, base, plan('sim', {}, {}), searches.deep, measured));
+  const test = plan('sim', {}, drawLiveness(base, base, plan('sim', {}, {}), measured));
   expect([test.plan.recoveryTime, agreementLimit(test, 1)]).toEqual([60e9, 180e9]);
   expect(repeatCommand(test, 'harness').match(/--\w+-time \d+/g)).toEqual(['--stall-time 60']);
 });

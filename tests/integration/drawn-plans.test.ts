@@ -4,7 +4,7 @@ import { catalogue } from '../../src/catalogue/built-in.ts';
 import { createSwarm } from '../../src/campaigns/explore/seed-draws.ts';
 import { simulation } from '../../src/environments/simulation/simulation.ts';
 import type { Search } from '../../src/campaigns/searches.ts';
-import { drawSwarm, expandWidest } from '../../src/campaigns/explore/swarm.ts';
+import { drawSwarm, expandWidest } from '../../src/campaigns/explore/protocols/swarm.ts';
 import { repeatCommand } from '../../src/run/plan/command.ts';
 import { type PlanRequest, expand } from '../../src/run/plan/expand.ts';
 import type { RunPlan } from '../../src/run/plan/plan.ts';
@@ -56,7 +56,7 @@ it('consecutive seeds of the focused search use different churn profiles', () =>
 
 it('the focused search adds clock faults to quorum churn only if they are selected and fit the run', () => {
   const hasBoth = ({ request }: { request: PlanRequest }) =>
-    request.quorumChurn !== undefined && request.nemesis?.includes('clock') === true;
+    request.pattern?.name === 'churn' && request.nemesis?.includes('clock') === true;
   expect(['all', 'partition,kill'].map((nemesis) => drawPlans({ nemesis: nemesis.split(',') }).some(hasBoth))).toEqual([
     true,
     false,
@@ -75,13 +75,17 @@ it('fault bursts are valid plans even if the longest timeout is a millisecond', 
 });
 
 it.each([
-  { faultBursts: 0.125 },
   { rate: 7, concurrency: '4', nodeCount: 6 },
   { timeLimit: 9 },
   { attemptTimeout: 2 },
   { network: { loss: 0.01 }, liveness: false },
 ])('values set by the user are kept: %j', (given) => {
   for (const { request } of drawPlans(given)) expect(request).toMatchObject(given);
+});
+
+it('the timeout of --fault-pattern is kept', () => {
+  for (const { request } of drawPlans({ pattern: { name: 'bursts', timeout: 0.125 } }))
+    expect(request.pattern?.timeout).toBe(0.125);
 });
 
 it('quorum churn leaves all timeouts unchanged if the user has set one', () => {
@@ -108,7 +112,11 @@ it.each([
   ],
 ])('quorum churn is rejected if it is impossible: %j', (given, message) => {
   expect(() =>
-    expand({ system: 'raft', seed: 1, faultBursts: 1, quorumChurn: 9, ...given }, environment, catalogue),
+    expand(
+      { system: 'raft', seed: 1, pattern: { name: 'churn', timeout: 1, changes: 9 }, ...given },
+      environment,
+      catalogue,
+    ),
   ).toThrow(message);
 });
 

@@ -5,6 +5,7 @@ import { packets } from '../../nemeses/packets.ts';
 import { partition } from '../../nemeses/partition.ts';
 import { pause } from '../../nemeses/pause.ts';
 import { power } from '../../nemeses/power.ts';
+import { readPattern } from '../../src/campaigns/request.ts';
 import type { EnvironmentName } from '../../src/core/environment-traits.ts';
 import { milliseconds, seconds } from '../../src/core/time.ts';
 import { failure, stoppedNodes, success } from '../../src/environments/faults.ts';
@@ -38,20 +39,24 @@ describe('plans', () => {
       plan({ nemesis: ['all'], nemesisInterval: 10 }),
       plan({ nemesis: ['all'], nodeCount: 2 }),
       plan({ nemesis: ['all'] }, 'sim'),
-      plan({ nemesis: ['all'], faultPattern: 'long' }),
+      plan({ nemesis: ['all'], pattern: readPattern({ name: 'long' }) }),
     ])
       expect(long.plan.pattern).toEqual({ kind: 'long' });
   });
 
   test('a timeout implies bursts', () => {
-    expect(plan({ faultBursts: 2 }).plan.pattern).toEqual({ kind: 'rounds', name: 'bursts', pace: 2e9 });
+    expect(plan({ pattern: readPattern({ name: undefined, timeout: 2 }) }).plan.pattern).toEqual({
+      kind: 'rounds',
+      name: 'bursts',
+      pace: 2e9,
+    });
   });
 
   test.each([
-    [{ faultPattern: 'bursts' }, /--fault-pattern bursts,timeout=[\d.]+ /],
-    [{ faultPattern: 'churn' }, /--fault-pattern churn,timeout=[\d.]+,changes=40 /],
+    [{ pattern: readPattern({ name: 'bursts' }) }, /--fault-pattern bursts,timeout=[\d.]+ /],
+    [{ pattern: readPattern({ name: 'churn' }) }, /--fault-pattern churn,timeout=[\d.]+,changes=40 /],
     [
-      { faultBursts: 2, quorumChurn: 5, churnProfile: 'elections' },
+      { pattern: readPattern({ name: undefined, timeout: 2, changes: 5, profile: 'elections' }) },
       /--fault-pattern churn,timeout=2,changes=5,profile=elections /,
     ],
   ])('in simulation, %j is printed as one flag with all its settings', (request, flag) => {
@@ -59,12 +64,10 @@ describe('plans', () => {
   });
 
   test.each([
-    [{ faultPattern: 'burst' }, 'Unknown fault pattern'],
-    [{ faultPattern: 'churn', nodeCount: 2 }, 'needs at least 3 nodes'],
-    [{ faultPattern: 'bursts', nemesis: ['packets'] }, 'needs partition, kill, pause or power'],
-    [{ faultPattern: 'bursts', nemesis: ['kill:all'] }, 'Use kill instead of kill:all'],
-    [{ faultPattern: 'long', faultBursts: 1 }, 'takes no timeout'],
-    [{ quorumChurn: 5, faultBursts: 1 }, 'only in simulation'],
+    [{ pattern: readPattern({ name: 'churn' }), nodeCount: 2 }, 'needs at least 3 nodes'],
+    [{ pattern: readPattern({ name: 'bursts' }), nemesis: ['packets'] }, 'needs partition, kill, pause or power'],
+    [{ pattern: readPattern({ name: 'bursts' }), nemesis: ['kill:all'] }, 'Use kill instead of kill:all'],
+    [{ pattern: readPattern({ name: undefined, changes: 5, timeout: 1 }) }, 'only in simulation'],
   ])('rejects %j', (request, message) => {
     expect(() => plan(request)).toThrow(message);
   });
@@ -175,4 +178,12 @@ function timeSidelined(server: number): number {
 test('writes to another group do not end a fault of churn', () => {
   expect(timeSidelined(0)).toBeLessThan(seconds(3));
   expect(timeSidelined(2)).toBeGreaterThanOrEqual(seconds(3));
+});
+
+test.each([
+  [{ name: 'burst' }, 'Unknown fault pattern'],
+  [{ name: 'long', timeout: 1 }, 'takes no timeout'],
+  [{ name: 'bursts', changes: 1 }, 'Only --fault-pattern churn'],
+])('the settings %j are no fault pattern', (settings, message) => {
+  expect(() => readPattern(settings)).toThrow(message);
 });

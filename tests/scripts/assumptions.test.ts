@@ -9,7 +9,7 @@ import { milliseconds, seconds } from '../../src/core/time.ts';
 import { simulation } from '../../src/environments/simulation/simulation.ts';
 import { claimsTable } from '../../src/campaigns/measure/claims-table.ts';
 import { listOptionSets } from '../../src/campaigns/measure/measure.ts';
-import { drawSwarm, expandWidest } from '../../src/campaigns/explore/swarm.ts';
+import { drawSwarm, expandWidest } from '../../src/campaigns/explore/protocols/swarm.ts';
 import type { Claim } from '../../src/protocol/claim.ts';
 import { type PlanRequest, expand } from '../../src/run/plan/expand.ts';
 import type { Test } from '../../src/run/plan/plan.ts';
@@ -228,7 +228,7 @@ it('a crash interrupts a broadcast only if the system asks for it, and a script 
 it('fault bursts kill a node just after its broadcast if crashes interrupt broadcasts', async () => {
   const system = systemWith([{}], { interruptsBroadcasts: true });
   const { report, steps } = await observeRun(
-    plan(system, { nemesis: ['kill'], faultBursts: 0.3, timeLimit: 2 }),
+    plan(system, { nemesis: ['kill'], pattern: { name: 'bursts', timeout: 0.3 }, timeLimit: 2 }),
     false,
   );
   const [first] = report.faults;
@@ -330,11 +330,14 @@ describe('maxClockError', () => {
 describe('neverDown', () => {
   const claims = [{ assumes: { neverDown: nodeNames(2) } }];
 
-  it.each([undefined, 0.3])('spares its nodes in all phases, with --fault-bursts %s', async (faultBursts) => {
-    const { faults, models } = await reportOf(claims, { nemesis: ['kill', 'pause'], liveness: true, faultBursts });
-    expect([...new Set(faults.flatMap(({ targets }) => targets.match(/n\d/g)))]).toEqual(['n3']);
-    expect(models[0]?.judged).toBe(true);
-  });
+  it.each([{ name: 'long' }, { name: 'bursts', timeout: 0.3 }] as const)(
+    'spares its nodes in all phases, with the pattern $name',
+    async (pattern) => {
+      const { faults, models } = await reportOf(claims, { nemesis: ['kill', 'pause'], liveness: true, pattern });
+      expect([...new Set(faults.flatMap(({ targets }) => targets.match(/n\d/g)))]).toEqual(['n3']);
+      expect(models[0]?.judged).toBe(true);
+    },
+  );
 
   it('is exceeded by a named variant that cannot spare them', async () => {
     expect((await reportOf(claims, { nemesis: ['kill:all'] })).models[0]?.exceeded).toMatchInlineSnapshot(
@@ -453,8 +456,7 @@ describe('Byzantine nodes', () => {
     const { faults } = await runSystem(lying(1), {
       nemesis: ['pause'],
       nodeCount: 7,
-      faultBursts: 0.1,
-      quorumChurn: 6,
+      pattern: { name: 'churn', timeout: 0.1, changes: 6 },
     });
     const sizes = faults
       .filter(({ variant }) => variant === 'sideline')

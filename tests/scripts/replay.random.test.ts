@@ -26,9 +26,13 @@ function drawTest(seed: number): Test {
   const workload = seeded(seed).pick(workloads).name;
   const base = { system: system.name, workload, nemesis: ['all'], liveness: true, seed };
   const request = createSwarm(base, simulated(), catalogue)(seed);
-  const { quorumChurn, faultBursts, nemesisInterval = 1 } = request;
-  if (quorumChurn !== undefined) return planTest({ ...request, quorumChurn: Math.min(quorumChurn, 15) });
-  return planTest({ ...request, timeLimit: faultBursts === undefined ? 1 + 2 * nemesisInterval : 8 * faultBursts });
+  const { pattern, nemesisInterval = 1 } = request;
+  if (pattern?.name === 'churn')
+    return planTest({ ...request, pattern: { ...pattern, changes: Math.min(pattern.changes ?? 15, 15) } });
+  return planTest({
+    ...request,
+    timeLimit: pattern?.timeout === undefined ? 1 + 2 * nemesisInterval : 8 * pattern.timeout,
+  });
 }
 
 /** Compares only up to the first difference, because a diff of thousands of steps is slow and unreadable. */

@@ -34,7 +34,7 @@ const recovering = systems.filter((system) => {
 it.each(recovering)('%s guarantees recovery in most runs with quorum churn', (system) => {
   const draw = createSwarm({ system, nemesis: ['all'], liveness: true, seed: 0 }, simulated(), catalogue);
   const withChurn = Array.from({ length: 100 }, (_, seed) => draw(seed)).filter(
-    ({ quorumChurn }) => quorumChurn !== undefined,
+    ({ pattern }) => pattern?.name === 'churn',
   );
   const guaranteed = withChurn.filter((request) => recoveryGuarantee(planTest(request)).kind === 'guaranteed');
   expect(guaranteed.length).toBeGreaterThan(0.7 * withChurn.length);

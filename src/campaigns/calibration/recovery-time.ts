@@ -8,7 +8,6 @@ import type { PlanRequest } from '../../run/plan/expand.ts';
 import { parseNetwork } from '../../run/plan/network.ts';
 import { type Test, durationLimits } from '../../run/plan/plan.ts';
 import { type Measurements, type Remark, maxLatency } from './calibration.ts';
-import type { SearchPolicy } from '../searches.ts';
 
 /** The probability that a minority stays down in the liveness phase. */
 const minorityDown = 0.3;
@@ -52,18 +51,17 @@ export function drawLiveness(
   base: PlanRequest,
   drawn: PlanRequest,
   { system }: Test,
-  policy: SearchPolicy,
   measured: Measurements,
 ): PlanRequest {
   if (base.liveness !== true) return drawn;
   // Always follow a store's failovers and a node program's quorum churn with a liveness phase. That phase tests the
   // majority with which they ended (see `judgesLastMajority`).
   const hasLastMajority =
-    drawn.faultPattern === 'failovers' || (recoveryOf(system).followsChurn && drawn.quorumChurn !== undefined);
+    drawn.pattern?.name === 'failovers' || (recoveryOf(system).followsChurn && drawn.pattern?.name === 'churn');
   const liveness =
     measured.failsOver && (hasLastMajority || seeded(drawn.seed).fork('minority down').chance(minorityDown));
   if (hasDeadline(base)) return { ...drawn, liveness };
-  if (policy.isDeep !== true || explainSlowSystem(base, measured) !== null) return drawn;
+  if (explainSlowSystem(base, measured) !== null) return drawn;
   const { timeLimit = 0, rate = 0 } = drawn;
   const backoff = 2 * timeLimit;
   const logRepair = (rate * timeLimit * measured.timeout) / 1000 / recoveryOf(system).entriesPerTimeout;
@@ -72,14 +70,9 @@ export function drawLiveness(
   return { ...drawn, stallTime: Math.min(time, durationLimits['stall-time'][1]), liveness };
 }
 
-/** Describes which stalls a search can detect. Applies only to a search that computes its own recovery times. */
-export function describeRecoveryTime(
-  base: PlanRequest,
-  { system }: Test,
-  policy: SearchPolicy,
-  measured: Measurements,
-): readonly Remark[] {
-  if (policy.isDeep !== true || base.liveness !== true || hasDeadline(base)) return [];
+/** Describes which stalls a search can detect. Empty if the user has set or disabled the recovery time. */
+export function describeRecoveryTime(base: PlanRequest, { system }: Test, measured: Measurements): readonly Remark[] {
+  if (base.liveness !== true || hasDeadline(base)) return [];
   const why = explainSlowSystem(base, measured);
   const caveat = `Stalls are not findings, because ${why}. To detect them, use --recovery-time TIME.`;
   if (why !== null) return [{ short: caveat, long: caveat }];

@@ -27,7 +27,7 @@ import type { SeedTotals } from '../seeds/seed-totals.ts';
 import { type ShrunkFailure, shrinkFailure } from '../shrink/shrink-failure.ts';
 import { requireFolder } from '../writable.ts';
 import type { DeterminismCheck } from '../seeds/determinism.ts';
-import { listAddedNemeses } from './draw-failovers.ts';
+import { listAddedNemeses } from './tables/store-seeds.ts';
 import { Examples } from './examples.ts';
 import { type Exploration, judgeExploration, judgeWithinBudget, seedsPerMachine } from './exploration.ts';
 import { FollowUps } from './follow-ups.ts';
@@ -35,6 +35,7 @@ import { describeOmittedFaults } from './omitted-faults.ts';
 import { defaultSearch, searches } from '../searches.ts';
 import { createSwarm } from './seed-draws.ts';
 import { startClock } from '../time-budget.ts';
+import type { SeedRotation } from './tables/seed-kind.ts';
 
 /** The seeds that this machine runs. */
 export interface SeedRange {
@@ -71,6 +72,8 @@ export interface ExploreResult extends CampaignResult<Exploration> {
   readonly shrunk: ShrunkFailure | null;
   /** Whether the calibration run has shown the failover that the pattern `failovers` needs. */
   readonly replacesLeader: boolean;
+  /** The kinds of seed of a node program or a store. */
+  readonly rotation: SeedRotation | undefined;
   /** The run that decided the outcome in place of the seeds. */
   readonly neverWorked: FinishedRun | undefined;
   /** Whether the seeds used all the time of `for`. */
@@ -101,6 +104,7 @@ export async function explore(
     setup,
     testFor: planSeed(search),
     shrunk,
+    rotation: search.rotation,
     replacesLeader: preparation?.measured.replacesLeader === true,
     neverWorked: preparation?.neverWorked,
   };
@@ -115,6 +119,7 @@ interface Search {
   readonly isOutOfTime?: Seeds['isOutOfTime'];
   readonly seeds: FollowUps;
   readonly preparation?: Preparation;
+  readonly rotation?: SeedRotation | undefined;
 }
 
 const planSeed =
@@ -143,7 +148,7 @@ function planSearch(options: Search['options'], definitions: Definitions, observ
   const search = { options, setup, kind, range, seeds };
   const requested = (): Test => planTest(setup, range.first);
   const added =
-    searches[options.search ?? defaultSearch].isDeep === true
+    searches[options.search ?? defaultSearch].churn === 'focused'
       ? listAddedNemeses(request, planSeed(search)(range.first))
       : [];
   const omitted = kind.measuresNemeses ? null : describeOmittedFaults(setup, added);
@@ -163,18 +168,13 @@ function chooseSeeds({ seeds, shard, for: budget }: ExploreOptions, seed: number
 async function calibrate(search: Search, { emit }: Observer<ExploreEvent>, signal: AbortSignal): Promise<Search> {
   const { options, setup, kind } = search;
   if (kind.prepareSearch === null) return search;
-  const preparation = await kind.prepareSearch(setup, searches[options.search ?? defaultSearch], signal);
+  const preparation = await kind.prepareSearch(setup, signal);
   const { request, measured, addedNemeses } = preparation;
   const omitted = kind.measuresNemeses ? describeOmittedFaults(setup, addedNemeses) : null;
   emit({ type: 'calibrated', preparation, omitted });
-  return {
-    ...search,
-    preparation,
-    seeds: new FollowUps(
-      createSwarm(request, setup.chosen, setup.catalogue, options.search, measured),
-      measured.failsOver && request.liveness === true,
-    ),
-  };
+  const swarm = createSwarm(request, setup.chosen, setup.catalogue, options.search, measured);
+  const seeds = new FollowUps(swarm, measured.failsOver && request.liveness === true);
+  return { ...search, preparation, seeds, rotation: swarm.rotation };
 }
 
 async function runSearch(search: Search, pool: SeedPool, { emit }: Observer<ExploreEvent>, signal: AbortSignal) {
@@ -196,9 +196,8 @@ async function runSearch(search: Search, pool: SeedPool, { emit }: Observer<Expl
   const campaign: Campaign<Exploration> = {
     seeds,
     requestFor: search.seeds.requestFor,
-    // The released searches, and all searches of protocols, keep their runs.
-    runSeed:
-      preparation && searches[options.search ?? defaultSearch].isDeep === true ? search.seeds.runSeed : undefined,
+    // The searches of protocols have no follow-ups, because their seeds must keep their runs.
+    runSeed: preparation && search.seeds.runSeed,
     determinism: checkDeterminism(search),
     onResult: (result) => {
       examples.add(result);

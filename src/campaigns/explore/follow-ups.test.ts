@@ -4,7 +4,14 @@ import type { SeedResult } from '../seed-result.ts';
 import { fakeSeedResult } from '../testing/seed-results.ts';
 import { FollowUps } from './follow-ups.ts';
 
-const drawn = { system: 'raft', seed: 1, quorumChurn: 20, timeLimit: 75, liveness: true, recoveryTime: 150 };
+const drawn = {
+  system: 'raft',
+  seed: 1,
+  pattern: { name: 'churn' as const, changes: 20 },
+  timeLimit: 75,
+  liveness: true,
+  recoveryTime: 150,
+};
 const shortened = { ...drawn, timeLimit: 12.5, liveness: false, recoveryTime: undefined };
 const warned = fakeSeedResult(1, { lostCommitAfter: 12.5 });
 const violated = fakeSeedResult(1, { kind: 'violated' });

@@ -43,7 +43,7 @@ export class FollowUps {
   ): PlanRequest | null {
     // The second run must repeat the first up to the warning, and only quorum churn times its faults independently of the
     // time limit. The liveness phase is left out, because it writes.
-    if (lostCommitAfter !== undefined && drawn.quorumChurn !== undefined)
+    if (lostCommitAfter !== undefined && drawn.pattern?.name === 'churn')
       return { ...drawn, timeLimit: lostCommitAfter, liveness: false, recoveryTime: undefined, stallTime: undefined };
     // `liveness` gives a tour only to a run with partitions and a change of leader.
     const gainsTour = drawn.liveness !== true && drawn.nemesis?.includes('partition') === true && leaderChanges > 0;

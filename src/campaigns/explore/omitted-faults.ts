@@ -1,7 +1,7 @@
 /** Names the nemeses that `--nemesis all` omits from a search, so that users do not assume that a pass covers them. */
 import { UnsupportedError } from '../../core/errors.ts';
 import { includesAll, namesNemesis, namesVariant } from '../../core/nemesis-list.ts';
-import { expandWidest } from './swarm.ts';
+import { expandWidest } from './protocols/swarm.ts';
 import { type PlanRequest, nemesesFor } from '../../run/plan/expand.ts';
 import { optInFaults } from '../../run/plan/fault-support.ts';
 import { type Test, byNameRemarks, survivalRemarks } from '../../run/plan/plan.ts';

@@ -107,7 +107,7 @@ describe('the swarm of a node program', () => {
     { nodeCount: 2 },
     { timeLimit: 3 },
     { nemesis: ['none'] },
-    { faultBursts: 0.1 },
+    { pattern: { name: 'bursts' as const, timeout: 0.1 } },
   ])('draws valid runs with %o', (more) => {
     expect(() => drawTests(more)).not.toThrow();
   });
@@ -176,7 +176,7 @@ describe('the swarm of a store', () => {
     return Array.from({ length: 150 }, (_, seed) => draw(seed));
   }
   const drawFailovers = (...args: Parameters<typeof drawRequests>) =>
-    drawRequests(...args).filter(({ faultPattern }) => faultPattern === 'failovers');
+    drawRequests(...args).filter(({ pattern }) => pattern?.name === 'failovers');
 
   it.each<[string, readonly string[], readonly string[]]>([
     [
@@ -205,11 +205,14 @@ describe('the swarm of a store', () => {
     expect([drawFailovers().length, drawFailovers({}, { replacesLeader: false }).length]).toEqual([120, 0]);
   });
 
-  it('adds a named nemesis to many failovers, or leaves most seeds to the other patterns if it has no scenario', () => {
+  it('adds a named nemesis to many failovers, or gives it seeds with long faults if it has no scenario', () => {
     const changing = drawFailovers({ nemesis: ['partition', 'membership'] }).filter(({ nemesis }) =>
       nemesis?.includes('membership'),
     );
-    expect([changing.length > 50, drawFailovers({ nemesis: ['partition', 'clock'] }).length]).toEqual([true, 40]);
+    const skewing = drawRequests({ nemesis: ['partition', 'clock'] }).filter(({ nemesis }) =>
+      nemesis?.join().includes('clock'),
+    );
+    expect([changing.length > 50, skewing.length > 37]).toEqual([true, true]);
   });
 
   it('changes the members of clusters of odd and even size, unless the node count is given', () => {
@@ -231,12 +234,11 @@ describe('the swarm of a store', () => {
     expect([listTimeouts({}), listTimeouts({ attemptTimeout: 2 })]).toEqual([new Set([1, 12]), new Set([2])]);
   });
 
-  it('draws the explored values of an option and its default, unless the user has set it or the search is released', () => {
+  it('draws the explored values of an option and its default, unless the user has set it', () => {
     const listValues = (...args: Parameters<typeof drawRequests>) =>
       new Set(drawRequests(...args).map(({ set }) => set?.['system.snapshot-count']));
     expect(listValues()).toEqual(new Set([undefined, 10, 100]));
     expect(listValues({ set: { 'snapshot-count': 7 } })).toEqual(new Set([undefined]));
-    expect(listValues({}, {}, 'focused')).toEqual(new Set([undefined]));
   });
 
   it('has quorum churn and fault bursts, which are timed by the failovers, and long faults', () => {
@@ -257,7 +259,8 @@ describe('the swarm of a store', () => {
     ['a slow network', { network: { delay: 500 } }, {}, 'deep', Infinity, false],
     ['slow operations', {}, { latency: 900 }, 'deep', Infinity, false],
     ['a short client timeout', { attemptTimeout: 0.05 }, {}, 'deep', Infinity, false],
-    ['a released search', {}, {}, 'focused', Infinity, false],
+    ['--search mixed', {}, {}, 'mixed', 60, true],
+    ['--search classic', {}, {}, 'classic', 60, true],
   ])('chooses the recovery time, and whether a minority stays down, for %s', (_, more, seen, search, min, isDown) => {
     const request = { system: 'etcd', nemesis: ['all'], seed: 0, liveness: true, ...more };
     const draw = createSwarm(request, chosen, withStores, search, {

@@ -5,14 +5,22 @@ import { membersOf } from '../../protocol/store-accessors.ts';
 import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
 import type { Catalogue } from '../../run/plan/catalogue.ts';
 import { type PlanRequest, expand } from '../../run/plan/expand.ts';
-import { claimsOf } from '../../run/plan/plan.ts';
+import { type Test, claimsOf } from '../../run/plan/plan.ts';
 import type { ChosenEnvironment } from '../environments.ts';
-import type { Measurements } from '../calibration/calibration.ts';
+import { type Measurements, defaultTimeout } from '../calibration/calibration.ts';
 import { drawLiveness } from '../calibration/recovery-time.ts';
 import { listAlternatives } from './draw-options.ts';
-import { drawProgramRun } from './draw-program.ts';
 import { type Search, defaultSearch, searches } from '../searches.ts';
-import { drawSwarm, expandWidest } from './swarm.ts';
+import { drawSwarm, expandWidest } from './protocols/swarm.ts';
+import { programSeeds, programTimeout } from './tables/program-seeds.ts';
+import { type SeedRotation, rotateKinds } from './tables/seed-kind.ts';
+import { storeSeeds } from './tables/store-seeds.ts';
+
+/** Draws the request of a seed. `rotation` is set for a node program or a store, whose seeds come from a table. */
+export type Swarm = ((seed: number) => PlanRequest) & { readonly rotation?: SeedRotation };
+
+/** The limits of the timeout of a node program or a store, in seconds. */
+const [minPace, maxPace] = [0.05, 60];
 
 /** The probability that a seed sets an option to one of its `alternatives`. */
 const alternativeProbability = 0.2;
@@ -27,8 +35,8 @@ export function createSwarm(
   catalogue: Catalogue,
   search: Search = defaultSearch,
   measured?: Measurements,
-): (seed: number) => PlanRequest {
-  if (!searches[search].hasBursts && request.faultBursts !== undefined)
+): Swarm {
+  if (!searches[search].hasBursts && request.pattern?.timeout !== undefined)
     throw new UsageError(`--search ${search} does not use fault bursts. Remove either --search or --fault-pattern.`);
   const choice = { ...chosen.environment, reason: chosen.reason };
   const widest = expandWidest(request, (one) => expand(one, choice, catalogue));
@@ -39,11 +47,7 @@ export function createSwarm(
   // started the store. The drawn options belong to this workload.
   const workload = capabilitiesOf(widest.system).discoversOperations ? widest.plan.workload : request.workload;
   const base = { ...request, workload, nodeCount, nemesisInterval };
-  if (capabilitiesOf(widest.system).isSupervised)
-    return (seed) => {
-      const drawn = drawProgramRun(base, widest, seed, search, measured);
-      return measured === undefined ? drawn : drawLiveness(base, drawn, widest, searches[search], measured);
-    };
+  if (capabilitiesOf(widest.system).isSupervised) return createTableSwarm(base, widest, search, measured);
   // An alternative is expanded on its own, because its claims determine the faults and node counts.
   const alternatives = (searches[search].isDeep === true ? listAlternatives(base, widest) : []).flatMap((setting) => {
     const other = { ...base, set: { ...base.set, ...setting } };
@@ -63,4 +67,20 @@ export function createSwarm(
       alternatives.length > 0 && random.chance(alternativeProbability) ? random.pick(alternatives) : { base, widest };
     return drawSwarm(drawn.base, drawn.widest, seed, search);
   };
+}
+
+function createTableSwarm(base: PlanRequest, widest: Test, search: Search, calibration?: Measurements): Swarm {
+  const measured = calibration ?? { timeout: defaultTimeout, replacesLeader: false, failsOver: false };
+  const [table, timeout] =
+    widest.system.kind === 'store' ? [storeSeeds, measured.timeout] : [programSeeds, programTimeout(widest)];
+  const pace = base.pattern?.timeout ?? Math.min(maxPace, Math.max(minPace, (timeout || defaultTimeout) / 1000));
+  const context = { base, widest, policy: searches[search], measured, pace };
+  const rotation = rotateKinds(table, context);
+  const draw = (seed: number): PlanRequest => {
+    const fields = rotation.kindOf(seed).draw(context, seeded(seed).fork('program'));
+    // Neither a program nor a store claims a recovery time, so only `drawLiveness` can add a liveness phase.
+    const drawn = { ...base, ...fields, seed, liveness: false };
+    return calibration === undefined ? drawn : drawLiveness(base, drawn, widest, calibration);
+  };
+  return Object.assign(draw, { rotation });
 }

@@ -4,14 +4,13 @@ import type { PlanRequest } from '../../run/plan/expand.ts';
 import type { RunPlan, Test } from '../../run/plan/plan.ts';
 import type { FinishedRun } from '../../run/finish.ts';
 import type { Calibration, Remark } from '../calibration/calibration.ts';
-import type { SearchPolicy } from '../searches.ts';
 import type { Setup } from '../run-test.ts';
 
 export interface Kind {
   /** The default number of seeds of `explore`, and of a simulated cell of `matrix`. */
   readonly seeds: { readonly explore: number; readonly matrix: number };
   /** Measures the system before a search, which derives its times from the result. Null if the options state them. */
-  readonly prepareSearch: ((setup: Setup, policy: SearchPolicy, signal: AbortSignal) => Promise<Preparation>) | null;
+  readonly prepareSearch: ((setup: Setup, signal: AbortSignal) => Promise<Preparation>) | null;
   /** Whether the preparation may add nemeses. */
   readonly measuresNemeses: boolean;
   /** Whether a search keeps the configured node count, because the system may not work with any other. */

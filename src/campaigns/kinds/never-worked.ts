@@ -5,7 +5,6 @@ import type { PlanRequest } from '../../run/plan/expand.ts';
 import type { FinishedRun } from '../../run/finish.ts';
 import { run } from '../../run/run.ts';
 import { drawLiveness } from '../calibration/recovery-time.ts';
-import type { SearchPolicy } from '../searches.ts';
 import { type Setup, planTest, runTest, unsavedRun } from '../run-test.ts';
 import type { Preparation } from './kind.ts';
 
@@ -17,7 +16,7 @@ function faultFreeRequest({ request, measured }: Preparation): PlanRequest {
     ...request,
     seed: 1,
     nemesis: ['none'],
-    faultBursts: undefined,
+    pattern: undefined,
     liveness: false,
     nodeCount: request.nodeCount ?? 3,
     rate: 2,
@@ -34,14 +33,13 @@ function faultFreeRequest({ request, measured }: Preparation): PlanRequest {
 export async function checkNeverWorked(
   setup: Setup,
   calibrated: Preparation,
-  policy: SearchPolicy,
   signal: AbortSignal,
 ): Promise<FinishedRun | null> {
   const { request: base, measured } = calibrated;
   if (measured.hasServed || measured.findings.length > 0 || signal.aborted) return null;
   const faultFree = faultFreeRequest(calibrated);
   const plan = (request: PlanRequest) => planTest({ ...setup, request }, request.seed);
-  const test = plan(drawLiveness(base, faultFree, plan(faultFree), policy, { ...measured, failsOver: false }));
+  const test = plan(drawLiveness(base, faultFree, plan(faultFree), { ...measured, failsOver: false }));
   const served = new AbortController();
   const { report } = await run({
     ...unsavedRun,

@@ -23,7 +23,6 @@ import {
 } from '../calibration/calibration.ts';
 import { describeRecoveryTime } from '../calibration/recovery-time.ts';
 import { userSettings } from '../request.ts';
-import type { SearchPolicy } from '../searches.ts';
 import { GracePeriod } from '../grace-period.ts';
 import { programName } from '../installation.ts';
 import { type Setup, planTest, unsavedRun } from '../run-test.ts';
@@ -50,15 +49,15 @@ export const program: Kind = {
     'different from the recorded run, as expected if the program has changed. If it has not, the simulation cannot repeat it exactly.',
 };
 
-async function prepareSearch(setup: Setup, policy: SearchPolicy, signal: AbortSignal): Promise<Preparation> {
+async function prepareSearch(setup: Setup, signal: AbortSignal): Promise<Preparation> {
   const test = planCalibration(setup, 3);
   const calibrated = applyTimeout(setup.request, test, await measure(setup, test, signal));
   const { request, measured } = calibrated;
-  const neverWorked = await checkNeverWorked(setup, calibrated, policy, signal);
+  const neverWorked = await checkNeverWorked(setup, calibrated, signal);
   if (neverWorked !== null) return { ...calibrated, neverWorked };
-  const remarks = [...calibrated.remarks, ...describeRecoveryTime(request, test, policy, measured)];
+  const remarks = [...calibrated.remarks, ...describeRecoveryTime(request, test, measured)];
   const prepared = { ...calibrated, remarks, looksPastExits: measured.findings.length === 0 };
-  if (!measured.restoresState || !includesAll(request.nemesis) || policy.isDeep !== true) return prepared;
+  if (!measured.restoresState || !includesAll(request.nemesis)) return prepared;
   const planned = planTest(setup, request.seed);
   if (faultNemesisNames(planned).includes('kill')) return prepared;
   const why = 'The program restores state from its files, so its nodes are also killed.';

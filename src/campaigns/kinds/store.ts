@@ -10,7 +10,6 @@ import {
   planCalibration,
 } from '../calibration/calibration.ts';
 import { describeRecoveryTime } from '../calibration/recovery-time.ts';
-import type { SearchPolicy } from '../searches.ts';
 import { GracePeriod } from '../grace-period.ts';
 import { type Setup, savingSettings } from '../run-test.ts';
 import { withStartLogs } from '../start-logs.ts';
@@ -39,7 +38,7 @@ export const store: Kind = {
     `DIFFERENT from the recorded run. Either ${pattern.kind === 'script' ? 'the script, ' : ''}a library or another file that the store uses has changed, or the simulation cannot repeat this store exactly.`,
 };
 
-async function prepareSearch(setup: Setup, policy: SearchPolicy, signal: AbortSignal): Promise<Preparation> {
+async function prepareSearch(setup: Setup, signal: AbortSignal): Promise<Preparation> {
   // Keep the node count that a store defines, for example through its roles, because it may not work with any other.
   const nodeCount = setup.request.nodeCount ?? setup.catalogue.systems[setup.request.system]?.nodeCount;
   const completed = (): Test => planCalibration(setup, nodeCount ?? 3, 60 + inSeconds(maxFailoverWait));
@@ -77,14 +76,16 @@ async function prepareSearch(setup: Setup, policy: SearchPolicy, signal: AbortSi
       : `a default, because ${whyNoFailover ?? 'a calibration run showed no failover'}`;
   const text = `Timeout of the store: ${measured.timeout} ms, ${source}. To change it, use --fault-pattern timeout=TIME.`;
   const timeout =
-    request.faultBursts === undefined ? [given ? { short: text, long: text } : describeTimeout(measured, text)] : [];
+    request.pattern?.timeout === undefined
+      ? [given ? { short: text, long: text } : describeTimeout(measured, text)]
+      : [];
   const more = formatTiming({ ...request.timing, failover: roundTime(milliseconds(4 * measured.timeout)) });
   const moreTime = `If the store needs more time, add --timing ${more}.`;
   return {
     request,
     measured,
     moreTime,
-    remarks: [...timeout, ...describeRecoveryTime(request, test, policy, measured)],
+    remarks: [...timeout, ...describeRecoveryTime(request, test, measured)],
   };
 }
 

@@ -10,8 +10,6 @@ import type { Claim } from '../../protocol/claim.ts';
 import { type Guarantee, anyConsistencyModels, findGuarantee, isQueueModel } from '../../protocol/guarantees.ts';
 import { adminFunctions } from '../../protocol/store-accessors.ts';
 import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
-import { churnPresets } from '../schedule/churn/profile.ts';
-import { patternNames } from '../schedule/real/pattern.ts';
 import { forStore, listNemeses, parseSelection, readSelection, withRoles } from '../schedule/selection.ts';
 import { toPublicSystem } from '../../protocol/public-system.ts';
 import type { Bug, System } from '../../protocol/system.ts';
@@ -71,16 +69,9 @@ export interface PlanRequest {
   readonly timeLimit?: number | undefined;
   /** In seconds. */
   readonly nemesisInterval?: number | undefined;
-  /** The `timeout` setting of `--fault-pattern`, in seconds. */
-  readonly faultBursts?: number | undefined;
-  /** The `profile` setting of `--fault-pattern`. */
-  readonly churnProfile?: string | undefined;
+  readonly pattern?: PatternRequest | undefined;
   /** Whether the system checks its assertions. Default: true. */
   readonly assertions?: boolean | undefined;
-  /** The `changes` setting of `--fault-pattern`. */
-  readonly quorumChurn?: number | undefined;
-  /** The name in `--fault-pattern`. */
-  readonly faultPattern?: string | undefined;
   readonly schedule?: PlannedSchedule | undefined;
   /** Replaces the nemeses and the workload's generator. A sweep saves the cases of its first stage this way. */
   readonly script?: Script | undefined;
@@ -184,7 +175,7 @@ export function expand(request: PlanRequest, environment: EnvironmentChoice, cat
     ...readRequirements(request),
   };
   const parts = { plan, system: restricted, bug, workload, selections };
-  const pattern = choosePattern(parts, readPattern(request), includesAll(nemesis));
+  const pattern = choosePattern(parts, checkPattern(request), includesAll(nemesis));
   const test = { ...parts, plan: { ...plan, pattern, ...readRecovery(request, parts) } };
   validate(test);
   return test;
@@ -259,19 +250,10 @@ function readRecovery(request: PlanRequest, test: Test): Pick<RunPlan, 'recovery
   };
 }
 
-function readPattern({ faultPattern, faultBursts, quorumChurn, churnProfile }: PlanRequest): PatternRequest {
-  return {
-    profile: findName('churn profile', churnProfile, churnPresets),
-    pace: readDuration('fault-pattern timeout', faultBursts),
-    changes: quorumChurn === undefined ? undefined : checkInteger('--fault-pattern changes', quorumChurn, 1, 100_000),
-    name: findName('fault pattern', faultPattern, patternNames),
-  };
-}
-
-function findName<Name extends string>(noun: string, given: string | undefined, known: readonly Name[]) {
-  const name = known.find((one) => one === given);
-  if (given !== undefined && name === undefined) throw unknownName(noun, given, known);
-  return name;
+function checkPattern({ pattern }: PlanRequest): PatternRequest | undefined {
+  if (pattern?.timeout !== undefined) checkDuration('fault-pattern timeout', pattern.timeout);
+  if (pattern?.name === 'churn') checkInteger('--fault-pattern changes', pattern.changes ?? 1, 1, 100_000);
+  return pattern;
 }
 
 function findParts(request: PlanRequest, catalogue: Catalogue): Pick<Test, 'system' | 'bug' | 'workload'> {

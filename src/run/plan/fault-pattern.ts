@@ -4,7 +4,7 @@ import { UsageError } from '../../core/errors.ts';
 import { type Duration, milliseconds, nanoseconds, seconds } from '../../core/time.ts';
 import { isStateless, membersOf } from '../../protocol/store-accessors.ts';
 import type { ChurnPreset } from '../schedule/churn/profile.ts';
-import { type FaultPattern, type PatternName, canChurn, hasRealShortFaults } from '../schedule/real/pattern.ts';
+import { type FaultPattern, canChurn, hasRealShortFaults } from '../schedule/real/pattern.ts';
 import { longestTimeout } from './options.ts';
 import { type PlannedPattern, type Test, isFaulty } from './plan.ts';
 import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
@@ -16,13 +16,16 @@ function supportsPatterns({ plan, system }: Test): boolean {
   return startsCluster && !simulatesHardware && !capabilitiesOf(system).alwaysSimulatesNetwork;
 }
 
-/** The settings of `--fault-pattern`. */
-export interface PatternRequest {
-  readonly name: PatternName | undefined;
-  readonly pace: Duration | undefined;
-  readonly changes: number | undefined;
-  readonly profile: ChurnPreset | undefined;
-}
+/** The fault pattern that a user or a seed asks for. `timeout` is the system's longest timeout, in seconds. */
+export type PatternRequest =
+  | { readonly name: 'long'; readonly timeout?: undefined }
+  | { readonly name: 'bursts' | 'mixed' | 'failovers'; readonly timeout?: number | undefined }
+  | {
+      readonly name: 'churn';
+      readonly timeout?: number | undefined;
+      readonly changes?: number | undefined;
+      readonly profile?: ChurnPreset | undefined;
+    };
 
 const defaultQuorumChanges = 40;
 
@@ -30,19 +33,14 @@ const defaultQuorumChanges = 40;
  * Returns the requested fault pattern, or the default. On entry, the pattern in `test.plan` is provisional: either long
  * faults, a schedule or a script. `isAll` means that `--nemesis` includes `all`.
  */
-export function choosePattern(test: Test, request: PatternRequest, isAll: boolean): PlannedPattern {
+export function choosePattern(test: Test, request: PatternRequest | undefined, isAll: boolean): PlannedPattern {
   const { plan } = test;
-  const { pace, changes, profile } = request;
+  const { name = defaultPattern(test, isAll), timeout } = request ?? {};
+  const { changes, profile } = request?.name === 'churn' ? request : {};
+  const pace = timeout === undefined ? undefined : seconds(timeout);
   const isSimulated = traitsOf(plan.environment).simulatesHardware;
-  const hasChurnSettings = changes !== undefined || profile !== undefined;
-  const name =
-    request.name ?? (hasChurnSettings ? 'churn' : pace === undefined ? defaultPattern(test, isAll) : 'bursts');
-  if (name === 'long' && pace !== undefined)
-    throw new UsageError('--fault-pattern long takes no timeout. Remove it, or choose another pattern.');
-  if (hasChurnSettings && (!isSimulated || name !== 'churn'))
-    throw new UsageError(
-      'Only --fault-pattern churn takes changes and a profile, and only in simulation. Remove them.',
-    );
+  if ((changes ?? profile) !== undefined && !isSimulated)
+    throw new UsageError('--fault-pattern churn takes changes and a profile only in simulation. Remove them.');
   // Accept the flag in a run without faults, because a matrix passes the same flags to all of its runs.
   if (name === 'long' || (!isFaulty(test) && pace === undefined)) return plan.pattern;
   if (!isSimulated && !supportsPatterns(test))

@@ -14,7 +14,7 @@ import { adviseWrites, moreClients, mustObserveWrites } from './coverage.ts';
 /** Returns the warnings about the tests of one command, without duplicates. */
 export function listPlanWarnings(
   tests: readonly Test[],
-  { faultPattern = 'long' }: Pick<PlanRequest, 'faultPattern'>,
+  { pattern = { name: 'long' } }: Pick<PlanRequest, 'pattern'>,
   environment: EnvironmentFaults,
   catalogue: Catalogue,
 ): readonly string[] {
@@ -24,9 +24,9 @@ export function listPlanWarnings(
     checkLiveness(test),
     checkSchedule(test, environment),
   ]);
-  if (faultPattern !== 'long' && !tests.some(isFaulty))
+  if (pattern.name !== 'long' && !tests.some(isFaulty))
     warnings.push(
-      `--fault-pattern ${faultPattern} has no effect without faults. Add --nemesis partition, for example.`,
+      `--fault-pattern ${pattern.name} has no effect without faults. Add --nemesis partition, for example.`,
     );
   return [...new Set(warnings)].flatMap((text) => (text === null ? [] : `Warning: ${text}`));
 }

@@ -6,22 +6,22 @@
  * and load. They become part of the request as if the user had typed them, so one command repeats the run. The draws
  * depend on the seed and the request but never on the bug, so a buggy run and its control run get the same options.
  */
-import { UsageError } from '../../core/errors.ts';
-import { type Random, seeded } from '../../core/random.ts';
-import { isEnforceable } from '../../run/plan/checkable-claims.ts';
-import type { PlanRequest } from '../../run/plan/expand.ts';
-import { longestTimeout } from '../../run/plan/options.ts';
-import { type Test, canFollowBroadcasts, claimsOf, liveFunctions } from '../../run/plan/plan.ts';
-import { rounded } from '../calibration/calibration.ts';
-import { userSettings } from '../request.ts';
-import { countSpared, drawKnobs, drawSystem, needsAccurateTimeouts, nodeCountsFor } from './draw-options.ts';
+import { UsageError } from '../../../core/errors.ts';
+import { type Random, seeded } from '../../../core/random.ts';
+import { isEnforceable } from '../../../run/plan/checkable-claims.ts';
+import type { PlanRequest } from '../../../run/plan/expand.ts';
+import { longestTimeout } from '../../../run/plan/options.ts';
+import { type Test, canFollowBroadcasts, claimsOf, liveFunctions } from '../../../run/plan/plan.ts';
+import { rounded } from '../../calibration/calibration.ts';
+import { userSettings } from '../../request.ts';
+import { countSpared, drawKnobs, drawSystem, needsAccurateTimeouts, nodeCountsFor } from '../draw-options.ts';
 import { drawFocusedChurn } from './draw-focused.ts';
 import { drawQuorumChurn } from './draw-quorum-churn.ts';
 import { drawRepairLoss } from './draw-repair-loss.ts';
 import { drawFaultBursts } from './draw-fault-bursts.ts';
-import { type Search, type SearchPolicy, defaultSearch, searches } from '../searches.ts';
-import type { Settings } from '../../core/settings.ts';
-import { type NemesisList, namesVariant } from '../../core/nemesis-list.ts';
+import { type Search, type SearchPolicy, defaultSearch, searches } from '../../searches.ts';
+import type { Settings } from '../../../core/settings.ts';
+import { type NemesisList, namesVariant } from '../../../core/nemesis-list.ts';
 
 /** The size of the largest cluster that is drawn. */
 const maxNodes = 7;

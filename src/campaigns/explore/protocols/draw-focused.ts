@@ -7,17 +7,17 @@
  * - Clients usually give up soon. Their retries at nodes that cannot serve are otherwise up to a third of all steps.
  * - Some runs have clock faults, and messages that are lost or very late.
  */
-import { nodeNames } from '../../core/ids.ts';
-import { includesAll } from '../../core/nemesis-list.ts';
-import { type Random, logUniform, seeded } from '../../core/random.ts';
-import { inSeconds } from '../../core/time.ts';
-import { recoveryGuarantee } from '../../run/plan/recovery.ts';
-import type { PlanRequest } from '../../run/plan/expand.ts';
-import { maxDelay, parseNetwork } from '../../run/plan/network.ts';
-import { type Test, claimsOf } from '../../run/plan/plan.ts';
-import { rounded } from '../calibration/calibration.ts';
-import { userSettings } from '../request.ts';
-import { drawSystem, needsAccurateTimeouts, nodeCountsFor } from './draw-options.ts';
+import { nodeNames } from '../../../core/ids.ts';
+import { includesAll } from '../../../core/nemesis-list.ts';
+import { type Random, logUniform, seeded } from '../../../core/random.ts';
+import { inSeconds } from '../../../core/time.ts';
+import { recoveryGuarantee } from '../../../run/plan/recovery.ts';
+import type { PlanRequest } from '../../../run/plan/expand.ts';
+import { maxDelay, parseNetwork } from '../../../run/plan/network.ts';
+import { type Test, claimsOf } from '../../../run/plan/plan.ts';
+import { rounded } from '../../calibration/calibration.ts';
+import { userSettings } from '../../request.ts';
+import { drawSystem, needsAccurateTimeouts, nodeCountsFor } from '../draw-options.ts';
 import {
   type ChurnTuning,
   drawQuorumChurn,
@@ -26,7 +26,7 @@ import {
   scaleOperationTimeout,
 } from './draw-quorum-churn.ts';
 import { type Turn, turnOf } from './focused-turns.ts';
-import type { Settings } from '../../core/settings.ts';
+import type { Settings } from '../../../core/settings.ts';
 
 /**
  * The probability that a seed gets quorum churn. The other seeds get fault bursts or long faults, which cost two to
@@ -53,8 +53,7 @@ export function drawFocusedChurn(
   if (drawn === null) return null;
   return {
     ...drawn,
-    churnProfile: turn.profile,
-    ...drawLength(widest, random.fork('length')),
+    pattern: { ...drawn.pattern, name: 'churn', profile: turn.profile, ...drawLength(widest, random.fork('length')) },
     ...drawClockFaults(turn, widest, drawn, random.fork('clock')),
     ...(base.attemptTimeout === undefined && base.operationTimeout === undefined
       ? drawTimeouts(turn, widest, drawn, random.fork('timeouts'))
@@ -115,7 +114,7 @@ function drawKeys({ keys }: Turn, widest: Test, random: Random): ChurnTuning['wo
 
 /** Sometimes adds the clock nemesis. Its faults are long, so each spans several quorum changes. */
 function drawClockFaults(turn: Turn, widest: Test, drawn: PlanRequest, random: Random): Partial<PlanRequest> {
-  const { nemesis = [], faultBursts: pace = 0, nemesisInterval } = drawn;
+  const { nemesis = [], pattern: { timeout: pace = 0 } = {}, nemesisInterval } = drawn;
   const hasClock = widest.selections.some((one) => one.nemesis.name === 'clock' && one.variants.length > 0);
   if (!hasClock || onlyConverges(widest)) return {};
   if (!random.chance(turn.nemeses?.['clock'] ?? 0.15)) return {};
@@ -148,7 +147,7 @@ function drawTimeouts(
   drawn: PlanRequest,
   random: Random,
 ): Partial<PlanRequest> {
-  const { faultBursts: pace = 0, attemptTimeout = 0 } = drawn;
+  const { pattern: { timeout: pace = 0 } = {}, attemptTimeout = 0 } = drawn;
   const factor = random.chance(longRetries) ? 12 : 1.5;
   const needed = claimsOf(withTimes(widest, drawn))
     .flatMap(({ operationTime }) => operationTime ?? [])
@@ -160,15 +159,15 @@ function drawTimeouts(
  * Often shortens the run if convergence is the only claim. Replicas are compared only at the end of a run, so many
  * short runs find more than one long run.
  */
-const drawLength = (widest: Test, random: Random): Partial<PlanRequest> =>
-  onlyConverges(widest) && random.chance(0.6) ? { quorumChurn: 4 + random.below(12) } : {};
+const drawLength = (widest: Test, random: Random): { readonly changes?: number } =>
+  onlyConverges(widest) && random.chance(0.6) ? { changes: 4 + random.below(12) } : {};
 
 /**
  * Draws late, duplicated or lost messages, which require the `packets` nemesis. `--nemesis all` may omit that nemesis
  * to avoid false suspicions. Late duplicates are drawn even then, because they delay no heartbeat.
  */
 function drawLateMessages(base: PlanRequest, widest: Test, drawn: PlanRequest, random: Random): Partial<PlanRequest> {
-  const { nemesis = [], faultBursts: pace = 0, network } = drawn;
+  const { nemesis = [], pattern: { timeout: pace = 0 } = {}, network } = drawn;
   const drawTime = (min: number, max: number): number =>
     Math.min(maxDelay, rounded(1000 * pace * logUniform(min, max, random)));
   const duplicates = { network: { ...network, 'late-duplicate': 0.15, 'late-duplicate-max': drawTime(0.3, 8) } };

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { UsageError } from '../../core/errors.ts';
-import { type Settings, formatSettings } from '../../core/settings.ts';
-import type { PlanRequest } from '../../run/plan/expand.ts';
-import { fakeTest } from '../../run/testing/fake-test.ts';
+import { UsageError } from '../../../core/errors.ts';
+import { type Settings, formatSettings } from '../../../core/settings.ts';
+import type { PlanRequest } from '../../../run/plan/expand.ts';
+import { fakeTest } from '../../../run/testing/fake-test.ts';
 import { drawSwarm } from './swarm.ts';
 
 const base: PlanRequest = { system: 'ledger', workload: 'scribble', nemesis: ['cut'], seed: 0, liveness: true };

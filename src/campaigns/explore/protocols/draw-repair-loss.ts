@@ -2,15 +2,15 @@
  * The runs of `--search deep` in which a protocol loses its repair messages. A lagging replica normally catches up long
  * before the next leader change, which hides mistakes in the rules that carry decisions over to the new leader.
  */
-import { seeded } from '../../core/random.ts';
-import type { PlanRequest } from '../../run/plan/expand.ts';
-import type { Test } from '../../run/plan/plan.ts';
-import { rounded } from '../calibration/calibration.ts';
-import { userSettings } from '../request.ts';
+import { seeded } from '../../../core/random.ts';
+import type { PlanRequest } from '../../../run/plan/expand.ts';
+import type { Test } from '../../../run/plan/plan.ts';
+import { rounded } from '../../calibration/calibration.ts';
+import { userSettings } from '../../request.ts';
 import { drawFocusedChurn } from './draw-focused.ts';
-import { isPinned } from './draw-options.ts';
+import { isPinned } from '../draw-options.ts';
 import type { Turn } from './focused-turns.ts';
-import { ownedBy } from '../../core/settings.ts';
+import { ownedBy } from '../../../core/settings.ts';
 
 const probability = 0.5;
 
@@ -47,7 +47,7 @@ export function drawRepairLoss(base: PlanRequest, widest: Test, seed: number): P
   const drawn = drawFocusedChurn({ ...base, set }, widest, seed, mayOmitCas ? { ...turn, workload } : turn);
   if (drawn?.nemesis?.includes('packets') !== true) return null;
   // Late requests reach the replicas in different orders, so that two leaders make different proposals.
-  const lateness = rounded(100 * Math.min(1, drawn.faultBursts ?? 1));
+  const lateness = rounded(100 * Math.min(1, drawn.pattern?.timeout ?? 1));
   const delays = Object.entries(drawn.network ?? {}).filter(([name]) => ['delay', 'slow', 'slow-max'].includes(name));
   const late = { 'late-request': 0.4, 'late-request-max': lateness };
   return { ...drawn, network: { ...Object.fromEntries(delays), 'repair-loss': 0.99, ...late } };

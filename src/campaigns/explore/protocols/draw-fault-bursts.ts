@@ -5,15 +5,15 @@
  * All times are multiples of the system's longest timeout. Many runs scale all timeouts down, to reach the same states
  * in less time.
  */
-import { type Random, logUniform, seeded } from '../../core/random.ts';
-import { longestTimeout } from '../../run/plan/options.ts';
-import type { PlanRequest } from '../../run/plan/expand.ts';
-import { type Test, canFollowBroadcasts } from '../../run/plan/plan.ts';
-import { maxDelay } from '../../run/plan/network.ts';
-import { rounded } from '../calibration/calibration.ts';
-import { userSettings } from '../request.ts';
-import { drawSystem, drawTimes, drawWorkload, needsAccurateTimeouts, nodeCountsFor } from './draw-options.ts';
-import { type Settings, ownedBy } from '../../core/settings.ts';
+import { type Random, logUniform, seeded } from '../../../core/random.ts';
+import { longestTimeout } from '../../../run/plan/options.ts';
+import type { PlanRequest } from '../../../run/plan/expand.ts';
+import { type Test, canFollowBroadcasts } from '../../../run/plan/plan.ts';
+import { maxDelay } from '../../../run/plan/network.ts';
+import { rounded } from '../../calibration/calibration.ts';
+import { userSettings } from '../../request.ts';
+import { drawSystem, drawTimes, drawWorkload, needsAccurateTimeouts, nodeCountsFor } from '../draw-options.ts';
+import { type Settings, ownedBy } from '../../../core/settings.ts';
 
 /**
  * The probability that a seed gets fault bursts, given that it does not get quorum churn. The remaining seeds get long
@@ -38,11 +38,11 @@ const minBurstPace = 0.015;
 /** Returns null if this seed does not draw fault bursts. */
 export function drawFaultBursts(base: PlanRequest, widest: Test, seed: number): PlanRequest | null {
   const random = seeded(seed).fork('dense');
-  if (base.faultBursts === undefined && !random.fork('share').chance(burstProbability)) return null;
+  if (base.pattern?.timeout === undefined && !random.fork('share').chance(burstProbability)) return null;
   const given = userSettings(base, widest);
   const nodeCount = base.nodeCount ?? random.fork('nodes').pick(nodeCountsFor(widest, nodeCounts));
   if (selectionsFor(widest, nodeCount).every(({ nemesis }) => nemesis.shortFault === undefined)) return null;
-  const scale = base.faultBursts === undefined ? drawScale(widest, random.fork('scale')) : 1;
+  const scale = base.pattern?.timeout === undefined ? drawScale(widest, random.fork('scale')) : 1;
   const scaling = {
     nodeCount,
     scaled: (time: number) => time * scale,
@@ -52,7 +52,8 @@ export function drawFaultBursts(base: PlanRequest, widest: Test, seed: number): 
   /** The system's longest timeout after scaling, in seconds. */
   const pace = longestTimeout(widest.system.options, { ...widest.plan.systemOptions, ...times }) / 1000;
   // Sometimes use a multiple of the timeout, because some systems need several consecutive timeouts to replace a node.
-  const burstPace = base.faultBursts ?? Math.max(minBurstPace, pace * random.fork('stretch').pick([1, 1, 1, 2, 3]));
+  const burstPace =
+    base.pattern?.timeout ?? Math.max(minBurstPace, pace * random.fork('stretch').pick([1, 1, 1, 2, 3]));
   const own = random.fork('requests');
   const nemeses = drawBurstNemeses(widest, nodeCount, random.fork('nemeses'));
   // If broadcasts trigger the kills, a bug needs many kills but only one operation per kill. Such runs are therefore
@@ -64,7 +65,7 @@ export function drawFaultBursts(base: PlanRequest, widest: Test, seed: number): 
     seed,
     nodeCount,
     nemesis: nemeses,
-    faultBursts: base.faultBursts ?? rounded(burstPace),
+    pattern: { name: 'bursts', timeout: base.pattern?.timeout ?? rounded(burstPace) },
     nemesisInterval: base.nemesisInterval ?? rounded(2 * burstPace),
     timeLimit: base.timeLimit ?? rounded(dilution * burstPace * (7 + 10 * own.unit())),
     rate: base.rate ?? rounded((15 * 5 ** own.unit()) / pace / Math.sqrt(dilution)),

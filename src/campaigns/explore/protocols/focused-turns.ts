@@ -3,8 +3,8 @@
  * pairs a churn profile with the options that those bugs need. Drawing the profile and the options independently would
  * produce such a pair up to ten times less often.
  */
-import type { Test } from '../../run/plan/plan.ts';
-import type { ChurnPreset } from '../../run/schedule/churn/profile.ts';
+import type { Test } from '../../../run/plan/plan.ts';
+import type { ChurnPreset } from '../../../run/schedule/churn/profile.ts';
 
 /** One kind of run. Omitted settings are drawn at random. */
 export interface Turn {

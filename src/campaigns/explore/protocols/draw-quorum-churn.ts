@@ -2,15 +2,15 @@
  * Draws runs with quorum churn. They aim to spend few simulation steps per quorum change, so they use short timeouts,
  * few heartbeats per timeout and few clients. Times are multiples of the pace, which is the system's longest timeout.
  */
-import { type Random, logUniform, seeded } from '../../core/random.ts';
-import { namesNemesis } from '../../core/nemesis-list.ts';
-import type { PlanRequest } from '../../run/plan/expand.ts';
-import { longestTimeout, durationOptions } from '../../run/plan/options.ts';
-import { type Test, claimsOf } from '../../run/plan/plan.ts';
-import { rounded } from '../calibration/calibration.ts';
-import { userSettings } from '../request.ts';
-import { type Scaling, drawSystem, drawTimes, drawWorkload, nodeCountsFor } from './draw-options.ts';
-import { type Settings, ownedBy } from '../../core/settings.ts';
+import { type Random, logUniform, seeded } from '../../../core/random.ts';
+import { namesNemesis } from '../../../core/nemesis-list.ts';
+import type { PlanRequest } from '../../../run/plan/expand.ts';
+import { longestTimeout, durationOptions } from '../../../run/plan/options.ts';
+import { type Test, claimsOf } from '../../../run/plan/plan.ts';
+import { rounded } from '../../calibration/calibration.ts';
+import { userSettings } from '../../request.ts';
+import { type Scaling, drawSystem, drawTimes, drawWorkload, nodeCountsFor } from '../draw-options.ts';
+import { type Settings, ownedBy } from '../../../core/settings.ts';
 
 /** The probability that a run uses each nemesis. */
 const nemesisProbabilities = new Map([
@@ -104,7 +104,7 @@ export function drawQuorumChurn(
   const keepsTimes = [
     base.network,
     base.rate,
-    base.faultBursts,
+    base.pattern?.timeout,
     ...durationOptions(widest.system.options).map(({ name }) => given.system[name]),
   ].some((value) => value !== undefined);
   const times = keepsTimes
@@ -112,13 +112,13 @@ export function drawQuorumChurn(
     : drawTimes(widest, given.system, { nodeCount, ...drawScale(widest, tuning, random) }, random);
   /** The system's longest timeout in this run, in seconds. */
   const pace =
-    base.faultBursts ?? longestTimeout(widest.system.options, { ...widest.plan.systemOptions, ...times }) / 1000;
-  const quorumChurn = Math.ceil(tuning.length / nodeCount);
-  const timeLimit = base.timeLimit ?? rounded((20 + 5 * quorumChurn) * pace);
+    base.pattern?.timeout ?? longestTimeout(widest.system.options, { ...widest.plan.systemOptions, ...times }) / 1000;
+  const changes = Math.ceil(tuning.length / nodeCount);
+  const timeLimit = base.timeLimit ?? rounded((20 + 5 * changes) * pace);
   if (
     pace < paceLimits.min ||
     pace > (changesMembership ? paceLimits.maxWithMembership : paceLimits.max) ||
-    timeLimit < (15 + quorumChurn) * pace
+    timeLimit < (15 + changes) * pace
   )
     return null;
   /** The longest normal frame delay, as a multiple of the system's longest timeout. */
@@ -130,8 +130,7 @@ export function drawQuorumChurn(
     seed,
     nodeCount,
     nemesis: nemeses,
-    faultBursts: base.faultBursts ?? rounded(pace),
-    quorumChurn,
+    pattern: { name: 'churn', timeout: base.pattern?.timeout ?? rounded(pace), changes },
     timeLimit,
     liveness: base.liveness === true && random.chance(0.3),
     network:

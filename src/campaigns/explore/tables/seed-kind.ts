@@ -1,0 +1,53 @@
+/** The type of a row in a table of seeds, and the function that assigns the rows to seeds. */
+import type { Random } from '../../../core/random.ts';
+import type { PlanRequest } from '../../../run/plan/expand.ts';
+import type { Test } from '../../../run/plan/plan.ts';
+import type { FailoverFacts } from '../../calibration/calibration.ts';
+import type { SearchPolicy } from '../../searches.ts';
+
+/** What is known before the first seed of a node program or a store is drawn. */
+export interface SearchContext {
+  /** The user's request. A seed draws only what this leaves open. */
+  readonly base: PlanRequest;
+  /** That request on the largest cluster, so that it has every nemesis that a seed may use. */
+  readonly widest: Test;
+  readonly policy: SearchPolicy;
+  readonly measured: FailoverFacts;
+  /** The system's longest timeout in seconds. It cannot be scaled, so all drawn times are multiples of it. */
+  readonly pace: number;
+}
+
+export interface Need {
+  /** A noun phrase that follows "needs", such as `the nemesis admin`. */
+  readonly what: string;
+  readonly isMet: (context: SearchContext) => boolean;
+}
+
+export interface SeedKind {
+  readonly name: string;
+  /** How many seeds get this kind in each cycle through the table. A small positive integer. */
+  readonly weight: number;
+  readonly needs: readonly Need[];
+  /** Returns the fields that a seed adds to the user's request. */
+  readonly draw: (context: SearchContext, random: Random) => Partial<PlanRequest>;
+}
+
+export interface SeedRotation {
+  readonly kindOf: (seed: number) => SeedKind;
+  /** All rows of the table. `lacks` is the first unmet need of a row that no seed gets. */
+  readonly rows: readonly { readonly name: string; readonly lacks: string | undefined }[];
+}
+
+/**
+ * Keeps the rows whose needs are met, and cycles through them, so that a short search sees many kinds. A cycle makes
+ * several passes over the table, and each row takes part in `weight` of them. The table must have a row without needs.
+ */
+export function rotateKinds(table: readonly SeedKind[], context: SearchContext): SeedRotation {
+  const rows = table.map((kind) => ({ ...kind, lacks: kind.needs.find(({ isMet }) => !isMet(context))?.what }));
+  const copies = rows.flatMap((row) => (row.lacks === undefined ? Array.from({ length: row.weight }, () => row) : []));
+  const passes = Math.max(...copies.map(({ weight }) => weight));
+  const cycle = Array.from({ length: passes }, (_, pass) =>
+    copies.filter((__, index) => index % passes === pass),
+  ).flat();
+  return { rows, kindOf: (seed) => cycle[seed % cycle.length] as SeedKind };
+}

@@ -1,0 +1,256 @@
+/**
+ * The kinds of seed for a store. Most use `--fault-pattern failovers`, because the bugs of consensus libraries hide in the
+ * moments around a change of leader. The nemeses of such a seed decide which scenarios it plays (see
+ * run/schedule/failovers/).
+ */
+import { type NemesisList, includesAll, namesVariant, withoutVariant } from '../../../core/nemesis-list.ts';
+import { type Random, logUniform } from '../../../core/random.ts';
+import type { Settings } from '../../../core/settings.ts';
+import { adminFunctions, isStateless } from '../../../protocol/store-accessors.ts';
+import type { PlanRequest } from '../../../run/plan/expand.ts';
+import { type Test, survivalOf } from '../../../run/plan/plan.ts';
+import { groupSelections } from '../../../run/plan/selection-groups.ts';
+import { lastScenarioPaces } from '../../../run/schedule/failovers/plan.ts';
+import { rounded } from '../../calibration/calibration.ts';
+import { userSettings } from '../../request.ts';
+import { drawSystem, drawWorkload } from '../draw-options.ts';
+import { drawChurnKeys } from '../protocols/draw-quorum-churn.ts';
+import type { Need, SearchContext, SeedKind } from './seed-kind.ts';
+import {
+  type DrawFaults,
+  type Odds,
+  burstNeeds,
+  bursts,
+  churn,
+  churnNeeds,
+  drawNetwork,
+  drawRate,
+  focusedSearch,
+  longFaults,
+  minNodes,
+  waitFor,
+} from './shared-draws.ts';
+
+const threadStalls = 'pause:thread';
+/** The nemeses that any seed with failovers can use. */
+const scenarioNemeses = ['partition', 'kill', 'power', 'pause', 'packets', 'admin', 'membership', threadStalls];
+
+const ownData: Need = { what: 'nodes that hold data', isMet: ({ widest }) => !isStateless(widest.system) };
+const fiveNodes: Need = { what: 'a node count that may be 5', isMet: ({ base }) => (base.nodeCount ?? 5) === 5 };
+const namedNemesis: Need = {
+  what: 'a --nemesis that names a fault without a scenario, such as clock',
+  isMet: (context) => listNamedWithoutScenario(context).length > 0,
+};
+const failoverNeeds: readonly Need[] = [
+  focusedSearch,
+  ownData,
+  minNodes(3),
+  {
+    what: 'one replication group without fixed roles, whose leader is replaced within 10 s',
+    isMet: ({ measured }) => measured.replacesLeader,
+  },
+  {
+    what: 'a --nemesis without variants',
+    isMet: ({ base }) => !namesVariant(base.nemesis?.filter((name) => name !== threadStalls)),
+  },
+  anyNemesis('partition'),
+];
+
+const someFaults = { kill: 0.25, pause: 0.25, packets: 0.15 };
+const churnOdds = { partition: 0.7, kill: 0.75, power: 0.25, pause: 0.35, packets: 0.25 };
+/** Bursts favor power loss, which tests both recovery and durability, whereas a kill tests only recovery. */
+const burstOdds = { partition: 0.35, kill: 0.25, power: 0.65, pause: 0.2, packets: 0.15 };
+
+export const storeSeeds: readonly SeedKind[] = [
+  { name: 'churn', weight: 2, needs: [ownData, ...churnNeeds], draw: plain(churn(churnOdds)) },
+  { name: 'partitions', weight: 3, ...failovers({ odds: someFaults, clients: [8, 24], paces: 24 }) },
+  { name: 'admin-calls', weight: 3, ...failovers({ uses: 'admin', odds: { 'disk:slow': 0.85 }, paces: 16 }) },
+  {
+    name: 'crashes',
+    weight: 3,
+    ...failovers({ odds: { kill: 0.8, power: 0.7 }, clients: [8, 24], paces: 24 }, anyNemesis('kill', 'power')),
+  },
+  { name: 'bursts', weight: 2, needs: burstNeeds, draw: plain(bursts(burstOdds)) },
+  { name: 'thread-stalls', weight: 3, ...failovers({ uses: threadStalls, paces: 16 }) },
+  { name: 'membership', weight: 2, ...failovers({ uses: 'membership', nodeCounts: [3, 3, 4, 5], paces: 14 }) },
+  { name: 'write-flood', weight: 2, ...failovers({ clients: [50, 100, 200], paces: 2 }) },
+  { name: 'long-faults', weight: 1, needs: [], draw: plain(longFaults(0.3)) },
+  {
+    name: 'five-nodes',
+    weight: 2,
+    ...failovers({ odds: someFaults, nodeCounts: [5], clients: [8, 24], paces: 24 }, fiveNodes),
+  },
+  { name: 'failed-write', weight: 2, ...failovers({ uses: 'disk:call', required: 'disk', clients: [24], paces: 4 }) },
+  { name: 'named-faults', weight: 4, needs: [namedNemesis], draw: plain(drawNamedFaults) },
+];
+
+/** The number of clients per node for a store that may not accept more connections. */
+const modestClients = 8;
+/** The highest rate that is drawn, in calls per second. */
+const maxRate = 50;
+
+interface FailoverSettings {
+  /** A nemesis that the row needs and always uses, besides `partition`. */
+  readonly uses?: string;
+  readonly odds?: Odds;
+  /** The nemesis that must inject a fault for the seed to be conclusive. Default: `partition`. */
+  readonly required?: string;
+  /** The choices for the number of nodes. Default: 3. */
+  readonly nodeCounts?: readonly number[];
+  /** The choices for the number of clients per node, which limits the writes that a cut-off leader gets. Default: 8. */
+  readonly clients?: readonly number[];
+  /** For how long new scenarios start, in multiples of the time of a failover. */
+  readonly paces: number;
+}
+
+/** Returns the needs and the draw of a row with `--fault-pattern failovers`. */
+function failovers(settings: FailoverSettings, ...needs: readonly Need[]): Pick<SeedKind, 'needs' | 'draw'> {
+  return {
+    needs: [...failoverNeeds, anyNemesis(settings.uses ?? 'partition'), ...needs],
+    draw: (context, random) => ({
+      ...drawLoad(context, drawKeys(random.fork('keys')), random),
+      ...drawFailovers(settings, context, random.fork('failovers')),
+    }),
+  };
+}
+
+function drawFailovers(settings: FailoverSettings, context: SearchContext, random: Random): Partial<PlanRequest> {
+  const {
+    uses = 'partition',
+    odds = {},
+    required = 'partition',
+    nodeCounts = [3],
+    clients = [modestClients],
+  } = settings;
+  const { base, widest, measured, pace } = context;
+  // A nemesis that the user has named is used in at least half of the seeds.
+  const named = scenarioNemeses.filter((name) => base.nemesis?.includes(name)).map((name) => [name, 0.5] as const);
+  const added = [...Object.entries(odds), ...named].flatMap(([name, probability]) =>
+    anyNemesis(name).isMet(context) && random.fork(name).chance(probability) ? name : [],
+  );
+  const nemesis = [...new Set(['partition', uses, ...added])];
+  // Many clients leave many outcomes unknown, which only the checker of registers copes with. Stores without terms, such
+  // as ZooKeeper and PostgreSQL, have low connection limits.
+  const maxClients = measured.failsOver && widest.plan.workload === 'register' ? Infinity : modestClients;
+  // A deposed leader may acknowledge a write only after its partition has healed, so some clients wait that long.
+  const isPatient = (base.attemptTimeout ?? base.operationTimeout) === undefined && random.fork('patience').chance(0.3);
+  const { operationTimeout } = waitFor(context, 12);
+  return {
+    nodeCount: base.nodeCount ?? random.fork('nodes').pick(nodeCounts),
+    nemesis,
+    optionalNemeses: [...new Set(nemesis.map(withoutVariant))].filter((name) => name !== required),
+    pattern: { name: 'failovers', timeout: pace },
+    timeLimit: base.timeLimit ?? rounded((settings.paces + lastScenarioPaces) * pace),
+    nemesisInterval: base.nemesisInterval ?? rounded(2 * pace),
+    concurrency: base.concurrency ?? `${Math.min(maxClients, random.pick(clients))}n`,
+    ...(isPatient && { attemptTimeout: operationTimeout, operationTimeout }),
+  };
+}
+
+/**
+ * Returns the nemeses that seeds with failovers add to `--nemesis all`. For `test`, `all` leaves them out, because they
+ * are of little use at random times.
+ */
+export const listAddedNemeses = (request: PlanRequest, { system, plan }: Test): NemesisList =>
+  includesAll(request.nemesis)
+    ? [
+        ...(adminFunctions(system).length > 0 ? ['admin'] : []),
+        ...(plan.nemeses.includes('pause') ? [threadStalls] : []),
+        ...(system.kind === 'store' && system.membership !== undefined ? ['membership'] : []),
+      ]
+    : [];
+
+/** The need that the search may use at least one of these nemeses or variants. */
+function anyNemesis(...names: readonly string[]): Need {
+  const isMet = ({ base, widest }: SearchContext): boolean => {
+    const { nemeses } = widest.plan;
+    const diskFaults = ['disk:slow', ...(survivalOf(widest) === 'nothing' ? [] : ['disk:call'])];
+    const usable = [...nemeses, ...listAddedNemeses(base, widest), ...(nemeses.includes('disk') ? diskFaults : [])];
+    return names.some((name) => usable.includes(name));
+  };
+  // Users select the variants of `disk` by naming the whole nemesis.
+  return {
+    what: `the nemesis ${names.map((name) => (name === threadStalls ? name : withoutVariant(name))).join(' or ')}`,
+    isMet,
+  };
+}
+
+const listNamedWithoutScenario = ({ base, widest }: SearchContext): Test['selections'] =>
+  widest.selections.filter(
+    ({ nemesis: { name }, variants }) =>
+      variants.length > 0 && base.nemesis?.includes(name) && !scenarioNemeses.includes(name),
+  );
+
+/** Draws long faults that include a nemesis which the user has named, and which the other rows rarely use. */
+function drawNamedFaults(context: SearchContext, nodeCount: number, random: Random): Partial<PlanRequest> {
+  const faults = longFaults(0.3)(context, nodeCount, random);
+  const named = drawOneOf(listNamedWithoutScenario(context), faults.nemesis ?? [], context, nodeCount, random);
+  return { ...faults, nemesis: [...(faults.nemesis ?? []), ...named] };
+}
+
+/** Completes these faults with a random cluster size, load and network, and with the nemeses that run beside them. */
+function plain(drawFaults: DrawFaults): SeedKind['draw'] {
+  return (context, random) => {
+    const { base, widest } = context;
+    const { membership, admin, corruption, kills } = groupSelections(widest.selections);
+    // A corrupted node must stay a minority while another node is removed.
+    const sizes = corruption.length > 0 && membership.length > 0 ? [5] : [3, 3, 3, 3, 3, 3, 3, 3, 3, 5];
+    const nodeCount = base.nodeCount ?? random.fork('nodes').pick(sizes);
+    const faults = drawFaults(context, nodeCount, random.fork('faults'));
+    // Quorum churn leaves no spare node to remove, or to give a failing disk.
+    const isChurn = faults.pattern?.name === 'churn';
+    // These nemeses are selected only by name, so most seeds use them. Kills are added to interrupt the admin calls.
+    const [nemesis, own] = [[...(faults.nemesis ?? [])], random.fork('operator')];
+    for (const group of [isChurn ? [] : membership, admin, corruption, admin.length > 0 ? kills : []])
+      if (own.chance(0.8)) nemesis.push(...drawOneOf(group, nemesis, context, nodeCount, own));
+    const hasDisk = widest.plan.nemeses.includes('disk') && survivalOf(widest) !== 'nothing';
+    if (hasDisk && !isChurn && random.fork('disk calls').chance(0.4)) nemesis.push('disk:call', 'disk:nearly-full');
+    const keys = isChurn ? drawChurnKeys(widest, random.fork('keys')) : drawKeys(random.fork('keys'));
+    return { ...drawLoad(context, keys, random), ...faults, nodeCount, nemesis: [...new Set(nemesis)] };
+  };
+}
+
+/** Picks a nemesis of `group` that fits the cluster, with its selected variants. Picks none if `drawn` already has one. */
+function drawOneOf(
+  group: Test['selections'],
+  drawn: NemesisList,
+  { widest }: SearchContext,
+  nodeCount: number,
+  random: Random,
+): NemesisList {
+  const names = group
+    .filter(({ variants }) => variants.every(({ minimumNodes }) => minimumNodes <= nodeCount))
+    .map(({ nemesis }) => nemesis.name);
+  if (names.length === 0 || drawn.some((one) => names.includes(withoutVariant(one)))) return [];
+  const name = random.pick(names);
+  return widest.plan.nemeses.filter((one) => withoutVariant(one) === name);
+}
+
+/** Favors plain writes, which always change the state, over a cas, which often fails. */
+const drawKeys = (random: Random): ReadonlyMap<string, number> =>
+  new Map(
+    Object.entries({ keys: random.pick([1, 2, 3, 5]), 'operations-per-key': 200, read: 100, write: 100, cas: 60 }),
+  );
+
+/** Loss is rare, because a lost TCP segment delays all later ones on its connection, which slows a store down. */
+const drawLoss = (random: Random): Settings =>
+  random.chance(0.17) ? { loss: rounded(logUniform(0.002, 0.02, random)) } : {};
+
+/** Draws the clients, the network, and the options of the workload and of the store. */
+function drawLoad(context: SearchContext, keys: ReadonlyMap<string, number>, random: Random): Partial<PlanRequest> {
+  const { base, widest } = context;
+  const [given, options] = [userSettings(base, widest), random.fork('store options')];
+  return {
+    ...waitFor(context, 1),
+    concurrency: base.concurrency ?? '3n',
+    rate: base.rate ?? Math.min(maxRate, drawRate(context, 1, random)),
+    network: drawNetwork(context, random, drawLoss),
+    set: {
+      ...base.set,
+      ...drawWorkload(given.workload, widest, keys, random.fork('knobs')),
+      // Most seeds draw nearly all `explored` options, because they work together: a follower needs a snapshot only if
+      // the threshold is low and few entries are kept. The other seeds test the defaults.
+      ...(!options.chance(0.15) && drawSystem(given.system, widest, options, 0.1)),
+    },
+  };
+}

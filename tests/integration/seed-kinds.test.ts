@@ -1,0 +1,85 @@
+/** Tests the tables of seeds in src/campaigns/explore/tables. The first two tests cover a new row without an edit. */
+import { expect, it } from 'vitest';
+import { simulated } from '../../src/campaigns/environments.ts';
+import { createSwarm } from '../../src/campaigns/explore/seed-draws.ts';
+import type { SeedRotation } from '../../src/campaigns/explore/tables/seed-kind.ts';
+import { planTest } from '../../src/campaigns/run-test.ts';
+import type { Search } from '../../src/campaigns/searches.ts';
+import { emptyTotals } from '../../src/campaigns/seeds/seed-totals.ts';
+import { catalogue as builtIn, programCatalogue } from '../../src/catalogue/built-in.ts';
+import { describeSeedKinds } from '../../src/frontend/search-reach.ts';
+import { stores } from '../../systems/stores/index.ts';
+
+const catalogues = {
+  etcd: { ...builtIn, systems: stores },
+  node: programCatalogue('node', { path: '/node', args: [] }),
+};
+const measured = { timeout: 1000, replacesLeader: true, failsOver: true, latency: 0 };
+const chosen = simulated();
+
+/** Returns the rotation of a search, and the plan of one seed of each kind among its first 100 seeds. */
+function draw(system: keyof typeof catalogues, nemesis: readonly string[], search: Search = 'deep') {
+  const catalogue = catalogues[system];
+  const swarm = createSwarm({ system, nemesis, seed: 0 }, chosen, catalogue, search, measured);
+  const rotation = swarm.rotation as SeedRotation;
+  const seeds = new Map(Array.from({ length: 100 }, (_, seed) => [rotation.kindOf(seed).name, seed]));
+  const plans = [...seeds].map(
+    ([name, seed]) => [name, planTest({ request: swarm(seed), chosen, catalogue }, seed).plan] as const,
+  );
+  return { rotation, plans: Object.fromEntries(plans) };
+}
+
+const subsetsOf = (names: readonly string[]) =>
+  names.reduce<string[][]>((all, name) => [...all, [name], ...all.map((one) => [...one, name])], []);
+
+it.each([
+  ['etcd', ['partition', 'kill', 'pause:thread', 'disk', 'clock', 'admin', 'membership']],
+  ['node', ['partition', 'kill', 'pause', 'packets', 'clock']],
+] as const)('every choice of nemeses for %s reaches each row that it allows, with a valid plan', (system, names) => {
+  for (const nemesis of [['all'], ['none'], ...subsetsOf(names)]) {
+    const { rotation, plans } = draw(system, nemesis);
+    const allowed = rotation.rows.flatMap(({ name, lacks }) => (lacks === undefined ? name : []));
+    expect([nemesis, Object.keys(plans).toSorted()]).toEqual([nemesis, allowed.toSorted()]);
+  }
+});
+
+it.each(['etcd', 'node'] as const)('some search of %s allows each row', (system) => {
+  const [deep, mixed] = [draw(system, ['all', 'clock']), draw(system, ['all'], 'mixed')];
+  expect(deep.rotation.rows.filter(({ name }) => !(name in deep.plans || name in mixed.plans))).toEqual([]);
+});
+
+it.each(['etcd', 'node'] as const)('consecutive seeds of %s take different rows', (system) => {
+  const { kindOf } = draw(system, ['all']).rotation;
+  for (let seed = 0; seed < 100; seed++) expect(kindOf(seed).name).not.toBe(kindOf(seed + 1).name);
+});
+
+it('naming disk keeps the failovers that fail a write, and those with five nodes', () => {
+  expect(draw('etcd', ['partition', 'kill', 'disk']).plans).toMatchObject({
+    'failed-write': { pattern: { kind: 'failovers' }, nemeses: expect.arrayContaining(['disk:call']) },
+    'five-nodes': { pattern: { kind: 'failovers' }, nodes: { length: 5 } },
+  });
+});
+
+it.each<[Search, string[]]>([
+  ['classic', ['long']],
+  ['bursts', ['bursts', 'long']],
+  ['mixed', ['bursts', 'churn', 'long']],
+  ['focused', ['bursts', 'churn', 'failovers', 'long']],
+])('--search %s keeps the rows with the patterns %j', (search, patterns) => {
+  const plans = Object.values(draw('etcd', ['all'], search).plans);
+  expect(new Set(plans.map(({ pattern }) => pattern.kind))).toEqual(new Set(patterns));
+});
+
+it('the summary counts the seeds of each kind, and names what the other kinds lacked', () => {
+  const rows = [
+    { name: 'a', lacks: undefined },
+    { name: 'b', lacks: 'five nodes' },
+    { name: 'c', lacks: undefined },
+    { name: 'd', lacks: 'five nodes' },
+  ];
+  const kindOf = (seed: number) => ({ name: seed < 13 ? 'a' : 'c', weight: 1, needs: [], draw: () => ({}) });
+  expect(describeSeedKinds({ rows, kindOf }, { ...emptyTotals, first: 10, count: 4 })).toEqual([
+    'Seeds of each kind: a 3, c 1.',
+    '  b and d would need five nodes.',
+  ]);
+});
