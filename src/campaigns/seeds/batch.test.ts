@@ -81,7 +81,7 @@ describe('batchReport', () => {
   it('counts the checks that no seed has completed', () => {
     const checks = [
       { name: 'final-reads', gap: 'the final reads did not finish' },
-      { name: 'convergence', skipped: 'options' },
+      { name: 'convergence', skipped: 'options', because: 'real-time' },
     ] as const;
     expect(batchReport(addUp(seeds(3, () => ({ checks }))), 3, []).outcome.reasons).toMatchInlineSnapshot(`
       [

@@ -7,7 +7,7 @@
 import { formatCount, formatPercentFloor, pluralize, withPeriod } from '../../core/format.ts';
 import { groupBy } from '../../core/group-by.ts';
 import { type Observation, ofKind } from '../../core/observations.ts';
-import { declarations, skipReasons } from '../../report/checks.ts';
+import { declarations, explainSkip } from '../../report/checks.ts';
 import { adviseOnExcuse, nameExcuse } from '../../report/excuses.ts';
 import { coverageLabel } from '../../report/labels.ts';
 import type { RunOutcome } from '../../report/run-report.ts';
@@ -181,7 +181,7 @@ const tallyChecks = ({ checks = [] }: SeedTotals) =>
       declaration: declarations[name],
       complete: own.find(({ account }) => account.gap === undefined && account.skipped === undefined)?.seeds ?? 0,
       incomplete: own.find(({ account }) => account.gap !== undefined),
-      skipped: own.find(({ account }) => account.skipped !== undefined),
+      skipped: own.filter(({ account }) => account.skipped !== undefined),
     }),
   );
 
@@ -194,13 +194,14 @@ function describeLimits(totals: SeedTotals): readonly string[] {
   const checks = tallyChecks(totals).flatMap(({ declaration, complete, incomplete, skipped }) => {
     const describeGap = (predicate: string): readonly string[] =>
       incomplete === undefined ? [] : [`${countSeeds(incomplete, predicate)}: ${incomplete.account.gap}.`];
-    if (declaration === undefined) return describeGap('had incomplete final reads');
+    const describeSkips = (check: string): readonly string[] =>
+      skipped.map((one) => `${countSeeds(one, `skipped ${check}`)}${explainSkip(one.account)}.`);
+    if (declaration === undefined)
+      return [...describeGap('had incomplete final reads'), ...describeSkips('the check of progress')];
     return [
       `The check of ${declaration} was complete in ${formatCount(complete)} of ${pluralize(totals.count, 'seed')}.`,
       ...describeGap('abandoned it'),
-      ...(skipped?.account.skipped === undefined
-        ? []
-        : [`${countSeeds(skipped, 'skipped it')}, because ${skipReasons[skipped.account.skipped]}.`]),
+      ...describeSkips('it'),
     ].join(' ');
   });
   return [...excuses, ...checks];

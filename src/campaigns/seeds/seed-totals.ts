@@ -224,8 +224,8 @@ function identifyReason({ cause, reason }: InconclusiveReason): string {
   return [cause.kind, cause.name, ...new Set(cause.observations?.map(({ kind }) => kind))].join();
 }
 
-const identifyCheck = ({ account: { name, gap, skipped } }: CheckCount): string =>
-  `${name} ${gap === undefined} ${skipped}`;
+const identifyCheck = ({ account: { name, gap, skipped, because } }: CheckCount): string =>
+  `${name} ${gap === undefined} ${skipped} ${because}`;
 
 const identifyExcuse = ({ excuse }: ExcuseCount): string => `${excuse.kind} ${excuse.rule}`;
 

@@ -60,7 +60,7 @@ function createPhases(run: RunState, end: Transitions['end'], advance: () => voi
   const liveness: LivenessPhase = new LivenessPhase(run, { end, next: () => heal.start(liveness.round) });
   const heal: HealPhase = new HealPhase(run, { end, next: () => quiesce.start() });
   const quiesce: QuiescePhase = new QuiescePhase(run, { end, next: () => final.start(quiesce) });
-  const final: FinalPhase = new FinalPhase(run, { end, next: () => converge.start(quiesce, liveness.round) });
+  const final: FinalPhase = new FinalPhase(run, { end, next: () => converge.start(liveness.round) });
   const converge: ConvergePhase = new ConvergePhase(run, { end, next: () => end() });
   return { setup, main, liveness, heal, quiesce, final, converge };
 }

@@ -7,7 +7,7 @@ import { traitsOf } from '../../core/environment-traits.ts';
 import { maxPodRestart } from '../../protocol/store-timing.ts';
 import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
 import { strictestAssumptions } from '../plan/assumptions.ts';
-import { judgesLastMajority, mayHaveLastingEffect } from './supervised-liveness.ts';
+import { judgesLastMajority } from './supervised-liveness.ts';
 import type { NodeId } from '../../core/ids.ts';
 import { seeded } from '../../core/random.ts';
 import { since, type Cancel, type Instant, nanoseconds } from '../../core/time.ts';
@@ -42,6 +42,7 @@ import {
 } from '../plan/plan.ts';
 import { injectedFaults } from '../plan/scheduled-faults.ts';
 import type { Mark, MarkOf } from '../history/marks.ts';
+import { mayHaveLastingEffect } from '../plan/recovery-policy.ts';
 import type { EndedOperation, Operations } from './operations.ts';
 import type { Pacing } from '../schedule/scheduler-context.ts';
 

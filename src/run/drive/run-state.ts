@@ -5,7 +5,7 @@ import { assertSimulation } from '../../core/errors.ts';
 import type { NodeExit } from '../../core/exits.ts';
 import { type Duration, type Instant, plus } from '../../core/time.ts';
 import type { Cluster, World } from '../../environments/environment.ts';
-import type { Faults } from '../../environments/faults.ts';
+import type { Fault, Faults } from '../../environments/faults.ts';
 import { type Phase, phases } from '../history/phase.ts';
 import { type Test, scriptIn } from '../plan/plan.ts';
 import type { Journal } from '../history/journal.ts';
@@ -15,6 +15,7 @@ import type { Position } from '../plan/script.ts';
 import type { Director } from './director.ts';
 import { EventRecorder } from './event-recorder.ts';
 import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
+import { type Aftermath, type RecoveryCheck, type Ruling, ruleOn } from '../plan/recovery-policy.ts';
 import { FaultInjector, createSchedule } from './fault-injector.ts';
 import { type Guard, guardedFaults, guardedWorld } from './guard.ts';
 import { type EndedOperation, type Operations, createOperations } from './operations.ts';
@@ -59,6 +60,8 @@ export class RunState {
   readonly player: ScriptPlayer | null;
   readonly operations: Operations;
   readonly injector: FaultInjector;
+  /** The faults that have been injected so far. */
+  readonly pastFaults: Fault[] = [];
   phase: Phase = 'setup';
   enteredAt: Instant;
   deadline: Instant;
@@ -102,10 +105,23 @@ export class RunState {
     return this.watches.timing === undefined ? {} : { limit: this.deadline - this.enteredAt };
   }
 
+  /** Asks the recovery policy about a check that follows the healing. `more` has the facts that only its phase knows. */
+  ruleOn(check: RecoveryCheck, more: Partial<Aftermath> = {}): Ruling {
+    const { test, cluster, injector } = this;
+    return ruleOn(check, test, {
+      faults: this.pastFaults,
+      isRealTime: cluster.virtualTime === undefined,
+      hasFindings: cluster.findings().length > 0,
+      unhealed: injector.isHealed ? undefined : injector.isHealedExceptMembership ? 'membership' : 'other',
+      ...more,
+    });
+  }
+
   /** Appends a mark to the history and returns its time. */
   readonly mark = (mark: Mark): Instant => {
     const now = this.world.now();
     this.hasStalled ||= mark.mark === 'finding' && mark.kind === 'liveness';
+    if (mark.mark === 'begin') this.pastFaults.push(mark.fault);
     this.watches.marked(now, mark);
     this.recorder?.mark(this.#position(), mark);
     this.journal.append(markEvent(now, mark));

@@ -9,7 +9,7 @@ import { marksOf } from '../history/marks.ts';
 import { type FakeBehaviour, FakeCluster } from '../testing/fake-cluster.ts';
 import { fakeTest } from '../testing/fake-test.ts';
 import { drive } from './driver.ts';
-import { hasLastingEffect, nextCallsAt, withRequiredProgress } from './supervised-liveness.ts';
+import { nextCallsAt, withRequiredProgress } from './supervised-liveness.ts';
 
 type Refuses = NonNullable<FakeBehaviour['refuses']>;
 
@@ -104,18 +104,3 @@ test.each([
     expect([0, 1, 2, 3].findLast((count) => claim?.live(nodes.slice(count), nodes).length !== 0)).toBe(down);
   },
 );
-
-test('a disk fault has a lasting effect only if it fails a call', () => {
-  const problems = [
-    { type: 'slow' },
-    { type: 'call', effect: 'power' },
-    { type: 'call', effect: 'eio' },
-    { type: 'full' },
-  ];
-  expect(problems.map((trouble) => hasLastingEffect({ kind: 'disk', trouble } as Fault))).toEqual([
-    false,
-    false,
-    true,
-    true,
-  ]);
-});

@@ -1,30 +1,17 @@
 /**
  * What the liveness phase requires of a node program or a store under `--recovery-time`. Such a system has no claim
  * that says which nodes serve which operations, so the requirement is the weakest useful one: one update and one read
- * must succeed, on any healthy node.
+ * must succeed, on any healthy node. checks/group-progress.ts requires the same of each replication group.
  */
 import { type Operation, effectsOf } from 'knossos-ts';
 import { groupBy } from '../../core/group-by.ts';
 import type { NodeId } from '../../core/ids.ts';
-import { type Fault, failsDiskCalls } from '../../environments/faults.ts';
+import type { Fault } from '../../environments/faults.ts';
 import type { Claim } from '../../protocol/claim.ts';
 import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
 import { type Test, claimsOf } from '../plan/plan.ts';
-import type { NemesisSelection } from '../schedule/selection.ts';
 import { isPlainRead } from '../judge/coverage/coverage.ts';
-
-/**
- * Faults after which even a correct system may stay unavailable. A server may refuse writes after a disk error until an
- * operator restarts it, and a timer that was set by a wrong clock may be far in the future.
- */
-const lastingKinds: ReadonlySet<Fault['kind']> = new Set(['disk', 'corrupt', 'clock']);
-
-/** A slow disk, and a crash at a disk call, have no such effect, because no call fails. */
-export const hasLastingEffect = (fault: Fault): boolean =>
-  fault.kind === 'disk' ? failsDiskCalls(fault) : lastingKinds.has(fault.kind);
-
-export const mayHaveLastingEffect = ({ nemesis, variants }: NemesisSelection): boolean =>
-  nemesis.needs.some((kind) => lastingKinds.has(kind)) && variants.some(({ needs }) => needs !== 'disk:slow');
+import { declares } from '../plan/recovery-policy.ts';
 
 /**
  * Whether the liveness phase keeps the nodes down that failovers or quorum churn have sidelined last, instead of random
@@ -64,7 +51,7 @@ export function withRequiredProgress(test: Test, faults: readonly Fault[], hasWo
   const { plan, system, workload } = test;
   // Unless a store declares that any majority serves, it may keep only three replicas however many nodes it has, and a
   // node that has just rejoined may have no vote yet.
-  const isDeclared = system.kind === 'store' && system.anyMajorityServes === true;
+  const isDeclared = declares(test, 'anyMajorityServes');
   const mayLackVoter = !isDeclared && faults.some(({ kind }) => kind === 'membership');
   // If no operation has succeeded, nodes that are down would wrongly appear to be the reason.
   const needsAll = !plan.liveness || !hasWorked || mayLackVoter;

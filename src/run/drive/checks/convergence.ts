@@ -26,9 +26,10 @@ import { joinNames, pluralize } from '../../../core/format.ts';
 import { others } from '../../../nemesis/grudge.ts';
 import type { Test } from '../../plan/plan.ts';
 import type { Mark, MarkOf } from '../../history/marks.ts';
-import { agreementLimit, agreesWithin, convergenceBound, decidesEventual } from '../../plan/convergence-wait.ts';
+import { agreesWithin, decidesEventual } from '../../plan/convergence-wait.ts';
 import { longWaitPause } from '../../../generators/settled-reads.ts';
 import { capabilitiesOf } from '../../../protocol/system-capabilities.ts';
+import { type Ruling, declares } from '../../plan/recovery-policy.ts';
 
 export interface ConvergenceCheckOptions extends Pick<PollOptions, 'kept'> {
   readonly test: Test;
@@ -38,8 +39,7 @@ export interface ConvergenceCheckOptions extends Pick<PollOptions, 'kept'> {
   readonly faults: Pick<Faults, 'peek'>;
   /** Appends a mark to the history and returns its time. */
   readonly mark: (mark: Mark) => Instant;
-  /** Whether the claims about agreement are enforced. That requires every fault to have healed. */
-  readonly mustAgree: boolean;
+  readonly ruling: Ruling;
   /** Called when all nodes agree. */
   readonly done: () => void;
 }
@@ -72,10 +72,10 @@ export class ConvergenceCheck {
     this.#options = options;
     const { test, world } = options;
     const needsOwner = capabilitiesOf(test.system).mayHideShards;
-    const isDeclared = options.mustAgree && test.system.kind === 'store' && test.system.converges === true;
-    this.bound = isDeclared || decidesEventual(test) ? convergenceBound(test, options.keys.length) : null;
-    this.#recoveryTime = isDeclared ? this.bound : null;
-    const limit = this.bound ?? agreementLimit(test, options.keys.length);
+    const { mode, within: limit = seconds(0) } = options.ruling;
+    const isDeclared = mode === 'enforced' && declares(test, 'converges');
+    this.bound = isDeclared || decidesEventual(test) ? limit : null;
+    this.#recoveryTime = isDeclared ? limit : null;
     const until = plus(world.now(), nanoseconds(Math.max(minCatchUpTime, 2 * limit)));
     const due = this.bound === null ? undefined : plus(world.now(), this.bound);
     this.#startedAt = world.now();
@@ -137,8 +137,8 @@ export class ConvergenceCheck {
       const text = `${joinNames(nodes)} still differed on ${keys} ${time} after the last operation: for ${first.key}, ${joinNames(held)}.`;
       return { text, nodes };
     }
-    const { test, keys, mustAgree } = this.#options;
-    const within = mustAgree ? agreesWithin(test, keys.length) : null;
+    const { test, keys, ruling } = this.#options;
+    const within = ruling.mode === 'enforced' ? agreesWithin(test, keys.length) : null;
     const difference = this.#poller.difference();
     if (within === null || difference === null || within > (this.bound ?? Infinity)) return null;
     const time = Number(inSeconds(within).toPrecision(3));

@@ -1,84 +1,40 @@
 /**
  * Checks that a store comes back after all faults have healed: crashed nodes must start again, and acknowledged data
- * must be readable. A store claims no recovery time, so both checks wait much longer than its measured timing suggests.
- * Only the simulation is judged, because a real machine may simply be slow.
+ * must be readable.
  */
 import { type ObservationOf, ofKind } from '../../../core/observations.ts';
 import { type Operation, effectsOf, operationsIn } from 'knossos-ts';
-import type { NodeExit } from '../../../core/exits.ts';
 import { groupBy } from '../../../core/group-by.ts';
 import { pluralize } from '../../../core/format.ts';
 import { formatElapsed } from '../../../core/time-format.ts';
 import { type Cancel, type Instant, nanoseconds, seconds } from '../../../core/time.ts';
-import type { Cluster, World } from '../../../environments/environment.ts';
-import type { Fault } from '../../../environments/faults.ts';
 import { readAt } from '../../../generators/final-reads.ts';
 import type { Call } from '../../../protocol/client.ts';
 import { noKey } from '../../../core/ids.ts';
-import { exceedsSurvival, failsOnDown, whyMayStayDown } from '../../judge/excuses/refused-starts.ts';
+import { failsOnDown } from '../../judge/excuses/refused-starts.ts';
 import { findKeptKeys } from '../../judge/models/replicas.ts';
-import type { Test } from '../../plan/plan.ts';
-import type { Journal } from '../../history/journal.ts';
-import type { FaultInjector } from '../fault-injector.ts';
-import { type LivenessOptions, pastFaults } from './liveness.ts';
-import type { Operations } from '../operations.ts';
-import { isUnobstructed } from '../../plan/recovery.ts';
-import { hasLastingEffect } from '../supervised-liveness.ts';
-
-export interface DurabilityOptions {
-  readonly test: Test;
-  readonly cluster: Pick<Cluster, 'store' | 'findings' | 'virtualTime'>;
-  readonly world: Pick<World, 'now' | 'after'>;
-  readonly operations: Pick<Operations, 'runGenerator' | 'close'>;
-  readonly injector: Pick<FaultInjector, 'isHealed' | 'corrupted' | 'removals'>;
-  readonly journal: Pick<Journal, 'events'>;
-  /** The store's usual deadlines for a recovery and for the first start. */
-  readonly recovery: number;
-  readonly startWithin: number;
-  readonly report: (kind: 'no-restart' | 'unreadable', node: string, text: string, exit?: NodeExit) => void;
-}
+import { whyMayStayDown } from '../../plan/survival.ts';
+import type { RunState } from '../run-state.ts';
 
 /** When to stop waiting for a node that is allowed to stay down. Both thresholds must be reached. */
 const refusal = { exits: 3, time: seconds(2) };
 /** The maximum number of keys that one retry reads. It is small, because each read may block until its timeout. */
 const maxRetriedKeys = 3;
-/** After these faults, a correct store may stay unavailable: a timer may be set far ahead, or a quorum may be gone. */
-const lastingKinds: readonly Fault['kind'][] = ['clock', 'corrupt'];
-
-/**
- * Whether every node of a simulated store must recover once the faults have healed. Even a correct store may lose a
- * node or its data in these cases:
- * - A fault had a lasting effect.
- * - A node crashed, and the store does not claim to survive such a crash without a repair.
- */
-export function owesFullRecovery({
-  test,
-  cluster,
-  events,
-}: Pick<LivenessOptions, 'test' | 'cluster' | 'events'>): boolean {
-  const faults = pastFaults({ events });
-  return (
-    cluster.findings().length === 0 &&
-    isUnobstructed(test) &&
-    !faults.some(hasLastingEffect) &&
-    test.plan.nodes.every((node) => whyMayStayDown(test, faults, node) === null)
-  );
-}
 
 export class DurabilityCheck {
-  readonly #options: DurabilityOptions;
-  readonly #faults: readonly Fault[];
+  readonly #run: RunState;
+  readonly #startWithin: number;
   readonly #healedAt: Instant;
   readonly #limit: number;
   /** Cancels the next retry. */
   close: Cancel = () => {};
 
-  /** Must be created when the faults have healed. */
-  constructor(options: DurabilityOptions) {
-    this.#options = options;
-    this.#faults = pastFaults(options.journal);
-    this.#healedAt = options.world.now();
-    this.#limit = Math.max(seconds(120), 4 * options.recovery);
+  /** Must be created when the faults have healed. `startWithin` is the store's deadline for its first start. */
+  constructor(run: RunState, startWithin = 0) {
+    this.#run = run;
+    this.#startWithin = startWithin;
+    this.#healedAt = run.world.now();
+    this.#limit = run.ruleOn('durability', { usualRecovery: run.recoveryLimit }).within ?? 0;
   }
 
   /**
@@ -87,7 +43,7 @@ export class DurabilityCheck {
    * `injector.corrupted`, so that later phases do not require it to serve.
    */
   checkStarts(late: boolean): 'proceed' | 'wait' | 'failed' {
-    const { injector, world, startWithin } = this.#options;
+    const { injector, world } = this.#run;
     const waited = world.now() - this.#healedAt;
     const unstarted = this.#recovering('unstarted').filter((one) =>
       injector.removals.every(({ node }) => node !== one.node),
@@ -97,15 +53,14 @@ export class DurabilityCheck {
       if (late || (one.exits >= refusal.exits && waited >= refusal.time))
         injector.corrupted.add(this.#reportStart(one));
     // Fail if no node is left to serve the final reads.
-    if (this.#options.test.plan.nodes.every((node) => injector.corrupted.has(node)) && allowed.length > 0)
-      return 'failed';
+    if (this.#run.test.plan.nodes.every((node) => injector.corrupted.has(node)) && allowed.length > 0) return 'failed';
     // Skip the check if a node is allowed to stay down, because the other nodes may be unable to start without it.
-    if (allowed.length > 0 || !this.#isUndisturbed) return 'proceed';
+    if (allowed.length > 0 || this.#run.ruleOn('restart').mode !== 'enforced') return 'proceed';
     const exited = unstarted.filter(({ exits }) => exits > 0);
     const failed =
       exited.length > 0 || !this.#mustServe ? exited : unstarted.filter(({ isClientStuck }) => !isClientStuck);
     if (failed.length === 0) return 'proceed';
-    if (waited < Math.max(this.#limit, startWithin)) return 'wait';
+    if (waited < Math.max(this.#limit, this.#startWithin)) return 'wait';
     for (const one of failed) this.#reportStart(one);
     return 'failed';
   }
@@ -115,11 +70,11 @@ export class DurabilityCheck {
    * final reads started.
    */
   checkReads(since: Instant, isReady: boolean, done: (hasFailed: boolean) => void): void {
-    const { test, injector, world, operations, journal, report } = this.#options;
+    const { test, injector, world, operations, journal } = this.#run;
     const isExcused =
       injector.corrupted.size + this.#recovering('unstarted').length > 0 ||
       (!isReady && test.plan.nodes.some((node) => this.#mayStayDown(node)));
-    if (isExcused || !this.#isUndisturbed || !this.#mustServe) return done(false);
+    if (isExcused || !this.#mustServe) return done(false);
     const unread = findUnreadKeys(operationsIn(journal.events), since);
     if (unread.length === 0) return done(false);
     const retried = unread.slice(0, maxRetriedKeys);
@@ -133,7 +88,7 @@ export class DurabilityCheck {
       const keys =
         confirmed.map(({ key }) => key).join(', ') + (others > 0 ? ` and ${pluralize(others, 'other key')}` : '');
       const error = journal.events.findLast((event) => event.error !== undefined)?.error?.text.replace(/\.$/, '');
-      report(
+      this.#run.addFinding(
         'unreadable',
         '',
         `The acknowledged data of ${keys} was still unreadable ${formatElapsed(this.#limit)} after all faults had healed. Last error: ${error}.`,
@@ -148,33 +103,27 @@ export class DurabilityCheck {
     });
   }
 
-  get #isUndisturbed(): boolean {
-    const { test, cluster, injector } = this.#options;
+  get #mustServe(): boolean {
     return (
-      cluster.virtualTime !== undefined && injector.isHealed && cluster.findings().length === 0 && isUnobstructed(test)
+      this.#run.ruleOn('durability', { hasNodeDown: this.#recovering('pending-restart').length > 0 }).mode ===
+      'enforced'
     );
   }
 
-  get #mustServe(): boolean {
-    const { test } = this.#options;
-    const isLasting = this.#faults.some(({ kind }) => lastingKinds.includes(kind));
-    return !isLasting && !exceedsSurvival(test, this.#faults) && this.#recovering('pending-restart').length === 0;
-  }
-
   #recovering<Kind extends 'unstarted' | 'pending-restart'>(kind: Kind): readonly ObservationOf<Kind>[] {
-    return ofKind(this.#options.cluster.store?.recoveringNodes() ?? [], kind);
+    return ofKind(this.#run.cluster.store?.recoveringNodes() ?? [], kind);
   }
 
   #mayStayDown(node: string): boolean {
-    const { test } = this.#options;
-    const why = whyMayStayDown(test, this.#faults, node);
+    const { test } = this.#run;
+    const why = whyMayStayDown(test, this.#run.pastFaults, node);
     return why !== null && !failsOnDown(test, why);
   }
 
   #reportStart({ node, exits, exit, state }: ObservationOf<'unstarted'>): string {
-    const waited = formatElapsed(this.#options.world.now() - this.#healedAt);
+    const waited = formatElapsed(this.#run.world.now() - this.#healedAt);
     const attempts = exits === 0 ? '' : `, in ${pluralize(exits, 'attempt')}`;
-    this.#options.report('no-restart', node, `${node} did not start again within ${waited}${attempts}. ${state}`, exit);
+    this.#run.addFinding('no-restart', node, `${node} did not start again within ${waited}${attempts}. ${state}`, exit);
     return node;
   }
 }

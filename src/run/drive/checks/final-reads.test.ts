@@ -74,9 +74,7 @@ it('nodes that agree late or do not respond are not a finding', async () => {
 it('a run with many keys has more time to read them all', () => {
   const limitFor = (count: number): number => {
     const operations = { keys: Array.from({ length: count }, String) };
-    return (
-      new FinalReads({ test: fakeTest(), operations, requirement: null } as unknown as FinalReadsOptions).limit / 1e9
-    );
+    return new FinalReads({ test: fakeTest(), operations, ruling: {} } as unknown as FinalReadsOptions).limit / 1e9;
   };
   expect([limitFor(1_000), limitFor(101_000)]).toEqual([30, 2_030]);
 });

@@ -8,22 +8,21 @@ import { effectsOf } from 'knossos-ts';
 import { pluralize } from '../../../core/format.ts';
 import type { NodeId } from '../../../core/ids.ts';
 import { type Cancel, type Duration, inSeconds, milliseconds, seconds } from '../../../core/time.ts';
-import type { Cluster, World } from '../../../environments/environment.ts';
+import type { World } from '../../../environments/environment.ts';
 import { readAt } from '../../../generators/final-reads.ts';
 import type { Call } from '../../../protocol/client.ts';
 import { finalReadId } from '../../judge/coverage/coverage.ts';
 import { finalReadsBound } from '../../plan/convergence-wait.ts';
 import type { Test } from '../../plan/plan.ts';
+import type { Ruling } from '../../plan/recovery-policy.ts';
 import type { EndedOperation, Operations } from '../operations.ts';
 import { finalLimit } from '../time-limits.ts';
-import { type ServingRequirement, recoversWithin } from '../../plan/recovery.ts';
 
 export interface FinalReadsOptions {
   readonly test: Test;
-  readonly cluster: Pick<Cluster, 'virtualTime'>;
   readonly world: Pick<World, 'after'>;
   readonly operations: Pick<Operations, 'final' | 'runGenerator' | 'stop' | 'keys'>;
-  readonly requirement: ServingRequirement;
+  readonly ruling: Ruling;
   /** The nodes whose failed reads are retried on another node. Default: none. */
   readonly corrupted?: ReadonlySet<string>;
   readonly done: () => void;
@@ -62,8 +61,8 @@ export class FinalReads {
 
   /** The time limit of the phase. */
   get limit(): Duration {
-    const { test, cluster, requirement, operations } = this.#options;
-    const recoveryTime = requirement === null ? 0 : (recoversWithin(test, cluster) ?? 0);
+    const { test, ruling, operations } = this.#options;
+    const recoveryTime = ruling.within ?? 0;
     const forKeys = Math.max(0, operations.keys.length - baseKeys) * timePerKey;
     const wait = test.workload.finalWait?.(test.plan.workloadOptions) ?? finalReadsBound(test) ?? 0;
     return (Math.max(finalLimit, recoveryTime + 2 * test.plan.operationTimeout) + forKeys + wait) as Duration;
@@ -105,15 +104,14 @@ export class FinalReads {
   /**
    * Describes the violation once the phase has timed out. Null if every key was served or recovery is not guaranteed.
    */
-  describeViolation(): string | null {
-    const [first, ...others] = this.#options.requirement === null ? [] : this.#failedKeys;
+  describeViolation(isHealed: boolean): string | null {
+    const [first, ...others] = this.#options.ruling.mode === 'enforced' ? this.#failedKeys : [];
     if (first === undefined) return null;
     const [key, error] = first;
     const names = others.length === 0 ? key : `${key} and ${pluralize(others.length, 'other key')}`;
-    const after =
-      this.#options.requirement === 'healed'
-        ? 'the final reads started'
-        : 'all nodes were up and connected (the system had failed to restore its membership)';
+    const after = isHealed
+      ? 'the final reads started'
+      : 'all nodes were up and connected (the system had failed to restore its membership)';
     const time = `For ${inSeconds(this.limit)} s after ${after}`;
     const reason = error.replace(/\.$/, '');
     return `${time}, no read of ${names} succeeded. The error was: ${reason}.`;

@@ -35,18 +35,18 @@ import { between, others } from '../../../nemesis/grudge.ts';
 import type { Claim } from '../../../protocol/claim.ts';
 import type { Call } from '../../../protocol/client.ts';
 import type { Outcome } from '../../../protocol/outcomes.ts';
+import { exemptions } from '../../../report/checks.ts';
 import { byzantineNodes } from '../../plan/byzantine.ts';
 import { type RunPlan, type Test, paceIn, progressClaimsOf, scriptIn } from '../../plan/plan.ts';
 import { type Mark, type MarkOf, marksOf, tourVariant } from '../../history/marks.ts';
+import { type Ruling, ruleOn } from '../../plan/recovery-policy.ts';
 import type { Ending, LivenessPlan } from '../../plan/script.ts';
 import { isLivenessClaimed } from '../../plan/script-progress.ts';
 import { toMark } from '../event-recorder.ts';
 import type { FaultInjector } from '../fault-injector.ts';
 import type { EndedOperation, Operations } from '../operations.ts';
 import type { LivenessProgress } from '../step-budget.ts';
-import { type Recovery, recoveryGuarantee } from '../../plan/recovery.ts';
 import {
-  hasLastingEffect,
   isUpdate,
   judgesLastMajority,
   nextCallsAt,
@@ -114,11 +114,10 @@ export const minTries = 3;
 const conclusiveFailures = 10;
 const maxPeriods = 5;
 
-const recoveryTime = (recovery: Recovery): Duration =>
-  recovery.kind === 'guaranteed' ? recovery.within : defaultRecovery;
+const recoveryTime = ({ within }: Ruling): Duration => within ?? defaultRecovery;
 
-const livenessLimit = (recovery: Recovery, operationTimeout: Duration): Duration =>
-  nanoseconds(recoveryTime(recovery) + maxTimeouts * operationTimeout);
+const ruleOnProgress = (options: LivenessOptions): Ruling =>
+  ruleOn('progress', options.test, { faults: pastFaults(options), hasFindings: options.cluster.findings().length > 0 });
 
 export class Liveness {
   readonly #options: LivenessOptions;
@@ -126,7 +125,7 @@ export class Liveness {
   readonly #healthy: readonly NodeId[];
   readonly #requirements: readonly Requirement[];
   readonly #faults: readonly (LivenessFault & { readonly id: number })[];
-  readonly #recovery: Recovery;
+  readonly #ruling: Ruling;
   readonly #limit: Duration;
   #deadline: Instant;
   #periods = 1;
@@ -145,8 +144,7 @@ export class Liveness {
   ): Liveness | null {
     const { liveness, concurrency } = options.test.plan;
     const isSupervised = options.test.plan.recoveryTime !== undefined;
-    if (isSupervised && (options.cluster.findings().length > 0 || pastFaults(options).some(hasLastingEffect)))
-      return null;
+    if (isSupervised && ruleOnProgress(options).mode === 'skipped') return null;
     if (ending !== undefined) return ending.kind === 'liveness' ? new Liveness(options, ending) : null;
     if (!liveness && !isSupervised) return null;
     const random = seeded(options.test.plan.seed).fork('liveness');
@@ -178,11 +176,11 @@ export class Liveness {
     this.#stepsBefore = options.cluster.virtualTime?.trace().events ?? 0;
     this.#isSupervised = test.plan.recoveryTime !== undefined;
     const isHonest = !byzantineNodes(test).some((node) => healthy.includes(node));
-    this.#recovery =
+    this.#ruling =
       script === undefined || (isHonest && isLivenessClaimed(this.plan, progressClaims(options), nodes))
-        ? recoveryGuarantee(test)
-        : { kind: 'none', why: 'no claim guarantees progress with these healthy nodes and faults' };
-    this.#limit = livenessLimit(this.#recovery, operationTimeout);
+        ? ruleOnProgress(options)
+        : { mode: 'noted', why: 'unclaimed-nodes', within: undefined };
+    this.#limit = nanoseconds(recoveryTime(this.#ruling) + maxTimeouts * operationTimeout);
     this.#deadline = plus(options.world.now(), prepareLimit);
     this.#requirements = required.map(({ node, f }) => ({ node, f, met: false, failedOn: [], lastError: '' }));
     const firstId = firstFaultId + (options.round ?? 0) * faultKinds.length;
@@ -217,7 +215,7 @@ export class Liveness {
     // correct system may fail those calls, and a script may make no others.
     const isTooEarly =
       (this.#isSupervised || this.#options.test.plan.pattern.kind === 'script') &&
-      invokedAt < this.#settledAt + recoveryTime(this.#recovery);
+      invokedAt < this.#settledAt + recoveryTime(this.#ruling);
     const { test } = this.#options;
     for (const requirement of this.#requirements) {
       if (this.#isSupervised && outcome.type === 'ok')
@@ -333,12 +331,12 @@ export class Liveness {
   #relieve(settledAt: Instant): void {
     const { world, clients, test } = this.#options;
     const waited = world.now() - settledAt;
-    const next = nextCallsAt(test, waited, recoveryTime(this.#recovery), this.#extension);
+    const next = nextCallsAt(test, waited, recoveryTime(this.#ruling), this.#extension);
     if (next > waited) clients.pauseClients(plus(settledAt, nanoseconds(Math.ceil(next))));
   }
 
   get #extension(): Duration {
-    return this.#isSupervised ? nanoseconds(this.#limit - recoveryTime(this.#recovery)) : this.#limit;
+    return this.#isSupervised ? nanoseconds(this.#limit - recoveryTime(this.#ruling)) : this.#limit;
   }
 
   /** Counts the failed calls. For a program or a store, counts them per healthy node and returns the minimum. */
@@ -356,7 +354,7 @@ export class Liveness {
       return (
         this.#periods < maxPeriods && this.#requirements.every((one) => one.met || this.#countTries(one) < minTries)
       );
-    if (this.#options.test.plan.pattern.kind === 'script' || this.#recovery.kind === 'none') return false;
+    if (this.#options.test.plan.pattern.kind === 'script' || this.#ruling.mode !== 'enforced') return false;
     const failures = this.#countFailures();
     return failures > 0 && failures < conclusiveFailures && this.#periods < maxPeriods;
   }
@@ -385,12 +383,11 @@ export class Liveness {
     const healthy = this.#isSupervised && this.#faults.length === 0 ? 'all nodes' : `only ${this.#healthy.join(', ')}`;
     const prefix = `With ${healthy} healthy for ${Number(waited.toPrecision(3))} s`;
     if (failed.length > 0) {
-      const recovery = this.#recovery;
-      const caveat = recovery.kind === 'guaranteed' ? '' : `, but ${recovery.why}`;
+      const { mode, why } = this.#ruling;
+      const caveat = mode === 'enforced' ? '' : `, but ${exemptions[why]}`;
       const text = `${prefix}, these operations never succeeded: ${formatRequirements(failed)}${caveat}. Last error: ${withPeriod(failed[0]?.lastError ?? '')}`;
       const nodes = this.#healthy.filter((node) => failed.some((one) => one.node === node));
-      if (recovery.kind === 'guaranteed')
-        onStall({ mark: 'finding', kind: 'liveness', node: '', at: world.now(), text, nodes });
+      if (mode === 'enforced') onStall({ mark: 'finding', kind: 'liveness', node: '', at: world.now(), text, nodes });
       else mark(toMark({ kind: 'undecided-liveness', text }));
     }
     if (this.#isSupervised && failed.length > 0) return;

@@ -24,14 +24,14 @@ import { keepsMajorities } from '../../../nemesis/bounds.ts';
 import { others } from '../../../nemesis/grudge.ts';
 import { joinNames } from '../../../core/format.ts';
 import { countLeaderChanges } from '../../facts/recording.ts';
-import { canPeek, paceIn, type RunPlan } from '../../plan/plan.ts';
+import { canPeek, paceIn } from '../../plan/plan.ts';
 import { type MarkOf, marksOf } from '../../history/marks.ts';
+import { type Aftermath, type Ruling, declares, ruleOn, whyNoTour } from '../../plan/recovery-policy.ts';
 import type { Ending } from '../../plan/script.ts';
 import { type Difference, findDifferences, listDissenters, readReplicas } from './convergence.ts';
-import { owesFullRecovery } from './durability.ts';
 import { toMark } from '../event-recorder.ts';
 import type { LeaderWatch } from '../watches/leader-watch.ts';
-import { Liveness, type LivenessOptions, type LivenessState, cutOff } from './liveness.ts';
+import { type LivenessOptions, type LivenessState, Liveness, cutOff, pastFaults } from './liveness.ts';
 import type { Operations } from '../operations.ts';
 import type { ScriptPlayer } from '../script-player.ts';
 
@@ -59,9 +59,12 @@ const recentKeys = 8;
 /** The number of differing keys that are read from each leader. Every read needs an idle client. */
 const maxRereads = 3;
 
-/** Whether the selected nemeses allow isolating the leader. The tour must not inject a fault that the user excluded. */
-const mayCutLeader = ({ nemeses }: RunPlan): boolean =>
-  nemeses.some((name) => name === 'partition' || name === 'partition:primary');
+const aftermathOf = ({ events, cluster, script }: TourOptions): Aftermath => ({
+  faults: pastFaults({ events }),
+  hasFindings: cluster.findings().length > 0,
+  hasChangedLeader: (countLeaderChanges(marksOf(events)) ?? 0) > 0,
+  ending: script?.ending,
+});
 
 export class Tour {
   readonly #options: TourOptions;
@@ -90,28 +93,15 @@ export class Tour {
 
   /** `first` is the ordinary round of the liveness phase. Returns null if the run has no tour. */
   static create(options: TourOptions, first: Liveness): Tour | null {
-    const { system, plan } = options.test;
-    if (system.kind !== 'store' || plan.recoveryTime === undefined || plan.nodes.length < 3) return null;
-    const isDeclared = system.anyMajorityServes === true;
-    const ending = options.script?.ending;
-    // Without `anyMajorityServes`, a failed tour produces only a note. To save CPU time, run it only if both hold:
-    // - The run requested a liveness phase, or does not use short faults (a search uses them).
-    // - The leader changed at least once.
-    const isWorthwhile = (): boolean =>
-      (plan.liveness || paceIn(plan) === undefined) && (countLeaderChanges(marksOf(options.events)) ?? 0) > 0;
-    const isWanted =
-      ending === undefined
-        ? mayCutLeader(plan) && (isDeclared || isWorthwhile())
-        : ending.kind === 'liveness' && ending.tour === true;
-    return isWanted && system.leadership === undefined ? new Tour(options, first, isDeclared, plan.recoveryTime) : null;
+    return whyNoTour(options.test, aftermathOf(options)) === null ? new Tour(options, first) : null;
   }
 
-  private constructor(options: TourOptions, first: Liveness, isDeclared: boolean, recoveryTime: Duration) {
+  private constructor(options: TourOptions, first: Liveness) {
     this.#options = options;
     this.#round = first;
     this.#roundStart = options.world.now();
-    this.#isDeclared = isDeclared;
-    this.#recoveryTime = recoveryTime;
+    this.#isDeclared = declares(options.test, 'anyMajorityServes');
+    this.#recoveryTime = this.#ruling.within ?? seconds(0);
     this.#suspectKeys = options.clients.keys;
     options.clients.replaceKeys();
   }
@@ -138,6 +128,10 @@ export class Tour {
     return true;
   }
 
+  get #ruling(): Ruling {
+    return ruleOn('tour', this.#options.test, aftermathOf(this.#options));
+  }
+
   get #elapsed(): number {
     return this.#options.world.now() - this.#roundStart;
   }
@@ -158,7 +152,7 @@ export class Tour {
     if (world.now() < (this.#readsEnd ?? Infinity)) return 'running';
     const isComplete = this.#cut.length > nodes.length || others(this.#members, [...this.#cut, leader]).length === 0;
     if (isComplete && this.#isDeclared) this.#options.mark(toMark({ kind: 'finished-tour', cuts: this.#cut.length }));
-    if (isComplete || script?.player.isExhausted === true || !owesFullRecovery(this.#options)) return 'done';
+    if (isComplete || script?.player.isExhausted === true || this.#ruling.mode === 'skipped') return 'done';
     if (!keepsMajorities([...injector.removals, { kind: 'kill', nodes: [leader] }], nodes, [])) return 'done';
     // Abandon the tour after a slow round. Nodes reconnect with exponential backoff, so a node that was cut off for
     // long might not rejoin within the next round's recovery time.

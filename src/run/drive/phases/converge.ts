@@ -2,29 +2,33 @@
 import { operationsIn } from 'knossos-ts';
 import { findKeptKeys } from '../../judge/models/replicas.ts';
 import { honestNodes } from '../../plan/byzantine.ts';
-import { canPeek, keepsKeys } from '../../plan/plan.ts';
+import { keepsKeys } from '../../plan/plan.ts';
 import { ConvergenceCheck } from '../checks/convergence.ts';
-import { owesFullRecovery } from '../checks/durability.ts';
 import { Liveness } from '../checks/liveness.ts';
 import { agreementLimit } from '../../plan/convergence-wait.ts';
 import { RunPhase } from './phase.ts';
-import type { QuiescePhase } from './quiesce.ts';
 
 export class ConvergePhase extends RunPhase {
   /** Null until this phase starts. */
   check: ConvergenceCheck | null = null;
 
   /** `round` is the last round of the liveness phase, if the run had one. */
-  start({ mustRecover }: Pick<QuiescePhase, 'mustRecover'>, round: Liveness | null): void {
-    const { test, world, faults, operations, injector, journal, interrupted, mark } = this.run;
-    if (interrupted || !canPeek(test.system)) return this.go.end();
+  start(round: Liveness | null): void {
+    const { test, cluster, world, faults, operations, injector, journal, player, interrupted, mark } = this.run;
     const { keys } = operations;
+    const ruling = this.run.ruleOn('convergence', {
+      keys: keys.length,
+      // A scripted run loses only the packets that it lists.
+      isLossy: round === null && player === null,
+      hasNodeDown: cluster.store?.recoveringNodes().every(({ node }) => injector.corrupted.has(node)) !== true,
+      ...(round !== null && round.unhealed > 0 && { unhealed: 'other' }),
+    });
+    if (interrupted || ruling.mode === 'skipped') return this.go.end();
     this.run.enter('converge', agreementLimit(test, keys.length));
     const nodes = honestNodes(test).filter((node) => !injector.corrupted.has(node));
-    const mustAgree = mustRecover || this.#owesConvergence(round);
     const kept = keepsKeys(test) ? findKeptKeys(operationsIn(journal.events)) : [];
-    this.check = new ConvergenceCheck({ test, nodes, keys, kept, world, faults, mustAgree, mark, done: this.go.next });
-    this.run.convergenceWait = this.check.bound ?? agreementLimit(test, keys.length);
+    this.check = new ConvergenceCheck({ test, nodes, keys, kept, world, faults, ruling, mark, done: this.go.next });
+    this.run.convergenceWait = ruling.within ?? null;
   }
 
   advance(): void {
@@ -38,24 +42,5 @@ export class ConvergePhase extends RunPhase {
     if (divergence !== null)
       run.mark({ mark: 'finding', kind: 'divergence', node: '', at: run.world.now(), ...divergence });
     this.go.next();
-  }
-
-  /**
-   * Whether a correct store must have converged: all nodes are up, the network is stable, and no fault did lasting
-   * harm.
-   */
-  #owesConvergence(round: Liveness | null): boolean {
-    const {
-      test,
-      cluster,
-      journal: { events },
-      injector,
-      player,
-    } = this.run;
-    // Random packet loss stops only in a liveness phase. A scripted run loses only the packets that it lists.
-    const isStable = round === null ? player !== null : round.unhealed === 0;
-    const areAllUp =
-      injector.isHealed && cluster.store?.recoveringNodes().every(({ node }) => injector.corrupted.has(node)) === true;
-    return test.plan.recoveryTime !== undefined && isStable && areAllUp && owesFullRecovery({ test, cluster, events });
   }
 }

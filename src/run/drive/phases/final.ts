@@ -4,7 +4,6 @@ import { finalReadsBound } from '../../plan/convergence-wait.ts';
 import { scriptIn } from '../../plan/plan.ts';
 import { FinalReads } from '../checks/final-reads.ts';
 import { finalLimit } from '../time-limits.ts';
-import { servingRequirement } from '../../plan/recovery.ts';
 import { RunPhase } from './phase.ts';
 import type { QuiescePhase } from './quiesce.ts';
 
@@ -15,13 +14,13 @@ export class FinalPhase extends RunPhase {
   reads: FinalReads | null = null;
 
   start(recovery: RecoveryResult): void {
-    const { test, cluster, world, operations, injector, player, hasStalled, recoveryLimit } = this.run;
+    const { test, world, operations, injector, player, hasStalled, recoveryLimit } = this.run;
     // Skip the final reads if a scripted run has stalled. They would take long and add nothing to a shrunk run.
     if (hasStalled && player !== null && test.plan.stopsEarly === true) return this.go.end();
     if (scriptIn(test.plan)?.ending.kind === 'stop') return this.go.end();
-    const requirement = servingRequirement(test, cluster, injector);
+    const ruling = this.run.ruleOn('final-reads');
     const done = (): void => this.#checkDurability(recovery);
-    this.reads = new FinalReads({ test, cluster, world, operations, requirement, corrupted: injector.corrupted, done });
+    this.reads = new FinalReads({ test, world, operations, ruling, corrupted: injector.corrupted, done });
     const timeLeft = recovery.hasRecovered ? recoveryLimit - recovery.downFor : 0;
     const bound = finalReadsBound(test);
     this.run.enter('final', Math.max(this.reads.limit, timeLeft) as Duration, bound === undefined ? {} : { bound });
@@ -33,7 +32,7 @@ export class FinalPhase extends RunPhase {
     const [{ run, reads }, { isLate }] = [this, this.run];
     if (!run.interrupted && !isLate) return;
     if (reads === null) return this.go.end();
-    const violation = isLate ? reads.describeViolation() : null;
+    const violation = isLate ? reads.describeViolation(run.injector.isHealed) : null;
     if (violation !== null) {
       run.addStall(violation);
       return this.go.end();

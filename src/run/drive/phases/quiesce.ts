@@ -4,14 +4,11 @@ import { formatElapsed } from '../../../core/time-format.ts';
 import { type Duration, instant, plus } from '../../../core/time.ts';
 import { DurabilityCheck } from '../checks/durability.ts';
 import { readyLimit } from '../time-limits.ts';
-import { recoversWithin, settlesWithin } from '../../plan/recovery.ts';
 import type { Readiness } from '../watches/leader-watch.ts';
 import { RunPhase } from './phase.ts';
 import { observeUnready } from './setup.ts';
 
 export class QuiescePhase extends RunPhase {
-  /** Whether the system claims a recovery time that applies to this run, so that missing it is a finding. */
-  mustRecover = false;
   hasRecovered = false;
   /**
    * How long a store that runs in real time had already been recovering when this phase started. The final phase
@@ -20,8 +17,6 @@ export class QuiescePhase extends RunPhase {
   downFor = 0;
   /** Set when this phase starts, if the system is a store. */
   durability: DurabilityCheck | null = null;
-  /** The claimed time within which `System.atRest` must hold. Null if no such claim applies. */
-  #settlesWithin: Duration | null = null;
   /** The recovery limit from which the deadline was last computed. */
   #limit = Infinity;
   /** Whether the store's `afterRestart` function missed the deadline. */
@@ -29,21 +24,16 @@ export class QuiescePhase extends RunPhase {
 
   start(): void {
     const { run } = this;
-    const { test, cluster, world, operations, injector, journal, watches } = run;
-    const within = recoversWithin(test, cluster);
-    this.mustRecover = within !== null && injector.isHealed;
-    this.#settlesWithin = injector.isHealed ? settlesWithin(test, cluster) : null;
+    const { test, cluster, world, watches } = run;
+    const [{ within }, { within: settlesWithin = 0 }] = [run.ruleOn('readiness'), run.ruleOn('stabilization')];
     // Count the time that a store has already spent recovering, because its last fault may have healed long ago.
     const spent = Math.min(watches.timing?.recoveringFor(world.now()) ?? 0, run.recoveryLimit - readyLimit);
     if (!cluster.virtualTime && watches.timing?.recoveryLeft(world.now()) !== Infinity) this.downFor = spent;
     this.#limit = run.recoveryLimit;
-    run.enter('quiesce', Math.max(within ?? run.recoveryLimit - spent, this.#settlesWithin ?? 0) as Duration);
+    run.enter('quiesce', Math.max(within ?? run.recoveryLimit - spent, settlesWithin) as Duration);
     run.enteredAt = instant(run.enteredAt - spent);
     watches.leaders.reset();
-    if (test.system.kind !== 'store') return;
-    const times = { recovery: run.recoveryLimit, startWithin: test.system.startWithin ?? 0 };
-    const report = run.addFinding.bind(run);
-    this.durability = new DurabilityCheck({ test, cluster, world, operations, injector, journal, ...times, report });
+    if (test.system.kind === 'store') this.durability = new DurabilityCheck(run, test.system.startWithin);
   }
 
   advance(): void {
@@ -98,10 +88,12 @@ export class QuiescePhase extends RunPhase {
     }
     if (unsettled?.ring !== undefined)
       run.mark({ mark: 'broken-ring', summary: unsettled.summary, nodes: unsettled.ring });
-    if (unsettled !== undefined && this.#settlesWithin !== null) {
-      const text = `The cluster did not stabilize within ${formatElapsed(this.#settlesWithin)} in the final phase: ${why}.`;
+    const { mode, within = 0 } = run.ruleOn('stabilization');
+    if (unsettled !== undefined && mode === 'enforced') {
+      const text = `The cluster did not stabilize within ${formatElapsed(within)} in the final phase: ${why}.`;
       run.addFinding('unsettled', '', text);
-    } else if (this.mustRecover) run.addStall(`The cluster did not recover in time: ${why}.`, state.nodes);
+    } else if (run.ruleOn('readiness').mode === 'enforced')
+      run.addStall(`The cluster did not recover in time: ${why}.`, state.nodes);
     else observeUnready(run, 'quiesce', state);
   }
 }

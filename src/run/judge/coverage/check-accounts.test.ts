@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
 import { operationsIn } from 'knossos-ts';
-import { nodeNames } from '../../../core/ids.ts';
 import type { Observation } from '../../../core/observations.ts';
 import { describeSkipped, qualifyHolding, qualifyPass } from '../../../report/checks.ts';
 import type { Test } from '../../plan/plan.ts';
+import { fakeTest } from '../../testing/fake-test.ts';
 import { accountForChecks } from './check-accounts.ts';
 
 /** Each outcome is that of the only read of its key. */
@@ -17,11 +17,14 @@ function account(
   const events = outcomes
     .flatMap((type, key) => (['invoke', type] as const).map((one) => ({ type: one, key: `k${key}` })))
     .map((event, index) => ({ ...event, index, time: index, process: 0, f: 'read', value: null }));
+  const base = fakeTest({ nodeCount: 2, concurrency: '2' });
   const test = {
-    system: { kind: 'store', ...declared },
-    plan: { nodes: nodeNames(2), concurrency: 2, recoveryTime: 1e9, environment },
+    ...base,
+    system: { ...base.system, kind: 'store', peek: () => {}, ...declared },
+    plan: { ...base.plan, recoveryTime: environment === 'sim' ? 1e9 : undefined, environment },
   } as unknown as Test;
   const marks = [
+    { mark: 'phase', phase: 'liveness' } as const,
     ...observations.map((observation) => ({ mark: 'observation', observation }) as const),
     ...peeked.map((node) => ({ mark: 'peek', round: 1, node, values: {} }) as const),
   ].map((mark, index) => ({ mark, index, at: index }));
@@ -45,7 +48,7 @@ it('a declared tour is complete, abandoned or skipped, and a pass mentions an ab
   expect(accounts.flat()).toEqual([
     { name: 'tour' },
     { name: 'tour', gap: 'status showed no single leader' },
-    { name: 'tour', skipped: 'tour' },
+    { name: 'tour', skipped: 'tour', because: 'few-nodes' },
   ]);
   expect(accounts.map(qualifyPass)).toEqual(['', ' The check of anyMajorityServes was incomplete.', '']);
   expect(account([])).toEqual([]);
@@ -54,8 +57,12 @@ it('a declared tour is complete, abandoned or skipped, and a pass mentions an ab
 it.each<[string[], Observation[], object]>([
   [['n1', 'n2'], [], {}],
   [['n1'], [{ kind: 'uncompared-replicas', nodes: ['n2'] }], { gap: 'peek kept failing on n2' }],
-  [['n1'], [], { skipped: 'comparison' }],
-  [['n1', 'n2'], [{ kind: 'differing-replicas', keys: ['k'], nodes: ['n2'], waited: 1 }], { skipped: 'comparison' }],
+  [['n1'], [], { skipped: 'comparison', because: 'unreached' }],
+  [
+    ['n1', 'n2'],
+    [{ kind: 'differing-replicas', keys: ['k'], nodes: ['n2'], waited: 1 }],
+    { skipped: 'comparison', because: 'unreached' },
+  ],
 ])('convergence is complete only if all replicas were compared and judged: %j, %j', (peeked, observations, rest) => {
   expect(account([], observations, { converges: true }, peeked)).toEqual([{ name: 'convergence', ...rest }]);
 });

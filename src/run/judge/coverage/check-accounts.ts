@@ -3,10 +3,11 @@ import { traitsOf } from '../../../core/environment-traits.ts';
 import { formatCount, pluralize } from '../../../core/format.ts';
 import { type Observation, ofKind } from '../../../core/observations.ts';
 import type { CheckAccount } from '../../../report/checks.ts';
-import type { Test } from '../../plan/plan.ts';
+import { type Test, scriptIn } from '../../plan/plan.ts';
 import { type MarkEvent, observationsIn } from '../../history/marks.ts';
 import { type FinalReadsInput, tallyFinalReads } from './coverage.ts';
 import { servingNodes } from '../../facts/recording.ts';
+import { type Aftermath, declares, ruleOn } from '../../plan/recovery-policy.ts';
 import { type InjectedRun, listUnreturned } from './fault-coverage.ts';
 
 function accountForFinalReads(input: FinalReadsInput, observations: readonly Observation[]): readonly CheckAccount[] {
@@ -50,17 +51,33 @@ export function accountForChecks(
   run: Pick<InjectedRun, 'operations' | 'faults' | 'marks' | 'damaged'>,
   finalFrom: number,
 ): readonly CheckAccount[] {
-  const [{ system, plan }, observations] = [test, observationsIn(run.marks)];
+  const [{ plan }, observations] = [test, observationsIn(run.marks)];
   const finalReads = { ...run, finalFrom, clients: plan, servers: servingNodes(test), corrupted: run.damaged };
-  const store = system.kind === 'store' ? system : undefined;
   const members = plan.nodes.filter((node) => !listUnreturned(run.faults).includes(node));
-  const declared = [
-    ...(store?.anyMajorityServes === true ? [accountForTour(observations)] : []),
-    ...(store?.converges === true ? [accountForConvergence(members, run.marks, observations)] : []),
+  const hasLiveness = run.marks.some(({ mark }) => mark.mark === 'phase' && mark.phase === 'liveness');
+  const accounts: readonly CheckAccount[] = [
+    ...(plan.recoveryTime !== undefined && !hasLiveness ? [{ name: 'progress', skipped: 'progress' } as const] : []),
+    ...(declares(test, 'anyMajorityServes') ? [accountForTour(observations)] : []),
+    ...(declares(test, 'converges') ? [accountForConvergence(members, run.marks, observations)] : []),
   ];
-  const areEnforced = plan.recoveryTime !== undefined && traitsOf(plan.environment).hasVirtualTime;
-  return [
-    ...accountForFinalReads(finalReads, observations),
-    ...(areEnforced ? declared : declared.map(({ name }) => ({ name, skipped: 'options' }) as const)),
-  ];
+  const explain = ({ name, skipped, ...rest }: CheckAccount): CheckAccount => {
+    const because = ruleOn(name, test, aftermathOf(test, run)).why ?? 'unreached';
+    if (plan.recoveryTime === undefined) return { name, skipped: 'options', because };
+    return skipped === undefined ? { name, ...rest } : { name, skipped, because };
+  };
+  return [...accountForFinalReads(finalReads, observations), ...accounts.map(explain)];
 }
+
+const aftermathOf = (
+  { plan }: Test,
+  { faults, marks, damaged }: Pick<InjectedRun, 'faults' | 'marks' | 'damaged'>,
+): Aftermath => ({
+  faults: faults.map(({ begin }) => begin.fault),
+  isRealTime: !traitsOf(plan.environment).hasVirtualTime,
+  hasFindings: marks.some(({ mark }) => mark.mark === 'finding' && mark.node !== ''),
+  // A store's node that has not rejoined is among the `damaged` nodes instead.
+  unhealed: faults.some(({ begin, healed }) => !healed.held && begin.fault.kind !== 'membership') ? 'other' : undefined,
+  hasNodeDown:
+    damaged.length > 0 || observationsIn(marks).some((one) => one.kind === 'not-ready' && one.silent !== undefined),
+  ending: scriptIn(plan)?.ending,
+});

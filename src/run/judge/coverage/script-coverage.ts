@@ -4,6 +4,7 @@
  */
 import type { HistoryEvent, Operation } from 'knossos-ts';
 import { pluralize } from '../../../core/format.ts';
+import { exemptions } from '../../../report/checks.ts';
 import type { CoverageItem } from '../../../report/run-report.ts';
 import { recoveryGuarantee } from '../../plan/recovery.ts';
 import type { Test } from '../../plan/plan.ts';
@@ -87,5 +88,5 @@ export function checkSeedRepeated({ expectedTrace }: Test['plan'], trace: string
 export function scriptRemarks(test: Test, missedDeadlines: readonly string[]): readonly string[] {
   const recovery = recoveryGuarantee(test);
   if (missedDeadlines.length === 0 || recovery.kind === 'guaranteed') return missedDeadlines;
-  return [...missedDeadlines, `A lack of progress is no finding in this run, because ${recovery.why}.`];
+  return [...missedDeadlines, `A lack of progress is no finding in this run, because ${exemptions[recovery.why]}.`];
 }

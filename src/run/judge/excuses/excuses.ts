@@ -10,7 +10,7 @@ import type { Test } from '../../plan/plan.ts';
 import { type MarkEvent, observationsIn, warningsIn } from '../../history/marks.ts';
 import type { LoggedFault } from '../../facts/fault-log.ts';
 import { firstLine } from '../../facts/findings.ts';
-import { exceedsSurvival } from './refused-starts.ts';
+import { exceedsSurvival } from '../../plan/survival.ts';
 
 /** An excuse with its node and time, which `--fail-on` needs to turn the excuse into a finding. */
 type Event = Excuse & Pick<FindingReport, 'node' | 'at'>;

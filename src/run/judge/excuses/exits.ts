@@ -11,8 +11,8 @@ import { corruptedIn } from '../../facts/fault-log.ts';
 import { observationsIn } from '../../history/marks.ts';
 import type { Test } from '../../plan/plan.ts';
 import { listStartFaults } from '../../plan/scheduled-faults.ts';
+import { whyMayStayDown } from '../../plan/survival.ts';
 import type { FaultCoverageInput } from '../coverage/fault-coverage.ts';
-import { whyMayStayDown } from './refused-starts.ts';
 
 type Run = Pick<FaultCoverageInput, 'faults' | 'operations' | 'marks'>;
 type ExitEvent = ObservationOf<'exit'>;

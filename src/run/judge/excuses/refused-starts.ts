@@ -6,20 +6,14 @@
  * - The store may need a manual repair after a crash.
  * - The store does not guarantee that its data survives this kind of crash.
  */
-import { type Fault, affectedNodes, crashOf, failsDiskCalls, isGraceful } from '../../../environments/faults.ts';
-import { explainExcess } from '../../../nemesis/bounds.ts';
-import { survivalAssumptions } from '../../../protocol/claim.ts';
 import type { VerdictReason } from '../../../report/reasons.ts';
 import type { FindingReport } from '../../../report/run-report.ts';
-import { strictestAssumptions } from '../../plan/assumptions.ts';
-import { type Test, survivalOf } from '../../plan/plan.ts';
+import type { Test } from '../../plan/plan.ts';
 import { isStartFault, listStartFaults } from '../../plan/scheduled-faults.ts';
 import type { FaultCoverageInput } from '../coverage/fault-coverage.ts';
 import { firstLine } from '../../facts/findings.ts';
+import { whyMayStayDown } from '../../plan/survival.ts';
 import { findUpgrade, refusesNewerFormat } from '../coverage/upgrades.ts';
-
-export const exceedsSurvival = (test: Test, faults: readonly Fault[]): boolean =>
-  explainExcess(strictestAssumptions([{ assumes: survivalAssumptions[survivalOf(test)] }]), faults, []) !== null;
 
 const excuseTexts = {
   'first-start': 'a fault interrupted the first start, before anything was acknowledged',
@@ -32,19 +26,6 @@ const excuseTexts = {
 } as const;
 
 type DownReason = keyof typeof excuseTexts;
-
-/** Returns the reason why the node need not start again after these faults, or null if it must. */
-export function whyMayStayDown(test: Test, faults: readonly Fault[], node: string): DownReason | null {
-  const own = faults.filter((fault) => affectedNodes(fault).some((one) => one === node));
-  if (test.system.kind !== 'protocol' && own.some(failsDiskCalls)) return 'disk-error';
-  const crashes = own.filter((fault) => crashOf(fault) !== null);
-  if (crashes.length === 0) return null;
-  if (crashes.every(isStartFault)) return 'first-start';
-  if (test.system.kind !== 'store') return null;
-  const event = crashes.every(isGraceful) ? 'stop' : 'crash';
-  if (test.system.mayNeedRepair === true) return `repair-after-${event}`;
-  return exceedsSurvival(test, own) ? `loss-after-${event}` : null;
-}
 
 /**
  * Whether `--fail-on down` overrides `why`, a node's excuse for staying down. The flag never overrides the excuse for

@@ -1,0 +1,214 @@
+/**
+ * The recovery policy: which checks at the end of a run count against the system, by which deadline, and why the others
+ * do not. The driver asks as it reaches each check, and the judge asks again with the facts of the history.
+ *
+ * A protocol claims its own recovery time. A node program or a store has one only if `plan.recoveryTime` is set, and it
+ * has no claim that says which faults it recovers from, so more faults exempt it.
+ */
+import { type Duration, milliseconds, nanoseconds, seconds } from '../../core/time.ts';
+import { type Fault, failsDiskCalls } from '../../environments/faults.ts';
+import type { Exemption } from '../../report/checks.ts';
+import type { NemesisSelection } from '../schedule/selection.ts';
+import { agreementLimit, agreesWithin, convergenceBound } from './convergence-wait.ts';
+import { type Test, canPeek, claimsOf, paceIn } from './plan.ts';
+import { findObstruction, recoveryGuarantee } from './recovery.ts';
+import type { Ending } from './script.ts';
+import { exceedsSurvival, whyMayStayDown } from './survival.ts';
+
+export type RecoveryCheck =
+  /** The healthy nodes serve in the liveness phase. */
+  | 'progress'
+  /** The other nodes of a store serve while each leader in turn is cut off. */
+  | 'tour'
+  /** The crashed nodes of a store start again. */
+  | 'restart'
+  /** The healed cluster agrees on a leader. */
+  | 'readiness'
+  /** `System.atRest` holds in the healed cluster. */
+  | 'stabilization'
+  /** Some node serves a read of each key. */
+  | 'final-reads'
+  /** The acknowledged data of a store is readable. */
+  | 'durability'
+  /** The replicas agree. A claim of eventual consistency is judged separately, as a consistency model. */
+  | 'convergence';
+
+/**
+ * A miss of an `enforced` check fails the run. A `noted` check runs, but a miss is only reported. `within` is the
+ * deadline, and is undefined if the phase's usual time limit applies.
+ */
+export type Ruling = { readonly within: Duration | undefined } & (
+  | { readonly mode: 'enforced'; readonly why?: undefined }
+  | { readonly mode: 'noted' | 'skipped'; readonly why: Exemption }
+);
+
+/** What has happened in a run before a check. An omitted flag counts as false. */
+export interface Aftermath {
+  readonly faults: readonly Fault[];
+  readonly isRealTime?: boolean;
+  /** Whether a node has failed by itself, for example with a crash. */
+  readonly hasFindings?: boolean;
+  /** Set if a fault did not heal. `membership` means that all such faults are membership changes. */
+  readonly unhealed?: 'membership' | 'other' | undefined;
+  /** Whether a node that the check needs is down, or still restarting. */
+  readonly hasNodeDown?: boolean;
+  /** Whether the network still loses random packets. A liveness phase stops that. */
+  readonly isLossy?: boolean;
+  readonly hasChangedLeader?: boolean;
+  /** The ending of the script, if the run follows one. */
+  readonly ending?: Ending | undefined;
+  /** The number of keys that the clients have used. */
+  readonly keys?: number;
+  /** How long a recovery of the store may take, according to its measured timing. */
+  readonly usualRecovery?: number;
+}
+
+/** Returns an exemption if it applies. */
+type Condition = (test: Test, run: Aftermath) => Exemption | null | false;
+
+interface Rule {
+  readonly skippedIf?: readonly Condition[];
+  readonly notedIf?: readonly Condition[];
+  readonly within: (test: Test, run: Aftermath, isEnforced: boolean) => Duration | undefined;
+}
+
+/** The shortest deadline. Polling cannot reliably detect a faster recovery. */
+const minDeadline = milliseconds(500);
+/**
+ * The longest claimed recovery time that is still enforced while a membership fault is unhealed. The harness keeps
+ * trying to add a node back for twice this long.
+ */
+const maxMembershipRecovery = seconds(10);
+
+/** A real machine may simply be slow. */
+const realTime: Condition = (_, run) => run.isRealTime === true && 'real-time';
+const finding: Condition = (_, run) => run.hasFindings === true && 'finding';
+const unhealed: Condition = (_, run) => run.unhealed !== undefined && 'unhealed';
+const nodeDown: Condition = (_, run) => run.hasNodeDown === true && 'node-down';
+const lossy: Condition = (_, run) => run.isLossy === true && 'unreliable-network';
+/** A slow disk, and a crash at a disk call, do not count, because no call fails. */
+const diskError: Condition = (_, { faults }) => faults.some(failsDiskCalls) && 'disk-error';
+const clock: Condition = (_, { faults }) => faults.some(({ kind }) => kind === 'clock') && 'clock';
+const corruption: Condition = (_, { faults }) => faults.some(({ kind }) => kind === 'corrupt') && 'corruption';
+const dataLoss: Condition = (test, { faults }) => exceedsSurvival(test, faults) && 'data-loss';
+const crash: Condition = (test, { faults }) =>
+  test.plan.nodes.some((node) => whyMayStayDown(test, faults, node) !== null) && 'crash';
+const noPeek: Condition = ({ system }) => !canPeek(system) && 'no-peek';
+const unguaranteed: Condition = (test) => {
+  const recovery = recoveryGuarantee(test);
+  return recovery.kind === 'none' && recovery.why;
+};
+
+const givenTime: Rule['within'] = ({ plan }) => plan.recoveryTime;
+
+function claimedTime(test: Test, { isRealTime = false }: Partial<Aftermath>, min = minDeadline): Duration | undefined {
+  const recovery = recoveryGuarantee(test);
+  return isRealTime || recovery.kind === 'none' ? undefined : (Math.max(min, recovery.within) as Duration);
+}
+
+/** A store states no time for its restart, so it gets much longer than its measured timing suggests. */
+const generousTime: Rule['within'] = (_, { usualRecovery = 0 }) =>
+  nanoseconds(Math.max(seconds(120), 4 * usualRecovery));
+
+const listSettlingTimes = (test: Test): readonly Duration[] => claimsOf(test).flatMap((one) => one.settlesWithin ?? []);
+
+export const declares = ({ system }: Test, field: 'converges' | 'anyMajorityServes'): boolean =>
+  system.kind === 'store' && system[field] === true;
+
+const convergence = (...conditions: readonly Condition[]): Rule => ({
+  skippedIf: [noPeek],
+  notedIf: [
+    (test, { keys = 0 }) => !declares(test, 'converges') && agreesWithin(test, keys) === null && 'undeclared',
+    ...conditions,
+    unhealed,
+  ],
+  within: (test, { keys = 0 }, isEnforced) =>
+    (isEnforced && declares(test, 'converges') ? convergenceBound : agreementLimit)(test, keys),
+});
+
+/** The rules of a run without `plan.recoveryTime`. In each list, the first condition that applies gives the reason. */
+const claimedRules: Record<RecoveryCheck, Rule> = {
+  progress: { notedIf: [unguaranteed], within: (test) => claimedTime(test, {}, seconds(0)) },
+  tour: { skippedIf: [realTime, whyNoTour], within: givenTime },
+  restart: { skippedIf: [realTime, unhealed, finding, findObstruction], within: generousTime },
+  readiness: { notedIf: [realTime, unguaranteed, unhealed], within: (test, run) => claimedTime(test, run) },
+  stabilization: {
+    notedIf: [(test) => listSettlingTimes(test).length === 0 && 'undeclared', realTime, findObstruction, unhealed],
+    within: (test, _, isEnforced) =>
+      isEnforced ? (Math.max(minDeadline, ...listSettlingTimes(test)) as Duration) : undefined,
+  },
+  'final-reads': {
+    notedIf: [
+      realTime,
+      unguaranteed,
+      // Only the system itself can undo a membership change, so it must serve even if it has failed to do so.
+      (test, run) =>
+        (run.unhealed !== 'membership' || (claimedTime(test, run) ?? 0) > maxMembershipRecovery) && unhealed(test, run),
+    ],
+    within: (test, run, isEnforced) => (isEnforced ? claimedTime(test, run) : undefined),
+  },
+  durability: {
+    skippedIf: [realTime, unhealed, finding, findObstruction, clock, corruption, dataLoss, nodeDown],
+    within: generousTime,
+  },
+  convergence: convergence(realTime, (test, run) => unguaranteed(test, run) !== false && 'no-recovery-time'),
+};
+
+/** After these events, even a correct node program or store may stay unavailable. */
+const lastingHarm = [diskError, clock, corruption, finding];
+/** Only the liveness phase enforces a recovery time that the system has not claimed. */
+const onlyNoted: Rule = { notedIf: [() => 'unclaimed'], within: () => undefined };
+
+/** The rules of a run with `plan.recoveryTime`, which is always simulated. */
+const givenRules: Record<RecoveryCheck, Rule> = {
+  progress: { skippedIf: lastingHarm, notedIf: [unguaranteed], within: (test) => claimedTime(test, {}, seconds(0)) },
+  tour: {
+    skippedIf: [whyNoTour, ...lastingHarm, crash, unguaranteed, unhealed, nodeDown],
+    notedIf: [(test) => !declares(test, 'anyMajorityServes') && 'undeclared'],
+    within: givenTime,
+  },
+  restart: { skippedIf: [realTime, unhealed, finding, unguaranteed], within: generousTime },
+  readiness: onlyNoted,
+  stabilization: claimedRules.stabilization,
+  'final-reads': onlyNoted,
+  durability: {
+    skippedIf: [realTime, unhealed, finding, unguaranteed, clock, corruption, dataLoss, nodeDown],
+    within: generousTime,
+  },
+  convergence: convergence(...lastingHarm, crash, unguaranteed, nodeDown, lossy),
+};
+
+export function ruleOn(check: RecoveryCheck, test: Test, run: Aftermath): Ruling {
+  const {
+    skippedIf = [],
+    notedIf = [],
+    within,
+  } = (test.plan.recoveryTime === undefined ? claimedRules : givenRules)[check];
+  for (const condition of [...skippedIf, ...notedIf]) {
+    const why = condition(test, run);
+    if (why)
+      return { mode: skippedIf.includes(condition) ? 'skipped' : 'noted', why, within: within(test, run, false) };
+  }
+  return { mode: 'enforced', within: within(test, run, true) };
+}
+
+/** Returns why the run has no tour, whatever its faults have done, or null if it has one. */
+export function whyNoTour(test: Test, { ending, hasChangedLeader = false }: Aftermath): Exemption | null {
+  const { system, plan } = test;
+  if (system.kind !== 'store') return 'undeclared';
+  if (plan.recoveryTime === undefined) return 'no-recovery-time';
+  if (plan.nodes.length < 3) return 'few-nodes';
+  if (system.leadership !== undefined) return 'no-leader';
+  if (ending !== undefined) return ending.kind === 'liveness' && ending.tour === true ? null : 'unscripted';
+  // The tour must not inject a fault that the user has excluded.
+  if (!plan.nemeses.some((name) => name === 'partition' || name === 'partition:primary')) return 'no-partition';
+  // A tour that can only produce a note is rarely worth its CPU time. The seeds of a search, which have short faults,
+  // get one only if they ask for a liveness phase.
+  const isWorthwhile = hasChangedLeader && (plan.liveness || paceIn(plan) === undefined);
+  return declares(test, 'anyMajorityServes') || isWorthwhile ? null : 'undeclared';
+}
+
+/** Whether the nemesis may inject a fault that exempts a node program or a store from the check of progress. */
+export const mayHaveLastingEffect = ({ nemesis, variants }: NemesisSelection): boolean =>
+  nemesis.needs.some((kind) => kind === 'disk' || kind === 'clock' || kind === 'corrupt') &&
+  variants.some(({ needs }) => needs !== 'disk:slow');
