@@ -2,13 +2,13 @@
  * The options of the commands that run tests. Each has a flag in `src/frontend/options/`, and the API derives its
  * types from these. `harness COMMAND --help-all` shows the defaults.
  */
-import type { FailOn, NetworkFailOn } from '../core/fail-on.ts';
 import type { EnvironmentName } from '../core/environment-traits.ts';
 import type { NemesisList } from '../core/nemesis-list.ts';
 import type { Bytes, Optional, Path, Seconds } from '../core/option-values.ts';
 import type { Settings } from '../core/settings.ts';
 import type { Shard } from '../report/run-summary.ts';
 import type { Timing } from '../protocol/store-timing.ts';
+import type { FailOn, NetworkFailOn } from '../report/notices.ts';
 
 export interface FaultPattern {
   readonly name: string | undefined;

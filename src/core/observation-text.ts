@@ -72,7 +72,7 @@ const texts: { readonly [Kind in Observation['kind']]: (observation: Observation
   'differing-replicas': ({ keys, nodes, waited }) =>
     `${nodes.join(', ')} still differed on ${pluralize(keys.length, 'key')}, such as ${keys[0]}, ${formatElapsed(waited)} after the last operation.`,
   'unserving-majority': ({ leader, waited }) =>
-    `The other nodes did not serve within ${formatElapsed(waited)} after the leader ${leader} was cut off. If any majority must serve, declare anyMajorityServes: true.`,
+    `The other nodes did not serve within ${formatElapsed(waited)} after the leader ${leader} was cut off.`,
   'finished-tour': ({ cuts }) => `The check of anyMajorityServes was complete after ${pluralize(cuts, 'cut')}.`,
   'abandoned-tour': ({ because, cuts }) =>
     `The check of anyMajorityServes stopped ${cuts === 0 ? 'before its first cut' : `after ${pluralize(cuts, 'cut')}`}, because ${because === 'no-leader' ? 'status showed no single leader although the store served' : 'the store needed more than half of the recovery time to serve'}.`,

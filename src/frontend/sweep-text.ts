@@ -18,6 +18,7 @@ import { nameConnection } from '../campaigns/sweep/unread-connections.ts';
 import { joinNames, pluralize } from '../core/format.ts';
 import { groupBy } from '../core/group-by.ts';
 import { describeSite, messageEffects } from '../core/messages.ts';
+import { adviseOn, nameExcuse } from '../report/notices.ts';
 import { field } from './campaign-text.ts';
 
 const diskColumns = ['kill', 'power', 'ENOSPC', 'EIO', 'short'] as const;
@@ -180,18 +181,21 @@ export function formatSiteTable(results: SweepResults): readonly string[] {
   ];
 }
 
-/** Returns the paragraphs that say what a network sweep has assumed, and what it could not read. */
+/** Returns the paragraphs that say what a sweep has excused or assumed, and what it could not read. */
 export function formatCaveats({ cases, unread, failOn = [] }: SweepResults): readonly string[] {
-  const caveats: string[] = [];
+  const excused = cases.flatMap(({ siteId, excuses = [] }) => excuses.map((one) => ({ ...one, siteId })));
+  const caveats = Array.from(
+    groupBy(excused, nameExcuse),
+    ([name, { length, 0: first }]) =>
+      `${pluralize(length, 'case')} had ${name}, first at site ${first.siteId}: ${printable(first.text)} ${adviseOn(first.kind)}`,
+  );
   if (cases.some(({ effect }) => effect === 'gateway'))
     caveats.push(
       'The column "gateway" assumes that in production a proxy or a load balancer sits between the two services. Without one, no error 504 can arrive.',
     );
   if (unread !== undefined && unread.count > 0) {
     const names = printable(joinNames(unread.connections.map(nameConnection)));
-    const advice = failOn.includes('unread')
-      ? ''
-      : ' To exit with 2 whenever a connection is unread, add --fail-on unread.';
+    const advice = failOn.includes('unread') ? '' : ` ${adviseOn('unread')}`;
     caveats.push(
       `harness could not read the ${unread.count === 1 ? 'connection' : 'connections'} from ${names}, and told the messages apart only by their cause, position and size. Different requests may have shared a site, so a rare one may have had no fault. Stage 3 tries more messages of these sites.${advice}`,
     );

@@ -18,7 +18,6 @@ import type { NodeWarning } from '../core/node-warnings.ts';
 import type { Json } from '../core/json.ts';
 import type { Caveat } from './caveats.ts';
 import type { CheckAccount } from './checks.ts';
-import type { Excuse } from './excuses.ts';
 import type { FailureSymptom } from './failure-symptom.ts';
 import type { ClockOffset, FalseSuspicion, Incident, Interval, RoleChange } from './incident.ts';
 import type { KnownFailures } from './known-failures.ts';
@@ -29,6 +28,7 @@ import type { RequestTrace } from './request-trace.ts';
 import type { Shrinkage } from './shrinkage.ts';
 import type { Disruption } from './timeline.ts';
 import type { FaultEffect } from '../core/fault-effects.ts';
+import type { Excuse } from './notices.ts';
 
 /** A file that a run depends on. */
 export interface Binary {

@@ -1,6 +1,6 @@
 /** Tests what whole runs on a fake cluster excuse, and what `--fail-on` makes of that. */
 import { describe, expect, it } from 'vitest';
-import type { FailOn } from '../core/fail-on.ts';
+import type { FailOn } from '../report/notices.ts';
 import { run } from './run.ts';
 import { type FakeBehaviour, fakeEnvironment } from './testing/fake-cluster.ts';
 import { fakeTest } from './testing/fake-test.ts';
@@ -36,5 +36,27 @@ describe('two leaders in one term', () => {
     const { outcome, excuses, command } = await runFake(behaviour, ['status']);
     expect([outcome.kind, outcome.reasons[0], excuses]).toEqual(['finding', text, undefined]);
     expect(command).toContain(' --fail-on status ');
+  });
+});
+
+it('a node that leads in a lower term than before fails the run with --fail-on status', async () => {
+  const inspect: FakeBehaviour['inspect'] = (node, now) => ({
+    ok: true,
+    value: { role: node === 'n1' ? 'leader' : 'follower', term: now < 2e9 ? 13 : 2 },
+  });
+  expect((await runFake({ inspect }, ['status'])).findings).toContainEqual(
+    expect.objectContaining({ kind: 'status', node: 'n1' }),
+  );
+});
+
+it('replicas that differ are excused, with a note that suggests declaring converges', async () => {
+  const difference = { keys: ['a', 'b'], nodes: ['n3'] };
+  const text = 'n3 still differed on 2 keys, such as a, 2 s after the last operation.';
+  expect(
+    await runFake({ finalObservations: [{ kind: 'differing-replicas', ...difference, waited: 2e9 }] }),
+  ).toMatchObject({
+    differingReplicas: difference,
+    excuses: [{ kind: 'differing-replicas', text }],
+    outcome: { kind: 'valid', reasons: [`${text} If the replicas must converge, declare converges: true.`] },
   });
 });

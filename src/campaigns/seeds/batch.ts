@@ -8,8 +8,8 @@ import { formatCount, formatPercentFloor, pluralize, withPeriod } from '../../co
 import { groupBy } from '../../core/group-by.ts';
 import { type Observation, ofKind } from '../../core/observations.ts';
 import { declarations, explainSkip } from '../../report/checks.ts';
-import { adviseOnExcuse, nameExcuse } from '../../report/excuses.ts';
 import { coverageLabel } from '../../report/labels.ts';
+import { adviseOn, nameExcuse } from '../../report/notices.ts';
 import type { RunOutcome } from '../../report/run-report.ts';
 import { withKnown } from '../known-verdict.ts';
 import { type SeedResult, areRunaways, isFailing } from '../seed-result.ts';
@@ -189,7 +189,7 @@ const tallyChecks = ({ checks = [] }: SeedTotals) =>
 function describeLimits(totals: SeedTotals): readonly string[] {
   const excuses = (totals.excuses ?? []).map(
     ({ excuse, ...seeds }) =>
-      `${countSeeds(seeds, `had ${nameExcuse(excuse)}`)}: ${withPeriod(excuse.text)} ${adviseOnExcuse(excuse)}`,
+      `${countSeeds(seeds, `had ${nameExcuse(excuse)}`)}: ${withPeriod(excuse.text)} ${adviseOn(excuse.kind)}`,
   );
   const checks = tallyChecks(totals).flatMap(({ declaration, complete, incomplete, skipped }) => {
     const describeGap = (predicate: string): readonly string[] =>

@@ -3,9 +3,9 @@
  * merged, so several machines can share a campaign.
  */
 import type { CheckAccount } from '../../report/checks.ts';
-import type { Excuse } from '../../report/excuses.ts';
 import { combineFigures } from '../../report/figures.ts';
 import type { Likeness } from '../../report/known-failures.ts';
+import type { Excuse } from '../../report/notices.ts';
 import type { VerdictReason } from '../../report/reasons.ts';
 import type { RunOutcome } from '../../report/run-report.ts';
 import type { Figures } from '../../report/run-summary.ts';

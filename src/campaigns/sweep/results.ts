@@ -1,12 +1,19 @@
 /** The outcome of each case of a sweep, and the verdict on all of them. It is plain data, so that shards can save it. */
 import type { CallProblem, CallSite } from '../../core/disk-calls.ts';
-import type { NetworkFailOn } from '../../core/fail-on.ts';
 import { formatCount, formatPercentFloor, pluralize } from '../../core/format.ts';
 import { groupBy } from '../../core/group-by.ts';
 import type { MessageSite } from '../../core/messages.ts';
 import { formatEstimate } from '../../core/time-format.ts';
 import type { FailureSymptom } from '../../report/failure-symptom.ts';
 import { type Likeness, hasNewFailure } from '../../report/known-failures.ts';
+import {
+  type Excuse,
+  type FailOn,
+  type NetworkFailOn,
+  failOnChoices,
+  listFailOn,
+  noticeKinds,
+} from '../../report/notices.ts';
 import type { RunOutcome } from '../../report/run-report.ts';
 import type { Shard } from '../../report/run-summary.ts';
 import { formatShard } from '../../run/plan/shard.ts';
@@ -74,6 +81,8 @@ interface CommonResult {
   readonly unlike?: RunOutcome['unlike'];
   /** Set if the case has symptoms, and its run could not have shown another failure. */
   readonly isUntested?: true;
+  /** The excused events of the case's run that a value in `failOnInRuns` would have made a failure. */
+  readonly excuses?: readonly Excuse[];
   /** The saved run's path in the results folder. Only the first case of each finding is saved. */
   readonly folder?: string;
 }
@@ -124,6 +133,11 @@ type Verdict = Pick<CommonResult, 'outcome' | 'kind' | 'fault' | 'text' | 'isUnc
 /** The site and the fault of a case. */
 export type CaseIdentity = Omit<DiskResult, keyof Verdict> | Omit<MessageResult, keyof Verdict>;
 
+/** The values of `--fail-on` that the run of each case applies. The sweep itself applies the others. */
+export const failOnInRuns: readonly FailOn[] = failOnChoices.filter((name) =>
+  listFailOn(({ isInCase }) => isInCase === undefined).includes(name),
+);
+
 export function toCaseResult(one: PlannedCase, result: SeedResult): CaseResult {
   const { kind, headline, reasons, affectedCall } = result;
   const withoutFault = one.problem.effect === 'none' ? one.problem.site.request : null;
@@ -137,7 +151,9 @@ export function toCaseResult(one: PlannedCase, result: SeedResult): CaseResult {
     const ending = (['crashed', 'exited'] as const).find((name) => effects.some((found) => found.kind === name));
     return [ending ?? 'passed', reaction];
   })();
-  const own = { ...identifyCase(one), outcome, kind, fault, text };
+  const excuses =
+    result.excuses?.filter((it) => failOnInRuns.some((name) => name === noticeKinds[it.kind].failOn)) ?? [];
+  const own = { ...identifyCase(one), outcome, kind, fault, text, ...(excuses.length > 0 && { excuses }) };
   if (!isFinding(own)) return own;
   const symptoms = [...(outcome === 'failed' ? (result.symptoms ?? []) : []), toSymptom(own)];
   if (outcome !== 'failed') return { ...own, symptoms };
@@ -242,19 +258,11 @@ const rankLikeness = ({ like }: CaseResult): number => (like === undefined ? 0 :
 export const compareByLikeness = (one: CaseResult, other: CaseResult): number =>
   rankLikeness(one) - rankLikeness(other) || Number(one.effect === 'gateway') - Number(other.effect === 'gateway');
 
-const reactions = {
-  crash: { outcome: 'crashed', verb: 'crashed' },
-  down: { outcome: 'refused', verb: 'refused to start again' },
-} as const satisfies { readonly [Name in NetworkFailOn]?: { outcome: CaseOutcome; verb: string } };
+const reactions = { crashed: 'crashed', refused: 'refused to start again' };
 
 /** Returns the values that `--fail-on` must have for a finding to fail the sweep. */
-export const listNeededFailOn = ({
-  outcome,
-  effect,
-}: Pick<CaseResult, 'outcome' | 'effect'>): readonly NetworkFailOn[] => [
-  ...(['crash', 'down'] as const).filter((name) => reactions[name].outcome === outcome),
-  ...(effect === 'gateway' ? [effect] : []),
-];
+export const listNeededFailOn = (one: Pick<CaseResult, 'outcome' | 'effect'>): readonly NetworkFailOn[] =>
+  listFailOn(({ isInCase }) => isInCase?.(one) === true);
 
 export const failsSweep = (
   one: Pick<CaseResult, 'outcome' | 'effect'>,
@@ -263,7 +271,7 @@ export const failsSweep = (
 
 /** Returns a phrase such as `crashed at 7 sites and refused to start again at 1 site`, which may be empty. */
 function describeReactions(findings: readonly Finding[]): string {
-  const phrases = Object.values(reactions).flatMap(({ outcome, verb }) => {
+  const phrases = Object.entries(reactions).flatMap(([outcome, verb]) => {
     const count = countSites(findings.filter(([first]) => first.outcome === outcome).flat());
     return count === 0 ? [] : `${verb} at ${pluralize(count, 'site')}`;
   });
@@ -348,8 +356,8 @@ const isOpen = ({ outcome }: CaseResult): boolean => outcome === 'undecided' || 
 
 /** Returns the reasons why a sweep without a failure has tested too little. `why` says why it has ended early. */
 function listDoubts(results: SweepResults, why: string | undefined): readonly string[] {
-  // Unless a gateway's error can fail the sweep, its cases neither add to the doubts nor make up for others.
-  const cases = results.cases.filter(({ effect }) => effect !== 'gateway' || results.failOn?.includes(effect));
+  // Cases whose fault cannot fail the sweep, such as a gateway's error, neither add to the doubts nor make up for others.
+  const cases = results.cases.filter(({ effect }) => failsSweep({ effect, outcome: 'failed' }, results));
   const open = cases.filter(isOpen);
   const unstarted = cases.filter(isUnstarted);
   const decided = 1 - open.length / Math.max(1, cases.length - unstarted.length);

@@ -22,7 +22,7 @@ import { type ShrunkFailure, shrinkFailure } from '../shrink/shrink-failure.ts';
 import { requireFolder } from '../writable.ts';
 import { type SavedCase, SavedFindings, resultToShrink, saveSymptoms } from './findings.ts';
 import { type FirstRun, runFirst } from './first-run.ts';
-import { type SweepResults, findUnread } from './results.ts';
+import { type SweepResults, failOnInRuns, findUnread } from './results.ts';
 import { type BugFactsEvent, type SweepSetup, reportShrunkCase, saveCase, saveOnlyPlan } from './save-case.ts';
 import { type StageEvent, StageRunner, secondsSince } from './stage-runner.ts';
 import { type PlannedCase, stageNumbers } from './stages.ts';
@@ -142,8 +142,7 @@ async function reportBaseline(
 function planSweep(options: SweepRequest, definitions: Definitions, observer: Observer<SweepEvent>) {
   const { catalogue } = definitions;
   const { store = defaultResultsFolder, keepData, standIn } = options;
-  // The sweep itself judges the other events, such as a crash or a refusal to start.
-  const failOn = options.failOn?.flatMap((one) => (one === 'status' ? one : []));
+  const failOn = failOnInRuns.filter((name) => options.failOn?.includes(name));
   const given = buildRequest({ ...options, failOn }, definitions, listReadySystems(catalogue));
   const system = catalogue.systems[given.system];
   const request = { ...given, nodeCount: given.nodeCount ?? system?.nodeCount ?? 3 };

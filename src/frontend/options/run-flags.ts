@@ -1,5 +1,4 @@
 /** The flags of `test`, `explore`, `sweep` and `matrix`. */
-import { failOnChoices, networkFailOnChoices } from '../../core/fail-on.ts';
 import { type Search, searches } from '../../campaigns/searches.ts';
 import {
   type DiskSweepOptions,
@@ -14,6 +13,7 @@ import { stageNumbers } from '../../campaigns/sweep/stages.ts';
 import type { Selection, StoreSelection } from '../../catalogue/selection.ts';
 import { environmentNames } from '../../core/environment-traits.ts';
 import { topologyNames } from '../../protocol/maelstrom/topologies.ts';
+import { failOnChoices, listFailOn, noticeKinds } from '../../report/notices.ts';
 import { splitNetwork } from '../../run/plan/network.ts';
 import { parseShard } from '../../run/plan/shard.ts';
 import {
@@ -118,17 +118,16 @@ export const availability: Flag<'total' | number> = withReader(
   'total|FRACTION',
   'fail unless all calls, or this fraction of them, succeed (default: no requirement)',
 );
-const failOnOneOf = <Name extends string>(choices: readonly Name[], more = ''): Flag<Name[]> =>
+const failOnOneOf = <Name extends string>(choices: readonly Name[]): Flag<Name[]> =>
   withReader(
     (given, flag) => asNames(given, flag).map((name) => asOneOf('value of --fail-on', choices)(name, flag)),
     'EVENTS',
-    `also fail if a node crashes after a fault (crash), does not start again (down), or reports a second leader in a term, or a lower term (status)${more}`,
+    `also fail on ${Object.values(noticeKinds)
+      .flatMap(({ event, failOn: name }) => (choices.some((one) => one === name) ? `${event} (${name})` : []))
+      .join('; ')}`,
   );
 const failOn = failOnOneOf(failOnChoices);
-const networkFailOn = failOnOneOf(
-  networkFailOnChoices,
-  '; if an error 504 does harm (gateway); or, with exit code 2, if a connection is unread (unread)',
-);
+const networkFailOn = failOnOneOf(listFailOn(() => true));
 export const topology: Flag<string> = withReader(
   asOneOf('topology', topologyNames),
   'NAME',

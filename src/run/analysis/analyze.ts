@@ -1,5 +1,6 @@
 /** Builds the report of a recorded run: it establishes the facts, judges them, and then explains the failures. */
 import type { NodeId } from '../../core/ids.ts';
+import { ofKind } from '../../core/observations.ts';
 import type { FaultImpact, RunReport } from '../../report/run-report.ts';
 import { assumptionNotes } from '../explain/assumption-notes.ts';
 import { describeWorst, explainRun } from '../explain/explain-run.ts';
@@ -15,7 +16,6 @@ import type { ReadLogs } from '../history/node-logs.ts';
 import { describePass } from '../judge/coverage/caveats.ts';
 import { reportDataType } from '../judge/models/consistency.ts';
 import { toCoverageItem } from '../judge/coverage/coverage-item.ts';
-import { listExcuses } from '../judge/excuses/excuses.ts';
 import { type ImpactInput, measureImpacts } from '../facts/fault-impact.ts';
 import { faultReports } from '../facts/fault-reports.ts';
 import { GroupHistory } from '../facts/group-history.ts';
@@ -24,7 +24,6 @@ import type { CheckLimits } from '../judge/models/model-reports.ts';
 import { findOpenOutage, measureServices, reportOutages } from '../facts/outages.ts';
 import { type Highlights, judge, toOutcome } from '../judge/verdict/outcome.ts';
 import { type Recording, countLeaderChanges, endedAtStall } from '../facts/recording.ts';
-import { reportDifference } from '../judge/models/replicas.ts';
 import {
   countOperations,
   describeCluster,
@@ -38,6 +37,7 @@ import { collectNotes } from '../judge/verdict/run-remarks.ts';
 import { withReleases } from '../facts/timeline.ts';
 import { adviseMoreTime, withLostNode, withoutTimingAdvice } from '../judge/verdict/timing-advice.ts';
 import { reportVersions } from '../judge/coverage/upgrades.ts';
+import { discloseNotices } from '../judge/excuses/notices.ts';
 import { neverFailsOver } from '../plan/timing.ts';
 
 /** The minimum checking time per operation, in milliseconds. This raises the time limit for long runs. */
@@ -74,28 +74,22 @@ export async function analyze(
 
   const { injected, models, replicas, setAside, checks } = judgment;
   const { outages, failedRestarts, ...impact } = measureImpact(recording, facts, findings, limits);
-  const { notes: differences, ...differing } = reportDifference(test, marks, judgment);
+  const { notes: notices, ...disclosed } = disclose(test, judgment, limits);
   const notes = [
     ...judgment.notes,
     ...assumptionNotes(test, facts, explained.incidents, setAside.excused),
-    ...differences,
     ...(endedAtStall(test.plan, findings) ? [] : collectNotes(recording, injected, judgment.ending)),
+    ...notices,
   ];
   const highlights = { ...describeWorst(explained.incidents), failedRestarts, openOutage: findOpenOutage(outages) };
   const verdict = reportVerdict({ ...judgment, findings, notes }, highlights, recording);
-  const excuses = listExcuses(test, injected, {
-    down: setAside.down,
-    exits: setAside.excusedExits,
-    untolerated: [...setAside.excused, ...setAside.stalls],
-    hasUnjudgedDifference: differences.length > 0,
-  });
   return {
     schema: 1,
     ...identifyRun(recording),
     ...describeRepeat(recording),
     ...verdict,
     ...(verdict.outcome.exitCode === 1 && { symptoms: listSymptoms({ models, findings, ...explained }) }),
-    ...(excuses.length > 0 && { excuses }),
+    ...disclosed,
     ...(checks.length > 0 && { checks }),
     ...explained,
     roles: nameRoles(timeline.roles, test.system.vocabulary),
@@ -107,9 +101,7 @@ export async function analyze(
     models: models.map((model) => ({ ...model, counterexamples: model.counterexamples.slice(0, maxCounterexamples) })),
     ...reportDataType(test.workload),
     ...(limits.onlyClaims === true ? {} : measureConsistency(recording, models, operations, limits)),
-    ...(limits.onlyClaims !== true && verdict.outcome.exitCode === 0 && describePass(test, injected)),
     ...(replicas === null ? {} : { convergence: replicas.report }),
-    ...differing,
     ...readCounters(recording, marks, operations),
     ...reportTiming(test, marks),
     ...judgment.figures,
@@ -122,6 +114,31 @@ export async function analyze(
     leaderChanges: countLeaderChanges(marks),
     trace: facts.end?.trace ?? null,
     files: [],
+  };
+}
+
+/** Returns the notes and the fields of the report that say what the verdict leaves out. */
+function disclose(test: Test, judgment: Judgment, { onlyClaims }: CheckLimits) {
+  const {
+    injected,
+    models,
+    findings,
+    checks,
+    isScript,
+    bug,
+    setAside: { evidence },
+  } = judgment;
+  const hasPassed = judge(judgment).exitCode === 0;
+  const { caveats = [], ...settings } = hasPassed && onlyClaims !== true ? describePass(test, injected) : {};
+  const hasJudgedReplicas =
+    findings.some(({ kind }) => kind === 'divergence') ||
+    models.some(({ model, judged }) => model === 'eventual' && judged);
+  const isPlainPass = hasPassed && isScript !== true && bug === null;
+  const [difference] = ofKind(evidence.observations, 'differing-replicas');
+  return {
+    ...settings,
+    ...discloseNotices(test, { ...evidence, hasJudgedReplicas, checks, isPlainPass, caveats }),
+    ...(difference && { differingReplicas: { keys: difference.keys, nodes: difference.nodes } }),
   };
 }
 

@@ -2,12 +2,11 @@ import { describe, expect, it } from 'vitest';
 import { nodeId, nodeNames } from '../../core/ids.ts';
 import type { LogLine } from '../../core/log-lines.ts';
 import { instant, seconds } from '../../core/time.ts';
-import type { FindingReport, ModelReport } from '../../report/run-report.ts';
+import type { FindingReport } from '../../report/run-report.ts';
 import type { ReadLogs } from '../history/node-logs.ts';
 import type { Test } from '../plan/plan.ts';
 import { fakeTest } from '../testing/fake-test.ts';
 import { type TimedEvent, call, fault, mark, timedHistory } from '../testing/timed-history.ts';
-import { reportDifference } from '../judge/models/replicas.ts';
 import { quoteStuckNodes } from './stuck-nodes.ts';
 
 const base = fakeTest();
@@ -122,61 +121,5 @@ describe('the finding of a stall from 40 to 100 s, with a recovery time of 30 s,
 
   it('stays unchanged if the run has no recovery time after all', async () => {
     expect(await quote(both, [repeat('n1', 'waiting', { at: 100 })], [], base)).toBe('Stalled.');
-  });
-});
-
-describe('replicas that differ at the end of a run', () => {
-  const differingReplicas = { keys: ['a', 'b'], nodes: ['n3'] };
-  const { marks } = timedHistory(
-    mark(1, { mark: 'phase', phase: 'final' }),
-    mark(2, { mark: 'observation', observation: { kind: 'uncompared-replicas', nodes: ['n2'] } }),
-    mark(3, { mark: 'observation', observation: { kind: 'differing-replicas', ...differingReplicas, waited: 2e9 } }),
-  );
-  const store = (converges?: true) => ({ ...base, system: { ...base.system, kind: 'store', converges } }) as Test;
-  const model = (name: string, judged: boolean) => ({ model: name, judged }) as ModelReport;
-  const finding = (kind: string): FindingReport => ({ kind, node: '', at: 0, text: '' });
-  const unjudged = { models: [], findings: [] };
-
-  it('get a note that suggests declaring converges', () => {
-    expect(reportDifference(store(), marks, unjudged)).toMatchInlineSnapshot(`
-      {
-        "differingReplicas": {
-          "keys": [
-            "a",
-            "b",
-          ],
-          "nodes": [
-            "n3",
-          ],
-        },
-        "notes": [
-          "n3 still differed on 2 keys, such as a, 2 s after the last operation. If the replicas must converge, declare converges: true.",
-        ],
-      }
-    `);
-  });
-
-  it('get a note that explains the missing finding, if the store declares converges', () => {
-    expect(reportDifference(store(true), marks, unjudged).notes).toMatchInlineSnapshot(`
-      [
-        "n3 still differed on 2 keys, such as a, 2 s after the last operation. That is not a finding, because a correct store need not have converged in this run.",
-      ]
-    `);
-  });
-
-  it.each([
-    ['a finding reports the divergence', { models: [], findings: [finding('crash'), finding('divergence')] }],
-    ['eventual consistency is enforced', { models: [model('causal', false), model('eventual', true)], findings: [] }],
-  ])('get no note if %s', (_, report) => {
-    expect(reportDifference(store(), marks, report)).toEqual({ differingReplicas, notes: [] });
-  });
-
-  it('keep their note if only other findings and models decide the run', () => {
-    const report = { models: [model('eventual', false), model('linearizable', true)], findings: [finding('crash')] };
-    expect(reportDifference(store(), marks, report)).toEqual(reportDifference(store(), marks, unjudged));
-  });
-
-  it('are not reported unless the run has observed them', () => {
-    expect(reportDifference(store(), marks.slice(0, 2), unjudged)).toEqual({ notes: [] });
   });
 });

@@ -4,6 +4,7 @@ import { anyConsistencyModels } from '../../protocol/guarantees.ts';
 import { membersOf } from '../../protocol/store-accessors.ts';
 import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
 import type { CheckAccount } from '../../report/checks.ts';
+import type { Evidence } from '../../report/notices.ts';
 import type { RunReport } from '../../report/run-report.ts';
 import { corruptedIn, faultLog } from '../facts/fault-log.ts';
 import { type Ending, type Recording, missedDeadlines, systemTitle } from '../facts/recording.ts';
@@ -30,9 +31,9 @@ import { type InjectedRun, listUnreturned } from './coverage/fault-coverage.ts';
 import { findCoverage } from './coverage/run-coverage.ts';
 import { describeRefusal, listLeftBehind } from './coverage/upgrades.ts';
 import { judgeCorruption } from './excuses/corruption.ts';
-import { failOnEvents } from './excuses/excuses.ts';
 import { type JudgedExits, judgeExits } from './excuses/exits.ts';
 import { excuseFailedRestarts } from './excuses/failed-restarts.ts';
+import { failOnNotices, gatherEvidence } from './excuses/notices.ts';
 import { type AfterRefusals, excuseAfterRefusals } from './excuses/refusals.ts';
 import { excuseRefusedStarts } from './excuses/refused-starts.ts';
 import { describeWait, excuseShortWait } from './models/convergence-time.ts';
@@ -214,7 +215,9 @@ function describeTest(
 function extractFindings(
   test: Test,
   facts: RunFacts,
-): ReturnType<typeof excuseFindings> & ReturnType<typeof excuseRefusedStarts> & JudgedExits {
+): ReturnType<typeof excuseFindings> &
+  ReturnType<typeof excuseRefusedStarts> &
+  JudgedExits & { readonly evidence: Evidence } {
   const recorded = facts.marks.flatMap(({ mark }) => {
     if (mark.mark !== 'finding' || mark.kind === 'memory') return [];
     const { mark: _, ...finding } = mark;
@@ -231,5 +234,10 @@ function extractFindings(
     starts,
     recorded.filter(({ kind }) => kind === 'no-restart'),
   );
-  return { excused, ...starts, ...exits, findings: [...exits.findings, ...failOnEvents(test, facts)] };
+  const evidence = gatherEvidence(test, facts, {
+    exits: exits.excusedExits,
+    down: starts.down,
+    untolerated: [...excused, ...starts.stalls],
+  });
+  return { excused, ...starts, ...exits, evidence, findings: [...exits.findings, ...failOnNotices(test, evidence)] };
 }

@@ -13,7 +13,8 @@ import { type MarkEvent, observationsIn } from '../history/marks.ts';
  * - `gap`: the run tested too little to pass. A violation still counts.
  * - `remark`: shown with the verdict, in the console, on the page and in results.json.
  * - `console-only`: printed as a warning after the run, and not shown on the page.
- * - `evidence`: shown only by the check that needs it, such as refusals.ts. excuses/exits.ts may fail a run on an exit.
+ * - `evidence`: shown only by the check that needs it, or by a row of src/report/notices.ts. excuses/exits.ts may fail a
+ *   run on an exit.
  */
 type Effect = 'failure' | 'incomplete' | 'gap' | 'remark' | 'console-only' | 'evidence';
 
@@ -39,7 +40,6 @@ const effects: { readonly [Kind in Observation['kind']]: Effect } = {
   'store-remark': 'remark',
   'pod-restarts': 'remark',
   'relay-outages': 'remark',
-  'unserving-majority': 'remark',
   'abandoned-tour': 'remark',
   'uncompared-replicas': 'remark',
 
@@ -63,6 +63,7 @@ const effects: { readonly [Kind in Observation['kind']]: Effect } = {
   'pending-restart': 'evidence',
   'silent-node': 'evidence',
   'differing-replicas': 'evidence',
+  'unserving-majority': 'evidence',
   'finished-tour': 'evidence',
   exit: 'evidence',
   'assertion-after-stall': 'evidence',

@@ -2,7 +2,6 @@
  * The plan of a run: everything that determines the run, as plain data. It is saved in test.json, so that the run can
  * be analyzed and repeated. A `Test` is a plan whose names have been resolved.
  */
-import type { FailOn } from '../../core/fail-on.ts';
 import { type EnvironmentName, traitsOf } from '../../core/environment-traits.ts';
 import { groupBy } from '../../core/group-by.ts';
 import { type Claim, type Survival, plainClaim } from '../../protocol/claim.ts';
@@ -25,6 +24,7 @@ import { type PlannedNetwork, maxRoundTrip } from './network.ts';
 import { type NemesisList, namesNemesis } from '../../core/nemesis-list.ts';
 import type { Nemesis } from '../../nemesis/nemesis.ts';
 import type { Timing } from '../../protocol/store-timing.ts';
+import type { FailOn } from '../../report/notices.ts';
 
 /** The configuration files that harness looks for if `--config` is not given, in search order. */
 export const defaultConfigFiles: readonly string[] = ['ts', 'mts', 'js', 'mjs'].map((end) => `harness.config.${end}`);

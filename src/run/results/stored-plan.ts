@@ -2,7 +2,6 @@
  * Reads and writes test.json, which holds the complete plan of a run so that it can be analyzed or repeated later. A
  * script file has the same fields and also the script, so that it can be replayed on its own.
  */
-import { failOnChoices } from '../../core/fail-on.ts';
 import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { basename, dirname, isAbsolute, join, relative, resolve, sep } from 'node:path';
 import * as v from 'valibot';
@@ -16,6 +15,7 @@ import { type PatternName, patternNames } from '../schedule/real/pattern.ts';
 import type { RunReport } from '../../report/run-report.ts';
 import type { RunSize, Shrinkage } from '../../report/shrinkage.ts';
 import { storedOptions } from '../../core/aliases.ts';
+import { failOnChoices } from '../../report/notices.ts';
 import { findOnPath } from './find-on-path.ts';
 import type { PlannedNetwork } from '../plan/network.ts';
 import {

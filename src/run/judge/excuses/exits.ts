@@ -4,7 +4,7 @@ import { pluralize } from '../../../core/format.ts';
 import { groupBy } from '../../../core/group-by.ts';
 import { describeObservation } from '../../../core/observation-text.ts';
 import { type ObservationOf, ofKind } from '../../../core/observations.ts';
-import { adviseOnExcuse } from '../../../report/excuses.ts';
+import { adviseOn } from '../../../report/notices.ts';
 import type { FindingReport } from '../../../report/run-report.ts';
 import { toIdentity, isSameWhenShrunk } from '../../facts/failure-identity.ts';
 import { corruptedIn } from '../../facts/fault-log.ts';
@@ -54,7 +54,7 @@ export function judgeExits(
     exitNotes: [
       // An exit after a thread stall already has a warning.
       ...summarize(select('excused').filter(({ exit }) => !exit.circumstances.includes('thread-stall'))).map(
-        (text) => `${text} ${adviseOnExcuse({ kind: 'crash', text })}`,
+        (text) => `${text} ${adviseOn('crash')}`,
       ),
       ...summarize(select('noted')),
     ],

@@ -17,20 +17,16 @@ import {
 } from 'knossos-ts';
 import { formatCount, pluralize } from '../../../core/format.ts';
 import { groupBy } from '../../../core/group-by.ts';
-import { describeObservation } from '../../../core/observation-text.ts';
-import { ofKind } from '../../../core/observations.ts';
 import { inMilliseconds, nanoseconds } from '../../../core/time.ts';
-import type { Test } from '../../plan/plan.ts';
 import type {
   ConvergenceReport,
   CoverageItem,
   DeltaReport,
   ModelReport,
-  RunReport,
   StalenessReport,
 } from '../../../report/run-report.ts';
 import { type ModelResult, undecided } from './model-result.ts';
-import { type MarkEvent, observationsIn } from '../../history/marks.ts';
+import type { MarkEvent } from '../../history/marks.ts';
 import { GroupHistory } from '../../facts/group-history.ts';
 
 interface Replicas {
@@ -199,25 +195,4 @@ function deltaReport(
   });
   if (found.kind === 'unknown') return { kind: 'unknown', seconds: milliseconds / 1_000 };
   return found.kind === 'none' ? found : { kind: 'delta', nanoseconds: found.delta };
-}
-
-/** Reports replicas that differed at the end of the run. Adds a note unless the difference fails the run. */
-export function reportDifference(
-  { system }: Test,
-  marks: readonly MarkEvent[],
-  { models, findings }: Pick<RunReport, 'models' | 'findings'>,
-): Pick<RunReport, 'differingReplicas'> & { readonly notes: readonly string[] } {
-  const [difference] = ofKind(observationsIn(marks), 'differing-replicas');
-  if (difference === undefined) return { notes: [] };
-  const isJudged =
-    findings.some(({ kind }) => kind === 'divergence') ||
-    models.some(({ model, judged }) => model === 'eventual' && judged);
-  const advice =
-    system.kind === 'store' && system.converges === true
-      ? 'That is not a finding, because a correct store need not have converged in this run.'
-      : 'If the replicas must converge, declare converges: true.';
-  return {
-    differingReplicas: { keys: difference.keys, nodes: difference.nodes },
-    notes: isJudged ? [] : [`${describeObservation(difference)} ${advice}`],
-  };
 }

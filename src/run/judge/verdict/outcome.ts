@@ -4,7 +4,8 @@
  */
 import { formatCount, pluralize, withPeriod } from '../../../core/format.ts';
 import { formatElapsed } from '../../../core/time-format.ts';
-import { type CheckAccount, describeSkipped, qualifyPass } from '../../../report/checks.ts';
+import { type CheckAccount, qualifyPass } from '../../../report/checks.ts';
+import { noticeKinds } from '../../../report/notices.ts';
 import {
   type Statement,
   type UnservingNodes,
@@ -228,9 +229,7 @@ function passedOutcome(
     judged.length === 0
       ? `${subject} passed the script without a crash or a stall. Consistency was not checked.`
       : `${subject} passed${isScript ? ' the script' : ''}: the history ${describePass(judged)}.`;
-  const skipped = isScript ? [] : describeSkipped(checks).map(toReason);
-  if (bug === null)
-    return { kind: 'valid', exitCode: 0, headline: passed + qualifyPass(checks), reasons: [...notes, ...skipped] };
+  if (bug === null) return { kind: 'valid', exitCode: 0, headline: passed + qualifyPass(checks), reasons: notes };
   const missed = `The planted bug ${bug} was not found.`;
   const [headline, reason] = isScript ? [passed, missed] : [missed, passed];
   return { kind: 'valid', exitCode: 0, headline, reasons: [toReason(reason), ...notes] };
@@ -255,6 +254,8 @@ function toFindingReason(repeats: Repeats): VerdictReason {
 }
 
 const findingVerbs: ReadonlyMap<string, string> = new Map([
+  // `--fail-on` turns a notice into a finding of the same kind.
+  ...Object.entries(noticeKinds).map(([kind, { event }]) => [kind, `had ${event}`] as const),
   ['crash', 'crashed'],
   ['exit', 'exited unexpectedly'],
   ['protocol', 'violated the protocol'],

@@ -4,6 +4,7 @@ import { traitsOf } from '../../../core/environment-traits.ts';
 import { capitalize } from '../../../core/format.ts';
 import { ofKind } from '../../../core/observations.ts';
 import { inSeconds, nanoseconds } from '../../../core/time.ts';
+import { noticeKinds } from '../../../report/notices.ts';
 import { runLonger } from '../../../report/reasons.ts';
 import { optionsWithByzantine } from '../../plan/byzantine.ts';
 import { estimatePace } from '../../plan/fault-pattern.ts';
@@ -49,6 +50,10 @@ const noFailover = 'Failover was not tested, because no node takes over from the
 const adminVariants = ({ plan, selections }: Test): readonly string[] =>
   hasFixedFaults(plan) ? [] : (selections.find(callsAdmin)?.variants.map(({ name }) => name) ?? []);
 
+/** Version 1.0 recorded some notices as remarks. They are left out, because the table of notices shows them. */
+const readRemark = ({ mark }: MarkEvent): readonly string[] =>
+  mark.mark === 'remark' && mark.observations?.some(({ kind }) => kind in noticeKinds) !== true ? [mark.text] : [];
+
 /** Returns the remarks on a run. They do not affect the verdict. */
 export function collectNotes(
   { test, torn, imported }: Recording,
@@ -73,7 +78,7 @@ export function collectNotes(
   const early = marks.find(({ mark }) => mark.mark === 'phase' && mark.violated === true);
   return [
     ...(early === undefined ? [] : [describeEarlyStop(early, marks, inSeconds(plan.timeLimit))]),
-    ...marks.flatMap(({ mark }) => (mark.mark === 'remark' ? mark.text : [])),
+    ...marks.flatMap(readRemark),
     ...ofKind(observationsIn(marks), 'assertion-after-stall')
       .slice(0, 1)
       .map((observation) => ({ kind: 'declarable', observation }) as const),

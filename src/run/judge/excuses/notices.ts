@@ -1,0 +1,86 @@
+/** Applies the table of notices (src/report/notices.ts) to a run. */
+import { groupBy } from '../../../core/group-by.ts';
+import { nodeId } from '../../../core/ids.ts';
+import type { NodeWarning } from '../../../core/node-warnings.ts';
+import { describeObservation } from '../../../core/observation-text.ts';
+import { type Observation, ofKind } from '../../../core/observations.ts';
+import {
+  type Evidence,
+  type Excuse,
+  type Notice,
+  adviseOn,
+  findNotices,
+  noticeKinds,
+} from '../../../report/notices.ts';
+import type { FindingReport, RunReport } from '../../../report/run-report.ts';
+import { firstLine } from '../../facts/findings.ts';
+import type { RunFacts } from '../../facts/run-facts.ts';
+import { observationsIn, warningsIn } from '../../history/marks.ts';
+import type { Test } from '../../plan/plan.ts';
+import { exceedsSurvival } from '../../plan/survival.ts';
+
+/** Adds the run's history and the nodes' warnings to the failures that the judge has set aside. */
+export function gatherEvidence(
+  test: Test,
+  { operations, marks, faults }: RunFacts,
+  { exits, down, untolerated }: Pick<Evidence, 'down' | 'untolerated'> & { readonly exits: readonly Observation[] },
+): Evidence {
+  const observations = observationsIn(marks);
+  const allExits = ofKind(observations, 'exit');
+  // A node whose data need not survive its earlier crashes may have lost its term too. Its own exit counts as a kill.
+  const mayHaveLostTerm = ({ isFromStatus, at, nodes }: NodeWarning): boolean =>
+    isFromStatus === true &&
+    test.system.kind === 'store' &&
+    exceedsSurvival(test, [
+      ...faults.filter(({ begunAt }) => begunAt <= at).map(({ begin }) => begin.fault),
+      ...allExits
+        .filter((exit) => exit.at <= at && nodes.includes(exit.node))
+        .map(({ node }) => ({ kind: 'kill', nodes: [nodeId(node)] }) as const),
+    ]);
+  const warnings = groupBy(
+    warningsIn(marks).map((one) => ({ ...one, node: one.nodes.at(-1) ?? '' })),
+    (one) => (one.kind === 'exit-after-stall' ? 'exit' : mayHaveLostTerm(one) ? 'untolerated' : 'rule'),
+  );
+  // exits.ts judges an exit after a stall, except in runs of version 1.0, which recorded only the warning.
+  const isStallJudged = allExits.some(({ exit }) => exit.circumstances.includes('thread-stall'));
+  return {
+    operations,
+    observations,
+    down,
+    exits: [
+      ...exits.map((one) => ({ text: describeObservation(one) })),
+      ...(isStallJudged ? [] : (warnings.get('exit') ?? [])),
+    ],
+    warnings: warnings.get('rule')?.map((one) => ({ ...one, rule: one.kind })) ?? [],
+    untolerated: [...(warnings.get('untolerated') ?? []), ...untolerated],
+  };
+}
+
+const isFailedOn = ({ plan }: Test, { kind }: Notice): boolean =>
+  plan.failOn?.some((name) => name === noticeKinds[kind].failOn) === true;
+
+/** Returns the findings that `--fail-on` makes of notices. */
+export const failOnNotices = (test: Test, evidence: Evidence): readonly FindingReport[] =>
+  findNotices(evidence)
+    .filter((notice) => isFailedOn(test, notice))
+    .map(({ kind, node = '', at = 0, text }) => ({ kind: kind === 'crash' ? 'exit' : kind, node, at, text }));
+
+/** The most notes that a run gets for one kind of notice. */
+const maxNotes = 3;
+
+/** Turns the notices that did not fail the run into notes and fields of its report. */
+export function discloseNotices(
+  test: Test,
+  evidence: Evidence,
+): Pick<RunReport, 'excuses' | 'caveats'> & { readonly notes: readonly string[] } {
+  const notices = findNotices(evidence).filter((notice) => !isFailedOn(test, notice));
+  const groups = [...groupBy(notices, ({ kind, rule }) => `${kind} ${rule}`).values()];
+  const notes = groups
+    .flatMap((own) => (noticeKinds[own[0].kind].hasOwnPlace ? [] : own.slice(0, maxNotes)))
+    .map(({ kind, text, advice = adviseOn(kind) }) => `${firstLine(text)} ${advice}`.trim());
+  const excuses = groups.flatMap(([{ kind, rule, text }]) =>
+    noticeKinds[kind].effect === 'excused' ? ({ kind, ...(rule && { rule }), text: firstLine(text) } as Excuse) : [],
+  );
+  const caveats = notices.flatMap(({ caveat }) => caveat ?? []);
+  return { notes, ...(excuses.length > 0 && { excuses }), ...(caveats.length > 0 && { caveats }) };
+}
