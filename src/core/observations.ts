@@ -197,6 +197,15 @@ type DriverObservation =
     }
   /** A store without `anyMajorityServes` did not serve for the time `waited` after its leader was cut off. */
   | { readonly kind: 'unserving-majority'; readonly leader: NodeId; readonly waited: number }
+  /** A replication group served none of these kinds of `calls` in the liveness phase, while the nodes `down` were disabled. */
+  | {
+      readonly kind: 'unserving-group';
+      readonly group: string;
+      readonly calls: readonly string[];
+      readonly down: readonly string[];
+      readonly waited: number;
+      readonly error: string;
+    }
   /** The check of `anyMajorityServes` has cut off every leader that it had to. */
   | { readonly kind: 'finished-tour'; readonly cuts: number }
   /** The check of `anyMajorityServes` ended without a verdict, after this many leaders had been cut off. */

@@ -81,6 +81,12 @@ const table = {
     advice: 'If any majority must serve, declare anyMajorityServes: true.',
     find: (run: Evidence): Sightings => observed(run, 'unserving-majority'),
   },
+  'unserving-group': {
+    effect: 'excused',
+    event: 'an outage of one replication group',
+    advice: 'If a group must fail over when a member is down, declare anyMajorityServes: true.',
+    find: (run: Evidence): Sightings => observed(run, 'unserving-group'),
+  },
   crash: {
     effect: 'excused',
     event: 'a node that crashed or exited',

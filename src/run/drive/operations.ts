@@ -186,7 +186,8 @@ export class Operations {
 
   /** Makes a client whose home node is `home` read `key` now. A workload that cannot do so makes another call. */
   readKey(home: NodeId, key: string): void {
-    const input = { kind: 'sendRequest', home, accepts: () => true, keyToRead: key } as const;
+    const accepts = (call: Call): boolean => isReadOnly(call) && call.key === key;
+    const input = { kind: 'sendRequest', home, accepts, keyToRead: key } as const;
     this.#options.interpreter.step(this.#options.world.now(), input, this.#effects);
   }
 

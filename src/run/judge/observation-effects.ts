@@ -64,6 +64,7 @@ const effects: { readonly [Kind in Observation['kind']]: Effect } = {
   'silent-node': 'evidence',
   'differing-replicas': 'evidence',
   'unserving-majority': 'evidence',
+  'unserving-group': 'evidence',
   'finished-tour': 'evidence',
   exit: 'evidence',
   'assertion-after-stall': 'evidence',

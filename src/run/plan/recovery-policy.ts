@@ -208,6 +208,22 @@ export function whyNoTour(test: Test, { ending, hasChangedLeader = false }: Afte
   return declares(test, 'anyMajorityServes') || isWorthwhile ? null : 'undeclared';
 }
 
+/**
+ * Whether the check of progress is enforced for the replication group with these `members`. `grouped` has the members of
+ * all groups that hold keys. With a member down, a store may refuse to fail over by design. A node outside those groups,
+ * such as a configuration server, may be needed by any of them.
+ */
+export function mustGroupServe(
+  test: Test,
+  { members, grouped, healthy }: Record<'members' | 'grouped' | 'healthy', readonly string[]>,
+): boolean {
+  const down = test.plan.nodes.filter((node) => !healthy.includes(node));
+  const missing = down.filter((node) => members.includes(node)).length;
+  if (declares(test, 'anyMajorityServes') && down.length === 1) return true;
+  const maxMissing = declares(test, 'anyMajorityServes') ? (members.length - 1) / 2 : 0;
+  return missing <= maxMissing && down.every((node) => grouped.includes(node));
+}
+
 /** Whether the nemesis may inject a fault that exempts a node program or a store from the check of progress. */
 export const mayHaveLastingEffect = ({ nemesis, variants }: NemesisSelection): boolean =>
   nemesis.needs.some((kind) => kind === 'disk' || kind === 'clock' || kind === 'corrupt') &&

@@ -89,6 +89,8 @@ export interface LivenessPlan {
   readonly required: readonly { readonly node: NodeId | null; readonly f: string }[];
   /** The faults that disable the other nodes. */
   readonly faults: readonly { readonly fault: Fault; readonly nodes: readonly NodeId[] }[];
+  /** Set if each replication group must serve too (see drive/checks/group-progress.ts). */
+  readonly groups?: true | undefined;
   /** Set if each leader of a store is then cut off in turn (see drive/checks/tour.ts). */
   readonly tour?: true | undefined;
 }

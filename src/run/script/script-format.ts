@@ -81,6 +81,7 @@ export const scriptSchema: v.GenericSchema<unknown, Script> = v.strictObject({
       healthy: v.array(node),
       required: v.array(v.strictObject({ node: v.nullable(node), f: v.string() })),
       faults: v.array(v.strictObject({ fault, nodes: v.array(node) })),
+      groups: v.optional(v.literal(true)),
       tour: v.optional(v.literal(true)),
     }),
   ]),

@@ -117,7 +117,7 @@ function startPhase(test: Test) {
     faults,
     injector: breaking,
     cluster: { findings: () => [] },
-    clients: { pauseClients: () => {} },
+    clients: { pauseClients: () => {}, sendRequest: () => {}, readKey: () => {} },
     events: [],
     world,
     mark: (mark) => void marks.push(mark),

@@ -16,7 +16,9 @@
  * followers may refuse calls, so a stall is reported only if calls still fail on every healthy node after that time.
  */
 import { type HistoryEvent, effectsOf, operationsIn } from 'knossos-ts';
+import { groupBy } from '../../../core/group-by.ts';
 import type { NodeId } from '../../../core/ids.ts';
+import { describeObservation } from '../../../core/observation-text.ts';
 import { seeded, type Random } from '../../../core/random.ts';
 import {
   type Duration,
@@ -53,6 +55,7 @@ import {
   pickRequiredFunctions,
   withRequiredProgress,
 } from '../supervised-liveness.ts';
+import { type GroupRequirement, GroupProgress } from './group-progress.ts';
 
 export interface LivenessOptions {
   readonly test: Test;
@@ -61,7 +64,7 @@ export interface LivenessOptions {
   readonly injector: Pick<FaultInjector, 'active' | 'stop' | 'unhealed' | 'removals'>;
   readonly world: Pick<World, 'now' | 'after'>;
   readonly cluster: Pick<Cluster, 'findings' | 'store' | 'simulation' | 'virtualTime'>;
-  readonly clients: Pick<Operations, 'pauseClients'>;
+  readonly clients: Pick<Operations, 'pauseClients' | 'readKey' | 'sendRequest'>;
   /** The history before the phase. */
   readonly events: readonly HistoryEvent[];
   readonly mark: (mark: Mark) => void;
@@ -125,6 +128,8 @@ export class Liveness {
   readonly #healthy: readonly NodeId[];
   readonly #requirements: readonly Requirement[];
   readonly #faults: readonly (LivenessFault & { readonly id: number })[];
+  /** Set if each replication group must serve too. */
+  readonly #groups: GroupProgress | undefined;
   readonly #ruling: Ruling;
   readonly #limit: Duration;
   #deadline: Instant;
@@ -162,15 +167,18 @@ export class Liveness {
       healthy: healthy.nodes,
       required: servers.flatMap((node) => healthy.required.map((f) => ({ node, f }))),
       faults: pickFaults(candidates, healthy.nodes, random),
+      ...(isSupervised && { groups: true }),
     });
   }
 
-  constructor(options: LivenessOptions, { healthy, required, faults }: LivenessPlan) {
+  constructor(options: LivenessOptions, { healthy, required, faults, groups }: LivenessPlan) {
     const { test, nodes } = options;
     const { operationTimeout } = test.plan;
     const script = scriptIn(test.plan);
     this.#options = options;
-    this.plan = { healthy, required, faults };
+    const progress = groups && new GroupProgress(test, options.events, { healthy, required, faults });
+    this.#groups = progress?.unmet.length === 0 ? undefined : progress;
+    this.plan = { healthy, required, faults, ...(this.#groups && { groups }) };
     this.#healthy = healthy;
     this.#startedAt = options.world.now();
     this.#stepsBefore = options.cluster.virtualTime?.trace().events ?? 0;
@@ -208,7 +216,8 @@ export class Liveness {
     injector.stop(both);
   }
 
-  ended({ home, node = home, call, invokedAt, outcome }: EndedOperation): void {
+  ended(operation: EndedOperation): void {
+    const { home, node = home, call, invokedAt, outcome } = operation;
     if (this.#settledAt === null || invokedAt < this.#settledAt || !this.#healthy.includes(home)) return;
     if (call.f === 'txn' && !committedWrite(call, outcome)) return;
     // For a script, a node program or a store, ignore failed calls that were invoked within the recovery time. Even a
@@ -216,6 +225,7 @@ export class Liveness {
     const isTooEarly =
       (this.#isSupervised || this.#options.test.plan.pattern.kind === 'script') &&
       invokedAt < this.#settledAt + recoveryTime(this.#ruling);
+    this.#groups?.ended(operation, isTooEarly);
     const { test } = this.#options;
     for (const requirement of this.#requirements) {
       if (this.#isSupervised && outcome.type === 'ok')
@@ -268,13 +278,18 @@ export class Liveness {
     const late = this.#options.world.now() >= this.#deadline;
     if (this.#settledAt === null) return late ? 'stuck' : 'running';
     if (this.#options.injector.unhealed > 0) return this.#skip();
-    if (interrupted || this.hasServed || !this.#keepsMajority) return 'done';
-    if (this.#isSupervised) this.#relieve(this.#settledAt);
+    if (interrupted || !this.#keepsMajority) return 'done';
+    const [{ clients, world }, start] = [this.#options, this.#settledAt];
+    if (this.hasServed) this.#groups?.probe(clients, world.now(), start, start + recoveryTime(this.#ruling));
+    else if (this.#isSupervised) this.#relieve(start);
+    const unmet = this.#groups?.unmet ?? [];
+    if (this.hasServed && unmet.length === 0) return 'done';
     if (!late) return 'running';
     // Report no stall if a healthy node has failed to restart. A later phase reports the failed restart instead.
     const recovering = this.#options.cluster.store?.recoveringNodes() ?? [];
     const failing = recovering.filter((one) => one.kind === 'pending-restart' || one.exits > 0);
     if (failing.some(({ node }) => this.#healthy.some((one) => one === node))) return 'done';
+    if (this.hasServed) return this.#reportGroups(unmet);
     if (this.#needsMoreTries()) {
       this.#periods++;
       this.extend(this.#extension);
@@ -340,9 +355,9 @@ export class Liveness {
   }
 
   /** Counts the failed calls. For a program or a store, counts them per healthy node and returns the minimum. */
-  #countTries({ failedOn }: Requirement): number {
+  #countTries({ failedOn }: Pick<Requirement, 'failedOn'>, nodes = this.#healthy): number {
     if (!this.#isSupervised) return failedOn.length;
-    return Math.min(...this.#healthy.map((node) => failedOn.filter((home) => home === node).length));
+    return Math.min(...nodes.map((node) => failedOn.filter((home) => home === node).length));
   }
 
   #countFailures(): number {
@@ -362,6 +377,38 @@ export class Liveness {
   /** Skips the check, because a fault that did not heal may affect a healthy node. */
   #skip(): 'done' {
     this.#options.mark(toMark({ kind: 'skipped-liveness', because: 'unhealed-fault' }));
+    return 'done';
+  }
+
+  /** Reports each group that has not served: as a stall if it had to, and its calls failed often enough on each member. */
+  #reportGroups(unmet: readonly GroupRequirement[]): 'done' {
+    const { mark, onStall = mark, nodes, injector, world } = this.#options;
+    const down = others(
+      nodes,
+      others(
+        this.#healthy,
+        injector.removals.map(({ node }) => node),
+      ),
+    );
+    for (const [group, own] of groupBy(
+      unmet.filter(({ failedOn }) => failedOn.length > 0),
+      (one) => one.group,
+    )) {
+      const [{ members, isEnforced, lastError: error }] = own;
+      const calls = own.map(({ kind }) => kind).toSorted();
+      const outage = { kind: 'unserving-group', group, calls, down, waited: this.#limit, error } as const;
+      const isProven = own.some((one) => this.#countTries(one, members) >= minTries);
+      if (isEnforced && isProven && this.#ruling.mode === 'enforced' && injector.removals.length === 0)
+        onStall({
+          mark: 'finding',
+          kind: 'liveness',
+          node: '',
+          at: world.now(),
+          text: describeObservation(outage),
+          nodes: members,
+        });
+      else mark(toMark(outage));
+    }
     return 'done';
   }
 

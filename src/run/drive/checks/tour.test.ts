@@ -110,6 +110,7 @@ class FakeStore {
           return currentKeys();
         },
         pauseClients: () => {},
+        sendRequest: () => {},
         replaceKeys: () => void this.requests.push('new keys'),
         readKey: (node, key) => void this.requests.push(`read ${key} at ${node}`),
       },

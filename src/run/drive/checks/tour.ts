@@ -37,7 +37,7 @@ import type { ScriptPlayer } from '../script-player.ts';
 
 export interface TourOptions extends LivenessOptions {
   readonly faults: Pick<Faults, 'inject' | 'heal' | 'peek'>;
-  readonly clients: Pick<Operations, 'pauseClients' | 'keys' | 'replaceKeys' | 'readKey'>;
+  readonly clients: Pick<Operations, 'pauseClients' | 'keys' | 'replaceKeys' | 'readKey' | 'sendRequest'>;
   readonly watch: Pick<LeaderWatch, 'leaderAmong' | 'hasSingleLeader'>;
   /** The failover time of the store, if the run has measured it. */
   readonly failover: Duration | undefined;
