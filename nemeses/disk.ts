@@ -8,7 +8,7 @@ import {
   callEffects,
   describeCallProblem,
   isCrashEffect,
-} from '../src/core/disk-calls.ts';
+} from '../src/core/observed/disk-calls.ts';
 import { milliseconds } from '../src/core/time.ts';
 import { largestConnectedGroup } from '../src/nemesis/bounds.ts';
 import { choose, describeNodes, primary, untouchedBy, type TargetName } from '../src/nemesis/targets.ts';

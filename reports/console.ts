@@ -2,7 +2,7 @@
 import { printable } from 'knossos-ts';
 import { styleText } from 'node:util';
 import { traitsOf } from '../src/core/environment-traits.ts';
-import { splitPosition } from '../src/core/stack-trace.ts';
+import { splitPosition } from '../src/core/observed/stack-trace.ts';
 import { formatDuration, formatElapsed, formatTime } from '../src/core/time-format.ts';
 import { capitalize, formatCount, pluralize } from '../src/core/format.ts';
 import type { ReportFiles, Reporter } from '../src/report/reporter.ts';

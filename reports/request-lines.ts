@@ -2,7 +2,7 @@
 import { type Operation, type Value, printable } from 'knossos-ts';
 import { pluralize } from '../src/core/format.ts';
 import { hideCredentials } from '../src/core/hide-credentials.ts';
-import { type MessageEffect, type SeenSite, nameMessage } from '../src/core/messages.ts';
+import { type MessageEffect, type SeenSite, nameMessage } from '../src/core/observed/messages.ts';
 import { formatExactTime } from '../src/core/time-format.ts';
 import type { CallStep, MessageStep, RequestStep, RequestTrace } from '../src/report/request-trace.ts';
 import { clip } from './wording.ts';

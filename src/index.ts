@@ -66,7 +66,7 @@ export type {
   ProtocolEvent,
   ProtocolTypes,
 } from './protocol/protocol.ts';
-export type { Picture, Shape } from './core/picture.ts';
+export type { Picture, Shape } from './core/pictures/picture.ts';
 export type { StateView } from './protocol/state-view.ts';
 export type { ProtocolSystem, PublicSystem as System, Unsettled } from './protocol/system.ts';
 export { errorBody } from './protocol/wire.ts';

@@ -7,7 +7,7 @@ import type { Operation } from 'knossos-ts';
 import { UsageError, messageOf } from '../src/core/errors.ts';
 import { pluralize } from '../src/core/format.ts';
 import type { Json } from '../src/core/json.ts';
-import { colorCodes } from '../src/core/log-message.ts';
+import { colorCodes } from '../src/core/logs/log-message.ts';
 import type { Random } from '../src/core/random.ts';
 import { readInvariant } from '../src/core/service-functions.ts';
 import { formatUuid } from '../src/core/uuid.ts';

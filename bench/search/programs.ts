@@ -8,7 +8,7 @@ import { maxYoungGenerationSizeMb } from '../../src/campaigns/seeds/seed-pool.ts
 import type { PlanRequest } from '../../src/run/plan/expand.ts';
 import type { CampaignPlan, CampaignResult, ReplayPlan } from './campaign.ts';
 import { type Edit, bundleMutated } from './mutated.ts';
-import { splitSettings } from '../../src/core/settings.ts';
+import { splitSettings } from '../../src/core/options/settings.ts';
 import pLimit from 'p-limit';
 
 export const root: string = join(import.meta.dirname, '../../..');

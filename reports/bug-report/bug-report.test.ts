@@ -1,5 +1,5 @@
 import { afterAll, describe, expect, it, vi } from 'vitest';
-import type { CallProblem, CallSite } from '../../src/core/disk-calls.ts';
+import type { CallProblem, CallSite } from '../../src/core/observed/disk-calls.ts';
 import { nodeId } from '../../src/core/ids.ts';
 import type { FaultReport, RunPlanSummary } from '../../src/report/run-report.ts';
 import type { DiskBugFacts, TimedCall } from '../../src/report/bug-facts.ts';

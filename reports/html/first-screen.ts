@@ -7,7 +7,7 @@ import { countWords } from './words.ts';
 /** The limits in words. `frame` is reserved for the top bar, the folds and the heading of the next section. */
 const maxWords = { screen: 150, frame: 19, text: 88, sentence: 42 } as const;
 
-export interface Failure {
+export interface ShownFailure {
   readonly tone: Tone;
   readonly headline: string;
   readonly sentence: string;
@@ -24,7 +24,7 @@ export interface Note {
 }
 
 /** The drawing may use the words that the text leaves over (see client/drawing/labels.ts). */
-export function firstScreen({ tone, headline, sentence, notes, evidence, totals = [] }: Failure): Markup {
+export function firstScreen({ tone, headline, sentence, notes, evidence, totals = [] }: ShownFailure): Markup {
   let used = countWords([headline, ...notes.map(({ label }) => label)].join(' '));
   const fit = (text: string, limit: number): Content => {
     const [shown, rest] = splitText(text, limit);

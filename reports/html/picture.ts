@@ -1,6 +1,6 @@
 /** Renders the pictures that systems draw of their state. */
 import { printable } from 'knossos-ts';
-import { type Picture, type Point, type Shape, pictureWidth } from '../../src/core/picture.ts';
+import { type Picture, type Point, type Shape, pictureWidth } from '../../src/core/pictures/picture.ts';
 import type { MessageTrace } from '../../src/report/message-trace.ts';
 import { clip } from '../wording.ts';
 import { type Content, type Markup, html } from './markup.ts';

@@ -1,6 +1,6 @@
 /** Draws the successor pointers of a ring that did not stabilize. */
 import { printable } from 'knossos-ts';
-import { drawRing, placeNodes, ringHeight } from '../../src/core/ring-picture.ts';
+import { drawRing, placeNodes, ringHeight } from '../../src/core/pictures/ring-picture.ts';
 import { formatTime } from '../../src/core/time-format.ts';
 import type { RunReport } from '../../src/report/run-report.ts';
 import { clip } from '../wording.ts';

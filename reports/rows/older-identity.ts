@@ -2,7 +2,7 @@
  * Recovers the identity of a run (its plan and options) from an older report. Such reports record it only as part of
  * the command that repeats the run.
  */
-import { upgradeTestCommand } from '../../src/core/aliases.ts';
+import { upgradeTestCommand } from '../../src/core/options/aliases.ts';
 import type { PlanIdentity, RunReport } from '../../src/report/run-report.ts';
 
 export function parseIdentity({

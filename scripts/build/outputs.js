@@ -15,7 +15,7 @@ export const commandLine = {
     'control-program',
     'cli/completion',
     'campaigns/seeds/seed-program',
-    'campaigns/sweep/packed/boot-worker',
+    'campaigns/sweep/shared-boots/boot-worker',
     'catalogue/store-client',
     'environments/janitor/janitor-program',
     'api/thread/call-program',

@@ -2,7 +2,7 @@
 import type {
   DiskSweepOptions as DiskSweep,
   ExploreOptions as Explore,
-  FaultPattern,
+  PatternSettings,
   NetworkSweepOptions as NetworkSweep,
   ReplayOptions as Replay,
   StoreOption,
@@ -11,8 +11,8 @@ import type {
 } from '../campaigns/options.ts';
 import type { FileOptions, Selection, StoreSelection } from '../catalogue/selection.ts';
 import type { Json } from '../core/json.ts';
-import type { Optional } from '../core/option-values.ts';
-import type { Settings } from '../core/settings.ts';
+import type { Optional } from '../core/options/option-values.ts';
+import type { Settings } from '../core/options/settings.ts';
 import type { HistoryOptions } from '../frontend/options/check-options.ts';
 import type { FormerSweepOptions } from '../frontend/options/former-flags.ts';
 import type { OutputOptions } from '../frontend/options/output-options.ts';
@@ -28,7 +28,7 @@ type Input<Value> =
   Value extends readonly (infer Item)[] ? Input<Item> | readonly Input<Item>[]
   : Value extends TimeBudget ? number | string
   : Value extends Shard ? `${number}/${number}`
-  : Value extends FaultPattern ? string
+  : Value extends PatternSettings ? string
   : string extends keyof Value ? string | Partial<Settings>
   : 'failover' extends keyof Value ? string
   : 'line' extends keyof Value ? string

@@ -10,7 +10,7 @@ import { type Definitions, type LoadedDefinitions, withResolved } from '../catal
 import { type Draft, draftFromMembers, readComposeOrigin, resolveStore } from '../catalogue/resolve-store.ts';
 import type { Selection } from '../catalogue/selection.ts';
 import { UsageError, invariant, isUsageError } from '../core/errors.ts';
-import { withoutVariant } from '../core/nemesis-list.ts';
+import { withoutVariant } from '../core/options/nemesis-list.ts';
 import { findHandover } from '../environments/control-handover.ts';
 import { resolvePullPolicy } from '../environments/docker/images/pull-policy.ts';
 import { formatEntry } from '../protocol/member-entries.ts';

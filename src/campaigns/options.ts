@@ -3,14 +3,14 @@
  * types from these. `harness COMMAND --help-all` shows the defaults.
  */
 import type { EnvironmentName } from '../core/environment-traits.ts';
-import type { NemesisList } from '../core/nemesis-list.ts';
-import type { Bytes, Optional, Path, Seconds } from '../core/option-values.ts';
-import type { Settings } from '../core/settings.ts';
+import type { NemesisList } from '../core/options/nemesis-list.ts';
+import type { Bytes, Optional, Path, Seconds } from '../core/options/option-values.ts';
+import type { Settings } from '../core/options/settings.ts';
 import type { Shard } from '../report/run-summary.ts';
 import type { Timing } from '../protocol/store-timing.ts';
 import type { FailOn, NetworkFailOn } from '../report/notices.ts';
 
-export interface FaultPattern {
+export interface PatternSettings {
   readonly name: string | undefined;
   /** The system's longest timeout. */
   readonly timeout?: Seconds | undefined;
@@ -62,7 +62,7 @@ export type RunOptions = StoreOption &
     /** The average length of a fault, and of the pause between faults. */
     nemesisInterval: Seconds;
     /** The timing of faults, such as `churn,timeout=1s`. `explore` takes only `timeout=TIME`. */
-    faultPattern: FaultPattern;
+    faultPattern: PatternSettings;
     /** Whether runs end with a liveness phase. By default, `test` has none, and some seeds of `explore` have one. */
     liveness: boolean;
     /** The time within which replicas must converge, and a simulated node program or store must serve again. */

@@ -3,14 +3,14 @@ import { resolve } from 'node:path';
 import { randomInt } from 'node:crypto';
 import type { Definitions, LoadedDefinitions } from '../catalogue/configuration.ts';
 import { UsageError } from '../core/errors.ts';
-import { namesNemesis } from '../core/nemesis-list.ts';
+import { namesNemesis } from '../core/options/nemesis-list.ts';
 import { unknownName } from '../core/suggest.ts';
 import type { PlanRequest } from '../run/plan/expand.ts';
 import { parseSettings } from '../run/plan/options.ts';
 import { type Source, type Test, isProgramSource } from '../run/plan/plan.ts';
 import { churnPresets } from '../run/schedule/churn/profile.ts';
 import { patternNames } from '../run/schedule/real/pattern.ts';
-import type { FaultPattern, TestOptions } from './options.ts';
+import type { PatternSettings, TestOptions } from './options.ts';
 
 /** `suggested` are the systems to list if none was selected. */
 export function buildRequest(
@@ -112,7 +112,7 @@ export const userSettings = ({ set = {} }: PlanRequest, { system, workload }: Te
   ]);
 
 /** Converts the value of `--fault-pattern`. If it has no name, its settings imply one. */
-export function readPattern({ name: given, timeout, changes, profile }: FaultPattern): PlanRequest['pattern'] {
+export function readPattern({ name: given, timeout, changes, profile }: PatternSettings): PlanRequest['pattern'] {
   const isChurn = (changes ?? profile) !== undefined;
   const implied = isChurn ? 'churn' : timeout === undefined ? undefined : 'bursts';
   const name = findName('fault pattern', given, patternNames) ?? implied;

@@ -1,5 +1,5 @@
 /** The part of a run's report that a campaign keeps. It is plain data because it is sent between threads. */
-import type { NodeWarning } from '../core/node-warnings.ts';
+import type { NodeWarning } from '../core/observed/node-warnings.ts';
 import { computeFigures } from '../report/figures.ts';
 import type { Likeness } from '../report/known-failures.ts';
 import type { VerdictReason } from '../report/reasons.ts';
@@ -7,7 +7,7 @@ import type { CoverageItem, RunOutcome, RunReport } from '../report/run-report.t
 import type { Figures } from '../report/run-summary.ts';
 import { mainPhaseStart, marksOf } from '../run/history/marks.ts';
 import type { FinishedRun } from '../run/finish.ts';
-import type { FaultEffect } from '../core/fault-effects.ts';
+import type { FaultEffect } from '../core/observed/fault-effects.ts';
 import { identifyInBuild } from '../run/facts/failure-identity.ts';
 import { finalReadsItem, memoryItem, scriptItem } from '../run/judge/coverage/coverage-item.ts';
 

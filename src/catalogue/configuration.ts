@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { definedStores } from '../../systems/stores/index.ts';
-import { currentFlagName, renameKeys, currentSystemName } from '../core/aliases.ts';
+import { currentFlagName, renameKeys, currentSystemName } from '../core/options/aliases.ts';
 import { UsageError, messageOf } from '../core/errors.ts';
 import { compiledModules } from '../core/compiled-modules.ts';
 import { upgradeNemesis } from '../nemesis/nemesis.ts';

@@ -1,5 +1,5 @@
 /** The options that say where the system under test is defined. */
-import type { Optional, Path } from '../core/option-values.ts';
+import type { Optional, Path } from '../core/options/option-values.ts';
 
 /** The options that can also replace the files of a saved run. */
 export type FileOptions = Optional<{

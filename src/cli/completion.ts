@@ -1,5 +1,5 @@
 /** Shell completion. Loads the catalogue only if a name has to be completed. */
-import { currentFlagName, faultPatternSettings } from '../core/aliases.ts';
+import { currentFlagName, faultPatternSettings } from '../core/options/aliases.ts';
 import { noChoices } from '../frontend/options/flag.ts';
 import type { Nemesis } from '../nemesis/nemesis.ts';
 import type { Catalogue } from '../run/plan/catalogue.ts';

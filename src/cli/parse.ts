@@ -1,6 +1,6 @@
 /** Parses the arguments of a command. */
 import { Parser } from 'yargs/helpers';
-import { currentFlagName } from '../core/aliases.ts';
+import { currentFlagName } from '../core/options/aliases.ts';
 import { UsageError } from '../core/errors.ts';
 import { unknownName } from '../core/suggest.ts';
 import { type Flag, type Flags, type FlagValues, toggle } from '../frontend/options/flag.ts';

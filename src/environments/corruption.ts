@@ -5,7 +5,7 @@
 import { closeSync, fsyncSync, ftruncateSync, openSync, readFileSync, readdirSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import { formatCount } from '../core/format.ts';
-import { logName, startsWithText } from '../core/log-files.ts';
+import { logName, startsWithText } from '../core/logs/log-files.ts';
 import { type Random, seeded } from '../core/random.ts';
 import type { Corruption } from './faults.ts';
 import { withOwnerAccess } from './os/file-access.ts';

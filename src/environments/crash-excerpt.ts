@@ -1,9 +1,9 @@
 /** Finds the lines of a program's output that explain why it has ended. */
 import { stripVTControlCharacters } from 'node:util';
-import { isRestartLine } from '../core/log-lines.ts';
-import { isErrorLine } from '../core/log-message.ts';
+import { isRestartLine } from '../core/logs/log-lines.ts';
+import { isErrorLine } from '../core/logs/log-message.ts';
 import { redact } from '../core/secrets.ts';
-import { findUserFrame, startsTraceback, takeFirstTrace } from '../core/stack-trace.ts';
+import { findUserFrame, startsTraceback, takeFirstTrace } from '../core/observed/stack-trace.ts';
 import { type CrashFormat, crashFormats } from './crash-formats.ts';
 
 /** How much output is searched. Go follows the cause of a crash with the stacks of all goroutines. */

@@ -1,5 +1,5 @@
 /** The reports that programs print when they crash. testdata/crashes/ has the real output of each language. */
-import type { ExitKind } from '../core/exits.ts';
+import type { ExitKind } from '../core/observed/exits.ts';
 
 export interface CrashFormat {
   /** Matches the first line of the report. A group named `message` selects the part that says what went wrong. */

@@ -3,12 +3,12 @@
  * or in containers. It can also attach to a cluster that is already running.
  */
 import type { Choices } from '../core/choices.ts';
-import type { ObservedCall } from '../core/disk-calls.ts';
+import type { ObservedCall } from '../core/observed/disk-calls.ts';
 import type { EnvironmentName } from '../core/environment-traits.ts';
-import type { NodeExit } from '../core/exits.ts';
+import type { NodeExit } from '../core/observed/exits.ts';
 import type { NodeId } from '../core/ids.ts';
 import type { RoleChange } from '../core/inspection.ts';
-import type { Observation, ObservationOf } from '../core/observations.ts';
+import type { Observation, ObservationOf } from '../core/observed/observations.ts';
 import type { Cancel, Duration, Instant } from '../core/time.ts';
 import type { Attempt } from '../protocol/client.ts';
 import type { UpgradeSource } from '../protocol/store-node.ts';
@@ -17,7 +17,7 @@ import type { Member, OpenQuestions } from '../protocol/members.ts';
 import type { Bug, StoreSystem, System } from '../protocol/system.ts';
 import type { ClientId, MessageCounters, RequestBody, ResponseBody } from '../protocol/wire.ts';
 import type { Fault, FaultKind, Faults, FaultVariant, Link } from './faults.ts';
-import type { SeenSite } from '../core/messages.ts';
+import type { SeenSite } from '../core/observed/messages.ts';
 import type { ProgramDebugger } from './program-process.ts';
 import type { StoreTiming } from '../protocol/store-timing.ts';
 

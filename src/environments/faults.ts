@@ -4,16 +4,16 @@
  * Faults may overlap: a link stays cut, and a node stays down or paused, until the last fault that affects it is
  * healed.
  */
-import { type CallProblem, isCrashEffect } from '../core/disk-calls.ts';
+import { type CallProblem, isCrashEffect } from '../core/observed/disk-calls.ts';
 import { messageOf } from '../core/errors.ts';
 import type { NodeId } from '../core/ids.ts';
 import type { Inspection } from '../core/inspection.ts';
 import type { Json } from '../core/json.ts';
-import type { MessageProblem } from '../core/messages.ts';
+import type { MessageProblem } from '../core/observed/messages.ts';
 import type { Random } from '../core/random.ts';
-import type { StallSite } from '../core/thread-stalls.ts';
+import type { StallSite } from '../core/observed/thread-stalls.ts';
 import { type Duration, inSeconds, seconds } from '../core/time.ts';
-import type { FaultEffect } from '../core/fault-effects.ts';
+import type { FaultEffect } from '../core/observed/fault-effects.ts';
 
 /** A one-way link from the first node to the second. The opposite direction is a separate link. */
 export type Link = readonly [from: NodeId, to: NodeId];

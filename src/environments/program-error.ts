@@ -1,7 +1,7 @@
 /** The ways in which a node program can fail, and their messages. */
-import type { NodeExit } from '../core/exits.ts';
+import type { NodeExit } from '../core/observed/exits.ts';
 import type { NodeId } from '../core/ids.ts';
-import { findAbortedFrames, withPosition } from '../core/stack-trace.ts';
+import { findAbortedFrames, withPosition } from '../core/observed/stack-trace.ts';
 import { type CrashExcerpt, findCrash, quoteLine, quotedLogLines } from './crash-excerpt.ts';
 import { type ProgramEnd, maxOutputBytes } from './program-process.ts';
 import { readExit } from './read-exit.ts';

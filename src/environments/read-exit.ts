@@ -1,6 +1,6 @@
 /** Turns the status and the output of a program that has ended into a `NodeExit`. */
-import { type ExitKind, type NodeExit, isMemorySignal } from '../core/exits.ts';
-import { isErrorLine, logMessage } from '../core/log-message.ts';
+import { type ExitKind, type NodeExit, isMemorySignal } from '../core/observed/exits.ts';
+import { isErrorLine, logMessage } from '../core/logs/log-message.ts';
 import { redact } from '../core/secrets.ts';
 import { type CrashExcerpt, findCrash, quoteLine, quotedLogLines, timeOfDay } from './crash-excerpt.ts';
 import { assertionError, crashHandler, formerFormats, memoryError } from './crash-formats.ts';

@@ -1,7 +1,7 @@
 /** Computes the ids of the kinds of message. Saved scripts depend on them. */
 import { createHash } from 'node:crypto';
-import type { MessageSite } from '../core/messages.ts';
-import type { UnreadSite } from '../core/unread-sites.ts';
+import type { MessageSite } from '../core/observed/messages.ts';
+import type { UnreadSite } from '../core/observed/unread-sites.ts';
 
 export const hashSite = (...facts: readonly unknown[]): string =>
   createHash('sha256').update(JSON.stringify(facts)).digest('hex').slice(0, 6);

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { ScriptedNode } from '../protocol/testing/scripted-runtime.ts';
 import { crashSummary, formatCrash } from './step-crash.ts';
 import { findSystemPosition } from './source-positions.ts';
-import { findLastException } from '../core/log-lines.ts';
+import { findLastException } from '../core/logs/log-lines.ts';
 
 const at = (...frames: string[]): Error =>
   Object.assign(new Error('no'), { stack: ['Error: no', ...frames.map((frame) => `    at ${frame}`)].join('\n') });

@@ -1,12 +1,12 @@
 /** Formats node crashes identically for the real and the simulated runtime. */
 import { inspect } from 'node:util';
 import { messageOf } from '../core/errors.ts';
-import type { NodeExit } from '../core/exits.ts';
-import { splitPosition, withPosition } from '../core/stack-trace.ts';
+import type { NodeExit } from '../core/observed/exits.ts';
+import { splitPosition, withPosition } from '../core/observed/stack-trace.ts';
 import type { Crash } from '../protocol/host.ts';
 import { ProgramError } from './program-error.ts';
 import { mapStackToSources, findSystemPosition } from './source-positions.ts';
-import { formatException } from '../core/log-lines.ts';
+import { formatException } from '../core/logs/log-lines.ts';
 
 /** Returns a one-line summary for the report, including the position in the system's source. */
 export const crashSummary = (error: unknown): string =>

@@ -4,7 +4,7 @@ import { printable } from 'knossos-ts';
 import { type Row, statusMark, formatVersion, shrinkageRow, explanationRows } from '../../reports/index.ts';
 import type { Exploration } from '../campaigns/explore/exploration.ts';
 import type { BatchReport } from '../campaigns/seeds/batch.ts';
-import type { SavedRun } from '../campaigns/seeds/campaign.ts';
+import type { SavedSeed } from '../campaigns/seeds/campaign.ts';
 import { findMainWarning, groupFailures } from '../campaigns/seeds/failure-groups.ts';
 import { type SeedResult, isFailing, isNewFailure, isRepeatedBy } from '../campaigns/seed-result.ts';
 import { formatCount, formatPercentFloor, pluralize } from '../core/format.ts';
@@ -347,7 +347,7 @@ function explainFailure(original: RunReport, shown: RunReport): readonly Row[] {
 
 /** `shrunk` is the shrunk run of the first failure. */
 export const savedFailures = (
-  saved: readonly SavedRun[],
+  saved: readonly SavedSeed[],
   shrunk?: SavedShrunkRun,
   shrunkReport?: RunReport,
 ): ReadonlyMap<number, SavedFailure> =>

@@ -1,5 +1,5 @@
 /** The commands that the command line and the API share. Their code is loaded only when it is needed. */
-import { upgradeSweepFlags } from '../core/aliases.ts';
+import { upgradeSweepFlags } from '../core/options/aliases.ts';
 import type { CheckArguments } from './options/check-flags.ts';
 import type { Choices, FlagsFor } from './options/flag.ts';
 import type {

@@ -9,7 +9,7 @@ import { catalogue as builtIn } from '../catalogue/built-in.ts';
 import { describeMembers } from '../catalogue/resolve-store.ts';
 import { type Definitions, type LoadedDefinitions, loadDefinitions, withResolved } from '../catalogue/configuration.ts';
 import { pluralize } from '../core/format.ts';
-import { formatSettings } from '../core/settings.ts';
+import { formatSettings } from '../core/options/settings.ts';
 import { type Test, faultNemesisNames, primaryTargets, randomPrimaryRemarks } from '../run/plan/plan.ts';
 import { formatShard } from '../run/plan/shard.ts';
 import { callsAdmin } from '../run/schedule/selection.ts';

@@ -2,7 +2,7 @@
 import { describeBugDefaults } from '../../reports/index.ts';
 import type { CampaignEvent } from '../campaigns/events.ts';
 import type { SeedResult } from '../campaigns/seed-result.ts';
-import { formatLogLine } from '../core/log-lines.ts';
+import { formatLogLine } from '../core/logs/log-lines.ts';
 import { describeReason } from '../report/reasons.ts';
 import { bugDefaults } from '../run/plan/command.ts';
 import { type Test, claimsNothing } from '../run/plan/plan.ts';

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { printable } from 'knossos-ts';
 import { statusMark } from '../../reports/index.ts';
 import { type SweepOptions, defaultResultsFolder } from '../campaigns/options.ts';
-import { describeCase } from '../campaigns/sweep/message-target.ts';
+import { describeCase } from '../campaigns/sweep/network/message-target.ts';
 import { judgeSweep } from '../campaigns/sweep/results.ts';
 import type { StageCost, StageEvent } from '../campaigns/sweep/stage-runner.ts';
 import { formatCount, pluralize } from '../core/format.ts';

@@ -1,8 +1,8 @@
 /** Formats the plan and the result of a sweep: its findings, and a table of the sites and their outcomes. */
 import { printable } from 'knossos-ts';
 import { statusMark } from '../../reports/index.ts';
-import type { Scope } from '../campaigns/sweep/cases.ts';
-import type { CaseEffect } from '../campaigns/sweep/message-target.ts';
+import type { Scope } from '../campaigns/sweep/disk/cases.ts';
+import type { CaseEffect } from '../campaigns/sweep/network/message-target.ts';
 import {
   type CaseIdentity,
   type CaseOutcome,
@@ -14,10 +14,10 @@ import {
   isUnstarted,
   listFindings,
 } from '../campaigns/sweep/results.ts';
-import { nameConnection } from '../campaigns/sweep/unread-connections.ts';
+import { nameConnection } from '../campaigns/sweep/network/unread-connections.ts';
 import { joinNames, pluralize } from '../core/format.ts';
 import { groupBy } from '../core/group-by.ts';
-import { describeSite, messageEffects } from '../core/messages.ts';
+import { describeSite, messageEffects } from '../core/observed/messages.ts';
 import { adviseOn, nameExcuse } from '../report/notices.ts';
 import { field } from './campaign-text.ts';
 

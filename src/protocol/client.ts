@@ -4,7 +4,7 @@
  */
 import type { NodeId, ProcessId } from '../core/ids.ts';
 import type { Json } from '../core/json.ts';
-import type { EndedAttempt, Repetition } from '../core/observations.ts';
+import type { EndedAttempt, Repetition } from '../core/observed/observations.ts';
 import type { Random } from '../core/random.ts';
 import type { Duration, Now } from '../core/time.ts';
 import type { Outcome } from './outcomes.ts';

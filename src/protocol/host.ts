@@ -15,7 +15,7 @@ import { SimulationBug, invariant } from '../core/errors.ts';
 import type { NodeId } from '../core/ids.ts';
 import type { Inspection } from '../core/inspection.ts';
 import type { Json } from '../core/json.ts';
-import { formatEvent, formatRole, formatSuspicion } from '../core/log-lines.ts';
+import { formatEvent, formatRole, formatSuspicion } from '../core/logs/log-lines.ts';
 import { type Cancel, type Duration, seconds } from '../core/time.ts';
 import { Controls } from './controls.ts';
 import { setStepOwner } from './current-step.ts';

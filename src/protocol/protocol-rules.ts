@@ -1,5 +1,5 @@
 /** Checks the events that a protocol reports (`Effects.report`) against the safety rules of replicated logs. */
-import { type NodeWarning, NodeWarnings } from '../core/node-warnings.ts';
+import { type NodeWarning, NodeWarnings } from '../core/observed/node-warnings.ts';
 import type { ProtocolEvent } from './protocol.ts';
 
 export interface ReportedEvent {

@@ -3,7 +3,7 @@ import { invariant } from '../core/errors.ts';
 import type { NodeId } from '../core/ids.ts';
 import type { Inspection, RingNode, Vocabulary } from '../core/inspection.ts';
 import type { Json } from '../core/json.ts';
-import type { Picture } from '../core/picture.ts';
+import type { Picture } from '../core/pictures/picture.ts';
 import type { Duration } from '../core/time.ts';
 import type { Claim, Survival } from './claim.ts';
 import type { Call, ClientContext, ClientMachine } from './client.ts';

@@ -2,7 +2,7 @@
  * The facts of one case of a sweep, from which `reports/bug-report/` writes a report for the store's maintainers.
  */
 import type { Operation } from 'knossos-ts';
-import type { CallProblem, ObservedCall } from '../core/disk-calls.ts';
+import type { CallProblem, ObservedCall } from '../core/observed/disk-calls.ts';
 import type { NodeId } from '../core/ids.ts';
 import type { RequestTrace } from './request-trace.ts';
 import type { Binary, RunReport } from './run-report.ts';

@@ -4,7 +4,7 @@
  */
 import type { Counterexample, Operation, Value } from 'knossos-ts';
 import type { GroupStatus } from '../core/inspection.ts';
-import type { NodeWarning } from '../core/node-warnings.ts';
+import type { NodeWarning } from '../core/observed/node-warnings.ts';
 
 export interface Incident {
   /** One sentence that states which process saw what, on which node, and during which faults. */

@@ -2,7 +2,7 @@
  * The messages that led to a simulated failure, or the first election and one operation of a pass, and an account of
  * them in prose. The HTML report draws both. Times are in nanoseconds since the start of the run.
  */
-import type { Picture } from '../core/picture.ts';
+import type { Picture } from '../core/pictures/picture.ts';
 import type { Interval, LogLine } from './incident.ts';
 import type { Disturbance } from './shrinkage.ts';
 

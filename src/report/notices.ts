@@ -4,9 +4,9 @@
  * `--fail-on`, and a report's fields `excuses` and `caveats` all come from this table.
  */
 import type { Operation } from 'knossos-ts';
-import type { NodeWarning } from '../core/node-warnings.ts';
-import { describeObservation } from '../core/observation-text.ts';
-import { type Observation, ofKind } from '../core/observations.ts';
+import type { NodeWarning } from '../core/observed/node-warnings.ts';
+import { describeObservation } from '../core/observed/observation-text.ts';
+import { type Observation, ofKind } from '../core/observed/observations.ts';
 import { type Caveat, describeCaveat } from './caveats.ts';
 import { type CheckAccount, describeSkipped, explainSkip } from './checks.ts';
 

@@ -1,8 +1,8 @@
 /** The reasons for a verdict as data, and their wording. `RunOutcome.reasons` is derived from them. */
 import { capitalize, formatCount, pluralize } from '../core/format.ts';
 import { serviceLabel } from '../core/ids.ts';
-import { describeObservation } from '../core/observation-text.ts';
-import type { Observation } from '../core/observations.ts';
+import { describeObservation } from '../core/observed/observation-text.ts';
+import type { Observation } from '../core/observed/observations.ts';
 import { formatElapsed } from '../core/time-format.ts';
 import { modelNoun } from './labels.ts';
 

@@ -3,8 +3,8 @@
  * order is known: nothing in a message says which call it serves.
  */
 import type { Operation, Value } from 'knossos-ts';
-import type { MessageEffect, SeenSite } from '../core/messages.ts';
-import type { Repetition } from '../core/observations.ts';
+import type { MessageEffect, SeenSite } from '../core/observed/messages.ts';
+import type { Repetition } from '../core/observed/observations.ts';
 
 /** Sorted by time. */
 export type RequestTrace = readonly RequestStep[];

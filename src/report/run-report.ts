@@ -13,8 +13,8 @@ import type {
   Value,
   ViolationKind,
 } from 'knossos-ts';
-import type { NodeExit } from '../core/exits.ts';
-import type { NodeWarning } from '../core/node-warnings.ts';
+import type { NodeExit } from '../core/observed/exits.ts';
+import type { NodeWarning } from '../core/observed/node-warnings.ts';
 import type { Json } from '../core/json.ts';
 import type { Caveat } from './caveats.ts';
 import type { CheckAccount } from './checks.ts';
@@ -27,7 +27,7 @@ import type { VerdictReason } from './reasons.ts';
 import type { RequestTrace } from './request-trace.ts';
 import type { Shrinkage } from './shrinkage.ts';
 import type { Disruption } from './timeline.ts';
-import type { FaultEffect } from '../core/fault-effects.ts';
+import type { FaultEffect } from '../core/observed/fault-effects.ts';
 import type { Excuse } from './notices.ts';
 
 /** A file that a run depends on. */

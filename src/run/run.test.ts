@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSyn
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { describeObservation } from '../core/observation-text.ts';
+import { describeObservation } from '../core/observed/observation-text.ts';
 import type { Fault } from '../environments/faults.ts';
 import type { RunReport } from '../report/run-report.ts';
 import type { PlanRequest } from './plan/expand.ts';

@@ -4,7 +4,7 @@
  * remaining programs after the shell has exited.
  */
 import { UsageError } from '../core/errors.ts';
-import { formatMissingProgram } from '../core/log-lines.ts';
+import { formatMissingProgram } from '../core/logs/log-lines.ts';
 import type { NodeCommand } from './definition.ts';
 
 /** Quotes arguments for a POSIX shell. */

@@ -4,7 +4,7 @@
  * client stays busy until the last attempt has ended, so that the final reads come after all attempts.
  */
 import type { NodeId } from '../core/ids.ts';
-import type { Repetition } from '../core/observations.ts';
+import type { Repetition } from '../core/observed/observations.ts';
 import { type Duration, type Instant, milliseconds, nanoseconds } from '../core/time.ts';
 import type { Attempts } from '../protocol/attempts.ts';
 import type { Attempt, Call, ClientContext, ClientEffects, ClientInput, PlannedRepeat } from '../protocol/client.ts';

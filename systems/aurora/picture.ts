@@ -1,6 +1,6 @@
 /** The report's picture of the six segments, after figure 3 of the 2018 paper. */
 import { brief } from '../../src/core/json.ts';
-import type { Picture, Shape } from '../../src/core/picture.ts';
+import type { Picture, Shape } from '../../src/core/pictures/picture.ts';
 import type { NodeView, StateView } from '../../src/protocol/state-view.ts';
 import { type Change, type Lsn, followChain, formatLsn } from './messages.ts';
 import type { Segment } from './segment.ts';

@@ -1,6 +1,6 @@
 /** The report's picture of the ring, with the path of a lookup. */
 import { pluralize } from '../../src/core/format.ts';
-import type { Picture, Shape } from '../../src/core/picture.ts';
+import type { Picture, Shape } from '../../src/core/pictures/picture.ts';
 import {
   type PlacedNode,
   drawPointer,
@@ -9,7 +9,7 @@ import {
   polar,
   ringHeight,
   ringRadius,
-} from '../../src/core/ring-picture.ts';
+} from '../../src/core/pictures/ring-picture.ts';
 import type { StateView } from '../../src/protocol/state-view.ts';
 import { ringPosition } from '../shared/hash-ring.ts';
 import type { Message } from './messages.ts';

@@ -1,6 +1,6 @@
 /** The report's picture of the chain, with each node's clean and dirty version of a key. */
 import { brief } from '../../src/core/json.ts';
-import { type Picture, type Shape, pictureWidth } from '../../src/core/picture.ts';
+import { type Picture, type Shape, pictureWidth } from '../../src/core/pictures/picture.ts';
 import type { NodeView, StateView } from '../../src/protocol/state-view.ts';
 import type { Store } from './store.ts';
 

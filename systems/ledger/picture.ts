@@ -1,7 +1,7 @@
 /** The report's picture of the tree of blocks, with the tip of each node. */
 import { groupBy } from '../../src/core/group-by.ts';
 import { brief } from '../../src/core/json.ts';
-import { type Picture, type Point, type Shape, pictureWidth } from '../../src/core/picture.ts';
+import { type Picture, type Point, type Shape, pictureWidth } from '../../src/core/pictures/picture.ts';
 import type { StateView } from '../../src/protocol/state-view.ts';
 import type { Block, Chain, Write } from './chain.ts';
 

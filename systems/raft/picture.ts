@@ -1,5 +1,5 @@
 /** The report's picture of the nodes' logs. */
-import type { Picture } from '../../src/core/picture.ts';
+import type { Picture } from '../../src/core/pictures/picture.ts';
 import type { StateView } from '../../src/protocol/state-view.ts';
 import { type LogState, drawLogs, labelCommand, lastIndexes } from '../shared/log-picture.ts';
 import type { RaftNode } from './node.ts';

@@ -1,6 +1,6 @@
 /** Draws replicated logs side by side, as in figure 6 of the Raft paper. */
 import { brief } from '../../src/core/json.ts';
-import type { Picture, Shape, ShapeColor } from '../../src/core/picture.ts';
+import type { Picture, Shape, ShapeColor } from '../../src/core/pictures/picture.ts';
 import type { NodeView, StateView } from '../../src/protocol/state-view.ts';
 import type { Command } from './key-value-machine.ts';
 

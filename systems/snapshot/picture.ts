@@ -1,5 +1,5 @@
 /** The report's picture of a snapshot's cut: where each node recorded its balance, and the transfers around it. */
-import { type Picture, type Point, type Shape, pictureWidth } from '../../src/core/picture.ts';
+import { type Picture, type Point, type Shape, pictureWidth } from '../../src/core/pictures/picture.ts';
 import type { StateView } from '../../src/protocol/state-view.ts';
 import type { CutEvent } from './state.ts';
 

@@ -1,5 +1,5 @@
 /** The report's picture of each node's TrueTime interval, and of the timestamps that the nodes have chosen. */
-import { type Picture, type Shape, pictureWidth } from '../../src/core/picture.ts';
+import { type Picture, type Shape, pictureWidth } from '../../src/core/pictures/picture.ts';
 import type { NodeView, StateView } from '../../src/protocol/state-view.ts';
 import type { CommitWaits } from './commit-wait.ts';
 import { type Timestamp, formatTimestamp } from './messages.ts';

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import type { NodeId } from '../../src/core/ids.ts';
 import { nodeNames } from '../../src/core/ids.ts';
-import { logReader } from '../../src/core/log-lines.ts';
+import { logReader } from '../../src/core/logs/log-lines.ts';
 import type { Environment } from '../../src/environments/environment.ts';
 import { clusterFixture } from './test-cluster.ts';
 

@@ -6,7 +6,7 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { messageOf } from '../../src/core/errors.ts';
 import type { NodeId } from '../../src/core/ids.ts';
 import { nodeNames } from '../../src/core/ids.ts';
-import { logReader } from '../../src/core/log-lines.ts';
+import { logReader } from '../../src/core/logs/log-lines.ts';
 import { seconds } from '../../src/core/time.ts';
 import type { DockerCluster } from '../../src/environments/docker/docker-cluster.ts';
 import { openDocker } from '../../src/environments/docker/docker.ts';

@@ -3,11 +3,11 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { catalogue } from '../../src/catalogue/built-in.ts';
 import { simulation } from '../../src/environments/simulation/simulation.ts';
-import { storedOptions } from '../../src/core/aliases.ts';
+import { storedOptions } from '../../src/core/options/aliases.ts';
 import { expand, resolve } from '../../src/run/plan/expand.ts';
 import { TempProject } from './temp-project.ts';
 import { splitNetwork } from '../../src/run/plan/network.ts';
-import { splitSettings } from '../../src/core/settings.ts';
+import { splitSettings } from '../../src/core/options/settings.ts';
 
 const environment = { ...simulation(), reason: '' };
 

@@ -5,7 +5,7 @@ import { simulation } from '../../src/environments/simulation/simulation.ts';
 import { defaultCheckLimits } from '../../src/run/judge/models/model-reports.ts';
 import { type PlanRequest, expand } from '../../src/run/plan/expand.ts';
 import { run } from '../../src/run/run.ts';
-import { splitSettings } from '../../src/core/settings.ts';
+import { splitSettings } from '../../src/core/options/settings.ts';
 
 async function simulate(request: Omit<PlanRequest, 'seed'>) {
   const environment = simulation();

@@ -7,7 +7,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { requestSection } from '../../reports/html/request.ts';
 import { formatRequest } from '../../reports/request-lines.ts';
 import { nodeId } from '../../src/core/ids.ts';
-import type { MessageRole, SeenSite } from '../../src/core/messages.ts';
+import type { MessageRole, SeenSite } from '../../src/core/observed/messages.ts';
 import { instant } from '../../src/core/time.ts';
 import type { Fault, MessageFault } from '../../src/environments/faults.ts';
 import { isIdleBetweenCalls, traceRequest } from '../../src/run/explain/request/request-trace.ts';

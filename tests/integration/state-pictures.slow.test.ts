@@ -1,7 +1,7 @@
 /** The story of a pass and the pictures of the state, from the command to the files in its folder. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { afterAll, expect, it } from 'vitest';
-import type { Picture } from '../../src/core/picture.ts';
+import type { Picture } from '../../src/core/pictures/picture.ts';
 import type { MessageTrace } from '../../src/report/message-trace.ts';
 import type { RunReport } from '../../src/report/run-report.ts';
 import { TempProject } from './temp-project.ts';

@@ -6,7 +6,8 @@ import { findOwnMatches, listNativeStrings } from './wording.ts';
 const exceptions: { readonly [path: string]: string } = {
   'reports/rows/older-identity.ts': 'reads the repeat commands of stored runs',
   'src/cli/commands/list-claims.ts': 'recognizes the pages that earlier versions have generated',
-  'src/core/aliases.ts': 'upgrades the commands and the titles of stored runs, and knows a former name of sites',
+  'src/core/options/aliases.ts':
+    'upgrades the commands and the titles of stored runs, and knows a former name of sites',
   'src/run/history/old-wording.ts': 'derives facts from the wording of stored runs',
 };
 

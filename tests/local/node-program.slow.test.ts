@@ -6,7 +6,7 @@ import { execa } from 'execa';
 import { describe, expect, test } from 'vitest';
 import { exitCodes } from '../../src/environments/real/node/exit-codes.ts';
 import { frameRecord } from '../../src/protocol/record-log.ts';
-import { findLastException } from '../../src/core/log-lines.ts';
+import { findLastException } from '../../src/core/logs/log-lines.ts';
 import { mapStackToSources } from '../../src/environments/source-positions.ts';
 import { bundle, ledgerNode } from './programs.ts';
 

@@ -5,7 +5,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { HistoryEvent } from 'knossos-ts';
-import type { LogLine } from '../../src/core/log-lines.ts';
+import type { LogLine } from '../../src/core/logs/log-lines.ts';
 import type { RunReport } from '../../src/report/run-report.ts';
 import { type MarkEvent, type MarkOf, marksOf } from '../../src/run/history/marks.ts';
 import { createLogReader } from '../../src/run/history/node-logs.ts';

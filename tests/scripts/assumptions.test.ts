@@ -1,6 +1,6 @@
 /** Tests assumptions, default node counts and interrupted broadcasts in complete simulations of a small system. */
 import { describe, expect, it } from 'vitest';
-import { namesVariant } from '../../src/core/nemesis-list.ts';
+import { namesVariant } from '../../src/core/options/nemesis-list.ts';
 import { catalogue } from '../../src/catalogue/built-in.ts';
 import { UsageError } from '../../src/core/errors.ts';
 import { nodeNames } from '../../src/core/ids.ts';

@@ -15,7 +15,7 @@ const reworded = ['src/', 'reports/', 'knossos-ts/src/', 'nemeses/', 'workloads/
 /** The files and folders whose strings are read by programs. */
 const formats: readonly string[] = [
   // The lines of a node log, whose parsers are beside their formatters.
-  'src/core/log-lines.ts',
+  'src/core/logs/log-lines.ts',
   // Assembly code.
   `${native}/arch/`,
 ];

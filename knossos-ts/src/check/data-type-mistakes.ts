@@ -3,7 +3,7 @@
  * state may be any value, so inspecting it cannot reveal a mistake. The probes call the data type instead.
  */
 import { Rejection, type DataType } from '../data-types/data-type.ts';
-import { readers } from '../formats/names.ts';
+import { readers } from '../formats/events/names.ts';
 import { groupBy } from '../grouping.ts';
 import type { Operation, Value } from '../history/operation.ts';
 import { printable, shortened } from '../history/printable.ts';

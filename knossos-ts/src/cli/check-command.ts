@@ -15,7 +15,7 @@ import type { CheckFileOptions, Detection } from '../file/file-options.ts';
 import { withPlainFile } from '../file/plain-file.ts';
 import { withCopy } from '../file/temporary-file.ts';
 import { formatNames } from '../formats/catalogue.ts';
-import { readJson } from '../formats/json-text.ts';
+import { readJson } from '../formats/text/json-text.ts';
 import type { ReadOptions } from '../formats/read-history.ts';
 import { HistoryError } from '../history/history-error.ts';
 import type { Value } from '../history/operation.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { formatJsonLine } from '../formats/json-lines.ts';
+import { formatJsonLine } from '../formats/json/json-lines.ts';
 import { needsRealTime } from '../history/markers.ts';
 import type { HistoryEvent, Value } from '../history/operation.ts';
 import { Script } from '../testing/script.ts';

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { convertFile } from '../file/convert-file.ts';
 import { withPlainFile } from '../file/plain-file.ts';
 import { TemporaryFileError } from '../file/temporary-file-error.ts';
-import { describeFields } from '../formats/ignored-fields.ts';
+import { describeFields } from '../formats/events/ignored-fields.ts';
 import { Interpretations } from '../formats/interpretations.ts';
 import { formatNames } from '../formats/catalogue.ts';
 import { printable, printableLines } from '../history/printable.ts';

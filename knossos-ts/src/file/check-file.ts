@@ -8,7 +8,7 @@ import { StreamCheck } from '../check/check.ts';
 import { hasColumns } from '../check/router.ts';
 import { buildAnalysis } from '../check/summary.ts';
 import { renamer } from '../data-types/function-names.ts';
-import { mayBeToken, mayMatter } from '../formats/ignored-fields.ts';
+import { mayBeToken, mayMatter } from '../formats/events/ignored-fields.ts';
 import { HistoryError } from '../history/history-error.ts';
 import {
   initialProblem,

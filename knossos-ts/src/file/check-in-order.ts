@@ -10,12 +10,12 @@
  * The file is then checked again with that field as its time.
  */
 import type { Budget } from '../check/options.ts';
-import { isNamedAsTime } from '../formats/field-clocks.ts';
+import { isNamedAsTime } from '../formats/events/field-clocks.ts';
 import type { ReaderOptions } from '../formats/format.ts';
 import { filePieces } from '../formats/history-file.ts';
 import { Interpretations } from '../formats/interpretations.ts';
 import { readHistory, type HistoryReading, type ReadOptions } from '../formats/read-history.ts';
-import { BrokenRule } from '../formats/well-formed.ts';
+import { BrokenRule } from '../formats/events/well-formed.ts';
 import type { HistoryEvent, Value } from '../history/operation.ts';
 import { showValue } from '../history/value.ts';
 import type { ReadingFacts } from './file-options.ts';

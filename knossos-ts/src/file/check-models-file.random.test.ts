@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { checkModelsSync } from '../consistency/check-models.ts';
 import type { ModelsAnalysis } from '../consistency/verdict.ts';
-import { formatJsonLine } from '../formats/json-lines.ts';
+import { formatJsonLine } from '../formats/json/json-lines.ts';
 import type { HistoryEvent } from '../history/operation.ts';
 import { overlappingCalls } from '../history/markers.ts';
 import { sampleSize } from '../testing/sample-size.ts';

@@ -3,7 +3,7 @@ import { getHeapStatistics } from 'node:v8';
 import type { FormatName } from '../formats/format.ts';
 import { filePieces } from '../formats/history-file.ts';
 import { readHistory, type ReadOptions } from '../formats/read-history.ts';
-import { BrokenRule } from '../formats/well-formed.ts';
+import { BrokenRule } from '../formats/events/well-formed.ts';
 import { formatHistory } from '../formats/catalogue.ts';
 import { HistoryError } from '../history/history-error.ts';
 import { orderFile, type OrderedFile, type Reading, inLineOrder } from './ordered-file.ts';

@@ -3,7 +3,7 @@
  * so the initial value must be null too. The same then goes for every other use of that keyword as a value, such as the
  * expected value of a cas.
  */
-import { readers } from '../formats/names.ts';
+import { readers } from '../formats/events/names.ts';
 import type { Value } from '../history/operation.ts';
 import { reportsNotFound } from '../history/results.ts';
 import { isList, isRecord } from '../history/value.ts';

@@ -6,7 +6,7 @@
 import { indexedFunctions } from '../consistency/index/normalize-results.ts';
 import { partFunction } from '../data-types/cells.ts';
 import { elementsOf, strictEffectsOf } from '../data-types/effects.ts';
-import { ByProcess } from '../formats/by-process.ts';
+import { ByProcess } from '../formats/events/by-process.ts';
 import { partsIn, tookEffect } from '../history/results.ts';
 import type { HistoryEvent, Value } from '../history/operation.ts';
 import { valueKey, type ValueKey, isList, sameValue } from '../history/value.ts';

@@ -1,6 +1,6 @@
 /** Checks a file again under other interpretations of its ignored fields (see `Rereading`). */
-import { describeFields, mayBeKeyOrOutcome } from '../formats/ignored-fields.ts';
-import { isTransaction } from '../formats/transaction-values.ts';
+import { describeFields, mayBeKeyOrOutcome } from '../formats/events/ignored-fields.ts';
+import { isTransaction } from '../formats/events/transaction-values.ts';
 import { tokenIn, tookEffect } from '../history/results.ts';
 import type { FileAnalysis } from './file-options.ts';
 import { type Rereading, findFieldDoubt, followField } from './rereadings.ts';

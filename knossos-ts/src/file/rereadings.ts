@@ -4,10 +4,10 @@
  * does not settle that, so the history is checked again with the field in each of these roles.
  */
 import { withAliases } from '../data-types/function-names.ts';
-import { isSameField, mayBeKeyOrOutcome } from '../formats/ignored-fields.ts';
-import { keywordName, readers } from '../formats/names.ts';
-import { meansSuccess } from '../formats/operation-records.ts';
-import { recordedProcess } from '../formats/well-formed.ts';
+import { isSameField, mayBeKeyOrOutcome } from '../formats/events/ignored-fields.ts';
+import { keywordName, readers } from '../formats/events/names.ts';
+import { meansSuccess } from '../formats/events/operation-records.ts';
+import { recordedProcess } from '../formats/events/well-formed.ts';
 import { groupBy } from '../grouping.ts';
 import type { EventType, Value } from '../history/operation.ts';
 import { isList, isRecord, sameValue, showValue, valueKey } from '../history/value.ts';

@@ -6,8 +6,8 @@ import { closeSync, mkdtempSync, openSync, rmSync, writeSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { filePieces } from '../formats/history-file.ts';
-import { formatPlainLine, parsePlainLines } from '../formats/json-lines.ts';
-import { TextLines } from '../formats/text-lines.ts';
+import { formatPlainLine, parsePlainLines } from '../formats/json/json-lines.ts';
+import { TextLines } from '../formats/text/text-lines.ts';
 import type { HistoryEvent } from '../history/operation.ts';
 import { temporaryPrefix } from './temporary-file-error.ts';
 

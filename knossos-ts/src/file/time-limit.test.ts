@@ -2,7 +2,7 @@
 import { afterEach, expect, test, vi } from 'vitest';
 import { writeFile } from '../cli/testing/run-command.ts';
 import { sequentialEdn } from '../cli/testing/sequential-edn.ts';
-import { FieldClocks } from '../formats/field-clocks.ts';
+import { FieldClocks } from '../formats/events/field-clocks.ts';
 import { overallVerdict } from '../consistency/verdict.ts';
 import { checkFile } from './check-file.ts';
 import { checkModelsFile } from './check-models-file.ts';

@@ -5,7 +5,7 @@
  */
 import { parseParts } from '../data-types/effects.ts';
 import { withAliases } from '../data-types/function-names.ts';
-import { readers, updates } from '../formats/names.ts';
+import { readers, updates } from '../formats/events/names.ts';
 import type { HistoryEvent, Value } from '../history/operation.ts';
 import { isPair, valueKey, type ValueKey } from '../history/value.ts';
 

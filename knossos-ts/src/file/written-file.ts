@@ -3,7 +3,7 @@
  * interpret the operations themselves.
  */
 import { isNoTime } from '../formats/exact-times.ts';
-import { isNamedAsTime } from '../formats/field-clocks.ts';
+import { isNamedAsTime } from '../formats/events/field-clocks.ts';
 import type { EventFields, FormatName } from '../formats/format.ts';
 import { filePieces } from '../formats/history-file.ts';
 import { readAsWritten } from '../formats/read-history.ts';

@@ -1,14 +1,14 @@
 /** All formats, by name. */
 import type { HistoryEvent } from '../history/operation.ts';
 import { csv } from './csv.ts';
-import { edn } from './edn.ts';
+import { edn } from './edn/edn.ts';
 import type { Format, FormatName } from './format.ts';
-import { jsonLines } from './json-lines.ts';
-import { json } from './json-reader.ts';
-import { operationsJson } from './operations-json.ts';
+import { jsonLines } from './json/json-lines.ts';
+import { json } from './json/json-reader.ts';
+import { operationsJson } from './json/operations-json.ts';
 import { plume } from './plume.ts';
-import { porcupineJepsen } from './porcupine-jepsen.ts';
-import { porcupineKv } from './porcupine-kv.ts';
+import { porcupineJepsen } from './edn/porcupine-jepsen.ts';
+import { porcupineKv } from './edn/porcupine-kv.ts';
 
 export const formats: { readonly [name in FormatName]: Format } = {
   jsonl: jsonLines,

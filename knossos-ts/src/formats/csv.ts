@@ -1,7 +1,7 @@
 /** The CSV format: a header, then one row per operation with its call and return times. */
 import { HistoryError, lineError } from '../history/history-error.ts';
 import type { HistoryEvent, Value } from '../history/operation.ts';
-import { excerpt } from './excerpt.ts';
+import { excerpt } from './text/excerpt.ts';
 import {
   cannotBeSorted,
   maxEventLength,
@@ -10,14 +10,14 @@ import {
   type ReaderOptions,
   maxValueDepth,
 } from './format.ts';
-import { mayMatter } from './ignored-fields.ts';
-import { isTooDeep, readJson, writeJson } from './json-text.ts';
-import { OperationEvents } from './operation-events.ts';
+import { mayMatter } from './events/ignored-fields.ts';
+import { isTooDeep, readJson, writeJson } from './text/json-text.ts';
+import { OperationEvents } from './events/operation-events.ts';
 import { roleOf } from './operation-fields.ts';
-import { toRows } from './operation-output.ts';
+import { toRows } from './events/operation-output.ts';
 import type { Piece } from './piece.ts';
-import { TextLines, tooLong } from './text-lines.ts';
-import { cutOff } from './whole-file.ts';
+import { TextLines, tooLong } from './text/text-lines.ts';
+import { cutOff } from './text/whole-file.ts';
 
 export const csv: Format = {
   title: 'a table with one row per operation, with its call and return times',

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { parseEdn, formatEdn, formatEdnLines } from './edn.ts';
+import { parseEdn, formatEdn, formatEdnLines } from './edn/edn.ts';
 import type { FormatName } from './format.ts';
-import { formatJsonLine, parseJsonLines } from './json-lines.ts';
+import { formatJsonLine, parseJsonLines } from './json/json-lines.ts';
 import { readHistory } from './read-history.ts';
 import { formatHistory } from './catalogue.ts';
 

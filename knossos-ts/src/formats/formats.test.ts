@@ -5,7 +5,7 @@ import type { HistoryEvent, Value } from '../history/operation.ts';
 import { sameValue } from '../history/value.ts';
 import { formats } from './catalogue.ts';
 import type { FormatName } from './format.ts';
-import { withInvocations } from './jepsen-output.ts';
+import { withInvocations } from './events/jepsen-output.ts';
 import { readHistory } from './read-history.ts';
 
 /** The formats with a line per event. The others keep only whole operations: see operation-records.test.ts. */

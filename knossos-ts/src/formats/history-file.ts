@@ -8,7 +8,7 @@ import { TextDecoder } from 'node:util';
 import { HistoryError, lineError } from '../history/history-error.ts';
 import { maxEventLength } from './format.ts';
 import type { Piece } from './piece.ts';
-import { tooLong } from './text-lines.ts';
+import { tooLong } from './text/text-lines.ts';
 
 const pieceBytes = 2 ** 20;
 const newline = 10;

@@ -7,14 +7,14 @@ import { reportsNoEffect } from '../history/results.ts';
 import { HistoryError, lineError } from '../history/history-error.ts';
 import type { HistoryEvent, Value } from '../history/operation.ts';
 import { isList, showValue } from '../history/value.ts';
-import { excerpt } from './excerpt.ts';
+import { excerpt } from './text/excerpt.ts';
 import { cannotBeSorted, type EventReader, type Format } from './format.ts';
-import { withInvocations } from './jepsen-output.ts';
-import { json } from './json-reader.ts';
+import { withInvocations } from './events/jepsen-output.ts';
+import { json } from './json/json-reader.ts';
 import type { Piece } from './piece.ts';
-import { TextLines } from './text-lines.ts';
-import { UntimedTransactions } from './completions.ts';
-import { checkMemory, cutOff } from './whole-file.ts';
+import { TextLines } from './text/text-lines.ts';
+import { UntimedTransactions } from './events/completions.ts';
+import { checkMemory, cutOff } from './text/whole-file.ts';
 
 export const plume: Format = {
   title: 'transactions as w(key,value,session,transaction), for Plume, PolySI and AWDIT',

@@ -2,12 +2,12 @@
 import type { HistoryEvent, Value } from '../history/operation.ts';
 import { formats } from './catalogue.ts';
 import { detectFormat, detectIndependent, detectVersions, enoughToDetect, type Head, createReader } from './detect.ts';
-import { FieldClocks } from './field-clocks.ts';
+import { FieldClocks } from './events/field-clocks.ts';
 import type { EventReader, FormatName, FormatOptions, ReaderOptions } from './format.ts';
 import { Interpretations, type OnInterpretation } from './interpretations.ts';
 import type { LineOrder } from './line-order.ts';
 import { decodePiece, type Piece } from './piece.ts';
-import { BrokenRule, WellFormed } from './well-formed.ts';
+import { BrokenRule, WellFormed } from './events/well-formed.ts';
 
 export interface ReadOptions extends FormatOptions {
   /** The format of the text. Default: detected from its start. */

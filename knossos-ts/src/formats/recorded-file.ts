@@ -2,7 +2,7 @@
 import type { HistoryEvent } from '../history/operation.ts';
 import { RecordedHistory } from '../intake/recorded-history.ts';
 import { filePieces } from './history-file.ts';
-import { JsonLinesReader, OwnEvents } from './json-lines.ts';
+import { JsonLinesReader, OwnEvents } from './json/json-lines.ts';
 
 export interface RecordedFile {
   /** The events of the file. A long history is stored compactly (see `RecordedHistory`). */

@@ -7,7 +7,7 @@ import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
 import { checkSync } from '../check/check.ts';
 import { bruteForceLimit } from '../explain/brute-force.ts';
-import { parseEdn } from '../formats/edn.ts';
+import { parseEdn } from '../formats/edn/edn.ts';
 import { readHistory } from '../formats/read-history.ts';
 import type { HistoryEvent, Value } from '../history/operation.ts';
 import type { DataTypeName } from '../data-types/catalogue.ts';

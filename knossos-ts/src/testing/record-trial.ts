@@ -4,8 +4,8 @@
 import { checkSync } from '../check-history.ts';
 import { dataTypes } from '../data-types/catalogue.ts';
 import { hasLegalOrder } from '../explain/brute-force.ts';
-import { writeEdn } from '../formats/edn-values.ts';
-import { asJepsen, withInvocations } from '../formats/jepsen-output.ts';
+import { writeEdn } from '../formats/edn/edn-values.ts';
+import { asJepsen, withInvocations } from '../formats/events/jepsen-output.ts';
 import { readHistory } from '../formats/read-history.ts';
 import { formatHistory } from '../formats/catalogue.ts';
 import type { HistoryEvent, Operation } from '../history/operation.ts';

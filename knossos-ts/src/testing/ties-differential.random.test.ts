@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { checkSync } from '../check/check.ts';
 import { checkFile } from '../file/check-file.ts';
-import { formatJsonLine } from '../formats/json-lines.ts';
+import { formatJsonLine } from '../formats/json/json-lines.ts';
 import type { HistoryEvent } from '../history/operation.ts';
 import { checkModelsSync } from '../consistency/check-models.ts';
 import { consistencyModels, weakerThan } from '../consistency/models.ts';

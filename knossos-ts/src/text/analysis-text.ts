@@ -4,7 +4,7 @@
  */
 import { explainUndecided } from '../check/summary.ts';
 import type { ModelsAnalysis } from '../consistency/verdict.ts';
-import { describeFields } from '../formats/ignored-fields.ts';
+import { describeFields } from '../formats/events/ignored-fields.ts';
 import { count, pluralize, formatElapsed, listed } from '../wording.ts';
 import type { FileAnalysis } from '../file/file-options.ts';
 import type { Operation, Value } from '../history/operation.ts';

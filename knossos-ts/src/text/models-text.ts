@@ -12,7 +12,7 @@ import {
   type LevelCounterexample,
 } from '../consistency/verdict.ts';
 import type { ModelsFileAnalysis } from '../file/check-models-file.ts';
-import { describeFields } from '../formats/ignored-fields.ts';
+import { describeFields } from '../formats/events/ignored-fields.ts';
 import { printable } from '../history/printable.ts';
 import type { TransactionEdge } from '../transactions/anomalies.ts';
 import { weakestAnomalies, type IsolationAnalysis, type IsolationLevel } from '../transactions/levels.ts';

@@ -1,7 +1,7 @@
 /** Builds the notes and warnings that accompany the verdict on a history file. */
 import { canonicalName } from '../data-types/function-names.ts';
 import type { ModelsAnalysis } from '../consistency/verdict.ts';
-import { describeFields } from '../formats/ignored-fields.ts';
+import { describeFields } from '../formats/events/ignored-fields.ts';
 import { pluralize, listed, count, duration } from '../wording.ts';
 import type { ModelsFileAnalysis } from '../file/check-models-file.ts';
 import type { Detection, FileAnalysis } from '../file/file-options.ts';

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { Incident } from '../../../src/report/incident.ts';
 import { describeLastChange } from './context.ts';
-import { formatRecovery } from '../../../src/core/log-lines.ts';
+import { formatRecovery } from '../../../src/core/logs/log-lines.ts';
 
 const incident = (log: Incident['log'], keys: Incident['keys'] = []): Incident =>
   ({ window: { from: 0, to: 9e9 }, nodes: ['n3'], keys, log, evidence: { kind: 'key' } }) as unknown as Incident;

@@ -2,7 +2,7 @@
 import { printable } from 'knossos-ts';
 import { formatDuration, formatTime } from '../../../src/core/time-format.ts';
 import { pluralize } from '../../../src/core/format.ts';
-import { isLifecycleLine, reportsLostRecords } from '../../../src/core/log-lines.ts';
+import { isLifecycleLine, reportsLostRecords } from '../../../src/core/logs/log-lines.ts';
 import {
   type Evidence,
   type Incident,

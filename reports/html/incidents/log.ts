@@ -1,8 +1,8 @@
 /** Merges the node logs around an incident into one table, with rows for the faults and for the failure itself. */
 import { formatTime } from '../../../src/core/time-format.ts';
 import { pluralize } from '../../../src/core/format.ts';
-import { maxLineLength, isRoleLine, reportsLostRecords } from '../../../src/core/log-lines.ts';
-import { logMessage } from '../../../src/core/log-message.ts';
+import { maxLineLength, isRoleLine, reportsLostRecords } from '../../../src/core/logs/log-lines.ts';
+import { logMessage } from '../../../src/core/logs/log-message.ts';
 import type { Incident, LogLine } from '../../../src/report/incident.ts';
 import type { RunReport } from '../../../src/report/run-report.ts';
 import { getIncidentFaults } from '../../incidents.ts';

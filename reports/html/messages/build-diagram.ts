@@ -1,7 +1,7 @@
 /** Builds the message diagram of a run: chooses the lanes, and assigns each item its level of detail. */
 import { type HistoryEvent, type Operation, operationsIn, printable } from 'knossos-ts';
 import { groupBy } from '../../../src/core/group-by.ts';
-import { isLifecycleLine } from '../../../src/core/log-lines.ts';
+import { isLifecycleLine } from '../../../src/core/logs/log-lines.ts';
 import type { Incident } from '../../../src/report/incident.ts';
 import {
   type MessageTrace,

@@ -6,7 +6,7 @@
  * - Otherwise, for a node program, it is the typical period of the messages that timers send, such as retries and
  *   gossip. The messages of a store are opaque, so it gets a default instead.
  */
-import { describeObservation } from '../../core/observation-text.ts';
+import { describeObservation } from '../../core/observed/observation-text.ts';
 import { withEffect } from '../../run/judge/observation-effects.ts';
 import { UnsupportedError } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';

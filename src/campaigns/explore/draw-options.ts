@@ -2,7 +2,7 @@
 import { UsageError } from '../../core/errors.ts';
 import { nodeNames } from '../../core/ids.ts';
 import type { Random } from '../../core/random.ts';
-import { originalOptionName } from '../../core/aliases.ts';
+import { originalOptionName } from '../../core/options/aliases.ts';
 import { strictestAssumptions } from '../../run/plan/assumptions.ts';
 import { areClaimsDecidable } from '../../run/plan/checkable-claims.ts';
 import type { PlanRequest } from '../../run/plan/expand.ts';
@@ -11,7 +11,7 @@ import { type Test, claimsOf, defaultNodeCount, systemOptionsOf } from '../../ru
 import { rounded } from '../calibration/calibration.ts';
 import { userSettings } from '../request.ts';
 import { listDrawnOptions } from '../searches.ts';
-import { type Settings, ownedBy } from '../../core/settings.ts';
+import { type Settings, ownedBy } from '../../core/options/settings.ts';
 
 /**
  * Filters `counts` to the node counts that the options allow. Claims may depend on the count: R=1 and W=5 are

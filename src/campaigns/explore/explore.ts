@@ -3,7 +3,7 @@ import { availableParallelism } from 'node:os';
 import { type Definitions, listReadySystems } from '../../catalogue/configuration.ts';
 import { UsageError } from '../../core/errors.ts';
 import { pluralize } from '../../core/format.ts';
-import { everything } from '../../core/nemesis-list.ts';
+import { everything } from '../../core/options/nemesis-list.ts';
 import { find } from '../../run/plan/catalogue.ts';
 import { describeUnrepeatable } from '../../run/plan/command.ts';
 import type { Test } from '../../run/plan/plan.ts';

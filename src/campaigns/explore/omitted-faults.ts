@@ -1,6 +1,6 @@
 /** Names the nemeses that `--nemesis all` omits from a search, so that users do not assume that a pass covers them. */
 import { UnsupportedError } from '../../core/errors.ts';
-import { includesAll, namesNemesis, namesVariant } from '../../core/nemesis-list.ts';
+import { includesAll, namesNemesis, namesVariant } from '../../core/options/nemesis-list.ts';
 import { expandWidest } from './protocols/swarm.ts';
 import { type PlanRequest, nemesesFor } from '../../run/plan/expand.ts';
 import { optInFaults } from '../../run/plan/fault-support.ts';

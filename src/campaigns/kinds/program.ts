@@ -1,6 +1,6 @@
 /** A node program runs under the supervisor. Its messages can be read, and its timeout is one of its options. */
 import { UnsupportedError } from '../../core/errors.ts';
-import { includesAll } from '../../core/nemesis-list.ts';
+import { includesAll } from '../../core/options/nemesis-list.ts';
 import { milliseconds, seconds } from '../../core/time.ts';
 import type { ObservedMessage } from '../../environments/environment.ts';
 import { measureBestLatency } from '../../run/facts/latency.ts';

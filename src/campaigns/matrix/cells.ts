@@ -1,15 +1,15 @@
 /** Builds the cells of a matrix. Each combination of a system, an option set, a workload and nemeses is one plan. */
 import { UnsupportedError, isUsageError } from '../../core/errors.ts';
-import { type NemesisList, includesAll, namesNemesis, withoutVariant } from '../../core/nemesis-list.ts';
+import { type NemesisList, includesAll, namesNemesis, withoutVariant } from '../../core/options/nemesis-list.ts';
 import { nodeNames } from '../../core/ids.ts';
 import { unknownName } from '../../core/suggest.ts';
-import { currentOptionName } from '../../core/aliases.ts';
+import { currentOptionName } from '../../core/options/aliases.ts';
 import type { Catalogue } from '../../run/plan/catalogue.ts';
 import { areClaimsDecidable } from '../../run/plan/checkable-claims.ts';
 import type { PlanRequest } from '../../run/plan/expand.ts';
 import { systemOptionSets } from '../../run/plan/options.ts';
 import { type Test, claimsOf, defaultNodeCount } from '../../run/plan/plan.ts';
-import { type Settings, formatSettings } from '../../core/settings.ts';
+import { type Settings, formatSettings } from '../../core/options/settings.ts';
 import { maskSettings } from '../../run/plan/secret-options.ts';
 
 export interface Axes {

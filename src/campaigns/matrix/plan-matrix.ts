@@ -4,7 +4,7 @@ import { formatTitle } from '../../../reports/rows/summary.ts';
 import { type Definitions, listReadySystems } from '../../catalogue/configuration.ts';
 import { UsageError } from '../../core/errors.ts';
 import { pluralize } from '../../core/format.ts';
-import { type NemesisList, everything } from '../../core/nemesis-list.ts';
+import { type NemesisList, everything } from '../../core/options/nemesis-list.ts';
 import type { Shard } from '../../report/run-summary.ts';
 import { repeatCommand } from '../../run/plan/command.ts';
 import { type PlanRequest, expand } from '../../run/plan/expand.ts';

@@ -20,7 +20,7 @@ import {
   combineVerdicts,
   listOptionSets,
 } from './measure.ts';
-import { ownedBy } from '../../core/settings.ts';
+import { ownedBy } from '../../core/options/settings.ts';
 
 /** The settings of the runs, which the page lists. Times are in seconds, except `linkDelay`. */
 export const capConditions = {

@@ -22,7 +22,7 @@ import type { FinishedRun } from '../../run/finish.ts';
 import { run } from '../../run/run.ts';
 import type { RunSettings } from '../../run/settings.ts';
 import { isFailing } from '../seed-result.ts';
-import { ownedBy } from '../../core/settings.ts';
+import { ownedBy } from '../../core/options/settings.ts';
 
 /** The settings shared by all runs. The generated page lists them. */
 export const conditions = {

@@ -36,7 +36,7 @@ export interface BugTarget {
 export const detections = ['violation', 'finding', 'liveness'] as const;
 export type Detection = (typeof detections)[number];
 
-export interface Campaign {
+export interface BugSearch {
   readonly first: number;
   /** The number of runs, up to and including the first that failed. */
   readonly runs: number;
@@ -57,9 +57,9 @@ export interface ControlRuns {
 export interface Entry {
   readonly system: string;
   readonly bug: string;
-  readonly campaigns: readonly Campaign[];
+  readonly campaigns: readonly BugSearch[];
   /** The same campaigns, run with the system's assertions disabled. */
-  readonly blind: readonly Campaign[];
+  readonly blind: readonly BugSearch[];
   /** The control runs of each campaign. */
   readonly twins: readonly ControlRuns[];
 }
@@ -147,11 +147,11 @@ async function completeCampaign(
 const searchWithoutAssertions = async (
   plan: ScoreboardPlan,
   { blind }: BugTarget,
-  campaign: Campaign,
-): Promise<Campaign | null> =>
+  campaign: BugSearch,
+): Promise<BugSearch | null> =>
   campaign.found?.kind === 'finding' ? await search(plan, blind, campaign.first) : campaign;
 
-async function search(plan: ScoreboardPlan, runners: readonly RunSeed[], first: number): Promise<Campaign | null> {
+async function search(plan: ScoreboardPlan, runners: readonly RunSeed[], first: number): Promise<BugSearch | null> {
   const start = plan.clock();
   const timeout = plan.after(plan.campaignSeconds);
   const signal = AbortSignal.any([plan.signal, timeout]);
@@ -162,7 +162,7 @@ async function search(plan: ScoreboardPlan, runners: readonly RunSeed[], first: 
   return { first, runs: totals.count, seconds, found: failing === undefined ? null : classifyFailure(failing) };
 }
 
-function classifyFailure({ seed, kind, headline, findings }: SeedResult): Campaign['found'] {
+function classifyFailure({ seed, kind, headline, findings }: SeedResult): BugSearch['found'] {
   if (kind === 'violated') return { seed, kind: 'violation', headline };
   const isStuck = findings.length > 0 && findings.every((finding) => finding === 'liveness' || finding === 'unsettled');
   return { seed, kind: isStuck ? 'liveness' : 'finding', headline };
@@ -189,7 +189,7 @@ export const formatCommands = (seeds: readonly number[], repeat: (seed: number) 
     .map((seed) => `\n  ${repeat(seed)}`)
     .join('');
 
-function formatCampaign({ runs, seconds, found }: Campaign, { repeat }: BugTarget): string {
+function formatCampaign({ runs, seconds, found }: BugSearch, { repeat }: BugTarget): string {
   if (found === null) return `NOT FOUND in ${pluralize(runs, 'run')}, ${seconds} s`;
   const { seed, kind } = found;
   const effort = `${pluralize(runs, 'run')}, ${seconds} s`;

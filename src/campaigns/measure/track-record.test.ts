@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { type ScoreboardSettings, readScoreboard, writeScoreboard } from './scoreboard-file.ts';
-import type { Campaign, Entry, Detection, ControlRuns } from './scoreboard.ts';
+import type { BugSearch, Entry, Detection, ControlRuns } from './scoreboard.ts';
 import {
   recordPage,
   recordSection,
@@ -13,7 +13,7 @@ import {
   computeScore,
 } from './track-record.ts';
 
-const campaign = (runs: number, found = true): Campaign => ({
+const campaign = (runs: number, found = true): BugSearch => ({
   first: 1,
   runs,
   seconds: runs / 10,
@@ -26,7 +26,7 @@ const control = (more: Partial<ControlRuns> = {}): ControlRuns => ({
   conclusiveShare: 0.95,
   ...more,
 });
-const entry = (campaigns: readonly Campaign[], twins: readonly ControlRuns[]): Entry => ({
+const entry = (campaigns: readonly BugSearch[], twins: readonly ControlRuns[]): Entry => ({
   system: 'ledger',
   bug: 'blot',
   campaigns,
@@ -117,7 +117,7 @@ describe('the track record', () => {
       code: '0123456789abcdef',
       machine: 'Node 20, 2 processors',
     };
-    const found = (runs: number, kind: Detection): Campaign => ({
+    const found = (runs: number, kind: Detection): BugSearch => ({
       ...campaign(runs),
       found: { seed: runs, kind, headline: 'Broken.' },
     });

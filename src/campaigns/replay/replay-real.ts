@@ -6,7 +6,7 @@ import { unlessAborted } from '../environments.ts';
 import { type Observer, note } from '../events.ts';
 import type { ReplayOptions } from '../options.ts';
 import { type Failure, findFailure, showsFailure } from '../trials/failure.ts';
-import { type FaultSchedule, withSchedule } from '../saved-runs/fault-schedule.ts';
+import { type RecordedSchedule, withSchedule } from '../saved-runs/fault-schedule.ts';
 import { readFaultSchedule, rerun, scheduleFile, reopenEnvironment } from '../saved-runs/real-runs.ts';
 import type { SavedRun } from '../saved-runs/saved-run.ts';
 
@@ -30,7 +30,7 @@ export interface ReplaySummary {
 }
 
 export type RealReplayEvent =
-  | { readonly type: 'planned'; readonly schedule: FaultSchedule; readonly failure: Failure | null }
+  | { readonly type: 'planned'; readonly schedule: RecordedSchedule; readonly failure: Failure | null }
   /** `number` counts from 1. */
   | { readonly type: 'replayed'; readonly number: number; readonly run: ReplayedRun; readonly failure: Failure | null };
 

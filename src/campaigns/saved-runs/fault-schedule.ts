@@ -4,7 +4,7 @@ import type { RunPlan } from '../../run/plan/plan.ts';
 import type { ScriptedFault } from '../../run/schedule/scripted-scheduler.ts';
 
 /** The parts of a plan that shrinking changes. Times count from the start of the main phase. */
-export interface FaultSchedule extends Pick<RunPlan, 'timeLimit' | 'liveness'> {
+export interface RecordedSchedule extends Pick<RunPlan, 'timeLimit' | 'liveness'> {
   /** Sorted by start time. The faults of a liveness phase are not included. */
   readonly faults: readonly ScriptedFault[];
 }
@@ -13,7 +13,7 @@ export interface FaultSchedule extends Pick<RunPlan, 'timeLimit' | 'liveness'> {
  * Returns a plan that injects these faults. Each fault targets the nodes that hold the same roles as its original
  * targets. `file` is the schedule.json that the faults came from.
  */
-export function withSchedule(plan: RunPlan, { faults, timeLimit, liveness }: FaultSchedule, file: string): RunPlan {
+export function withSchedule(plan: RunPlan, { faults, timeLimit, liveness }: RecordedSchedule, file: string): RunPlan {
   const { shrunk: _shrunk, ...rest } = plan;
   if (faults.length === 0 && !liveness)
     return { ...rest, timeLimit, liveness, nemeses: ['none'], pattern: { kind: 'long' } };
@@ -27,7 +27,7 @@ export function withSchedule(plan: RunPlan, { faults, timeLimit, liveness }: Fau
   return { ...rest, timeLimit, liveness, nemeses: [...new Set(ordered)], pattern: { kind: 'schedule', schedule } };
 }
 
-export const withoutFaults = (schedule: FaultSchedule, removed: readonly ScriptedFault[]): FaultSchedule => ({
+export const withoutFaults = (schedule: RecordedSchedule, removed: readonly ScriptedFault[]): RecordedSchedule => ({
   ...schedule,
   faults: schedule.faults.filter((fault) => !removed.includes(fault)),
 });
@@ -41,7 +41,7 @@ const margin = seconds(2);
 const maxIdle = seconds(2);
 
 /** Drops the faults that started after the failure, and ends the main phase shortly after it. */
-export function cutAfter(schedule: FaultSchedule, failedAt: number): FaultSchedule {
+export function cutAfter(schedule: RecordedSchedule, failedAt: number): RecordedSchedule {
   if (failedAt > schedule.timeLimit) return schedule;
   const timeLimit = Math.min(schedule.timeLimit, roundUp(Math.max(0, failedAt) + margin)) as Duration;
   const faults = schedule.faults
@@ -51,7 +51,7 @@ export function cutAfter(schedule: FaultSchedule, failedAt: number): FaultSchedu
 }
 
 /** Shortens the periods before, between and after the faults. Faults keep their lengths and overlaps. */
-export function shortenIdleTime(schedule: FaultSchedule): FaultSchedule {
+export function shortenIdleTime(schedule: RecordedSchedule): RecordedSchedule {
   if (schedule.faults.length === 0) return schedule;
   let [saved, busyUntil] = [0, 0];
   const faults = schedule.faults.map((fault) => {

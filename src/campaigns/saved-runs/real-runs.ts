@@ -17,7 +17,7 @@ import { type Observer, note, noteLogs } from '../events.ts';
 import { programName } from '../installation.ts';
 import type { PullOption } from '../options.ts';
 import { savingSettings } from '../run-test.ts';
-import type { FaultSchedule } from './fault-schedule.ts';
+import type { RecordedSchedule } from './fault-schedule.ts';
 import type { SavedRun } from './saved-run.ts';
 
 /** The path of a run's folder for messages and commands: relative if it is within the working directory. */
@@ -29,7 +29,7 @@ export function displayPath({ folder }: SavedRun): string {
 export const scheduleFile = (saved: SavedRun): string => join(displayPath(saved), 'schedule.json');
 
 /** Reads the faults that the run injected. Throws a UsageError if they were not saved or do not fit its plan. */
-export function readFaultSchedule(saved: SavedRun): FaultSchedule {
+export function readFaultSchedule(saved: SavedRun): RecordedSchedule {
   const { path, plan } = saved;
   const file = scheduleFile(saved);
   if (!existsSync(file))
@@ -44,7 +44,7 @@ export function readFaultSchedule(saved: SavedRun): FaultSchedule {
 }
 
 /** Returns a sentence on how the faults' target nodes are chosen, or no lines if there are no faults. */
-export function describeTargets({ faults }: FaultSchedule): readonly string[] {
+export function describeTargets({ faults }: RecordedSchedule): readonly string[] {
   if (faults.length === 0) return [];
   return faults.some(({ primary }) => primary !== undefined)
     ? ['If another node leads when a fault starts, the two swap places, so that the fault hits the same roles.']

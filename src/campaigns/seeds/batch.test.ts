@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Observation } from '../../core/observations.ts';
+import type { Observation } from '../../core/observed/observations.ts';
 import type { SeedResult } from '../seed-result.ts';
 import { batchReport, checkRerun } from './batch.ts';
 import { addUp } from '../testing/add-up.ts';

@@ -6,7 +6,7 @@
  */
 import { formatCount, formatPercentFloor, pluralize, withPeriod } from '../../core/format.ts';
 import { groupBy } from '../../core/group-by.ts';
-import { type Observation, ofKind } from '../../core/observations.ts';
+import { type Observation, ofKind } from '../../core/observed/observations.ts';
 import { declarations, explainSkip } from '../../report/checks.ts';
 import { coverageLabel } from '../../report/labels.ts';
 import { adviseOn, nameExcuse } from '../../report/notices.ts';

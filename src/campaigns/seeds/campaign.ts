@@ -46,12 +46,12 @@ export interface CampaignResult<Report extends BatchReport> {
   /** The wall-clock time spent running the seeds, excluding the time to save simulated runs. */
   readonly seconds: number;
   /** The selected runs. On real nodes, this is the failed run or else the first one. */
-  readonly saved: readonly SavedRun[];
+  readonly saved: readonly SavedSeed[];
   /** The names of all run folders that were written. */
   readonly folders: readonly string[];
 }
 
-export interface SavedRun<Run = FinishedRun> {
+export interface SavedSeed<Run = FinishedRun> {
   /** The result of the seed's first run, on which the verdict is based. */
   readonly result: SeedResult;
   /** Null if the seed could not be rerun. */
@@ -195,8 +195,8 @@ export function requireSameFailure(result: SeedResult, rerunExitCode: number | u
 export async function saveRuns<Run extends Pick<FinishedRun, 'saveError'>>(
   results: readonly SeedResult[],
   runSeed: (seed: number) => Promise<Run>,
-): Promise<readonly SavedRun<Run>[]> {
-  const saved: SavedRun<Run>[] = [];
+): Promise<readonly SavedSeed<Run>[]> {
+  const saved: SavedSeed<Run>[] = [];
   for (const result of results) {
     try {
       const run = await runSeed(result.seed);
@@ -215,7 +215,7 @@ async function runOnRealNodes(
   signal: AbortSignal,
 ): Promise<FinishedSeeds> {
   const folders: string[] = [];
-  let selected: Omit<SavedRun, 'error'> | null = null;
+  let selected: Omit<SavedSeed, 'error'> | null = null;
   let firstError: string | null = null;
   const stop = new AbortController();
   const runSeed = async (seed: number): Promise<SeedResult> => {

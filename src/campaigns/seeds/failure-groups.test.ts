@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { NodeWarning } from '../../core/node-warnings.ts';
+import type { NodeWarning } from '../../core/observed/node-warnings.ts';
 import { identifyInBuild } from '../../run/facts/failure-identity.ts';
 import { groupFailures, selectExamples } from './failure-groups.ts';
 import type { SeedResult } from '../seed-result.ts';

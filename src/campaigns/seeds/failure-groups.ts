@@ -1,6 +1,6 @@
 /** Groups failing seeds by symptom, so that a frequent bug does not hide a rare one. */
 import { groupBy } from '../../core/group-by.ts';
-import { type NodeWarning, warningKinds } from '../../core/node-warnings.ts';
+import { type NodeWarning, warningKinds } from '../../core/observed/node-warnings.ts';
 import type { SeedResult } from '../seed-result.ts';
 
 export type FailureGroup = readonly [first: SeedResult, ...similar: SeedResult[]];

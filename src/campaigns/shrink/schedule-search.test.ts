@@ -2,11 +2,11 @@ import { expect, test } from 'vitest';
 import { seeded } from '../../core/random.ts';
 import { inSeconds, instant, seconds } from '../../core/time.ts';
 import type { ScriptedFault } from '../../run/schedule/scripted-scheduler.ts';
-import type { FaultSchedule } from '../saved-runs/fault-schedule.ts';
+import type { RecordedSchedule } from '../saved-runs/fault-schedule.ts';
 import { type Trial, shrinkSchedule } from './schedule-search.ts';
 
 /** The faults `a` to `h`. Each lasts 3 s, and `a` starts at 5 s, `b` at 15 s, and so on. */
-const original: FaultSchedule = {
+const original: RecordedSchedule = {
   faults: 'abcdefgh'.split('').map((targets, index): ScriptedFault => ({
     nemesis: 'kill',
     variant: 'one',
@@ -22,12 +22,12 @@ const original: FaultSchedule = {
 /** During `f`. */
 const failedAt = seconds(57);
 
-const namesIn = ({ faults }: FaultSchedule): string => faults.map(({ targets }) => targets).join('');
+const namesIn = ({ faults }: RecordedSchedule): string => faults.map(({ targets }) => targets).join('');
 
 type Outcome = boolean | 'inconclusive';
 
 /** Shrinks with a fake cluster, which fails at the end of its last fault. */
-async function shrink(fails: (names: string, schedule: FaultSchedule) => Outcome, maxRuns = 200) {
+async function shrink(fails: (names: string, schedule: RecordedSchedule) => Outcome, maxRuns = 200) {
   const tried: string[] = [];
   const result = await shrinkSchedule(original, failedAt, async (schedule): Promise<Trial<number>> => {
     if (tried.length === maxRuns) return { kind: 'skipped' };

@@ -9,7 +9,7 @@
 import { seconds } from '../../core/time.ts';
 import type { ScriptedFault } from '../../run/schedule/scripted-scheduler.ts';
 import {
-  type FaultSchedule,
+  type RecordedSchedule,
   cutAfter,
   nearestFirst,
   shortenIdleTime,
@@ -30,7 +30,7 @@ export type Purpose =
   | { readonly kind: 'reproduce' | 'shorten' | 'repeat' }
   | { readonly kind: 'remove'; readonly faults: readonly ScriptedFault[] };
 
-export type RunTrial<Run> = (schedule: FaultSchedule, purpose: Purpose) => Promise<Trial<Run>>;
+export type RunTrial<Run> = (schedule: RecordedSchedule, purpose: Purpose) => Promise<Trial<Run>>;
 
 /** How often the failure recurred when a schedule was repeated. */
 export interface Recurrence {
@@ -39,7 +39,7 @@ export interface Recurrence {
 }
 
 export interface ShrunkSchedule<Run> {
-  readonly schedule: FaultSchedule;
+  readonly schedule: RecordedSchedule;
   /** The first run in which this schedule failed. */
   readonly run: Run;
   /**
@@ -57,14 +57,14 @@ export interface ShrunkSchedule<Run> {
 }
 
 interface Failing<Run> {
-  readonly schedule: FaultSchedule;
+  readonly schedule: RecordedSchedule;
   readonly failedAt: number;
   readonly run: Run;
 }
 
 /** Returns null if the failure never recurred. The search ends when `runTrial` skips the remaining schedules. */
 export async function shrinkSchedule<Run>(
-  original: FaultSchedule,
+  original: RecordedSchedule,
   failedAt: number,
   runTrial: RunTrial<Run>,
 ): Promise<ShrunkSchedule<Run> | null> {
@@ -82,13 +82,13 @@ export async function shrinkSchedule<Run>(
  * fails.
  */
 async function reproduce<Run>(
-  original: FaultSchedule,
+  original: RecordedSchedule,
   failedAt: number,
   runTrial: RunTrial<Run>,
 ): Promise<Failing<Run> | null> {
   const cut = cutAfter(original, failedAt);
   const nearest = nearestFirst(cut.faults, failedAt);
-  let candidates: FaultSchedule[] = [];
+  let candidates: RecordedSchedule[] = [];
   for (let count = 1; count < nearest.length; count *= 2)
     candidates.push(shortenIdleTime(withoutFaults(cut, nearest.slice(count))));
   for (const whole of [shortenIdleTime(cut), cut, original]) {
@@ -109,7 +109,7 @@ async function reproduce<Run>(
 /** Saving less time than this is not worth a run. */
 const minSaving = seconds(1);
 
-const isSmaller = (one: FaultSchedule, other: FaultSchedule): boolean =>
+const isSmaller = (one: RecordedSchedule, other: RecordedSchedule): boolean =>
   one.faults.length < other.faults.length ||
   (other.liveness && !one.liveness) ||
   one.timeLimit <= other.timeLimit - minSaving;
@@ -159,7 +159,7 @@ async function reduce<Run>(
   }
 }
 
-type Step = readonly [FaultSchedule, Purpose];
+type Step = readonly [RecordedSchedule, Purpose];
 
 /** Splits the faults into halves, quarters and so on, and returns the groups with more than one fault. */
 function groupsOf(faults: readonly ScriptedFault[]): readonly (readonly ScriptedFault[])[] {

@@ -4,7 +4,7 @@
  * same failure in short runs with the same options, and shrinks those too. A store's run of failovers is first reduced
  * to a few of its scenarios instead.
  */
-import { type NodeWarning, warningKinds } from '../../core/node-warnings.ts';
+import { type NodeWarning, warningKinds } from '../../core/observed/node-warnings.ts';
 import { UsageError } from '../../core/errors.ts';
 import { inSeconds, nanoseconds } from '../../core/time.ts';
 import { capabilitiesOf } from '../../protocol/system-capabilities.ts';

@@ -13,7 +13,7 @@ import type { ChosenEnvironment } from '../environments.ts';
 import { type Observer, note } from '../events.ts';
 import { rerun, scheduleFile } from '../saved-runs/real-runs.ts';
 import type { FailedRun } from '../saved-runs/saved-run.ts';
-import { type FaultSchedule, withSchedule } from '../saved-runs/fault-schedule.ts';
+import { type RecordedSchedule, withSchedule } from '../saved-runs/fault-schedule.ts';
 import { judgeTrial } from './real-trial.ts';
 import type { Purpose, Trial } from './schedule-search.ts';
 
@@ -61,7 +61,7 @@ export class Trials implements Disposable {
   }
 
   /** Runs one trial. The folder of a failing run is kept only until a smaller run fails. */
-  async run(schedule: FaultSchedule, purpose: Purpose): Promise<Trial<FinishedRun>> {
+  async run(schedule: RecordedSchedule, purpose: Purpose): Promise<Trial<FinishedRun>> {
     const { original, observer } = this.#settings;
     const [start, mainPhase] = [performance.now(), inSeconds(schedule.timeLimit)];
     const isTooLong = start + (mainPhase + this.#overhead) * 1000 > this.#deadline;
@@ -93,7 +93,7 @@ export class Trials implements Disposable {
    * Runs a schedule, and returns null if the run was aborted. After an error, also returns null if an earlier trial has
    * a result to save, and otherwise throws.
    */
-  async #execute(schedule: FaultSchedule): Promise<FinishedRun | null> {
+  async #execute(schedule: RecordedSchedule): Promise<FinishedRun | null> {
     const { original: saved, chosen, observer } = this.#settings;
     // Turn off --stop-early, so that every trial injects all of its faults.
     const plan = { ...withSchedule(saved.plan, schedule, scheduleFile(saved)), stopsEarly: undefined };
@@ -132,7 +132,7 @@ function remove(path: string | null): void {
   }
 }
 
-function describePurpose({ faults, timeLimit }: FaultSchedule, purpose: Purpose): string {
+function describePurpose({ faults, timeLimit }: RecordedSchedule, purpose: Purpose): string {
   const size = `${pluralize(faults.length, 'fault')} in ${formatDuration(timeLimit)}`;
   if (purpose.kind !== 'remove') return purpose.kind === 'repeat' ? `${size} again` : size;
   const [only, ...others] = purpose.faults;

@@ -2,10 +2,10 @@
 import { readFileSync, realpathSync } from 'node:fs';
 import { basename } from 'node:path';
 import { type HistoryEvent, type Operation, pairOperations } from 'knossos-ts';
-import { type CallProblem, identifySite } from '../../core/disk-calls.ts';
+import { type CallProblem, identifySite } from '../../core/observed/disk-calls.ts';
 import { ignoreErrors } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
-import { isLifecycleLine, teardownText } from '../../core/log-lines.ts';
+import { isLifecycleLine, teardownText } from '../../core/logs/log-lines.ts';
 import { findCrash } from '../../environments/crash-excerpt.ts';
 import { imageFolder } from '../../environments/simulation/server/container/store-images.ts';
 import { describeServer } from '../../protocol/server-addresses.ts';

@@ -9,7 +9,7 @@ import type { PlanRequest } from '../../run/plan/expand.ts';
 import type { RunFolder } from '../../run/results/run-folders.ts';
 import { writeFailureFile } from '../failure-file.ts';
 import { planTest } from '../run-test.ts';
-import { type SavedRun, saveRuns } from '../seeds/campaign.ts';
+import { type SavedSeed, saveRuns } from '../seeds/campaign.ts';
 import type { SeedPool } from '../seeds/seed-pool.ts';
 import { type SeedResult, seedResult } from '../seed-result.ts';
 import { type ShrunkFailure, shrinkFailure } from '../shrink/shrink-failure.ts';
@@ -25,7 +25,7 @@ import {
 } from './results.ts';
 import { type SweepSetup, reportShrunkCase, saveCase, saveOnlyPlan } from './save-case.ts';
 
-export interface SavedCase extends SavedRun {
+export interface SavedCase extends SavedSeed {
   readonly first: CaseResult;
   readonly request: PlanRequest;
   readonly folder: RunFolder;

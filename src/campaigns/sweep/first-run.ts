@@ -6,11 +6,11 @@ import { note } from '../events.ts';
 import type { DiskSweepOptions, NetworkSweepOptions, SweepOptions } from '../options.ts';
 import type { Setup } from '../run-test.ts';
 import { runBaseline } from './baseline.ts';
-import { listCases } from './list-cases.ts';
-import { concurrentCalls } from './message-target.ts';
-import { planMessageCases, runNetworkBaseline } from './network.ts';
-import { planPackedCases } from './packed-cases.ts';
-import { type FirstBoot, hasListedSites, runFirstBoot } from './packed/first-boot.ts';
+import { listCases } from './disk/list-cases.ts';
+import { concurrentCalls } from './network/message-target.ts';
+import { planMessageCases, runNetworkBaseline } from './network/separate-cases.ts';
+import { planPackedCases } from './network/packed-cases.ts';
+import { type FirstBoot, hasListedSites, runFirstBoot } from './shared-boots/first-boot.ts';
 import {
   type PlannedCase,
   type StagePlan,

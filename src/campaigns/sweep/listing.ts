@@ -1,5 +1,5 @@
 /** Runs a simulation that is not saved, and lists its disk calls and the messages between its services. */
-import type { DiskCall } from '../../core/disk-calls.ts';
+import type { DiskCall } from '../../core/observed/disk-calls.ts';
 import { UsageError } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
 import type { Deployment, Environment, SentMessage } from '../../environments/environment.ts';

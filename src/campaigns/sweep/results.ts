@@ -1,8 +1,8 @@
 /** The outcome of each case of a sweep, and the verdict on all of them. It is plain data, so that shards can save it. */
-import type { CallProblem, CallSite } from '../../core/disk-calls.ts';
+import type { CallProblem, CallSite } from '../../core/observed/disk-calls.ts';
 import { formatCount, formatPercentFloor, pluralize } from '../../core/format.ts';
 import { groupBy } from '../../core/group-by.ts';
-import type { MessageSite } from '../../core/messages.ts';
+import type { MessageSite } from '../../core/observed/messages.ts';
 import { formatEstimate } from '../../core/time-format.ts';
 import type { FailureSymptom } from '../../report/failure-symptom.ts';
 import { type Likeness, hasNewFailure } from '../../report/known-failures.ts';
@@ -20,15 +20,15 @@ import { formatShard } from '../../run/plan/shard.ts';
 import { type Tested, withKnown } from '../known-verdict.ts';
 import { minConclusiveFraction } from '../seeds/batch.ts';
 import { type SeedResult, isConclusive, isFailing } from '../seed-result.ts';
-import type { Scope } from './cases.ts';
-import { type CaseEffect, concurrentCalls, placeOf, wholeBoot } from './message-target.ts';
+import type { Scope } from './disk/cases.ts';
+import { type CaseEffect, concurrentCalls, placeOf, wholeBoot } from './network/message-target.ts';
 import { type PlannedCase, type Stage, isMessageCase } from './stages.ts';
 import {
   type UnreadConnections,
   explainOpaqueSites,
   explainUntestedWrites,
   listUnreadConnections,
-} from './unread-connections.ts';
+} from './network/unread-connections.ts';
 
 /**
  * The outcomes of a case, worst first. `crashed`, `refused` and `exited` say how a node reacted to an error when no
@@ -237,10 +237,10 @@ export function identifyFinding(one: CaseResult): string {
 }
 
 /** The cases with the same result at one place. */
-export type Finding = readonly [first: CaseResult, ...CaseResult[]];
+export type CaseGroup = readonly [first: CaseResult, ...CaseResult[]];
 
 /** Returns the findings with the worst outcome first. Those that are like a known failure come after all others. */
-export const listFindings = (cases: readonly CaseResult[]): readonly Finding[] =>
+export const listFindings = (cases: readonly CaseResult[]): readonly CaseGroup[] =>
   findingOutcomes
     .flatMap((outcome) => [
       ...groupBy(
@@ -270,7 +270,7 @@ export const failsSweep = (
 ): boolean => findingOutcomes.includes(one.outcome) && listNeededFailOn(one).every((name) => failOn.includes(name));
 
 /** Returns a phrase such as `crashed at 7 sites and refused to start again at 1 site`, which may be empty. */
-function describeReactions(findings: readonly Finding[]): string {
+function describeReactions(findings: readonly CaseGroup[]): string {
   const phrases = Object.entries(reactions).flatMap(([outcome, verb]) => {
     const count = countSites(findings.filter(([first]) => first.outcome === outcome).flat());
     return count === 0 ? [] : `${verb} at ${pluralize(count, 'site')}`;

@@ -3,7 +3,7 @@
  * running it again.
  */
 import { join } from 'node:path';
-import type { CallProblem } from '../../core/disk-calls.ts';
+import type { CallProblem } from '../../core/observed/disk-calls.ts';
 import { messageOf } from '../../core/errors.ts';
 import type { BugFacts, TimedCall } from '../../report/bug-facts.ts';
 import type { FinishedRun } from '../../run/finish.ts';

@@ -6,8 +6,8 @@ import { runInOrder } from '../seeds/run-in-order.ts';
 import type { SeedPool } from '../seeds/seed-pool.ts';
 import type { SeedResult } from '../seed-result.ts';
 import type { SavedFindings } from './findings.ts';
-import { isPackedCase } from './packed-cases.ts';
-import { type PackedEvent, PackedStage, type PackedStageOptions } from './packed/stage.ts';
+import { isPackedCase } from './network/packed-cases.ts';
+import { type PackedEvent, PackedStage, type PackedStageOptions } from './shared-boots/stage.ts';
 import { type CaseResult, type StageResult, type SweepResults, countSites, hasSite, toCaseResult } from './results.ts';
 import { type PlannedCase, type SeparateCase, type Stage, type StagePlan } from './stages.ts';
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { isCrashEffect } from '../../core/disk-calls.ts';
+import { isCrashEffect } from '../../core/observed/disk-calls.ts';
 import { milliseconds } from '../../core/time.ts';
 import type { ListedCall } from './listing.ts';
 import { type PlannedCase, type StagedCase, assignStages, planStages } from './stages.ts';

@@ -1,12 +1,12 @@
 /** Divides the cases of a sweep into stages, orders them, and selects those that a command asks for. */
 import { createHash } from 'node:crypto';
-import { matchesFormerSite } from '../../core/aliases.ts';
+import { matchesFormerSite } from '../../core/options/aliases.ts';
 import { UsageError } from '../../core/errors.ts';
-import { describeSite } from '../../core/messages.ts';
+import { describeSite } from '../../core/observed/messages.ts';
 import type { SweepOptions } from '../options.ts';
-import type { SweepCase } from './cases.ts';
-import { type MessageTarget, concurrentCalls } from './message-target.ts';
-import { type PackedCase, isPackedCase } from './packed-cases.ts';
+import type { SweepCase } from './disk/cases.ts';
+import { type MessageCase, concurrentCalls } from './network/message-target.ts';
+import { type PackedCase, isPackedCase } from './network/packed-cases.ts';
 
 /**
  * The stages of a disk sweep. Stage 1 covers every call site that is reached after the nodes' first start. Stage 2 has
@@ -20,12 +20,6 @@ export type Stage = (typeof stageNumbers)[number];
 export interface StagedCase extends SweepCase {
   readonly stage: Stage;
 }
-
-/**
- * A case of a network sweep that has a run of its own. Stage 2 tests one message of each site (a kind of message between
- * two services), and stage 3 has the remaining cases.
- */
-export interface MessageCase extends MessageTarget, Pick<StagedCase, 'stage' | 'request'> {}
 
 export type SeparateCase = StagedCase | MessageCase;
 

@@ -2,7 +2,7 @@
 import type { Definitions } from '../../catalogue/configuration.ts';
 import { traitsOf, type EnvironmentName } from '../../core/environment-traits.ts';
 import { UsageError } from '../../core/errors.ts';
-import { includesAll } from '../../core/nemesis-list.ts';
+import { includesAll } from '../../core/options/nemesis-list.ts';
 import { resolvePullPolicy } from '../../environments/docker/images/pull-policy.ts';
 import type { RunOutcome } from '../../report/run-report.ts';
 import { type PlanRequest, expand, listOmittedVariants } from '../../run/plan/expand.ts';

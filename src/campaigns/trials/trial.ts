@@ -1,7 +1,7 @@
 /** A trial runs one candidate in simulation, and reports whether it still has the failure. */
 import { type Operation, operationsIn, effectsOf } from 'knossos-ts';
 import type { RoleChange } from '../../core/inspection.ts';
-import type { NodeWarning } from '../../core/node-warnings.ts';
+import type { NodeWarning } from '../../core/observed/node-warnings.ts';
 import type { Environment } from '../../environments/environment.ts';
 import type { Workload } from '../../generators/workload.ts';
 import { findAnomaly } from '../../run/explain/explain-run.ts';

@@ -1,13 +1,13 @@
 /** Handles `--lab`: selects the part of the solution to test, and builds it. */
 import { UsageError } from '../../core/errors.ts';
-import { namesNemesis } from '../../core/nemesis-list.ts';
+import { namesNemesis } from '../../core/options/nemesis-list.ts';
 import { unknownName } from '../../core/suggest.ts';
 import { labName } from '../../protocol/maelstrom/lab-system.ts';
 import type { Source } from '../../run/plan/plan.ts';
 import type { LoadOptions } from '../selection.ts';
 import { buildSolution } from './build.ts';
 import { type Solution, readSolution } from './solution.ts';
-import { currentNemesisName } from '../../core/aliases.ts';
+import { currentNemesisName } from '../../core/options/aliases.ts';
 
 export interface PreparedLab {
   readonly source: Source;

@@ -50,7 +50,7 @@ import { writeAtomically } from '../../run/results/atomic-write.ts';
 import { readCount, readNumber, readString } from '../flag-values.ts';
 import { hashBuiltCode } from './code-hash.ts';
 import { type PlantedBugRequest, type BugFilter, createTarget, plantedBugs } from './planted-bugs.ts';
-import { currentSystemName } from '../../core/aliases.ts';
+import { currentSystemName } from '../../core/options/aliases.ts';
 
 /**
  * The path of the project's track record. The page is updated only if it already exists and the scoreboard ran with at

@@ -1,5 +1,5 @@
 /** `harness doctor --system`: runs a store twice in simulation, and reports whether the runs are identical. */
-import { describeObservation } from '../../core/observation-text.ts';
+import { describeObservation } from '../../core/observed/observation-text.ts';
 import { withEffect } from '../../run/judge/observation-effects.ts';
 import { outputLines } from '../../../reports/index.ts';
 import { type Step, describeFirstDifference } from '../../campaigns/seeds/determinism.ts';

@@ -18,7 +18,7 @@ import type { FlagValues } from '../../frontend/options/flag.ts';
 import { type Terminal, interruptible } from '../../frontend/terminal.ts';
 import { writeAtomically } from '../../run/results/atomic-write.ts';
 import { readCount, readString } from '../flag-values.ts';
-import { currentSystemName } from '../../core/aliases.ts';
+import { currentSystemName } from '../../core/options/aliases.ts';
 
 /** A fixed seed, so that the page changes only with the code. */
 const defaultSeed = 1;

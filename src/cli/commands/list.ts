@@ -18,7 +18,7 @@ import { terminalWidth } from '../columns.ts';
 import { readString } from '../flag-values.ts';
 import { listCap, listClaims } from './list-claims.ts';
 import { type Listing, formatDetails, formatOverview } from './list-text.ts';
-import { currentNemesisName, currentSystemName } from '../../core/aliases.ts';
+import { currentNemesisName, currentSystemName } from '../../core/options/aliases.ts';
 import { listCheckableModels } from '../../run/plan/checkable-claims.ts';
 
 /** Resolves to the exit code. */

@@ -5,7 +5,7 @@ import { defaultResultsFolder } from '../../campaigns/options.ts';
 import { locateRun, readPlan, readReport } from '../../campaigns/saved-runs/saved-run.ts';
 import { UsageError } from '../../core/errors.ts';
 import { pluralize } from '../../core/format.ts';
-import { logMessage } from '../../core/log-message.ts';
+import { logMessage } from '../../core/logs/log-message.ts';
 import type { FlagValues } from '../../frontend/options/flag.ts';
 import type { Terminal } from '../../frontend/terminal.ts';
 import type { LogLine } from '../../report/incident.ts';

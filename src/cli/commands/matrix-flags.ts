@@ -7,7 +7,7 @@ import type { MatrixRecord } from '../../campaigns/matrix/progress.ts';
 import { type MatrixOptions, defaultResultsFolder } from '../../campaigns/options.ts';
 import { catalogue as builtIn } from '../../catalogue/built-in.ts';
 import { type LoadedDefinitions, isFile, loadDefinitions, withResolved } from '../../catalogue/configuration.ts';
-import { currentFlagName, currentNemesisName, currentSystemName } from '../../core/aliases.ts';
+import { currentFlagName, currentNemesisName, currentSystemName } from '../../core/options/aliases.ts';
 import { UsageError } from '../../core/errors.ts';
 import { checkDefaults, listDefaults } from '../../frontend/options/defaults.ts';
 import { type FlagValues, noChoices, readOptions } from '../../frontend/options/flag.ts';

@@ -11,8 +11,8 @@ import { createSwarm } from '../../campaigns/explore/seed-draws.ts';
 import { programName } from '../../campaigns/installation.ts';
 import type { SeedPool } from '../../campaigns/seeds/seed-pool.ts';
 import { planTest } from '../../campaigns/run-test.ts';
-import { ownedBy } from '../../core/settings.ts';
-import { currentNemesisName } from '../../core/aliases.ts';
+import { ownedBy } from '../../core/options/settings.ts';
+import { currentNemesisName } from '../../core/options/aliases.ts';
 
 export interface PlantedBugRequest {
   readonly system: string;

@@ -22,7 +22,7 @@ import type { Terminal } from '../../frontend/terminal.ts';
 import { type Change, findChanges } from '../../report/changes.ts';
 import type { RunSummary } from '../../report/run-summary.ts';
 import { readCount, readString } from '../flag-values.ts';
-import { currentSystemName } from '../../core/aliases.ts';
+import { currentSystemName } from '../../core/options/aliases.ts';
 
 /** The first three verdicts are indexed by exit code. */
 const verdicts = ['passed', 'failed', 'undecided', 'tolerated'];

@@ -9,7 +9,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import pLimit, { type LimitFunction } from 'p-limit';
 import { HarnessError, messageOf } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
-import { type Observation, environmentError } from '../../core/observations.ts';
+import { type Observation, environmentError } from '../../core/observed/observations.ts';
 import { memberAddresses } from '../../protocol/members.ts';
 import { projectOf } from '../../protocol/store-accessors.ts';
 import type { AddressMap } from '../../protocol/store-node.ts';

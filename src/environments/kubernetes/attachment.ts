@@ -2,9 +2,9 @@
 import { isIP } from 'node:net';
 import { join } from 'node:path';
 import { UnsupportedError } from '../../core/errors.ts';
-import { summarizeExit, withCircumstances } from '../../core/exits.ts';
+import { summarizeExit, withCircumstances } from '../../core/observed/exits.ts';
 import type { NodeId } from '../../core/ids.ts';
-import { type Observation, environmentError } from '../../core/observations.ts';
+import { type Observation, environmentError } from '../../core/observed/observations.ts';
 
 import { memberNameOf, portsOf } from '../../protocol/store-accessors.ts';
 import type { Endpoint } from '../../protocol/store-node.ts';

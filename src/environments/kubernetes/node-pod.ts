@@ -2,7 +2,7 @@
 import { HarnessError } from '../../core/errors.ts';
 import { pluralize } from '../../core/format.ts';
 import type { NodeId } from '../../core/ids.ts';
-import type { Observation } from '../../core/observations.ts';
+import type { Observation } from '../../core/observed/observations.ts';
 import { inMilliseconds } from '../../core/time.ts';
 import { maxPodRestart } from '../../protocol/store-timing.ts';
 import { poll } from '../os/timeouts.ts';

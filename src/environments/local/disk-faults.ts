@@ -3,7 +3,7 @@
  * disk is full is not at fault. It is restarted once the disk has space again, as an operator would do.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Circumstance } from '../../core/exits.ts';
+import type { Circumstance } from '../../core/observed/exits.ts';
 import { formatElapsed } from '../../core/time-format.ts';
 import type { NodeId } from '../../core/ids.ts';
 import { inMilliseconds } from '../../core/time.ts';

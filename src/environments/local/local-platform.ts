@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import type { NodeId } from '../../core/ids.ts';
 import { deletedFolder, inResultsFolder, inTemporary } from '../../core/machine-error.ts';
-import { type Observation, environmentError } from '../../core/observations.ts';
+import { type Observation, environmentError } from '../../core/observed/observations.ts';
 import { type Address, checkedSocketPath } from '../os/address.ts';
 import type { Deployment } from '../environment.ts';
 import { requireOpenFiles } from '../real/open-files.ts';

@@ -9,7 +9,7 @@ import { createServer } from 'node:net';
 import { basename, dirname, join, normalize, relative, resolve } from 'node:path';
 import { HarnessError, UsageError, messageOf } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
-import { type Observation, environmentError } from '../../core/observations.ts';
+import { type Observation, environmentError } from '../../core/observed/observations.ts';
 import { launchNode, portsOf } from '../../protocol/store-accessors.ts';
 import { peerPort } from '../../protocol/store-node.ts';
 import type { StoreSystem } from '../../protocol/system.ts';

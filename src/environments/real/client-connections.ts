@@ -1,7 +1,7 @@
 /** Detects a client that ignores the address that it is given, and so tests only one node, or another cluster. */
 import type { NodeId } from '../../core/ids.ts';
-import { connectionAdvice } from '../../core/observation-text.ts';
-import type { Observation } from '../../core/observations.ts';
+import { connectionAdvice } from '../../core/observed/observation-text.ts';
+import type { Observation } from '../../core/observed/observations.ts';
 import type { Endpoint } from '../../protocol/store-node.ts';
 import type { NodeLocations } from '../stores/store-start.ts';
 

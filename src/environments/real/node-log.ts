@@ -6,7 +6,7 @@ import { appendFileSync, closeSync, existsSync, fstatSync, openSync, readSync, s
 import { join } from 'node:path';
 import { ignoreErrors, messageOf } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
-import { formatLogLine, findLastException } from '../../core/log-lines.ts';
+import { formatLogLine, findLastException } from '../../core/logs/log-lines.ts';
 import type { Instant } from '../../core/time.ts';
 import { maxCrashLength } from '../crash-excerpt.ts';
 import { withOutput } from '../program-error.ts';

@@ -5,7 +5,7 @@ import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
 import { HarnessError, UsageError, messageOf, clauseOf } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
 import { inMilliseconds, inSeconds } from '../../core/time.ts';
-import { type Observation, environmentError, ofKind } from '../../core/observations.ts';
+import { type Observation, environmentError, ofKind } from '../../core/observed/observations.ts';
 import type { AddressMap } from '../../protocol/store-node.ts';
 import type { StoreSystem, System } from '../../protocol/system.ts';
 import type { Address } from '../os/address.ts';

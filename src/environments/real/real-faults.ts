@@ -1,6 +1,6 @@
 /** Faults on real nodes (processes or containers) and their links. Each result describes what was observed. */
 import { messageOf } from '../../core/errors.ts';
-import type { Circumstance } from '../../core/exits.ts';
+import type { Circumstance } from '../../core/observed/exits.ts';
 import type { NodeId } from '../../core/ids.ts';
 import type { Inspection } from '../../core/inspection.ts';
 import type { Json } from '../../core/json.ts';

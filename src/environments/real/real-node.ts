@@ -13,7 +13,7 @@ import {
   teardownText,
   upRoleText,
   lifecycleTexts,
-} from '../../core/log-lines.ts';
+} from '../../core/logs/log-lines.ts';
 import { type Instant, inMilliseconds, milliseconds } from '../../core/time.ts';
 import { type StopPolicy, describeStop } from '../faults.ts';
 import { interruption, type Exit } from './exit.ts';

@@ -3,11 +3,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { nodeId } from '../../core/ids.ts';
-import { formatLogLine, formatSuspicion } from '../../core/log-lines.ts';
+import { formatLogLine, formatSuspicion } from '../../core/logs/log-lines.ts';
 import { instant } from '../../core/time.ts';
 import { appendToLog } from './node-log.ts';
 import { SuspicionWatch } from './suspicion-watch.ts';
-import type { Observation } from '../../core/observations.ts';
+import type { Observation } from '../../core/observed/observations.ts';
 
 const [n1, n2] = [nodeId('n1'), nodeId('n2')];
 

@@ -6,8 +6,8 @@
  */
 import { messageOf } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
-import { logReader, parseSuspicion } from '../../core/log-lines.ts';
-import type { Observation } from '../../core/observations.ts';
+import { logReader, parseSuspicion } from '../../core/logs/log-lines.ts';
+import type { Observation } from '../../core/observed/observations.ts';
 import { type Instant, instant } from '../../core/time.ts';
 import { LogFollower } from './node-log.ts';
 

@@ -1,5 +1,5 @@
 /** A cluster that is already running. The harness connects to its nodes and heals all faults before it disconnects. */
-import type { Observation } from '../../core/observations.ts';
+import type { Observation } from '../../core/observed/observations.ts';
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { HarnessError, UsageError, clauseOf, messageOf } from '../../core/errors.ts';

@@ -1,10 +1,10 @@
 /** Builds the nodes of a simulated cluster, connects them to the network, clients and faults, and records crashes. */
 import { chosenStream } from '../../core/choices.ts';
 import { messageOf } from '../../core/errors.ts';
-import type { NodeExit } from '../../core/exits.ts';
+import type { NodeExit } from '../../core/observed/exits.ts';
 import type { NodeId } from '../../core/ids.ts';
 import { merge } from '../../core/merge.ts';
-import { type Observation, ofKind } from '../../core/observations.ts';
+import { type Observation, ofKind } from '../../core/observed/observations.ts';
 import { type Random, seeded } from '../../core/random.ts';
 import { type Encoded, type Encoder, encodeAsCopy, encodeAsText } from '../../protocol/encoding.ts';
 import { ProtocolRules } from '../../protocol/protocol-rules.ts';

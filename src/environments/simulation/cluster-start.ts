@@ -1,7 +1,7 @@
 /** Waits for programs or servers to start, and decides whether a failed start is a finding or an error. */
 import { Interruption, StartupError, UnsupportedError, UsageError } from '../../core/errors.ts';
-import { describeObservation } from '../../core/observation-text.ts';
-import type { ObservationOf } from '../../core/observations.ts';
+import { describeObservation } from '../../core/observed/observation-text.ts';
+import type { ObservationOf } from '../../core/observed/observations.ts';
 import type { Deployment, StoreFacts } from '../environment.ts';
 import type { ClusterNodes } from './cluster-nodes.ts';
 import { Programs } from './program/programs.ts';

@@ -1,7 +1,7 @@
 import { StartupError } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
 import type { RoleChange } from '../../core/inspection.ts';
-import { type Observation, ofKind } from '../../core/observations.ts';
+import { type Observation, ofKind } from '../../core/observed/observations.ts';
 import type { MessageCounters } from '../../protocol/wire.ts';
 import type {
   Cluster,

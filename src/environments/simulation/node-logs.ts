@@ -3,7 +3,7 @@ import { appendFileSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { ignoreErrors } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
-import { formatLogLine } from '../../core/log-lines.ts';
+import { formatLogLine } from '../../core/logs/log-lines.ts';
 import type { Instant } from '../../core/time.ts';
 
 /** The size of each node's buffer, in characters. */

@@ -1,5 +1,5 @@
 /** Starts the services of a Compose project in the order of `depends_on`. */
-import type { Observation } from '../../core/observations.ts';
+import type { Observation } from '../../core/observed/observations.ts';
 import { waitingFor } from '../../core/waits.ts';
 import { redact } from '../../core/secrets.ts';
 import type { ComposeService } from '../../protocol/compose-project.ts';

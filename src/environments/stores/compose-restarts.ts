@@ -2,7 +2,7 @@
  * The restart policy of a Compose service. Some stores exit by design, for example when a peer is not up yet, and rely
  * on being restarted. The engine cannot do this during a run, because the harness must see every exit.
  */
-import type { Circumstance } from '../../core/exits.ts';
+import type { Circumstance } from '../../core/observed/exits.ts';
 import { type Duration, milliseconds, nanoseconds, seconds } from '../../core/time.ts';
 import type { RestartPolicy } from '../../protocol/compose-project.ts';
 

@@ -2,7 +2,7 @@
 import { createConnection } from 'node:net';
 import type { Endpoint } from '../../protocol/store-node.ts';
 
-interface Protocol {
+interface PortProtocol {
   readonly title: string;
   /** The built-in client for this protocol. `port` is the first of that client's `usualPorts`. */
   readonly client?: { readonly name: string; readonly port: number };
@@ -21,7 +21,7 @@ interface Protocol {
 const probes = ['GET /version HTTP/1.0\r\n\r\n', '\0\0\0\u0008\u0004\u00d2\u0016\u002f', 'srvr'];
 
 /** The most specific pattern comes first. */
-const protocols: readonly Protocol[] = [
+const protocols: readonly PortProtocol[] = [
   { title: 'MySQL', client: { name: 'mysql', port: 3306 }, response: /^.\0\0\0[\n\u00ff]/s },
   { title: 'NATS', client: { name: 'nats', port: 4222 }, response: /^INFO \{/ },
   { title: 'Redis', client: { name: 'redis', port: 6379 }, response: /^-(?:ERR|NOAUTH|DENIED) / },
@@ -45,7 +45,7 @@ const maxResponseLength = 4_096;
 export async function findOtherProtocol(
   endpoint: Endpoint,
   usualPorts: readonly number[] = [],
-): Promise<Pick<Protocol, 'title' | 'client'> | null> {
+): Promise<Pick<PortProtocol, 'title' | 'client'> | null> {
   const own = protocols.find(({ client }) => client !== undefined && client.port === usualPorts[0]);
   if (own === undefined) return null;
   for (const probe of probes) {

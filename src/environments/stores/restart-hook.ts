@@ -2,7 +2,7 @@
  * Runs a store's `afterRestart` function, in every environment. The function is retried for as long as the incarnation
  * lives, because the node may not listen yet, or may be paused or cut off from its peers.
  */
-import type { ObservationOf } from '../../core/observations.ts';
+import type { ObservationOf } from '../../core/observed/observations.ts';
 import { clauseOf } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
 import { type Instant, milliseconds } from '../../core/time.ts';

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { seconds } from '../../core/time.ts';
 import type { StoreSystem } from '../../protocol/system.ts';
-import { formatMissingProgram } from '../../core/log-lines.ts';
+import { formatMissingProgram } from '../../core/logs/log-lines.ts';
 import { UsageError } from '../../core/errors.ts';
 import { StoreStartError, addStuckServices, explainStartFailure } from './store-start.ts';
 import {

@@ -11,7 +11,7 @@
  */
 import { posix } from 'node:path';
 import { messageOf } from '../../core/errors.ts';
-import type { Circumstance } from '../../core/exits.ts';
+import type { Circumstance } from '../../core/observed/exits.ts';
 import type { NodeId } from '../../core/ids.ts';
 import { hasLeadership, isLeading } from '../../core/inspection.ts';
 import { type Cancel, milliseconds, seconds } from '../../core/time.ts';

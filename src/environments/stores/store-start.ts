@@ -5,7 +5,7 @@
 import { HarnessError, UsageError, clauseOf, messageOf } from '../../core/errors.ts';
 import { uncapitalize } from '../../core/format.ts';
 import { type NodeId, serviceLabel } from '../../core/ids.ts';
-import { findMissingProgram } from '../../core/log-lines.ts';
+import { findMissingProgram } from '../../core/logs/log-lines.ts';
 import { unknownName } from '../../core/suggest.ts';
 import { type Duration, inMilliseconds, inSeconds, milliseconds, seconds } from '../../core/time.ts';
 import { type WaitStatus, waitingFor } from '../../core/waits.ts';

@@ -1,5 +1,5 @@
 /** The options of `check` for a history file. */
-import type { JsonText, Optional, Path, Seconds } from '../../core/option-values.ts';
+import type { JsonText, Optional, Path, Seconds } from '../../core/options/option-values.ts';
 
 export type HistoryOptions = Optional<{
   /** The data type or invariant of a history file. Default: detected. */

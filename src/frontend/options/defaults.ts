@@ -1,6 +1,6 @@
 /** Applies the `defaults` of the user's configuration to the options of a command. */
 import type { LoadedDefinitions } from '../../catalogue/configuration.ts';
-import { currentFlagName, faultPatternSettings, renameKeys, currentNemesisName } from '../../core/aliases.ts';
+import { currentFlagName, faultPatternSettings, renameKeys, currentNemesisName } from '../../core/options/aliases.ts';
 import { UsageError } from '../../core/errors.ts';
 import { unknownName } from '../../core/suggest.ts';
 import { type FlagValues, type Flags, noChoices, readOptions } from './flag.ts';

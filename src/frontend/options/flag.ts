@@ -1,6 +1,6 @@
 /**
  * A flag describes one option of a command: its help text, and how its value is read. The command line and the API both
- * read their input with these tables. Hidden aliases are in `src/core/aliases.ts`.
+ * read their input with these tables. Hidden aliases are in `src/core/options/aliases.ts`.
  */
 import { type Reader, asBoolean, asPath, asText, optionName } from './values.ts';
 

@@ -2,10 +2,10 @@
  * The flags of earlier releases. They are `--sweep`, and the flags that have become settings of `--network` or
  * `--fault-pattern`.
  */
-import type { FaultPattern, NetworkSweepOptions, RunOptions } from '../../campaigns/options.ts';
+import type { PatternSettings, NetworkSweepOptions, RunOptions } from '../../campaigns/options.ts';
 import { UsageError } from '../../core/errors.ts';
-import type { Optional } from '../../core/option-values.ts';
-import type { Settings } from '../../core/settings.ts';
+import type { Optional } from '../../core/options/option-values.ts';
+import type { Settings } from '../../core/options/settings.ts';
 import { unknownName } from '../../core/suggest.ts';
 import { maxDelay } from '../../run/plan/network.ts';
 import { patternSettingTwice } from './run-values.ts';
@@ -48,7 +48,7 @@ export const withFormerFlags = <Options extends Upgradable>(options: Options): O
   faultPattern: addPatternSettings(options),
 });
 
-function addPatternSettings({ faultPattern, faultBursts, quorumChurn, churnProfile }: Upgradable): FaultPattern {
+function addPatternSettings({ faultPattern, faultBursts, quorumChurn, churnProfile }: Upgradable): PatternSettings {
   const former = Object.entries({ timeout: faultBursts, changes: quorumChurn, profile: churnProfile });
   const given = former.filter(([, value]) => value !== undefined);
   const [twice] = given.find(([key]) => Object.hasOwn(faultPattern ?? {}, key)) ?? [];

@@ -1,5 +1,5 @@
 /** Converts `explore --sweep`, the spelling of earlier releases, into the options of `harness sweep`. */
-import { formerSweepKind } from '../../core/aliases.ts';
+import { formerSweepKind } from '../../core/options/aliases.ts';
 import { UsageError } from '../../core/errors.ts';
 import type { ExploreArguments, SweepArguments } from './run-flags.ts';
 

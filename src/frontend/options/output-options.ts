@@ -1,5 +1,5 @@
 /** The options that choose how a command reports its results. */
-import type { Optional, Path } from '../../core/option-values.ts';
+import type { Optional, Path } from '../../core/options/option-values.ts';
 
 export type OutputOptions = Optional<{
   /** The folder that carries results from one CI job to the next. */

@@ -1,8 +1,8 @@
 /** The readers of the options that describe a run. */
-import type { FaultPattern, TimeBudget } from '../../campaigns/options.ts';
+import type { PatternSettings, TimeBudget } from '../../campaigns/options.ts';
 import { UsageError } from '../../core/errors.ts';
-import type { NemesisList } from '../../core/nemesis-list.ts';
-import { type Settings, splitSettings } from '../../core/settings.ts';
+import type { NemesisList } from '../../core/options/nemesis-list.ts';
+import { type Settings, splitSettings } from '../../core/options/settings.ts';
 import { unknownName } from '../../core/suggest.ts';
 import { durationLimits } from '../../run/plan/plan.ts';
 import { type KeepData, keepDataPolicies } from '../../run/results/node-data.ts';
@@ -40,15 +40,16 @@ export function asHoldTime(given: unknown, flag: string): number {
   throw new UsageError(`--${flag} must be above 0 and at most ${maxHold} seconds, for example 30s; got ${seconds}.`);
 }
 
-export const patternSettings: { readonly [Key in 'timeout' | 'changes' | 'profile']: Reader<FaultPattern[Key] & {}> } =
-  {
-    timeout: (given) => asPlanTime(given, 'fault-pattern timeout'),
-    changes: (given) => asNumber(given, 'fault-pattern changes'),
-    profile: asText,
-  };
+export const patternSettings: {
+  readonly [Key in 'timeout' | 'changes' | 'profile']: Reader<PatternSettings[Key] & {}>;
+} = {
+  timeout: (given) => asPlanTime(given, 'fault-pattern timeout'),
+  changes: (given) => asNumber(given, 'fault-pattern changes'),
+  profile: asText,
+};
 
 /** Reads a pattern such as `churn,timeout=1s,changes=40`. */
-export function asFaultPattern(given: unknown, flag: string): FaultPattern {
+export function asFaultPattern(given: unknown, flag: string): PatternSettings {
   const words = asText(given, flag)
     .split(',')
     .map((word) => word.trim());

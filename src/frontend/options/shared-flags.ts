@@ -4,7 +4,7 @@ import type { KubernetesOptions } from '../../campaigns/options.ts';
 import type { Selection } from '../../catalogue/selection.ts';
 import { environmentNames } from '../../core/environment-traits.ts';
 import { UsageError } from '../../core/errors.ts';
-import { type Settings, splitSettings } from '../../core/settings.ts';
+import { type Settings, splitSettings } from '../../core/options/settings.ts';
 import { unknownName } from '../../core/suggest.ts';
 import { type PullPolicy, resolvePullPolicy } from '../../environments/docker/images/pull-policy.ts';
 import { defaultImages } from '../../environments/kubernetes/default-images.ts';

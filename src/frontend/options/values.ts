@@ -4,7 +4,7 @@
  */
 import { inspect } from 'node:util';
 import { UsageError } from '../../core/errors.ts';
-import type { Settings } from '../../core/settings.ts';
+import type { Settings } from '../../core/options/settings.ts';
 import { unknownName } from '../../core/suggest.ts';
 
 /** `flag` names the option in errors. Returns undefined if the value means that the option is not set. */

@@ -2,7 +2,7 @@
  * Checks the messages of a node program against Raft's safety rules (Ongaro and Ousterhout 2014, figures 2 and 3).
  * Threads may send messages in another order than they built them, so no rule depends on the order of a node's output.
  */
-import { type DurableTerm, type NodeWarning, NodeWarnings } from '../../core/node-warnings.ts';
+import { type DurableTerm, type NodeWarning, NodeWarnings } from '../../core/observed/node-warnings.ts';
 import { AcknowledgedLog, type HeldEntry, describeRemoval, lastIndexOf } from './acknowledged-log.ts';
 import type { LogPart, LogPosition, RaftMessage } from './raft-message.ts';
 

@@ -1,6 +1,6 @@
 /** Builds the report of a recorded run: it establishes the facts, judges them, and then explains the failures. */
 import type { NodeId } from '../../core/ids.ts';
-import { ofKind } from '../../core/observations.ts';
+import { ofKind } from '../../core/observed/observations.ts';
 import type { FaultImpact, RunReport } from '../../report/run-report.ts';
 import { assumptionNotes } from '../explain/assumption-notes.ts';
 import { describeWorst, explainRun } from '../explain/explain-run.ts';

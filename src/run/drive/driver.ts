@@ -6,7 +6,7 @@
  * wait has a deadline; a missed deadline adds a note to the history.
  */
 import { traitsOf } from '../../core/environment-traits.ts';
-import type { Observation } from '../../core/observations.ts';
+import type { Observation } from '../../core/observed/observations.ts';
 import { type Cancel, plus, seconds } from '../../core/time.ts';
 import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
 import { type Guard, guard } from './guard.ts';

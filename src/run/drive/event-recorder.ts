@@ -1,7 +1,7 @@
 /** Records the cluster's findings and observations in the history, as marks. */
 import { Interruption } from '../../core/errors.ts';
-import { describeObservation } from '../../core/observation-text.ts';
-import type { Observation } from '../../core/observations.ts';
+import { describeObservation } from '../../core/observed/observation-text.ts';
+import type { Observation } from '../../core/observed/observations.ts';
 import type { Cluster } from '../../environments/environment.ts';
 import { effectOf, withEffect } from '../judge/observation-effects.ts';
 import type { Mark, MarkOf } from '../history/marks.ts';

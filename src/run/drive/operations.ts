@@ -6,7 +6,7 @@
 import { type Choices, chosenStream } from '../../core/choices.ts';
 import { messageOf } from '../../core/errors.ts';
 import { type NodeId, type ProcessId, noKey } from '../../core/ids.ts';
-import type { Observation } from '../../core/observations.ts';
+import type { Observation } from '../../core/observed/observations.ts';
 import { seeded } from '../../core/random.ts';
 import { Serial } from '../../core/serial.ts';
 import { type Cancel, type Instant, inMilliseconds, since, type Now } from '../../core/time.ts';

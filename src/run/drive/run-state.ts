@@ -1,8 +1,8 @@
 /** The state that all phases of a run share: the clients, the fault injector, the watches and the current deadline. */
-import type { Observation } from '../../core/observations.ts';
+import type { Observation } from '../../core/observed/observations.ts';
 import type { Choices } from '../../core/choices.ts';
 import { assertSimulation } from '../../core/errors.ts';
-import type { NodeExit } from '../../core/exits.ts';
+import type { NodeExit } from '../../core/observed/exits.ts';
 import { type Duration, type Instant, plus } from '../../core/time.ts';
 import type { Cluster, World } from '../../environments/environment.ts';
 import type { Fault, Faults } from '../../environments/faults.ts';

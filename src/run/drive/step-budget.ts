@@ -1,5 +1,5 @@
 /** Limits the steps of a simulated run with quorum churn. */
-import type { Observation } from '../../core/observations.ts';
+import type { Observation } from '../../core/observed/observations.ts';
 import type { Duration } from '../../core/time.ts';
 import type { Cluster } from '../../environments/environment.ts';
 import type { Phase } from '../history/phase.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { nodeId, nodeNames } from '../../core/ids.ts';
-import type { LogLine } from '../../core/log-lines.ts';
+import type { LogLine } from '../../core/logs/log-lines.ts';
 import { instant, seconds } from '../../core/time.ts';
 import type { FindingReport } from '../../report/run-report.ts';
 import type { ReadLogs } from '../history/node-logs.ts';

@@ -3,8 +3,8 @@
  * and logs why it fails, among many routine lines. The lines are told apart by counting them, never by their wording.
  */
 import { formatCount } from '../../core/format.ts';
-import { isLifecycleLine } from '../../core/log-lines.ts';
-import { logMessage } from '../../core/log-message.ts';
+import { isLifecycleLine } from '../../core/logs/log-lines.ts';
+import { logMessage } from '../../core/logs/log-message.ts';
 import { assignAddresses } from '../../protocol/server-addresses.ts';
 import { projectOf } from '../../protocol/store-accessors.ts';
 import type { Interval } from '../../report/incident.ts';

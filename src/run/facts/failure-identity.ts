@@ -9,8 +9,8 @@
  *   the same model, so a lost write may shrink to a stale read.
  */
 import { basename } from 'node:path';
-import type { NodeExit } from '../../core/exits.ts';
-import { splitPosition } from '../../core/stack-trace.ts';
+import type { NodeExit } from '../../core/observed/exits.ts';
+import { splitPosition } from '../../core/observed/stack-trace.ts';
 import { type FailureSymptom, distinctSymptoms, exitFindings } from '../../report/failure-symptom.ts';
 import type { Incident } from '../../report/incident.ts';
 import type { FindingReport, RunReport } from '../../report/run-report.ts';

@@ -1,6 +1,6 @@
 /** Describes a fault in a clause, such as `while n1 was paused`. Verdicts and incidents both quote these clauses. */
 import { joinNames } from '../../core/format.ts';
-import { describeMessageProblem } from '../../core/messages.ts';
+import { describeMessageProblem } from '../../core/observed/messages.ts';
 import type { Link } from '../../environments/faults.ts';
 import { findSides } from '../../nemesis/grudge.ts';
 import { readRoles } from '../../nemesis/target-label.ts';

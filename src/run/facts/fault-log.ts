@@ -3,8 +3,8 @@ import type { Operation } from 'knossos-ts';
 import type { Interval } from '../../report/incident.ts';
 import { type MarkEvent, type MarkOf, observationsIn } from '../history/marks.ts';
 import { Spans } from './spans.ts';
-import { ofKind } from '../../core/observations.ts';
-import type { FaultEffect } from '../../core/fault-effects.ts';
+import { ofKind } from '../../core/observed/observations.ts';
+import type { FaultEffect } from '../../core/observed/fault-effects.ts';
 
 export interface LoggedFault {
   readonly begin: MarkOf<'begin'>;

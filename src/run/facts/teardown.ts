@@ -1,5 +1,5 @@
 /** Hides the end of the node logs, where the harness stops the cluster. Those lines are no evidence of a failure. */
-import { teardownText } from '../../core/log-lines.ts';
+import { teardownText } from '../../core/logs/log-lines.ts';
 import type { MarkEvent } from '../history/marks.ts';
 import type { ReadLogs } from '../history/node-logs.ts';
 

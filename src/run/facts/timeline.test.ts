@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { nodeId } from '../../core/ids.ts';
-import { logReader } from '../../core/log-lines.ts';
+import { logReader } from '../../core/logs/log-lines.ts';
 import { between } from '../../nemesis/grudge.ts';
 import { visibleRoles } from '../../report/timeline.ts';
 import { watchRoles } from '../drive/watches/role-watch.ts';

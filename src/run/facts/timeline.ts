@@ -9,7 +9,7 @@ import type { Operation } from 'knossos-ts';
 import { findFirstIndex } from '../../core/binary-search.ts';
 import { traitsOf } from '../../core/environment-traits.ts';
 import { groupBy } from '../../core/group-by.ts';
-import { lifecycleTexts } from '../../core/log-lines.ts';
+import { lifecycleTexts } from '../../core/logs/log-lines.ts';
 import { haltsNodes } from '../../environments/faults.ts';
 import type { RoleChange } from '../../report/incident.ts';
 import { type Disruption, type Timeline, releaseTimes, withoutRole } from '../../report/timeline.ts';

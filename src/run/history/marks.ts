@@ -29,20 +29,20 @@
  */
 import { type HistoryEvent, type Value, nemesisEventsIn } from 'knossos-ts';
 import * as v from 'valibot';
-import { type NodeWarning, warningKinds } from '../../core/node-warnings.ts';
+import { type NodeWarning, warningKinds } from '../../core/observed/node-warnings.ts';
 import type { GroupStatus } from '../../core/inspection.ts';
 import type { Json } from '../../core/json.ts';
 import { ignoreErrors } from '../../core/errors.ts';
-import { type MessageSite, messageEffects, replyKinds } from '../../core/messages.ts';
-import { describeObservation } from '../../core/observation-text.ts';
-import type { Observation, ObservationOf } from '../../core/observations.ts';
+import { type MessageSite, messageEffects, replyKinds } from '../../core/observed/messages.ts';
+import { describeObservation } from '../../core/observed/observation-text.ts';
+import type { Observation, ObservationOf } from '../../core/observed/observations.ts';
 import type { Duration, Instant } from '../../core/time.ts';
 import type { Fault } from '../../environments/faults.ts';
 import type { BrokenRing } from '../../report/run-report.ts';
 import type { Timing } from '../../protocol/store-timing.ts';
-import { callEffects, diskCallKinds } from '../../core/disk-calls.ts';
-import { type NodeExit, exitKinds } from '../../core/exits.ts';
-import type { FaultEffect } from '../../core/fault-effects.ts';
+import { callEffects, diskCallKinds } from '../../core/observed/disk-calls.ts';
+import { type NodeExit, exitKinds } from '../../core/observed/exits.ts';
+import type { FaultEffect } from '../../core/observed/fault-effects.ts';
 import { withOldEffects, withOldExit } from './old-wording.ts';
 
 export type Mark =

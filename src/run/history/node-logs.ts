@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { StringDecoder } from 'node:string_decoder';
 import { messageOf } from '../../core/errors.ts';
 import { nodeId } from '../../core/ids.ts';
-import { type LogLine, logReader, maxLineLength } from '../../core/log-lines.ts';
+import { type LogLine, logReader, maxLineLength } from '../../core/logs/log-lines.ts';
 import { redact } from '../../core/secrets.ts';
 import type { RunReport } from '../../report/run-report.ts';
 

@@ -2,9 +2,9 @@
  * Recovers typed data from the messages of older runs, which stored only text. The patterns here match what released
  * versions wrote, so do not change them when you reword a message.
  */
-import type { Circumstance, NodeExit } from '../../core/exits.ts';
-import type { DataLoss, FaultEffect } from '../../core/fault-effects.ts';
-import { splitPosition } from '../../core/stack-trace.ts';
+import type { Circumstance, NodeExit } from '../../core/observed/exits.ts';
+import type { DataLoss, FaultEffect } from '../../core/observed/fault-effects.ts';
+import { splitPosition } from '../../core/observed/stack-trace.ts';
 import { readExit } from '../../environments/read-exit.ts';
 import type { VerdictReason } from '../../report/reasons.ts';
 

@@ -1,6 +1,6 @@
 /** Decides what each kind of observation means for a run. */
-import { describeObservation } from '../../core/observation-text.ts';
-import type { Observation } from '../../core/observations.ts';
+import { describeObservation } from '../../core/observed/observation-text.ts';
+import type { Observation } from '../../core/observed/observations.ts';
 import type { RunReport } from '../../report/run-report.ts';
 import type { RunPlan } from '../plan/plan.ts';
 import { type MarkEvent, observationsIn } from '../history/marks.ts';

@@ -7,7 +7,7 @@ import {
   upgradeCommand,
   upgradeFlags,
   upgradeTitle,
-} from '../../core/aliases.ts';
+} from '../../core/options/aliases.ts';
 
 test('a stored command gets the current names of flags, network keys and options', () => {
   const stored =

@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { splitSettings } from '../../core/settings.ts';
+import { splitSettings } from '../../core/options/settings.ts';
 import { seconds } from '../../core/time.ts';
 import { fakeTest } from '../testing/fake-test.ts';
 import { bugDefaults, identifyPlan, repeatCommand } from './command.ts';

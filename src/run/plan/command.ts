@@ -10,7 +10,7 @@ import { projectOf } from '../../protocol/store-accessors.ts';
 import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
 import { inSeconds } from '../../core/time.ts';
 import type { OptionValues } from '../../generators/workload.ts';
-import { currentFlagName, formatFaultPattern } from '../../core/aliases.ts';
+import { currentFlagName, formatFaultPattern } from '../../core/options/aliases.ts';
 import { quoteLiteral } from '../../core/shell-quote.ts';
 import type { PlanIdentity } from '../../report/run-report.ts';
 import {

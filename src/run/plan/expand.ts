@@ -1,8 +1,8 @@
 /** Expands a request into a complete plan, and rejects invalid or unsupported input before anything starts. */
 import { traitsOf } from '../../core/environment-traits.ts';
 import { UsageError } from '../../core/errors.ts';
-import { type NemesisList, includesAll } from '../../core/nemesis-list.ts';
-import type { Settings } from '../../core/settings.ts';
+import { type NemesisList, includesAll } from '../../core/options/nemesis-list.ts';
+import type { Settings } from '../../core/options/settings.ts';
 import { unknownName } from '../../core/suggest.ts';
 import { type Duration, seconds } from '../../core/time.ts';
 import { listProperties } from '../../generators/workload.ts';
@@ -13,7 +13,7 @@ import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
 import { forStore, listNemeses, parseSelection, readSelection, withRoles } from '../schedule/selection.ts';
 import { toPublicSystem } from '../../protocol/public-system.ts';
 import type { Bug, System } from '../../protocol/system.ts';
-import { currentOptionName, renameKeys } from '../../core/aliases.ts';
+import { currentOptionName, renameKeys } from '../../core/options/aliases.ts';
 import { strictestAssumptions } from './assumptions.ts';
 import { type Catalogue, find, findSystem, systemFor } from './catalogue.ts';
 import { usesConvergenceTime } from './convergence-wait.ts';

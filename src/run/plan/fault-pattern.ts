@@ -4,7 +4,7 @@ import { UsageError } from '../../core/errors.ts';
 import { type Duration, milliseconds, nanoseconds, seconds } from '../../core/time.ts';
 import { isStateless, membersOf } from '../../protocol/store-accessors.ts';
 import type { ChurnPreset } from '../schedule/churn/profile.ts';
-import { type FaultPattern, canChurn, hasRealShortFaults } from '../schedule/real/pattern.ts';
+import { type RealPatternName, canChurn, hasRealShortFaults } from '../schedule/real/pattern.ts';
 import { longestTimeout } from './options.ts';
 import { type PlannedPattern, type Test, isFaulty } from './plan.ts';
 import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
@@ -70,7 +70,7 @@ export function choosePattern(test: Test, request: PatternRequest | undefined, i
 }
 
 /** Prefers quorum churn, which found the most violations in `npm run bench:patterns`. */
-function defaultPattern(test: Test, isAll: boolean): FaultPattern {
+function defaultPattern(test: Test, isAll: boolean): RealPatternName {
   if (!supportsPatterns(test) || test.plan.pattern.kind === 'schedule' || isStateless(test.system)) return 'long';
   // Churn chooses its own targets, so it would not inject a named variant.
   if (!isAll || test.plan.nemeses.some((name) => name.includes(':')) || !hasTimeForChurn(test)) return 'long';

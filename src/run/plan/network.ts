@@ -17,8 +17,8 @@ import { UsageError } from '../../core/errors.ts';
 import { unknownName } from '../../core/suggest.ts';
 import { type Duration, inMilliseconds, milliseconds } from '../../core/time.ts';
 import type { NetworkProfile } from '../../environments/environment.ts';
-import { currentNetworkKey } from '../../core/aliases.ts';
-import type { Settings } from '../../core/settings.ts';
+import { currentNetworkKey } from '../../core/options/aliases.ts';
+import type { Settings } from '../../core/options/settings.ts';
 import { slowRoundTrip } from '../../protocol/claim.ts';
 
 export type PlannedNetwork = Partial<NetworkProfile>;

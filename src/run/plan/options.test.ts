@@ -1,7 +1,7 @@
 import { expect, it, test } from 'vitest';
 import { UsageError } from '../../core/errors.ts';
 import { nodeNames } from '../../core/ids.ts';
-import { splitSettings } from '../../core/settings.ts';
+import { splitSettings } from '../../core/options/settings.ts';
 import type { Claim } from '../../protocol/claim.ts';
 import type { System } from '../../protocol/system.ts';
 import { parseSettings, systemOptionSets } from './options.ts';

@@ -6,9 +6,9 @@ import type { OptionValues, Workload } from '../../generators/workload.ts';
 import type { Claim } from '../../protocol/claim.ts';
 import type { OptionDefinition } from '../../protocol/option-definition.ts';
 import type { Bug, System } from '../../protocol/system.ts';
-import { currentOptionName } from '../../core/aliases.ts';
+import { currentOptionName } from '../../core/options/aliases.ts';
 import type { Test } from './plan.ts';
-import { type Settings, formatSettings } from '../../core/settings.ts';
+import { type Settings, formatSettings } from '../../core/options/settings.ts';
 
 /**
  * The options of the system or of the workload. In `--set`, the value of `owner` can be used as a prefix, as in

@@ -12,7 +12,7 @@ import type { NodeId } from '../../core/ids.ts';
 import { type Duration, milliseconds } from '../../core/time.ts';
 import type { OptionValues, Workload, WorkloadPlan } from '../../generators/workload.ts';
 import type { ChurnPreset } from '../schedule/churn/profile.ts';
-import type { FaultPattern } from '../schedule/real/pattern.ts';
+import type { RealPatternName } from '../schedule/real/pattern.ts';
 import type { ScriptedFault } from '../schedule/scripted-scheduler.ts';
 import { type NemesisSelection } from '../schedule/selection.ts';
 import type { SystemOptions } from '../../protocol/protocol.ts';
@@ -21,7 +21,7 @@ import type { Shrinkage } from '../../report/shrinkage.ts';
 import type { PlayedScenario } from '../schedule/failovers/recording.ts';
 import type { Script } from './script.ts';
 import { type PlannedNetwork, maxRoundTrip } from './network.ts';
-import { type NemesisList, namesNemesis } from '../../core/nemesis-list.ts';
+import { type NemesisList, namesNemesis } from '../../core/options/nemesis-list.ts';
 import type { Nemesis } from '../../nemesis/nemesis.ts';
 import type { Timing } from '../../protocol/store-timing.ts';
 import type { FailOn } from '../../report/notices.ts';
@@ -161,7 +161,7 @@ export type PlannedPattern =
       readonly profile?: ChurnPreset | undefined;
     }
   /** Processes and containers only: rounds of short faults. Without a `pace`, the run estimates one. */
-  | { readonly kind: 'rounds'; readonly name: Exclude<FaultPattern, 'long'>; readonly pace?: Duration | undefined }
+  | { readonly kind: 'rounds'; readonly name: Exclude<RealPatternName, 'long'>; readonly pace?: Duration | undefined }
   /** Exactly the listed faults. */
   | { readonly kind: 'schedule'; readonly schedule: PlannedSchedule }
   /** Simulation only: a script replaces the nemeses and the workload's generator. `pace` is that of the recorded run. */

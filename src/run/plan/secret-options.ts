@@ -1,7 +1,7 @@
 /** Reads the secret options of a system from their environment variables, and masks their values. */
 import { UsageError } from '../../core/errors.ts';
 import { addSecrets, secretReference, secretVariable } from '../../core/secrets.ts';
-import { separateSettings } from '../../core/settings.ts';
+import { separateSettings } from '../../core/options/settings.ts';
 import type { OptionValues } from '../../generators/workload.ts';
 import { listSecrets } from '../../protocol/members.ts';
 import { membersOf } from '../../protocol/store-accessors.ts';

@@ -13,7 +13,7 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { messageOf } from '../../core/errors.ts';
-import { logName, sampleLength, startsWithText } from '../../core/log-files.ts';
+import { logName, sampleLength, startsWithText } from '../../core/logs/log-files.ts';
 
 export const keepDataPolicies = ['failed', 'always', 'never'] as const;
 

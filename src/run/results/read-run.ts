@@ -3,7 +3,7 @@ import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { basename, dirname, join, relative } from 'node:path';
 import { HistoryError, type RecordedFile, readRecordedFile } from 'knossos-ts';
 import * as v from 'valibot';
-import { upgradeCommand } from '../../core/aliases.ts';
+import { upgradeCommand } from '../../core/options/aliases.ts';
 import { ignoreErrors, UsageError, messageOf } from '../../core/errors.ts';
 import type { Recording } from '../facts/recording.ts';
 import type { Catalogue } from '../plan/catalogue.ts';

@@ -14,7 +14,7 @@ import {
   upgradeSettings,
   upgradeSweepCommand,
   upgradeTestCommand,
-} from '../../core/aliases.ts';
+} from '../../core/options/aliases.ts';
 import { maxShards } from '../plan/shard.ts';
 import { writeAtomically } from './atomic-write.ts';
 import { formatFolderTime, listEntries } from './run-folders.ts';

@@ -14,7 +14,7 @@ import { type ChurnPreset, churnPresets } from '../schedule/churn/profile.ts';
 import { type PatternName, patternNames } from '../schedule/real/pattern.ts';
 import type { RunReport } from '../../report/run-report.ts';
 import type { RunSize, Shrinkage } from '../../report/shrinkage.ts';
-import { storedOptions } from '../../core/aliases.ts';
+import { storedOptions } from '../../core/options/aliases.ts';
 import { failOnChoices } from '../../report/notices.ts';
 import { findOnPath } from './find-on-path.ts';
 import type { PlannedNetwork } from '../plan/network.ts';

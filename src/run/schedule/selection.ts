@@ -1,7 +1,7 @@
 /** Parses a selection such as `--nemesis partition:ring,kill` and checks that the cluster supports it. */
 import { UnsupportedError, UsageError } from '../../core/errors.ts';
 import { type NodeId, nodeNames } from '../../core/ids.ts';
-import { type NemesisList, everything, includesAll, namesVariant } from '../../core/nemesis-list.ts';
+import { type NemesisList, everything, includesAll, namesVariant } from '../../core/options/nemesis-list.ts';
 import { seeded } from '../../core/random.ts';
 import { unknownName } from '../../core/suggest.ts';
 import { type FaultKind, type FaultVariant, isOneWay } from '../../environments/faults.ts';

@@ -7,7 +7,7 @@
  */
 import type { NodeId } from '../../core/ids.ts';
 import type { Random } from '../../core/random.ts';
-import { type StallSite, identifyStallSite } from '../../core/thread-stalls.ts';
+import { type StallSite, identifyStallSite } from '../../core/observed/thread-stalls.ts';
 import { type Duration, type Instant, nanoseconds, plus } from '../../core/time.ts';
 import type { StallCandidate, ThreadStall } from '../../environments/faults.ts';
 import { others } from '../../nemesis/grudge.ts';

@@ -1,5 +1,5 @@
 /** A fake cluster on virtual time, backed by a single map. It is correct unless a test overrides its behavior. */
-import type { Observation } from '../../core/observations.ts';
+import type { Observation } from '../../core/observed/observations.ts';
 import { Heap } from '../../core/heap.ts';
 import type { NodeId } from '../../core/ids.ts';
 import { nodeNames } from '../../core/ids.ts';

@@ -30,7 +30,7 @@ const perPiece = 2 ** 16;
  * The result of checking one register. `isComplete` means that no operation was ignored. A result without a violation
  * proves linearizability only if `isComplete` is true.
  */
-export interface Finding {
+export interface ChainFinding {
   readonly violation: RegisterViolation | undefined;
   readonly isComplete: boolean;
 }
@@ -63,7 +63,7 @@ export class ChainZone {
   }
 
   /** Checks the log. Yields periodically. */
-  *judge(): Generator<void, Finding> {
+  *judge(): Generator<void, ChainFinding> {
     const { log } = this;
     this.#reset();
     if (log.contradiction !== absent) return { violation: { kind: 'contradiction' }, isComplete: true };

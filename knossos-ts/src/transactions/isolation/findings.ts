@@ -16,7 +16,7 @@ export type FindingName =
   | 'internal'
   | 'lost-update';
 
-export interface Finding {
+export interface IsolationFinding {
   readonly anomaly: FindingName;
   /** The index of the key in `TransactionColumns.keys`. */
   readonly key: number;
@@ -30,10 +30,10 @@ export interface Finding {
 const maxPerAnomaly = 10;
 
 export class Findings {
-  readonly all: Finding[] = [];
+  readonly all: IsolationFinding[] = [];
   readonly #counts = new Map<FindingName, number>();
 
-  add(finding: Finding): void {
+  add(finding: IsolationFinding): void {
     const count = this.#counts.get(finding.anomaly) ?? 0;
     this.#counts.set(finding.anomaly, count + 1);
     if (count < maxPerAnomaly) this.all.push(finding);
@@ -46,7 +46,7 @@ export class Findings {
 
 /** Formats the transactions, the key and the offending value of a finding. */
 function formatFinding(
-  { key, transactions, element }: Finding,
+  { key, transactions, element }: IsolationFinding,
   { keys }: TransactionColumns,
   operation: (transaction: number) => Operation,
 ): { readonly first: string; readonly second: string; readonly name: string; readonly what: string } {
@@ -55,7 +55,7 @@ function formatFinding(
 }
 
 export function describeListFinding(
-  finding: Finding,
+  finding: IsolationFinding,
   columns: TransactionColumns,
   operation: (transaction: number) => Operation,
 ): string {
@@ -112,7 +112,7 @@ function listsRead({ f, output }: Operation, key: Value): readonly (readonly Val
 
 /** Describes a direct anomaly as a clause without a final period. */
 export function describeRegisterFinding(
-  finding: Finding,
+  finding: IsolationFinding,
   columns: TransactionColumns,
   operation: (transaction: number) => Operation,
 ): string {

@@ -13,7 +13,7 @@ import { maxDelay } from '../../../run/plan/network.ts';
 import { rounded } from '../../calibration/calibration.ts';
 import { userSettings } from '../../request.ts';
 import { drawSystem, drawTimes, drawWorkload, needsAccurateTimeouts, nodeCountsFor } from '../draw-options.ts';
-import { type Settings, ownedBy } from '../../../core/settings.ts';
+import { type Settings, ownedBy } from '../../../core/options/settings.ts';
 
 /**
  * The probability that a seed gets fault bursts, given that it does not get quorum churn. The remaining seeds get long

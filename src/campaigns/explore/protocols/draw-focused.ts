@@ -8,7 +8,7 @@
  * - Some runs have clock faults, and messages that are lost or very late.
  */
 import { nodeNames } from '../../../core/ids.ts';
-import { includesAll } from '../../../core/nemesis-list.ts';
+import { includesAll } from '../../../core/options/nemesis-list.ts';
 import { type Random, logUniform, seeded } from '../../../core/random.ts';
 import { inSeconds } from '../../../core/time.ts';
 import { recoveryGuarantee } from '../../../run/plan/recovery.ts';
@@ -26,7 +26,7 @@ import {
   scaleOperationTimeout,
 } from './draw-quorum-churn.ts';
 import { type Turn, turnOf } from './focused-turns.ts';
-import type { Settings } from '../../../core/settings.ts';
+import type { Settings } from '../../../core/options/settings.ts';
 
 /**
  * The probability that a seed gets quorum churn. The other seeds get fault bursts or long faults, which cost two to

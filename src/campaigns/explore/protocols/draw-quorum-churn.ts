@@ -3,14 +3,14 @@
  * few heartbeats per timeout and few clients. Times are multiples of the pace, which is the system's longest timeout.
  */
 import { type Random, logUniform, seeded } from '../../../core/random.ts';
-import { namesNemesis } from '../../../core/nemesis-list.ts';
+import { namesNemesis } from '../../../core/options/nemesis-list.ts';
 import type { PlanRequest } from '../../../run/plan/expand.ts';
 import { longestTimeout, durationOptions } from '../../../run/plan/options.ts';
 import { type Test, claimsOf } from '../../../run/plan/plan.ts';
 import { rounded } from '../../calibration/calibration.ts';
 import { userSettings } from '../../request.ts';
 import { type Scaling, drawSystem, drawTimes, drawWorkload, nodeCountsFor } from '../draw-options.ts';
-import { type Settings, ownedBy } from '../../../core/settings.ts';
+import { type Settings, ownedBy } from '../../../core/options/settings.ts';
 
 /** The probability that a run uses each nemesis. */
 const nemesisProbabilities = new Map([

@@ -10,7 +10,7 @@ import { userSettings } from '../../request.ts';
 import { drawFocusedChurn } from './draw-focused.ts';
 import { isPinned } from '../draw-options.ts';
 import type { Turn } from './focused-turns.ts';
-import { ownedBy } from '../../../core/settings.ts';
+import { ownedBy } from '../../../core/options/settings.ts';
 
 const probability = 0.5;
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { UsageError } from '../../../core/errors.ts';
-import { type Settings, formatSettings } from '../../../core/settings.ts';
+import { type Settings, formatSettings } from '../../../core/options/settings.ts';
 import type { PlanRequest } from '../../../run/plan/expand.ts';
 import { fakeTest } from '../../../run/testing/fake-test.ts';
 import { drawSwarm } from './swarm.ts';

@@ -20,8 +20,8 @@ import { drawQuorumChurn } from './draw-quorum-churn.ts';
 import { drawRepairLoss } from './draw-repair-loss.ts';
 import { drawFaultBursts } from './draw-fault-bursts.ts';
 import { type Search, type SearchPolicy, defaultSearch, searches } from '../../searches.ts';
-import type { Settings } from '../../../core/settings.ts';
-import { type NemesisList, namesVariant } from '../../../core/nemesis-list.ts';
+import type { Settings } from '../../../core/options/settings.ts';
+import { type NemesisList, namesVariant } from '../../../core/options/nemesis-list.ts';
 
 /** The size of the largest cluster that is drawn. */
 const maxNodes = 7;

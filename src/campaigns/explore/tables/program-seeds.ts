@@ -3,7 +3,7 @@
  * duplicates none.
  */
 import { type Random, logUniform } from '../../../core/random.ts';
-import type { Settings } from '../../../core/settings.ts';
+import type { Settings } from '../../../core/options/settings.ts';
 import { maxDelay } from '../../../run/plan/network.ts';
 import { longestTimeout } from '../../../run/plan/options.ts';
 import { type Test, claimsOf } from '../../../run/plan/plan.ts';

@@ -2,9 +2,9 @@
  * The needs and the draws that the seeds of node programs and stores have in common. A virtual second of such a system
  * costs far more CPU time than one of a protocol, so its runs have few nodes, few faults and few operations.
  */
-import { namesVariant } from '../../../core/nemesis-list.ts';
+import { namesVariant } from '../../../core/options/nemesis-list.ts';
 import { type Random, logUniform } from '../../../core/random.ts';
-import type { Settings } from '../../../core/settings.ts';
+import type { Settings } from '../../../core/options/settings.ts';
 import type { PlanRequest } from '../../../run/plan/expand.ts';
 import type { Test } from '../../../run/plan/plan.ts';
 import { defaultsForSystem } from '../../../run/plan/timing.ts';

@@ -3,9 +3,9 @@
  * moments around a change of leader. The nemeses of such a seed decide which scenarios it plays (see
  * run/schedule/failovers/).
  */
-import { type NemesisList, includesAll, namesVariant, withoutVariant } from '../../../core/nemesis-list.ts';
+import { type NemesisList, includesAll, namesVariant, withoutVariant } from '../../../core/options/nemesis-list.ts';
 import { type Random, logUniform } from '../../../core/random.ts';
-import type { Settings } from '../../../core/settings.ts';
+import type { Settings } from '../../../core/options/settings.ts';
 import { adminFunctions, isStateless } from '../../../protocol/store-accessors.ts';
 import type { PlanRequest } from '../../../run/plan/expand.ts';
 import { type Test, survivalOf } from '../../../run/plan/plan.ts';

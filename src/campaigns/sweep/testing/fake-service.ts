@@ -7,8 +7,8 @@ import { catalogue } from '../../../catalogue/built-in.ts';
 import { Interruption } from '../../../core/errors.ts';
 import type { NodeId } from '../../../core/ids.ts';
 import type { Json } from '../../../core/json.ts';
-import { type MessageEffect, type SeenSite, allConnections, toStoredSite } from '../../../core/messages.ts';
-import type { Observation } from '../../../core/observations.ts';
+import { type MessageEffect, type SeenSite, allConnections, toStoredSite } from '../../../core/observed/messages.ts';
+import type { Observation } from '../../../core/observed/observations.ts';
 import type { Random } from '../../../core/random.ts';
 import { jobFunctions } from '../../../core/service-functions.ts';
 import { type Cancel, milliseconds, seconds } from '../../../core/time.ts';
@@ -23,7 +23,7 @@ import { FakeCluster } from '../../../run/testing/fake-cluster.ts';
 import { ledger } from '../../../run/testing/fake-test.ts';
 import { simulated } from '../../environments.ts';
 import type { Setup } from '../../run-test.ts';
-import type { Moment, PackedCase } from '../packed-cases.ts';
+import type { Moment, PackedCase } from '../network/packed-cases.ts';
 
 /** Returns a site whose id is its request. By default, it is a durable reply of the database. */
 export const site = (id: string, more: Partial<SeenSite> = {}): SeenSite => ({

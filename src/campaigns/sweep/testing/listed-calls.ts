@@ -1,9 +1,9 @@
 /** Plans the cases of a sweep from invented disk calls. */
-import type { CallSite } from '../../../core/disk-calls.ts';
+import type { CallSite } from '../../../core/observed/disk-calls.ts';
 import { type NodeId, nodeNames } from '../../../core/ids.ts';
 import { milliseconds, seconds } from '../../../core/time.ts';
 import { type Baseline, schedule, withFaults } from '../baseline.ts';
-import { type SweepCase, planCases } from '../cases.ts';
+import { type SweepCase, planCases } from '../disk/cases.ts';
 import type { ListedCall } from '../listing.ts';
 
 export function call(node: string, ms: number, kind: CallSite['call'], file = 'log', previous = ''): ListedCall {

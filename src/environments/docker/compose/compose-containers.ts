@@ -9,7 +9,7 @@ import { ignoreErrors } from '../../../core/errors.ts';
 import { type NodeId, serviceLabel } from '../../../core/ids.ts';
 import { inMilliseconds } from '../../../core/time.ts';
 import { waitingFor } from '../../../core/waits.ts';
-import { type Observation, type ObservationOf, environmentError } from '../../../core/observations.ts';
+import { type Observation, type ObservationOf, environmentError } from '../../../core/observed/observations.ts';
 import type { ComposeProject, ComposeService } from '../../../protocol/compose-project.ts';
 import { isJob } from '../../../protocol/members.ts';
 import { portsOf } from '../../../protocol/store-accessors.ts';

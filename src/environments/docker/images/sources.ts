@@ -12,7 +12,7 @@ export interface ImageSource<T> {
   readonly provide: (options: BuildOptions) => Promise<T>;
 }
 
-interface Failure {
+interface SourceFailure {
   /** The first and the last line of the error message. */
   readonly title: string;
   readonly advice: string;
@@ -29,7 +29,7 @@ export async function provideFirst<T>(
   engine: Engine,
   sources: readonly ImageSource<T>[],
   options: BuildOptions,
-  { title, advice, image }: Failure,
+  { title, advice, image }: SourceFailure,
 ): Promise<T> {
   const reasons: string[] = [];
   for (const { name, provide } of sources) {

@@ -1,11 +1,11 @@
 /**
  * The main program of a node process: reads its configuration, opens its log, starts the host, listens, and prints
- * `ready`. Its output is the log of the node (core/log-lines.ts).
+ * `ready`. Its output is the log of the node (core/logs/log-lines.ts).
  */
 import { readFileSync } from 'node:fs';
 import { ignoreErrors, messageOf } from '../../../core/errors.ts';
 import { type NodeId, nodeId } from '../../../core/ids.ts';
-import { formatLogLine, formatStart, formatRecovery, lifecycleTexts } from '../../../core/log-lines.ts';
+import { formatLogLine, formatStart, formatRecovery, lifecycleTexts } from '../../../core/logs/log-lines.ts';
 import { seeded } from '../../../core/random.ts';
 import { instant } from '../../../core/time.ts';
 import { Host } from '../../../protocol/host.ts';

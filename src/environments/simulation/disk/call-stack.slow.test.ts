@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import type { CallSite } from '../../../core/disk-calls.ts';
+import type { CallSite } from '../../../core/observed/disk-calls.ts';
 import { whyNoServers } from '../../supervisor/testing/facilities.ts';
 import { needs } from '../../testing/needs.ts';
 import { useProbedDisks } from './testing/probed-disk.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { isAtSite } from '../../../core/disk-calls.ts';
+import { isAtSite } from '../../../core/observed/disk-calls.ts';
 import { readStack } from './call-stack.ts';
 
 /** Reads frames of the form `FILE FUNCTION`. A frame's offset is the length of its function's name. */

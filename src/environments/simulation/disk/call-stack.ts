@@ -1,6 +1,6 @@
 /** Reads the stacks that the supervisor reports. `stack_describe` in `native/tracing/tracing.h` has the format. */
 import { createHash } from 'node:crypto';
-import type { CallSite } from '../../../core/disk-calls.ts';
+import type { CallSite } from '../../../core/observed/disk-calls.ts';
 
 export type CallStack = Pick<CallSite, 'stack' | 'code' | 'functions' | 'belowExtension'>;
 

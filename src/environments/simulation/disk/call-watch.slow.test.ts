@@ -1,6 +1,6 @@
 import { constants } from 'node:os';
 import { describe, expect, it } from 'vitest';
-import type { DiskCall } from '../../../core/disk-calls.ts';
+import type { DiskCall } from '../../../core/observed/disk-calls.ts';
 import { whyNoServers } from '../../supervisor/testing/facilities.ts';
 import { needs } from '../../testing/needs.ts';
 import type { Intervention } from './call-watch.ts';

@@ -4,7 +4,7 @@
  */
 import { constants } from 'node:os';
 import type { Cancel } from '../../../core/time.ts';
-import { type CallSite, type DiskCall, type ObservedCall, diskCallKinds } from '../../../core/disk-calls.ts';
+import { type CallSite, type DiskCall, type ObservedCall, diskCallKinds } from '../../../core/observed/disk-calls.ts';
 import type { Answerer } from '../../supervisor/supervisor-channel.ts';
 import { listFrames, readStack } from './call-stack.ts';
 

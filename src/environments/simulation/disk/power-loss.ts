@@ -23,7 +23,7 @@ import type { Random } from '../../../core/random.ts';
 import { withOwnerAccess } from '../../os/file-access.ts';
 import { type Removal, type Resize, type Write, blockBytes, displayPath, groupByBlock } from './disk-events.ts';
 import type { JournalEntry, TrackedFile, UnsyncedChanges } from './unsynced-changes.ts';
-import { type DataLoss, describeLostAmounts } from '../../../core/fault-effects.ts';
+import { type DataLoss, describeLostAmounts } from '../../../core/observed/fault-effects.ts';
 
 interface PowerLoss extends Pick<DataLoss, 'bytes' | 'metadataChanges' | 'tornWrites'> {
   /** The affected files, sorted. */

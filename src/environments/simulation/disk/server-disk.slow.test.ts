@@ -6,7 +6,7 @@ import { whyNoServers } from '../../supervisor/testing/facilities.ts';
 import { needs } from '../../testing/needs.ts';
 import { type PowerLossStyle, describePowerLosses } from './power-loss.ts';
 import { type ProbedDisk, useProbedDisks } from './testing/probed-disk.ts';
-import { describeObservation } from '../../../core/observation-text.ts';
+import { describeObservation } from '../../../core/observed/observation-text.ts';
 
 const { ENOSPC, EIO } = constants.errno;
 

@@ -3,9 +3,9 @@
  * decides how long writes and syncs take, and whether they fail. A write takes effect once its latency has elapsed.
  */
 import type { NodeId } from '../../../core/ids.ts';
-import type { Observation } from '../../../core/observations.ts';
+import type { Observation } from '../../../core/observed/observations.ts';
 import { constants } from 'node:os';
-import type { ObservedCall } from '../../../core/disk-calls.ts';
+import type { ObservedCall } from '../../../core/observed/disk-calls.ts';
 import { assertSimulation } from '../../../core/errors.ts';
 import type { Random } from '../../../core/random.ts';
 import { type Cancel, type Duration, microseconds, milliseconds, nanoseconds } from '../../../core/time.ts';

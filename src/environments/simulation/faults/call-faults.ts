@@ -6,15 +6,15 @@ import { assertSimulation } from '../../../core/errors.ts';
 import type { NodeId } from '../../../core/ids.ts';
 import { formatElapsed } from '../../../core/time-format.ts';
 import { type Cancel, nanoseconds, seconds } from '../../../core/time.ts';
-import { type CallEffect, isCrashEffect } from '../../../core/disk-calls.ts';
-import { type NodeExit, hasCrashed, summarizeExit } from '../../../core/exits.ts';
+import { type CallEffect, isCrashEffect } from '../../../core/observed/disk-calls.ts';
+import { type NodeExit, hasCrashed, summarizeExit } from '../../../core/observed/exits.ts';
 import { type DiskProblem, type Done, type Fault, type FaultId, failure, success } from '../../faults.ts';
 import type { NodeDisks } from '../disk/server-disk.ts';
 import type { NodeFaults } from './node-faults.ts';
 import { type SimulatedParts, getNode } from './parts.ts';
 import { interveneAtCall, limitSpace } from './call-interventions.ts';
 import { describePowerLosses, listDataLosses } from '../disk/power-loss.ts';
-import type { FaultEffect } from '../../../core/fault-effects.ts';
+import type { FaultEffect } from '../../../core/observed/fault-effects.ts';
 
 export type CallFault = Extract<Fault, { kind: 'disk' }> & {
   readonly trouble: Extract<DiskProblem, { type: 'call' | 'nearly-full' }>;

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { CallProblem, CallSite, DiskCall } from '../../../core/disk-calls.ts';
+import type { CallProblem, CallSite, DiskCall } from '../../../core/observed/disk-calls.ts';
 import { interveneAtCall, limitSpace } from './call-interventions.ts';
 import { generalizePath } from '../disk/call-watch.ts';
 

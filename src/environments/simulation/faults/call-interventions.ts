@@ -11,7 +11,7 @@ import {
   isCrashEffect,
   nameCall,
   nameFunctions,
-} from '../../../core/disk-calls.ts';
+} from '../../../core/observed/disk-calls.ts';
 import type { CallWatcher, Intervention } from '../disk/call-watch.ts';
 
 /** Called once, with evidence such as ``n2's write to `1.cpd` failed with ENOSPC, in `makeupDiff` ``. */

@@ -2,10 +2,10 @@
  * Dispatches the simulation's faults by kind. A fault is confirmed by observing its effect, not by checking the
  * injector's own state. The evidence is lost probes, an unanswered request, or a comparison with the control clock.
  */
-import { type Circumstance, type NodeExit, judgeExit, withCircumstances } from '../../../core/exits.ts';
+import { type Circumstance, type NodeExit, judgeExit, withCircumstances } from '../../../core/observed/exits.ts';
 import type { Inspection } from '../../../core/inspection.ts';
 import type { NodeId } from '../../../core/ids.ts';
-import type { ObservationOf } from '../../../core/observations.ts';
+import type { ObservationOf } from '../../../core/observed/observations.ts';
 import type { Random } from '../../../core/random.ts';
 import { milliseconds, nanoseconds } from '../../../core/time.ts';
 import type { Json } from '../../../core/json.ts';

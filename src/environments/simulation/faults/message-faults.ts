@@ -3,7 +3,7 @@
  * affected a message. A node that exits afterward is restarted, so that the run can still check the data.
  */
 import type { NodeId } from '../../../core/ids.ts';
-import { allConnections, describeMessageProblem, isTarget } from '../../../core/messages.ts';
+import { allConnections, describeMessageProblem, isTarget } from '../../../core/observed/messages.ts';
 import { formatElapsed } from '../../../core/time-format.ts';
 import { nanoseconds, seconds } from '../../../core/time.ts';
 import { type Done, type FaultId, type MessageFault, failure, success } from '../../faults.ts';

@@ -2,10 +2,10 @@
  * Splits the diagnostic output of a program into log lines, up to a size limit. Also keeps the tail of the output for
  * error messages.
  */
-import type { NodeWarning } from '../../../core/node-warnings.ts';
+import type { NodeWarning } from '../../../core/observed/node-warnings.ts';
 import { findCrash, maxCrashLength } from '../../crash-excerpt.ts';
 import { quoteCause } from '../../program-error.ts';
-import { takeFirstTrace, threadDeath } from '../../../core/stack-trace.ts';
+import { takeFirstTrace, threadDeath } from '../../../core/observed/stack-trace.ts';
 
 export const maxLogLength: number = 16 * 2 ** 20;
 /** Each incarnation may log at least this much, even if earlier incarnations have used up the node's limit. */

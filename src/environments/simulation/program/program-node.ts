@@ -2,7 +2,7 @@
  * Presents a node program as a state machine. Each step writes the step's input to the program, and turns the program's
  * output lines into messages. The machine's one timer wakes the program.
  */
-import type { Observation } from '../../../core/observations.ts';
+import type { Observation } from '../../../core/observed/observations.ts';
 import { formatCount } from '../../../core/format.ts';
 import type { NodeId } from '../../../core/ids.ts';
 import type { Inspection } from '../../../core/inspection.ts';

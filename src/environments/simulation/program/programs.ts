@@ -1,7 +1,7 @@
 /** Runs the nodes of a simulated cluster as node programs, and provides the services that they may use. */
-import type { Observation } from '../../../core/observations.ts';
+import type { Observation } from '../../../core/observed/observations.ts';
 import { invariant, assertSimulation } from '../../../core/errors.ts';
-import type { NodeWarning } from '../../../core/node-warnings.ts';
+import type { NodeWarning } from '../../../core/observed/node-warnings.ts';
 import type { NodeId } from '../../../core/ids.ts';
 import type { Random } from '../../../core/random.ts';
 import { type Duration, nanoseconds } from '../../../core/time.ts';

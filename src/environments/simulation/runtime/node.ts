@@ -7,7 +7,13 @@ import { assertSimulation } from '../../../core/errors.ts';
 import type { NodeId } from '../../../core/ids.ts';
 import type { Inspection } from '../../../core/inspection.ts';
 import type { Json } from '../../../core/json.ts';
-import { downRoleText, formatStart, formatRecovery, teardownText, lifecycleTexts } from '../../../core/log-lines.ts';
+import {
+  downRoleText,
+  formatStart,
+  formatRecovery,
+  teardownText,
+  lifecycleTexts,
+} from '../../../core/logs/log-lines.ts';
 import type { Random } from '../../../core/random.ts';
 import { type Duration, instant, milliseconds } from '../../../core/time.ts';
 import type { Encoded, Encoder } from '../../../protocol/encoding.ts';

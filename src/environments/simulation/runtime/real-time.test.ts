@@ -2,7 +2,7 @@ import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { milliseconds } from '../../../core/time.ts';
 import { RealTime } from './real-time.ts';
 import { Timeline } from './timeline.ts';
-import { describeObservation } from '../../../core/observation-text.ts';
+import { describeObservation } from '../../../core/observed/observation-text.ts';
 
 beforeEach(() => void vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'setImmediate', 'performance'] }));
 afterEach(() => void vi.useRealTimers());

@@ -2,7 +2,7 @@
  * Runs a timeline at the pace of the real clock, so that processes on real time can use the simulated network and its
  * faults. Events keep their scheduled times and their order.
  */
-import type { Observation } from '../../../core/observations.ts';
+import type { Observation } from '../../../core/observed/observations.ts';
 import { type Duration, type Instant, instant, microseconds, milliseconds, seconds } from '../../../core/time.ts';
 import type { Timeline } from './timeline.ts';
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { milliseconds } from '../../../core/time.ts';
-import { nameCause } from '../../../core/unread-sites.ts';
+import { nameCause } from '../../../core/observed/unread-sites.ts';
 import { Causes, type ConnectionCauses } from './causes.ts';
 import type { Side } from './protocols/protocol.ts';
 

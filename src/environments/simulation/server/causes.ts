@@ -7,7 +7,7 @@
  * The chains depend only on the run, so a saved script finds its message again.
  */
 import { milliseconds } from '../../../core/time.ts';
-import type { MessageCause } from '../../../core/unread-sites.ts';
+import type { MessageCause } from '../../../core/observed/unread-sites.ts';
 import type { Side } from './protocols/protocol.ts';
 
 /** The writes that one call or one firing of a timer has led to. Two chains with the same cause are distinct objects. */

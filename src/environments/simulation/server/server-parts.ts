@@ -1,6 +1,6 @@
 /** The state shared by the modules that launch, start and recover a store's servers, and inject their faults. */
-import type { NodeExit } from '../../../core/exits.ts';
-import type { Observation } from '../../../core/observations.ts';
+import type { NodeExit } from '../../../core/observed/exits.ts';
+import type { Observation } from '../../../core/observed/observations.ts';
 import type { NodeId } from '../../../core/ids.ts';
 import type { Inspection } from '../../../core/inspection.ts';
 import type { Random } from '../../../core/random.ts';

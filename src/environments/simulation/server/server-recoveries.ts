@@ -1,6 +1,6 @@
 /** Decides when a server restarts after an exit, and reports the servers that have not recovered. */
-import type { Circumstance, NodeExit } from '../../../core/exits.ts';
-import type { Observation, ObservationOf } from '../../../core/observations.ts';
+import type { Circumstance, NodeExit } from '../../../core/observed/exits.ts';
+import type { Observation, ObservationOf } from '../../../core/observed/observations.ts';
 import type { NodeId } from '../../../core/ids.ts';
 import { type Duration, seconds } from '../../../core/time.ts';
 import { portsOf } from '../../../protocol/store-accessors.ts';

@@ -1,13 +1,13 @@
 /** Runs the nodes of a simulated cluster as the supervised servers of a store, together with its clients. */
-import type { Observation, ObservationOf } from '../../../core/observations.ts';
+import type { Observation, ObservationOf } from '../../../core/observed/observations.ts';
 import { rmSync } from 'node:fs';
-import type { NodeWarning } from '../../../core/node-warnings.ts';
+import type { NodeWarning } from '../../../core/observed/node-warnings.ts';
 import { chosenStream } from '../../../core/choices.ts';
 import { messageOf } from '../../../core/errors.ts';
 import type { NodeId } from '../../../core/ids.ts';
 import type { Inspection } from '../../../core/inspection.ts';
 import { type Json, sameJson } from '../../../core/json.ts';
-import { testClients } from '../../../core/messages.ts';
+import { testClients } from '../../../core/observed/messages.ts';
 import { nanoseconds } from '../../../core/time.ts';
 import { hasMembers } from '../../../protocol/origin.ts';
 import type { NodeContext, Protocol, ProtocolTypes } from '../../../protocol/protocol.ts';

@@ -4,7 +4,7 @@
  * definition that generates a password or reads the clock is therefore deterministic, and its nodes and clients see the
  * same values.
  */
-import type { Observation } from '../../../core/observations.ts';
+import type { Observation } from '../../../core/observed/observations.ts';
 import { StringDecoder } from 'node:string_decoder';
 import { UnsupportedError, UsageError } from '../../../core/errors.ts';
 import { type Cancel, instant, nanoseconds, seconds } from '../../../core/time.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { type SeenSite, isSite, nameMessage } from '../../../core/messages.ts';
+import { type SeenSite, isSite, nameMessage } from '../../../core/observed/messages.ts';
 import { type Chain, startTimerChain } from './causes.ts';
 import { TcpConversation } from './tcp-conversation.ts';
 

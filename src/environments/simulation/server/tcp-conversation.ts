@@ -2,9 +2,9 @@
  * Follows the requests and replies of one TCP connection, and gives each message its site. A site is a kind of message
  * that a fault can target, such as the `COMMIT` requests from the service `api` to the service `db`.
  */
-import type { SeenSite } from '../../../core/messages.ts';
+import type { SeenSite } from '../../../core/observed/messages.ts';
 import { redact } from '../../../core/secrets.ts';
-import { nameCause, nameUnreadRequest } from '../../../core/unread-sites.ts';
+import { nameCause, nameUnreadRequest } from '../../../core/observed/unread-sites.ts';
 import { hashSite, hashUnreadSite } from '../../site-id.ts';
 import { type Chain, startTimerChain } from './causes.ts';
 import { ConnectionParser, earlierProtocols } from './protocols/connection-parser.ts';

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { judgeExit } from '../../../core/exits.ts';
+import { judgeExit } from '../../../core/observed/exits.ts';
 import { nodeId } from '../../../core/ids.ts';
 import { milliseconds, nanoseconds } from '../../../core/time.ts';
-import type { StallSite } from '../../../core/thread-stalls.ts';
+import type { StallSite } from '../../../core/observed/thread-stalls.ts';
 import type { Result, StallCandidate, ThreadStall } from '../../faults.ts';
 import { Timeline } from '../runtime/timeline.ts';
 import { readExit } from '../../read-exit.ts';

@@ -6,11 +6,16 @@
  *
  * Only the release of a thread is an event of the cluster, so both ways give the same trace.
  */
-import { type Circumstance, type NodeExit, judgeExit, summarizeExit } from '../../../core/exits.ts';
+import { type Circumstance, type NodeExit, judgeExit, summarizeExit } from '../../../core/observed/exits.ts';
 import type { NodeId } from '../../../core/ids.ts';
-import type { NodeWarning } from '../../../core/node-warnings.ts';
-import type { Observation } from '../../../core/observations.ts';
-import { type StallSite, describeStallSite, generalizeLine, identifyStallSite } from '../../../core/thread-stalls.ts';
+import type { NodeWarning } from '../../../core/observed/node-warnings.ts';
+import type { Observation } from '../../../core/observed/observations.ts';
+import {
+  type StallSite,
+  describeStallSite,
+  generalizeLine,
+  identifyStallSite,
+} from '../../../core/observed/thread-stalls.ts';
 import { formatElapsed } from '../../../core/time-format.ts';
 import { type Cancel, type Instant, instant, milliseconds, nanoseconds, seconds } from '../../../core/time.ts';
 import { type Done, type FaultId, type StallWatch, type ThreadStall, failure, success } from '../../faults.ts';

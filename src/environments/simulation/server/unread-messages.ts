@@ -2,8 +2,8 @@
  * Describes the writes that no parser can read by their cause, their position among the writes of that cause, and their
  * size. It never sees their bytes, so no name can contain a payload or a password.
  */
-import { testClients } from '../../../core/messages.ts';
-import { type UnreadSite, toExactSize } from '../../../core/unread-sites.ts';
+import { testClients } from '../../../core/observed/messages.ts';
+import { type UnreadSite, toExactSize } from '../../../core/observed/unread-sites.ts';
 import type { Chain } from './causes.ts';
 import type { Side } from './protocols/protocol.ts';
 

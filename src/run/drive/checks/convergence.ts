@@ -4,7 +4,7 @@
  * is only a statistic in the report. If a store's definition sets `converges`, its replicas must agree within
  * `convergenceBound`.
  */
-import type { Observation, ObservationOf } from '../../../core/observations.ts';
+import type { Observation, ObservationOf } from '../../../core/observed/observations.ts';
 import { CatchingUp, dissentingReplicas } from 'knossos-ts';
 import { groupBy } from '../../../core/group-by.ts';
 import type { NodeId } from '../../../core/ids.ts';

@@ -2,7 +2,7 @@
  * Checks that a store comes back after all faults have healed: crashed nodes must start again, and acknowledged data
  * must be readable.
  */
-import { type ObservationOf, ofKind } from '../../../core/observations.ts';
+import { type ObservationOf, ofKind } from '../../../core/observed/observations.ts';
 import { type Operation, effectsOf, operationsIn } from 'knossos-ts';
 import { groupBy } from '../../../core/group-by.ts';
 import { pluralize } from '../../../core/format.ts';

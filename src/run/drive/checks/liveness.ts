@@ -18,7 +18,7 @@
 import { type HistoryEvent, effectsOf, operationsIn } from 'knossos-ts';
 import { groupBy } from '../../../core/group-by.ts';
 import type { NodeId } from '../../../core/ids.ts';
-import { describeObservation } from '../../../core/observation-text.ts';
+import { describeObservation } from '../../../core/observed/observation-text.ts';
 import { seeded, type Random } from '../../../core/random.ts';
 import {
   type Duration,

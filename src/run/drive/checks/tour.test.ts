@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { type NodeId, nodeId, nodeNames } from '../../../core/ids.ts';
-import { describeObservation } from '../../../core/observation-text.ts';
+import { describeObservation } from '../../../core/observed/observation-text.ts';
 import { instant, seconds } from '../../../core/time.ts';
 import type { Finding } from '../../../environments/environment.ts';
 import { failure, success } from '../../../environments/faults.ts';

@@ -17,7 +17,7 @@
  * which nodes win the elections.
  */
 import type { NodeId } from '../../../core/ids.ts';
-import type { ObservationOf } from '../../../core/observations.ts';
+import type { ObservationOf } from '../../../core/observed/observations.ts';
 import { type Duration, type Instant, plus, seconds } from '../../../core/time.ts';
 import type { Faults } from '../../../environments/faults.ts';
 import { keepsMajorities } from '../../../nemesis/bounds.ts';

@@ -1,5 +1,5 @@
 /** Closes the history of a run. */
-import { type Observation, ofKind } from '../../../core/observations.ts';
+import { type Observation, ofKind } from '../../../core/observed/observations.ts';
 import { scriptIn } from '../../plan/plan.ts';
 import { checkFailovers } from '../../script/recorded-failure.ts';
 import type { DriveOptions, RunState } from '../run-state.ts';

@@ -1,6 +1,6 @@
 /** The heal phase stops the clients and ends all faults, and waits until both are done. */
 import { traitsOf } from '../../../core/environment-traits.ts';
-import { ofKind } from '../../../core/observations.ts';
+import { ofKind } from '../../../core/observed/observations.ts';
 import { nanoseconds } from '../../../core/time.ts';
 import { maxPodRestart } from '../../../protocol/store-timing.ts';
 import { scriptIn } from '../../plan/plan.ts';

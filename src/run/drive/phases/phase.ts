@@ -1,5 +1,5 @@
 /** The base of a run's phases. A phase does not know its successor; the driver supplies the transitions. */
-import type { Observation } from '../../../core/observations.ts';
+import type { Observation } from '../../../core/observed/observations.ts';
 import type { RunState } from '../run-state.ts';
 
 export interface Transitions {

@@ -1,5 +1,5 @@
 /** The quiesce phase waits until the healed cluster has recovered: its nodes have started, and it is ready again. */
-import { type Observation, type ObservationOf, ofKind } from '../../../core/observations.ts';
+import { type Observation, type ObservationOf, ofKind } from '../../../core/observed/observations.ts';
 import { formatElapsed } from '../../../core/time-format.ts';
 import { type Duration, instant, plus } from '../../../core/time.ts';
 import { DurabilityCheck } from '../checks/durability.ts';

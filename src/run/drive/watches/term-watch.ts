@@ -11,7 +11,7 @@
  * The term in which it has led therefore lies between those of the reports just before and just after, even if the role
  * and the term were read at different moments.
  */
-import { type DurableTerm, type NodeWarning, NodeWarnings } from '../../../core/node-warnings.ts';
+import { type DurableTerm, type NodeWarning, NodeWarnings } from '../../../core/observed/node-warnings.ts';
 import { type SystemCapabilities, capabilitiesOf } from '../../../protocol/system-capabilities.ts';
 import type { NodeId } from '../../../core/ids.ts';
 import { type Inspection, isLeading } from '../../../core/inspection.ts';

@@ -3,7 +3,7 @@
  * None of these is known to be a cause.
  */
 import type { Operation } from 'knossos-ts';
-import { type NodeWarning, warningKinds } from '../../../core/node-warnings.ts';
+import { type NodeWarning, warningKinds } from '../../../core/observed/node-warnings.ts';
 import { affectedNodes } from '../../../environments/faults.ts';
 import type { Incident, Interval, Deposed, RoleChange } from '../../../report/incident.ts';
 import { startOf } from '../../../report/outages.ts';

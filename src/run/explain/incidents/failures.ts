@@ -1,6 +1,6 @@
 /** The input from which incidents are built: the failures that the judge has found, and the facts of the run. */
 import type { DataTypeName, Operation, Peek, Value } from 'knossos-ts';
-import type { NodeWarning } from '../../../core/node-warnings.ts';
+import type { NodeWarning } from '../../../core/observed/node-warnings.ts';
 import type { Violation } from '../../../protocol/system.ts';
 import type { FalseSuspicion } from '../../../report/incident.ts';
 import type { FindingReport, ModelReport } from '../../../report/run-report.ts';

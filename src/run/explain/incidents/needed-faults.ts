@@ -1,5 +1,5 @@
 /** States which faults and disturbances the failure of a shrunk run needs. Only shrunk runs have a known cause. */
-import { type MessageProblem, allConnections } from '../../../core/messages.ts';
+import { type MessageProblem, allConnections } from '../../../core/observed/messages.ts';
 import { findSides } from '../../../nemesis/grudge.ts';
 import { formatElapsed } from '../../../core/time-format.ts';
 import { joinNames, pluralize } from '../../../core/format.ts';
@@ -15,8 +15,8 @@ import { nameActor } from '../../../report/message-trace.ts';
 import type { Disturbance, Shrinkage } from '../../../report/shrinkage.ts';
 import type { LoggedFault } from '../../facts/fault-log.ts';
 import { tourVariant } from '../../history/marks.ts';
-import { describeStallSite } from '../../../core/thread-stalls.ts';
-import { describeCallProblem } from '../../../core/disk-calls.ts';
+import { describeStallSite } from '../../../core/observed/thread-stalls.ts';
+import { describeCallProblem } from '../../../core/observed/disk-calls.ts';
 
 /** A needed fault or disturbance, described as `a ${noun} ${detail}`. The noun forms its plural with an `s`. */
 interface Need {

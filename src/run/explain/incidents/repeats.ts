@@ -1,6 +1,6 @@
 /** Tells the reader of an incident that calls were repeated, because the history shows each of them only once. */
 import { pluralize } from '../../../core/format.ts';
-import { describeObservation } from '../../../core/observation-text.ts';
+import { describeObservation } from '../../../core/observed/observation-text.ts';
 import type { MarkEvent } from '../../history/marks.ts';
 import type { Symptom } from './symptoms.ts';
 

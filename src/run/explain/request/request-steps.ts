@@ -1,6 +1,12 @@
 /** Turns the history and the recorded messages of a run into the steps of a `RequestTrace`. */
 import { type HistoryEvent, type Operation, operationsIn } from 'knossos-ts';
-import { type MessageProblem, type MessageSite, allConnections, isSite, testClients } from '../../../core/messages.ts';
+import {
+  type MessageProblem,
+  type MessageSite,
+  allConnections,
+  isSite,
+  testClients,
+} from '../../../core/observed/messages.ts';
 import { isMessageFault } from '../../../environments/faults.ts';
 import type { Interval } from '../../../report/incident.ts';
 import type { CallStep, MessageStep, RequestStep } from '../../../report/request-trace.ts';

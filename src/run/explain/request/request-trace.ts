@@ -1,7 +1,7 @@
 /** Finds the operation that a message fault or a repeated call has affected, and the key steps around it. */
 import { type HistoryEvent, effectsOf } from 'knossos-ts';
 import { groupBy } from '../../../core/group-by.ts';
-import { testClients } from '../../../core/messages.ts';
+import { testClients } from '../../../core/observed/messages.ts';
 import { readInvariant } from '../../../core/service-functions.ts';
 import { seconds } from '../../../core/time.ts';
 import type { Incident, Interval, OperationEvidence } from '../../../report/incident.ts';

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import * as v from 'valibot';
 import { ignoreErrors } from '../../../core/errors.ts';
-import { messageRoles } from '../../../core/messages.ts';
+import { messageRoles } from '../../../core/observed/messages.ts';
 import type { Environment, SentMessage } from '../../../environments/environment.ts';
 import { messageSiteSchema } from '../../history/marks.ts';
 

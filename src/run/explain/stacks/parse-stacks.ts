@@ -1,7 +1,7 @@
 /** Parses the thread dumps of Go, the JVM and Python's faulthandler. */
 import { readFileSync } from 'node:fs';
 import { ignoreErrors } from '../../../core/errors.ts';
-import { isLibraryFrame } from '../../../core/stack-trace.ts';
+import { isLibraryFrame } from '../../../core/observed/stack-trace.ts';
 import type { StackFrame, ThreadGroup } from '../../../report/node-stacks.ts';
 
 export interface Thread extends Omit<ThreadGroup, 'count'> {

@@ -1,9 +1,9 @@
 /** Describes the faults, clock offsets and false suspicion of a failure as story events. */
-import { nameMessage } from '../../../core/messages.ts';
+import { nameMessage } from '../../../core/observed/messages.ts';
 import { type Operation, effectsOf } from 'knossos-ts';
 import { groupBy } from '../../../core/group-by.ts';
 import { formatElapsed } from '../../../core/time-format.ts';
-import { describeStallSite } from '../../../core/thread-stalls.ts';
+import { describeStallSite } from '../../../core/observed/thread-stalls.ts';
 import {
   type ClockSkew,
   type DiskProblem,
@@ -30,9 +30,9 @@ import {
 } from './story-event.ts';
 import { type StoryStyle, styleOf } from './story-style.ts';
 import { type Reversion, findReversions } from './value-changes.ts';
-import { describeCallProblem } from '../../../core/disk-calls.ts';
+import { describeCallProblem } from '../../../core/observed/disk-calls.ts';
 import { formatCount, joinNames } from '../../../core/format.ts';
-import { describeLostAmounts } from '../../../core/fault-effects.ts';
+import { describeLostAmounts } from '../../../core/observed/fault-effects.ts';
 
 interface Wording {
   readonly subject: string;

@@ -8,7 +8,7 @@ import type { Disturbance } from '../../../report/shrinkage.ts';
 import type { LoggedFault } from '../../facts/fault-log.ts';
 import { findMissed } from '../incidents/summary.ts';
 import type { System } from '../../../protocol/system.ts';
-import type { DataLoss } from '../../../core/fault-effects.ts';
+import type { DataLoss } from '../../../core/observed/fault-effects.ts';
 
 export interface Focus {
   readonly incident: Incident;

@@ -1,6 +1,6 @@
 /** Turns log lines into verb phrases in the past tense. It relies only on English grammar, and knows no protocol. */
 import { joinNames, pluralize } from '../../../core/format.ts';
-import { parseRecovery } from '../../../core/log-lines.ts';
+import { parseRecovery } from '../../../core/logs/log-lines.ts';
 import { shorten } from './story-event.ts';
 
 const maxLength = 160;

@@ -17,7 +17,7 @@ import { marksOf } from '../../history/marks.ts';
 import type { ReadLogs } from '../../history/node-logs.ts';
 import { findFaultEnds } from './fault-events.ts';
 import { findFocus, fitFocus } from './focus.ts';
-import { logMessage } from '../../../core/log-message.ts';
+import { logMessage } from '../../../core/logs/log-message.ts';
 import { ignoreErrors, messageOf } from '../../../core/errors.ts';
 import type { Capture } from './capture.ts';
 import type { CapturedMessages, Scope } from './message-sample.ts';

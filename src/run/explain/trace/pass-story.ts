@@ -4,7 +4,7 @@
  */
 import { type Operation, effectsOf, phrase } from 'knossos-ts';
 import { groupBy } from '../../../core/group-by.ts';
-import { isLifecycleLine } from '../../../core/log-lines.ts';
+import { isLifecycleLine } from '../../../core/logs/log-lines.ts';
 import { formatDuration } from '../../../core/time-format.ts';
 import { clientId } from '../../../protocol/wire.ts';
 import { type LogLine, type RoleChange, nameRole } from '../../../report/incident.ts';

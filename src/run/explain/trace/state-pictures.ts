@@ -1,7 +1,7 @@
 /** Asks a system for a picture of its state at each step of a story. */
 import { type Operation, effectsOf } from 'knossos-ts';
 import * as v from 'valibot';
-import { type Picture, shapeColors } from '../../../core/picture.ts';
+import { type Picture, shapeColors } from '../../../core/pictures/picture.ts';
 import type { NodeView, StateView } from '../../../protocol/state-view.ts';
 import type { AnyProtocolSystem } from '../../../protocol/system.ts';
 import type { Body } from '../../../protocol/wire.ts';

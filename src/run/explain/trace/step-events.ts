@@ -5,8 +5,8 @@
  */
 import { type Operation, phrase } from 'knossos-ts';
 import { groupBy } from '../../../core/group-by.ts';
-import { formatSuspicion, isLifecycleLine, findLastException, lifecycleTexts } from '../../../core/log-lines.ts';
-import type { NodeWarning } from '../../../core/node-warnings.ts';
+import { formatSuspicion, isLifecycleLine, findLastException, lifecycleTexts } from '../../../core/logs/log-lines.ts';
+import type { NodeWarning } from '../../../core/observed/node-warnings.ts';
 import { formatElapsed } from '../../../core/time-format.ts';
 import { clientId } from '../../../protocol/wire.ts';
 import { type LogLine, type RoleChange, describeRole, nameRole } from '../../../report/incident.ts';

@@ -10,7 +10,7 @@ import { type Focus, findFocus } from './focus.ts';
 import type { StorySources } from './story-event.ts';
 import { tellStory } from './story.ts';
 import { crashFocus } from './testing/focus.ts';
-import type { DataLoss } from '../../../core/fault-effects.ts';
+import type { DataLoss } from '../../../core/observed/fault-effects.ts';
 
 const ms = 1e6;
 const [n1, n2, n3] = [nodeId('n1'), nodeId('n2'), nodeId('n3')];

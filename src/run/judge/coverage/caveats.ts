@@ -5,10 +5,10 @@
  */
 import { type Operation, type Value, effectsOf } from 'knossos-ts';
 import { findFirstIndex } from '../../../core/binary-search.ts';
-import { hasCrashed, summarizeExit } from '../../../core/exits.ts';
+import { hasCrashed, summarizeExit } from '../../../core/observed/exits.ts';
 import { groupBy } from '../../../core/group-by.ts';
 import type { NodeId } from '../../../core/ids.ts';
-import { ofKind } from '../../../core/observations.ts';
+import { ofKind } from '../../../core/observed/observations.ts';
 import { stoppedNodes } from '../../../environments/faults.ts';
 import { largestConnectedGroup } from '../../../nemesis/bounds.ts';
 import type { Caveat } from '../../../report/caveats.ts';

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { operationsIn } from 'knossos-ts';
-import type { Observation } from '../../../core/observations.ts';
+import type { Observation } from '../../../core/observed/observations.ts';
 import { describeSkipped, qualifyHolding, qualifyPass } from '../../../report/checks.ts';
 import type { Test } from '../../plan/plan.ts';
 import { fakeTest } from '../../testing/fake-test.ts';

@@ -1,7 +1,7 @@
 /** Finds out which of the checks at the end of a run were complete. */
 import { traitsOf } from '../../../core/environment-traits.ts';
 import { formatCount, pluralize } from '../../../core/format.ts';
-import { type Observation, ofKind } from '../../../core/observations.ts';
+import { type Observation, ofKind } from '../../../core/observed/observations.ts';
 import type { CheckAccount } from '../../../report/checks.ts';
 import { type Test, scriptIn } from '../../plan/plan.ts';
 import { type MarkEvent, observationsIn } from '../../history/marks.ts';

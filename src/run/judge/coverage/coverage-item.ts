@@ -1,5 +1,5 @@
 /** The result of a coverage check, with its advice still as data. `toCoverageItem` turns it into text. */
-import type { Observation } from '../../../core/observations.ts';
+import type { Observation } from '../../../core/observed/observations.ts';
 import { type Advice, type Statement, describeStatement } from '../../../report/reasons.ts';
 import type { CoverageItem } from '../../../report/run-report.ts';
 

@@ -1,9 +1,9 @@
 /** Collects the exits of a run's nodes, and adds the circumstances that only the history and the plan show. */
-import { type ExitMeaning, judgeExit, mainCircumstance, withCircumstances } from '../../../core/exits.ts';
+import { type ExitMeaning, judgeExit, mainCircumstance, withCircumstances } from '../../../core/observed/exits.ts';
 import { pluralize } from '../../../core/format.ts';
 import { groupBy } from '../../../core/group-by.ts';
-import { describeObservation } from '../../../core/observation-text.ts';
-import { type ObservationOf, ofKind } from '../../../core/observations.ts';
+import { describeObservation } from '../../../core/observed/observation-text.ts';
+import { type ObservationOf, ofKind } from '../../../core/observed/observations.ts';
 import { adviseOn } from '../../../report/notices.ts';
 import type { FindingReport } from '../../../report/run-report.ts';
 import { toIdentity, isSameWhenShrunk } from '../../facts/failure-identity.ts';

@@ -3,7 +3,7 @@
  * without a step that the store requires. Crashes still count: they may be the reason why the function failed.
  */
 import type { Operation } from 'knossos-ts';
-import { describeObservation } from '../../../core/observation-text.ts';
+import { describeObservation } from '../../../core/observed/observation-text.ts';
 import { modelNoun } from '../../../report/labels.ts';
 import type { RunReport } from '../../../report/run-report.ts';
 import type { MarkEvent } from '../../history/marks.ts';

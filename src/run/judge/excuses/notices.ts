@@ -1,9 +1,9 @@
 /** Applies the table of notices (src/report/notices.ts) to a run. */
 import { groupBy } from '../../../core/group-by.ts';
 import { nodeId } from '../../../core/ids.ts';
-import type { NodeWarning } from '../../../core/node-warnings.ts';
-import { describeObservation } from '../../../core/observation-text.ts';
-import { type Observation, ofKind } from '../../../core/observations.ts';
+import type { NodeWarning } from '../../../core/observed/node-warnings.ts';
+import { describeObservation } from '../../../core/observed/observation-text.ts';
+import { type Observation, ofKind } from '../../../core/observed/observations.ts';
 import {
   type Evidence,
   type Excuse,

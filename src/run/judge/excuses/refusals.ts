@@ -3,7 +3,7 @@
  * counts if all of its evidence precedes the first refusal.
  */
 import type { Operation } from 'knossos-ts';
-import { describeObservation } from '../../../core/observation-text.ts';
+import { describeObservation } from '../../../core/observed/observation-text.ts';
 import { modelNoun } from '../../../report/labels.ts';
 import type { FindingReport, ModelReport } from '../../../report/run-report.ts';
 import type { MarkEvent } from '../../history/marks.ts';

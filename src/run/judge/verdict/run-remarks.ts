@@ -2,7 +2,7 @@
 import { repeatableReadNote } from 'knossos-ts';
 import { traitsOf } from '../../../core/environment-traits.ts';
 import { capitalize } from '../../../core/format.ts';
-import { ofKind } from '../../../core/observations.ts';
+import { ofKind } from '../../../core/observed/observations.ts';
 import { inSeconds, nanoseconds } from '../../../core/time.ts';
 import { noticeKinds } from '../../../report/notices.ts';
 import { runLonger } from '../../../report/reasons.ts';

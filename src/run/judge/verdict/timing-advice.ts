@@ -1,6 +1,6 @@
 /** Advises how to give an inconclusive run of a store more time, unless more time would not help. */
 import type { Operation } from 'knossos-ts';
-import { isErrorLine } from '../../../core/log-message.ts';
+import { isErrorLine } from '../../../core/logs/log-message.ts';
 import { inSeconds, nanoseconds } from '../../../core/time.ts';
 import {
   deadlinesOf,

@@ -1,7 +1,7 @@
 import { type HistoryEvent, pairOperations } from 'knossos-ts';
 import { expect, test } from 'vitest';
 import { nodeId } from '../../../core/ids.ts';
-import { logReader } from '../../../core/log-lines.ts';
+import { logReader } from '../../../core/logs/log-lines.ts';
 import { instant, seconds } from '../../../core/time.ts';
 import { type Mark, markEvent, marksOf } from '../../history/marks.ts';
 import { fakeTest } from '../../testing/fake-test.ts';

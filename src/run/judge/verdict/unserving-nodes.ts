@@ -1,9 +1,9 @@
 /** Finds the nodes that did not serve at the end of a run, and the evidence for why. */
 import type { Operation } from 'knossos-ts';
 import { nodeId, processId } from '../../../core/ids.ts';
-import { isLifecycleLine } from '../../../core/log-lines.ts';
-import { isErrorLine, logMessage } from '../../../core/log-message.ts';
-import { ofKind } from '../../../core/observations.ts';
+import { isLifecycleLine } from '../../../core/logs/log-lines.ts';
+import { isErrorLine, logMessage } from '../../../core/logs/log-message.ts';
+import { ofKind } from '../../../core/observed/observations.ts';
 import { homeOf } from '../../../generators/interpreter.ts';
 import { codes } from '../../../protocol/outcomes.ts';
 import { memberNameOf } from '../../../protocol/store-accessors.ts';

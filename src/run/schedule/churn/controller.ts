@@ -17,7 +17,7 @@ import { ChurnClients } from './clients.ts';
 import type { ClusterView } from './cluster-view.ts';
 import { type ChurnPreset, type ChurnProfile, drawChurnProfile, optionalChance } from './profile.ts';
 import {
-  type Scenario,
+  type ChurnScenario,
   deposeLeader,
   fallBehind,
   interruptRepair,
@@ -76,7 +76,7 @@ export class ChurnController {
   /** The base profile with the current scenario's overrides. Applies until the next transition. */
   #profile: ChurnProfile;
   /** The remaining entries of the current scenario. */
-  #scenario: Scenario = [];
+  #scenario: ChurnScenario = [];
   readonly #clients: ChurnClients;
   readonly #progress: ProgressMonitor;
   readonly #timers = new TimerQueue();
@@ -252,7 +252,7 @@ export class ChurnController {
     if (sendsMore) clients.sendBatch(effects);
   }
 
-  #advanceScenario([first, ...rest]: Scenario): void {
+  #advanceScenario([first, ...rest]: ChurnScenario): void {
     this.#profile = { ...this.#baseProfile, ...first };
     this.#scenario = rest;
   }
@@ -393,7 +393,7 @@ export class ChurnController {
     else this.#clients.sendBatch(effects);
   }
 
-  #drawScenario(): Scenario {
+  #drawScenario(): ChurnScenario {
     const random = this.#random;
     if (this.#chance(this.#profile.regainLeadership)) return regainLeadership;
     if (this.#chance(this.#profile.isolateIdleLeader)) return isolateIdleLeader;

@@ -4,7 +4,7 @@
  */
 import type { ChurnProfile } from './profile.ts';
 
-export type Scenario = readonly Partial<ChurnProfile>[];
+export type ChurnScenario = readonly Partial<ChurnProfile>[];
 
 /** Overrides that sideline a new set of nodes, inject no other faults, and give the cluster time to recover. */
 const sidelineOnly = {
@@ -23,7 +23,7 @@ const sidelineOnly = {
  * are idle. They resume just as the leader is sidelined. Often the other nodes restart at the same moment, and so
  * forget the leader.
  */
-export const deposeLeader: Scenario = [
+export const deposeLeader: ChurnScenario = [
   { ...sidelineOnly, targetLeader: 0, freeze: 1, idleClients: 1 },
   { ...sidelineOnly, targetLeader: 1, restart: 0.7, maxWrites: 1 },
 ];
@@ -32,7 +32,7 @@ export const deposeLeader: Scenario = [
  * Figure 8 of the Raft paper. Two leaders in a row accept writes that no other node receives. The first then regains
  * leadership, and loses it again after it has replicated its old writes, but no new one.
  */
-export const regainLeadership: Scenario = [
+export const regainLeadership: ChurnScenario = [
   { ...sidelineOnly, onNewLeader: 1, immediate: 1, writeToNewLeader: 0 },
   { ...sidelineOnly, maxMinorityWrites: 1, onNewLeader: 0.3, immediate: 0, writeToNewLeader: 0, readAfterWrite: 0 },
   { ...sidelineOnly, minorityWrites: 0 },
@@ -42,7 +42,7 @@ export const regainLeadership: Scenario = [
  * Like `regainLeadership`, but the reelected leader has time to replicate its old writes. It gets no new write until it
  * is cut off. It then loses the new writes, and may become leader once more.
  */
-export const isolateIdleLeader: Scenario = [
+export const isolateIdleLeader: ChurnScenario = [
   { ...sidelineOnly, onNewLeader: 1, immediate: 1, writeToNewLeader: 0 },
   { ...sidelineOnly, idleLeader: 1 },
   { ...sidelineOnly, maxMinorityWrites: 1 },
@@ -54,7 +54,7 @@ export const isolateIdleLeader: Scenario = [
  * Two leaders in a row accept writes that no other node receives. The third leader then reaches only the second, and is
  * sidelined before it has repaired that node's log. The next majority lacks whatever the node has discarded.
  */
-export const interruptRepair: Scenario = [
+export const interruptRepair: ChurnScenario = [
   { ...sidelineOnly, onNewLeader: 1, immediate: 1, writeToNewLeader: 0 },
   { ...sidelineOnly, onNewLeader: 1, immediate: 1, writeToNewLeader: 0 },
   { ...sidelineOnly, targetLeader: 0, afterFewSteps: 1 },
@@ -65,7 +65,7 @@ export const interruptRepair: Scenario = [
  * Holds two elections for one term. The winner of the first is sidelined at once, while its voters and the old leader
  * restart. The old leader has not heard of that term, and may run for it.
  */
-export const repeatElection: Scenario = [
+export const repeatElection: ChurnScenario = [
   { ...sidelineOnly, onNewLeader: 1, immediate: 0.6 },
   { ...sidelineOnly, restart: 1, minorityWrites: 1 },
   sidelineOnly,
@@ -75,7 +75,7 @@ export const repeatElection: Scenario = [
  * Lets the sidelined nodes miss so many writes that the others may compact their logs. The next majority needs these
  * nodes, and the one after it depends on what they have stored.
  */
-export const fallBehind: Scenario = [
+export const fallBehind: ChurnScenario = [
   {
     ...sidelineOnly,
     targetLeader: 0.4,
@@ -91,7 +91,7 @@ export const fallBehind: Scenario = [
 ];
 
 /** Freezes a candidate before it has requested votes, and resumes it just after another node has won the same term. */
-export const splitVote: Scenario = [
+export const splitVote: ChurnScenario = [
   { ...sidelineOnly, freeze: 1, onNewLeader: 1, immediate: 0.9 },
   { ...sidelineOnly, restart: 0.7 },
 ];
@@ -100,10 +100,10 @@ export const splitVote: Scenario = [
  * Sends a membership change to a leader that is cut off, so that no other node learns of it. The next leader receives
  * another change and immediately loses its majority.
  */
-export const competingReconfigurations: Scenario = [
+export const competingReconfigurations: ChurnScenario = [
   { ...sidelineOnly, targetLeader: 1, evenSplit: 0, minorityWrites: 1, request: 1, onNewLeader: 0.8, immediate: 0.8 },
   { ...sidelineOnly, evenSplit: 1, request: 0 },
 ];
 
 /** Brings all nodes back and adds a removed node again, because `competingReconfigurations` needs full membership. */
-export const restoreMembers: Scenario = [{ ...sidelineOnly, healAll: 1, request: 1, maxWrites: 3, quiescent: 1 }];
+export const restoreMembers: ChurnScenario = [{ ...sidelineOnly, healAll: 1, request: 1, maxWrites: 3, quiescent: 1 }];

@@ -3,7 +3,7 @@
  * run. Unlike a script, a repeated scenario still aims at the current leader, and still waits for its triggers.
  */
 import { type Random, RandomBase } from '../../../core/random.ts';
-import type { StallSite } from '../../../core/thread-stalls.ts';
+import type { StallSite } from '../../../core/observed/thread-stalls.ts';
 import type { Instant } from '../../../core/time.ts';
 
 /** Plain data, so that it can be sent to a worker thread. */

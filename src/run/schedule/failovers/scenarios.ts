@@ -3,7 +3,7 @@
  * that their combinations cover more than the scenarios do alone. None knows anything about the store's protocol. All
  * times are multiples of the pace, which is the time that the store takes to fail over.
  */
-import { type CallProblem, describeCallProblem } from '../../../core/disk-calls.ts';
+import { type CallProblem, describeCallProblem } from '../../../core/observed/disk-calls.ts';
 import type { NodeId } from '../../../core/ids.ts';
 import { logUniform } from '../../../core/random.ts';
 import { formatElapsed } from '../../../core/time-format.ts';

@@ -4,12 +4,12 @@ import type { NemesisSelection } from '../selection.ts';
 
 export const faultPatterns = ['long', 'bursts', 'churn', 'mixed'] as const;
 
-export type FaultPattern = (typeof faultPatterns)[number];
+export type RealPatternName = (typeof faultPatterns)[number];
 
 /** The names that `--fault-pattern` accepts. `failovers` works only in simulation. */
 export const patternNames: readonly PatternName[] = [...faultPatterns, 'failovers'];
 
-export type PatternName = FaultPattern | 'failovers';
+export type PatternName = RealPatternName | 'failovers';
 
 /**
  * The fault kinds that can be confirmed quickly on real nodes. Confirming other kinds takes seconds, during which nodes

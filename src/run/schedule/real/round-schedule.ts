@@ -13,12 +13,12 @@ import { earlier } from '../scheduler.ts';
 import { type NemesisSelection, callsAdmin } from '../selection.ts';
 import { type ShortFaultStyle, onRealNodes } from '../short-fault-style.ts';
 import { paces } from '../fault-rotation.ts';
-import { type FaultPattern, canChurn, hasRealShortFaults } from './pattern.ts';
+import { type RealPatternName, canChurn, hasRealShortFaults } from './pattern.ts';
 import { RolePoller, pollingRound } from './role-poller.ts';
 import { ShortRound } from './short-round.ts';
 
 export interface RoundOptions extends Pick<ChurnOptions, 'hasByzantineQuorums'> {
-  readonly pattern: Exclude<FaultPattern, 'long'>;
+  readonly pattern: Exclude<RealPatternName, 'long'>;
   /** The longest timeout of the system. */
   readonly pace: Duration;
   readonly timeLimit: Duration;

@@ -6,7 +6,7 @@ import { type Anomaly, type TransactionEdge, classifyCycle, nameCycle } from '..
 import { formatTransaction, sentence, describeCycle, describeOrderEdge, the } from '../../graph/describe.ts';
 import type { Step } from '../../graph/cycles.ts';
 import { missing, Dependency } from '../../graph/dependency-graph.ts';
-import { type Finding, describeListFinding } from '../findings.ts';
+import { type IsolationFinding, describeListFinding } from '../findings.ts';
 import { weakestRuledOut, type LevelCycle } from '../judge-levels.ts';
 import type { KnownHistory } from '../known-history.ts';
 import { type IsolationAnomaly, isSerializable, levelAt } from '../../levels.ts';
@@ -19,7 +19,7 @@ export interface Proof extends Omit<IsolationAnomaly, 'verified' | 'operations'>
   /** The indices of the keys involved. */
   readonly keys: readonly number[];
   /** The direct anomaly. Absent if the proof is a cycle. */
-  readonly finding?: Finding;
+  readonly finding?: IsolationFinding;
 }
 
 export class ListProofs {

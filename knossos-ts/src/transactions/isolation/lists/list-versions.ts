@@ -10,7 +10,7 @@
  */
 import type { Value } from '../../../history/operation.ts';
 import { missing, never } from '../../graph/dependency-graph.ts';
-import { Findings, type Finding, type FindingName } from '../findings.ts';
+import { Findings, type IsolationFinding, type FindingName } from '../findings.ts';
 import { processSuccessors, type KnownHistory } from '../known-history.ts';
 import { type ListTransactions, lengthOf, type Fork } from './list-transactions.ts';
 import { Outcome, WriteTable } from '../transaction-columns.ts';
@@ -18,7 +18,7 @@ import type { Versions } from '../version-graph.ts';
 
 export interface ListVersions {
   readonly versions: Versions;
-  readonly findings: readonly Finding[];
+  readonly findings: readonly IsolationFinding[];
   /** Whether some key was skipped because an element was appended to it twice. */
   readonly isAmbiguous: boolean;
   /**

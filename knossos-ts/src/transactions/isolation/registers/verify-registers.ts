@@ -6,7 +6,7 @@ import { microsOf, readTxn, type Micro } from '../../../data-types/cells.ts';
 import type { Operation, Value } from '../../../history/operation.ts';
 import { sameValue, valueKey, type ValueKey } from '../../../history/value.ts';
 import type { TransactionEdge } from '../../anomalies.ts';
-import type { Finding } from '../findings.ts';
+import type { IsolationFinding } from '../findings.ts';
 
 /** The maximum number of transactions whose orders are enumerated. */
 const maxTransactions = 12;
@@ -109,7 +109,7 @@ const applyParts = (parts: readonly Micro[], state: Map<ValueKey, Value>, initia
  * history.
  */
 export function isShown(
-  { anomaly, element = null }: Finding,
+  { anomaly, element = null }: IsolationFinding,
   key: Value,
   shown: readonly Operation[],
   all: Iterable<Operation>,

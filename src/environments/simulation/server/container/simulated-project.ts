@@ -1,5 +1,5 @@
 /** Creates the simulated containers of a Compose project, and runs the services that are not nodes. */
-import type { Observation } from '../../../../core/observations.ts';
+import type { Observation } from '../../../../core/observed/observations.ts';
 import { existsSync, readdirSync } from 'node:fs';
 import { basename, join, posix } from 'node:path';
 import { StartupError, UnsupportedError, UsageError } from '../../../../core/errors.ts';

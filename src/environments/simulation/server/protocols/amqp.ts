@@ -3,7 +3,7 @@ import {
   type Message,
   type Parser,
   type Parsers,
-  type Protocol,
+  type WireProtocol,
   type Rules,
   Transaction,
   answer,
@@ -12,7 +12,7 @@ import {
   remember,
 } from './protocol.ts';
 
-export const amqp: Protocol = {
+export const amqp: WireProtocol = {
   recognizes: (opening) => opening.toString('latin1', 0, 8) === 'AMQP\0\0\u0009\u0001',
   open: ({ rules }) => new Amqp(rules),
 };

@@ -6,7 +6,7 @@
 import { readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { type SeenSite, nameMessage } from '../../../../core/messages.ts';
+import { type SeenSite, nameMessage } from '../../../../core/observed/messages.ts';
 import { seeded } from '../../../../core/random.ts';
 import { TcpConversation } from '../tcp-conversation.ts';
 

@@ -5,12 +5,12 @@ import { memcachedBinary, memcachedText } from './memcached.ts';
 import { mongodb } from './mongodb.ts';
 import { mysql } from './mysql.ts';
 import { postgres } from './postgres.ts';
-import type { Message, ParserContext, Parsers, Protocol, Side } from './protocol.ts';
+import type { Message, ParserContext, Parsers, WireProtocol, Side } from './protocol.ts';
 import { Reader } from './reader.ts';
 import { redis } from './redis.ts';
 
 /** The protocols that the former naming read too. A new protocol must not be added here, or former ids would change. */
-export const earlierProtocols: readonly Protocol[] = [
+export const earlierProtocols: readonly WireProtocol[] = [
   http,
   postgres,
   mysql,
@@ -29,7 +29,7 @@ const openReaders = (parsers: Parsers): Record<Side, Reader> => ({
 });
 
 export class ConnectionParser {
-  readonly #protocols: readonly Protocol[];
+  readonly #protocols: readonly WireProtocol[];
   readonly #context: ParserContext;
   readonly #openFallback: (hasGivenUp: boolean) => Parsers;
   #readers: Record<Side, Reader>;
@@ -37,7 +37,11 @@ export class ConnectionParser {
   #opening: { readonly side?: Side; readonly bytes: Buffer } | null = { bytes: Buffer.alloc(0) };
 
   /** The fallback gets the writes while no protocol is recognized, and after the protocol's parser has given up. */
-  constructor(protocols: readonly Protocol[], context: ParserContext, openFallback: (hasGivenUp: boolean) => Parsers) {
+  constructor(
+    protocols: readonly WireProtocol[],
+    context: ParserContext,
+    openFallback: (hasGivenUp: boolean) => Parsers,
+  ) {
     this.#protocols = protocols;
     this.#context = context;
     this.#openFallback = openFallback;

@@ -6,7 +6,7 @@
  * There have been two namings. `first-ids.ts` has the first. The second had today's parsers with the rules below, and
  * named all other messages by their first words.
  */
-import { opaqueRequest } from '../../../../core/messages.ts';
+import { opaqueRequest } from '../../../../core/observed/messages.ts';
 import { hashSite } from '../../../site-id.ts';
 import { ConnectionParser, earlierProtocols } from './connection-parser.ts';
 import { FirstIds } from './first-ids.ts';

@@ -1,5 +1,5 @@
 /** How earlier releases named the writes that no parser read: by their first words. Only former ids depend on it. */
-import { opaqueRequest } from '../../../../core/messages.ts';
+import { opaqueRequest } from '../../../../core/observed/messages.ts';
 import { redact } from '../../../../core/secrets.ts';
 import { type Message, type Parsers, answer } from './protocol.ts';
 

@@ -2,7 +2,7 @@
 import {
   type Message,
   type Parser,
-  type Protocol,
+  type WireProtocol,
   type Rules,
   answer,
   bodyPart,
@@ -73,7 +73,7 @@ function* readBody(headers: Headers, defaultLength: number, isDeferred = false):
   return body;
 }
 
-export const http: Protocol = {
+export const http: WireProtocol = {
   recognizes: (opening) => requestLine.test(opening.toString('latin1')),
   open({ rules }) {
     const pending: Message[] = [];

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { type OutgoingHttpHeaders, connect, createServer } from 'node:http2';
 import { Duplex } from 'node:stream';
 import { expect, test } from 'vitest';
-import { type SeenSite, nameMessage } from '../../../../core/messages.ts';
+import { type SeenSite, nameMessage } from '../../../../core/observed/messages.ts';
 import type { Chain } from '../causes.ts';
 import { TcpConversation } from '../tcp-conversation.ts';
 

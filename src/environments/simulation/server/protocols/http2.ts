@@ -8,7 +8,7 @@ import {
   type Message,
   type Parser,
   type Parsers,
-  type Protocol,
+  type WireProtocol,
   type Rules,
   type Side,
   answer,
@@ -22,13 +22,13 @@ const preface = 'PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n';
 const frameTypes = { data: 0, headers: 1, reset: 3, settings: 4, pushPromise: 5, continuation: 9 };
 const frameFlags = { endStream: 1, endHeaders: 4, padded: 8, priority: 32 };
 
-export const http2: Protocol = {
+export const http2: WireProtocol = {
   recognizes: (opening) => opening.toString('latin1', 0, preface.length) === preface,
   open: ({ rules }) => new Http2(rules),
 };
 
 /** A server may send its settings before it has seen the client's preface. */
-export const http2FromServer: Protocol = {
+export const http2FromServer: WireProtocol = {
   ...http2,
   serverStarts: true,
   recognizes: (opening) =>

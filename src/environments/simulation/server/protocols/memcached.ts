@@ -1,9 +1,9 @@
 /** The text, meta and binary protocols of memcached. Writes count as durable, because they may hold locks or counters. */
-import type { MessageRole, ReplyKind } from '../../../../core/messages.ts';
+import type { MessageRole, ReplyKind } from '../../../../core/observed/messages.ts';
 import {
   type Message,
   type Parser,
-  type Protocol,
+  type WireProtocol,
   type Rules,
   answer,
   enqueue,
@@ -69,7 +69,7 @@ function* readBinaryReply(): Parser<readonly [ReplyKind, isNoop: boolean]> {
 }
 
 const openWith =
-  (readRequest: typeof readTextRequest, readReply: typeof readTextReply): Protocol['open'] =>
+  (readRequest: typeof readTextRequest, readReply: typeof readTextReply): WireProtocol['open'] =>
   ({ rules }) => {
     const pending: Message[] = [];
     let lastQuiet: Message | undefined;
@@ -93,12 +93,12 @@ const openWith =
     };
   };
 
-export const memcachedText: Protocol = {
+export const memcachedText: WireProtocol = {
   recognizes: (opening) => textCommand.test(opening.toString('latin1')),
   open: openWith(readTextRequest, readTextReply),
 };
 
-export const memcachedBinary: Protocol = {
+export const memcachedBinary: WireProtocol = {
   // A request starts with the byte 0x80. Its data type is 0, and its body includes its extras and its key.
   recognizes: (opening) =>
     opening.length >= 24 &&

@@ -2,12 +2,12 @@
  * MongoDB's wire protocol. A command is named by its collection and by the keys of its filter and its update. BSON is
  * read here, one level at a time, because the `bson` package rejects the truncated documents of very large messages.
  */
-import type { MessageRole, ReplyKind } from '../../../../core/messages.ts';
+import type { MessageRole, ReplyKind } from '../../../../core/observed/messages.ts';
 import {
   type Message,
   type Parser,
   type ParserContext,
-  type Protocol,
+  type WireProtocol,
   type Rules,
   Transaction,
   answer,
@@ -140,7 +140,7 @@ function classifyReply(fields: Fields): ReplyKind {
     : 'plain';
 }
 
-export const mongodb: Protocol = {
+export const mongodb: WireProtocol = {
   // The first request answers no other message.
   recognizes: (opening) =>
     opening.length >= 16 &&

@@ -1,10 +1,10 @@
 /** The client/server protocol of MySQL and MariaDB, version 4.1. */
-import type { ReplyKind } from '../../../../core/messages.ts';
+import type { ReplyKind } from '../../../../core/observed/messages.ts';
 import {
   type Message,
   type Parser,
   type Parsers,
-  type Protocol,
+  type WireProtocol,
   type Rules,
   answer,
   enqueue,
@@ -14,7 +14,7 @@ import {
 import { maxPieceBytes } from './reader.ts';
 import { SqlSession, parseSql } from './sql.ts';
 
-export const mysql: Protocol = {
+export const mysql: WireProtocol = {
   serverStarts: true,
   // The greeting has the sequence number 0, the protocol version 10, and the server's version.
   recognizes: (opening) =>

@@ -1,10 +1,10 @@
 /** PostgreSQL's frontend/backend protocol, version 3. */
-import type { ReplyKind } from '../../../../core/messages.ts';
+import type { ReplyKind } from '../../../../core/observed/messages.ts';
 import {
   type Message,
   type Parser,
   type Parsers,
-  type Protocol,
+  type WireProtocol,
   type Rules,
   answer,
   enqueue,
@@ -17,7 +17,7 @@ import { SqlSession, parseSql } from './sql.ts';
 /** The upper half of the code in a connection's first message: the major version, or the mark of a special request. */
 const codes = { startup: 3, special: 1234 };
 
-export const postgres: Protocol = {
+export const postgres: WireProtocol = {
   recognizes: (opening) =>
     opening.length >= 8 &&
     opening.readInt32BE() === opening.length &&

@@ -1,5 +1,5 @@
 /** The interface between a TCP conversation and the parser of one wire protocol, and what the parsers share. */
-import type { MessageRole, ReplyKind } from '../../../../core/messages.ts';
+import type { MessageRole, ReplyKind } from '../../../../core/observed/messages.ts';
 
 export type Side = 'caller' | 'server';
 
@@ -51,7 +51,7 @@ export interface Parsers {
   replies(): Parser;
 }
 
-export interface Protocol {
+export interface WireProtocol {
   /** Set if the server sends the first bytes of a connection. */
   readonly serverStarts?: true;
   /** Whether a connection that starts with these bytes speaks the protocol. */

@@ -1,10 +1,10 @@
 /** The Redis protocol, RESP2 and RESP3. */
 import { createHash } from 'node:crypto';
-import type { MessageRole } from '../../../../core/messages.ts';
+import type { MessageRole } from '../../../../core/observed/messages.ts';
 import {
   type Message,
   type Parser,
-  type Protocol,
+  type WireProtocol,
   type Rules,
   Transaction,
   answer,
@@ -66,7 +66,7 @@ function* readValue(): Parser<Value> {
   return { type: outer, scalars, isEmpty };
 }
 
-export const redis: Protocol = {
+export const redis: WireProtocol = {
   recognizes: (opening) => /^\*\d+\r\n\$/.test(opening.toString('latin1')),
   open({ rules }) {
     const pending: Message[] = [];

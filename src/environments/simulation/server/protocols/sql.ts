@@ -1,5 +1,5 @@
 /** Names and classifies the SQL statements of PostgreSQL and MySQL. */
-import type { MessageRole } from '../../../../core/messages.ts';
+import type { MessageRole } from '../../../../core/observed/messages.ts';
 import { type Message, type Rules, Transaction } from './protocol.ts';
 import { maxPieceBytes } from './reader.ts';
 

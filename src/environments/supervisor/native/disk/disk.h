@@ -107,7 +107,7 @@ _Noreturn void disk_report_overflow(void);
 
 // disk-watch.c
 
-// A call that is about to change the disk. `core/disk-calls.ts` describes the kinds and the fields.
+// A call that is about to change the disk. `core/observed/disk-calls.ts` describes the kinds and the fields.
 typedef struct {
   enum { CALL_WRITE, CALL_SYNC, CALL_CREATE, CALL_TRUNCATE, CALL_ALLOCATE, CALL_RENAME, CALL_REMOVE } kind;
   const char *path;

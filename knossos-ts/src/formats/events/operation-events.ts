@@ -1,0 +1,212 @@
+/**
+ * Orders records of whole operations by their times, and splits each into two events. As in Porcupine, the times are
+ * authoritative, and calls come before returns with the same time.
+ */
+import { lineError } from '../../history/history-error.ts';
+import type { HistoryEvent } from '../../history/operation.ts';
+import { overlappingCalls } from '../../history/markers.ts';
+import { showValue, valueKey, type ValueKey } from '../../history/value.ts';
+import { withWrittenTime, type WrittenTime } from '../exact-times.ts';
+import type { ReaderOptions } from '../format.ts';
+import { mayMatter, reportField } from './ignored-fields.ts';
+import { JepsenEvents, jepsenFields, type JepsenMap } from './jepsen-events.ts';
+import { readers } from './names.ts';
+import { roleOf, type Unused, type Written } from '../operation-fields.ts';
+import { OperationRecords, type RecordedOperation } from './operation-records.ts';
+import { isTransaction } from './transaction-values.ts';
+import { checkMemory } from '../text/whole-file.ts';
+
+/** An operation and the process assigned to it. */
+interface Call {
+  operation: RecordedOperation;
+  process: number;
+  isOpen: boolean;
+  /**
+   * Whether the process number comes from the pool of spare numbers instead of a client's session. A spare number can
+   * be reused after the call.
+   */
+  isSpare: boolean;
+  /**
+   * The record's fields that the operation does not use. They are kept only with the option `allFields`, or if the
+   * record has no value, so that the error can name them.
+   */
+  readonly unused: Unused | undefined;
+}
+
+export class OperationEvents {
+  readonly #records: OperationRecords;
+  readonly #events: JepsenEvents;
+  readonly #options: ReaderOptions;
+  readonly #calls: Call[] = [];
+  /** The last call in the session of each client. */
+  readonly #sessions = new Map<ValueKey, Call>();
+  readonly #spare: number[] = [];
+  /** The next unused process number. It is higher than the numbers of all clients. */
+  #unused = 0;
+  #hasOverlap = false;
+  /** The names of the first few ignored fields that the reader does not recognize. One of them may hold the key. */
+  readonly #unknown = new Set<string>();
+  /** The line of the last event. */
+  line = 0;
+
+  constructor(options: ReaderOptions) {
+    this.#options = options;
+    this.#records = new OperationRecords(options.allFields === true);
+    this.#events = new JepsenEvents({ ...options, independent: false }, (name) => `"${name}"`);
+  }
+
+  /** Adds the record of one operation. @throws HistoryError with the line. */
+  add(record: Written, line: number): void {
+    const operation = this.#records.read(record, line);
+    if (operation === undefined) return;
+    const { client } = operation;
+    if (isProcess(client)) this.#unused = Math.max(this.#unused, client + 1);
+    const { unused } = this.#records;
+    for (const [name, value] of unused) {
+      if (value === undefined || value === null) continue;
+      reportField(name, line, this.#options, value);
+      if (
+        this.#unknown.size < 10 &&
+        !this.#unknown.has(name) &&
+        roleOf(name) === undefined &&
+        mayMatter(name, this.#options, value)
+      )
+        this.#unknown.add(name);
+    }
+    const lacksValue = (readers.has(operation.f) ? operation.result : operation.input) === undefined;
+    const kept = this.#options.allFields === true || (lacksValue && unused.length > 0) ? unused : undefined;
+    checkMemory(this.#calls.push({ operation, process: 0, isOpen: false, isSpare: false, unused: kept }), line);
+  }
+
+  /** Yields all events in time order. Call it after the last record. */
+  *events(): Generator<HistoryEvent> {
+    this.#checkKeys();
+    this.#resolveDoubts();
+    const calls = this.#calls.splice(0).toSorted(byCall);
+    const returns = calls.filter(({ operation }) => operation.returned < Infinity).toSorted(byReturn);
+    let next = 0;
+    for (const call of calls) {
+      const { called, client } = call.operation;
+      for (let one = returns[next]; one !== undefined && one.operation.returned < called; one = returns[++next])
+        if (one.isOpen) yield this.#completion(one);
+      const previous = client === null ? undefined : this.#sessions.get(valueKey(client));
+      if (previous?.isOpen === true && previous.operation.returned === called) yield this.#completion(previous);
+      this.#assign(call, previous);
+      if (call.isSpare && !this.#hasOverlap) yield this.#overlap(call.operation);
+      yield this.#invocation(call);
+      // A failed operation without a return time completes right after its invocation. That is safe, because it had no
+      // effect.
+      if (call.operation.type === 'fail' && call.operation.returned === Infinity) yield this.#completion(call);
+    }
+    for (const one of returns.slice(next)) if (one.isOpen) yield this.#completion(one);
+  }
+
+  /**
+   * Rejects records that have unknown fields but no key. An unknown field might hold the key, and ignoring it would
+   * make all operations seem to use one object.
+   */
+  #checkKeys(): void {
+    // A caller that gets all fields decides by itself which one is the key.
+    if (this.#options.allFields === true) return;
+    const first = this.#calls.find(({ operation }) => operation.f !== 'txn')?.operation;
+    if (this.#records.hasKeys || this.#unknown.size === 0 || first === undefined) return;
+    throw lineError(
+      first.line,
+      `found no field "key", and unknown fields: ${showValue([...this.#unknown]).slice(1, -1)}; rename the one that holds the key to "key", or name them in --ignore-fields if there is only one object`,
+    );
+  }
+
+  /**
+   * Reports unclear records. In Porcupine's register test only a cas sets `Ok`, so if no other operation is ok, those
+   * that are not unknown either have succeeded.
+   */
+  #resolveDoubts(): void {
+    const isOkUsed = this.#calls.some(({ operation: { f, type } }) => f !== 'cas' && type === 'ok');
+    for (const call of this.#calls) {
+      const { doubt, line } = call.operation;
+      if (doubt === undefined) continue;
+      if (doubt === 'okOnlyForCas' && !isOkUsed) call.operation = { ...call.operation, type: 'ok' };
+      this.#options.onInterpretation?.(doubt === 'okOnlyForCas' && isOkUsed ? 'unclearOutcome' : doubt, line);
+    }
+  }
+
+  /**
+   * Assigns a process to a call. After an indeterminate operation, the client continues as a new process, because that
+   * operation may still be running.
+   */
+  #assign(call: Call, previous: Call | undefined): void {
+    const { client } = call.operation;
+    const isRetired = previous?.operation.type === 'info';
+    call.isSpare = client === null || (previous?.isOpen === true && !isRetired);
+    if (call.isSpare) {
+      call.process = this.#spare.pop() ?? this.#unused++;
+      return;
+    }
+    if (previous === undefined) call.process = isProcess(client) ? client : this.#unused++;
+    else call.process = isRetired ? this.#unused++ : previous.process;
+    this.#sessions.set(valueKey(client), call);
+  }
+
+  #overlap({ line, called, writtenCall }: RecordedOperation): HistoryEvent {
+    this.#hasOverlap = true;
+    return this.#event({ line, process: 'nemesis', type: 'info', f: overlappingCalls }, called, writtenCall);
+  }
+
+  #invocation(call: Call): HistoryEvent {
+    const { line, f, key, input, isFinal, called, writtenCall } = call.operation;
+    call.isOpen = true;
+    const map = { line, process: call.process, type: 'invoke', f, key, value: input, final: isFinal || undefined };
+    return this.#event(this.#withUnknownFields(map, call), called, writtenCall);
+  }
+
+  #completion(call: Call): HistoryEvent {
+    const { operation, process } = call;
+    const { line, type, f, key, input, result, error, node } = operation;
+    call.isOpen = false;
+    if (call.isSpare && type !== 'info') this.#spare.push(process);
+    const isValue = readers.has(f) || (f === 'txn' && isTransaction(result ?? null));
+    const value = isValue ? result : input;
+    const known = {
+      line,
+      process,
+      type,
+      f,
+      key,
+      value,
+      error,
+      node,
+      result: isValue || type !== 'ok' ? undefined : result,
+    };
+    const map = this.#withUnknownFields(known, call);
+    return operation.returned === Infinity
+      ? this.#event(map, operation.called, operation.writtenCall)
+      : this.#event(map, operation.returned, operation.writtenReturn);
+  }
+
+  #withUnknownFields(map: JepsenMap, { unused }: Call): JepsenMap {
+    if (unused === undefined) return map;
+    const fields = unused.map(([name, value]) => [name.toLowerCase(), value] as const);
+    return { ...Object.fromEntries(fields.filter(([name]) => !jepsenFields.has(name))), ...map };
+  }
+
+  #event(map: JepsenMap, time: number, written: WrittenTime): HistoryEvent {
+    this.line = map.line;
+    // Set the time after the conversion to an event. It has already been converted once, and a legitimate -1 would be
+    // mistaken for a missing time.
+    return withWrittenTime({ ...this.#events.event(map), time }, written);
+  }
+}
+
+/**
+ * Whether a client id can serve as a process number. Ids that are too large are renumbered, so that there is room above
+ * the largest id for additional process numbers.
+ */
+const isProcess = (client: RecordedOperation['client']): client is number =>
+  Number.isInteger(client) && (client as number) >= 0 && (client as number) < 2 ** 48;
+
+const compare = (one: number, other: number): number => (one < other ? -1 : one > other ? 1 : 0);
+
+const byReturn = (one: Call, other: Call): number => compare(one.operation.returned, other.operation.returned);
+
+const byCall = (one: Call, other: Call): number =>
+  one.operation.called - other.operation.called || byReturn(one, other);

@@ -1,0 +1,207 @@
+/** Plans the cases of a sweep from the listed calls, and ranks them by how likely they are to find a bug. */
+import { createHash } from 'node:crypto';
+import {
+  type CallProblem,
+  type CallSite,
+  canAffect,
+  describeCallProblem,
+  identifySite,
+  isCrashEffect,
+} from '../../../core/observed/disk-calls.ts';
+import { groupBy } from '../../../core/group-by.ts';
+import type { NodeId } from '../../../core/ids.ts';
+import { milliseconds } from '../../../core/time.ts';
+import { losesUnsyncedData } from '../../../environments/faults.ts';
+import type { PlanRequest } from '../../../run/plan/expand.ts';
+import { type Baseline, pause, schedule, withFaults } from '../baseline.ts';
+import { predictCrashStates } from './crash-states.ts';
+import type { ListedCall } from '../listing.ts';
+
+/**
+ * The nodes that get a fault. `alone` means the only node of a one-node cluster. `one`, `majority` and `all` refer to
+ * the nodes of the full-size cluster.
+ */
+export type Scope = 'alone' | 'all' | 'one' | 'majority';
+
+export interface SweepCase {
+  /** A short name of the call site, which is stable for one build of the store. */
+  readonly siteId: string;
+  readonly problem: CallProblem & { readonly site: CallSite };
+  readonly scope: Scope;
+  readonly request: PlanRequest;
+  /** Cases with a lower rank are more likely to find a bug. */
+  readonly rank: number;
+  /**
+   * Whether this case is a variant of another one: the fault and the site are the same, but the node made a different
+   * disk call just before.
+   */
+  readonly isOtherContext: boolean;
+  /**
+   * A key for the state that the crash probably leaves behind: the files and the acknowledged writes. Crashes with the
+   * same key are duplicates, which can be postponed. Null if the fault is an error rather than a crash.
+   */
+  readonly crashState: string | null;
+  /**
+   * Whether another case injects the same fault faster, by starting from data folders in which the store is already
+   * installed.
+   */
+  readonly hasPreparedCopy?: boolean;
+  /** The estimated wall-clock time. */
+  readonly seconds: number;
+}
+
+type Effect = Pick<CallProblem, 'effect' | 'persists' | 'failsRetry'>;
+type Ranks = { readonly [Call in CallSite['call']]?: number };
+
+/**
+ * The faults that a sweep injects, with their rank for each kind of call. Lower ranks run first, and a kind that is not
+ * listed has rank 3. Most known bugs are in the order of renames and removals (Pillai et al., OSDI 2014), and in
+ * unchecked or retried errors (Rebello et al., ATC 2020).
+ */
+const effects: readonly (Effect & { readonly ranks: Ranks })[] = [
+  { effect: 'kill', ranks: { rename: 0, remove: 0, truncate: 0, create: 1, write: 1 } },
+  { effect: 'enospc', ranks: { write: 0, create: 0, allocate: 1 } },
+  { effect: 'power-data', ranks: { rename: 0, remove: 1, truncate: 1, write: 2 } },
+  { effect: 'eio', ranks: { sync: 0, rename: 1, truncate: 2, remove: 2 } },
+  { effect: 'short', persists: true, ranks: { write: 1 } },
+  { effect: 'short', ranks: { write: 1 } },
+  { effect: 'short', failsRetry: true, ranks: { write: 0 } },
+  { effect: 'power', ranks: { sync: 2, write: 2 } },
+  { effect: 'enospc', persists: true, ranks: { write: 2 } },
+  { effect: 'eio', persists: true, ranks: { sync: 2 } },
+];
+
+/**
+ * The penalties that are added to a case's rank. A fault on only some nodes runs later, because the other replicas can
+ * hide the damage.
+ */
+const penalties = {
+  scope: { alone: 0, all: 0.5, one: 1.5, majority: 2.5 },
+  phase: { workload: 0, recovery: 0.75, start: 0 },
+  otherContext: 1.25,
+};
+
+type Phase = keyof typeof penalties.phase;
+
+/** A site's context is the disk call that the node made just before. A site is tested in at most this many contexts. */
+const maxContexts = 4;
+
+/**
+ * A fault is armed up to this long before its call, so that it still precedes the call when shrinking shifts the
+ * timing.
+ */
+const maxLead = milliseconds(300);
+
+export const nameSite = (site: CallSite): string =>
+  createHash('sha256').update(identifySite(site)).digest('hex').slice(0, 6);
+
+/** `keepsUnsynced` says whether the data must survive power losses and failed syncs. */
+export function planCases(baseline: Baseline, keepsUnsynced: boolean): readonly SweepCase[] {
+  const phaseOf = ({ at }: ListedCall): Phase =>
+    at <= 0 ? 'start' : at <= baseline.killedAt ? 'workload' : 'recovery';
+  const isAllowed = (effect: Effect, { site }: ListedCall): boolean =>
+    keepsUnsynced ||
+    !losesUnsyncedData({ kind: 'disk', nodes: [], trouble: { type: 'call', site, occurrence: 1, ...effect } });
+  const sites = [...groupBy(baseline.calls, ({ site }) => identifySite(site)).values()];
+  const states = predictCrashStates(baseline);
+  const identifyState = ({ effect }: Effect, targets: Targets): string | null =>
+    isCrashEffect(effect)
+      ? [baseline.nodes.length, ...targets.map((call) => states.get(call)?.[effect] ?? '').toSorted()].join(' ')
+      : null;
+  return sites.flatMap((ofSite) =>
+    effects.flatMap(({ ranks, ...effect }) => {
+      const affected = ofSite.filter((call) => canAffect(effect.effect, call) && isAllowed(effect, call));
+      const byPhase = groupBy(affected, phaseOf);
+      return [...byPhase].flatMap(([phase, calls]) => {
+        // No store can be expected to complete its first start while an error persists.
+        if (phase === 'start' && effect.persists === true) return [];
+        const isRepeated = phase !== 'workload' && byPhase.has('workload');
+        // If the stack has no function names, as in an interpreter, calls from different places in the program share
+        // one site. Each context then probably stands for a different place, so no context is postponed as a mere
+        // variant.
+        const isNamed = ofSite[0].site.functions.length > 0;
+        // Target the latest call of each context, because the node then has the most data to lose.
+        const contexts = [...groupBy(calls.toReversed(), ({ site }) => site.previous).values()].slice(0, maxContexts);
+        // Among equal ranks, a rarely called site comes first, because other tests are the least likely to reach it.
+        const rank = (ranks[ofSite[0].site.call] ?? 3) + penalties.phase[phase] + calls.length / 1e6;
+        return contexts.flatMap((latestFirst, index) =>
+          selectTargets(baseline.nodes, latestFirst).map(({ scope, targets }) => ({
+            ...planCase(baseline, effect, targets, affected),
+            scope,
+            isOtherContext: index > 0 && isNamed,
+            crashState: identifyState(effect, targets),
+            seconds: baseline.seconds,
+            rank:
+              rank +
+              penalties.scope[scope] +
+              index / 10 +
+              (isRepeated || (index > 0 && isNamed) ? penalties.otherContext : 0),
+          })),
+        );
+      });
+    }),
+  );
+}
+
+type Targets = readonly [latest: ListedCall, ...earlier: ListedCall[]];
+
+/**
+ * Returns the scopes in which the site can get a fault. A scope is a set of nodes. Its `targets` have one entry per node:
+ * the last call that the node made at this site.
+ */
+function selectTargets(nodes: readonly NodeId[], latestFirst: Targets): readonly { scope: Scope; targets: Targets }[] {
+  const [latest] = latestFirst;
+  if (nodes.length === 1) return [{ scope: 'alone', targets: [latest] }];
+  const others = [...groupBy(latestFirst, ({ node }) => node).values()].slice(1).map(([call]) => call);
+  // If only one node makes this call, for example the leader, no other node can get the fault, so the scope is `all`.
+  if (others.length === 0) return [{ scope: 'all', targets: [latest] }];
+  const spare = Math.floor(nodes.length / 2);
+  return [
+    { scope: 'all', targets: [latest, ...others] },
+    { scope: 'one', targets: [latest] },
+    ...(others.length > spare ? [{ scope: 'majority', targets: [latest, ...others.slice(0, spare)] } as const] : []),
+  ];
+}
+
+/**
+ * Plans a run that follows the baseline up to the fault, and then restarts the affected nodes. `all` has every call of
+ * the site.
+ *
+ * If the fault might leave a partial record, the clients write again after the restart, and the nodes are then killed a
+ * second time. A store that appends new data after a partial record loses that data only in its next recovery, so one
+ * restart would not reveal the bug.
+ */
+function planCase(
+  { request, pace }: Baseline,
+  effect: Effect,
+  targets: Targets,
+  all: readonly ListedCall[],
+): Pick<SweepCase, 'siteId' | 'problem' | 'request'> {
+  const [latest] = targets;
+  const first = targets.at(-1) ?? latest;
+  const atStart = first.at <= 0;
+  const own = all.filter(({ node }) => node === first.node);
+  const before = own.slice(0, own.indexOf(first));
+  const from = atStart
+    ? -Infinity
+    : Math.max(0, first.at - maxLead, before.findLast(({ at }) => at < first.at)?.at ?? 0) + 1;
+  const occurrence = 1 + before.filter(({ at }) => at >= from).length;
+  const problem = { type: 'call', site: first.site, occurrence, ...effect, ...(atStart && { atStart }) } as const;
+  const nodes = targets.map(({ node }) => node).toSorted();
+  // An error may hit an admin function, so leave that function the time to finish before the restart.
+  const settling = pause + (isCrashEffect(effect.effect) ? 0 : pace.admin);
+  // With `failsRetry`, the write leaves a partial record, and the damage might be limited to the next record. Restart
+  // early in that case. Otherwise the clients would overwrite that record's key, and so hide the loss.
+  const until = Math.max(pause, latest.at) + (effect.failsRetry === true ? pause / 4 : settling);
+  const fault = schedule({ kind: 'disk', nodes, trouble: problem }, atStart ? 0 : from, until);
+  const faults = [
+    ...(request.schedule?.faults ?? []).filter(({ at }) => at <= latest.at),
+    { ...fault, targets: `${fault.targets}: ${describeCallProblem(problem)}` },
+  ];
+  const mayTear = first.site.call === 'write' && effect.effect !== 'enospc' && effect.effect !== 'eio';
+  // If the fault starts early, keep the clients running after the restart, because a run is conclusive only if it has
+  // operations outside its faults.
+  const end = mayTear || from < pause ? until + pace.recovery + pause : until;
+  if (mayTear) faults.push(schedule({ kind: 'kill', nodes }, end - 1, end));
+  return { siteId: nameSite(first.site), problem, request: withFaults(request, faults, end) };
+}

@@ -1,0 +1,74 @@
+/**
+ * Predicts which crashes leave the same files behind, so that a sweep can postpone the duplicates. The model counts the
+ * changes that survive each crash, by the rules of the simulation's `unsynced-changes.ts`. It ignores writes to
+ * memory-mapped files and open connections, so a prediction may be wrong. It therefore only moves a case to a later
+ * stage, and never drops one.
+ */
+import type { CallEffect } from '../../../core/observed/disk-calls.ts';
+import { groupBy } from '../../../core/group-by.ts';
+import type { Baseline } from '../baseline.ts';
+import type { ListedCall } from '../listing.ts';
+
+type States = { readonly [Effect in CallEffect]?: string };
+
+/**
+ * Predicts the state that each kind of crash would leave behind right after each call. A state is a key that is equal
+ * for two crashes if they leave the same files and the same acknowledged writes.
+ */
+export function predictCrashStates({
+  calls,
+  acknowledgedAt,
+}: Pick<Baseline, 'calls' | 'acknowledgedAt'>): ReadonlyMap<ListedCall, States> {
+  const states = new Map<ListedCall, States>();
+  for (const [node, own] of groupBy(calls, (call) => call.node)) {
+    const disk = new DiskModel();
+    let acknowledged = 0;
+    // Everything that the first start wrote is flushed before the main phase, so the model ignores those calls.
+    for (const call of own.filter(({ at }) => at > 0)) {
+      while ((acknowledgedAt[acknowledged] ?? Infinity) <= call.at) acknowledged++;
+      disk.apply(call);
+      const identify = (names: number, writes: number): string => [node, names, writes, acknowledged].join();
+      states.set(call, {
+        kill: identify(disk.names, disk.writes),
+        power: identify(disk.durableNames, disk.durableWrites),
+        'power-data': identify(disk.names, disk.durableWrites + disk.orderedWrites),
+      });
+    }
+  }
+  return states;
+}
+
+class DiskModel {
+  /**
+   * The number of metadata changes so far: all calls other than writes and syncs, such as creating or renaming a file.
+   */
+  names = 0;
+  writes = 0;
+  durableNames = 0;
+  durableWrites = 0;
+  /** The number of unsynced writes that become durable with the next commit of the file system's journal. */
+  orderedWrites = 0;
+  /** The number of other unsynced writes, by path. */
+  readonly #dirty = new Map<string, number>();
+
+  apply({ site: { call }, path, target, size }: ListedCall): void {
+    const dirty = this.#dirty.get(path) ?? 0;
+    if (call === 'write') {
+      this.writes++;
+      this.#dirty.set(path, dirty + 1);
+    } else if (call === 'sync') {
+      this.durableNames = this.names;
+      this.durableWrites += this.orderedWrites + dirty;
+      this.orderedWrites = 0;
+      this.#dirty.delete(path);
+    } else {
+      this.names++;
+      if (call === 'create') return;
+      this.#dirty.delete(path);
+      // Model ext4: a renamed file's unsynced writes become durable with the next journal commit only if the rename
+      // replaces a file that has data. Otherwise they stay unsynced under the new name.
+      if (call === 'rename' && size === 0) this.#dirty.set(target, dirty);
+      else this.orderedWrites += dirty;
+    }
+  }
+}

@@ -1,0 +1,109 @@
+/**
+ * Turns the unread messages of a listing into sites. Messages with the same cause and position may still be different
+ * requests, such as an insert and an update, so they are divided at the widest gaps between their sizes. Each site keeps
+ * its ranges of sizes, so a saved script needs no listing to find its message.
+ */
+import { groupBy } from '../../../core/group-by.ts';
+import type { SeenSite } from '../../../core/observed/messages.ts';
+import {
+  type MessageCause,
+  type SizeName,
+  type SizeRange,
+  type UnreadSite,
+  nameUnreadRequest,
+  sizeNames,
+} from '../../../core/observed/unread-sites.ts';
+import { hashSite, hashUnreadSite } from '../../../environments/site-id.ts';
+
+interface Occurrence {
+  readonly site: SeenSite;
+}
+
+/** Messages that are to share a site. `path` has the number of their range for each size that has been divided. */
+interface Part<T> {
+  readonly members: readonly [T, ...T[]];
+  readonly sizes: UnreadSite['sizes'];
+  readonly path: readonly number[];
+}
+
+/**
+ * The limits on the number of ranges. Without a position, only the sizes tell a worker's requests apart, so they get
+ * more ranges. Replies get two: the shortest kind, which is often empty, and all others.
+ */
+const maxRanges = { request: 4, requestWithoutPosition: 8, previous: 3, reply: 2 };
+
+/** A smaller difference is taken for different data in the same request, such as a longer number. */
+const isGap = (low: number, high: number): boolean => high - low > Math.max(3, 0.08 * low);
+
+/**
+ * Returns the occurrences, in which each unread message has the id and the ranges of its site. `isRoutine` says whether
+ * a message was sent neither at first use nor after a reset.
+ */
+export function assignUnreadSites<T extends Occurrence>(
+  all: readonly T[],
+  isRoutine: (one: T) => boolean,
+): readonly T[] {
+  const routine = new Set(all.filter(isRoutine).map(({ site }) => site.id));
+  const byId = groupBy(all, ({ site }) => site.id);
+  const named = all.map((one) => {
+    const { id, unread } = one.site;
+    if (unread?.isConnecting === true && !routine.has(id)) return { ...one, site: toHandshake(one.site, unread) };
+    // A timer that has fired during a call only once is taken for a coincidence, such as a heartbeat.
+    const isCoincidence = unread?.cause?.kind === 'timer' && byId.get(id)?.length === 1;
+    return isCoincidence ? { ...one, site: withCause(one.site, unread, { kind: 'timer' }) } : one;
+  });
+  const groups = groupBy(
+    named.filter(({ site }) => site.unread !== undefined),
+    ({ site }) => site.id,
+  );
+  let parts = Array.from(groups.values(), (members): Part<T> => ({ members, sizes: {}, path: [] }));
+  for (const name of sizeNames) parts = parts.flatMap((part) => divide(part, name));
+  const assigned = new Map<T, T>();
+  for (const { members, sizes, path } of parts) {
+    const [{ site }] = members;
+    // The id has the numbers of the ranges instead of their bounds, so that it rarely changes with the seed.
+    const own = { id: hashSite(site.id, path), unread: { ...site.unread, sizes } };
+    for (const one of members) assigned.set(one, { ...one, site: { ...one.site, ...own } });
+  }
+  return named.map((one) => assigned.get(one) ?? one);
+}
+
+/**
+ * An unread message that is sent only on a new connection, and not routinely, counts as a handshake. Its site has no
+ * cause, because it is a matter of timing whether a call or a timer makes a service reconnect.
+ */
+const toHandshake = (site: SeenSite, unread: UnreadSite): SeenSite => ({
+  ...withCause(site, unread),
+  role: 'handshake',
+});
+
+function withCause(site: SeenSite, { cause: _cause, ...rest }: UnreadSite, cause?: MessageCause): SeenSite {
+  const unread = { ...(cause && { cause }), ...rest };
+  return { ...site, id: hashUnreadSite(site, unread), request: nameUnreadRequest(unread), unread };
+}
+
+function divide<T extends Occurrence>(part: Part<T>, name: SizeName): readonly Part<T>[] {
+  const sizesOf = ({ site }: T): UnreadSite['sizes'] => site.unread?.sizes ?? {};
+  const sizeOf = (one: T): number => sizesOf(one)[name]?.typical ?? 0;
+  const { [name]: known, previous } = sizesOf(part.members[0]);
+  if (known === undefined) return [part];
+  const sorted = part.members.toSorted((one, other) => sizeOf(one) - sizeOf(other));
+  const gaps = sorted.map(sizeOf).flatMap((high, index, sizes) => {
+    const low = sizes[index - 1] ?? high;
+    return isGap(low, high) ? { cut: Math.floor((low + high) / 2), width: (high + 1) / (low + 1) } : [];
+  });
+  const limit = maxRanges[name === 'request' && previous !== undefined ? 'requestWithoutPosition' : name];
+  const cuts = (name === 'reply' ? gaps : gaps.toSorted((one, other) => other.width - one.width))
+    .slice(0, limit - 1)
+    .map(({ cut }) => cut)
+    .toSorted((one, other) => one - other);
+  // The previous message would only lengthen the name if it tells nothing apart.
+  if (name === 'previous' && cuts.length === 0) return [{ ...part, path: [...part.path, 0] }];
+  const ranges = groupBy(sorted, (one) => cuts.filter((cut) => cut < sizeOf(one)).length);
+  return Array.from(ranges, ([index, members]) => {
+    const [min, max] = [(cuts[index - 1] ?? -1) + 1, cuts[index]];
+    const typical = sizeOf(members[Math.floor(members.length / 2)] as T);
+    const range: SizeRange = { min, ...(max !== undefined && { max }), typical };
+    return { members, sizes: { ...part.sizes, [name]: range }, path: [...part.path, index] };
+  });
+}

@@ -1,0 +1,130 @@
+/**
+ * Plans the cases of the first stage of a network sweep. These cases are packed: many of them run one after another in
+ * one boot of the system, because a boot of a real application costs far more than a case.
+ */
+import { UsageError } from '../../../core/errors.ts';
+import { groupBy } from '../../../core/group-by.ts';
+import {
+  type MessageSite,
+  type SeenSite,
+  allConnections,
+  messageEffects,
+  testClients,
+} from '../../../core/observed/messages.ts';
+import type { SentMessage } from '../../../environments/environment.ts';
+import { hashSite } from '../../../environments/site-id.ts';
+import type { PlannedRepeat } from '../../../protocol/client.ts';
+import { type Test, survivalOf } from '../../../run/plan/plan.ts';
+import { type MessageTarget, toTarget } from './message-target.ts';
+import { assignUnreadSites } from './assign-unread-sites.ts';
+
+/**
+ * The situations through which each boot takes the system.
+ *
+ * - `first`: the first calls after the boot, or on a new key.
+ * - `steady`: a call on a key that has been used before.
+ * - `idle`: no call is in progress.
+ * - `reconnect`: the first calls after a reset of all connections.
+ */
+export type Moment = 'first' | 'steady' | 'idle' | 'reconnect';
+
+/** One occurrence of a site. A site is a kind of message between two services, such as the reply to `COMMIT`. */
+export interface Occurrence {
+  readonly site: SeenSite;
+  readonly moment: Moment;
+  readonly message: SentMessage;
+}
+
+export interface PackedCase extends MessageTarget {
+  readonly stage: 1;
+  /** The case's position in the whole sweep, before the cases are divided among shards. */
+  readonly order?: number;
+  /**
+   * The situations in which the fault may hit the target message. Empty if the case targets no single message. `first`
+   * is a last resort for messages that occur nowhere else, because it may require a new boot.
+   */
+  readonly moments: readonly Moment[];
+  /** Set if the fault must hit an occurrence of the site that may change durable data. */
+  readonly isDurable: boolean;
+  /** Set if the case has no fault, and instead repeats the calls of an idempotent function. */
+  readonly repeats?: { readonly f: string; readonly when: PlannedRepeat };
+}
+
+export const isPackedCase = (one: object): one is PackedCase => 'moments' in one;
+
+/** Whether the message's receiver is a node. The test's clients and the other services cannot be killed. */
+export const hasNodeAsReceiver = ({ to, link }: SentMessage): boolean => to === link?.[1];
+
+interface Listed {
+  readonly test: Test;
+  readonly occurrences: readonly Occurrence[];
+  /** The wall-clock duration of the run that discovered the message sites. That run made `rounds` rounds of calls. */
+  readonly seconds: number;
+  readonly rounds: number;
+}
+
+/** Returns the cases, ordered from most to least likely to expose a bug. */
+export function planPackedCases({ test, occurrences, ...listed }: Listed): readonly PackedCase[] {
+  if (occurrences.length === 0)
+    throw new UsageError('The nodes sent no message over TCP, so there is nothing to sweep.');
+  const mayKill = survivalOf(test) !== 'nothing';
+  const seconds = { boot: listed.seconds, round: listed.seconds / (listed.rounds + roundsPerBoot) };
+  const common = { stage: 1, formerIds: [], moments: [], isDurable: false, seconds: 2 * seconds.round } as const;
+  const named = assignUnreadSites(occurrences, ({ moment }) => moment === 'steady' || moment === 'idle');
+  const atSites = [...groupBy(named, ({ site }) => site.id).values()].flatMap((all): readonly PackedCase[] => {
+    const durable = all.filter(({ site }) => site.role === 'durable');
+    const targets = durable.length > 0 ? durable : all;
+    const later = [...new Set(targets.flatMap(({ moment }) => (moment === 'first' ? [] : moment)))];
+    const { site } = all[0];
+    const isKillable = mayKill && site.reply !== undefined && durable.some(({ message }) => hasNodeAsReceiver(message));
+    // Delaying a reply to the test's client would change nothing.
+    const isHeld = durable.length > 0 && site.to !== testClients;
+    const hasGateway = site.to !== testClients && all.some((one) => one.site.isHttpReply === true);
+    const applies = { reset: true, kill: isKillable, hold: isHeld, gateway: hasGateway };
+    const effects = messageEffects.filter((effect) => applies[effect]);
+    return effects.map((effect) => ({
+      ...common,
+      ...toTarget(test, all, effect),
+      moments: later.length > 0 ? later : ['first'],
+      isDurable: durable.length > 0,
+      seconds: common.seconds + seconds.boot * (later.length === 0 ? bootsPerCase.first : bootsPerCase[effect]),
+    }));
+  });
+  const repeats = listRepeats(test).map((one): PackedCase => {
+    const site = toRepeatSite(one);
+    return { ...common, siteId: site.id, problem: { type: 'message', site, effect: 'none' }, repeats: one };
+  });
+  const problem = { type: 'message', site: allConnections, effect: 'reset' } as const;
+  const ranked = atSites.toSorted((one, other) => rank(one) - rank(other));
+  return [...repeats, ...ranked, { ...common, siteId: allConnections.id, problem }];
+}
+
+/**
+ * The estimated cost of a case besides its calls, as a fraction of a boot. Cases at the moment `first` cost the most,
+ * because only a few of them fit in one boot.
+ */
+const bootsPerCase = { first: 0.3, kill: 0.15, hold: 0.1, reset: 0.005, gateway: 0.005 };
+
+/** Starting and stopping the system is assumed to cost as much as this many rounds of calls. */
+const roundsPerBoot = 30;
+
+/** Ranks a case; lower ranks run first. Losing the reply to a durable write exposes most known bugs, so it is first. */
+function rank({ problem: { site, effect }, moments, isDurable }: PackedCase): number {
+  const byEffect = { none: 0, reset: site.reply === undefined ? 2 : 0, kill: 1, hold: 3, gateway: 4 };
+  return (
+    byEffect[effect] + (site.reply === 'empty' ? 2.5 : 0) + (isDurable ? 0 : 10) + (moments.includes('steady') ? 0 : 20)
+  );
+}
+
+type Repeats = NonNullable<PackedCase['repeats']>;
+
+const listRepeats = ({ system, workload, plan }: Test): readonly Repeats[] =>
+  workload
+    .functions(plan.workloadOptions)
+    .filter((f) => system.idempotent?.includes(f) === true)
+    .flatMap((f) => (['after its reply', 'at the same time'] as const).map((when) => ({ f, when })));
+
+function toRepeatSite({ f, when }: Repeats): MessageSite {
+  const request = `a call of \`${f}\` was repeated ${when}, with the same id`;
+  return { id: hashSite(f, when), from: '', to: '', request };
+}

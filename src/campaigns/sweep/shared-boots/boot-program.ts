@@ -1,0 +1,377 @@
+/**
+ * What happens in one boot. The program takes the system through the moments of `cases.ts`, with one call at a time.
+ * Whenever a message of a pending case is sent, that case gets its fault, and the program waits until the system has
+ * recovered before it arms the other cases again. The run that lists the sites follows the same program without cases.
+ */
+import { operationsIn } from 'knossos-ts';
+import { testClients } from '../../../core/observed/messages.ts';
+import { type Duration, milliseconds, nanoseconds, seconds } from '../../../core/time.ts';
+import type { SentMessage } from '../../../environments/environment.ts';
+import type { RunControls } from '../../../run/drive/director.ts';
+import { claimedProperty } from '../../../run/judge/models/model-reports.ts';
+import { pause } from '../baseline.ts';
+import { CaseFaults } from './case-faults.ts';
+import type { Moment, PackedCase, Occurrence } from '../network/packed-cases.ts';
+import { type Steps, until } from './pacing.ts';
+import { type SentCall, SerialClients, type NextCall } from './serial-clients.ts';
+import { type Work, hasOutgrownBoot } from './work.ts';
+
+export interface BootPlan {
+  readonly cases: readonly PackedCase[];
+  /**
+   * The number of rounds without a new case after which the program moves on to the next moment. A round is one call of
+   * each function. Null in the run that lists the sites, which finds this number out.
+   */
+  readonly rounds: number | null;
+  /** Whether the run that lists the sites resets all connections once. */
+  readonly listsReconnect?: boolean;
+  /** How long the system is left idle, so that its timers fire. */
+  readonly idle: Duration;
+  readonly hold: Duration;
+  /** If set, the boot stops once its checks have grown so much that a new boot is cheaper. */
+  readonly work?: Work | undefined;
+  /** Asked between cases, once the first one has run. */
+  readonly shouldStop?: (() => boolean) | undefined;
+  readonly onCase?: ((one: PackedCase) => void) | undefined;
+}
+
+/** A case that has run. Its period starts where that of the previous case ends. */
+export interface CaseRecord {
+  readonly case: PackedCase;
+  /** The moment at which the case's message was sent, if it has one. */
+  readonly moments: readonly Moment[];
+  /** The range of the period's events in the history. */
+  readonly from: number;
+  readonly to: number;
+  /** The range of the period's faults among those of the run. The case's own fault is the last. */
+  readonly faults: readonly [from: number, to: number];
+  /** The index in the history after which the reads that checked the case start. */
+  readonly checkedFrom: number;
+  /** Whether the system served again after the case, and finished its work within the workload's deadline. */
+  readonly hasSettled: boolean;
+}
+
+const times = {
+  /** The pause after a call, in which its background work starts. */
+  gap: milliseconds(100),
+  /** The pause after a fault at a durable message, in which retries in the background take effect. */
+  aftermath: seconds(2),
+  /** The last part of a hold, in which the other clients call. Leases expire even while the clients are idle. */
+  endOfHold: seconds(3),
+  /** How long the services get to reconnect after a reset of all connections. */
+  reconnect: seconds(3),
+  /** How long the system may take to serve again after a case. */
+  recovery: seconds(60),
+};
+
+/**
+ * The listing ends once this many rounds and messages have shown no new site, or after `maxCalls`. It counts messages
+ * instead of time, so that a slow application gets few calls, and all shards decide alike.
+ */
+const listing = { rounds: 3, messages: 600, maxCalls: 150 };
+
+/** The rounds on one key. Only the first finds the key empty. */
+const roundsPerKey = 3;
+
+/** The number of calls in a case that repeats calls. Whether concurrent attempts collide depends on their timing. */
+const repeatedCalls = 4;
+
+export class BootProgram {
+  readonly clients: SerialClients;
+  readonly faults: CaseFaults;
+  readonly records: CaseRecord[] = [];
+  /** The messages of the run that lists the sites. */
+  readonly occurrences: Occurrence[] = [];
+  /** The number of rounds since the last case. In the listing, it ends as the number of all rounds. */
+  rounds = 0;
+  /** The simulation steps of the rounds that have waited for a case's message, or listed the sites. */
+  steps = 0;
+  /** Whether the program has left its pending cases to a new boot, because its checks have become too expensive. */
+  isOutgrown = false;
+  readonly #controls: RunControls;
+  readonly #plan: BootPlan;
+  readonly #pending: Set<PackedCase>;
+  /** The time that the system has for its background work, if the workload allows for any. It then has no keys. */
+  readonly #deadline: Duration | undefined;
+  /** The simulation steps of each successful pass of the final reads. */
+  readonly #checks: number[] = [];
+  /** Null while a case is being checked. */
+  #moment: Moment | null = null;
+  #roundsOnKey = 0;
+  #isWarm = false;
+  #lastCall: SentCall | null = null;
+  /** The case that has had its fault, but has no record yet. */
+  #current: PackedCase | null = null;
+  #isStopped = false;
+
+  constructor(controls: RunControls, plan: BootPlan) {
+    const { workload, plan: run } = controls.test;
+    this.#controls = controls;
+    this.#plan = plan;
+    this.#pending = new Set(plan.cases);
+    this.#deadline = workload.finalWait?.(run.workloadOptions);
+    this.clients = new SerialClients(controls);
+    this.faults = new CaseFaults(controls);
+  }
+
+  observe(message: SentMessage): void {
+    const moment = this.#moment;
+    if (this.#plan.rounds !== null) this.faults.observe(message);
+    else if (moment !== null && message.link !== null)
+      for (const site of message.sites) if (site.from !== testClients) this.occurrences.push({ site, moment, message });
+  }
+
+  *run(): Steps {
+    yield* this.#plan.rounds === null ? this.#list() : this.#runCases(this.#plan.rounds);
+    // A run in which no call succeeded outside a fault, or no job ever ran, would be inconclusive. But a further call
+    // could also repair what the last case has left undone, for example by waking a worker.
+    const last = this.records.at(-1);
+    const needsJob = last?.moments[0] === 'first' && this.#controls.test.workload.sharesState !== true;
+    const hasClosed = this.rounds > 0;
+    if (!this.#isStopped && !hasClosed && (last?.hasSettled !== false || needsJob)) yield* this.#round();
+  }
+
+  /** Must be called when the run has ended. A case can end it early, for example by making a service spin. */
+  close(): void {
+    const one = this.#current ?? this.faults.fired;
+    if (one !== null) this.#record(one, one.moments, { hasSettled: false, checkedFrom: Infinity });
+  }
+
+  *#list(): Steps {
+    const known = new Set<string>();
+    let lastNew = { rounds: 0, messages: 0 };
+    const isComplete = (): boolean =>
+      this.rounds - lastNew.rounds >= listing.rounds && this.occurrences.length - lastNew.messages >= listing.messages;
+    while (!isComplete() && this.rounds * this.clients.functions.length < listing.maxCalls) {
+      const [size, from] = [known.size, this.occurrences.length];
+      yield* this.#attemptRound();
+      for (const { site } of this.occurrences.slice(from)) known.add(site.id);
+      if (known.size > size) lastNew = { rounds: this.rounds, messages: this.occurrences.length };
+    }
+    yield* this.#attempt('idle', [], this.#idle());
+    if (this.#plan.listsReconnect === true) yield* this.#attempt('reconnect', [], this.#reconnect());
+  }
+
+  *#runCases(rounds: number): Steps {
+    // Without keys, a site of first use occurs only in the first call at each node.
+    const firstRounds = this.#deadline === undefined ? rounds : this.clients.servers.length;
+    const wants = (moment: Moment, limit: number): boolean => this.#select(moment).length > 0 && this.rounds < limit;
+    while (wants('steady', rounds) || wants('first', firstRounds)) yield* this.#attemptRound();
+    // A slow worker may send its steady messages only once the clients are idle.
+    yield* this.#repeat(['idle', 'steady'], () => this.#idle());
+    yield* this.#repeat(['reconnect'], () => this.#reconnect());
+    for (const one of this.#pending)
+      if (one.moments.length === 0 && !this.#isStopped) yield* this.#runWithoutMessage(one);
+  }
+
+  /** Repeats the steps for as long as they reach a pending case of these moments. */
+  *#repeat(wanted: readonly [Moment, ...Moment[]], steps: () => Steps): Steps {
+    while (this.#select(...wanted).length > 0) {
+      if (!this.#isWarm) yield* this.#round();
+      if (!(yield* this.#attempt(wanted[0], this.#select(...wanted), steps()))) return;
+    }
+  }
+
+  #select(...wanted: readonly Moment[]): readonly PackedCase[] {
+    return this.#isStopped
+      ? []
+      : [...this.#pending].filter(({ moments }) => wanted.some((one) => moments.includes(one)));
+  }
+
+  /**
+   * The first round on a key arms the cases that need it. A durable message gets its faults only in a later round, when
+   * its key has data, which may also be cached.
+   */
+  *#attemptRound(): Steps {
+    if (this.#roundsOnKey >= roundsPerKey) this.#replaceKeys();
+    const [first, steady] = [this.#select('first'), this.#select('steady')];
+    const onNewKey = first.length > 0 || !this.#isWarm ? first : steady.filter(({ isDurable }) => !isDurable);
+    const isFirst = this.#roundsOnKey === 0;
+    const cases = isFirst ? onNewKey : [...first, ...steady];
+    if (yield* this.#attempt(isFirst ? 'first' : 'steady', cases, this.#round())) return;
+    // Every later case follows a check of the invariants, whose reads may fill caches. So does the first one.
+    if (isFirst && this.#controls.test.workload.sharesState === true) yield* this.#awaitWork(0, nanoseconds(0));
+    this.rounds++;
+    this.#roundsOnKey++;
+  }
+
+  #replaceKeys(): void {
+    if (this.#deadline !== undefined) return;
+    this.clients.replaceKeys();
+    this.#roundsOnKey = 0;
+  }
+
+  /** Performs the steps until one of the cases gets its fault, and then completes that case. Returns whether one did. */
+  *#attempt(moment: Moment, cases: readonly PackedCase[], steps: Steps<unknown>): Steps<boolean> {
+    const { faults } = this;
+    [this.#moment, faults.armed] = [moment, cases];
+    const start = this.#controls.countSteps();
+    for (const time of steps) {
+      yield* until(() => faults.fired !== null, time);
+      if (faults.fired !== null) break;
+    }
+    if (moment === 'first' || moment === 'steady') this.steps += this.#controls.countSteps() - start;
+    const one = faults.fired;
+    [this.#moment, faults.armed, faults.fired] = [null, [], null];
+    this.#current = one;
+    if (one === null) {
+      // The search for the next message may take long, and the cases so far need no more than the final reads.
+      this.#isStopped ||= this.records.length > 0 && this.#plan.shouldStop?.() === true;
+      return false;
+    }
+    yield* one.problem.effect === 'hold' ? this.#hold() : [pause];
+    yield* this.#heal();
+    yield* this.#complete(one, one.moments.includes(moment) ? [moment] : one.moments);
+    return true;
+  }
+
+  /** Calls each function once. Returns whether the system served a call. */
+  *#round(functions: readonly string[] = this.clients.functions): Steps<boolean> {
+    let isServed = false;
+    for (const f of functions) isServed = (yield* this.#call({ f })) || isServed;
+    this.#isWarm = true;
+    return isServed;
+  }
+
+  *#call(request: NextCall): Steps<boolean> {
+    const sent = this.clients.call(request);
+    if (sent === null) return false;
+    this.#lastCall = sent;
+    yield* until(() => sent.outcome !== null, Infinity);
+    yield times.gap;
+    return sent.outcome?.type === 'ok';
+  }
+
+  *#idle(): Steps {
+    yield* this.#round();
+    yield this.#plan.idle;
+  }
+
+  *#reconnect(): Steps {
+    const { armed } = this.faults;
+    this.faults.armed = [];
+    yield* this.#resetAllConnections(armed);
+    // With several replicas, each has its own connections to open.
+    for (let turn = 0; turn <= this.clients.servers.length; turn++) yield* this.#round();
+    yield times.reconnect;
+  }
+
+  /** A service may reconnect at once, so its cases are armed as soon as the reset has been healed. */
+  *#resetAllConnections(armed: readonly PackedCase[] = []): Steps {
+    this.faults.resetAllConnections();
+    this.faults.heal();
+    this.faults.armed = armed;
+    yield times.gap;
+  }
+
+  /** Lets other clients use the same key while a message is held, after every shorter lease has expired. */
+  *#hold(): Steps {
+    const { hold } = this.#plan;
+    const end = Math.min(times.endOfHold, hold / 2);
+    yield nanoseconds(hold - end);
+    const held = this.#lastCall?.call;
+    const again = held === undefined ? [] : [{ f: held.f, value: held.value }];
+    const requests = [...again, ...this.clients.functions.flatMap((f) => (f === held?.f ? [] : { f }))];
+    for (const request of requests) {
+      this.clients.call(request);
+      yield nanoseconds(Math.floor(end / requests.length));
+    }
+  }
+
+  *#heal(): Steps {
+    this.faults.heal();
+    yield* until(() => this.#controls.injector.active.length === 0 && this.clients.isIdle, Infinity);
+  }
+
+  *#runWithoutMessage(one: PackedCase): Steps {
+    const { repeats } = one;
+    this.#current = one;
+    yield* this.#round();
+    if (repeats === undefined) yield* this.#resetAllConnections();
+    else for (let count = 0; count < repeatedCalls; count++) yield* this.#call({ f: repeats.f, repeat: repeats.when });
+    if (repeats === undefined) yield* this.#round();
+    yield* this.#complete(one, []);
+  }
+
+  /** Lets the system recover from a case, and records the case. Stops the boot if later cases could not be trusted. */
+  *#complete(one: PackedCase, moments: readonly Moment[]): Steps {
+    const { journal, test } = this.#controls;
+    const from = this.records.at(-1)?.to ?? 0;
+    yield one.isDurable ? times.aftermath : times.gap;
+    const check = this.#deadline === undefined ? this.#awaitService(one) : this.#awaitWork(from, this.#deadline);
+    const { hasSettled, checkedFrom } = yield* check;
+    let isUsable = hasSettled;
+    // One lost job does not spoil the other cases, unless the next job without a fault is lost too. That job is left out
+    // while sites of first use remain, because it would use them up.
+    if (!hasSettled && this.#deadline !== undefined && test.workload.sharesState !== true && this.#pending.size > 1) {
+      const next = journal.events.length;
+      isUsable =
+        moments[0] === 'first' || ((yield* this.#round()) && (yield* this.#awaitWork(next, this.#deadline)).hasSettled);
+    }
+    this.#record(one, moments, { hasSettled, checkedFrom });
+    this.#plan.onCase?.(one);
+    const { work } = this.#plan;
+    this.isOutgrown = work !== undefined && hasOutgrownBoot(this.#checks, this.#pending.size, work);
+    this.#isStopped = this.#pending.size > 0 && (!isUsable || this.isOutgrown || this.#plan.shouldStop?.() === true);
+    this.rounds = 0;
+    this.#replaceKeys();
+  }
+
+  #record(one: PackedCase, moments: readonly Moment[], check: Check): void {
+    const last = this.records.at(-1);
+    const [from, to] = [last?.to ?? 0, this.#controls.journal.events.length];
+    this.records.push({ case: one, moments, from, to, faults: [last?.faults[1] ?? 0, this.faults.count], ...check });
+    this.#pending.delete(one);
+    this.#current = null;
+  }
+
+  /** Reads the case's key until the system serves again. After a durable message, it then writes the key again too. */
+  *#awaitService({ isDurable }: PackedCase): Steps<Check> {
+    const { functions } = this.clients;
+    const reads = functions.filter((f) => this.clients.onlyReads(f));
+    const checkedFrom = this.#controls.journal.events.length - 1;
+    const hasSettled = yield* this.#retry(times.recovery, () => this.#round(reads.length > 0 ? reads : functions));
+    if (hasSettled && isDurable) yield* this.#round();
+    return { hasSettled, checkedFrom };
+  }
+
+  /**
+   * Repeats the workload's final reads until they show the work that the calls since the event `from` have asked for.
+   * Otherwise a later fault could hide a loss, for example by restarting a worker that hangs.
+   */
+  *#awaitWork(from: number, deadline: Duration): Steps<Check> {
+    const [{ journal, test, countSteps }, { clients }, checks] = [this.#controls, this, this.#checks];
+    const reads = clients.listFinalReads();
+    let checkedFrom = 0;
+    function* isDone(): Steps<boolean> {
+      checkedFrom = journal.events.length - 1;
+      const start = countSteps();
+      for (const node of clients.servers)
+        for (const read of reads) {
+          const sent = clients.callAt(node, read);
+          yield* until(() => sent?.outcome !== null, Infinity);
+          if (sent?.outcome?.type !== 'ok') return false;
+        }
+      checks.push(countSteps() - start);
+      const since = test.workload.sharesState === true ? 0 : from;
+      const operations = operationsIn(journal.events).filter(({ called }) => called >= since);
+      const { valid } = claimedProperty(test)?.check(operations, checkedFrom) ?? {};
+      const isOwed = operations.some(({ f, type }) => type === 'ok' && test.workload.updates?.includes(f) === true);
+      return valid === true || (valid !== false && !isOwed);
+    }
+    return { hasSettled: yield* this.#retry(deadline, isDone), checkedFrom };
+  }
+
+  /** Repeats the steps with growing pauses until they return true, or for `limit`. */
+  *#retry(limit: Duration, steps: () => Steps<boolean>): Steps<boolean> {
+    const { world } = this.#controls;
+    const end = world.now() + limit;
+    for (let wait: number = pause; !(yield* steps()); wait *= 2) {
+      if (world.now() >= end) return false;
+      yield nanoseconds(Math.min(wait, end - world.now()));
+    }
+    return true;
+  }
+}
+
+type Check = Pick<CaseRecord, 'hasSettled' | 'checkedFrom'>;

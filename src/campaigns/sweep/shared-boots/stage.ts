@@ -1,0 +1,314 @@
+/**
+ * Runs the first stage of a network sweep. Its cases share boots, but a shared boot only raises suspicions: each suspect
+ * runs again on its own, and that run decides. Boots run in parallel, but are judged one at a time and in a fixed order,
+ * so the results do not depend on the number of threads.
+ */
+import { addAbortListener, setMaxListeners } from 'node:events';
+import { pluralize } from '../../../core/format.ts';
+import { groupBy } from '../../../core/group-by.ts';
+import { areAllAmong } from '../../../report/failure-symptom.ts';
+import type { PlanRequest } from '../../../run/plan/expand.ts';
+import type { Observer } from '../../events.ts';
+import { withLikeness } from '../../known-verdict.ts';
+import type { Setup } from '../../run-test.ts';
+import { type SeedResult, isFailing, seedResult } from '../../seed-result.ts';
+import { placeOf, wholeBoot } from '../network/message-target.ts';
+import { type CaseResult, identifyFinding, isFinding, toCaseResult } from '../results.ts';
+import { BootThreads, type RunBoot } from './boot-threads.ts';
+import { hasKeptClaims } from './boot.ts';
+import type { CheckedBoot, CheckedRecord } from './checked-boot.ts';
+import type { PackedCase } from '../network/packed-cases.ts';
+import type { FirstBoot } from './first-boot.ts';
+import { divideCases } from './work.ts';
+
+export type PackedEvent =
+  /** `number` counts all boots of the stage. A boot that confirms a suspicion has `suspect`. */
+  | { readonly type: 'boot-started'; readonly number: number; readonly cases: number; readonly suspect?: PackedCase }
+  /** A case has had its fault for the first time. Its result follows when its boot has ended. */
+  | { readonly type: 'case-tried'; readonly one: PackedCase }
+  | { readonly type: 'case-confirmed'; readonly result: CaseResult };
+
+export interface PackedResult {
+  readonly one: PackedCase;
+  readonly result: CaseResult;
+  /** The run that shows the result, and the request that repeats it. */
+  readonly run: SeedResult;
+  readonly request: PlanRequest;
+}
+
+export interface PackedStageOptions {
+  readonly setup: Setup;
+  readonly first: FirstBoot;
+  /** The number of boots that may run at the same time. */
+  readonly jobs: number;
+  readonly observer: Observer<PackedEvent>;
+  readonly isOutOfTime: (() => boolean) | undefined;
+  readonly signal: AbortSignal;
+}
+
+/** Waits for some boots that have been started, and judges them. */
+type Judging = () => Promise<void>;
+
+/** How long a boot may take after Ctrl-C to finish its current case and its final reads. */
+const maxFinishingMs = 60_000;
+
+export class PackedStage {
+  /** The cases that have a result. A case has none if the sweep has ended early. */
+  readonly results: Map<PackedCase, PackedResult> = new Map();
+  /** The failures that were not traced to a case, by their finding. */
+  readonly failedBoots: Map<string, PackedResult> = new Map();
+  readonly #options: PackedStageOptions;
+  readonly #threads: BootThreads;
+  /** Ends the boots that are still running after an error. */
+  readonly #ended = new AbortController();
+  readonly #tried = new Set<PackedCase>();
+  /** The most promising case that is a finding on its own, by its place and symptom. */
+  readonly #confirmed = new Map<string | undefined, PackedResult>();
+  #boots = 0;
+  /** How often the stage may still halve the cases of a boot. */
+  #halvings = 0;
+
+  constructor(options: PackedStageOptions) {
+    this.#options = options;
+    this.#threads = new BootThreads(options.setup, options.jobs);
+    // Remove the listener limit, because each running boot adds a listener to the signal.
+    setMaxListeners(0, options.signal);
+  }
+
+  get hasFindings(): boolean {
+    return [...this.results.values(), ...this.failedBoots.values()].some(({ result }) => isFinding(result));
+  }
+
+  get #mustStop(): boolean {
+    return this.#options.isOutOfTime?.() === true || this.#options.signal.aborted;
+  }
+
+  /** Boots until every case has run, or until a boot reaches none of the remaining ones. May be called only once. */
+  async run(cases: readonly PackedCase[]): Promise<void> {
+    await using _ = this.#threads;
+    // This is enough to isolate two cases.
+    this.#halvings = 2 * Math.ceil(Math.log2(cases.length));
+    await this.#start(cases)().finally(() => this.#ended.abort());
+  }
+
+  #start(cases: readonly PackedCase[], minParts?: number): Judging {
+    // A gateway's error may not fail the sweep, so it must not contribute to the failure of another fault's boot.
+    const parts = [...groupBy(cases, isGateway).values()]
+      .flatMap((own) => divideCases(own, this.#options.first.work, minParts))
+      .map((part) => this.#startPart(part));
+    return async () => {
+      for (const judge of parts) await judge();
+    };
+  }
+
+  #startPart(cases: readonly PackedCase[]): Judging {
+    const startRest = ({ records, isOutgrown }: CheckedBoot): Judging => {
+      const left = cases.filter((one) => !records.some((record) => record.case === one));
+      // Later boots will be outgrown after as many cases, so dividing the rest costs no further boot.
+      return this.#start(left, isOutgrown ? Math.round(left.length / records.length) : 1);
+    };
+    let rest: Judging | undefined;
+    const running = this.#threads.use(false, async (run) => {
+      const boot = this.#mustStop ? null : await this.#boot(run, cases);
+      // The remaining cases need not wait for this boot's turn, unless it has shown harm. Explaining that comes first.
+      const isHarmless = boot !== null && hasKeptClaims(boot) && !boot.records.some(({ isSuspect }) => isSuspect);
+      if (isHarmless && boot.records.length > 0) rest = startRest(boot);
+      return boot;
+    });
+    return async () => {
+      const boot = await running;
+      if (boot === null) return;
+      if (cases.length === 1 || boot.records.length === 0) for (const one of cases) this.#recordOwnRun(one, boot);
+      else await this.#judge(boot).then(() => (rest ?? startRest(boot))());
+    };
+  }
+
+  /**
+   * Returns null if the boot was cut short, because its history then proves nothing. Ctrl-C therefore lets a shared boot
+   * that has finished a case end as under `--for`: after its current case, and with its final reads.
+   */
+  async #boot(run: RunBoot, cases: readonly PackedCase[], suspect?: PackedCase): Promise<CheckedBoot | null> {
+    const { first, observer, signal: interrupt } = this.#options;
+    if (interrupt.aborted || this.#ended.signal.aborted) return null;
+    observer.emit({ type: 'boot-started', number: ++this.#boots, cases: cases.length, ...(suspect && { suspect }) });
+    const isShared = suspect === undefined;
+    let hasResults = false;
+    const onCase = (index: number): void => {
+      const one = cases[index] as PackedCase;
+      hasResults = isShared;
+      if (isShared && !this.#tried.has(one)) observer.emit({ type: 'case-tried', one });
+      this.#tried.add(one);
+    };
+    const cut = new AbortController();
+    const onInterrupt = (): void =>
+      hasResults ? void setTimeout(() => cut.abort(), maxFinishingMs).unref() : cut.abort();
+    using _ = addAbortListener(interrupt, onInterrupt);
+    const signal = AbortSignal.any([cut.signal, this.#ended.signal]);
+    const job = { request: first.base, plan: { ...first.plan, cases, work: isShared ? first.work : undefined } };
+    const boot = await run(job, { onCase, shouldStop: () => isShared && this.#mustStop, signal }).catch(
+      (error: unknown) => (interrupt.aborted ? null : Promise.reject(error)),
+    );
+    if (boot === null || signal.aborted) return null;
+    return { ...boot, records: boot.records.map((one) => ({ ...one, case: cases[one.index] as PackedCase })) };
+  }
+
+  async #judge(boot: CheckedBoot): Promise<void> {
+    const suspects = boot.records.filter(({ isSuspect }) => isSuspect);
+    const others = boot.records.filter(({ isSuspect }) => !isSuspect);
+    const haveOthersPassed = hasKeptClaims(boot) || boot.areOthersChecked;
+    if (haveOthersPassed) for (const record of others) this.#record(record.case, boot, record, passed);
+    const keyOf = ({ case: one, violation, hasSettled, hasCrashed }: CheckedRecord): string | undefined => {
+      const symptom = violation ?? (haveOthersPassed && hasSettled && hasCrashed ? 'crash' : undefined);
+      return symptom && JSON.stringify([placeOf(one.problem.site), symptom, isGateway(one)]);
+    };
+    // Only suspects with the same key depend on each other's results.
+    const ranked = suspects.toSorted((one, other) => orderOf(one.case) - orderOf(other.case));
+    const confirming = [...groupBy(ranked, (one) => keyOf(one) ?? one).values()].map((group) =>
+      this.#threads.use(true, async (run) => {
+        for (const record of group) await this.#confirm(run, record, boot, keyOf(record));
+      }),
+    );
+    await Promise.all(confirming);
+    const cases = others.map((record) => record.case);
+    if (!haveOthersPassed)
+      await (suspects.length > 0 || cases.length === 1 ? this.#start(cases)() : this.#bisect(boot));
+    const harmful = suspects.filter((one) => one.violation !== undefined || !one.hasSettled);
+    if (isFailing(boot.run.report.outcome)) await this.#explainFailure(boot, harmful);
+  }
+
+  /** Looks for the case that has kept a boot without suspects from passing. Cases that do not run again are undecided. */
+  async #bisect(boot: CheckedBoot): Promise<void> {
+    const cases = boot.records.map((record) => record.case);
+    if (this.#halvings-- > 0) return await this.#start(cases, 2)();
+    const verdict = {
+      kind: isFailing(boot.run.report.outcome) ? 'inconclusive' : boot.run.report.outcome.kind,
+    } as const;
+    const undecided = { ...verdict, reasons: [notCleared], cause: undefined, undecidable: [] };
+    for (const record of boot.records) this.#record(record.case, boot, record, undecided);
+  }
+
+  /**
+   * Runs a suspect on its own. One bug often shows in many cases, and a boot for each would take longer than the rest of
+   * the stage. A case therefore needs none if another has confirmed the same `key`: the same symptom at the same place.
+   * A failure is reported with its most promising case, so that one is always confirmed.
+   */
+  async #confirm(run: RunBoot, record: CheckedRecord, boot: CheckedBoot, key: string | undefined): Promise<void> {
+    const one = record.case;
+    const alike = this.#confirmed.get(key);
+    if (alike !== undefined && (orderOf(alike.one) < orderOf(one) || !isFailing(alike.run))) {
+      const { kind, headline, cause, undecidable, coverage, symptoms, identity, isUntested } = alike.run;
+      const packed = this.#record(one, boot, record, {
+        kind,
+        headline,
+        cause,
+        undecidable,
+        coverage,
+        symptoms,
+        identity,
+        isUntested,
+      });
+      this.results.set(one, { ...packed, result: { ...packed.result, isUnconfirmed: true } });
+      // If only one of the two cases is like a known failure, they are separate findings, and each needs its own run.
+      if (packed.result.like?.name === alike.result.like?.name) return;
+    }
+    // When the time is up, one finding is enough.
+    if (this.#mustStop && this.hasFindings) return;
+    const own = await this.#boot(run, [{ ...one, moments: record.moments }], one);
+    if (own === null) return;
+    const packed = this.#recordOwnRun(one, own);
+    if (key !== undefined && isFinding(packed.result)) this.#confirmed.set(key, packed);
+  }
+
+  /**
+   * Reports the failures of a boot that no case causes alone. `harmful` has the cases in which harm was seen. If such a
+   * case has passed on its own, it runs again together with the earlier cases that have passed too.
+   */
+  async #explainFailure(boot: CheckedBoot, harmful: readonly CheckedRecord[]): Promise<void> {
+    const hasFailed = (record: CheckedRecord): boolean => this.results.get(record.case)?.result.outcome === 'failed';
+    for (const record of harmful) {
+      if (hasFailed(record) || this.#mustStop) continue;
+      const needed = boot.records.slice(0, boot.records.indexOf(record) + 1).filter((one) => !hasFailed(one));
+      if (needed.length < 2) continue;
+      const cases = needed.map((one) => one.case);
+      const shared =
+        needed.length === boot.records.length
+          ? boot
+          : await this.#threads.use(true, (run) => this.#boot(run, cases, record.case));
+      if (shared !== null && isFailing(shared.run.report.outcome)) this.#recordSharedRun(record.case, shared);
+    }
+    const failed = boot.records.filter(hasFailed).flatMap((one) => this.results.get(one.case)?.result ?? []);
+    // Known failures explain the boot's failure only if they have all of its symptoms.
+    const known = failed.flatMap(({ symptoms = [] }) => symptoms);
+    const isExplained =
+      failed.some(({ like }) => like === undefined) || areAllAmong(boot.run.report.symptoms ?? [], known);
+    if (!isExplained) this.#recordSharedRun(harmful[0]?.case, boot);
+  }
+
+  /** Reports the failure of a boot with this case. It is the boot's own if no case is given, or the boot has missed it. */
+  #recordSharedRun(one: PackedCase | undefined, boot: CheckedBoot): void {
+    const record = boot.records.find((other) => other.case === one);
+    if (record === undefined) return this.#recordFailedBoot(boot);
+    const packed = this.#record(record.case, boot, record);
+    const others = boot.records.length - 1;
+    const fault = packed.result.fault && `${packed.result.fault}, in a run with ${pluralize(others, 'other case')}`;
+    const result = others === 0 ? packed.result : { ...packed.result, fault };
+    this.results.set(record.case, { ...packed, result });
+    this.#options.observer.emit({ type: 'case-confirmed', result });
+  }
+
+  /** Keeps the first boot of each finding, which is the smallest if a bisection has repeated the failure. */
+  #recordFailedBoot(boot: CheckedBoot): void {
+    const run = seedResult(boot.run, []);
+    const one = toBootCase(boot.records.some((record) => isGateway(record.case)) ? 'gateway' : 'none');
+    const count = boot.records.length;
+    const fault =
+      count === 0
+        ? 'a boot failed before its first case'
+        : `a boot with ${pluralize(count, 'case')} failed, and no single case was found to cause that`;
+    const result = withLikeness({ ...toCaseResult(one, run), fault }, this.#options.setup.comparison);
+    if (this.failedBoots.has(identifyFinding(result))) return;
+    this.failedBoots.set(identifyFinding(result), { one, result, run, request: boot.request });
+    this.#options.observer.emit({ type: 'case-confirmed', result });
+  }
+
+  #recordOwnRun(one: PackedCase, boot: CheckedBoot): PackedResult {
+    const [record] = boot.records;
+    if (record === undefined && isFailing(boot.run.report.outcome)) this.#recordFailedBoot(boot);
+    const packed = this.#record(one, boot, record, record === undefined ? { ...passed, reasons: [notReached] } : {});
+    if (isFinding(packed.result)) this.#options.observer.emit({ type: 'case-confirmed', result: packed.result });
+    return packed;
+  }
+
+  /** `record` is undefined if the boot has not reached the case. */
+  #record(one: PackedCase, boot: CheckedBoot, record?: CheckedRecord, verdict?: Partial<SeedResult>): PackedResult {
+    const faults = record === undefined ? [] : boot.run.report.faults.slice(...record.faults);
+    const whole = seedResult({ ...boot.run, report: { ...boot.run.report, faults } }, []);
+    // A reset of all connections may precede the case's fault, and a node may exit after either.
+    const effects = faults.flatMap((fault) => fault.effects ?? []);
+    const affectedCall = whole.affectedCall && { ...whole.affectedCall, effects };
+    const run = { ...whole, ...(affectedCall && { affectedCall }), ...verdict };
+    const result = toCaseResult(one, run);
+    const packed = { one, result: withLikeness(result, this.#options.setup.comparison), run, request: boot.request };
+    this.results.set(one, packed);
+    return packed;
+  }
+}
+
+const isGateway = ({ problem }: PackedCase): boolean => problem.effect === 'gateway';
+
+const orderOf = ({ order = 0 }: PackedCase): number => order;
+
+const passed = { kind: 'valid', reasons: [], cause: undefined, findings: [] } as const;
+
+const notReached = 'A further boot did not send this message.';
+const notCleared = 'The boot of this case did not pass, and the search for the cause has reached its limit.';
+
+const toBootCase = (effect: 'none' | 'gateway'): PackedCase => ({
+  stage: 1,
+  siteId: wholeBoot.id,
+  formerIds: [],
+  problem: { type: 'message', site: wholeBoot, effect },
+  moments: [],
+  isDurable: false,
+  seconds: 0,
+});
