@@ -1,12 +1,12 @@
 /**
  * Hashes the plans and traces of `explore --nemesis all`, for comparison with released.json. Users repeat a search by its
- * seeds, so the plans of reference systems must never change. Update the other hashes only with a deliberate change of
- * the search for programs and stores, of a protocol or of the simulation.
+ * seeds, so the plans of reference systems must never change. Update the traces' hashes only with a deliberate change of
+ * a protocol or of the simulation.
  */
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import type { Search } from '../../../src/campaigns/searches.ts';
-import { catalogue, programCatalogue } from '../../../src/catalogue/built-in.ts';
+import { catalogue } from '../../../src/catalogue/built-in.ts';
 import { createSwarm } from '../../../src/campaigns/explore/seed-draws.ts';
 import { simulation } from '../../../src/environments/simulation/simulation.ts';
 import { defaultCheckLimits } from '../../../src/run/judge/models/model-reports.ts';
@@ -15,7 +15,6 @@ import { type PlanRequest, expand } from '../../../src/run/plan/expand.ts';
 import type { Test } from '../../../src/run/plan/plan.ts';
 import { formatStoredPlan } from '../../../src/run/results/stored-plan.ts';
 import { run } from '../../../src/run/run.ts';
-import { stores } from '../../../systems/stores/index.ts';
 
 /** The hashes by subject: a system, optionally followed by a workload. */
 export const released: { readonly [Kind in 'plans' | 'traces']: { readonly [subject: string]: string } } = JSON.parse(
@@ -27,10 +26,7 @@ const searches: readonly Search[] = ['classic', 'bursts', 'mixed', 'focused', 'd
 /** Hashes 200 plans of each search. `workloads` replaces the built-in workloads. */
 export function hashPlans(subject: string, workloads: Catalogue['workloads'] = catalogue.workloads): string {
   const [system = '', workload] = subject.split(' ');
-  const parts =
-    system === 'program'
-      ? programCatalogue(system, { path: '/bin/cat', args: [] })
-      : { ...catalogue, systems: { ...catalogue.systems, ...stores }, workloads };
+  const parts = { ...catalogue, workloads };
   const hashes = searches.map((search) => {
     const draw = drawTests({ system, workload }, search, parts);
     return `${search} ${digest(Array.from({ length: 200 }, (_, seed) => toStored(draw(seed))))}`;
