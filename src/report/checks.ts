@@ -9,10 +9,7 @@ export interface CheckAccount {
   readonly name: CheckName;
   /** A clause that says what the check has left out. Absent if the check was complete, or was skipped. */
   readonly gap?: string;
-  /**
-   * Set if the check did not apply to this run. `options` means that the flags ruled it out. The other values only tell
-   * which check the run itself ruled out.
-   */
+  /** Set if the check was skipped: to `options` if the flags have ruled it out, and otherwise to a word for the check. */
   readonly skipped?: 'options' | 'progress' | 'tour' | 'comparison';
   /** Why the check was skipped. The results of version 1.0 lack it. */
   readonly because?: Exemption;

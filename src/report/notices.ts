@@ -61,7 +61,7 @@ interface NoticeRow {
   readonly hasOwnPlace?: true;
   /** Finds the notice in a run. Absent if only a network sweep can have it. */
   readonly find?: (run: Evidence) => Sightings;
-  /** Whether a case of a sweep has the notice. If this is set, the sweep applies `failOn` in place of the case's run. */
+  /** Whether a case of a sweep has the notice. If this is set, the sweep does not pass `failOn` on to its runs. */
   readonly isInCase?: (one: SweptCase) => boolean;
 }
 
@@ -116,7 +116,7 @@ const table = {
     find: (run: Evidence): Sightings => {
       const check = run.checks?.find(({ name }) => name === 'convergence');
       const advice = check
-        ? `That is not a finding${explainSkip(check)}.`
+        ? `That is not a finding${explainSkip(check) || ', because the comparison was incomplete'}.`
         : 'If the replicas must converge, declare converges: true.';
       return run.hasJudgedReplicas === true
         ? []

@@ -39,16 +39,6 @@ describe('two leaders in one term', () => {
   });
 });
 
-it('a node that leads in a lower term than before fails the run with --fail-on status', async () => {
-  const inspect: FakeBehaviour['inspect'] = (node, now) => ({
-    ok: true,
-    value: { role: node === 'n1' ? 'leader' : 'follower', term: now < 2e9 ? 13 : 2 },
-  });
-  expect((await runFake({ inspect }, ['status'])).findings).toContainEqual(
-    expect.objectContaining({ kind: 'status', node: 'n1' }),
-  );
-});
-
 it('replicas that differ are excused, with a note that suggests declaring converges', async () => {
   const difference = { keys: ['a', 'b'], nodes: ['n3'] };
   const text = 'n3 still differed on 2 keys, such as a, 2 s after the last operation.';

@@ -1,5 +1,5 @@
 /** `explore`, `shrink`, `replay` and `matrix` for a user's store. Needs Python, a C compiler and user namespaces. */
-import { appendFileSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { appendFileSync, copyFileSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { beforeEach, expect, it, onTestFinished } from 'vitest';
 import { whyNoServers } from '../../src/environments/supervisor/testing/facilities.ts';
 import { projectWith, replaceText } from './simulated-stores.ts';
@@ -48,4 +48,24 @@ it('a matrix simulates three seeds per cell', async () => {
   const flags = '--env sim --nemesis power --node-count 1 --rate 20 --time-limit 3 --nemesis-interval 1 --seed 1';
   const { code, out } = await project.harness('matrix', ...flags.split(' '));
   expect([code, out]).toEqual([0, expect.stringContaining('3 seeds')]);
+});
+
+it('a shard that refuses writes after its restart has stalled, and so it has in its shrunk script', async () => {
+  using project = await projectWith('Python');
+  copyFileSync(new URL('../fixtures/sharded-store.mjs.txt', import.meta.url), project.path('store.mjs'));
+  replaceText(project, 'store.mjs', 'createServer(async', 'const isStuck = data.size > 0;\ncreateServer(async');
+  replaceText(
+    project,
+    'store.mjs',
+    "=== 'PUT') {",
+    "=== 'PUT') { if (isStuck) return response.writeHead(503).end('stuck');",
+  );
+  const flags =
+    '--env sim --nemesis kill:n3 --time-limit 3 --nemesis-interval 1 --rate 15 --recovery-time 2 --operation-timeout 1';
+  const stalled = { code: 1, out: expect.stringContaining('the group shard-n3 served no update') };
+  expect(await project.harness(...`test --system ./store.mjs ${flags} --seed 1 --no-shrink`.split(' '))).toMatchObject(
+    stalled,
+  );
+  expect(await project.harness('shrink', '--time-limit', '10')).toMatchObject({ code: 1 });
+  expect(await project.harness('replay')).toMatchObject({ code: 1 });
 });

@@ -90,3 +90,10 @@ it('a member that is down does not excuse another shard', async () => {
   const { stalls } = await run(({ shard, disabled = shard }) => shard !== disabled, { liveness: true });
   expect(stalls).toHaveLength(1);
 });
+
+it('a store that refuses all updates while one shard is missing is excused', async () => {
+  let allowed = 1;
+  const needsAll: IsStuck = ({ shard, f, disabled }) =>
+    disabled !== undefined && (f === 'read' ? shard === disabled : shard !== disabled || allowed-- <= 0);
+  expect(await run(needsAll, { liveness: true })).toEqual({ stalls: [], excused: 2 });
+});

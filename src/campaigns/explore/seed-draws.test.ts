@@ -93,6 +93,11 @@ describe('the swarm of a node program', () => {
     expect(new Set(plans.map(({ systemOptions }) => systemOptions['timeout']))).toEqual(new Set([3000]));
   });
 
+  it('gives every seed short faults if the user has set their timeout', () => {
+    const tests = drawTests({ pattern: { name: 'bursts', timeout: 2 } });
+    expect(new Set(tests.map(({ plan }) => paceIn(plan)))).toEqual(new Set([seconds(2)]));
+  });
+
   it('nodes that answer on their own get no quorum churn', () => {
     expect(drawTests({ workload: 'unique-ids' }).filter(({ plan }) => plan.pattern.kind === 'churn')).toEqual([]);
   });

@@ -48,7 +48,7 @@ describe('batchReport', () => {
           "2 seeds had a warning (double-vote), such as seed 2: Two votes. It is guessed from messages or logs, so it fails a run only through its effect on a client.",
           "2 seeds had a node that did not start again, such as seed 3: n3 exited with code 2: panic: a hole. To fail on it, add --fail-on down.",
           "Seed 4 had inconsistent terms or leaders (term-regression): n2 restarted in term 1 after leading term 4. To fail on it, add --fail-on status.",
-          "Seed 4 had an outage after the leader was cut off: The other nodes did not serve. To fail on it, declare anyMajorityServes: true.",
+          "Seed 4 had an outage after the leader was cut off: The other nodes did not serve. If any majority must serve, declare anyMajorityServes: true.",
         ],
       }
     `);

@@ -81,8 +81,8 @@ const someDisturbances: typeof disturbances = {
 
 /**
  * Tries the liveness phase with all nodes healthy. Then reduces it to one function: its first call, which shows when
- * the stall started, and its last few calls on each healthy node. A tour also needs calls for the rounds that succeed,
- * so it keeps those of the phase's start.
+ * the stall started, and its last few calls on each healthy node. A tour and a stuck replication group also need calls
+ * that succeed, so they keep those of the phase's start.
  */
 async function reduceLivenessPhase(search: Search): Promise<void> {
   const original = search.best.script.ending;
@@ -92,7 +92,9 @@ async function reduceLivenessPhase(search: Search): Promise<void> {
   const { ending, end, actions } = best.script;
   if (ending.kind !== 'liveness') return;
   const length = (actions.at(-1)?.at ?? end.at) - end.at;
-  const starts = (ending.tour === true ? [0, 1 / 32, 1 / 8] : [0]).map((fraction) => end.at + fraction * length);
+  const starts = ((ending.tour ?? ending.groups) ? [0, 1 / 32, 1 / 8] : [0]).map(
+    (fraction) => end.at + fraction * length,
+  );
   const choices = starts.flatMap((until) => ending.required.map((required) => ({ until, required })));
   const candidates = choices.map(({ until, required }) => {
     const tries = callsIn(best.script).filter(({ f }) => f === required.f);

@@ -81,7 +81,7 @@ interface CommonResult {
   readonly unlike?: RunOutcome['unlike'];
   /** Set if the case has symptoms, and its run could not have shown another failure. */
   readonly isUntested?: true;
-  /** The excused events of the case's run that a value in `failOnInRuns` would have made a failure. */
+  /** The excused events of the run that the outcome does not show, and that `--fail-on` can turn into a failure. */
   readonly excuses?: readonly Excuse[];
   /** The saved run's path in the results folder. Only the first case of each finding is saved. */
   readonly folder?: string;

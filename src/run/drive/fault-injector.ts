@@ -47,7 +47,7 @@ import type { EndedOperation, Operations } from './operations.ts';
 import type { Pacing } from '../schedule/scheduler-context.ts';
 
 export interface FaultInjectorOptions extends Pick<ScheduleEffects, 'finished'> {
-  readonly clients: Pick<Operations, 'pauseClients' | 'sendRequest' | 'readKey' | 'replaceKeys'>;
+  readonly clients: Pick<Operations, 'pauseClients' | 'sendRequest' | 'sendCall' | 'replaceKeys'>;
   readonly schedule: FaultSchedule;
   readonly world: World;
   readonly faults: Faults;
@@ -96,7 +96,7 @@ export class FaultInjector {
       replaceKeys: () => clients.replaceKeys(),
       pauseClients: (until) => clients.pauseClients(until),
       sendRequest: (home, purpose, key) => clients.sendRequest(home, purpose, key),
-      readKey: (home, key) => clients.readKey(home, key),
+      readKey: (home, key) => clients.sendCall(home, () => true, key),
       finished: options.finished,
       wakeAt: (at) => this.#wakeAt(at),
       record: (change, record) => this.#record(change, record),

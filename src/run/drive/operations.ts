@@ -179,15 +179,15 @@ export class Operations {
 
   /** Makes a client whose home node is `home` issue a write or a read now. See `ScheduleEffects`. */
   sendRequest(home: NodeId, purpose: 'write' | 'read', key?: string): void {
-    const accepts = (call: Call): boolean =>
-      isReadOnly(call) === (purpose === 'read') && (key === undefined || key === call.key);
-    this.#options.interpreter.step(this.#options.world.now(), { kind: 'sendRequest', home, accepts }, this.#effects);
+    this.sendCall(home, (call) => isReadOnly(call) === (purpose === 'read') && (key === undefined || key === call.key));
   }
 
-  /** Makes a client whose home node is `home` read `key` now. A workload that cannot do so makes another call. */
-  readKey(home: NodeId, key: string): void {
-    const accepts = (call: Call): boolean => isReadOnly(call) && call.key === key;
-    const input = { kind: 'sendRequest', home, accepts, keyToRead: key } as const;
+  /**
+   * Makes a client whose home node is `home` issue a call now, if possible one that `accepts` approves. A workload that
+   * supports it reads `keyToRead`, even if it has retired that key.
+   */
+  sendCall(home: NodeId, accepts: (call: Call) => boolean, keyToRead?: string): void {
+    const input = { kind: 'sendRequest', home, accepts, ...(keyToRead !== undefined && { keyToRead }) } as const;
     this.#options.interpreter.step(this.#options.world.now(), input, this.#effects);
   }
 

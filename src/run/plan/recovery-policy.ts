@@ -2,8 +2,8 @@
  * The recovery policy: which checks at the end of a run count against the system, by which deadline, and why the others
  * do not. The driver asks as it reaches each check, and the judge asks again with the facts of the history.
  *
- * A protocol claims its own recovery time. A node program or a store has one only if `plan.recoveryTime` is set, and it
- * has no claim that says which faults it recovers from, so more faults exempt it.
+ * A protocol claims its own recovery time, and the claim's assumptions say which faults it tolerates. A node program or a
+ * store gets its time from `plan.recoveryTime`. It states no assumptions, so this file lists the faults that exempt it.
  */
 import { type Duration, milliseconds, nanoseconds, seconds } from '../../core/time.ts';
 import { type Fault, failsDiskCalls } from '../../environments/faults.ts';
@@ -154,16 +154,21 @@ const claimedRules: Record<RecoveryCheck, Rule> = {
   convergence: convergence(realTime, (test, run) => unguaranteed(test, run) !== false && 'no-recovery-time'),
 };
 
-/** After these events, even a correct node program or store may stay unavailable. */
-const lastingHarm = [diskError, clock, corruption, finding];
+/** After these faults, even a correct node program or store may stay unavailable. */
+const lastingHarm = [diskError, clock, corruption];
+const unscripted: Condition = (_, { ending }) => ending !== undefined && ending.kind !== 'liveness' && 'unscripted';
 /** Only the liveness phase enforces a recovery time that the system has not claimed. */
 const onlyNoted: Rule = { notedIf: [() => 'unclaimed'], within: () => undefined };
 
 /** The rules of a run with `plan.recoveryTime`, which is always simulated. */
 const givenRules: Record<RecoveryCheck, Rule> = {
-  progress: { skippedIf: lastingHarm, notedIf: [unguaranteed], within: (test) => claimedTime(test, {}, seconds(0)) },
+  progress: {
+    skippedIf: [...lastingHarm, unscripted, finding],
+    notedIf: [unguaranteed],
+    within: (test) => claimedTime(test, {}, seconds(0)),
+  },
   tour: {
-    skippedIf: [whyNoTour, ...lastingHarm, crash, unguaranteed, unhealed, nodeDown],
+    skippedIf: [whyNoTour, ...lastingHarm, crash, finding, unguaranteed, unhealed, nodeDown],
     notedIf: [(test) => !declares(test, 'anyMajorityServes') && 'undeclared'],
     within: givenTime,
   },
@@ -175,7 +180,7 @@ const givenRules: Record<RecoveryCheck, Rule> = {
     skippedIf: [realTime, unhealed, finding, unguaranteed, clock, corruption, dataLoss, nodeDown],
     within: generousTime,
   },
-  convergence: convergence(...lastingHarm, crash, unguaranteed, nodeDown, lossy),
+  convergence: convergence(...lastingHarm, crash, finding, unguaranteed, nodeDown, lossy),
 };
 
 export function ruleOn(check: RecoveryCheck, test: Test, run: Aftermath): Ruling {
@@ -210,8 +215,8 @@ export function whyNoTour(test: Test, { ending, hasChangedLeader = false }: Afte
 
 /**
  * Whether the check of progress is enforced for the replication group with these `members`. `grouped` has the members of
- * all groups that hold keys. With a member down, a store may refuse to fail over by design. A node outside those groups,
- * such as a configuration server, may be needed by any of them.
+ * all groups that hold keys. With a member down, a store may refuse to fail over by design. Every group may also depend on a
+ * node that holds no keys, such as a configuration server.
  */
 export function mustGroupServe(
   test: Test,
@@ -219,7 +224,8 @@ export function mustGroupServe(
 ): boolean {
   const down = test.plan.nodes.filter((node) => !healthy.includes(node));
   const missing = down.filter((node) => members.includes(node)).length;
-  if (declares(test, 'anyMajorityServes') && down.length === 1) return true;
+  // The declaration covers the loss of any single node, unless that node is the whole group.
+  if (declares(test, 'anyMajorityServes') && down.length === 1) return missing < members.length;
   const maxMissing = declares(test, 'anyMajorityServes') ? (members.length - 1) / 2 : 0;
   return missing <= maxMissing && down.every((node) => grouped.includes(node));
 }

@@ -25,6 +25,7 @@ import {
   focusedSearch,
   longFaults,
   minNodes,
+  noGivenTimeout,
   waitFor,
 } from './shared-draws.ts';
 
@@ -59,8 +60,13 @@ export const programSeeds: readonly SeedKind[] = [
   profiled('interrupted-snapshots', { changes: 24, odds: onlyPartitions, lateness: 'hold', keys: [8] }),
   profiled('elections', { changes: 30, odds: { ...allFaults, kill: 0.5 }, lateness: 'stale' }),
   profiled('catch-up', { changes: 12, odds: noRestarts, nodeCount: 4, lateness: 'hold' }),
-  { name: 'churn', weight: 2, needs: [mixedSearch, quorums, ...churnNeeds], draw: plain(churn()) },
-  { name: 'long-faults', weight: 1, needs: [], draw: plain(longFaults(0.5)) },
+  { name: 'churn', weight: 4, needs: [mixedSearch, quorums, ...churnNeeds], draw: plain(churn()) },
+  {
+    name: 'long-faults',
+    weight: 1,
+    needs: [noGivenTimeout([minNodes(2), ...burstNeeds])],
+    draw: plain(longFaults(0.5)),
+  },
   { name: 'bursts', weight: 1, needs: [minNodes(2), ...burstNeeds], draw: plain(bursts()) },
   profiled('log-repair', { changes: 25, odds: onlyPartitions }),
   profiled('empty-logs', { changes: 3, odds: onlyPartitions, lateness: 'hold' }),

@@ -40,7 +40,7 @@ export interface SeedRotation {
 
 /**
  * Keeps the rows whose needs are met, and cycles through them, so that a short search sees many kinds. A cycle makes
- * several passes over the table, and each row takes part in `weight` of them. The table must have a row without needs.
+ * several passes over the table, and each row takes part in `weight` of them. At least one row must always be left.
  */
 export function rotateKinds(table: readonly SeedKind[], context: SearchContext): SeedRotation {
   const rows = table.map((kind) => ({ ...kind, lacks: kind.needs.find(({ isMet }) => !isMet(context))?.what }));

@@ -61,6 +61,12 @@ export const churnNeeds: readonly Need[] = [
   },
 ];
 
+/** The need of long faults. A given timeout asks for short faults, unless `needs`, those of bursts, rule them out. */
+export const noGivenTimeout = (needs: readonly Need[]): Need => ({
+  what: 'a search without --fault-pattern',
+  isMet: (context) => context.base.pattern === undefined || needs.some(({ isMet }) => !isMet(context)),
+});
+
 /** Quorum churn. By default, it has a few quorum changes, and the seed determines its profile. */
 export const churn =
   (odds?: Odds, profile?: ChurnPreset, maxChanges?: number): DrawFaults =>

@@ -28,6 +28,7 @@ import {
   focusedSearch,
   longFaults,
   minNodes,
+  noGivenTimeout,
   waitFor,
 } from './shared-draws.ts';
 
@@ -74,14 +75,14 @@ export const storeSeeds: readonly SeedKind[] = [
   { name: 'thread-stalls', weight: 3, ...failovers({ uses: threadStalls, paces: 16 }) },
   { name: 'membership', weight: 2, ...failovers({ uses: 'membership', nodeCounts: [3, 3, 4, 5], paces: 14 }) },
   { name: 'write-flood', weight: 2, ...failovers({ clients: [50, 100, 200], paces: 2 }) },
-  { name: 'long-faults', weight: 1, needs: [], draw: plain(longFaults(0.3)) },
+  { name: 'long-faults', weight: 1, needs: [noGivenTimeout(burstNeeds)], draw: plain(longFaults(0.3)) },
   {
     name: 'five-nodes',
     weight: 2,
     ...failovers({ odds: someFaults, nodeCounts: [5], clients: [8, 24], paces: 24 }, fiveNodes),
   },
   { name: 'failed-write', weight: 2, ...failovers({ uses: 'disk:call', required: 'disk', clients: [24], paces: 4 }) },
-  { name: 'named-faults', weight: 4, needs: [namedNemesis], draw: plain(drawNamedFaults) },
+  { name: 'named-faults', weight: 4, needs: [namedNemesis, noGivenTimeout(burstNeeds)], draw: plain(drawNamedFaults) },
 ];
 
 /** The number of clients per node for a store that may not accept more connections. */

@@ -1,10 +1,11 @@
 /**
  * Requires progress of each replication group, such as a shard, once the cluster as a whole has served in the liveness
- * phase. A key belongs to the group whose nodes have acknowledged its calls. Calls on other keys prove nothing, because a
- * failed call may have reached the wrong group.
+ * phase. A key belongs to the group whose nodes have acknowledged its calls. A key that was never served has no known
+ * group, because a failed call may have reached the wrong node.
  *
- * The workload would soon retire the keys of a stuck group, so it is paused, and a few calls per round probe the groups
- * that have not served yet. A group whose calls neither succeed nor fail has no key in use, and is not waited for.
+ * The workload would soon retire the keys of a stuck group, so it is paused. Instead, a few calls per round probe the
+ * groups that have not served yet. The workload may have no call left for a group's keys, so the check gives up on a
+ * requirement that no call has tested after the first few rounds.
  */
 import { type HistoryEvent, operationsIn } from 'knossos-ts';
 import type { NodeId } from '../../../core/ids.ts';
@@ -21,26 +22,25 @@ import { isUpdate } from '../supervised-liveness.ts';
 export interface GroupRequirement {
   readonly group: string;
   readonly kind: 'read' | 'update';
-  /** The members of the group that are healthy. */
-  readonly members: readonly NodeId[];
+  /** The nodes that get the probes: the healthy members, or any healthy node if the group has none. */
+  readonly nodes: readonly NodeId[];
   readonly isEnforced: boolean;
-  /** The key for the next probe. */
-  key: string;
-  /** The number of rounds of probes since the last failed call. */
-  quietRounds: number;
+  /** The key that a read probes. */
+  readonly key: string;
   /** The home node of each failed call that was invoked after the recovery time. */
   readonly failedOn: NodeId[];
-  lastError: string;
+  lastError?: string;
 }
 
-/** A round lasts at least one operation timeout, so a probe has completed after this many. */
-const maxQuietRounds = 2;
+/** A round lasts at least one operation timeout. After this many, even a client that was busy has completed a probe. */
+const maxUntestedRounds = 3;
 
 export class GroupProgress {
   unmet: readonly GroupRequirement[];
   readonly #test: Test;
   readonly #history: GroupHistory;
   readonly #owners = new Map<unknown, string>();
+  #rounds = 0;
   #nextRound = 0;
 
   /** `unmet` is empty unless `events`, the history before the phase, shows the keys of at least two groups. */
@@ -54,55 +54,46 @@ export class GroupProgress {
     this.unmet = groups.flatMap(([group, calls]) => {
       for (const { key } of calls) this.#owners.set(key, group);
       const [members, key] = [membersOf(group).filter((node) => healthy.includes(node)), calls.at(-1)?.key];
-      if (members.length === 0 || typeof key !== 'string') return [];
-      const common = {
-        group,
-        members,
-        key,
-        isEnforced: mustGroupServe(test, { members: membersOf(group), grouped, healthy }),
-      };
+      if (typeof key !== 'string') return [];
+      const isEnforced = mustGroupServe(test, { members: membersOf(group), grouped, healthy });
+      const common = { group, nodes: members.length > 0 ? members : healthy.slice(0, 1), key, isEnforced };
       return Array.from(new Set(required.map(({ f }) => this.#kindOf(f))), (kind) => ({
         ...common,
         kind,
-        quietRounds: 0,
         failedOn: [],
-        lastError: '',
       }));
     });
   }
 
-  ended({ home, node = home, call: { f, key }, outcome }: EndedOperation, isTooEarly: boolean): void {
+  ended({ home, node = home, call, outcome }: EndedOperation, isTooEarly: boolean): void {
     if (this.unmet.length === 0) return;
     const [server, other] =
-      outcome.type === 'ok' && !this.#owners.has(key) ? this.#history.groupsOf(node, Infinity) : [];
-    if (server !== undefined && other === undefined) this.#owners.set(key, server);
-    const own = this.unmet.filter(({ group }) => group === this.#owners.get(key));
-    if (server !== undefined) for (const one of own) one.key = key;
-    const requirement = own.find(({ kind }) => kind === this.#kindOf(f));
+      outcome.type === 'ok' && !this.#owners.has(call.key) ? this.#history.groupsOf(node, Infinity) : [];
+    if (server !== undefined && other === undefined) this.#owners.set(call.key, server);
+    const requirement = this.unmet.find((one) => this.#isTestedBy(one, call));
     if (requirement === undefined) return;
     if (outcome.type === 'ok') return void (this.unmet = this.unmet.filter((one) => one !== requirement));
-    [requirement.key, requirement.quietRounds, requirement.lastError] = [key, 0, outcome.error.text];
+    requirement.lastError = outcome.error.text;
     if (!isTooEarly) requirement.failedOn.push(home);
   }
 
   /** Starts a round of probes if one is due. Until the recovery time ends at `due`, the rounds get ever rarer. */
-  probe(
-    clients: Pick<Operations, 'pauseClients' | 'readKey' | 'sendRequest'>,
-    now: Instant,
-    start: number,
-    due: number,
-  ): void {
+  probe(clients: Pick<Operations, 'pauseClients' | 'sendCall'>, now: Instant, start: number, due: number): void {
     if (now < this.#nextRound || this.unmet.length === 0) return;
     const { operationTimeout, pattern } = this.#test.plan;
     this.#nextRound = now + Math.max(operationTimeout, Math.min(now - start, due - now));
-    this.unmet = this.unmet.filter((one) => one.quietRounds++ < maxQuietRounds);
+    if (this.#rounds++ === maxUntestedRounds)
+      this.unmet = this.unmet.filter(({ lastError }) => lastError !== undefined);
     // A script already contains the probes, so its calls must go on.
     if (pattern.kind === 'script') return clients.pauseClients(now);
     clients.pauseClients(instant(this.#nextRound + operationTimeout));
-    for (const { kind, members, key } of this.unmet)
-      for (const node of members)
-        if (kind === 'read') clients.readKey(node, key);
-        else clients.sendRequest(node, 'write', key);
+    for (const one of this.unmet)
+      for (const node of one.nodes)
+        clients.sendCall(node, (call) => this.#isTestedBy(one, call), one.kind === 'read' ? one.key : undefined);
+  }
+
+  #isTestedBy({ group, kind }: GroupRequirement, { f, key }: EndedOperation['call']): boolean {
+    return this.#owners.get(key) === group && this.#kindOf(f) === kind;
   }
 
   #kindOf(f: string): GroupRequirement['kind'] {

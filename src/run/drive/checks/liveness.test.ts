@@ -117,7 +117,7 @@ function startPhase(test: Test) {
     faults,
     injector: breaking,
     cluster: { findings: () => [] },
-    clients: { pauseClients: () => {}, sendRequest: () => {}, readKey: () => {} },
+    clients: { pauseClients: () => {}, sendCall: () => {} },
     events: [],
     world,
     mark: (mark) => void marks.push(mark),
@@ -236,7 +236,7 @@ describe('the liveness phase', () => {
       expect.stringMatching(
         /^With only n\d, n\d healthy for 42 s, these operations never succeeded: write at .*, but recovery is not guaranteed on such an unreliable network \(--network\)\. Last error: /,
       ),
-      expect.stringMatching(/: write at .*, but ledger claims no recovery time with these options\. /),
+      expect.stringMatching(/: write at .*, but the system claims no recovery time with these options\. /),
     ]);
   });
 

@@ -64,7 +64,7 @@ export interface LivenessOptions {
   readonly injector: Pick<FaultInjector, 'active' | 'stop' | 'unhealed' | 'removals'>;
   readonly world: Pick<World, 'now' | 'after'>;
   readonly cluster: Pick<Cluster, 'findings' | 'store' | 'simulation' | 'virtualTime'>;
-  readonly clients: Pick<Operations, 'pauseClients' | 'readKey' | 'sendRequest'>;
+  readonly clients: Pick<Operations, 'pauseClients' | 'sendCall'>;
   /** The history before the phase. */
   readonly events: readonly HistoryEvent[];
   readonly mark: (mark: Mark) => void;
@@ -380,36 +380,28 @@ export class Liveness {
     return 'done';
   }
 
-  /** Reports each group that has not served: as a stall if it had to, and its calls failed often enough on each member. */
+  /** Reports each group whose calls still failed after the recovery time. */
   #reportGroups(unmet: readonly GroupRequirement[]): 'done' {
-    const { mark, onStall = mark, nodes, injector, world } = this.#options;
-    const down = others(
-      nodes,
-      others(
-        this.#healthy,
-        injector.removals.map(({ node }) => node),
-      ),
-    );
-    for (const [group, own] of groupBy(
-      unmet.filter(({ failedOn }) => failedOn.length > 0),
-      (one) => one.group,
-    )) {
-      const [{ members, isEnforced, lastError: error }] = own;
-      const calls = own.map(({ kind }) => kind).toSorted();
-      const outage = { kind: 'unserving-group', group, calls, down, waited: this.#limit, error } as const;
-      const isProven = own.some((one) => this.#countTries(one, members) >= minTries);
-      if (isEnforced && isProven && this.#ruling.mode === 'enforced' && injector.removals.length === 0)
-        onStall({
-          mark: 'finding',
-          kind: 'liveness',
-          node: '',
-          at: world.now(),
-          text: describeObservation(outage),
-          nodes: members,
-        });
-      else mark(toMark(outage));
+    const { mark, onStall = mark, injector, world } = this.#options;
+    const removed = injector.removals.map(({ node }) => node);
+    const down = others(this.#options.nodes, others(this.#healthy, removed));
+    const failing = unmet.filter(({ failedOn }) => failedOn.length > 0);
+    // One excused outage excuses all groups, because a store may refuse every call while one of its shards is missing.
+    const isExcused = removed.length > 0 || unmet.some(({ isEnforced }) => !isEnforced);
+    for (const [group, own] of groupBy(failing, (one) => one.group)) {
+      const [[{ nodes, lastError: error = '' }], calls] = [own, own.map(({ kind }) => kind).toSorted()];
+      const outage = { kind: 'unserving-group', group, calls, down, waited: this.#waited, error } as const;
+      const text = describeObservation(outage);
+      if (isExcused) mark(toMark(outage));
+      else if (this.#ruling.mode === 'enforced' && own.some((one) => this.#countTries(one, nodes) >= minTries))
+        onStall({ mark: 'finding', kind: 'liveness', node: '', at: world.now(), text, nodes });
+      else mark(toMark({ kind: 'undecided-liveness', text: `${text} These calls do not suffice to show a stall.` }));
     }
     return 'done';
+  }
+
+  get #waited(): Duration {
+    return nanoseconds(this.#limit + (this.#periods - 1) * this.#extension);
   }
 
   /**
@@ -426,7 +418,7 @@ export class Liveness {
     const missing = this.#requirements.filter(({ met }) => !met);
     const failed = missing.filter((one) => this.#countTries(one) >= neededTries);
     const untried = missing.filter((one) => this.#countTries(one) < neededTries);
-    const waited = inSeconds(this.#limit) + (this.#periods - 1) * inSeconds(this.#extension);
+    const waited = inSeconds(this.#waited);
     const healthy = this.#isSupervised && this.#faults.length === 0 ? 'all nodes' : `only ${this.#healthy.join(', ')}`;
     const prefix = `With ${healthy} healthy for ${Number(waited.toPrecision(3))} s`;
     if (failed.length > 0) {

@@ -110,9 +110,8 @@ class FakeStore {
           return currentKeys();
         },
         pauseClients: () => {},
-        sendRequest: () => {},
         replaceKeys: () => void this.requests.push('new keys'),
-        readKey: (node, key) => void this.requests.push(`read ${key} at ${node}`),
+        sendCall: (node, _accepts, key) => void this.requests.push(`read ${key} at ${node}`),
       },
       watch: this.watch,
       failover: failover === undefined ? undefined : seconds(failover),

@@ -37,7 +37,7 @@ import type { ScriptPlayer } from '../script-player.ts';
 
 export interface TourOptions extends LivenessOptions {
   readonly faults: Pick<Faults, 'inject' | 'heal' | 'peek'>;
-  readonly clients: Pick<Operations, 'pauseClients' | 'keys' | 'replaceKeys' | 'readKey' | 'sendRequest'>;
+  readonly clients: Pick<Operations, 'pauseClients' | 'keys' | 'replaceKeys' | 'sendCall'>;
   readonly watch: Pick<LeaderWatch, 'leaderAmong' | 'hasSingleLeader'>;
   /** The failover time of the store, if the run has measured it. */
   readonly failover: Duration | undefined;
@@ -174,7 +174,7 @@ export class Tour {
       if (haveAllAnswered) this.#suspectKeys = differing;
       this.#readsEnd = world.now() + (differences.length === 0 ? 0 : test.plan.attemptTimeout);
       // Skip the reads in a scripted run, because the script already contains them.
-      if (script === null) for (const key of differing.slice(0, maxRereads)) clients.readKey(leader, key);
+      if (script === null) for (const key of differing.slice(0, maxRereads)) clients.sendCall(leader, () => true, key);
     });
   }
 
