@@ -51,7 +51,7 @@ type SweptCase = Readonly<Record<'outcome' | 'effect', string>>;
 interface NoticeRow {
   /** An `excused` event may show a bug, so a search counts it and saves an example. A `limit` says what a pass did not test. */
   readonly effect: 'excused' | 'limit';
-  /** A noun phrase that follows "3 seeds had". */
+  /** A noun phrase that follows "3 seeds had". The help and the headline of a failure use it too. */
   readonly event: string;
   /** The value of `--fail-on` that turns the notice into a failure. */
   readonly failOn?: string;
@@ -59,7 +59,7 @@ interface NoticeRow {
   readonly advice?: string;
   /** Set if the summary of a run shows the notice in a place of its own. Otherwise it becomes a note under the verdict. */
   readonly hasOwnPlace?: true;
-  /** Finds the notice in a run. Absent if only a network sweep can have it. */
+  /** Finds the notice in a run. A note shows the first three sightings. Absent if only a network sweep can have it. */
   readonly find?: (run: Evidence) => Sightings;
   /** Whether a case of a sweep has the notice. If this is set, the sweep does not pass `failOn` on to its runs. */
   readonly isInCase?: (one: SweptCase) => boolean;
@@ -99,7 +99,6 @@ const table = {
     effect: 'excused',
     event: 'inconsistent terms or leaders',
     failOn: 'status',
-    hasOwnPlace: true,
     find: (run: Evidence): Sightings => run.warnings.filter(({ isFromStatus }) => isFromStatus),
   },
   warning: {
@@ -178,6 +177,12 @@ export const listFailOn = (test: (row: NoticeRow) => boolean): readonly NetworkF
     .toSorted();
 
 export const failOnChoices = listFailOn(({ find }) => find !== undefined) as readonly FailOn[];
+
+/** Returns the kinds of finding that `--fail-on` makes of notices, each with its noun phrase. A crash becomes an `exit`. */
+export const listFailingEvents = (): readonly (readonly [string, string])[] =>
+  Object.entries(noticeKinds).flatMap(([kind, { event, failOn }]) =>
+    failOn && kind !== 'crash' ? [[kind, event] as const] : [],
+  );
 
 export function adviseOn(kind: NoticeKind): string {
   const { advice, failOn } = noticeKinds[kind];

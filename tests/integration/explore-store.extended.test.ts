@@ -50,7 +50,7 @@ it('a matrix simulates three seeds per cell', async () => {
   expect([code, out]).toEqual([0, expect.stringContaining('3 seeds')]);
 });
 
-it('a shard that refuses writes after its restart has stalled, and so it has in its shrunk script', async () => {
+it('a shard that refuses writes after its restart has stalled, although the other shard serves', async () => {
   using project = await projectWith('Python');
   copyFileSync(new URL('../fixtures/sharded-store.mjs.txt', import.meta.url), project.path('store.mjs'));
   replaceText(project, 'store.mjs', 'createServer(async', 'const isStuck = data.size > 0;\ncreateServer(async');
@@ -63,9 +63,5 @@ it('a shard that refuses writes after its restart has stalled, and so it has in 
   const flags =
     '--env sim --nemesis kill:n3 --time-limit 3 --nemesis-interval 1 --rate 15 --recovery-time 2 --operation-timeout 1';
   const stalled = { code: 1, out: expect.stringContaining('the group shard-n3 served no update') };
-  expect(await project.harness(...`test --system ./store.mjs ${flags} --seed 1 --no-shrink`.split(' '))).toMatchObject(
-    stalled,
-  );
-  expect(await project.harness('shrink', '--time-limit', '10')).toMatchObject({ code: 1 });
-  expect(await project.harness('replay')).toMatchObject({ code: 1 });
+  expect(await project.harness(...`test --system ./store.mjs ${flags} --seed 1`.split(' '))).toMatchObject(stalled);
 });

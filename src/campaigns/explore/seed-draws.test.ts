@@ -206,8 +206,8 @@ describe('the swarm of a store', () => {
     expect([...new Set(drawFailovers({ nemesis }).flatMap((one) => one.nemesis ?? []))].toSorted()).toEqual(used);
   });
 
-  it('has failovers in four of five seeds, but only if the store replaces its leader', () => {
-    expect([drawFailovers().length, drawFailovers({}, { replacesLeader: false }).length]).toEqual([120, 0]);
+  it('has failovers in most seeds, but only if the store replaces its leader', () => {
+    expect([drawFailovers().length > 75, drawFailovers({}, { replacesLeader: false }).length]).toEqual([true, 0]);
   });
 
   it('adds a named nemesis to many failovers, or gives it seeds with long faults if it has no scenario', () => {

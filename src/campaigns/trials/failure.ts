@@ -5,6 +5,7 @@
 import { UsageError } from '../../core/errors.ts';
 import type { RunPlan } from '../../run/plan/plan.ts';
 import { modelNoun } from '../../report/labels.ts';
+import { listFailingEvents } from '../../report/notices.ts';
 import type { FindingReport, ModelReport, RunReport } from '../../report/run-report.ts';
 import { type FindingIdentity, toIdentity, isSameWhenShrunk } from '../../run/facts/failure-identity.ts';
 
@@ -63,6 +64,7 @@ export function requireShrinkable(failure: Failure, { availability = 1 }: Pick<R
 }
 
 const findingNouns: ReadonlyMap<string, string> = new Map([
+  ...listFailingEvents(),
   ['exit', 'an unexpected exit'],
   ['protocol', 'a protocol violation'],
   ['storm', 'a message storm'],

@@ -13,7 +13,7 @@ export interface SearchContext {
   readonly widest: Test;
   readonly policy: SearchPolicy;
   readonly measured: FailoverFacts;
-  /** The system's longest timeout in seconds. It cannot be scaled, so all drawn times are multiples of it. */
+  /** A program's longest timeout or a store's failover time, in seconds. All drawn times are multiples of it. */
   readonly pace: number;
 }
 

@@ -91,12 +91,12 @@ const modestClients = 8;
 const maxRate = 50;
 
 interface FailoverSettings {
-  /** A nemesis that the row needs and always uses, besides `partition`. */
+  /** A nemesis that the row needs and always selects, besides `partition`. Its scenarios are drawn at random. */
   readonly uses?: string;
   readonly odds?: Odds;
   /** The nemesis that must inject a fault for the seed to be conclusive. Default: `partition`. */
   readonly required?: string;
-  /** The choices for the number of nodes. Default: 3. */
+  /** The choices for the number of nodes, unless the user has set it. Default: 3. */
   readonly nodeCounts?: readonly number[];
   /** The choices for the number of clients per node, which limits the writes that a cut-off leader gets. Default: 8. */
   readonly clients?: readonly number[];

@@ -1,4 +1,5 @@
 /** Applies the table of notices (src/report/notices.ts) to a run. */
+import { formatCount } from '../../../core/format.ts';
 import { groupBy } from '../../../core/group-by.ts';
 import { nodeId } from '../../../core/ids.ts';
 import type { NodeWarning } from '../../../core/observed/node-warnings.ts';
@@ -65,8 +66,8 @@ export const failOnNotices = (test: Test, evidence: Evidence): readonly FindingR
     .filter((notice) => isFailedOn(test, notice))
     .map(({ kind, node = '', at = 0, text }) => ({ kind: kind === 'crash' ? 'exit' : kind, node, at, text }));
 
-/** The most notes that a run gets for one kind of notice. */
-const maxNotes = 3;
+/** The most sightings that the note on one kind of notice shows. */
+const maxShown = 3;
 
 /** Turns the notices that did not fail the run into notes and fields of its report. */
 export function discloseNotices(
@@ -75,9 +76,12 @@ export function discloseNotices(
 ): Pick<RunReport, 'excuses' | 'caveats'> & { readonly notes: readonly string[] } {
   const notices = findNotices(evidence).filter((notice) => !isFailedOn(test, notice));
   const groups = [...groupBy(notices, ({ kind, rule }) => `${kind} ${rule}`).values()];
-  const notes = groups
-    .flatMap((own) => (noticeKinds[own[0].kind].hasOwnPlace ? [] : own.slice(0, maxNotes)))
-    .map(({ kind, text, advice = adviseOn(kind) }) => `${firstLine(text)} ${advice}`.trim());
+  const notes = groups.flatMap((own) => {
+    const [{ kind, advice = adviseOn(kind) }] = own;
+    const shown = own.slice(0, maxShown).map(({ text }) => firstLine(text));
+    const rest = own.length > maxShown ? [`That happened ${formatCount(own.length)} times in all.`] : [];
+    return noticeKinds[kind].hasOwnPlace ? [] : [...shown, ...rest, advice].join(' ').trim();
+  });
   const excuses = groups.flatMap(([{ kind, rule, text }]) =>
     noticeKinds[kind].effect === 'excused' ? ({ kind, ...(rule && { rule }), text: firstLine(text) } as Excuse) : [],
   );

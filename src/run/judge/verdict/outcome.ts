@@ -5,7 +5,7 @@
 import { formatCount, pluralize, withPeriod } from '../../../core/format.ts';
 import { formatElapsed } from '../../../core/time-format.ts';
 import { type CheckAccount, qualifyPass } from '../../../report/checks.ts';
-import { noticeKinds } from '../../../report/notices.ts';
+import { listFailingEvents } from '../../../report/notices.ts';
 import {
   type Statement,
   type UnservingNodes,
@@ -254,8 +254,7 @@ function toFindingReason(repeats: Repeats): VerdictReason {
 }
 
 const findingVerbs: ReadonlyMap<string, string> = new Map([
-  // `--fail-on` turns a notice into a finding of the same kind.
-  ...Object.entries(noticeKinds).map(([kind, { event }]) => [kind, `had ${event}`] as const),
+  ...listFailingEvents().map(([kind, event]) => [kind, `had ${event}`] as const),
   ['crash', 'crashed'],
   ['exit', 'exited unexpectedly'],
   ['protocol', 'violated the protocol'],
