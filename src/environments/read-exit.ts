@@ -1,4 +1,5 @@
 /** Turns the status and the output of a program that has ended into a `NodeExit`. */
+import { withoutProgramExit } from '../core/logs/log-lines.ts';
 import { type ExitKind, type NodeExit, isMemorySignal } from '../core/observed/exits.ts';
 import { isErrorLine, logMessage } from '../core/logs/log-message.ts';
 import { redact } from '../core/secrets.ts';
@@ -17,7 +18,9 @@ const signalsByCode: { readonly [code: string]: string } = {
 /** `ending` is the exit code or the name of the signal. `maxLines` is the number of lines that the finding quotes. */
 export function readExit(ending: NodeExit['status'], output: string, maxLines: number = quotedLogLines): NodeExit {
   const status = signalsByCode[`${ending}`] ?? ending;
-  const crash = findCrash(output, maxLines);
+  // The shell's report of an exit fits any failure, so it is the message only if the program gave none.
+  const own = findCrash(withoutProgramExit(output), maxLines);
+  const crash = classify(status, own)[1] === null ? findCrash(output, maxLines) : own;
   const [kind, line] = classify(status, crash);
   const [message, position] = [line && toMessage(line), crash.frame && quoteLine(crash.frame)];
   const lastLine = kind === 'error' && !message && crash.own.at(-1);

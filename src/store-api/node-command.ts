@@ -4,7 +4,7 @@
  * remaining programs after the shell has exited.
  */
 import { UsageError } from '../core/errors.ts';
-import { formatMissingProgram } from '../core/logs/log-lines.ts';
+import { formatMissingProgram, formatProgramExit } from '../core/logs/log-lines.ts';
 import type { NodeCommand } from './definition.ts';
 
 /** Quotes arguments for a POSIX shell. */
@@ -30,7 +30,7 @@ start() {
     "$@"
     status=$?
     trap '' TERM
-    echo "Error: the program $name exited with status $status." >&2
+    echo "${formatProgramExit('$name', '$status')}" >&2
     kill -USR1 $$
     exit $status
   ) &

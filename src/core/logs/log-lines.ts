@@ -62,6 +62,7 @@ const wording = {
   suspicion: (suspect: string, incarnation: string) => `presumed ${suspect} dead (incarnation ${incarnation})`,
   exception: (details: string) => `a step threw: ${details}`,
   missingProgram: (name: string) => `Error: the program ${name} was not found.`,
+  programExit: (name: string, status: string) => `Error: the program ${name} exited with status ${status}.`,
 };
 
 export const lifecycleTexts = {
@@ -79,6 +80,7 @@ const startLine = wholeLine(patternOf(wording.start, '(\\d+)', '.*'));
 const externalStartLine = wholeLine(patternOf(wording.externalStart, '.+', '(\\S+)'));
 const suspicionLine = wholeLine(patternOf(wording.suspicion, '(\\S+)', '(\\d+)'));
 const exceptionLines = new RegExp(patternOf(wording.exception, '(.*)'), 'g');
+const programExitLines = new RegExp(`^${patternOf(wording.programExit, '.*', '[0-9]+')}\n?`, 'gm');
 const missingProgramLine = new RegExp(patternOf(wording.missingProgram, '(.*)'));
 const recordCount = '([\\d,]+) records?';
 const recovered = `(?:${patternOf(wording.fraction, '([\\d,]+)', recordCount)}|${recordCount})`;
@@ -171,6 +173,11 @@ export const findLastException = (log: string): string | null => [...log.matchAl
 export const formatMissingProgram = (name: string): string => wording.missingProgram(name);
 
 export const findMissingProgram = (log: string): string | null => missingProgramLine.exec(log)?.[1] ?? null;
+
+/** The line with which a node's shell reports that one of its programs has exited. */
+export const formatProgramExit = (name: string, status: string): string => wording.programExit(name, status);
+
+export const withoutProgramExit = (log: string): string => log.replaceAll(programExitLines, '');
 
 /** Whether a log line reports that a node has restarted. `line` must include its prefix with the time and node. */
 export const isRestartLine = (line: string): boolean =>
