@@ -56,8 +56,8 @@ const withCauses = (totals: SeedTotals): SeedTotals => ({
   ...totals,
   doubts: totals.doubts.map((doubt) => ({ cause: readSeedReason(doubt.reason), ...doubt })),
   failures: totals.failures.map((one) => ({
-    identity: identifyOldSeed(one.headline, one.findings, one.reasons),
     ...one,
+    identity: one.identity ?? identifyOldSeed(one.headline, one.findings, one.reasons),
   })),
 });
 
