@@ -42,9 +42,10 @@ export async function showFolderReplay(folder: string, options: ReplayArguments,
   const replays = await interruptible(terminal, (signal) =>
     replayFolder(opened, scriptless, options, observer, signal),
   );
-  for (const { row, run } of replays) {
+  for (const { row, run, account } of replays) {
     const report = run?.folder == null ? [] : [field('report', `${run.folder.path}/index.html`)];
-    rows.print([`${statusMark(row)} ${describeRow(row)}`, ...report].join('\n'));
+    const tried = account === undefined ? [] : [field('tried', account)];
+    rows.print([`${statusMark(row)} ${describeRow(row)}`, ...tried, ...report].join('\n'));
     rows.add(row);
   }
   const skipped = scriptless.map(({ name, note }) => ({

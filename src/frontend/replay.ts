@@ -12,14 +12,12 @@ import { type ReplayEvent, replay } from '../campaigns/replay/replay.ts';
 import type { SavedRun } from '../campaigns/saved-runs/saved-run.ts';
 import { formatRunCommand } from '../campaigns/run-test.ts';
 import { type Failure, describeFailure } from '../campaigns/trials/failure.ts';
-import type { NearbyResult, NearbySchedule } from '../campaigns/trials/nearby-schedules.ts';
 import { traitsOf } from '../core/environment-traits.ts';
 import { UsageError } from '../core/errors.ts';
 import { formatCount, pluralize } from '../core/format.ts';
 import { formatTime } from '../core/time-format.ts';
 import type { RunReport } from '../report/run-report.ts';
 import type { Test } from '../run/plan/plan.ts';
-import { scriptFile } from '../run/results/stored-plan.ts';
 import type { FinishedRun } from '../run/finish.ts';
 import type { ReplayArguments } from './options/saved-run-flags.ts';
 import type { Invocation } from './options/work-flags.ts';
@@ -79,7 +77,7 @@ const clockSeedLines = [
 
 function describeReplay(
   saved: SavedRun,
-  { test, report, nearby, shown, isSeededByClock }: ReplayEvent & { type: 'simulated' },
+  { test, report, retries, isSeededByClock }: ReplayEvent & { type: 'simulated' },
   { verbose }: Terminal,
 ): readonly string[] {
   const changed = findChangedBinaries(saved.versions, report.versions);
@@ -87,7 +85,7 @@ function describeReplay(
     ...formatBinariesRow(changed?.length === 0 && verbose === true ? ['the same as before'] : (changed ?? [])),
     `  steps       ${compareSteps(saved, report, test, changed)}`,
     ...(isSeededByClock ? clockSeedLines : []),
-    ...(nearby === null ? [] : [`  nearby      ${describeSearch(nearby, shown, report)}`]),
+    ...(retries === null ? [] : [`  tried       ${retries.account}`]),
   ];
 }
 
@@ -109,24 +107,6 @@ function describeRun({ folder, recurred, outcome }: ReplayedRun, failure: Failur
   if (outcome.exitCode === 0) return `passed${where}`;
   if (outcome.exitCode === 2) return `undecided${where}. ${outcome.reasons[0] ?? outcome.headline}`;
   return `${failure === null ? 'failed' : 'another failure'}${where}. ${outcome.headline}`;
-}
-
-/**
- * Describes the search of nearby schedules. `shown` is the nearby schedule that is reported in place of the script, if
- * any.
- */
-function describeSearch(
-  { tried, failing, passing }: NearbyResult,
-  shown: NearbySchedule | null,
-  { plan }: RunReport,
-): string {
-  const none = `None of ${pluralize(tried, 'nearby schedule')} failed`;
-  if (shown === null)
-    return passing === null && plan.bug === null ? `${none}, but none was conclusive.` : `${none} either.`;
-  const changes = `about ${Number(shown.scale.toPrecision(2))} times the length${shown.swapsNodes ? ', on other nodes' : ''}`;
-  return failing === null
-    ? `${none}. The script itself had no failover, so this run follows one that has (${changes}).`
-    : `The script itself did not fail, but this nearby schedule did (${changes}). To update the script, copy this run's ${scriptFile}.`;
 }
 
 /**

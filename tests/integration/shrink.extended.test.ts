@@ -66,11 +66,11 @@ describe('a shrunk run', () => {
     return 'slower.json --store slower';
   };
 
-  it('still fails, with a nearby schedule, after the election timeouts have changed', async () => {
+  it('still fails after the election timeouts have changed', async () => {
     const { code, out } = await harness(`replay ${withElectionTimeouts(3)}`);
-    expect([code, out]).toEqual([1, expect.stringMatching(/nearby +The script itself did not fail/)]);
+    expect([code, out]).toEqual([1, expect.stringMatching(/tried +The script itself did not fail/)]);
     const updated = await harness('replay slower/latest/script.json --store slower');
-    expect([updated.code, updated.out]).toEqual([1, expect.not.stringContaining('nearby')]);
+    expect([updated.code, updated.out]).toEqual([1, expect.not.stringContaining('The script itself')]);
   });
 
   it('is inconclusive if it passes with other timeouts than it failed with', async () => {

@@ -17,6 +17,7 @@ import { appliesTo, toTested } from './open-entries.ts';
 import * as v from 'valibot';
 import { hideCredentials } from '../../core/hide-credentials.ts';
 import { secretReference } from '../../core/secrets.ts';
+import type { Recipe } from '../../run/plan/script.ts';
 
 export interface KeepOptions {
   readonly name?: string | undefined;
@@ -93,7 +94,7 @@ function suggestName({ tested, symptoms: [first] }: SavedSymptoms, entries: read
 }
 
 /** Copies the script of the run in `runFolder` beside the entry. Returns the entry unchanged if that run has none. */
-export function withScript(entry: Entry, runFolder: string): Entry {
+export function withScript(entry: Entry, runFolder: string, recipe?: Recipe): Entry {
   const [stored, report, folder] = [readStoredPlan(runFolder), readReport(runFolder), dirname(entry.path)];
   const script = scriptIn(stored.plan);
   if (script === undefined || report?.outcome.exitCode !== 1) return entry;
@@ -103,7 +104,10 @@ export function withScript(entry: Entry, runFolder: string): Entry {
     (_, index) => `${entry.name}.script${index === 0 ? '' : `-${index + 1}`}.json`,
   );
   const file = files.find((one) => !existsSync(join(folder, one))) as string;
-  writeAtomically(join(folder, file), formatScriptFile(stored, { ...script, failed: true }, folder));
+  writeAtomically(
+    join(folder, file),
+    formatScriptFile(stored, { ...script, failed: true, recipe: recipe ?? script.recipe }, folder),
+  );
   return { ...entry, script: { file, symptoms: listSymptoms(report) } };
 }
 

@@ -22,6 +22,7 @@ import type { ReplayOptions } from '../options.ts';
 import { savingSettings } from '../run-test.ts';
 import { type SavedRun, resolveSimulated } from '../saved-runs/saved-run.ts';
 import { errorRow } from '../seeds/campaign-row.ts';
+import type { ScriptReplay } from '../trials/replay-script.ts';
 
 /** An entry with a script. `saved` is an error message if the script or its system could not be loaded. */
 export interface OpenedEntry {
@@ -29,7 +30,7 @@ export interface OpenedEntry {
   readonly saved: SavedRun | string;
 }
 
-export interface ReplayedEntry {
+export interface ReplayedEntry extends Pick<ScriptReplay, 'account'> {
   readonly entry: Entry;
   readonly status: EntryStatus;
   readonly row: RunSummary;
@@ -64,7 +65,7 @@ export async function replayFolder(
     ...scriptless.map((entry) => ({ ...entry, refusal: undefined })),
   ].filter(({ state }) => state === 'open');
   const results: ReplayedEntry[] = [];
-  for (const { entry, status, row: found, saved } of replays.toSorted(
+  for (const { entry, status, row: found, saved, account } of replays.toSorted(
     (one, other) => order.indexOf(one.status) - order.indexOf(other.status),
   )) {
     const others = open.filter((other) => entry.tested.some((tested) => appliesTo(other, tested)));
@@ -76,7 +77,7 @@ export async function replayFolder(
     );
     const finished =
       row.exitCode === 0 || saved === null || signal.aborted ? null : await save(entry, saved, observer, signal);
-    results.push({ entry, status, row: { ...row, folder: finished?.folder?.name ?? null }, run: finished });
+    results.push({ entry, status, account, row: { ...row, folder: finished?.folder?.name ?? null }, run: finished });
   }
   return results;
 }
@@ -94,11 +95,12 @@ async function replayOne({ entry, saved }: OpenedEntry, signal: AbortSignal) {
       status: 'inconclusive' as const,
       row: errorRow({ identity, startedAt: new Date().toISOString() }, 0, message),
       saved: null,
+      account: undefined,
     };
   };
   if (typeof saved === 'string') return unjudged(saved);
   return await replayInThread({ plan: saved.plan, file: saved.path }, signal).then(
-    ({ plan, row }) => ({ entry, status: judgeEntry(entry, row), row, saved: { ...saved, plan } }),
+    ({ plan, row, account }) => ({ entry, account, status: judgeEntry(entry, row), row, saved: { ...saved, plan } }),
     (error: unknown) => unjudged(messageOf(error)),
   );
 }

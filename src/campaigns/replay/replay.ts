@@ -1,6 +1,6 @@
 /** `replay`: runs a saved run or a script again. A simulated run repeats step for step. */
 import { traitsOf } from '../../core/environment-traits.ts';
-import { UsageError } from '../../core/errors.ts';
+import { HarnessError, UsageError } from '../../core/errors.ts';
 import type { RunReport } from '../../report/run-report.ts';
 import { checkSeedRepeated } from '../../run/judge/coverage/script-coverage.ts';
 import { type RunPlan, type Test, hasFixedFaults, scriptIn } from '../../run/plan/plan.ts';
@@ -12,23 +12,22 @@ import { type Observer, note } from '../events.ts';
 import { GracePeriod } from '../grace-period.ts';
 import type { ReplayOptions } from '../options.ts';
 import { savingSettings } from '../run-test.ts';
-import { type NearbyResult, type NearbySchedule, chooseShown, searchNearby } from '../trials/nearby-schedules.ts';
 import { requireFile } from '../writable.ts';
 import { dependsOnClockReads } from './clock-seed.ts';
 import type { SavedCore } from './debug.ts';
 import { writeScript } from './record-script.ts';
 import type { RealReplay, RealReplayEvent } from './replay-real.ts';
 import { type SavedRun, findOriginal, resolveSimulated } from '../saved-runs/saved-run.ts';
+import { type Retries, retryScript } from '../trials/retries.ts';
 
 export type ReplayEvent =
   | RealReplayEvent
-  /** A simulated run was replayed to its end. `shown` is the nearby schedule that was reported in place of the script. */
+  /** A simulated run was replayed to its end. */
   | {
       readonly type: 'simulated';
       readonly test: Test;
       readonly report: RunReport;
-      readonly nearby: NearbyResult | null;
-      readonly shown: NearbySchedule | null;
+      readonly retries: Retries | null;
       /** Whether the steps have changed, and a single read of the clock is enough to change them. */
       readonly isSeededByClock: boolean;
     }
@@ -93,7 +92,7 @@ interface Simulated {
   readonly record: string | undefined;
 }
 
-/** If a script that has failed now passes, also tries nearby schedules. */
+/** If a script that has failed now passes, also looks for its failure in other ways. */
 async function replaySimulation(
   { saved, hasFailed, record }: Simulated,
   observer: Observer<ReplayEvent>,
@@ -103,21 +102,25 @@ async function replaySimulation(
   using grace = new GracePeriod(signal, test.system);
   const runPlan = async (plan: RunPlan) => {
     const recorder = record === undefined ? undefined : new ScriptRecorder(plan);
-    const settings = { ...savingSettings(saved), environment: grace.cuttingOff, recorder, signal };
-    return { plan, recorder, finished: await run({ ...settings, test: { ...test, plan } }) };
+    const saving = { ...savingSettings(saved), environment: grace.cuttingOff, recorder, signal };
+    return { plan, recorder, finished: await run({ ...saving, test: { ...test, plan } }) };
   };
   const exact = await runPlan(test.plan);
   const script = scriptIn(test.plan);
   const { outcome } = exact.finished.report;
   const mustSearch = script !== undefined && hasFailed && outcome.exitCode !== 1 && !signal.aborted;
   if (mustSearch)
-    note(observer, 'The script no longer fails. Trying nearby schedules, in case only the timing has changed.');
-  const nearby = mustSearch ? await searchNearby(test, script, grace.cuttingOff, signal) : null;
-  const shown = chooseShown(exact.finished.report, nearby);
-  // A pass does not count if the search of nearby schedules was interrupted. The run is then saved as interrupted.
+    note(observer, 'The script no longer fails. Trying variations of it, in case only the timing has changed.');
+  const settings = { environment: grace.cuttingOff, catalogue: saved.catalogue, signal };
+  const retries = mustSearch ? await retryScript(test, script, exact.finished.report, settings) : null;
+  // A pass does not count if the retries were interrupted. The run is then saved as interrupted.
   const isCutShort = mustSearch && signal.aborted && outcome.exitCode === 0;
-  const other = isCutShort ? test.plan : signal.aborted ? undefined : shown?.plan;
+  const other = isCutShort ? test.plan : signal.aborted ? undefined : retries?.shown?.plan;
   const { plan, recorder, finished } = other === undefined ? exact : await runPlan(other);
+  if (!signal.aborted && retries?.shown?.report.outcome.exitCode === 1 && finished.report.outcome.exitCode !== 1)
+    throw new HarnessError(
+      `${retries.account} The recording of that run did not fail, so it could not be saved. Find the failure again with harness explore.`,
+    );
   await observer.writeReports(finished, 'result');
   const result = { test: { ...test, plan }, finished };
   if (signal.aborted) return result;
@@ -125,7 +128,7 @@ async function replaySimulation(
   const hasChanged = recorded !== undefined && recorded !== exact.finished.report.trace?.hash;
   const isSeededByClock =
     hasChanged && test.system.kind === 'program' && (await dependsOnClockReads(test, exact.finished, signal));
-  observer.emit({ type: 'simulated', test, report: finished.report, nearby, shown, isSeededByClock });
+  observer.emit({ type: 'simulated', test, report: finished.report, retries, isSeededByClock });
   const hasMissed = outcome.exitCode !== 1 && checkSeedRepeated(plan, finished.report.trace?.hash).length > 0;
   if (record !== undefined && hasMissed)
     note(observer, `${record} was not written, because the saved run did not recur.`);

@@ -8,7 +8,12 @@ import { shortenScenarios } from './scenario-search.ts';
 import { Trials } from './search.ts';
 
 /** Scenario `i` starts at the time `10 * i`. */
-const all = Array.from({ length: 6 }, (_, index) => ({ index, startedAt: instant(10 * index), draws: {}, stalls: [] }));
+const all = Array.from({ length: 6 }, (_, index) => ({
+  name: String(index),
+  startedAt: instant(10 * index),
+  draws: {},
+  stalls: [],
+}));
 
 /** Returns a failing run in which each scenario has four faults. */
 function failedWith(scenarios: readonly PlayedScenario[]): FailedTrial {
@@ -17,7 +22,7 @@ function failedWith(scenarios: readonly PlayedScenario[]): FailedTrial {
   return { ...details, script: scriptOf({ actions }), flatScript: null, visibleAt: null, scenarios };
 }
 
-const name = (scenarios: readonly PlayedScenario[]): string => scenarios.map(({ index }) => index).join('');
+const name = (scenarios: readonly PlayedScenario[]): string => scenarios.map((one) => one.name).join('');
 
 /** `fails` gets the indexes of a trial's scenarios, such as `45`. The budget covers `work` trials. */
 async function shorten(original: FailedTrial, fails: (scenarios: string) => boolean, work: number) {

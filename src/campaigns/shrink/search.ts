@@ -1,7 +1,10 @@
 /** The state of a search: the smallest failing candidate so far, and the means to try others. */
 import { createHash } from 'node:crypto';
 import type { RunPlan } from '../../run/plan/plan.ts';
+import type { Recipe } from '../../run/plan/script.ts';
+import { listElections } from '../../run/script/recorded-failure.ts';
 import { type Candidate, scriptedPlan } from '../trials/edits.ts';
+import { alignTo } from '../trials/election-alignment.ts';
 import type { Failure } from '../trials/failure.ts';
 import type { FailedTrial, RunTrial, TrialRequest, TrialResult } from '../trials/trial.ts';
 
@@ -107,6 +110,8 @@ export interface Problem {
   readonly isSlow: boolean;
   /** The time of the first action in the original run of a store, in nanoseconds. No action may come earlier. */
   readonly readyAt?: number | undefined;
+  /** The scenarios from which the candidates descend. */
+  readonly recipe?: Recipe | undefined;
   /** Whether the claims are the same for this candidate as for the original run. */
   readonly allows: (candidate: Candidate) => boolean;
   readonly trials: Trials;
@@ -120,8 +125,6 @@ export interface Problem {
  */
 const stormFactor = 3;
 const minStormLimit = 50_000;
-/** An election may end this many timeouts earlier or later than recorded. */
-const electionPaces = 3;
 
 export class Search {
   readonly problem: Problem;
@@ -160,7 +163,7 @@ export class Search {
     return {
       ...this.tried,
       script,
-      elections: roles.filter(({ role, at }) => role === 'leader' && at <= script.end.at),
+      elections: listElections(script, roles),
     };
   }
 
@@ -217,8 +220,7 @@ export class Search {
     const stormLimit = isStorm ? undefined : Math.max(minStormLimit, stormFactor * this.#steps);
     let index = 0;
     for (const candidate of candidates) {
-      const elections = (this.#aligns && candidate?.elections) || [];
-      const alignment = elections.length === 0 ? undefined : { elections, tolerance: electionPaces * pace };
+      const alignment = this.#aligns ? alignTo(candidate?.elections, pace) : undefined;
       if (candidate !== null && allows(candidate))
         yield { plan: candidatePlan(this.problem, candidate), failure, alignment, stormLimit, candidate, index };
       index++;

@@ -84,7 +84,12 @@ it.each([
 /** Shrinks a store's run of eight scenarios. Each has one fault, and a script fails only with all of its faults. */
 async function shrinkFailovers(short: { readonly rule: FailedTrial['rule']; readonly isRepeatable: boolean }) {
   const test = fakeTest();
-  const all = Array.from({ length: 8 }, (_, index) => ({ index, startedAt: instant(index), draws: {}, stalls: [] }));
+  const all = Array.from({ length: 8 }, (_, index) => ({
+    name: String(index),
+    startedAt: instant(index),
+    draws: {},
+    stalls: [],
+  }));
   const runner: RunTrial = async ({ plan }) => {
     const scenarios = plan.pattern.kind === 'failovers' ? (plan.pattern.scenarios ?? all) : [];
     // The cluster of a short run is ready sooner.

@@ -16,6 +16,7 @@ import { callsIn, faultsIn } from '../../run/plan/script.ts';
 import { kindOf } from '../kinds/kind-of.ts';
 import { type Candidate, filterDraws, withScript } from '../trials/edits.ts';
 import type { Failure } from '../trials/failure.ts';
+import { toRecipe } from '../trials/recipes.ts';
 import {
   type Pass,
   coarsePasses,
@@ -85,7 +86,18 @@ export async function shrinkSimulation(options: SimulationOptions): Promise<RunP
   const anomaly = plan.shrunk?.anomaly?.before ?? original.failed.anomaly;
   const readyAt = shrinking.keepsCluster ? original.failed.script.actions[0]?.at : undefined;
   const allows = shrinking.keepsCluster ? keepsCluster(plan, readyAt) : claimsChecker(test);
-  const problem: Problem = { plan, failure, anomaly, pace, isSlow, readyAt, allows, trials, onChange };
+  const problem: Problem = {
+    plan,
+    failure,
+    anomaly,
+    pace,
+    isSlow,
+    readyAt,
+    allows,
+    trials,
+    onChange,
+    recipe: toRecipe(plan, failure, original.failed),
+  };
   const replayed = await startSearch(problem, original.failed);
   // A script omits inspections, so its replay may lack a rule that polling found. It then cannot be required.
   const { rule } = original.failed;
@@ -159,7 +171,11 @@ async function startWithFewerScenarios(problem: Problem, original: FailedTrial):
   problem.trials.limit = limits.reduce;
   // The shorter run has another seed, so its cluster was ready at another time.
   const readyAt = shorter.script.actions[0]?.at;
-  const search = await startSearch({ ...problem, readyAt, allows: keepsCluster(problem.plan, readyAt) }, shorter);
+  const recipe = toRecipe(problem.plan, problem.failure, shorter);
+  const search = await startSearch(
+    { ...problem, recipe, readyAt, allows: keepsCluster(problem.plan, readyAt) },
+    shorter,
+  );
   if (search !== null) problem.onChange(search);
   return search;
 }
@@ -302,13 +318,13 @@ async function toPlan(
 
 /** Returns the plan of a candidate, together with the metadata of a shrunk run. */
 function describePlan(
-  { plan, failure, anomaly: before }: Problem,
+  { plan, failure, anomaly: before, recipe }: Problem,
   candidate: Candidate,
   { trace, roles, anomaly: after }: FailedTrial,
   known: Pick<Shrinkage, 'from' | 'before' | 'isComplete'>,
   areNeeded: boolean,
 ): RunPlan {
-  const failed = markFailed(candidate.script, plan, roles);
+  const failed = { ...markFailed(candidate.script, plan, roles), recipe };
   const script = failure.kind === 'violation' ? { ...failed, needsSuccess: true as const } : failed;
   const nemeses = [...new Set(faultsIn(script).map(({ nemesis }) => nemesis))];
   const shrunk: Shrinkage = {

@@ -4,7 +4,7 @@ import { type Json, sameJson } from '../../core/json.ts';
 import { type Instant, instant, nanoseconds } from '../../core/time.ts';
 import { renameFault } from '../../environments/faults.ts';
 import { type RunPlan, paceIn } from '../../run/plan/plan.ts';
-import type { Action, CallAction, InjectAction, Script, ScriptedDisturbance } from '../../run/plan/script.ts';
+import type { Action, CallAction, Election, InjectAction, Script, ScriptedDisturbance } from '../../run/plan/script.ts';
 
 /** The parts of a plan that shrinking changes. */
 export interface Candidate extends Pick<RunPlan, 'nodes' | 'concurrency'> {
@@ -14,12 +14,6 @@ export interface Candidate extends Pick<RunPlan, 'nodes' | 'concurrency'> {
    * absent, the script's times and nodes are used unchanged.
    */
   readonly elections?: readonly Election[] | undefined;
-}
-
-/** A new leader, and when it was elected. */
-export interface Election {
-  readonly node: NodeId;
-  readonly at: number;
 }
 
 export const withScript = (candidate: Candidate, changes: Partial<Script>): Candidate => ({

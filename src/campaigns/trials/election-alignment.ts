@@ -9,9 +9,9 @@ import type { NodeId } from '../../core/ids.ts';
 import { type Cancel, type Instant, instant } from '../../core/time.ts';
 import type { Sequencer } from '../../environments/environment.ts';
 import type { RunPlan } from '../../run/plan/plan.ts';
-import type { Action, Ending, Position, Script, ScriptAdapter } from '../../run/plan/script.ts';
+import type { Action, Election, Ending, Position, Script, ScriptAdapter } from '../../run/plan/script.ts';
 import { ScriptedChoices } from '../../run/script/scripted-choices.ts';
-import { type Election, type Renaming, renameEnding, renameInjection } from './edits.ts';
+import { type Renaming, renameEnding, renameInjection } from './edits.ts';
 
 export interface Alignment {
   /** The elections that the script expects, timed by the script's clock. */
@@ -19,6 +19,13 @@ export interface Alignment {
   /** How much earlier or later than expected an election may end, in nanoseconds. */
   readonly tolerance: number;
 }
+
+/** An election may end this many timeouts earlier or later than recorded. */
+const electionPaces = 3;
+
+/** `pace` is the system's longest timeout in nanoseconds. Returns undefined if there is no election to align to. */
+export const alignTo = (elections: readonly Election[] = [], pace: number): Alignment | undefined =>
+  elections.length === 0 ? undefined : { elections, tolerance: electionPaces * pace };
 
 export class ElectionAlignment implements ScriptAdapter {
   readonly replays: readonly Replay[];

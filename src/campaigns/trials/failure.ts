@@ -41,6 +41,12 @@ export const findFailure = (report: Verdicts): Failure | null => listFailures(re
 export const showsFailure = (report: Verdicts, failure: Failure): boolean =>
   listFailures(report).some((found) => isSameFailure(found, failure));
 
+/** Returns a name that stays the same across builds, such as `stall` or `linearizable`. */
+export const nameFailure = (failure: Failure): string =>
+  failure.kind === 'violation' ? failure.model : failure.kind === 'crash' ? failure.finding : failure.kind;
+
+export const nameFailures = (report: Verdicts): readonly string[] => listFailures(report).map(nameFailure);
+
 /** Returns a noun phrase, such as `a violation of linearizability`. */
 export function describeFailure(failure: Failure): string {
   if (failure.kind === 'violation') return `a violation of ${modelNoun(failure.model)}`;

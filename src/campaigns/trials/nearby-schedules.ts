@@ -8,18 +8,14 @@ import { type Random, seeded } from '../../core/random.ts';
 import { type Duration, type Instant, instant, milliseconds, nanoseconds, seconds } from '../../core/time.ts';
 import type { Environment } from '../../environments/environment.ts';
 import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
-import type { RunReport } from '../../report/run-report.ts';
-import { failoverItem } from '../../run/judge/coverage/script-coverage.ts';
 import { type RunPlan, type Test, durationLimits } from '../../run/plan/plan.ts';
-import { run } from '../../run/run.ts';
 import { listTiming } from '../../run/script/recorded-failure.ts';
 import { findScriptProblem } from '../../run/script/script-problems.ts';
 import type { Script } from '../../run/plan/script.ts';
+import { type Attempt, runUnsaved } from './attempt.ts';
 import { type Candidate, moveTimes, permuteNodes, scriptedPlan } from './edits.ts';
-import { trialLimits } from './trial.ts';
 
-export interface NearbySchedule {
-  readonly plan: RunPlan;
+interface NearbySchedule extends Attempt {
   /** The typical factor by which the times were multiplied. */
   readonly scale: number;
   readonly swapsNodes: boolean;
@@ -69,21 +65,28 @@ export async function searchNearby(
   let passing: NearbySchedule | null = null;
   for (const schedule of nearbySchedules(test, script, budget.runs)) {
     if (steps >= budget.steps || signal.aborted) break;
-    const unsaved = { environment, resultsFolder: null, version: '', program: '', limits: trialLimits, signal };
-    const { report } = await run({ ...unsaved, test: { ...test, plan: schedule.plan } });
+    const report = await runUnsaved({ ...test, plan: schedule.plan }, { environment, signal });
     tried++;
     steps += report.trace?.events ?? 0;
-    if (report.outcome.exitCode === 1) return { tried, failing: schedule, passing };
-    if (report.outcome.exitCode === 0) passing ??= schedule;
+    if (report.outcome.exitCode === 1) return { tried, failing: { ...schedule, report }, passing };
+    if (report.outcome.exitCode === 0) passing ??= { ...schedule, report };
   }
   return { tried, failing: null, passing };
 }
 
 /** Alternates between schedules that only scale the times, and random ones. */
-function* nearbySchedules({ plan, system }: Test, script: Script, count: number): Iterable<NearbySchedule> {
+function* nearbySchedules(
+  { plan, system }: Test,
+  script: Script,
+  count: number,
+): Iterable<Omit<NearbySchedule, 'report'>> {
   const isProtocol = !capabilitiesOf(system).isSupervised;
   const scales = listScales(isProtocol || script.ending.kind === 'stop' ? maxScales.any : maxScales.beforeFinalReads);
-  const original = { nodes: plan.nodes, concurrency: plan.concurrency, script: { ...script, failed: true as const } };
+  const original = {
+    nodes: plan.nodes,
+    concurrency: plan.concurrency,
+    script: { ...script, failed: true as const, elections: undefined },
+  };
   const random = seeded(script.seed).fork('nearby');
   const shortGap = latenciesPerShortGap * (plan.network.delay?.[1] ?? defaultLatency);
   for (let index = 0; index < count; index++) {
@@ -166,10 +169,4 @@ function stretchTimeouts(plan: RunPlan, scale: number): RunPlan {
     operationTimeout: stretch(operationTimeout),
     pattern: 'pace' in pattern && pattern.pace !== undefined ? { ...pattern, pace: stretch(pattern.pace) } : pattern,
   };
-}
-
-/** Returns the nearby schedule to report in place of the script, whose own run is `exact`. */
-export function chooseShown(exact: RunReport, nearby: NearbyResult | null): NearbySchedule | null {
-  const missedFailover = exact.coverage.some(({ name, met }) => name === failoverItem && !met);
-  return nearby?.failing ?? (missedFailover ? nearby?.passing : null) ?? null;
 }

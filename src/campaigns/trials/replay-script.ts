@@ -6,15 +6,16 @@ import type { RunSummary } from '../../report/run-summary.ts';
 import type { Catalogue } from '../../run/plan/catalogue.ts';
 import { type RunPlan, scriptIn } from '../../run/plan/plan.ts';
 import { resolveScript } from '../../run/plan/script-plan.ts';
-import { run } from '../../run/run.ts';
 import { hasFailedBefore } from '../../run/script/recorded-failure.ts';
-import { chooseShown, searchNearby } from './nearby-schedules.ts';
-import { trialLimits } from './trial.ts';
+import { runUnsaved } from './attempt.ts';
+import { retryScript } from './retries.ts';
 
 export interface ScriptReplay {
-  /** The plan of the run that `row` describes: the script itself, or a nearby schedule. */
+  /** The plan of the run that `row` describes: the script itself, or another attempt. */
   readonly plan: RunPlan;
   readonly row: RunSummary;
+  /** What else was tried, if the script itself did not fail. */
+  readonly account?: string | undefined;
 }
 
 export async function replayScript(
@@ -26,13 +27,18 @@ export async function replayScript(
   const [script, environment, start] = [scriptIn(plan), simulation(), performance.now()];
   invariant(script !== undefined, () => `${file} has no script`);
   const test = resolveScript(plan, script, catalogue, file);
-  const unsaved = { environment, resultsFolder: null, version: '', program: '', limits: trialLimits, signal };
-  const { report: exact } = await run({ ...unsaved, test });
-  const mustSearch = hasFailedBefore(plan) && exact.outcome.exitCode !== 1;
-  const shown = chooseShown(exact, mustSearch ? await searchNearby(test, script, environment, signal) : null);
-  const report = shown === null ? exact : (await run({ ...unsaved, test: { ...test, plan: shown.plan } })).report;
+  const settings = { environment, catalogue, signal };
+  const exact = await runUnsaved(test, settings);
+  const mustRetry = hasFailedBefore(plan) && exact.outcome.exitCode !== 1;
+  const { shown, account } = mustRetry ? await retryScript(test, script, exact, settings) : {};
+  // A seed of the scenarios passes under the coverage goals of a script, so judge its recording.
+  const report =
+    shown?.report.outcome.exitCode === 2
+      ? await runUnsaved({ ...test, plan: shown.plan }, settings)
+      : (shown?.report ?? exact);
   return {
     plan: shown?.plan ?? test.plan,
+    account,
     row: { ...summarizeRun(report, null), seconds: (performance.now() - start) / 1000 },
   };
 }

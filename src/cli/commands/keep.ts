@@ -2,6 +2,7 @@
 import { existsSync, realpathSync } from 'node:fs';
 import { printable } from 'knossos-ts';
 import type { Observer } from '../../campaigns/events.ts';
+import { GracePeriod } from '../../campaigns/grace-period.ts';
 import {
   findShrunkRun,
   listUnportableOptions,
@@ -11,7 +12,7 @@ import {
   writeEntry,
 } from '../../campaigns/known-failures/keep.ts';
 import { defaultResultsFolder } from '../../campaigns/options.ts';
-import { locateRun, readPlan, readReport } from '../../campaigns/saved-runs/saved-run.ts';
+import { locateRun, readPlan, readReport, resolveSimulated } from '../../campaigns/saved-runs/saved-run.ts';
 import { requireFolder } from '../../campaigns/writable.ts';
 import { catalogue as builtIn } from '../../catalogue/built-in.ts';
 import { shrink } from '../../campaigns/shrink/shrink.ts';
@@ -19,6 +20,9 @@ import { loadDefinitions } from '../../catalogue/configuration.ts';
 import { traitsOf } from '../../core/environment-traits.ts';
 import { field } from '../../frontend/campaign-text.ts';
 import { type Entry, scriptPathOf } from '../../campaigns/known-failures/entries.ts';
+import { measureRate } from '../../campaigns/trials/recipes.ts';
+import { UsageError } from '../../core/errors.ts';
+import { pluralize } from '../../core/format.ts';
 import { type FlagValues, readOptions } from '../../frontend/options/flag.ts';
 import { type KeepArguments, keepFlags } from '../../frontend/options/saved-run-flags.ts';
 import { openPlacedRun } from '../../frontend/placement.ts';
@@ -26,6 +30,8 @@ import { showSeed } from '../../frontend/run-reports.ts';
 import { showEvents } from '../../frontend/show-events.ts';
 import { type Terminal, interruptible } from '../../frontend/terminal.ts';
 import { describeSymptom, isSilentExit } from '../../report/failure-symptom.ts';
+import { scriptIn } from '../../run/plan/plan.ts';
+import type { Recipe } from '../../run/plan/script.ts';
 import { readString } from '../flag-values.ts';
 
 export async function keepCommand(flags: FlagValues, terminal: Terminal): Promise<number> {
@@ -38,10 +44,9 @@ export async function keepCommand(flags: FlagValues, terminal: Terminal): Promis
   requireFolder(folder, '--failures');
   const planned = planEntry(folder, found, options);
   const isNew = !existsSync(planned.path);
-  const entry =
-    planned.script === undefined
-      ? withScript(planned, await findScriptedRun(path, planned, options, terminal))
-      : planned;
+  const scripted = planned.script === undefined ? await findScriptedRun(path, planned, options, terminal) : undefined;
+  const recipe = scripted === undefined ? undefined : await measureRecipe(scripted, planned, options, terminal);
+  const entry = scripted === undefined ? planned : withScript(planned, scripted, recipe);
   writeEntry(entry);
   const advice = [
     ...listUnportableOptions(entry).map(
@@ -68,6 +73,7 @@ export async function keepCommand(flags: FlagValues, terminal: Terminal): Promis
         scriptPathOf(entry) ??
           'none, so the entry is not replayable. Only a simulated run that has failed and was shrunk has one.',
       ),
+      ...(recipe === undefined ? [] : [field('scenarios', describeRecipe(recipe))]),
       ...advice,
     ].join('\n'),
   );
@@ -98,3 +104,32 @@ async function findScriptedRun(
   if (result.kind === 'none') terminal.note(result.outcome.headline);
   return (result.kind === 'shrunk' ? result.run.folder?.path : undefined) ?? folder;
 }
+
+/** Returns the recipe of the run's script, with the rate at which it fails on the current build. */
+async function measureRecipe(
+  path: string,
+  entry: Entry,
+  options: KeepArguments,
+  terminal: Terminal,
+): Promise<Recipe | undefined> {
+  const recipe = scriptIn(readPlan(path).plan)?.recipe;
+  if (recipe === undefined || options.shrink === false) return recipe;
+  terminal.note("Measuring how often the failure's scenarios fail under new seeds (--no-shrink skips this).");
+  const measure = async (signal: AbortSignal): Promise<Recipe['rate']> => {
+    const saved = await openPlacedRun(path, { ...options, record: entry.path });
+    const { plan, system } = resolveSimulated(saved);
+    using grace = new GracePeriod(signal, system);
+    return await measureRate(plan, recipe, { environment: grace.cuttingOff, catalogue: saved.catalogue, signal });
+  };
+  try {
+    return { ...recipe, rate: await interruptible(terminal, measure, 'Interrupted: keeping the rate so far.') };
+  } catch (error) {
+    // A run from CI may be kept on a machine that cannot run the store.
+    if (!(error instanceof UsageError)) throw error;
+    terminal.note(`The scenarios could not be run. ${error.message}`);
+    return recipe;
+  }
+}
+
+const describeRecipe = ({ scenarios, rate }: Recipe): string =>
+  `${[...new Set(scenarios.map(({ name }) => name))].join(', ')}; ${rate === undefined ? 'no new seed was seen to fail' : `${rate.failures} of ${pluralize(rate.seeds, 'new seed')} failed`}`;

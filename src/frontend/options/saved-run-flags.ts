@@ -98,7 +98,9 @@ export const keepFlags: FlagsFor<KeepArguments> = {
   tolerate: toggle(
     'let commands exit with 0 despite failures that are like this one, although they may hide another bug',
   ),
-  shrink: onByDefault('do not shrink a simulated run to get its script'),
+  shrink: onByDefault(
+    'do not shrink a simulated run to get its script, and do not measure how often its scenarios fail',
+  ),
   failures: withPath('DIR', 'folder of failures (default: the one in the configuration, or ./failures)'),
   config: savedRunFlags.config,
   store,

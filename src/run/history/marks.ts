@@ -81,6 +81,8 @@ export type Mark =
       readonly coverageGaps?: readonly string[] | undefined;
       /** For `end`: whether a failover occurred. Set only if the run's script needs one. */
       readonly hadFailover?: boolean | undefined;
+      /** Set if the first fault of a script did not hit its `firstTarget`. */
+      readonly missedTarget?: true | undefined;
       /** For `end`, in simulation: the number of simulated events and their hash. */
       readonly trace?: { readonly events: number; readonly hash: string } | null | undefined;
     }
@@ -295,6 +297,7 @@ const markSchema: v.GenericSchema<unknown, Mark> = v.variant('mark', [
     interrupted: v.optional(v.boolean()),
     fellBehind: v.optional(v.boolean()),
     coverageGaps: v.optional(v.array(text)),
+    missedTarget: v.optional(v.literal(true)),
     hadFailover: v.optional(v.boolean()),
     trace: v.nullish(v.object({ events: number, hash: text })),
   }),

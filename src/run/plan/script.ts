@@ -5,12 +5,13 @@
  */
 import type { Choices, Route } from '../../core/choices.ts';
 import type { NodeId } from '../../core/ids.ts';
-import type { Cancel, Instant } from '../../core/time.ts';
+import type { Cancel, Duration, Instant } from '../../core/time.ts';
 import type { Sequencer } from '../../environments/environment.ts';
 import type { Fault } from '../../environments/faults.ts';
 import type { PlannedFault } from '../../nemesis/nemesis.ts';
 import type { Call } from '../../protocol/client.ts';
 import type { Disturbance } from '../../report/shrinkage.ts';
+import type { PlayedScenario } from '../schedule/failovers/recording.ts';
 
 export interface Script {
   /** The seed for the random choices that the script does not contain. */
@@ -30,6 +31,11 @@ export interface Script {
    * bug was fixed.
    */
   readonly failedWith?: readonly (readonly [name: string, value: number])[] | undefined;
+  /** The role of the nodes that the first fault hit in the failed run. A replay is inconclusive if it hits another role. */
+  readonly firstTarget?: 'leader' | 'follower' | undefined;
+  /** The elections of the failed run. A replay that passes is repeated with its faults aligned to its own elections. */
+  readonly elections?: readonly Election[] | undefined;
+  readonly recipe?: Recipe | undefined;
   /** Sorted by time. Only calls may come after `end`, and only in a liveness phase. */
   readonly actions: readonly Action[];
   /** The end of the main phase. Faults that are still active are then healed. */
@@ -41,6 +47,31 @@ export interface Script {
    * is a flat list of time and value pairs, sorted by time.
    */
   readonly draws: { readonly [stream: string]: readonly number[] };
+}
+
+/** A new leader, and when it was elected. */
+export interface Election {
+  readonly node: NodeId;
+  readonly at: number;
+}
+
+/**
+ * The scenarios of `--fault-pattern failovers` that led to a failure. They aim at roles and wait for their triggers, so
+ * they can find the failure again under new seeds, after a change that makes the script itself miss.
+ */
+export interface Recipe {
+  /** The kind of failure that counts (see `nameFailure`). A new seed may also find an unrelated bug. */
+  readonly failure: string;
+  /** The settings of the original run that its script has replaced. */
+  readonly plan: {
+    readonly nemeses: readonly string[];
+    readonly concurrency: number;
+    readonly timeLimit: Duration;
+    readonly liveness: boolean;
+  };
+  readonly scenarios: readonly PlayedScenario[];
+  /** How many seeds `keep` has run on the build with the bug, and how many of them failed. */
+  readonly rate?: { readonly seeds: number; readonly failures: number } | undefined;
 }
 
 export interface Position {

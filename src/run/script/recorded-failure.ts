@@ -4,7 +4,7 @@
  */
 import type { RoleChange } from '../../core/inspection.ts';
 import type { RunPlan } from '../plan/plan.ts';
-import { type InjectAction, type Script, faultsIn } from '../plan/script.ts';
+import { type Election, type InjectAction, type Script, faultsIn } from '../plan/script.ts';
 
 type Timing = Pick<RunPlan, 'systemOptions' | 'attemptTimeout' | 'operationTimeout'>;
 
@@ -52,7 +52,25 @@ export function markFailed(script: Script, plan: Timing, roles: readonly RoleCha
     needsFailover: outages.some(({ nodes }) => nodes.some((node) => replaced.has(node))) || undefined,
     needsTakeover: takenOver.size === 0 ? undefined : [...takenOver],
     failedWith: listTiming(plan),
+    firstTarget: nameTarget(faultsIn(script)[0], roles),
+    elections: listElections(script, roles),
   };
+}
+
+/** Returns the elections of the script's main phase. */
+export const listElections = ({ end }: Script, roles: readonly RoleChange[]): readonly Election[] =>
+  roles.flatMap(({ role, node, at }) => (role === 'leader' && at <= end.at ? { node, at } : []));
+
+/**
+ * Says whether a fault hit the latest leader. Returns undefined if no leader had been elected. A replay compares only its
+ * first fault, because a fix may rightly change the later elections.
+ */
+export function nameTarget(
+  fault: { readonly at: number; readonly nodes: readonly string[] } | undefined,
+  roles: readonly RoleChange[],
+): Script['firstTarget'] {
+  const leader = roles.findLast(({ role, at }) => role === 'leader' && at <= (fault?.at ?? -1));
+  return leader && (fault?.nodes.includes(leader.node) === true ? 'leader' : 'follower');
 }
 
 /**

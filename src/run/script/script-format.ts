@@ -2,10 +2,11 @@
 import * as v from 'valibot';
 import { plannedRepeats } from '../../protocol/client.ts';
 import type { NodeId } from '../../core/ids.ts';
-import type { Instant } from '../../core/time.ts';
+import { type Instant, nanoseconds } from '../../core/time.ts';
 import type { Fault } from '../../environments/faults.ts';
 import { fault as anyFault, json } from '../history/marks.ts';
 import { type Script, type ScriptedDisturbance, maxTime } from '../plan/script.ts';
+import { scenariosByName } from '../schedule/failovers/scenarios.ts';
 
 /** Limits the nesting of values, because validation takes one stack frame per level. */
 const maxDepth = 32;
@@ -50,6 +51,32 @@ const description = { nemesis: v.string(), variant: v.string(), targets: v.strin
 const isStream = (entries: number[]): boolean =>
   entries.length % 2 === 0 && entries.every((at, index) => index % 2 === 1 || at >= (entries[index - 2] ?? 0));
 
+const recipe = v.strictObject({
+  failure: v.string(),
+  plan: v.strictObject({
+    nemeses: v.array(v.string()),
+    concurrency: v.pipe(count, v.minValue(1), v.maxValue(10_000)),
+    timeLimit: v.pipe(time, v.transform(nanoseconds)),
+    liveness: v.boolean(),
+  }),
+  scenarios: v.array(
+    v.strictObject({
+      name: v.picklist([...scenariosByName.keys()]),
+      startedAt: instant,
+      draws: v.record(v.string(), v.array(v.pipe(v.number(), v.minValue(0), v.ltValue(1)))),
+      stalls: v.array(
+        v.object({ call: v.picklist(['log', 'sync']), text: v.string(), functions: v.array(v.string()) }),
+      ),
+    }),
+  ),
+  rate: v.optional(
+    v.pipe(
+      v.strictObject({ seeds: count, failures: count }),
+      v.check(({ seeds, failures }) => failures <= seeds, 'expected no more failures than seeds'),
+    ),
+  ),
+});
+
 export const scriptSchema: v.GenericSchema<unknown, Script> = v.strictObject({
   seed: count,
   quickChecks: v.boolean(),
@@ -58,6 +85,9 @@ export const scriptSchema: v.GenericSchema<unknown, Script> = v.strictObject({
   needsFailover: v.optional(v.literal(true)),
   needsTakeover: v.optional(v.array(v.string())),
   failedWith: v.optional(v.array(v.strictTuple([v.string(), v.number()]))),
+  firstTarget: v.optional(v.picklist(['leader', 'follower'])),
+  elections: v.optional(v.array(v.strictObject({ node, at: time }))),
+  recipe: v.optional(recipe),
   actions: v.array(
     v.variant('type', [
       v.strictObject({
@@ -106,9 +136,18 @@ export function formatScript(script: Script): string {
   const fields = [
     `"seed": ${seed}`,
     `"quickChecks": ${quickChecks}`,
-    ...(['needsSuccess', 'failed', 'needsFailover', 'needsTakeover', 'failedWith'] as const).flatMap((name) =>
-      script[name] === undefined ? [] : [`"${name}": ${JSON.stringify(script[name])}`],
-    ),
+    ...(
+      [
+        'needsSuccess',
+        'failed',
+        'needsFailover',
+        'needsTakeover',
+        'failedWith',
+        'firstTarget',
+        'elections',
+        'recipe',
+      ] as const
+    ).flatMap((name) => (script[name] === undefined ? [] : [`"${name}": ${JSON.stringify(script[name])}`])),
     `"actions": ${list(actions)}`,
     `"end": ${JSON.stringify(end)}`,
     `"ending": ${JSON.stringify(ending)}`,

@@ -1,7 +1,9 @@
 /** Closes the history of a run. */
+import type { RoleChange } from '../../../core/inspection.ts';
 import { type Observation, ofKind } from '../../../core/observed/observations.ts';
+import { marksOf } from '../../history/marks.ts';
 import { scriptIn } from '../../plan/plan.ts';
-import { checkFailovers } from '../../script/recorded-failure.ts';
+import { checkFailovers, nameTarget } from '../../script/recorded-failure.ts';
 import type { DriveOptions, RunState } from '../run-state.ts';
 
 /** Writes the last findings and the end mark. Call it after the cluster has stopped, when all node exits are known. */
@@ -32,7 +34,24 @@ export function recordEnd(
   const roles = cluster.simulation?.roleChanges() ?? [];
   if (recorder !== undefined) recorder.roles = roles;
   const failover = checkFailovers(scriptIn(test.plan), roles);
-  mark({ mark: 'phase', phase: 'end', interrupted: run.interrupted, trace, ...failover, ...events.summarize() });
+  mark({
+    mark: 'phase',
+    phase: 'end',
+    interrupted: run.interrupted,
+    trace,
+    ...failover,
+    ...checkTarget(run, roles),
+    ...events.summarize(),
+  });
   journal.flush();
   if (journal.failure !== null) run.observe({ kind: 'unsaved-history', error: journal.failure });
+}
+
+function checkTarget({ test, journal }: RunState, roles: readonly RoleChange[]): { readonly missedTarget?: true } {
+  const target = scriptIn(test.plan)?.firstTarget;
+  if (target === undefined) return {};
+  const [first] = marksOf(journal.events).flatMap(({ at, mark }) =>
+    mark.mark === 'begin' ? { at, nodes: mark.nodes } : [],
+  );
+  return nameTarget(first, roles) === target ? {} : { missedTarget: true };
 }

@@ -47,7 +47,7 @@ export function findCoverage(
   const mayPass = ended && !interrupted && !hasFailed;
   if (plan.pattern.kind === 'script') {
     const { script } = plan.pattern;
-    const fix = mayPass ? checkFixCoverage(script, plan, end.hadFailover) : [];
+    const fix = mayPass ? checkFixCoverage(script, plan, end) : [];
     const required = faults.filter((one) => injected.mayRefuseMembership !== true || !isMembershipChange(one));
     return [...checkScriptCoverage(script, operations, required, end, events), ...fix];
   }

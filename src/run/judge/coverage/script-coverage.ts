@@ -19,6 +19,9 @@ import { quoteCommonError } from '../../facts/operation-errors.ts';
 /** The name of the coverage item that requires a replay to repeat the recorded run's failover. */
 export const failoverItem = 'failover repeated';
 
+/** The name of the coverage item that requires a replay to keep the options of the recorded run. */
+export const fixItem = 'fix tested';
+
 export function checkScriptCoverage(
   script: Script,
   operations: readonly Operation[],
@@ -57,9 +60,9 @@ export function checkScriptCoverage(
 export function checkFixCoverage(
   script: Script,
   plan: Test['plan'],
-  hadFailover: boolean | undefined,
+  { hadFailover, missedTarget }: Pick<MarkOf<'phase'>, 'hadFailover' | 'missedTarget'>,
 ): readonly CoverageItem[] {
-  const name = 'fix tested';
+  const name = fixItem;
   if (plan.bug !== null && hasFailedBefore(plan)) {
     const text = `The script no longer fails although the planted bug ${plan.bug} is still on, so the run did not reach the recorded failure. Find it again with harness explore, or test without the bug: --bug none.`;
     return [{ name, met: false, text }];
@@ -69,8 +72,12 @@ export function checkFixCoverage(
     const text = `The script failed with other options, so a pass does not show a fix: ${changes.join(', ')}. Restore them, or test the new ones with harness explore.`;
     return [{ name, met: false, text }];
   }
+  if (missedTarget === true) {
+    const text = `The first fault hit a ${script.firstTarget} in the recorded failure, but not in this run, so it does not show a fix. Test this build with harness explore.`;
+    return [{ name: failoverItem, met: false, text }];
+  }
   if (hadFailover !== false) return [];
-  const text = `The recorded failure followed a failover, but the ${neededFailovers(script).join(' or the ')} did not change in this run, so it does not show a fix. If the system's timing has changed, find the failure again with harness explore.`;
+  const text = `The recorded failure followed a failover, but the ${neededFailovers(script).join(' or the ')} did not change in this run, so it does not show a fix. Test this build with harness explore.`;
   return [{ name: failoverItem, met: false, text }];
 }
 
@@ -81,7 +88,7 @@ export function checkFixCoverage(
 export function checkSeedRepeated({ expectedTrace }: Test['plan'], trace: string | undefined): readonly CoverageItem[] {
   if (expectedTrace === undefined || expectedTrace === trace) return [];
   const text = `The seed took other steps than in the saved run, so this replay does not show a fix. Search again with harness explore. A script outlasts such changes: to get one, run harness shrink on a build that still fails.`;
-  return [{ name: 'fix tested', met: false, text }];
+  return [{ name: fixItem, met: false, text }];
 }
 
 /** Returns a script's missed deadlines as remarks. Unlike in other runs, they do not make the run inconclusive. */

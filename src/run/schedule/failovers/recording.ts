@@ -6,10 +6,10 @@ import { type Random, RandomBase } from '../../../core/random.ts';
 import type { StallSite } from '../../../core/observed/thread-stalls.ts';
 import type { Instant } from '../../../core/time.ts';
 
-/** Plain data, so that it can be sent to a worker thread. */
+/** Plain data, so that it can be sent to a worker thread, and stored in a script. */
 export interface PlayedScenario {
-  /** The index of the scenario in `Scenarios.weighted`. */
-  readonly index: number;
+  /** A key of `scenariosByName`. */
+  readonly name: string;
   readonly startedAt: Instant;
   /** The random numbers that the scenario drew, by the kind of draw, such as `chance 0.25`. */
   readonly draws: { [kind: string]: number[] };

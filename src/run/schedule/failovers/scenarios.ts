@@ -27,6 +27,20 @@ export interface Scenarios {
   readonly weighted: readonly Scenario[];
 }
 
+/** Scripts store these names, so never change one. */
+export const scenariosByName: ReadonlyMap<string, Scenario> = new Map([
+  ['change-members', changeMembers],
+  ['fail-write-under-load', failWriteUnderLoad],
+  ['slow-down-follower', slowDownFollower],
+  ['maintain-cluster', maintainCluster],
+  ['interrupt-recovery', interruptRecovery],
+  ['depose-leader', deposeLeader],
+  ['move-fault', moveFault],
+  ['catch-up', catchUp],
+  ['interrupt-elections', interruptElections],
+  ['depend-on-follower', dependOnFollower],
+]);
+
 /** Returns the scenarios that the selected nemeses allow. */
 export function listScenarios(plan: FailoverPlan): Scenarios {
   const { selections, hasThreadStalls } = plan;

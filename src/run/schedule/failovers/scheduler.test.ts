@@ -192,7 +192,7 @@ describe('recorded scenarios', () => {
   test('are played again with another seed, and the run ends after them', () => {
     const original = record([partition]).played.slice(2, 5);
     const { played, finishedAt } = record([partition], { seed: 2, repeats: original });
-    expect(played.map(({ index }) => index)).toEqual(original.map(({ index }) => index));
+    expect(played.map((one) => one.name)).toEqual(original.map((one) => one.name));
     expect(finishedAt).toBeLessThan(seconds(30));
   });
 

@@ -15,7 +15,7 @@ import type { SchedulerContext } from '../scheduler-context.ts';
 import { Deck, FailoverCluster } from './cluster.ts';
 import type { FailoverPlan } from './plan.ts';
 import { type PlayedScenario, ScenarioRandom } from './recording.ts';
-import { type Scenario, awaitThread, listScenarios } from './scenarios.ts';
+import { type Scenario, awaitThread, listScenarios, scenariosByName } from './scenarios.ts';
 import { type Steps, type Wait, awaitWrite, waitBetween } from './waits.ts';
 
 /** `until` is the end of the stage. */
@@ -123,11 +123,14 @@ export class FailoverScheduler extends FaultScheduler<Stage> {
     const { repeats, onScenario } = this.#plan;
     const repeated = repeats?.[this.#played.length];
     const scenario =
-      this.#queued.shift() ?? (repeats === undefined ? this.#deck.draw() : repeated && this.#scenarios[repeated.index]);
-    const index = this.#scenarios.findIndex((one) => one === scenario);
+      this.#queued.shift() ??
+      (repeats === undefined
+        ? this.#deck.draw()
+        : repeated && this.#scenarios.find((one) => one === scenariosByName.get(repeated.name)));
+    const [name] = [...scenariosByName].find(([, one]) => one === scenario) ?? [];
     // `awaitThread` gets no record of its own. Its draws go into the record of the scenario that it interrupted.
-    if (index < 0) return scenario;
-    const played = { index, startedAt, draws: {}, stalls: [] };
+    if (name === undefined) return scenario;
+    const played = { name, startedAt, draws: {}, stalls: [] };
     this.#played.push(played);
     this.#random.startScenario(played.draws, repeated?.draws);
     onScenario?.(played);

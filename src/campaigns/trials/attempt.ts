@@ -1,0 +1,38 @@
+/** An attempt is an unsaved run that looks for a recorded failure. Its recording is a script, which can be saved instead. */
+import type { Environment } from '../../environments/environment.ts';
+import type { RunReport } from '../../report/run-report.ts';
+import type { RunPlan, Test } from '../../run/plan/plan.ts';
+import type { ScriptAdapter } from '../../run/plan/script.ts';
+import { run } from '../../run/run.ts';
+import { markFailed } from '../../run/script/recorded-failure.ts';
+import { ScriptRecorder } from '../../run/script/recorder.ts';
+import { scriptedPlan } from './edits.ts';
+import { trialLimits } from './trial.ts';
+
+export interface Attempt {
+  /** The plan with the script that repeats the attempt. */
+  readonly plan: RunPlan;
+  readonly report: RunReport;
+}
+
+export interface AttemptSettings {
+  readonly environment: Environment;
+  readonly signal: AbortSignal;
+}
+
+export async function runUnsaved(
+  test: Test,
+  { environment, signal }: AttemptSettings,
+  recorder?: ScriptRecorder,
+): Promise<RunReport> {
+  const unsaved = { resultsFolder: null, version: '', program: '', limits: trialLimits };
+  return (await run({ ...unsaved, test, environment, recorder, signal })).report;
+}
+
+export async function recordAttempt(test: Test, settings: AttemptSettings, adapter?: ScriptAdapter): Promise<Attempt> {
+  const [{ plan }, recorder] = [test, new ScriptRecorder(test.plan, adapter)];
+  const report = await runUnsaved(test, settings, recorder);
+  const script =
+    report.outcome.exitCode === 1 ? markFailed(recorder.script(), plan, recorder.roles) : recorder.script();
+  return { plan: { ...scriptedPlan(plan, { ...plan, script }), stopsEarly: plan.stopsEarly }, report };
+}
