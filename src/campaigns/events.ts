@@ -10,6 +10,8 @@ import type { SeedResult } from './seed-result.ts';
 export interface ShrinkProgress {
   /** The smallest failing run so far. Null until the failure has been repeated. */
   readonly size: RunSize | null;
+  /** What shrinking is doing, such as `Removing faults and calls`. */
+  readonly stage: string;
   /** The fraction of the budget that has been used. */
   readonly used: number;
 }

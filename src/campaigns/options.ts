@@ -268,6 +268,8 @@ export type ShrinkOptions = PullOption &
   Optional<{
     /** The time to spend on shrinking. Default: a fixed amount of work in simulation. */
     timeLimit: Seconds;
+    /** The number of simulated trials to run at once. Default: one per CPU. */
+    jobs: number;
   }>;
 
 export const defaultResultsFolder = 'store';

@@ -38,10 +38,16 @@ export const shrinkProgressView = (
   milliseconds: () => number,
   lineInterval: number,
 ): Promise<ProgressView<ShrinkProgress>> =>
-  createView(stream, milliseconds, (lines) => lineInterval * 2 ** lines, shrinkLine, shrinkLine);
+  createView(
+    stream,
+    milliseconds,
+    (lines) => Math.max(lineInterval, Math.min(60_000, lineInterval * 2 ** lines)),
+    shrinkLine,
+    shrinkLine,
+  );
 
-const shrinkLine = ({ size, used }: ShrinkProgress): string =>
-  `${size === null ? 'Recording the run' : `Smallest so far: ${formatRunSize(size)}`} (${Math.floor(100 * used)}% of the budget used)`;
+const shrinkLine = ({ size, stage, used }: ShrinkProgress): string =>
+  `${stage}${size === null ? '' : `. Smallest so far: ${formatRunSize(size)}`} (${Math.floor(100 * used)}% of the budget used)`;
 
 async function createView<State>(
   stream: NodeJS.WriteStream,

@@ -42,7 +42,7 @@ export async function shrinkFailure(
   note(observer, `Shrinking ${name} (Ctrl-C keeps the smallest run so far; --no-shrink skips this).`);
   try {
     const shrunk = await shrinkRun(
-      { ...settings, failure, from: folder.name, catalogue, store, keepData, observer },
+      { ...settings, failure, from: folder.name, original: report, catalogue, store, keepData, observer },
       signal,
     );
     if (shrunk.kind === 'gone') return giveUp('Its failure did not recur when it was replayed as a script.');

@@ -2,6 +2,7 @@
 import { formatRunSize } from '../../../reports/shrinkage.ts';
 import { HarnessError, Interruption, messageOf } from '../../core/errors.ts';
 import { MachineError } from '../../core/machine-error.ts';
+import type { RunReport } from '../../report/run-report.ts';
 import type { RunSize } from '../../report/shrinkage.ts';
 import { describeUnrepeatable } from '../../run/plan/command.ts';
 import { resolve } from '../../run/plan/expand.ts';
@@ -26,6 +27,8 @@ export interface ShrinkSettings extends Pick<Setup, 'catalogue' | 'store' | 'kee
   readonly failure: Failure;
   /** The name of the original run in the results folder. */
   readonly from: string | null;
+  /** The report of the original run, if it has one. */
+  readonly original?: Pick<RunReport, 'trace' | 'counts'> | null;
   readonly pool: Pick<SeedPool, 'trialRunners'>;
   /** The command whose budget of work applies, or else a time limit in seconds. */
   readonly budget: ShrinkingCommand | number;
@@ -65,7 +68,7 @@ export async function shrinkRun(settings: ShrinkSettings, signal: AbortSignal): 
   const overdue = AbortSignal.timeout(Math.ceil(timeLimitMs + graceMs.timeLimit));
   using grace = new GracePeriod(signal, system, overdue);
   const checkpoint = new Checkpoint(settings);
-  const { plan, hasAbandonedTrials, warnings = [] } = await search(settings, { work, timeLimitMs }, checkpoint, signal);
+  const { plan, hasAbandonedTrials, warnings } = await search(settings, { work, timeLimitMs }, checkpoint, signal);
   if (plan === null) return { kind: hasAbandonedTrials ? 'unfinished' : 'gone' };
   const test = resolve(plan, catalogue);
   const folder = checkpoint.save(plan);
@@ -148,16 +151,24 @@ const graceMs = { abort: 500, timeLimit: 1_500 };
  */
 const reservedRuns = 8;
 
+function compareWith(original: ShrinkSettings['original'], warn: (text: string) => void) {
+  if (original == null) return {};
+  const { counts, trace } = original;
+  const onRepeat = (hash: string): void => {
+    if (hash !== (trace?.hash ?? hash))
+      warn(
+        'The run took other steps when it was repeated. If the system has not changed, find the first difference with explore --check-determinism.',
+      );
+  };
+  return { operations: counts.ok + counts.fail + counts.info, onRepeat };
+}
+
 async function search(
-  { plan, failure, from, catalogue, pool, observer }: ShrinkSettings,
+  { plan, failure, from, original, catalogue, pool, observer }: ShrinkSettings,
   { work, timeLimitMs }: { readonly work: number; readonly timeLimitMs: number },
   checkpoint: Checkpoint,
   signal: AbortSignal,
-): Promise<{
-  readonly plan: RunPlan | null;
-  readonly hasAbandonedTrials: boolean;
-  readonly warnings?: readonly string[];
-}> {
+) {
   const test = resolve(plan, catalogue);
   let workUsed = 0;
   const start = performance.now();
@@ -171,7 +182,10 @@ async function search(
       reserveMs = Math.min(timeLimitMs / 2, reservedRuns * (performance.now() - startedAt));
     return result;
   });
-  let size: RunSize | null = null;
+  const state: { size: RunSize | null; stage: string; warnings?: string[] } = {
+    size: null,
+    stage: 'Recording the run',
+  };
   let endedAt: number | null = null;
   const smallest: { getPlan?: () => RunPlan; isSaved?: boolean } = {};
   let savedAt = start;
@@ -180,7 +194,7 @@ async function search(
       checkpoint.save(smallest.getPlan());
       [smallest.isSaved, savedAt] = [true, performance.now()];
     }
-    const progress = { size, used: Math.min(1, Math.max(workUsed, timeUsed())) };
+    const progress = { ...state, used: Math.min(1, Math.max(workUsed, timeUsed())) };
     if (timeUsed() < 1) return observer.emit({ type: 'shrinking-progressed', progress });
     if (endedAt === null) observer.emit({ type: 'progress-ended' });
     endedAt ??= performance.now();
@@ -194,15 +208,17 @@ async function search(
       failure,
       from,
       runners,
+      ...compareWith(original, (warning) => void (state.warnings = [warning])),
+      onStage: (stage) => void (state.stage = stage),
       budget: {
         work,
         // With a budget of work, time must not affect the search until it is up.
         timeUsed: work === Infinity ? timeUsed : () => Math.floor(timeUsed()),
         onWork: (used) => void (workUsed = Math.max(workUsed, used)),
       },
-      onProgress: (found, getPlan) => void ([size, smallest.getPlan, smallest.isSaved] = [found, getPlan, false]),
+      onProgress: (found, getPlan) => void ([state.size, smallest.getPlan, smallest.isSaved] = [found, getPlan, false]),
     });
-    return { plan: shrunk, hasAbandonedTrials: abandon.signal.aborted };
+    return { plan: shrunk, hasAbandonedTrials: abandon.signal.aborted, warnings: state.warnings ?? [] };
   } catch (error) {
     if (smallest.getPlan === undefined) throw error;
     const warnings = [`Shrinking stopped early. ${messageOf(error)}`];

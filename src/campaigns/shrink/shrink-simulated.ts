@@ -19,7 +19,7 @@ import { describeScript, shrinkRun } from './shrink-run.ts';
 export async function shrinkSimulatedRun(
   saved: SavedRun,
   known: Failure | null,
-  { timeLimit }: ShrinkOptions,
+  { timeLimit, jobs = availableParallelism() }: ShrinkOptions,
   observer: Observer,
   signal: AbortSignal,
 ): Promise<ShrinkResult> {
@@ -40,11 +40,14 @@ export async function shrinkSimulatedRun(
   if (failure === null) return giveUp(`${path} does not fail, so there is nothing to shrink. ${replay}`);
   const limit = timeLimit === undefined ? '' : ` for up to ${formatDuration(seconds(timeLimit))}`;
   note(observer, `Shrinking ${path}${limit}: ${describeFailure(failure)}.`);
-  await using pool = new SeedPool(plan.environmentReason, availableParallelism());
+  await using pool = new SeedPool(plan.environmentReason, jobs);
   // If this run is itself a shrunk run, keep its link to the original run, and the original's size.
   const from = plan.shrunk === undefined ? nameInStore(saved) : findOriginal(saved);
   const budget = timeLimit === undefined ? 'shrink' : Math.max(0.001, timeLimit - (performance.now() - start) / 1000);
-  const result = await shrinkRun({ plan, failure, from, catalogue, store, pool, budget, observer }, signal);
+  const result = await shrinkRun(
+    { plan, failure, from, original: saved.report, catalogue, store, pool, budget, observer },
+    signal,
+  );
   if (result.kind === 'gone')
     return giveUp(
       `${path} no longer shows ${describeFailure(failure)}, so there is nothing to shrink. The ${kindOf(test.system).changeable} may have changed since that run. ${replay}`,

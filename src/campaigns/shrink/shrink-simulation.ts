@@ -29,6 +29,7 @@ import { programPasses } from './program-passes.ts';
 import { shortenScenarios } from './scenario-search.ts';
 import { type Budget, type Problem, Search, Trials, candidatePlan, withoutRepeats } from './search.ts';
 import type { FailedTrial, RunTrial, TrialRequest } from '../trials/trial.ts';
+import { withBriefWait, withFullWait } from './brief-waits.ts';
 
 export interface SimulationOptions {
   readonly test: Test;
@@ -39,6 +40,12 @@ export interface SimulationOptions {
   readonly runners: readonly RunTrial[];
   /** When the budget is used up, shrinking returns the smallest run so far. */
   readonly budget: Budget;
+  /** The number of operations in the original run. A recording with a brief wait has fewer. */
+  readonly operations?: number | undefined;
+  /** Called with the trace hash of the original run's repetition. */
+  readonly onRepeat?: ((trace: string) => void) | undefined;
+  /** Called with a phrase that says what shrinking does next. */
+  readonly onStage?: ((stage: string) => void) | undefined;
   /** Called for each run that is the smallest so far, with its size and a function that returns its plan. */
   readonly onProgress?: ((size: RunSize, getPlan: () => RunPlan) => void) | undefined;
 }
@@ -65,7 +72,32 @@ const searchRounds = [
 
 /** Returns the plan of the shrunk run, or null if the run does not have the failure when it is repeated. */
 export async function shrinkSimulation(options: SimulationOptions): Promise<RunPlan | null> {
-  const { test, failure, runners, budget, onProgress } = options;
+  const { test, failure, runners, budget, onProgress, onStage } = options;
+  const brief =
+    failure.kind === 'stall' && kindOf(test.system).shrinking.keepsCluster ? withBriefWait(test.plan) : null;
+  if (brief === null) return await shrinkPlan(options);
+  const earlier: (() => RunPlan)[] = [];
+  const smallest = await shrinkPlan({
+    ...options,
+    test: { ...test, plan: brief },
+    // Leave time to confirm the result.
+    budget: { ...budget, timeUsed: () => budget.timeUsed() / limits.reduce },
+    onRepeat: undefined,
+    onProgress: (size, getPlan) => (earlier.push(getPlan), onProgress?.(size, getPlan)),
+  });
+  if (smallest === null) return await shrinkPlan(options);
+  onStage?.('Confirming the stall with the whole recovery time');
+  const fallbacks = [...new Set([earlier[earlier.length >> 1], earlier[0]])].flatMap((getPlan) => getPlan?.() ?? []);
+  const trials = new Trials(runners.slice(0, 1), { ...budget, work: Infinity });
+  const confirmed = await trials.findFirst([smallest, ...fallbacks].map((plan) => ({ plan, failure })));
+  // If the confirmation was abandoned, the run that saves the result takes its place.
+  if (confirmed === null) return budget.timeUsed() >= 1 ? smallest : await shrinkPlan(options);
+  const { plan } = confirmed.request;
+  return { ...plan, shrunk: plan.shrunk && { ...plan.shrunk, trace: confirmed.failed.trace } };
+}
+
+async function shrinkPlan(options: SimulationOptions): Promise<RunPlan | null> {
+  const { test, failure, runners, budget, onProgress, onStage } = options;
   const { plan } = test;
   let smallest = Infinity;
   const onChange = ({ problem, best, result }: Search): void => {
@@ -81,6 +113,7 @@ export async function shrinkSimulation(options: SimulationOptions): Promise<RunP
   // The first recording is not subject to the budget, so that there is always a result.
   const original = await trials.findFirst([{ plan, failure }]);
   if (original === null) return null;
+  options.onRepeat?.(original.failed.trace);
   // Without the write whose value an operation observed, the run fails in a way that the original did not.
   if (!isUnfoundedRead(original.failed.anomaly)) trials.isSameFailure = (one) => !isUnfoundedRead(one.anomaly);
   const anomaly = plan.shrunk?.anomaly?.before ?? original.failed.anomaly;
@@ -109,9 +142,15 @@ export async function shrinkSimulation(options: SimulationOptions): Promise<RunP
   // another run.
   const first = replayed ?? (await others.find(Infinity, searchRounds[2].limit));
   if (first === null) return null;
-  const before = plan.shrunk?.before ?? measure(replayed?.best ?? { ...plan, script: original.failed.script });
+  const size = measure(replayed?.best ?? { ...plan, script: original.failed.script });
+  const before = plan.shrunk?.before ?? {
+    ...size,
+    operations: (plan.fullRecoveryTime && options.operations) ?? size.operations,
+  };
   onChange(first);
+  onStage?.('Trying fewer scenarios');
   const shorter = shrinking.keepsCluster ? await startWithFewerScenarios(problem, original.failed) : null;
+  onStage?.('Removing faults and calls');
   const best = await findSmallest(shorter ?? first, shrinking.keepsCluster ? null : others);
   if (!isSlow) await best.apply(removeIncidentalCauses);
   await reduceFinely(best);
@@ -119,6 +158,7 @@ export async function shrinkSimulation(options: SimulationOptions): Promise<RunP
   trials.limit = limits.final;
   await runPasses(best, finalPasses);
   trials.limit = Infinity;
+  onStage?.('Checking which faults are needed');
   await best.stopAligning();
   trials.limit = 1;
   const areNeeded = await removeSingleCauses(best);
@@ -320,7 +360,7 @@ async function toPlan(
 function describePlan(
   { plan, failure, anomaly: before, recipe }: Problem,
   candidate: Candidate,
-  { trace, roles, anomaly: after }: FailedTrial,
+  { trace, roles, settledAt, anomaly: after }: FailedTrial,
   known: Pick<Shrinkage, 'from' | 'before' | 'isComplete'>,
   areNeeded: boolean,
 ): RunPlan {
@@ -337,7 +377,7 @@ function describePlan(
     neededDisturbances: areNeeded ? script.disturbances : [],
   };
   return {
-    ...candidatePlan({ plan, failure }, { ...candidate, script }),
+    ...withFullWait(candidatePlan({ plan, failure }, { ...candidate, script }), settledAt),
     nemeses: nemeses.length === 0 ? ['none'] : nemeses,
     shrunk,
   };

@@ -14,6 +14,7 @@ import { ScriptRecorder } from '../../run/script/recorder.ts';
 import type { Script } from '../../run/plan/script.ts';
 import type { PlayedScenario } from '../../run/schedule/failovers/recording.ts';
 import type { RunReport } from '../../report/run-report.ts';
+import { type MarkEvent, marksOf } from '../../run/history/marks.ts';
 import { type Alignment, ElectionAlignment } from './election-alignment.ts';
 import { type Failure, showsFailure } from './failure.ts';
 import { measureWork } from './work.ts';
@@ -50,6 +51,8 @@ export interface FailedTrial {
   readonly trace: string;
   /** When the failure was first visible. Null if it can only be seen at the end of the run. */
   readonly visibleAt: number | null;
+  /** For a stall, when the recovery time started. */
+  readonly settledAt?: number | undefined;
   /** How each call relates to the failure, in the order of the script. */
   readonly calls: readonly CallRole[];
   /** The indexes of the faults that did not take effect, in the order of injection. */
@@ -104,6 +107,7 @@ export async function runTrial(
         : null,
     trace: report.trace?.hash ?? '',
     visibleAt: evidence.at,
+    settledAt: needsLivenessPhase ? findSettling(marksOf(history)) : undefined,
     calls: operationsIn(history).map((operation) =>
       offending.has(operation.id) ? 'evidence' : roleOf(operation, test.workload),
     ),
@@ -116,6 +120,12 @@ export async function runTrial(
     rule: warning === 'exit-after-stall' ? undefined : warning,
   };
   return { steps, work, failed };
+}
+
+/** Returns the time of the last change of faults or phases before the stall was reported. */
+function findSettling(marks: readonly MarkEvent[]): number | undefined {
+  const stall = marks.findIndex(({ mark }) => mark.mark === 'finding' && mark.kind === 'liveness');
+  return marks.slice(0, stall).findLast(({ mark }) => ['phase', 'begun', 'ended'].includes(mark.mark))?.at;
 }
 
 function roleOf(operation: Operation, { updates = [] }: Workload): CallRole {

@@ -87,6 +87,7 @@ export const shrinkFlags: FlagsFor<ShrinkArguments> = {
     'TIME',
     'time to spend on shrinking (default: in simulation a fixed amount of work; on real nodes 10m, or 20 runs if that is longer)',
   ),
+  jobs: withReader(asCount(1), 'N', 'in simulation: trials to run at once (default: one per CPU)'),
   pull,
   ...otherProgram,
   ...savedRunFlags,

@@ -106,6 +106,11 @@ export interface RunPlan {
    * set, the run has a liveness phase even without `liveness`, in which all nodes are healthy.
    */
   readonly recoveryTime?: Duration | undefined;
+  /**
+   * Set only in the trials that shrink a stall, and never stored. `recoveryTime` is then much shorter than this original
+   * one, and the liveness phase ends as soon as enough calls have failed.
+   */
+  readonly fullRecoveryTime?: Duration | undefined;
   /** `--recovery-time`: the time within which the replicas must agree. Only the user sets it, never `explore`. */
   readonly convergenceTime?: Duration | undefined;
   /** Set if the nodes of a store start on an old version. */

@@ -275,7 +275,8 @@ export class Liveness {
    * `done`.
    */
   state(interrupted: boolean): LivenessState {
-    const late = this.#options.world.now() >= this.#deadline;
+    const isBrief = this.#options.test.plan.fullRecoveryTime !== undefined;
+    const late = this.#options.world.now() >= this.#deadline || (isBrief && this.hasFailed);
     if (this.#settledAt === null) return late ? 'stuck' : 'running';
     if (this.#options.injector.unhealed > 0) return this.#skip();
     if (interrupted || !this.#keepsMajority) return 'done';
