@@ -79,6 +79,11 @@ export async function runTest(
   const finished = await run({ ...settings, onProgress: show }).catch((error: unknown) =>
     noteLogs(setup.observer, error),
   );
+  return saveSymptoms(setup, finished);
+}
+
+/** Adds the file that `keep` reads to the folder of a failed run. Returns the run. */
+export function saveSymptoms(setup: Setup, finished: FinishedRun): FinishedRun {
   const [{ symptoms }, tested] = [finished.report, setup.comparison?.tested];
   if (symptoms !== undefined && tested !== undefined) writeFailureFile(finished.folder?.path, { tested, symptoms });
   return finished;

@@ -30,6 +30,8 @@ export interface RunSettings {
   /** When to keep the data folders of the nodes after the run. Default: `failed`. */
   readonly keepData?: KeepData | undefined;
   readonly limits: CheckLimits;
+  /** If set, the history is first checked within these limits. Only a run that fails is then analyzed and saved in full. */
+  readonly screening?: CheckLimits;
   /** Whether to check a protocol's rules even if the run is not saved. Default: false. */
   readonly checksRules?: boolean;
   /** Records the run as a script. Simulation only. */

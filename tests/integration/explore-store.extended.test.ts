@@ -24,7 +24,7 @@ it('finds and shrinks a write that is acknowledged during its sync, and the fixe
   expect((await project.harness('replay')).code).toBe(0);
 });
 
-it('runs a failing seed once to find it, and once more to save it with its diagram', async () => {
+it('runs a failing seed only once, and saves it with its diagram', async () => {
   using project = await projectWith('Python');
   replaceText(project, 'store.py', '    data[path] = value\n\n\nclass', '\n\nclass');
   // Simulated processes have a private /tmp.
@@ -39,7 +39,7 @@ it('runs a failing seed once to find it, and once more to save it with its diagr
   const { code, out } = await project.harness('explore', ...flags.split(' '));
   expect([code, out]).toEqual([1, expect.stringContaining('violated linearizability')]);
   // The first run is the calibration.
-  expect(readFileSync(`${shared}/runs`, 'utf8')).toBe('run run run ');
+  expect(readFileSync(`${shared}/runs`, 'utf8')).toBe('run run ');
   expect(readFileSync(project.path('store/latest/messages.json'), 'utf8')).toContain('"type":"read_ok"');
 });
 

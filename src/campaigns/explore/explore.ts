@@ -198,6 +198,7 @@ async function runSearch(search: Search, pool: SeedPool, { emit }: Observer<Expl
     requestFor: search.seeds.requestFor,
     // The searches of protocols have no follow-ups, because their seeds must keep their runs.
     runSeed: preparation && search.seeds.runSeed,
+    savesFirstRuns: search.kind.savesFirstRuns,
     determinism: checkDeterminism(search),
     onResult: (result) => {
       examples.add(result);

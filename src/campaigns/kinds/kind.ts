@@ -24,6 +24,8 @@ export interface Kind {
   readonly ignoresUnusedNemeses: boolean;
   /** Whether a search without failures saves an undecided seed of each kind, for its logs. */
   readonly savesUndecidedSeed: boolean;
+  /** Whether a search records each seed as it runs. Worthwhile if running a failure again would cost far more. */
+  readonly savesFirstRuns: boolean;
   /** Whether a search runs a seed a second time before its verdict, because the simulation may not repeat it. */
   readonly runsTwice: (seed: { readonly isFirst: boolean; readonly hasFailed: boolean }) => boolean;
   readonly shrinking: Shrinking;

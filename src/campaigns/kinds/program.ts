@@ -36,6 +36,7 @@ export const program: Kind = {
   keepsNodeCount: false,
   stopsIfFutile: false,
   ignoresUnusedNemeses: true,
+  savesFirstRuns: false,
   savesUndecidedSeed: false,
   runsTwice: ({ isFirst, hasFailed }) => isFirst || hasFailed,
   shrinking: {

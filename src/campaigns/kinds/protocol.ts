@@ -9,6 +9,7 @@ export const protocol: Kind = {
   keepsNodeCount: false,
   stopsIfFutile: false,
   ignoresUnusedNemeses: false,
+  savesFirstRuns: false,
   savesUndecidedSeed: false,
   runsTwice: () => false,
   shrinking: {

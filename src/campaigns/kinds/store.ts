@@ -24,8 +24,9 @@ export const store: Kind = {
   keepsNodeCount: true,
   stopsIfFutile: true,
   ignoresUnusedNemeses: false,
+  savesFirstRuns: true,
   savesUndecidedSeed: true,
-  // A failing seed can take minutes, so the rerun that saves it is also its determinism check.
+  // A failing seed can take minutes, so only shrinking repeats it.
   runsTwice: ({ isFirst, hasFailed }) => isFirst && !hasFailed,
   shrinking: {
     budgets: { shrink: 1200, explore: 300, matrix: 100 },

@@ -15,12 +15,13 @@ import { note } from '../events.ts';
 import { withLikeness } from '../known-verdict.ts';
 import type { DeterminismCheck } from './determinism.ts';
 import { GracePeriod } from '../grace-period.ts';
-import { type Setup, runTest, planTest } from '../run-test.ts';
+import { type Setup, planTest, runTest, saveSymptoms, savingSettings } from '../run-test.ts';
 import type { BatchReport } from './batch.ts';
 import { FoundFailures } from './found-failures.ts';
 import { type Seeds, runSeeds } from './run-seeds.ts';
 import type { RunnerOptions, SeedPool } from './seed-pool.ts';
 import { type SeedResult, isFailing, isNewFailure, isRunaway, seedResult } from '../seed-result.ts';
+import { FirstRuns } from './first-runs.ts';
 import { type SeedTotals, listExamples } from './seed-totals.ts';
 
 export interface Campaign<Report extends BatchReport> extends Pick<RunnerOptions, 'runSeed'> {
@@ -31,6 +32,8 @@ export interface Campaign<Report extends BatchReport> extends Pick<RunnerOptions
   readonly determinism?: DeterminismCheck;
   /** Simulation only: selects the seeds to save. `first` is the result of the lowest seed that finished. */
   readonly selectSeedsToSave: (totals: SeedTotals, first: SeedResult) => readonly SeedResult[];
+  /** Simulation only: whether each seed is recorded as it runs, so that a failure need not run again to be saved. */
+  readonly savesFirstRuns?: boolean;
   readonly onResult?: (result: SeedResult) => void;
   /**
    * Receives the verdict before simulated runs are saved, so that an error in saving cannot hide it. Without this
@@ -58,6 +61,8 @@ export interface SavedSeed<Run = FinishedRun> {
   readonly run: Run | null;
   /** Why the run folder is missing or incomplete; null if it is complete. */
   readonly error: string | null;
+  /** Set if `run` is the seed's first run, so that the failure has not been repeated. */
+  readonly isFirstRun?: true;
   /** Set if the rerun was interrupted or failed. The folder has the plan of the run, but no report. */
   readonly unfinished?: RunFolder;
 }
@@ -78,20 +83,24 @@ export async function runCampaign<Report extends BatchReport>(
     emit({ type: 'seed-finished', result });
     campaign.onResult?.(result);
   };
-  using _ = waitingFor(() => (pool === null ? null : 'the simulated seeds to finish'), 'run');
+  let awaited = 'the simulated seeds to finish';
+  using _ = waitingFor(() => (pool === null ? null : awaited), 'run');
+  using firstRuns = campaign.savesFirstRuns === true ? new FirstRuns(setup.store, savingSettings(setup)) : undefined;
   const { totals, save } =
     pool === null
       ? await runOnRealNodes(setup, { ...campaign, onResult }, signal)
-      : await runSimulated(setup, { ...campaign, onResult }, pool, signal);
+      : await runSimulated(setup, { ...campaign, onResult, firstRuns }, pool, signal);
   const seconds = (performance.now() - start) / 1000;
   const report = campaign.judge(totals);
   campaign.onVerdict?.(report, seconds);
+  awaited = 'the reports to be saved';
   return { report, totals, startedAt, seconds, ...(await save()) };
 }
 
 type SeedOptions = Omit<Campaign<BatchReport>, 'judge' | 'onVerdict'> & {
   readonly onResult: (result: SeedResult) => void;
   readonly onVerdict?: unknown;
+  readonly firstRuns?: FirstRuns | undefined;
 };
 
 interface FinishedSeeds {
@@ -106,7 +115,7 @@ interface FinishedSeeds {
 const maxOvertimeMs = 3_000;
 const overtimePollMs = 100;
 
-/** Simulated runs write nothing to disk. Because they are deterministic, a run is saved by running its seed again. */
+/** Simulated runs are deterministic, so a run that was not recorded is saved by running its seed again. */
 async function runSimulated(
   setup: Setup,
   campaign: SeedOptions,
@@ -116,6 +125,7 @@ async function runSimulated(
   let first: SeedResult | null = null;
   const onResult = (result: SeedResult): void => {
     first ??= result;
+    campaign.firstRuns?.prune(result);
     campaign.onResult(result);
   };
   const testFor = (seed: number): Test => planTest({ ...setup, request: campaign.requestFor(seed) }, seed);
@@ -134,6 +144,7 @@ async function runSimulated(
   const runners = pool.runners(campaign.requestFor, campaign.determinism, {
     signal: stop,
     onFailure,
+    orderFor: campaign.firstRuns?.orderFor,
     runSeed: async (seed, run) =>
       withLikeness(await (campaign.runSeed?.(seed, run) ?? run(campaign.requestFor(seed))), setup.comparison),
   });
@@ -144,30 +155,51 @@ async function runSimulated(
   if (failing !== undefined && campaign.onVerdict === undefined) found.emit(failing);
   const selected = first === null ? [] : withExamples(campaign.selectSeedsToSave(totals, first), totals);
   const folders = found.keep(selected.map(({ seed }) => seed));
-  return {
-    totals,
-    async save() {
-      if (selected[0] === undefined) return { saved: [], folders: [] };
-      using grace = new GracePeriod(signal, testFor(selected[0].seed).system);
-      const chosen = { ...setup.chosen, environment: grace.abandoning };
-      const reruns = await saveRuns(selected, async (seed) => {
-        if (grace.isOver) throw new Interruption('The run was interrupted.');
-        const drawn = { ...setup, chosen, folder: folders.get(seed), request: campaign.requestFor(seed) };
-        // The rerun gets no signal, because a partial run would have a different verdict.
-        const run = await runTest(drawn, planTest(drawn, seed), new AbortController().signal);
-        await setup.observer.writeReports(run, seed === failing?.seed ? 'first-failure' : 'seed');
-        return run;
-      });
-      const saved = reruns.map((one) => {
-        const unfinished = one.run === null ? folders.get(one.result.seed) : undefined;
-        if (unfinished !== undefined && isFailing(one.result)) return { ...one, unfinished };
-        if (unfinished !== undefined) discardRun(setup.store, unfinished);
-        return one;
-      });
-      for (const { result, run } of saved) requireSameFailure(result, run?.report.outcome.exitCode);
-      return { saved, folders: saved.flatMap(({ run }) => run?.folder?.name ?? []) };
-    },
-  };
+  return { totals, save: () => saveSeeds(setup, campaign, { selected, folders, failing }, signal) };
+}
+
+interface Selection {
+  readonly selected: readonly SeedResult[];
+  /** The folders that already have the plans of the selected seeds. */
+  readonly folders: ReadonlyMap<number, RunFolder>;
+  readonly failing: SeedResult | undefined;
+}
+
+async function saveSeeds(
+  setup: Setup,
+  { requestFor, firstRuns }: SeedOptions,
+  { selected, folders, failing }: Selection,
+  signal: AbortSignal,
+): ReturnType<FinishedSeeds['save']> {
+  if (selected[0] === undefined) return { saved: [], folders: [] };
+  const testFor = (seed: number): Test => planTest({ ...setup, request: requestFor(seed) }, seed);
+  using grace = new GracePeriod(signal, testFor(selected[0].seed).system);
+  const chosen = { ...setup.chosen, environment: grace.abandoning };
+  const moved = new Set<number>();
+  const runs = await saveRuns(selected, async (seed) => {
+    const folder = folders.get(seed);
+    const recorded = folder && firstRuns?.moveInto(folder, seed);
+    if (recorded) moved.add(seed);
+    else if (grace.isOver) throw new Interruption('The run was interrupted.');
+    // A rerun gets no signal, because a partial run would have a different verdict.
+    const run = recorded
+      ? saveSymptoms(setup, recorded)
+      : await runTest(
+          { ...setup, chosen, folder, request: requestFor(seed) },
+          testFor(seed),
+          new AbortController().signal,
+        );
+    await setup.observer.writeReports(run, seed === failing?.seed ? 'first-failure' : 'seed');
+    return run;
+  });
+  const saved = runs.map((one): SavedSeed => {
+    const unfinished = one.run === null ? folders.get(one.result.seed) : undefined;
+    if (unfinished !== undefined && isFailing(one.result)) return { ...one, unfinished };
+    if (unfinished !== undefined) discardRun(setup.store, unfinished);
+    return moved.has(one.result.seed) ? { ...one, isFirstRun: true } : one;
+  });
+  for (const { result, run } of saved) requireSameFailure(result, run?.report.outcome.exitCode);
+  return { saved, folders: saved.flatMap(({ run }) => run?.folder?.name ?? []) };
 }
 
 /** Adds one seed for each known failure. The first seed of the result explains the verdict. */

@@ -12,6 +12,7 @@ import type { PlanRequest } from '../../run/plan/expand.ts';
 import type { RunSeed } from './run-seeds.ts';
 import { type SeedResult, isFailing, isNewFailure } from '../seed-result.ts';
 import type { RunTrial, TrialRequest, TrialResult } from '../trials/trial.ts';
+import type { RecordingOrder } from './first-runs.ts';
 import type { Job, ScriptJob, SeedRun } from './seed-program.ts';
 import type { WorkerReply, WorkerTask } from './serve-jobs.ts';
 
@@ -24,6 +25,8 @@ export interface RunnerOptions {
   readonly signal?: AbortSignal;
   /** Called as soon as a seed has failed, before the seed is rerun to compare traces. */
   readonly onFailure?: (result: SeedResult) => void;
+  /** Returns where to record the first run of a seed. By default, nothing is recorded. */
+  readonly orderFor?: ((seed: number) => RecordingOrder) | undefined;
   /** Produces a seed's result by calling `run`, perhaps several times. Default: one run of the seed's request. */
   readonly runSeed?:
     | ((seed: number, run: (request: PlanRequest) => Promise<SeedResult>) => Promise<SeedResult>)
@@ -62,13 +65,14 @@ export class SeedPool implements AsyncDisposable {
     {
       signal = new AbortController().signal,
       onFailure,
+      orderFor,
       runSeed = (seed, run) => run(requestFor(seed)),
     }: RunnerOptions = {},
   ): readonly RunSeed[] {
-    const thread = (index: number): SeedThread => ({
+    const thread = (index: number, order?: typeof orderFor): SeedThread => ({
       run: async (seed) => {
         const result = await runSeed(seed, (request) =>
-          this.#use(index, signal, (worker) => worker.run(request, check.needsHash?.(seed))),
+          this.#use(index, signal, (worker) => worker.run(request, check.needsHash?.(seed), order?.(seed))),
         );
         if (!isNewFailure(result)) return result;
         onFailure?.(result);
@@ -80,7 +84,9 @@ export class SeedPool implements AsyncDisposable {
     });
     // Remove the listener limit, because each running seed adds a listener to the signal.
     setMaxListeners(0, signal);
-    return Array.from({ length: this.#size }, (_, index) => runTwice(thread(2 * index), thread(2 * index + 1), check));
+    return Array.from({ length: this.#size }, (_, index) =>
+      runTwice(thread(2 * index, orderFor), thread(2 * index + 1), check),
+    );
   }
 
   /**
@@ -179,8 +185,8 @@ export class SeedWorker extends JobThread<Job> {
     super(seedProgram, task);
   }
 
-  async run(request: PlanRequest, needsHash = true): Promise<SeedResult> {
-    const run = await this.send<SeedRun>({ request, record: false, needsHash }, `Seed ${request.seed}`);
+  async run(request: PlanRequest, needsHash = true, order?: RecordingOrder): Promise<SeedResult> {
+    const run = await this.send<SeedRun>({ request, record: false, needsHash, order }, `Seed ${request.seed}`);
     this.supervisedSeconds = run.supervisedSeconds;
     return run.result;
   }

@@ -1,6 +1,5 @@
 /**
- * The entry point of a worker thread. It runs the simulated seeds, shrinking trials and scripts that it receives, one at a time,
- * and writes nothing to disk.
+ * The entry point of a worker thread. It runs the simulated seeds, shrinking trials and scripts that it receives, one at a time.
  */
 import { workerData } from 'node:worker_threads';
 import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
@@ -15,6 +14,7 @@ import { type RunPlan, type Test, requiredNemesisNames } from '../../run/plan/pl
 import { run } from '../../run/run.ts';
 import { type TrialRequest, type TrialResult, runTrial } from '../trials/trial.ts';
 import { seedEnvironment } from '../shortcuts.ts';
+import { type RecordingOrder, recordFirstRun } from './first-runs.ts';
 import { type WorkerTask, loadCatalogue, serveJobs } from './serve-jobs.ts';
 
 export interface SeedJob {
@@ -23,6 +23,8 @@ export interface SeedJob {
   readonly record: boolean;
   /** Whether the result needs a trace hash. Defaults to true. */
   readonly needsHash?: boolean;
+  /** Set if the run is saved in case it fails. */
+  readonly order?: RecordingOrder | undefined;
 }
 
 export interface SeedRun {
@@ -49,7 +51,7 @@ const { reason } = workerData as WorkerTask;
 const { signal } = new AbortController();
 const limits = { ...defaultCheckLimits, workers: 0, onlyClaims: true } as const;
 
-async function runSeed({ request, record, needsHash = true }: SeedJob): Promise<SeedRun> {
+async function runSeed({ request, record, needsHash = true, order }: SeedJob): Promise<SeedRun> {
   const steps: Step[] = [];
   const environment = record
     ? simulation({ observe: (at, who, kind, input, detail) => void steps.push({ at, who, kind, input, detail }) })
@@ -59,7 +61,9 @@ async function runSeed({ request, record, needsHash = true }: SeedJob): Promise<
   const test = plan();
   const completed = (): Test => (capabilitiesOf(test.system).discoversOperations ? plan() : test);
   const settings = { test, completed, environment, resultsFolder: null, version: '', program: '', limits, signal };
-  const finished = await run(needsHash ? settings : { ...settings, environment: seedEnvironment(test) });
+  const finished = order
+    ? await recordFirstRun(order, settings)
+    : await run(needsHash ? settings : { ...settings, environment: seedEnvironment(test) });
   // The symptom of a violation includes the rule that a node broke, but the first run of a protocol skips those checks.
   const lacksRules =
     !record && finished.report.outcome.kind === 'violated' && !capabilitiesOf(test.system).isSupervised;

@@ -1,12 +1,9 @@
 /** Runs the trials of `shrink` on real nodes within a time limit, in a temporary folder. */
-import { existsSync, readdirSync, rmSync } from 'node:fs';
-import { join } from 'node:path';
 import { messageOf } from '../../core/errors.ts';
 import { pluralize } from '../../core/format.ts';
 import { MachineError } from '../../core/machine-error.ts';
 import { formatDuration } from '../../core/time-format.ts';
 import { inSeconds } from '../../core/time.ts';
-import { identify } from '../../environments/real/process-table.ts';
 import type { RunReport } from '../../report/run-report.ts';
 import type { FinishedRun } from '../../run/finish.ts';
 import type { ChosenEnvironment } from '../environments.ts';
@@ -14,6 +11,7 @@ import { type Observer, note } from '../events.ts';
 import { rerun, scheduleFile } from '../saved-runs/real-runs.ts';
 import type { FailedRun } from '../saved-runs/saved-run.ts';
 import { type RecordedSchedule, withSchedule } from '../saved-runs/fault-schedule.ts';
+import { ScratchRuns, removeFolder } from '../scratch-runs.ts';
 import { judgeTrial } from './real-trial.ts';
 import type { Purpose, Trial } from './schedule-search.ts';
 
@@ -28,11 +26,7 @@ export interface TrialSettings {
 
 export class Trials implements Disposable {
   readonly #settings: TrialSettings;
-  /**
-   * The temporary folder of the trials. It is inside the results folder, so that nodes write to the usual disk, and a
-   * trial can be saved by moving its folder.
-   */
-  readonly #folder: string;
+  readonly #scratch: ScratchRuns;
   readonly #deadline: number;
   /** Aborted by an interruption or at the deadline. */
   readonly #signal: AbortSignal;
@@ -46,13 +40,10 @@ export class Trials implements Disposable {
   constructor(settings: TrialSettings) {
     const { original, timeLimit, signal } = settings;
     this.#settings = settings;
-    this.#folder = join(original.store, `.shrink-${process.pid}`);
-    removeStaleTrials(original.store);
+    this.#scratch = new ScratchRuns(original.store);
     this.#deadline = performance.now() + timeLimit * 1000;
     this.#signal = AbortSignal.any([signal, AbortSignal.timeout(Math.ceil(timeLimit * 1000))]);
     this.#overhead = estimateOverhead(original.report);
-    // Also clean up on exit, because a second Ctrl-C exits without unwinding the stack.
-    process.once('exit', this.#removeAll);
   }
 
   /** The number of runs that were completed. */
@@ -77,17 +68,14 @@ export class Trials implements Disposable {
     );
     const path = finished.folder?.path ?? null;
     const isSmallest = trial.kind === 'recurred' && purpose.kind !== 'repeat';
-    remove(isSmallest ? this.#kept : path);
+    removeFolder(isSmallest ? this.#kept : path);
     if (isSmallest) this.#kept = path;
     return trial;
   }
 
   [Symbol.dispose](): void {
-    process.off('exit', this.#removeAll);
-    this.#removeAll();
+    this.#scratch[Symbol.dispose]();
   }
-
-  readonly #removeAll = (): void => remove(this.#folder);
 
   /**
    * Runs a schedule, and returns null if the run was aborted. After an error, also returns null if an earlier trial has
@@ -98,7 +86,7 @@ export class Trials implements Disposable {
     // Turn off --stop-early, so that every trial injects all of its faults.
     const plan = { ...withSchedule(saved.plan, schedule, scheduleFile(saved)), stopsEarly: undefined };
     try {
-      const finished = await rerun({ saved, chosen, plan, resultsFolder: this.#folder, observer }, this.#signal);
+      const finished = await rerun({ saved, chosen, plan, resultsFolder: this.#scratch.path, observer }, this.#signal);
       if (finished.saveError !== null) throw new MachineError(finished.saveError);
       for (const warning of finished.warnings) note(observer, `Warning: ${warning}`);
       return finished;
@@ -115,22 +103,6 @@ export class Trials implements Disposable {
 /** Returns the seconds that a run took in addition to its time limit: setup, recovery, final reads and checking. */
 export const estimateOverhead = ({ durations, plan }: RunReport): number =>
   durations.setup + Math.max(0, durations.run - plan.timeLimit) + durations.check;
-
-/** Removes the folders of searches that were killed. */
-function removeStaleTrials(store: string): void {
-  for (const name of existsSync(store) ? readdirSync(store) : []) {
-    const pid = /^\.shrink-(\d+)$/.exec(name)?.[1];
-    if (pid !== undefined && identify(Number(pid)) === null) remove(join(store, name));
-  }
-}
-
-function remove(path: string | null): void {
-  try {
-    if (path !== null) rmSync(path, { recursive: true, force: true });
-  } catch {
-    // Ignore the error: failing to remove a folder must not lose the result.
-  }
-}
 
 function describePurpose({ faults, timeLimit }: RecordedSchedule, purpose: Purpose): string {
   const size = `${pluralize(faults.length, 'fault')} in ${formatDuration(timeLimit)}`;
