@@ -142,6 +142,8 @@ export interface Deployment {
   readonly directory: string | null;
   /** Confirms faults with brief checks, which allows very short faults. Simulation only. */
   readonly quickChecks?: boolean;
+  /** See `RunPlan.pollsSparingly`. */
+  readonly pollsSparingly?: true | undefined;
   /** Overrides the default network conditions. Only for the simulation and for node programs. */
   readonly networkProfile?: Partial<NetworkProfile>;
   /**

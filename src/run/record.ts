@@ -56,6 +56,7 @@ function toDeployment(planned: Test, directory: string | null, choices: Choices 
     startFaults: listStartFaults(plan),
     upgradeFrom: plan.upgradeFrom,
     prepared: plan.prepared,
+    pollsSparingly: plan.pollsSparingly,
     clockOffsets: boundedClocks(planned)?.offsets,
     watchesSuspicions: assumesNoFalseSuspicion(planned),
     directory,

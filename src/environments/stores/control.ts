@@ -57,10 +57,11 @@ export class Control {
     });
   }
 
-  async inspect(node: NodeId): Promise<Inspection> {
+  /** With `keepsConnection`, a store's client is used again after its `status` has thrown `Refused`. */
+  async inspect(node: NodeId, keepsConnection = false): Promise<Inspection> {
     let inspection: Inspection | null = null;
     try {
-      const reply = await this.#request(node, { type: 'harness/inspect' });
+      const reply = await this.#request(node, { type: 'harness/inspect', ...(keepsConnection && { keepsConnection }) });
       inspection = withoutLeaders(reply['inspection'] as unknown as Inspection, this.leaderless);
       const messages = reply['messages'] as unknown as MessageCounters | undefined;
       if (messages !== undefined) this.#messages.set(`${node} ${Number(reply['incarnation'])}`, messages);

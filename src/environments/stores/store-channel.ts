@@ -113,8 +113,10 @@ class StoreChannel implements Channel {
       if (!this.#closed) receiver.reply(attempt, answer);
     } catch (error) {
       if (isUsageError(error)) this.#ends.onUsageError(error);
-      // A connection that has failed once is not used again.
-      this.#drop(opened);
+      // A connection that has failed once is not used again. A refusal is an answer, so it need not count as a failure.
+      const isAnswered =
+        isSent && error instanceof Error && error.cause instanceof Error && error.cause.name === 'Refused';
+      if (!isAnswered || body['keepsConnection'] !== true) this.#drop(opened);
       const source = !isSent && body.type === 'harness/ready' ? 'the client function failed: ' : '';
       if (!this.#closed) receiver.undeliverable(attempt, isSent ? 'after' : 'before', source + messageOf(error));
     } finally {

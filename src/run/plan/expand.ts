@@ -169,7 +169,7 @@ export function expand(request: PlanRequest, environment: EnvironmentChoice, cat
     ...readTiming(request, system),
     liveness: request.liveness ?? false,
     ...readUpgrade(request, selections),
-    ...readPrepared(request, system.kind === 'store' && traitsOf(environment.name).simulatesHardware),
+    ...readSimulation(request, system.kind === 'store' && traitsOf(environment.name).simulatesHardware),
     ...readSearchSettings(request),
     ...(claim === undefined ? {} : { claim }),
     ...readRequirements(request),
@@ -212,10 +212,13 @@ function readTiming(request: PlanRequest, system: System): Pick<RunPlan, 'timing
   return {};
 }
 
-function readPrepared({ prepared, schedule }: PlanRequest, isSimulatedStore: boolean): Pick<RunPlan, 'prepared'> {
+function readSimulation(
+  { prepared, schedule }: PlanRequest,
+  isSimulatedStore: boolean,
+): Pick<RunPlan, 'prepared' | 'pollsSparingly'> {
   if (prepared && !isSimulatedStore)
     throw new UsageError('Only a store in simulation can start from prepared folders.');
-  return isSimulatedStore && (prepared ?? schedule?.prepared) ? { prepared: true } : {};
+  return isSimulatedStore ? { pollsSparingly: true, ...((prepared ?? schedule?.prepared) && { prepared: true }) } : {};
 }
 
 function workloadDefaults(

@@ -113,6 +113,11 @@ export interface RunPlan {
   readonly fullRecoveryTime?: Duration | undefined;
   /** `--recovery-time`: the time within which the replicas must agree. Only the user sets it, never `explore`. */
   readonly convergenceTime?: Duration | undefined;
+  /**
+   * Set if a simulated store gets only the polls and peeks that can show something new. Every request affects the run, so
+   * the plans of version 1.0, which lack this field, keep all of theirs.
+   */
+  readonly pollsSparingly?: true | undefined;
   /** Set if the nodes of a store start on an old version. */
   readonly upgradeFrom?: UpgradeSource | undefined;
   /** Set if the nodes of a simulated store start from prepared data folders, as after a restart. */

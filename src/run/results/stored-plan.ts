@@ -203,6 +203,7 @@ const schema: v.GenericSchema<unknown, PlanFile> = v.object({
     recoveryTime: v.optional(duration),
     convergenceTime: v.optional(duration),
     upgradeFrom: v.optional(v.union([v.string(), v.literal(true)])),
+    pollsSparingly: v.optional(v.literal(true)),
     prepared: v.optional(v.literal(true)),
     optionalNemeses: v.optional(v.array(v.string())),
     stopsEarly: v.optional(v.boolean()),

@@ -211,7 +211,7 @@ export const etcd: ClientDefinition<EtcdClient> = {
     if (status === null || status.raftTerm === '0') return [];
     const { header, leader, raftTerm } = status;
     // A node without a leader responds to status requests but cannot serve clients.
-    if (leader === '0') throw new Error('it has no leader');
+    if (leader === '0') throw new Refused('it has no leader');
     // Check with a read that a follower can reach its leader. After a partition heals, the follower may receive
     // heartbeats for seconds before TCP retransmits its own requests.
     if (leader !== header.member_id) await readThroughLeader(own);

@@ -126,7 +126,7 @@ export class Servers {
     };
     this.control = new Control(this.world);
     this.#restartHook = new RestartHook(this.world, (node) => this.#server(node).machine !== null);
-    this.#poller = new StatusPoller(timeline, this.control, isStateless(system), (node) => this.#onStatus(node));
+    this.#poller = new StatusPoller(timeline, this.control, pollSettingsOf(options), (node) => this.#onStatus(node));
     this.protocol = { name: system.name, start: (_now, context) => this.#startIncarnation(context) };
     this.#parts = this.#collectParts(streams, clientHost);
     this.launcher = new ServerLauncher(this.#parts);
@@ -376,3 +376,9 @@ export class Servers {
     for (const watcher of this.#options.watchers) watcher.onStep(step);
   }
 }
+
+const pollSettingsOf = ({ system, deployment, hasFaults }: ServersOptions) => ({
+  isStateless: isStateless(system),
+  isSparing: deployment.pollsSparingly === true,
+  hasFaults,
+});

@@ -16,13 +16,25 @@ import type { Control } from '../../stores/control.ts';
  * leader is likely. A stateless service has no leader, so its polls become rare once all nodes have responded for one
  * `calm` period. They would otherwise be most of the cost of waiting for a lease or a deadline.
  */
-const periods = { settled: milliseconds(500), unsettled: milliseconds(200), calm: milliseconds(3_000) };
+const periods = {
+  settled: milliseconds(500),
+  unsettled: milliseconds(200),
+  follower: milliseconds(2_000),
+  calm: milliseconds(3_000),
+};
 const tickInterval = milliseconds(100);
 
 interface Polled {
   result: Result<Inspection>;
   /** When the last poll started. Infinity while it is in progress. */
   polledAt: number;
+}
+
+interface PollSettings {
+  readonly isStateless: boolean;
+  /** See `RunPlan.pollsSparingly`. */
+  readonly isSparing: boolean;
+  readonly hasFaults: () => boolean;
 }
 
 export class StatusPoller {
@@ -33,11 +45,11 @@ export class StatusPoller {
   readonly #nodes = new Map<NodeId, Polled>();
   /** The nodes whose last response had a role, such as leader or follower. */
   readonly #withRoles = new Set<NodeId>();
-  readonly #isStateless: boolean;
+  readonly #settings: PollSettings;
   #unsettledAt = 0;
 
-  constructor(timeline: Timeline, control: Control, isStateless: boolean, onResult: (node: NodeId) => void) {
-    this.#isStateless = isStateless;
+  constructor(timeline: Timeline, control: Control, settings: PollSettings, onResult: (node: NodeId) => void) {
+    this.#settings = settings;
     this.#timeline = timeline;
     this.#control = control;
     this.#onResult = onResult;
@@ -59,20 +71,29 @@ export class StatusPoller {
 
   #tick(): void {
     const now = this.#timeline.now();
+    const { isStateless, isSparing, hasFaults } = this.#settings;
     const results = [...this.#nodes.values()].map(({ result }) => result);
     const leaders = results.filter((result) => result.ok && isLeading(result.value)).length;
     const isSettled = this.#withRoles.size > 0 ? leaders === 1 : results.every(({ ok }) => ok);
     if (!isSettled) this.#unsettledAt = now;
-    const isCalm = this.#isStateless && now - this.#unsettledAt >= periods.calm;
+    const isCalm = isStateless && now - this.#unsettledAt >= periods.calm;
     const period = periods[isCalm ? 'calm' : isSettled ? 'settled' : 'unsettled'];
-    for (const [node, polled] of this.#nodes) if (now - polled.polledAt >= period) void this.#poll(node, polled);
+    // Without faults, the leader learns of any new term. So while all nodes agree on the term, polling it suffices.
+    const terms = new Set(results.map((result) => (result.ok ? result.value.term : undefined)));
+    const sparesFollowers = isSparing && isSettled && terms.size === 1 && !terms.has(undefined) && !hasFaults();
+    for (const [node, polled] of this.#nodes) {
+      const isSpared = sparesFollowers && polled.result.ok && !isLeading(polled.result.value);
+      if (now - polled.polledAt >= (isSpared ? periods.follower : period)) void this.#poll(node, polled);
+    }
     this.#timeline.after(tickInterval, () => this.#tick());
   }
 
   async #poll(node: NodeId, polled: Polled): Promise<void> {
     const startedAt = this.#timeline.now();
     polled.polledAt = Infinity;
-    polled.result = await this.#control.inspect(node).then(success, (error: unknown) => failure(messageOf(error)));
+    polled.result = await this.#control
+      .inspect(node, this.#settings.isSparing)
+      .then(success, (error: unknown) => failure(messageOf(error)));
     polled.polledAt = startedAt;
     if (polled.result.ok) this.#withRoles[hasLeadership(polled.result.value) ? 'add' : 'delete'](node);
     if (this.#nodes.get(node) === polled) this.#onResult(node);

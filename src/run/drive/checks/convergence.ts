@@ -94,7 +94,15 @@ export class ConvergenceCheck {
       const unconfirmed = [...earlier.values()].filter(({ held }) => held.some(({ replica }) => !answers.has(replica)));
       this.#differences = [...current, ...unconfirmed];
     };
-    this.#poller = pollReplicas({ ...options, needsOwner, backoff: test.workload.peeks !== true, until, due, onRound });
+    this.#poller = pollReplicas({
+      ...options,
+      needsOwner,
+      backoff: test.workload.peeks !== true,
+      until,
+      due,
+      onRound,
+      isSparing: test.plan.pollsSparingly,
+    });
   }
 
   /** Whether to wait beyond the deadline of the phase, because a replica may still catch up. */
@@ -186,6 +194,8 @@ export interface PollOptions {
   readonly needsOwner?: boolean;
   /** Whether to increase the pause after every round. */
   readonly backoff?: boolean;
+  /** Whether, before `due`, a round is left out if the keys that differed still have the same values. */
+  readonly isSparing?: boolean | undefined;
   /** When the replicas must agree. A round starts at that time, so that no verdict rests on earlier values. */
   readonly due?: Instant | undefined;
   /** The hard deadline, which applies even if replicas are still catching up. */
@@ -224,7 +234,7 @@ export interface ReplicaPoller {
 export function pollReplicas(options: PollOptions): ReplicaPoller {
   const { nodes, world, mark, done, backoff = false, kept = [] } = options;
   const catchingUp = new CatchingUp();
-  let stopped = false;
+  let [stopped, waits] = [false, 0];
   let cancel: Cancel | null = null;
   let latest: ReadonlyMap<NodeId, Values> = new Map();
   const unowned = (): readonly string[] => {
@@ -248,14 +258,19 @@ export function pollReplicas(options: PollOptions): ReplicaPoller {
       const agreed = isAgreed ? Object.fromEntries([...answers.values()].flatMap(Object.entries<Json>)) : null;
       const isComplete = agreed !== null && unowned().length === 0 && kept.every((key) => agreed[key] !== null);
       if (isComplete && previous !== null && sameJson(agreed, previous)) return done();
-      const factor = backoff ? Math.min(maxBackoff, backoffFactor ** (round - 1)) : 1;
-      const pause = Math.max(
-        Math.round(pollInterval * factor),
-        isComplete ? 0 : longWaitPause(world.now() - startedAt),
-      );
-      const untilDue = roundAt < due ? Math.max(0, due - world.now()) : Infinity;
-      cancel = world.after(nanoseconds(Math.min(pause, untilDue)), () => poll(round + 1, agreed));
+      wait(roundAt, isComplete, () => poll(round + 1, agreed));
     });
+  const wait = (roundAt: Instant, isComplete: boolean, next: () => void): void => {
+    const factor = backoff ? Math.min(maxBackoff, backoffFactor ** waits++) : 1;
+    const pause = Math.max(Math.round(pollInterval * factor), isComplete ? 0 : longWaitPause(world.now() - startedAt));
+    const untilDue = roundAt < due ? Math.max(0, due - world.now()) : Infinity;
+    cancel = world.after(nanoseconds(Math.min(pause, untilDue)), () => {
+      if (options.isSparing !== true || world.now() >= due) return next();
+      checkUnchanged(options, latest, (isUnchanged) =>
+        stopped ? undefined : isUnchanged ? wait(roundAt, false, next) : next(),
+      );
+    });
+  };
   poll(1, null);
   const stop = (): void => {
     stopped = true;
@@ -268,6 +283,24 @@ export function pollReplicas(options: PollOptions): ReplicaPoller {
     isCatchingUp: (now) => now < until && (catchingUp.goesOn() || (latestAt < due && difference !== null)),
     extend: (by) => void ([until, due] = [plus(until, by), plus(due, by)]),
   };
+}
+
+/** Reads only the keys on which the nodes differed. Reports true if there are some, and no node has changed any of them. */
+function checkUnchanged(
+  options: PollOptions,
+  before: ReadonlyMap<NodeId, Values>,
+  done: (isUnchanged: boolean) => void,
+): void {
+  const differences = before.size === options.nodes.length ? findDifferences(before) : [];
+  if (differences.length === 0) return done(false);
+  readReplicas({ ...options, keys: differences.map(({ key }) => key) }, (now) =>
+    done(
+      now.size === before.size &&
+        differences.every(({ key, held }) =>
+          held.every(({ replica, value }) => sameJson(value, now.get(replica)?.[key] ?? null)),
+        ),
+    ),
+  );
 }
 
 export interface Difference {
