@@ -146,10 +146,13 @@ export function findCause(incident: Incident, run: RunReport): Cause | null {
 
 /**
  * Names the disk call at which the run's only fault of that kind took effect. Returns undefined if there is no such
- * fault, or if it hit a node that had already failed to start.
+ * fault, or if it hit a node that had already failed to start. Beside other faults, it is named only if shrinking has
+ * shown that the failure needs it.
  */
-export function describeAffectedCall({ faults, findings, incidents }: RunReport): string | undefined {
+export function describeAffectedCall({ faults, findings, incidents, shrunk }: RunReport): string | undefined {
   const [only, ...others] = faults.filter(({ affectsCall }) => affectsCall);
+  const isAlone = faults.every((one) => one === only || one.kind === 'admin' || one.nemesis === 'liveness');
+  if (!isAlone && shrunk?.neededFaults.includes(only?.id ?? 0) !== true) return undefined;
   const brokenAt = findings[0]?.kind === 'no-restart' ? incidents?.[0]?.window.from : undefined;
   return others.length === 0 && (only?.begunAt ?? 0) <= (brokenAt ?? Infinity) ? only?.proof.text : undefined;
 }

@@ -52,7 +52,8 @@ export function shrinkageRow(sizes: Sizes): readonly [label: string, text: strin
     ({ faults, operations }) => `${pluralize(faults, 'fault')} and ${pluralize(operations, 'operation')}`,
   );
   const change = sizes.anomaly === undefined ? '' : `.${describeAnomalyChange(sizes)}`;
-  if (isBarelyShrunk(sizes)) return ['not shrunk', `${after} remain of ${before}${change}`];
+  if (isBarelyShrunk(sizes))
+    return ['not shrunk', `${after} remain${after === before ? '' : ` of ${before}`}${change}`];
   return ['shrunk', `from ${before} to ${after}${sizes.isComplete ? '' : '; a smaller run may exist'}${change}`];
 }
 

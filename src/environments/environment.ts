@@ -318,6 +318,8 @@ export interface Simulation {
   readonly hasFailedStart: boolean;
   /** Stops the message loss and the extra delays of the network profile for the rest of the run. */
   stabilizeNetwork(): void;
+  /** Lists the TCP connections between running nodes that only one end still knows. */
+  listHalfOpen(): readonly ObservationOf<'half-open'>[];
   /**
    * Whether the node program restores its state from its files after a restart. This is tested by restarting a copy of
    * the first node. False unless the nodes are programs that run on virtual time.

@@ -141,6 +141,12 @@ const table = {
     failOn: 'unread',
     advice: 'To exit with 2 whenever a connection is unread, add --fail-on unread.',
   },
+  'half-open': {
+    effect: 'limit',
+    event: 'a half-open connection between nodes that made no progress',
+    advice: 'A node that only reads from such a connection waits until its keepalive or its own timeout ends it.',
+    find: (run: Evidence): Sightings => observed(run, 'half-open'),
+  },
   'skipped-check': {
     effect: 'limit',
     event: 'a skipped check',

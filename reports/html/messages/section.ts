@@ -1,6 +1,6 @@
 /** The section with the message diagram and the story. The story and its messages are readable without the script. */
 import type { HistoryEvent } from 'knossos-ts';
-import { formatDuration, formatExactTime, formatTime } from '../../../src/core/time-format.ts';
+import { formatExactTime, formatTime } from '../../../src/core/time-format.ts';
 import { formatCount, pluralize } from '../../../src/core/format.ts';
 import { groupBy } from '../../../src/core/group-by.ts';
 import type { MessageFate, MessageTrace } from '../../../src/report/message-trace.ts';
@@ -57,7 +57,7 @@ const storeNote =
 
 function describeTrace({ window, messages, leftOut, isStore }: MessageTrace): string {
   const omitted = leftOut === 0 ? '' : ` The report omits ${pluralize(leftOut, 'other message')} of this period.`;
-  return `${pluralize(messages.length, 'message')} in the ${formatDuration(window.to - window.from)} before ${formatTime(window.to)}, in order and not to scale.${omitted}${isStore === true ? storeNote : ''}`;
+  return `${pluralize(messages.length, 'message')} from ${formatTime(window.from)} to ${formatTime(window.to)}, in order and not to scale.${omitted}${isStore === true ? storeNote : ''}`;
 }
 
 const detailButtons = [

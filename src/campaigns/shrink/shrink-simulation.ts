@@ -9,7 +9,7 @@ import { UsageError } from '../../core/errors.ts';
 import { inSeconds, nanoseconds } from '../../core/time.ts';
 import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
 import type { RunSize, Shrinkage } from '../../report/shrinkage.ts';
-import { isUnfoundedRead } from '../../run/facts/anomalies.ts';
+import { isUnfoundedRead, lostWrite, staleRead } from '../../run/facts/anomalies.ts';
 import { type RunPlan, type Test, claimsOf, ownClaims, hasFixedFaults, paceIn } from '../../run/plan/plan.ts';
 import { markFailed } from '../../run/script/recorded-failure.ts';
 import { callsIn, faultsIn } from '../../run/plan/script.ts';
@@ -181,9 +181,15 @@ const isAsFundamental = (kind: NodeWarning['kind'] | undefined, than: NodeWarnin
  * pass, so that the script passes once the program is fixed.
  */
 async function restoreFinalReads(search: Search, anomaly: string | undefined, areNeeded: boolean): Promise<void> {
-  if ((search.result.anomaly === anomaly && !areNeeded) || search.best.script.ending.kind !== 'stop') return;
+  const isRequired = search.result.anomaly !== anomaly || areNeeded;
+  // The original run may have shown only a stale read too, because later writes have hidden the loss.
+  const mayBeLost = search.result.anomaly === staleRead;
+  if (!(isRequired || mayBeLost) || search.best.script.ending.kind !== 'stop') return;
   const candidate = withScript(search.best, { ending: { kind: 'recover' } });
-  await search.tryInOrder([candidate], (failed) => failed.anomaly === anomaly);
+  await search.tryInOrder(
+    [candidate],
+    (failed) => (isRequired && failed.anomaly === anomaly) || (mayBeLost && failed.anomaly === lostWrite),
+  );
 }
 
 /**

@@ -18,10 +18,10 @@ export function describeNextSteps({ folder, report: { plan, shrunk } }: ShrunkRu
   if (folder === null || shrunk === undefined) return [];
   const next = shrunk.isComplete ? [] : [`  continue    ${formatRunCommand('shrink', folder.path, { store })}`];
   if (!traitsOf(plan.environment).isDeterministic || !isSmaller(shrunk)) return next;
-  const fix = plan.bug === null ? 'after the fix' : 'with --bug none';
+  if (plan.bug === null) return [...next, `  keep        ${formatRunCommand('keep', folder.path, { store })}`];
   return [
     ...next,
-    `  keep        ${quote(join(folder.path, scriptFile))} is a regression test: its replay passes ${fix}`,
+    `  keep        ${quote(join(folder.path, scriptFile))} is a regression test: its replay passes with --bug none`,
   ];
 }
 

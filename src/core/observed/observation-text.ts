@@ -13,6 +13,8 @@ const texts: { readonly [Kind in Observation['kind']]: (observation: Observation
   unstarted: ({ state }) => state,
   'pending-restart': ({ node, since, error }) =>
     `${node} restarted at ${formatElapsed(since)}, and afterRestart has not succeeded since: ${error}. Check the function and the log of ${node}.`,
+  'half-open': ({ node, peer, port, since, keepalive }) =>
+    `${node} had a half-open connection with ${peer} (port ${port}), silent since ${formatElapsed(since)}, ${keepalive === 0 ? 'without TCP keepalive' : `with a TCP keepalive time of ${formatElapsed(keepalive)}`}.`,
   'silent-node': ({ state }) => state,
   'ignored-requests': ({ node, partialLine, isFlooding }) => {
     const silence = `${node} sent no message after its first request`;

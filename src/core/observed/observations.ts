@@ -73,6 +73,18 @@ type NodeObservation =
     }
   /** The store's `afterRestart` function has not succeeded since the node restarted. */
   | { readonly kind: 'pending-restart'; readonly node: string; readonly since: number; readonly error: string }
+  /**
+   * At a stall or a divergence, `node` had a TCP connection open that `peer` had forgotten, as after a power loss. It last
+   * heard from the peer at `since`. `keepalive` is the idle time before its first probe, or 0 without keepalive.
+   */
+  | {
+      readonly kind: 'half-open';
+      readonly node: string;
+      readonly peer: string;
+      readonly port: number;
+      readonly since: number;
+      readonly keepalive: number;
+    }
   /** A node is running, but does not respond. */
   | { readonly kind: 'silent-node'; readonly node: NodeId; readonly state: string }
   /** A node program has answered no request. `partialLine` is its output that lacks a newline. */

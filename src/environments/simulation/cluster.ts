@@ -1,7 +1,7 @@
 import { StartupError } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
 import type { RoleChange } from '../../core/inspection.ts';
-import { type Observation, ofKind } from '../../core/observed/observations.ts';
+import { type Observation, type ObservationOf, ofKind } from '../../core/observed/observations.ts';
 import type { MessageCounters } from '../../protocol/wire.ts';
 import type {
   Cluster,
@@ -131,6 +131,10 @@ export class SimulatedCluster implements Cluster, Diagnostics, Simulation {
 
   executables(): readonly Executable[] | undefined {
     return this.#nodes.servers?.launcher.executables();
+  }
+
+  listHalfOpen(): readonly ObservationOf<'half-open'>[] {
+    return this.#nodes.servers?.listHalfOpen() ?? [];
   }
 
   stabilizeNetwork(): void {

@@ -125,6 +125,8 @@ export class RunState {
     this.watches.marked(now, mark);
     this.recorder?.mark(this.#position(), mark);
     this.journal.append(markEvent(now, mark));
+    if (mark.mark === 'unconverged' || (mark.mark === 'finding' && mark.kind === 'liveness'))
+      this.#observeHalfOpen(mark.nodes);
     return now;
   };
 
@@ -157,6 +159,13 @@ export class RunState {
 
   addStall(text: string, nodes: readonly string[] = []): void {
     this.mark({ mark: 'finding', kind: 'liveness', node: '', at: this.world.now(), text, nodes });
+  }
+
+  /** Records one half-open connection for each pair of nodes that includes a stuck one. By default, all count as stuck. */
+  #observeHalfOpen(stuck: readonly string[] = []): void {
+    const all = this.cluster.simulation?.listHalfOpen() ?? [];
+    const relevant = all.filter(({ node, peer }) => stuck.length === 0 || stuck.includes(node) || stuck.includes(peer));
+    this.events.record([...new Map(relevant.map((one) => [`${one.node} ${one.peer}`, one])).values()]);
   }
 
   #createPlayer(safe: Guard, { startMain, endMain }: RunHooks): ScriptPlayer | null {

@@ -61,6 +61,7 @@ const effects: { readonly [Kind in Observation['kind']]: Effect } = {
   'node-warning': 'evidence',
   unstarted: 'evidence',
   'pending-restart': 'evidence',
+  'half-open': 'evidence',
   'silent-node': 'evidence',
   'differing-replicas': 'evidence',
   'unserving-majority': 'evidence',

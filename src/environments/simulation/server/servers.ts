@@ -240,6 +240,10 @@ export class Servers {
     ];
   }
 
+  listHalfOpen(): readonly ObservationOf<'half-open'>[] {
+    return this.#parts.streams.listHalfOpen();
+  }
+
   takeStacks(node: NodeId): Promise<string> | undefined {
     return this.#server(node).machine?.takeStacks();
   }

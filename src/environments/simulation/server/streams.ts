@@ -1,6 +1,7 @@
 /** The sockets of supervised hosts. Finds the listener of each TCP connection, and the host of each UDP datagram. */
 import { constants } from 'node:os';
 import type { NodeId } from '../../../core/ids.ts';
+import type { ObservationOf } from '../../../core/observed/observations.ts';
 import type { SentMessage } from '../../environment.ts';
 import { type RequestEvent, type ResponseEvent, eventKinds } from '../../supervisor/supervisor-channel.ts';
 import { Causes } from './causes.ts';
@@ -89,6 +90,15 @@ export class Streams {
     return Array.from(this.#running.get(host)?.listeners.values() ?? [], ({ address, port }) =>
       address.includes(':') ? `[${address}]:${port}` : `${address}:${port}`,
     );
+  }
+
+  /** Lists the half-open connections between running nodes. */
+  listHalfOpen(): readonly ObservationOf<'half-open'>[] {
+    return [...this.#running.values()]
+      .flatMap(({ ends }) => [...ends.values()])
+      .flatMap(({ host, peer, halfOpen }) =>
+        host.isNode && peer.host.isNode && this.#running.has(peer.host) ? (halfOpen ?? []) : [],
+      );
   }
 
   /** Resets the connections between two hosts at both ends, as a firewall can. Data in flight is lost. */

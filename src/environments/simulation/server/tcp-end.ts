@@ -11,6 +11,7 @@
  */
 import { constants } from 'node:os';
 import { assertSimulation } from '../../../core/errors.ts';
+import type { ObservationOf } from '../../../core/observed/observations.ts';
 import { type Cancel, type Duration, milliseconds, seconds } from '../../../core/time.ts';
 import { eventKinds } from '../../supervisor/supervisor-channel.ts';
 import type { Transit } from '../runtime/message-observer.ts';
@@ -112,6 +113,14 @@ export class TcpEnd {
 
   get isEstablished(): boolean {
     return this.#delivered > 0 && this.peer.#delivered > 0;
+  }
+
+  /** Describes this end if its program still has it open, although the peer has forgotten the connection. */
+  get halfOpen(): ObservationOf<'half-open'> | null {
+    const { host, peer, socket } = this;
+    if (socket === null || peer.#state !== 'gone' || !this.isEstablished) return null;
+    const times = { since: this.#heardAt, keepalive: this.#options.keepalive.idle };
+    return { kind: 'half-open', node: host.name, peer: peer.host.name, port: this.#connection.port, ...times };
   }
 
   connect(): void {
