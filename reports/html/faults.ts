@@ -2,7 +2,8 @@
 import { formatElapsed } from '../../src/core/time-format.ts';
 import { formatCount, pluralize } from '../../src/core/format.ts';
 import type { FaultReport, RunReport } from '../../src/report/run-report.ts';
-import { type ImpactColumn, impactCell, impactColumns, listFaultRows } from '../fault-impact.ts';
+import { type ImpactColumn, impactCell, impactColumns } from '../fault-impact.ts';
+import { withObservedEnds } from '../incidents.ts';
 import { faultName, tally, serviceNamer } from '../wording.ts';
 import { fold } from './fold.ts';
 import { faultClass, mark, meter } from './marks.ts';
@@ -27,7 +28,7 @@ export const faultsFolds = (run: RunReport): Content =>
   run.faults.length > 0 && [fold('Faults', summarize(run.faults), faultsTable(run)), confirmationsFold(run)];
 
 function faultsTable(run: RunReport): Content {
-  const [rows, columns] = [listFaultRows(run).slice(0, maxRows), impactColumns(run.faults)];
+  const [rows, columns] = [withObservedEnds(run.faults, run).slice(0, maxRows), impactColumns(run.faults)];
   const left = run.faults.length - rows.length;
   return html`<table class="faults">
       <thead>

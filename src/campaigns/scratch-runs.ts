@@ -1,7 +1,7 @@
 /** A temporary folder for runs that may not be kept. It lies in the results folder, so that a run is saved by moving it. */
+import { randomUUID } from 'node:crypto';
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { threadId } from 'node:worker_threads';
 import { ignoreErrors } from '../core/errors.ts';
 import { identify } from '../environments/real/process-table.ts';
 import { listEntries } from '../run/results/run-folders.ts';
@@ -15,7 +15,7 @@ export class ScratchRuns implements Disposable {
       const pid = /^\.(?:shrink|scratch)-(\d+)(?:-|$)/.exec(name)?.[1];
       if (pid !== undefined && identify(Number(pid)) === null) removeFolder(join(store, name));
     }
-    this.path = join(store, `.scratch-${process.pid}-${threadId}`);
+    this.path = join(store, `.scratch-${process.pid}-${randomUUID().slice(0, 8)}`);
     // Also clean up on exit, because a second Ctrl-C exits without unwinding the stack.
     process.once('exit', this.#remove);
   }

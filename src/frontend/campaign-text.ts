@@ -352,7 +352,7 @@ export const savedFailures = (
   shrunkReport?: RunReport,
 ): ReadonlyMap<number, SavedFailure> =>
   new Map(
-    saved.flatMap(({ result, run, unfinished }, index): (readonly [number, SavedFailure])[] => {
+    saved.flatMap(({ result, run, unfinished, isFirstRun }, index): (readonly [number, SavedFailure])[] => {
       if (unfinished !== undefined) return [[result.seed, { path: unfinished.path, cause: null, isUnfinished: true }]];
       if (run?.folder == null) return [];
       const { report, warnings, folder } = run;
@@ -369,10 +369,15 @@ export const savedFailures = (
       const shown = (index === 0 ? shrunkReport : undefined) ?? report;
       // A seed also fails if it does not repeat, and its saved run then does not show why.
       const showsFailure = shown.outcome.exitCode === 1 && result.isNondeterministic !== true;
-      const explanation = showsFailure ? explainFailure(report, shown) : undefined;
+      const ranOnce = isFirstRun === true && !result.compared && shown === report;
+      const explanation = showsFailure
+        ? [...explainFailure(report, shown), ...(ranOnce ? [unrepeatedRow] : [])]
+        : undefined;
       return [[result.seed, { path: folder.path, cause: null, explanation, ...(index === 0 && { details, shrunk }) }]];
     }),
   );
+
+const unrepeatedRow: Row = ['repeated', ['Not yet. Replay or shrink the run to see whether its failure repeats.']];
 
 const listProblems = ({ reasonData = [] }: RunReport): readonly string[] =>
   reasonData

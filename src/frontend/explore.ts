@@ -206,12 +206,6 @@ function printResult({ options, terminal, rows, workFlags, summaries }: View, re
       }),
     );
   for (const warning of result.saved.flatMap(formatSaveWarnings)) terminal.note(warning);
-  for (const {
-    result: { seed, compared },
-    isFirstRun,
-  } of result.saved.slice(shrunk === null ? 0 : 1))
-    if (isFirstRun === true && !compared)
-      terminal.note(`Seed ${seed} has run only once. Its replay shows whether it repeats.`);
   if (terminal.verbose && result.rotation !== undefined && totals.count > 0)
     for (const line of describeSeedKinds(result.rotation, totals)) terminal.note(line);
   if (report.outcome.exitCode !== 0) return;

@@ -32,8 +32,10 @@ export async function run(settings: RunSettings): Promise<FinishedRun> {
 
     // Check the history, explain its failures, and save the results.
     const recording = { ...files.identity, ...recorded, torn: false };
-    const screened = settings.screening && (await finish(recording, settings.screening, null));
-    if (screened !== undefined && screened.report.outcome.exitCode !== 1) return { ...screened, inputs };
+    if (settings.screening !== undefined) {
+      const screened = { ...(await finish(recording, settings.screening.limits, null)), inputs, saveError };
+      if (!settings.screening.accepts(screened)) return screened;
+    }
     const folder = saveError === null ? files.folder : null;
     const finished = await finish(recording, settings.limits, folder, messageSource(recorded.events), sent);
 

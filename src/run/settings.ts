@@ -2,6 +2,7 @@
 import type { Deployment, Environment } from '../environments/environment.ts';
 import type { Director } from './drive/director.ts';
 import type { Progress } from './drive/progress.ts';
+import type { FinishedRun } from './finish.ts';
 import type { CheckLimits } from './judge/models/model-reports.ts';
 import type { Test } from './plan/plan.ts';
 import type { KeepData } from './results/node-data.ts';
@@ -30,8 +31,8 @@ export interface RunSettings {
   /** When to keep the data folders of the nodes after the run. Default: `failed`. */
   readonly keepData?: KeepData | undefined;
   readonly limits: CheckLimits;
-  /** If set, the history is first checked within these limits. Only a run that fails is then analyzed and saved in full. */
-  readonly screening?: CheckLimits;
+  /** If set, the history is first checked within these limits. Only a run that is accepted is then analyzed and saved in full. */
+  readonly screening?: { readonly limits: CheckLimits; readonly accepts: (screened: FinishedRun) => boolean };
   /** Whether to check a protocol's rules even if the run is not saved. Default: false. */
   readonly checksRules?: boolean;
   /** Records the run as a script. Simulation only. */

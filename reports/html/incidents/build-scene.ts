@@ -4,7 +4,7 @@
  */
 import { type HistoryEvent, type Operation, printable } from 'knossos-ts';
 import { findFirstIndex } from '../../../src/core/binary-search.ts';
-import { formatTime, formatDuration } from '../../../src/core/time-format.ts';
+import { formatTime } from '../../../src/core/time-format.ts';
 import { pluralize } from '../../../src/core/format.ts';
 import type { Incident, Interval } from '../../../src/report/incident.ts';
 import type { RunReport } from '../../../src/report/run-report.ts';
@@ -183,9 +183,9 @@ function progressLane(f: string, times: readonly number[], drawn: Interval, firs
     operation: null,
     open: false,
     colour: '',
-    label: `none in ${formatDuration(drawn.to - since)}`,
+    label: `none since ${formatTime(since)}`,
     note: '',
-    lines: [`${name}: no success for ${formatDuration(drawn.to - since)}`, `since ${formatTime(since)}`],
+    lines: [`${name}: no success`, `${formatTime(since)} to ${formatTime(drawn.to)}`],
   };
   const matters = first || drawn.to - since > (drawn.to - drawn.from) * gapFraction;
   return {

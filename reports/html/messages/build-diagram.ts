@@ -12,7 +12,7 @@ import {
 import type { RunReport } from '../../../src/report/run-report.ts';
 import { visibleRoles } from '../../../src/report/timeline.ts';
 import { formatOffset } from '../../clock-error.ts';
-import { getAffectedNodes, getIncidents } from '../../incidents.ts';
+import { getAffectedNodes, withObservedEnds, getIncidents } from '../../incidents.ts';
 import { clip, serviceNamer } from '../../wording.ts';
 import { laneName } from '../incidents/node-lanes.ts';
 import { type Detail, type Diagram, type DiagramLane, type DiagramMessage, details, logTime } from './diagram.ts';
@@ -67,7 +67,7 @@ export function buildDiagram(run: RunReport, trace: MessageTrace, history: reado
   });
 
   const timeline = new Timeline(trace, laneOf);
-  for (const fault of run.faults)
+  for (const fault of withObservedEnds(run.faults, run))
     timeline.addFault(
       fault,
       getAffectedNodes(fault, run).map(({ node }) => node),

@@ -17,7 +17,7 @@ import { appliesTo, toTested } from './open-entries.ts';
 import * as v from 'valibot';
 import { hideCredentials } from '../../core/hide-credentials.ts';
 import { secretReference } from '../../core/secrets.ts';
-import type { Recipe } from '../../run/plan/script.ts';
+import type { MeasuredRecipe } from '../trials/recipes.ts';
 
 export interface KeepOptions {
   readonly name?: string | undefined;
@@ -94,7 +94,7 @@ function suggestName({ tested, symptoms: [first] }: SavedSymptoms, entries: read
 }
 
 /** Copies the script of the run in `runFolder` beside the entry. Returns the entry unchanged if that run has none. */
-export function withScript(entry: Entry, runFolder: string, recipe?: Recipe): Entry {
+export function withScript(entry: Entry, runFolder: string, measured?: MeasuredRecipe): Entry {
   const [stored, report, folder] = [readStoredPlan(runFolder), readReport(runFolder), dirname(entry.path)];
   const script = scriptIn(stored.plan);
   if (script === undefined || report?.outcome.exitCode !== 1) return entry;
@@ -106,9 +106,12 @@ export function withScript(entry: Entry, runFolder: string, recipe?: Recipe): En
   const file = files.find((one) => !existsSync(join(folder, one))) as string;
   writeAtomically(
     join(folder, file),
-    formatScriptFile(stored, { ...script, failed: true, recipe: recipe ?? script.recipe }, folder),
+    formatScriptFile(stored, { ...script, failed: true, recipe: measured?.recipe ?? script.recipe }, folder),
   );
-  return { ...entry, script: { file, symptoms: listSymptoms(report) } };
+  return {
+    ...entry,
+    script: { file, symptoms: distinctSymptoms([...listSymptoms(report), ...(measured?.symptoms ?? [])]) },
+  };
 }
 
 /** Writes an entry with one line for each symptom, so that a review of the file is short. */

@@ -5,7 +5,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { UsageError } from '../../core/errors.ts';
 import { machineError } from '../../core/machine-error.ts';
 import type { RunReport } from '../../report/run-report.ts';
-import type { RunPlan } from '../../run/plan/plan.ts';
+import { type RunPlan, scriptIn } from '../../run/plan/plan.ts';
 import { writeAtomically } from '../../run/results/atomic-write.ts';
 import { formatScriptFile } from '../../run/results/stored-plan.ts';
 import { markFailed } from '../../run/script/recorded-failure.ts';
@@ -19,8 +19,9 @@ import { scriptedPlan } from '../trials/edits.ts';
 export function writeScript(file: string, recorded: RunPlan, recorder: ScriptRecorder, report: RunReport): void {
   const { nodes, concurrency } = recorded;
   const { startedAt, versions } = report;
-  const script =
+  const steps =
     report.outcome.exitCode === 1 ? markFailed(recorder.script(), recorded, recorder.roles) : recorder.script();
+  const script = { ...steps, recipe: scriptIn(recorded)?.recipe };
   const plan = scriptedPlan(recorded, { nodes, concurrency, script });
   const text = formatScriptFile({ schema: 1, startedAt, versions, plan }, script, dirname(file));
   if (existsSync(file)) {
@@ -46,6 +47,6 @@ function hasSameScript(file: string, text: string): boolean {
 }
 
 function parsePlanAndScript(content: string): unknown {
-  const { plan, script } = JSON.parse(content) as { readonly plan?: object; readonly script?: unknown };
-  return { plan: { ...plan, shrunk: undefined }, script };
+  const { plan, script } = JSON.parse(content) as { readonly plan?: object; readonly script?: object };
+  return { plan: { ...plan, shrunk: undefined }, script: { ...script, firstTarget: undefined, elections: undefined } };
 }

@@ -11,7 +11,7 @@ import { identifyRun } from '../../../reports/rows/summary.ts';
 import type { FinishedRun } from '../../run/finish.ts';
 import { quote } from '../../run/plan/command.ts';
 import { run } from '../../run/run.ts';
-import type { Observer } from '../events.ts';
+import { type Observer, note } from '../events.ts';
 import { writeFailureFile } from '../failure-file.ts';
 import { GracePeriod } from '../grace-period.ts';
 import { programName } from '../installation.ts';
@@ -77,6 +77,8 @@ export async function replayFolder(
     );
     const finished =
       row.exitCode === 0 || saved === null || signal.aborted ? null : await save(entry, saved, observer, signal);
+    if (found.exitCode === 1 && finished !== null && finished.report.outcome.exitCode !== 1 && !signal.aborted)
+      note(observer, `Warning: the failure of ${entry.name} did not recur in the run that saved its report.`);
     results.push({ entry, status, account, row: { ...row, folder: finished?.folder?.name ?? null }, run: finished });
   }
   return results;

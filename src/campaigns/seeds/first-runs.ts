@@ -14,7 +14,7 @@ import { type RunFolder, openRunFolder } from '../../run/results/run-folders.ts'
 import { run } from '../../run/run.ts';
 import type { RunSettings } from '../../run/settings.ts';
 import { ScratchRuns, removeFolder } from '../scratch-runs.ts';
-import { type SeedResult, isFailing, isRunaway } from '../seed-result.ts';
+import { type SeedResult, isFailing, isRunaway, seedResult } from '../seed-result.ts';
 import { identifyGroup } from './failure-groups.ts';
 
 type Saving = Omit<RunSettings, 'test' | 'environment' | 'signal'>;
@@ -23,31 +23,40 @@ type Saving = Omit<RunSettings, 'test' | 'environment' | 'signal'>;
 export interface RecordingOrder {
   readonly path: string;
   readonly saving: Saving;
+  /** The groups of failures (see `identifyGroup`) of which a run is already kept. */
+  readonly kept: ReadonlySet<string>;
 }
 
 /** The file that passes the report and the history to the main thread. */
 const resultFile = 'finished.v8';
-/** The most failures whose first runs are kept. Any other failure runs again if it is to be saved. */
+/** The maximum number of failures whose first runs are kept. Any other failure runs again if it is to be saved. */
 const maxKept = 8;
 
+/** A runaway may have exceeded its limit on CPU time by chance, so it is confirmed by a second run. */
+const isWorthKeeping = (result: SeedResult, kept: ReadonlySet<string>): boolean =>
+  isFailing(result) && !isRunaway(result) && kept.size < maxKept && !kept.has(identifyGroup(result));
+
 /** Runs a seed in a worker thread. `unsaved` has the settings with which it would otherwise run. */
-export async function recordFirstRun({ path, saving }: RecordingOrder, unsaved: RunSettings): Promise<FinishedRun> {
+export async function recordFirstRun(order: RecordingOrder, unsaved: RunSettings): Promise<FinishedRun> {
+  const finished = await runInFolder(order, unsaved).catch(() => null);
+  if (finished?.folder == null || finished.saveError !== null) removeFolder(order.path);
+  else ignoreErrors(() => writeFileSync(join(order.path, resultFile), serialize({ ...finished, folder: null })));
+  // A full disk must not change the verdict, and an error must not name the deleted folder, so run again without it.
+  return finished?.saveError === null ? finished : await run(unsaved);
+}
+
+async function runInFolder({ path, saving, kept }: RecordingOrder, unsaved: RunSettings): Promise<FinishedRun> {
+  // A seed may have several runs, and only its last one counts.
+  removeFolder(path);
   makeFolder(path);
-  const folder = openRunFolder(
-    path,
-    `${runName(unsaved.test.plan)}/unsaved`,
-    inResultsFolder(saving.resultsFolder ?? path),
-  );
+  const folder = openRunFolder(path, `${runName(unsaved.test.plan)}/unsaved`, inResultsFolder(path));
+  const accepts = (screened: FinishedRun): boolean => isWorthKeeping(seedResult(screened, []), kept);
   const limits = { ...saving.limits, workers: 0 };
-  const finished = await run({ ...unsaved, ...saving, folder, limits, screening: unsaved.limits });
-  if (finished.folder === null) removeFolder(path);
-  else ignoreErrors(() => writeFileSync(join(path, resultFile), serialize({ ...finished, folder: null })));
-  return finished;
+  return await run({ ...unsaved, ...saving, folder, limits, screening: { limits: unsaved.limits, accepts } });
 }
 
 export class FirstRuns extends ScratchRuns {
   readonly #saving: Saving;
-  /** The symptoms of the failures that are kept. */
   readonly #kept = new Set<string>();
 
   constructor(store: string, saving: Saving) {
@@ -58,16 +67,13 @@ export class FirstRuns extends ScratchRuns {
   readonly orderFor = (seed: number): RecordingOrder => ({
     path: join(this.path, `seed-${seed}`),
     saving: this.#saving,
+    kept: this.#kept,
   });
 
   /** Must be called with each result, in the order of the seeds. */
   prune(result: SeedResult): void {
-    if (!isFailing(result)) return;
-    const group = identifyGroup(result);
-    // A limit on CPU time may have been exceeded by chance, so such a failure is confirmed by a second run.
-    if (isRunaway(result) || this.#kept.has(group) || this.#kept.size >= maxKept)
-      removeFolder(this.orderFor(result.seed).path);
-    else this.#kept.add(group);
+    if (isWorthKeeping(result, this.#kept)) this.#kept.add(identifyGroup(result));
+    else removeFolder(this.orderFor(result.seed).path);
   }
 
   /** Moves the first run of the seed into `folder`. Returns null if that run was not kept. */

@@ -3,30 +3,36 @@
  * trials with the whole recovery time would fit in the budget. A brief wait also catches a store that is merely slow, so the
  * result must be confirmed with the whole time.
  */
-import { instant, nanoseconds } from '../../core/time.ts';
+import { type Duration, instant, nanoseconds } from '../../core/time.ts';
 import { type RunPlan, paceIn } from '../../run/plan/plan.ts';
 
 /** The recovery time of a trial, in failover times. The rounds of a tour must succeed within half of it. */
 const briefPaces = 5;
 
-/** Returns null if the plan waits briefly anyway, or has a script, whose calls are timed for the whole wait. */
-export function withBriefWait(plan: RunPlan): RunPlan | null {
-  const recoveryTime = nanoseconds(briefPaces * (paceIn(plan) ?? plan.nemesisInterval));
-  if (plan.pattern.kind === 'script' || recoveryTime >= (plan.recoveryTime ?? 0)) return null;
-  return { ...plan, recoveryTime, fullRecoveryTime: plan.recoveryTime };
+/**
+ * Returns null if the plan waits briefly anyway. A script needs `settledAt`, the time at which its recovery time starts,
+ * because its later calls are timed for the whole wait.
+ */
+export function withBriefWait(plan: RunPlan, settledAt?: number): RunPlan | null {
+  const brief = nanoseconds(briefPaces * (paceIn(plan) ?? plan.nemesisInterval));
+  if (brief >= (plan.recoveryTime ?? 0) || (plan.pattern.kind === 'script' && settledAt === undefined)) return null;
+  return { ...withRecoveryTime(plan, brief, settledAt), fullRecoveryTime: plan.recoveryTime };
 }
 
+export const withFullWait = ({ fullRecoveryTime, ...plan }: RunPlan, settledAt?: number): RunPlan =>
+  fullRecoveryTime === undefined ? plan : withRecoveryTime(plan, fullRecoveryTime, settledAt);
+
 /**
- * Restores the recovery time of a scripted plan, and postpones the calls that have shown the stall until after it. Those
- * calls follow a pause of the clients, which starts half a recovery time after `settledAt`.
+ * Clients pause during the second half of the recovery time, and their next calls show the stall. In a script, those calls
+ * move with the end of the recovery time, and any earlier call that would fall into the new pause is dropped.
  */
-export function withFullWait({ fullRecoveryTime, ...plan }: RunPlan, settledAt: number = Infinity): RunPlan {
-  const { pattern, recoveryTime = 0 } = plan;
-  if (fullRecoveryTime === undefined || pattern.kind !== 'script') return plan;
-  const actions = pattern.script.actions.map((action) =>
-    action.at < settledAt + 0.75 * recoveryTime
-      ? action
-      : { ...action, at: instant(action.at + fullRecoveryTime - recoveryTime) },
-  );
-  return { ...plan, recoveryTime: fullRecoveryTime, pattern: { ...pattern, script: { ...pattern.script, actions } } };
+function withRecoveryTime(plan: RunPlan, recoveryTime: Duration, settledAt = Infinity): RunPlan {
+  const { pattern, recoveryTime: before = 0 } = plan;
+  if (pattern.kind !== 'script') return { ...plan, recoveryTime };
+  const actions = pattern.script.actions.flatMap((action) => {
+    const waited = action.at - settledAt;
+    if (waited >= 0.75 * before) return { ...action, at: instant(action.at + recoveryTime - before) };
+    return waited < recoveryTime / 2 ? action : [];
+  });
+  return { ...plan, recoveryTime, pattern: { ...pattern, script: { ...pattern.script, actions } } };
 }

@@ -73,8 +73,10 @@ const searchRounds = [
 /** Returns the plan of the shrunk run, or null if the run does not have the failure when it is repeated. */
 export async function shrinkSimulation(options: SimulationOptions): Promise<RunPlan | null> {
   const { test, failure, runners, budget, onProgress, onStage } = options;
-  const brief =
-    failure.kind === 'stall' && kindOf(test.system).shrinking.keepsCluster ? withBriefWait(test.plan) : null;
+  if (failure.kind !== 'stall' || !kindOf(test.system).shrinking.keepsCluster) return await shrinkPlan(options);
+  const trials = new Trials(runners.slice(0, 1), { ...budget, work: Infinity });
+  const replayed = test.plan.pattern.kind === 'script' ? await trials.findFirst([{ plan: test.plan, failure }]) : null;
+  const brief = withBriefWait(test.plan, replayed?.failed.settledAt);
   if (brief === null) return await shrinkPlan(options);
   const earlier: (() => RunPlan)[] = [];
   const smallest = await shrinkPlan({
@@ -88,7 +90,6 @@ export async function shrinkSimulation(options: SimulationOptions): Promise<RunP
   if (smallest === null) return await shrinkPlan(options);
   onStage?.('Confirming the stall with the whole recovery time');
   const fallbacks = [...new Set([earlier[earlier.length >> 1], earlier[0]])].flatMap((getPlan) => getPlan?.() ?? []);
-  const trials = new Trials(runners.slice(0, 1), { ...budget, work: Infinity });
   const confirmed = await trials.findFirst([smallest, ...fallbacks].map((plan) => ({ plan, failure })));
   // If the confirmation was abandoned, the run that saves the result takes its place.
   if (confirmed === null) return budget.timeUsed() >= 1 ? smallest : await shrinkPlan(options);
@@ -375,7 +376,8 @@ function describePlan(
   const nemeses = [...new Set(faultsIn(script).map(({ nemesis }) => nemesis))];
   const shrunk: Shrinkage = {
     ...known,
-    trace,
+    // A run with the whole recovery time has another trace.
+    ...(plan.fullRecoveryTime === undefined && { trace }),
     ...(script.seed === plan.seed ? {} : { seed: script.seed }),
     after: measure(candidate),
     ...(before === undefined || after === undefined || before === after ? {} : { anomaly: { before, after } }),

@@ -2,7 +2,7 @@
 import type { Environment } from '../../environments/environment.ts';
 import type { RunReport } from '../../report/run-report.ts';
 import type { RunPlan, Test } from '../../run/plan/plan.ts';
-import type { ScriptAdapter } from '../../run/plan/script.ts';
+import type { Recipe, ScriptAdapter } from '../../run/plan/script.ts';
 import { run } from '../../run/run.ts';
 import { markFailed } from '../../run/script/recorded-failure.ts';
 import { ScriptRecorder } from '../../run/script/recorder.ts';
@@ -29,10 +29,18 @@ export async function runUnsaved(
   return (await run({ ...unsaved, test, environment, recorder, signal })).report;
 }
 
-export async function recordAttempt(test: Test, settings: AttemptSettings, adapter?: ScriptAdapter): Promise<Attempt> {
+export async function recordAttempt(
+  test: Test,
+  settings: AttemptSettings,
+  recipe: Recipe | undefined,
+  adapter?: ScriptAdapter,
+): Promise<Attempt> {
   const [{ plan }, recorder] = [test, new ScriptRecorder(test.plan, adapter)];
   const report = await runUnsaved(test, settings, recorder);
   const script =
     report.outcome.exitCode === 1 ? markFailed(recorder.script(), plan, recorder.roles) : recorder.script();
-  return { plan: { ...scriptedPlan(plan, { ...plan, script }), stopsEarly: plan.stopsEarly }, report };
+  return {
+    plan: { ...scriptedPlan(plan, { ...plan, script: { ...script, recipe } }), stopsEarly: plan.stopsEarly },
+    report,
+  };
 }

@@ -41,9 +41,11 @@ export const findFailure = (report: Verdicts): Failure | null => listFailures(re
 export const showsFailure = (report: Verdicts, failure: Failure): boolean =>
   listFailures(report).some((found) => isSameFailure(found, failure));
 
-/** Returns a name that stays the same across builds, such as `stall` or `linearizable`. */
-export const nameFailure = (failure: Failure): string =>
-  failure.kind === 'violation' ? failure.model : failure.kind === 'crash' ? failure.finding : failure.kind;
+/** Returns a name that stays the same across builds, such as `stall` or `linearizable`. That of a crash has its message. */
+export function nameFailure(failure: Failure): string {
+  if (failure.kind === 'crash') return `${failure.finding} ${failure.message}`.trim();
+  return failure.kind === 'violation' ? failure.model : failure.kind;
+}
 
 export const nameFailures = (report: Verdicts): readonly string[] => listFailures(report).map(nameFailure);
 

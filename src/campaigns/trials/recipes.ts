@@ -1,6 +1,7 @@
 /** Plays the scenarios of a failure under new seeds, and says how much it shows if those seeds pass. */
 import { formatCount, pluralize } from '../../core/format.ts';
 import { seconds } from '../../core/time.ts';
+import { type FailureSymptom, distinctSymptoms } from '../../report/failure-symptom.ts';
 import type { RunReport } from '../../report/run-report.ts';
 import type { Catalogue } from '../../run/plan/catalogue.ts';
 import { resolveToRun } from '../../run/plan/expand.ts';
@@ -15,7 +16,10 @@ export interface RecipeSettings extends AttemptSettings {
   readonly catalogue: Catalogue;
 }
 
-/** The first seed, the most seeds, and the most work (see work.ts). A replay avoids the seeds that measured the rate. */
+/**
+ * The first seed, the maximum number of seeds, and the maximum work (see work.ts). A replay uses other seeds than those that
+ * measured the rate.
+ */
 const budgets = {
   measure: { first: 5_000, seeds: 16, work: 120 },
   replay: { first: 6_000, seeds: 60, work: 240 },
@@ -31,78 +35,97 @@ export function toRecipe(plan: RunPlan, failure: Failure, { scenarios, visibleAt
   return { failure: nameFailure(failure), plan: { nemeses, concurrency, timeLimit, liveness }, scenarios: played };
 }
 
-/** Yields the seeds that have the recipe's failure or pass. A seed with another failure, or without a verdict, is skipped. */
 async function* playSeeds(plan: RunPlan, recipe: Recipe, budget: typeof budgets.measure, settings: RecipeSettings) {
   const { environment, catalogue, signal } = settings;
   const pattern = { kind: 'failovers', pace: paceIn(plan) ?? seconds(1), scenarios: recipe.scenarios } as const;
   for (let [seed, work] = [budget.first, 0]; seed < budget.first + budget.seeds && work < budget.work; seed++) {
     const drawn = { ...plan, ...recipe.plan, pattern, seed, shrunk: undefined };
     const test = resolveToRun(drawn, { ...environment, reason: '' }, catalogue);
-    const attempt = await recordAttempt(test, settings);
+    const attempt = await recordAttempt(test, settings, recipe);
     if (signal.aborted) return;
     work += measureWork(test.system.kind, attempt.report);
-    const hasFailed = nameFailures(attempt.report).includes(recipe.failure);
-    if (hasFailed || hasPassed(attempt.report)) yield { attempt, hasFailed };
+    yield { attempt, verdict: judgeSeed(attempt.report, recipe) };
   }
 }
 
-/** A few scenarios leave little time without faults, and need not use every nemesis, so those coverage goals do not apply. */
-const hasPassed = ({ outcome, reasonData, coverage, counts }: RunReport): boolean =>
-  outcome.exitCode === 0 ||
-  (outcome.kind === 'inconclusive' &&
+function judgeSeed(report: RunReport, { failure }: Recipe): 'recurred' | 'passed' | 'other-failure' | 'inconclusive' {
+  const { outcome, reasonData, coverage, counts, faults } = report;
+  if (outcome.exitCode === 1) return nameFailures(report).includes(failure) ? 'recurred' : 'other-failure';
+  // A few scenarios need not use every nemesis, or serve every function both with and without faults.
+  const isMerelyShort =
     reasonData?.[0]?.kind === 'coverage' &&
     counts.ok > 0 &&
-    coverage.every(({ met, f, name }) => met || f !== undefined || name === 'faults happened'));
+    faults.some(({ proof }) => proof.held) &&
+    coverage.every(({ met, f, name }) => met || f !== undefined || name === 'faults happened');
+  return outcome.exitCode === 0 || isMerelyShort ? 'passed' : 'inconclusive';
+}
 
-/** Measures how often the scenarios fail. Returns undefined if they never do, because the bug may already be fixed. */
-export async function measureRate(plan: RunPlan, recipe: Recipe, settings: RecipeSettings): Promise<Recipe['rate']> {
+export interface MeasuredRecipe {
+  readonly recipe: Recipe;
+  /** The symptoms of the seeds that failed. One bug may show as a stale read in one seed, and as a lost write in another. */
+  readonly symptoms: readonly FailureSymptom[];
+}
+
+/** Measures how often the scenarios fail. A seed with another failure, or without a verdict, does not count. */
+export async function measureRate(plan: RunPlan, recipe: Recipe, settings: RecipeSettings): Promise<MeasuredRecipe> {
   const rate = { seeds: 0, failures: 0 };
-  for await (const { hasFailed } of playSeeds(plan, recipe, budgets.measure, settings)) {
-    rate.seeds++;
-    rate.failures += Number(hasFailed);
+  const symptoms: FailureSymptom[] = [];
+  for await (const { attempt, verdict } of playSeeds(plan, recipe, budgets.measure, settings)) {
+    if (verdict === 'passed' || verdict === 'recurred') rate.seeds++;
+    if (verdict !== 'recurred') continue;
+    rate.failures++;
+    symptoms.push(...(attempt.report.symptoms ?? []));
   }
-  return rate.failures === 0 ? undefined : rate;
+  return { recipe: { ...recipe, rate: rate.seeds === 0 ? undefined : rate }, symptoms: distinctSymptoms(symptoms) };
 }
 
 export interface RecipeResult extends Pick<Recipe, 'rate'> {
   readonly passes: number;
+  /** The number of seeds that failed in another way than the recorded run. */
+  readonly otherFailures: number;
   readonly failing?: Attempt;
-  readonly passing?: Attempt | undefined;
+  /** A seed that passed. Set only if so many have passed that the buggy build would hardly have done the same. */
+  readonly passing?: Attempt;
 }
 
-/** Runs seeds until one fails, until a build with the bug would hardly have passed them all, or until the budget ends. */
+/** Runs seeds until one fails, until enough have passed, or until the budget ends. */
 export async function replayRecipe(plan: RunPlan, recipe: Recipe, settings: RecipeSettings): Promise<RecipeResult> {
-  let result: RecipeResult = { passes: 0, rate: recipe.rate };
-  const budget = recipe.rate === undefined ? budgets.replayWithoutRate : budgets.replay;
-  for await (const { attempt, hasFailed } of playSeeds(plan, recipe, budget, settings)) {
-    if (hasFailed) return { ...result, failing: attempt };
-    result = { ...result, passes: result.passes + 1, passing: result.passing ?? attempt };
-    if (missChance(result) < maxMissChance) break;
+  const result = { passes: 0, otherFailures: 0, rate: recipe.rate };
+  const budget = (recipe.rate?.failures ?? 0) === 0 ? budgets.replayWithoutRate : budgets.replay;
+  for await (const { attempt, verdict } of playSeeds(plan, recipe, budget, settings)) {
+    if (verdict === 'recurred') return { ...result, failing: attempt };
+    if (verdict === 'other-failure') result.otherFailures++;
+    if (verdict === 'passed') result.passes++;
+    if (missChance(result) < maxMissChance) return { ...result, passing: attempt };
   }
   return result;
 }
 
 /**
- * The chance that the build with the bug would pass this many seeds in a row. It is beta-binomial with a uniform prior, so
- * a rate from few seeds needs more passes.
+ * The chance that the buggy build would pass this many seeds in a row. It is beta-binomial with a uniform prior, so a rate
+ * that rests on few seeds needs more passes.
  */
 function missChance({ passes, rate }: RecipeResult): number {
   if (rate === undefined) return 1;
-  const factors = Array.from(
-    { length: passes },
-    (_, done) => (rate.seeds - rate.failures + 1 + done) / (rate.seeds + 2 + done),
-  );
-  return factors.reduce((product, factor) => product * factor, 1);
+  let chance = 1;
+  for (let done = 0; done < passes; done++) chance *= (rate.seeds - rate.failures + 1 + done) / (rate.seeds + 2 + done);
+  return chance;
 }
 
-/** Says what the seeds show, if none has failed. */
+/** Says what the seeds show, if none had the recorded failure. */
 export function describePasses(result: RecipeResult): string {
-  const [{ passes, rate }, chance] = [result, missChance(result)];
-  const passed = `${pluralize(passes, 'seed')} of its scenarios passed`;
-  if (rate === undefined) return `${passed}; how often they failed on the buggy build is not known.`;
-  const miss =
-    chance < maxMissChance
-      ? 'so a miss has a chance below 1%'
-      : `and the budget ended while a miss still had a chance of ${Math.ceil(100 * chance)}%`;
-  return `${passed}; the buggy build failed ${formatCount(rate.failures)} of ${formatCount(rate.seeds)}, ${miss}.`;
+  const { passes, otherFailures } = result;
+  const others = ` ${pluralize(otherFailures, 'seed')} failed in another way; look for that failure with harness explore.`;
+  return `${pluralize(passes, 'seed')} of its scenarios passed; ${compareWithRate(result)}.${otherFailures === 0 ? '' : others}`;
+}
+
+function compareWithRate(result: RecipeResult): string {
+  const [{ rate }, chance] = [result, missChance(result)];
+  if (rate === undefined) return 'how often they failed on the buggy build is not known';
+  if (rate.failures === 0)
+    return `that shows little, because none of ${formatCount(rate.seeds)} failed when the failure was kept`;
+  const before = `the buggy build failed ${formatCount(rate.failures)} of ${formatCount(rate.seeds)}`;
+  return chance < maxMissChance
+    ? `${before}, so the chance of missing the bug is below 1%`
+    : `${before}, and the budget ended with a ${Math.ceil(100 * chance)}% chance of missing the bug`;
 }

@@ -4,6 +4,7 @@
  */
 import { pluralize } from '../../core/format.ts';
 import type { RunReport } from '../../report/run-report.ts';
+import { scriptItem } from '../../run/judge/coverage/coverage-item.ts';
 import { failoverItem, fixItem } from '../../run/judge/coverage/script-coverage.ts';
 import { type Test, paceIn } from '../../run/plan/plan.ts';
 import type { Script } from '../../run/plan/script.ts';
@@ -34,7 +35,8 @@ export async function retryScript(
 ): Promise<Retries> {
   const { plan, system } = test;
   const alignment = alignTo(script.elections, paceIn(plan) ?? kindOf(system).shrinking.pace(test));
-  const aligned = alignment && (await recordAttempt(test, settings, new ElectionAlignment(script, plan, alignment)));
+  const aligned =
+    alignment && (await recordAttempt(test, settings, script.recipe, new ElectionAlignment(script, plan, alignment)));
   if (aligned?.report.outcome.exitCode === 1)
     return found(aligned, "it did once it was aligned with this build's elections");
   const seeds = script.recipe && (await replayRecipe(plan, script.recipe, settings));
@@ -47,8 +49,7 @@ export async function retryScript(
     );
 
   const isUnmet = (item: string): boolean => exact.coverage.some(({ name, met }) => name === item && !met);
-  const hasMissed =
-    isUnmet(failoverItem) || (aligned !== undefined && exact.outcome.exitCode === 2 && !isUnmet(fixItem));
+  const hasMissed = isUnmet(failoverItem) || (aligned !== undefined && isUnmet(scriptItem) && !isUnmet(fixItem));
   const alignedPass = aligned?.report.outcome.exitCode === 0 ? aligned : undefined;
   const shown = hasMissed ? (alignedPass ?? passing ?? seeds?.passing) : undefined;
   const sentences = [

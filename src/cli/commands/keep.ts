@@ -20,8 +20,8 @@ import { loadDefinitions } from '../../catalogue/configuration.ts';
 import { traitsOf } from '../../core/environment-traits.ts';
 import { field } from '../../frontend/campaign-text.ts';
 import { type Entry, scriptPathOf } from '../../campaigns/known-failures/entries.ts';
-import { measureRate } from '../../campaigns/trials/recipes.ts';
-import { UsageError } from '../../core/errors.ts';
+import { type MeasuredRecipe, measureRate } from '../../campaigns/trials/recipes.ts';
+import { messageOf } from '../../core/errors.ts';
 import { pluralize } from '../../core/format.ts';
 import { type FlagValues, readOptions } from '../../frontend/options/flag.ts';
 import { type KeepArguments, keepFlags } from '../../frontend/options/saved-run-flags.ts';
@@ -45,8 +45,8 @@ export async function keepCommand(flags: FlagValues, terminal: Terminal): Promis
   const planned = planEntry(folder, found, options);
   const isNew = !existsSync(planned.path);
   const scripted = planned.script === undefined ? await findScriptedRun(path, planned, options, terminal) : undefined;
-  const recipe = scripted === undefined ? undefined : await measureRecipe(scripted, planned, options, terminal);
-  const entry = scripted === undefined ? planned : withScript(planned, scripted, recipe);
+  const measured = scripted === undefined ? undefined : await measureRecipe(scripted, planned, options, terminal);
+  const entry = scripted === undefined ? planned : withScript(planned, scripted, measured);
   writeEntry(entry);
   const advice = [
     ...listUnportableOptions(entry).map(
@@ -73,7 +73,7 @@ export async function keepCommand(flags: FlagValues, terminal: Terminal): Promis
         scriptPathOf(entry) ??
           'none, so the entry is not replayable. Only a simulated run that has failed and was shrunk has one.',
       ),
-      ...(recipe === undefined ? [] : [field('scenarios', describeRecipe(recipe))]),
+      ...(measured === undefined ? [] : [field('scenarios', describeRecipe(measured.recipe))]),
       ...advice,
     ].join('\n'),
   );
@@ -111,25 +111,24 @@ async function measureRecipe(
   entry: Entry,
   options: KeepArguments,
   terminal: Terminal,
-): Promise<Recipe | undefined> {
+): Promise<MeasuredRecipe | undefined> {
   const recipe = scriptIn(readPlan(path).plan)?.recipe;
-  if (recipe === undefined || options.shrink === false) return recipe;
+  if (recipe === undefined || options.shrink === false) return undefined;
   terminal.note("Measuring how often the failure's scenarios fail under new seeds (--no-shrink skips this).");
-  const measure = async (signal: AbortSignal): Promise<Recipe['rate']> => {
+  const measure = async (signal: AbortSignal): Promise<MeasuredRecipe> => {
     const saved = await openPlacedRun(path, { ...options, record: entry.path });
     const { plan, system } = resolveSimulated(saved);
     using grace = new GracePeriod(signal, system);
     return await measureRate(plan, recipe, { environment: grace.cuttingOff, catalogue: saved.catalogue, signal });
   };
   try {
-    return { ...recipe, rate: await interruptible(terminal, measure, 'Interrupted: keeping the rate so far.') };
+    return await interruptible(terminal, measure, 'Interrupted: keeping the rate so far.');
   } catch (error) {
     // A run from CI may be kept on a machine that cannot run the store.
-    if (!(error instanceof UsageError)) throw error;
-    terminal.note(`The scenarios could not be run. ${error.message}`);
-    return recipe;
+    terminal.note(`The scenarios could not be run. ${messageOf(error)}`);
+    return undefined;
   }
 }
 
 const describeRecipe = ({ scenarios, rate }: Recipe): string =>
-  `${[...new Set(scenarios.map(({ name }) => name))].join(', ')}; ${rate === undefined ? 'no new seed was seen to fail' : `${rate.failures} of ${pluralize(rate.seeds, 'new seed')} failed`}`;
+  `${[...new Set(scenarios.map(({ name }) => name))].join(', ')}; ${rate === undefined ? 'no new seed reached a verdict' : `${rate.failures} of ${pluralize(rate.seeds, 'new seed')} failed`}`;

@@ -191,6 +191,7 @@ export class ClusterNodes {
       onFailure: (failure) => this.fail(failure),
       onServiceExit: (exit) => void this.observations.push(exit),
       isStartDisturbed: () => this.faults.affectedAtStart.length > 0,
+      hasFaults: () => this.faults.isAnyInEffect,
     });
   }
 

@@ -106,6 +106,11 @@ export class SimulatedFaults implements Faults {
     return this.#calls?.affectedAtStart ?? [];
   }
 
+  /** A thread stall counts only once it holds a thread, because a script injects it earlier than the recorded run did. */
+  get isAnyInEffect(): boolean {
+    return this.#active.size > (this.#parts.servers?.stalls.waiting ?? 0);
+  }
+
   inject(id: FaultId, fault: Fault, done: Done<string>): void {
     const added = this.#active.add(id, fault);
     if (!added.ok) return done(added);

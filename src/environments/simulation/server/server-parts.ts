@@ -51,6 +51,8 @@ export interface ServersOptions {
   readonly onServiceExit: (exit: Observation) => void;
   /** Whether a fault has hit a node during its first start. */
   readonly isStartDisturbed: () => boolean;
+  /** Whether any fault is in effect. */
+  readonly hasFaults: () => boolean;
 }
 
 export interface Server {

@@ -23,11 +23,15 @@ const periods = {
   calm: milliseconds(3_000),
 };
 const tickInterval = milliseconds(100);
+/** A client may also throw `Refused` if its connection is dead, so it is replaced after the first refusal and every tenth. */
+const refusalsPerConnection = 10;
 
 interface Polled {
   result: Result<Inspection>;
   /** When the last poll started. Infinity while it is in progress. */
   polledAt: number;
+  /** The number of consecutive polls that have failed. */
+  failures: number;
 }
 
 interface PollSettings {
@@ -62,7 +66,8 @@ export class StatusPoller {
   /** Must be called whenever a node starts, stops, pauses or resumes. Discards the result of the node's last poll. */
   follow(node: NodeId, isRunning: boolean): void {
     if (!isRunning) this.#nodes.delete(node);
-    else if (!this.#nodes.has(node)) this.#nodes.set(node, { result: noResponse(node), polledAt: -Infinity });
+    else if (!this.#nodes.has(node))
+      this.#nodes.set(node, { result: noResponse(node), polledAt: -Infinity, failures: 0 });
   }
 
   status(node: NodeId): Result<Inspection> {
@@ -80,7 +85,7 @@ export class StatusPoller {
     const period = periods[isCalm ? 'calm' : isSettled ? 'settled' : 'unsettled'];
     // Without faults, the leader learns of any new term. So while all nodes agree on the term, polling it suffices.
     const terms = new Set(results.map((result) => (result.ok ? result.value.term : undefined)));
-    const sparesFollowers = isSparing && isSettled && terms.size === 1 && !terms.has(undefined) && !hasFaults();
+    const sparesFollowers = isSparing && leaders === 1 && terms.size === 1 && !terms.has(undefined) && !hasFaults();
     for (const [node, polled] of this.#nodes) {
       const isSpared = sparesFollowers && polled.result.ok && !isLeading(polled.result.value);
       if (now - polled.polledAt >= (isSpared ? periods.follower : period)) void this.#poll(node, polled);
@@ -92,9 +97,10 @@ export class StatusPoller {
     const startedAt = this.#timeline.now();
     polled.polledAt = Infinity;
     polled.result = await this.#control
-      .inspect(node, this.#settings.isSparing)
+      .inspect(node, this.#settings.isSparing && polled.failures % refusalsPerConnection > 0)
       .then(success, (error: unknown) => failure(messageOf(error)));
     polled.polledAt = startedAt;
+    polled.failures = polled.result.ok ? 0 : polled.failures + 1;
     if (polled.result.ok) this.#withRoles[hasLeadership(polled.result.value) ? 'add' : 'delete'](node);
     if (this.#nodes.get(node) === polled) this.#onResult(node);
   }

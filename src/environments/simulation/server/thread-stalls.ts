@@ -75,6 +75,11 @@ export class ThreadStalls {
     this.#timeline = timeline;
   }
 
+  /** The number of injected stalls whose site no thread has reached yet. */
+  get waiting(): number {
+    return [...this.#stalls.values()].filter(({ held }) => held === undefined).length;
+  }
+
   /** See `Faults.watchStalls`. */
   watch(watch: StallWatch | null): void {
     this.#watch = watch && { ...watch, since: this.#timeline.now() };

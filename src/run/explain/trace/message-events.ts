@@ -8,6 +8,7 @@ import { type Focus, findKeyIn, hasOneCause } from './focus.ts';
 import { segmentEvents } from './segment-events.ts';
 import { describeData } from './segments.ts';
 import { type StoryEvent, afterLines, logPrecision, roleAt, scores, shorten } from './story-event.ts';
+import { styleOf } from './story-style.ts';
 
 type Group = readonly [TracedMessage, ...TracedMessage[]];
 
@@ -167,10 +168,13 @@ export function formatFields(body: string): string {
   return fields.length === 0 ? '' : ` {${fields.slice(0, maxFields).join(', ')}}`;
 }
 
-/** Describes an error response as `error 11 (“No known leader”)`. Returns null for any other message. */
-export function errorText(message: TracedMessage | undefined): string | null {
+/**
+ * Describes an error response as `error 11 (“No known leader”)`. Returns null for any other message. The code of a store's
+ * error is left out, because harness has assigned it.
+ */
+export function errorText(message: TracedMessage | undefined, system: Pick<Focus, 'kind'>): string | null {
   if (message?.type !== 'error') return null;
-  const code = /"code":(\d+)/.exec(message.body)?.[1];
+  const code = styleOf(system).hasSegments ? undefined : /"code":(\d+)/.exec(message.body)?.[1];
   const text = /"text":"((?:[^"\\]|\\.)+)"/.exec(message.body)?.[1];
   return `${code === undefined ? 'an error' : `error ${code}`}${text === undefined ? '' : ` (“${shorten(text, 120)}”)`}`;
 }

@@ -55,13 +55,14 @@ export function operationEvents(
   };
   const failed = findFailedAtFaults(focus, operations).filter((one) => isNew(one) && !ids.has(one.id));
   const answered = capabilitiesOf(focus).hasClientLibrary ? [] : evidence.slice(-maxEvidence);
-  const describe = (one: Operation, own: number): StoryEvent => toEvent(one, own, window.to, messages, evidence);
+  const describe = (one: Operation, own: number): StoryEvent =>
+    toEvent(one, own, window.to, { messages, focus }, evidence);
   return [
     ...evidence
       .filter(isNew)
       .toReversed()
       .map((one, later) => describe(one, score(one, later))),
-    ...answered.flatMap((one) => lateErrorEvents(one, messages)),
+    ...answered.flatMap((one) => lateErrorEvents(one, messages, focus)),
     ...failed.map((one) => describe(one, scores.failedAtFault)),
     ...others
       .filter((one) => isNew(one) && !failed.includes(one))
@@ -116,7 +117,7 @@ function toEvent(
   operation: Operation,
   score: number,
   until: number,
-  all: readonly TracedMessage[],
+  { messages: all, focus }: Pick<StorySources, 'messages' | 'focus'>,
   included: readonly Operation[],
 ): StoryEvent {
   const { process, type, node, invokedAt, completedAt } = operation;
@@ -124,7 +125,10 @@ function toEvent(
   const isKnown = type !== 'info' && completedAt <= until;
   const where = node === undefined ? '' : ` at node ${node}`;
   const took = completedAt - invokedAt > slow ? ` after ${formatElapsed(completedAt - invokedAt)}` : '';
-  const error = errorText(messages.findLast((one) => one.to === clientId(process)));
+  const error = errorText(
+    messages.findLast((one) => one.to === clientId(process)),
+    focus,
+  );
   const reason = error === null ? '' : ` with ${error}`;
   const named = operation.key === noKey ? { ...operation, key: null } : operation;
   const withId = { ...style, showsId: true };
@@ -158,11 +162,11 @@ function describeOverlap({ process, invokedAt, completedAt }: Operation, include
  * Describes the slowest error response to a request for the key, because such a request may have had an effect. Skips
  * the final error of a failed operation, which the event of that operation already mentions.
  */
-function lateErrorEvents(operation: Operation, all: readonly TracedMessage[]): readonly StoryEvent[] {
+function lateErrorEvents(operation: Operation, all: readonly TracedMessage[], focus: Focus): readonly StoryEvent[] {
   const messages = messagesOf(operation, all);
   const keys = effectsOf(operation).keys.filter((key) => typeof key === 'string');
   const errors = messages.flatMap((response, index) => {
-    const text = errorText(response);
+    const text = errorText(response, focus);
     const request = messages.findLast(({ to }, before) => before < index && to === response.from);
     const latency = response.sentAt - (request?.receivedAt ?? Infinity);
     const isFinal = response.receivedAt === operation.completedAt && operation.type !== 'info';

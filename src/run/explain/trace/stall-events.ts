@@ -85,9 +85,9 @@ const isResult = ({ body }: TracedMessage): boolean => /"code":2[012]\b/.test(bo
 function errorEvents(messages: readonly TracedMessage[], { incident, kind }: Focus): readonly StoryEvent[] {
   const { hasClientLibrary } = capabilitiesOf({ kind });
   const errors = messages.filter(
-    (one) => one.sentAt >= incident.window.from && errorText(one) !== null && !isResult(one),
+    (one) => one.sentAt >= incident.window.from && errorText(one, { kind }) !== null && !isResult(one),
   );
-  return groups(errors, (one) => `${one.from} ${errorText(one)}`)
+  return groups(errors, (one) => `${one.from} ${errorText(one, { kind })}`)
     .filter((group) => group.length >= minRepetitions)
     .toSorted((one, other) => other.length - one.length)
     .slice(0, 2)
@@ -99,7 +99,7 @@ function errorEvents(messages: readonly TracedMessage[], { incident, kind }: Foc
         from: group[0].sentAt,
         score: scores.repeatedError - 25 * index,
         subject: hasClientLibrary ? `Calls to ${last.from}` : last.from,
-        action: `${hasClientLibrary ? 'ended' : 'answered clients'} repeatedly with ${errorText(last)}`,
+        action: `${hasClientLibrary ? 'ended' : 'answered clients'} repeatedly with ${errorText(last, { kind })}`,
       };
     });
 }

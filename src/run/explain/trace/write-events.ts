@@ -283,7 +283,7 @@ function replicationEvent(write: Operation, copies: readonly TracedMessage[]): r
 function rejectionEvent(
   write: Operation,
   copies: readonly TracedMessage[],
-  { messages }: StorySources,
+  { messages, focus }: StorySources,
   isRelevant: boolean,
 ): readonly StoryEvent[] {
   const [[first], response] = [copies, findResponse(write, messages)];
@@ -295,7 +295,7 @@ function rejectionEvent(
       score: isRelevant ? scores.evidence : scores.furtherEvidence,
       evidence: isRelevant ? 'rejected-write' : undefined,
       subject: response.from,
-      action: `rejected ${nameOperation(write)} with ${errorText(response)}, a definite failure, after ${first.from} had sent it to ${joinNames(recipientsOf(copies))} in ${first.type}`,
+      action: `rejected ${nameOperation(write)} with ${errorText(response, focus)}, a definite failure, after ${first.from} had sent it to ${joinNames(recipientsOf(copies))} in ${first.type}`,
     },
   ];
 }

@@ -28,7 +28,7 @@ export interface Scenarios {
 }
 
 /** Scripts store these names, so never change one. */
-export const scenariosByName: ReadonlyMap<string, Scenario> = new Map([
+export const scenariosByName: ReadonlyMap<string, Scenario> = new Map<string, Scenario>([
   ['change-members', changeMembers],
   ['fail-write-under-load', failWriteUnderLoad],
   ['slow-down-follower', slowDownFollower],
