@@ -70,7 +70,7 @@ inside configure
 cp "${NODE_EXTRA_CA_CERTS:-/etc/ssl/certs/ca-certificates.crt}" "$root/etc/ssl/host.crt"
 cat "$root/etc/ssl/certs/ca-certificates.crt" >>"$root/etc/ssl/host.crt"
 # npm ignores its global settings under --prefix, and the user's settings if a test changes HOME, so both are written.
-printf 'registry=%s\ncafile=/etc/ssl/host.crt\nprefer-offline=true\n' "$(npm config get registry)" |
+printf 'registry=%s\ncafile=/etc/ssl/host.crt\n' "$(npm config get registry)" |
   tee "$root$tools"/node/{20,22,24,26}/etc/npmrc "$root"/{root,home/runner}/.npmrc >/dev/null
 echo 'ssl_verify: /etc/ssl/host.crt' | install -D -m 644 /dev/stdin "$root/etc/conda/.condarc"
 cp "$here/environment" "$here/ubuntu.specs" "$root/etc"
