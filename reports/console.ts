@@ -20,17 +20,9 @@ import {
   describeFailure,
   findCause,
 } from './failure-summary.ts';
-import { impactCell, impactColumns } from './fault-impact.ts';
+import { impactCell, impactColumns, listFaultRows } from './fault-impact.ts';
 import { describeGroup, groupName, lostWriteLines } from './groups.ts';
-import {
-  endedBefore,
-  findDivergence,
-  getIncidentFaults,
-  getIncidents,
-  incidentTime,
-  isNeeded,
-  withObservedEnds,
-} from './incidents.ts';
+import { endedBefore, findDivergence, getIncidentFaults, getIncidents, incidentTime, isNeeded } from './incidents.ts';
 import { getMessageNotes } from './message-notes.ts';
 import { notableModels } from './notable-models.ts';
 import { formatRequest, requestCaveat } from './request-lines.ts';
@@ -469,7 +461,7 @@ const maxImpactRows = 30;
 
 /** Returns the table of what happened during and after each fault of a store. */
 function impactLines(run: RunReport): readonly string[] {
-  const [faults, { versions }] = [withObservedEnds(run.faults, run), run];
+  const [faults, { versions }] = [listFaultRows(run), run];
   const columns = impactColumns(faults);
   if (versions.store === undefined || columns.length === 0) return [];
   const cellsOf = (fault: FaultReport): readonly string[] => [

@@ -44,3 +44,11 @@ test('names no disk call that failed after a node had first failed to start', ()
   };
   expect([name(window.from), name(window.from + 1)]).toEqual(['EIO', undefined]);
 });
+
+test('names a disk call beside other faults only if shrinking has shown that the failure needs it', () => {
+  const other = run.faults[0]!;
+  const faults = [other, { ...other, id: 99, affectsCall: true as const, proof: { held: true, text: 'EIO' } }];
+  const name = (neededFaults?: number[]) =>
+    describeAffectedCall({ ...run, faults, ...(neededFaults && { shrunk: { ...run.shrunk!, neededFaults } }) });
+  expect([name(), name([other.id]), name([99])]).toEqual([undefined, undefined, 'EIO']);
+});

@@ -1,8 +1,13 @@
 /** The table of what happened during and after each fault, as the console and the page show it. */
 import { formatCount } from '../src/core/format.ts';
 import { formatElapsed } from '../src/core/time-format.ts';
-import type { FaultImpact, FaultReport } from '../src/report/run-report.ts';
+import type { FaultImpact, FaultReport, RunReport } from '../src/report/run-report.ts';
 import { formatGroupCounts, formatGroups } from './groups.ts';
+import { withObservedEnds } from './incidents.ts';
+
+/** Returns the faults with the ends that the timeline shows, because their figures were counted until then. */
+export const listFaultRows = ({ faults, disruptions = [] }: RunReport): readonly FaultReport[] =>
+  withObservedEnds(faults, { disruptions });
 
 export interface ImpactColumn {
   readonly title: string;

@@ -2,7 +2,7 @@
 import { formatElapsed } from '../../src/core/time-format.ts';
 import { formatCount, pluralize } from '../../src/core/format.ts';
 import type { FaultReport, RunReport } from '../../src/report/run-report.ts';
-import { type ImpactColumn, impactCell, impactColumns } from '../fault-impact.ts';
+import { type ImpactColumn, impactCell, impactColumns, listFaultRows } from '../fault-impact.ts';
 import { withObservedEnds } from '../incidents.ts';
 import { faultName, tally, serviceNamer } from '../wording.ts';
 import { fold } from './fold.ts';
@@ -28,7 +28,7 @@ export const faultsFolds = (run: RunReport): Content =>
   run.faults.length > 0 && [fold('Faults', summarize(run.faults), faultsTable(run)), confirmationsFold(run)];
 
 function faultsTable(run: RunReport): Content {
-  const [rows, columns] = [withObservedEnds(run.faults, run).slice(0, maxRows), impactColumns(run.faults)];
+  const [rows, columns] = [listFaultRows(run).slice(0, maxRows), impactColumns(run.faults)];
   const left = run.faults.length - rows.length;
   return html`<table class="faults">
       <thead>
@@ -94,8 +94,17 @@ function summarize(all: readonly FaultReport[]): string {
 /** A cell with more characters, such as a list of groups, may wrap, so that the fault's name keeps its room. */
 const maxUnwrapped = 12;
 
+/** The row's figures count until the healing was confirmed, but the messages may show that the fault had ended earlier. */
+function describeLength(fault: FaultReport, run: RunReport): string {
+  const { begunAt, endedAt } = fault;
+  if (endedAt === null) return 'until the end';
+  const end = withObservedEnds([fault], run)[0]?.endedAt ?? endedAt;
+  const length = `for ${formatElapsed(end - begunAt)}`;
+  return end < endedAt ? `${length}, and ${formatElapsed(endedAt - end)} to confirm the healing` : length;
+}
+
 function row(fault: FaultReport, columns: readonly ImpactColumn[], run: RunReport): Markup {
-  const { nemesis, kind, targets, label = targets, begunAt, endedAt, impact } = fault;
+  const { nemesis, kind, targets, label = targets, begunAt, impact } = fault;
   const cells = columns.map((column) => {
     const text = impactCell(column, fault);
     const isBad = impact !== undefined && column.isBad?.(impact) === true;
@@ -109,7 +118,7 @@ function row(fault: FaultReport, columns: readonly ImpactColumn[], run: RunRepor
     </td>
     <td data-label="When">
       from ${formatElapsed(begunAt)}
-      <div class="sub">${endedAt === null ? 'until the end' : `for ${formatElapsed(endedAt - begunAt)}`}</div>
+      <div class="sub">${describeLength(fault, run)}</div>
     </td>
     <td data-label="Served in that time">${availability(fault)}</td>
     ${cells}

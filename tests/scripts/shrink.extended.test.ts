@@ -29,7 +29,7 @@ async function expectRegressionTest(plan: RunPlan | null, failure: Failure): Pro
   const { report } = await observeRun(resolve(plan, catalogue), false);
   expect([showsFailure(report, failure), report.trace?.hash]).toEqual([true, plan.shrunk?.trace]);
   // Without the bug, the failover may need a nearby schedule, which only the replay command tries.
-  const relaxed = { ...script, needsFailover: undefined, needsTakeover: undefined };
+  const relaxed = { ...script, needsFailover: undefined, needsTakeover: undefined, firstTarget: undefined };
   const control = await observeRun(resolve(withScript({ ...plan, bug: null }, relaxed), catalogue), false);
   expect(control.report.outcome).toMatchObject({ kind: 'valid' });
   return plan;

@@ -35,15 +35,28 @@ export function toRecipe(plan: RunPlan, failure: Failure, { scenarios, visibleAt
   return { failure: nameFailure(failure), plan: { nemeses, concurrency, timeLimit, liveness }, scenarios: played };
 }
 
-async function* playSeeds(plan: RunPlan, recipe: Recipe, budget: typeof budgets.measure, settings: RecipeSettings) {
-  const { environment, catalogue, signal } = settings;
-  const pattern = { kind: 'failovers', pace: paceIn(plan) ?? seconds(1), scenarios: recipe.scenarios } as const;
-  for (let [seed, work] = [budget.first, 0]; seed < budget.first + budget.seeds && work < budget.work; seed++) {
+/** Plays the scenarios under one seed. Returns null if the run was interrupted. */
+export type PlaySeed = (recipe: Recipe, seed: number) => Promise<(Attempt & { readonly work: number }) | null>;
+
+/** `plan` is that of the script to which the recipe belongs. */
+export const createSeedPlayer =
+  (plan: RunPlan, settings: RecipeSettings): PlaySeed =>
+  async (recipe, seed) => {
+    const { environment, catalogue, signal } = settings;
+    const pattern = { kind: 'failovers', pace: paceIn(plan) ?? seconds(1), scenarios: recipe.scenarios } as const;
     const drawn = { ...plan, ...recipe.plan, pattern, seed, shrunk: undefined };
     const test = resolveToRun(drawn, { ...environment, reason: '' }, catalogue);
-    const attempt = await recordAttempt(test, settings, recipe);
-    if (signal.aborted) return;
-    work += measureWork(test.system.kind, attempt.report);
+    const attempt = signal.aborted ? null : await recordAttempt(test, settings, recipe);
+    return attempt === null || signal.aborted
+      ? null
+      : { ...attempt, work: measureWork(test.system.kind, attempt.report) };
+  };
+
+async function* playSeeds(recipe: Recipe, play: PlaySeed, budget: typeof budgets.measure) {
+  for (let [seed, work] = [budget.first, 0]; seed < budget.first + budget.seeds && work < budget.work; seed++) {
+    const attempt = await play(recipe, seed);
+    if (attempt === null) return;
+    work += attempt.work;
     yield { attempt, verdict: judgeSeed(attempt.report, recipe) };
   }
 }
@@ -67,10 +80,10 @@ export interface MeasuredRecipe {
 }
 
 /** Measures how often the scenarios fail. A seed with another failure, or without a verdict, does not count. */
-export async function measureRate(plan: RunPlan, recipe: Recipe, settings: RecipeSettings): Promise<MeasuredRecipe> {
+export async function measureRate(recipe: Recipe, play: PlaySeed): Promise<MeasuredRecipe> {
   const rate = { seeds: 0, failures: 0 };
   const symptoms: FailureSymptom[] = [];
-  for await (const { attempt, verdict } of playSeeds(plan, recipe, budgets.measure, settings)) {
+  for await (const { attempt, verdict } of playSeeds(recipe, play, budgets.measure)) {
     if (verdict === 'passed' || verdict === 'recurred') rate.seeds++;
     if (verdict !== 'recurred') continue;
     rate.failures++;
@@ -89,10 +102,10 @@ export interface RecipeResult extends Pick<Recipe, 'rate'> {
 }
 
 /** Runs seeds until one fails, until enough have passed, or until the budget ends. */
-export async function replayRecipe(plan: RunPlan, recipe: Recipe, settings: RecipeSettings): Promise<RecipeResult> {
+export async function replayRecipe(recipe: Recipe, play: PlaySeed): Promise<RecipeResult> {
   const result = { passes: 0, otherFailures: 0, rate: recipe.rate };
   const budget = (recipe.rate?.failures ?? 0) === 0 ? budgets.replayWithoutRate : budgets.replay;
-  for await (const { attempt, verdict } of playSeeds(plan, recipe, budget, settings)) {
+  for await (const { attempt, verdict } of playSeeds(recipe, play, budget)) {
     if (verdict === 'recurred') return { ...result, failing: attempt };
     if (verdict === 'other-failure') result.otherFailures++;
     if (verdict === 'passed') result.passes++;

@@ -11,8 +11,8 @@ import type { Script } from '../../run/plan/script.ts';
 import { kindOf } from '../kinds/kind-of.ts';
 import { type Attempt, recordAttempt } from './attempt.ts';
 import { ElectionAlignment, alignTo } from './election-alignment.ts';
-import { searchNearby } from './nearby-schedules.ts';
-import { type RecipeSettings, describePasses, replayRecipe } from './recipes.ts';
+import { type NearbyResult, searchNearby } from './nearby-schedules.ts';
+import { type PlaySeed, type RecipeSettings, createSeedPlayer, describePasses, replayRecipe } from './recipes.ts';
 
 export interface Retries {
   /** The attempt to report in place of the script: one that failed, or a pass if the script missed its roles. */
@@ -35,13 +35,29 @@ export async function retryScript(
 ): Promise<Retries> {
   const { plan, system } = test;
   const alignment = alignTo(script.elections, paceIn(plan) ?? kindOf(system).shrinking.pace(test));
-  const aligned =
-    alignment && (await recordAttempt(test, settings, script.recipe, new ElectionAlignment(script, plan, alignment)));
+  return await tryStages(script, exact, {
+    align: async () =>
+      alignment && (await recordAttempt(test, settings, script.recipe, new ElectionAlignment(script, plan, alignment))),
+    playSeed: createSeedPlayer(plan, settings),
+    searchNearby: () => searchNearby(test, script, settings.environment, settings.signal),
+  });
+}
+
+interface Stages {
+  /** Returns undefined if the script has no elections. */
+  readonly align: () => Promise<Attempt | undefined>;
+  readonly playSeed: PlaySeed;
+  readonly searchNearby: () => Promise<NearbyResult>;
+}
+
+/** Runs the stages until one fails. */
+export async function tryStages(script: Script, exact: RunReport, stages: Stages): Promise<Retries> {
+  const aligned = await stages.align();
   if (aligned?.report.outcome.exitCode === 1)
     return found(aligned, "it did once it was aligned with this build's elections");
-  const seeds = script.recipe && (await replayRecipe(plan, script.recipe, settings));
+  const seeds = script.recipe && (await replayRecipe(script.recipe, stages.playSeed));
   if (seeds?.failing !== undefined) return found(seeds.failing, 'its scenarios did under a new seed');
-  const { failing, passing, tried } = await searchNearby(test, script, settings.environment, settings.signal);
+  const { failing, passing, tried } = await stages.searchNearby();
   if (failing !== null)
     return found(
       failing,
@@ -56,7 +72,7 @@ export async function retryScript(
     shown && 'The script itself was inconclusive, so the verdict is that of another attempt.',
     aligned && `With aligned elections, the script ${alignedPass ? 'passed' : 'was inconclusive'}.`,
     seeds && describePasses(seeds),
-    `None of ${pluralize(tried, 'nearby schedule')} failed${passing === null && plan.bug === null ? ', but none was conclusive' : ''}.`,
+    `None of ${pluralize(tried, 'nearby schedule')} failed${passing === null && exact.plan.bug === null ? ', but none was conclusive' : ''}.`,
   ];
   return { shown, account: sentences.filter(Boolean).join(' ') };
 }

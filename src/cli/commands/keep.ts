@@ -20,7 +20,7 @@ import { loadDefinitions } from '../../catalogue/configuration.ts';
 import { traitsOf } from '../../core/environment-traits.ts';
 import { field } from '../../frontend/campaign-text.ts';
 import { type Entry, scriptPathOf } from '../../campaigns/known-failures/entries.ts';
-import { type MeasuredRecipe, measureRate } from '../../campaigns/trials/recipes.ts';
+import { type MeasuredRecipe, createSeedPlayer, measureRate } from '../../campaigns/trials/recipes.ts';
 import { messageOf } from '../../core/errors.ts';
 import { pluralize } from '../../core/format.ts';
 import { type FlagValues, readOptions } from '../../frontend/options/flag.ts';
@@ -119,7 +119,8 @@ async function measureRecipe(
     const saved = await openPlacedRun(path, { ...options, record: entry.path });
     const { plan, system } = resolveSimulated(saved);
     using grace = new GracePeriod(signal, system);
-    return await measureRate(plan, recipe, { environment: grace.cuttingOff, catalogue: saved.catalogue, signal });
+    const settings = { environment: grace.cuttingOff, catalogue: saved.catalogue, signal };
+    return await measureRate(recipe, createSeedPlayer(plan, settings));
   };
   try {
     return await interruptible(terminal, measure, 'Interrupted: keeping the rate so far.');

@@ -13,7 +13,7 @@ function advise(changes: Partial<Shrinkage>, environment = 'sim'): string {
 
 test('an incomplete shrink shows how to continue', () => {
   expect(advise({ isComplete: false })).toMatch(/^ {2}continue .* shrink out\/raft\/1 --store out\n {2}keep /);
-  expect(advise({})).toMatch(/^ {2}keep +out\/raft\/1\/script\.json /);
+  expect(advise({})).toMatch(/^ {2}keep .* keep out\/raft\/1 /);
 });
 
 test('committing is advised only for a script that became smaller', () => {

@@ -120,6 +120,20 @@ describe('Streams', () => {
     expect([client.take(), a.take()]).toEqual([['connected 5 0', 'shutdown 5', 'connected 7 111'], []]);
   });
 
+  it('lists a connection as half-open from the restart of its peer until a write resets it', () => {
+    const { connect, streams, boot, wait, a, b } = setUp();
+    connect();
+    expect(streams.listHalfOpen()).toEqual([]);
+    streams.powerOff(server);
+    b.kill();
+    expect(streams.listHalfOpen()).toEqual([]);
+    boot(server);
+    expect(streams.listHalfOpen()).toMatchObject([{ node: n1, peer: n2, port: 80, keepalive: 0 }]);
+    a.emit('data', 5, 'ping');
+    wait();
+    expect(streams.listHalfOpen()).toEqual([]);
+  });
+
   it('holds data during a partition, and delivers it afterward', () => {
     const { connect, network, wait, a, b } = setUp();
     connect();

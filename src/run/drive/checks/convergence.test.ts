@@ -101,3 +101,29 @@ test('responses that arrive after stop are ignored', () => {
 
   expect([answers.length, marks]).toEqual([1, []]);
 });
+
+test('a sparing wait peeks only at the key that differs, and still ends with two full rounds', () => {
+  const waiting: (() => void)[] = [];
+  const asked: string[] = [];
+  let lagging = 1;
+  pollReplicas({
+    isSparing: true,
+    nodes: ['n1', 'n2'] as NodeId[],
+    keys: ['x', 'y'],
+    world: { now: () => 0 as Instant, after: (_delay, fire) => (waiting.push(fire), () => {}) },
+    due: 1e12 as Instant,
+    until: 1e12 as Instant,
+    faults: {
+      peek: (node: NodeId, key: string, answer: Done<Json | undefined>) => {
+        if (node === 'n2') asked.push(key);
+        answer({ ok: true, value: node === 'n2' && key === 'x' ? lagging : 2 });
+      },
+    },
+    mark: () => 0 as Instant,
+    done: () => void asked.push('done'),
+  });
+  const step = (): string => (waiting.shift()?.(), asked.splice(0).join(' '));
+  expect([step(), step()]).toEqual(['x y x', 'x']);
+  lagging = 2;
+  expect([step(), step()]).toEqual(['x x y', 'x y done']);
+});
