@@ -151,7 +151,10 @@ export function findCause(incident: Incident, run: RunReport): Cause | null {
  */
 export function describeAffectedCall({ faults, findings, incidents, shrunk }: RunReport): string | undefined {
   const [only, ...others] = faults.filter(({ affectsCall }) => affectsCall);
-  const isAlone = faults.every((one) => one === only || one.kind === 'admin' || one.nemesis === 'liveness');
+  // The `scheduled` faults of a sweep only set the scene for the one call that its case tests.
+  const isAlone = faults.every(
+    (one) => one === only || one.variant === 'scheduled' || one.kind === 'admin' || one.nemesis === 'liveness',
+  );
   if (!isAlone && shrunk?.neededFaults.includes(only?.id ?? 0) !== true) return undefined;
   const brokenAt = findings[0]?.kind === 'no-restart' ? incidents?.[0]?.window.from : undefined;
   return others.length === 0 && (only?.begunAt ?? 0) <= (brokenAt ?? Infinity) ? only?.proof.text : undefined;

@@ -18,6 +18,7 @@ import { formatCount, pluralize } from '../core/format.ts';
 import { formatTime } from '../core/time-format.ts';
 import type { RunReport } from '../report/run-report.ts';
 import type { Test } from '../run/plan/plan.ts';
+import { scriptFile } from '../run/results/stored-plan.ts';
 import type { FinishedRun } from '../run/finish.ts';
 import type { ReplayArguments } from './options/saved-run-flags.ts';
 import type { Invocation } from './options/work-flags.ts';
@@ -86,6 +87,9 @@ function describeReplay(
     `  steps       ${compareSteps(saved, report, test, changed)}`,
     ...(isSeededByClock ? clockSeedLines : []),
     ...(retries === null ? [] : [`  tried       ${retries.account}`]),
+    ...(retries !== null && report.outcome.exitCode === 1
+      ? [`              To update the script, copy this run's ${scriptFile}.`]
+      : []),
   ];
 }
 

@@ -20,7 +20,7 @@ import { identifyGroup } from './failure-groups.ts';
 type Saving = Omit<RunSettings, 'test' | 'environment' | 'signal'>;
 
 /** Where and how a worker thread records a seed. */
-export interface RecordingOrder {
+export interface RecordingOptions {
   readonly path: string;
   readonly saving: Saving;
   /** The groups of failures (see `identifyGroup`) of which a run is already kept. */
@@ -37,7 +37,7 @@ const isWorthKeeping = (result: SeedResult, kept: ReadonlySet<string>): boolean 
   isFailing(result) && !isRunaway(result) && kept.size < maxKept && !kept.has(identifyGroup(result));
 
 /** Runs a seed in a worker thread. `unsaved` has the settings with which it would otherwise run. */
-export async function recordFirstRun(order: RecordingOrder, unsaved: RunSettings): Promise<FinishedRun> {
+export async function recordFirstRun(order: RecordingOptions, unsaved: RunSettings): Promise<FinishedRun> {
   const finished = await runInFolder(order, unsaved).catch(() => null);
   if (finished?.folder == null || finished.saveError !== null) removeFolder(order.path);
   else ignoreErrors(() => writeFileSync(join(order.path, resultFile), serialize({ ...finished, folder: null })));
@@ -45,7 +45,7 @@ export async function recordFirstRun(order: RecordingOrder, unsaved: RunSettings
   return finished?.saveError === null ? finished : await run(unsaved);
 }
 
-async function runInFolder({ path, saving, kept }: RecordingOrder, unsaved: RunSettings): Promise<FinishedRun> {
+async function runInFolder({ path, saving, kept }: RecordingOptions, unsaved: RunSettings): Promise<FinishedRun> {
   // A seed may have several runs, and only its last one counts.
   removeFolder(path);
   makeFolder(path);
@@ -64,7 +64,7 @@ export class FirstRuns extends ScratchRuns {
     this.#saving = saving;
   }
 
-  readonly orderFor = (seed: number): RecordingOrder => ({
+  readonly orderFor = (seed: number): RecordingOptions => ({
     path: join(this.path, `seed-${seed}`),
     saving: this.#saving,
     kept: this.#kept,

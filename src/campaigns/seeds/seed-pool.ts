@@ -12,7 +12,7 @@ import type { PlanRequest } from '../../run/plan/expand.ts';
 import type { RunSeed } from './run-seeds.ts';
 import { type SeedResult, isFailing, isNewFailure } from '../seed-result.ts';
 import type { RunTrial, TrialRequest, TrialResult } from '../trials/trial.ts';
-import type { RecordingOrder } from './first-runs.ts';
+import type { RecordingOptions } from './first-runs.ts';
 import type { Job, ScriptJob, SeedRun } from './seed-program.ts';
 import type { WorkerReply, WorkerTask } from './serve-jobs.ts';
 
@@ -26,7 +26,7 @@ export interface RunnerOptions {
   /** Called as soon as a seed has failed, before the seed is rerun to compare traces. */
   readonly onFailure?: (result: SeedResult) => void;
   /** Returns where to record the first run of a seed. By default, nothing is recorded. */
-  readonly orderFor?: ((seed: number) => RecordingOrder) | undefined;
+  readonly orderFor?: ((seed: number) => RecordingOptions) | undefined;
   /** Produces a seed's result by calling `run`, perhaps several times. Default: one run of the seed's request. */
   readonly runSeed?:
     | ((seed: number, run: (request: PlanRequest) => Promise<SeedResult>) => Promise<SeedResult>)
@@ -185,7 +185,7 @@ export class SeedWorker extends JobThread<Job> {
     super(seedProgram, task);
   }
 
-  async run(request: PlanRequest, needsHash = true, order?: RecordingOrder): Promise<SeedResult> {
+  async run(request: PlanRequest, needsHash = true, order?: RecordingOptions): Promise<SeedResult> {
     const run = await this.send<SeedRun>({ request, record: false, needsHash, order }, `Seed ${request.seed}`);
     this.supervisedSeconds = run.supervisedSeconds;
     return run.result;

@@ -14,7 +14,7 @@ import { type RunPlan, type Test, requiredNemesisNames } from '../../run/plan/pl
 import { run } from '../../run/run.ts';
 import { type TrialRequest, type TrialResult, runTrial } from '../trials/trial.ts';
 import { seedEnvironment } from '../shortcuts.ts';
-import { type RecordingOrder, recordFirstRun } from './first-runs.ts';
+import { type RecordingOptions, recordFirstRun } from './first-runs.ts';
 import { type WorkerTask, loadCatalogue, serveJobs } from './serve-jobs.ts';
 
 export interface SeedJob {
@@ -24,7 +24,7 @@ export interface SeedJob {
   /** Whether the result needs a trace hash. Defaults to true. */
   readonly needsHash?: boolean;
   /** Set if the run is saved in case it fails. */
-  readonly order?: RecordingOrder | undefined;
+  readonly order?: RecordingOptions | undefined;
 }
 
 export interface SeedRun {

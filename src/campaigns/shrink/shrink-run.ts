@@ -80,16 +80,21 @@ export async function shrinkRun(settings: ShrinkSettings, signal: AbortSignal): 
     signal: new AbortController().signal,
   }).catch((error: unknown) => {
     if (folder === null || !(error instanceof Interruption || error instanceof MachineError)) throw error;
-    const reason = error instanceof Interruption ? null : error.message;
+    const unconfirmed =
+      plan.shrunk?.trace === undefined ? 'Its stall has not been confirmed with the whole recovery time.' : null;
+    const reason = error instanceof Interruption ? unconfirmed : error.message;
     return { kind: 'script', folder, size: plan.shrunk?.after, error: reason } as const;
   });
   if ('kind' in finished) return finished;
+  // The trials of a stall may never repeat the original run, so compare the two runs of the result.
+  const traces = new Set([plan.shrunk?.trace ?? [], finished.report.trace?.hash ?? []].flat());
+  const hasChanged = failure.kind === 'stall' && !hasAbandonedTrials && warnings.length === 0 && traces.size > 1;
   if (showsFailure(finished.report, failure))
     return {
       kind: 'shrunk',
       run: {
         ...finished,
-        warnings: [...warnings, ...finished.warnings],
+        warnings: [...(hasChanged ? [otherSteps] : warnings), ...finished.warnings],
         saveError: finished.saveError ?? checkpoint.error,
       },
     };
@@ -151,14 +156,14 @@ const graceMs = { abort: 500, timeLimit: 1_500 };
  */
 const reservedRuns = 8;
 
+const otherSteps =
+  'The run took other steps when it was repeated. If the system has not changed, find the first difference with explore --check-determinism.';
+
 function compareWith(original: ShrinkSettings['original'], warn: (text: string) => void) {
   if (original == null) return {};
   const { counts, trace } = original;
   const onRepeat = (hash: string): void => {
-    if (hash !== (trace?.hash ?? hash))
-      warn(
-        'The run took other steps when it was repeated. If the system has not changed, find the first difference with explore --check-determinism.',
-      );
+    if (hash !== (trace?.hash ?? hash)) warn(otherSteps);
   };
   return { operations: counts.ok + counts.fail + counts.info, onRepeat };
 }

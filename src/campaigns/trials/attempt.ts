@@ -2,7 +2,7 @@
 import type { Environment } from '../../environments/environment.ts';
 import type { RunReport } from '../../report/run-report.ts';
 import type { RunPlan, Test } from '../../run/plan/plan.ts';
-import type { Recipe, ScriptAdapter } from '../../run/plan/script.ts';
+import type { Script, ScriptAdapter } from '../../run/plan/script.ts';
 import { run } from '../../run/run.ts';
 import { markFailed } from '../../run/script/recorded-failure.ts';
 import { ScriptRecorder } from '../../run/script/recorder.ts';
@@ -29,18 +29,18 @@ export async function runUnsaved(
   return (await run({ ...unsaved, test, environment, recorder, signal })).report;
 }
 
+/** The recording takes the place of the original script, so it has the same conditions for a pass, even if it did not fail. */
 export async function recordAttempt(
   test: Test,
   settings: AttemptSettings,
-  recipe: Recipe | undefined,
+  { recipe, needsSuccess }: Script,
   adapter?: ScriptAdapter,
 ): Promise<Attempt> {
   const [{ plan }, recorder] = [test, new ScriptRecorder(test.plan, adapter)];
   const report = await runUnsaved(test, settings, recorder);
-  const script =
-    report.outcome.exitCode === 1 ? markFailed(recorder.script(), plan, recorder.roles) : recorder.script();
+  const script = { ...markFailed(recorder.script(), plan, recorder.roles), recipe, needsSuccess };
   return {
-    plan: { ...scriptedPlan(plan, { ...plan, script: { ...script, recipe } }), stopsEarly: plan.stopsEarly },
+    plan: { ...scriptedPlan(plan, { ...plan, script }), stopsEarly: plan.stopsEarly },
     report,
   };
 }

@@ -41,7 +41,7 @@ export const findFailure = (report: Verdicts): Failure | null => listFailures(re
 export const showsFailure = (report: Verdicts, failure: Failure): boolean =>
   listFailures(report).some((found) => isSameFailure(found, failure));
 
-/** Returns a name that stays the same across builds, such as `stall` or `linearizable`. That of a crash has its message. */
+/** Returns a name that stays the same across builds, such as `stall` or `linearizable`. A crash's name includes its message. */
 export function nameFailure(failure: Failure): string {
   if (failure.kind === 'crash') return `${failure.finding} ${failure.message}`.trim();
   return failure.kind === 'violation' ? failure.model : failure.kind;

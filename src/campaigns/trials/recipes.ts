@@ -1,12 +1,11 @@
-/** Plays the scenarios of a failure under new seeds, and says how much it shows if those seeds pass. */
+/** Plays the scenarios of a failure under new seeds, and estimates the chance that passing seeds have missed the bug. */
 import { formatCount, pluralize } from '../../core/format.ts';
 import { seconds } from '../../core/time.ts';
 import { type FailureSymptom, distinctSymptoms } from '../../report/failure-symptom.ts';
-import type { RunReport } from '../../report/run-report.ts';
 import type { Catalogue } from '../../run/plan/catalogue.ts';
 import { resolveToRun } from '../../run/plan/expand.ts';
 import { type RunPlan, paceIn, scriptIn } from '../../run/plan/plan.ts';
-import type { Recipe } from '../../run/plan/script.ts';
+import { type Recipe, type Script, faultsIn } from '../../run/plan/script.ts';
 import { type Attempt, type AttemptSettings, recordAttempt } from './attempt.ts';
 import { type Failure, nameFailure, nameFailures } from './failure.ts';
 import type { FailedTrial } from './trial.ts';
@@ -35,21 +34,27 @@ export function toRecipe(plan: RunPlan, failure: Failure, { scenarios, visibleAt
   return { failure: nameFailure(failure), plan: { nemeses, concurrency, timeLimit, liveness }, scenarios: played };
 }
 
-/** Plays the scenarios under one seed. Returns null if the run was interrupted. */
-export type PlaySeed = (recipe: Recipe, seed: number) => Promise<(Attempt & { readonly work: number }) | null>;
+interface PlayedSeed extends Attempt {
+  readonly work: number;
+  /** Whether every kind of fault in the script has taken effect. */
+  readonly hasAllFaults: boolean;
+}
 
-/** `plan` is that of the script to which the recipe belongs. */
+/** Plays the scenarios under one seed. Returns null if the run was interrupted. */
+export type PlaySeed = (recipe: Recipe, seed: number) => Promise<PlayedSeed | null>;
+
 export const createSeedPlayer =
-  (plan: RunPlan, settings: RecipeSettings): PlaySeed =>
+  (plan: RunPlan, script: Script, settings: RecipeSettings): PlaySeed =>
   async (recipe, seed) => {
     const { environment, catalogue, signal } = settings;
     const pattern = { kind: 'failovers', pace: paceIn(plan) ?? seconds(1), scenarios: recipe.scenarios } as const;
     const drawn = { ...plan, ...recipe.plan, pattern, seed, shrunk: undefined };
     const test = resolveToRun(drawn, { ...environment, reason: '' }, catalogue);
-    const attempt = signal.aborted ? null : await recordAttempt(test, settings, recipe);
-    return attempt === null || signal.aborted
-      ? null
-      : { ...attempt, work: measureWork(test.system.kind, attempt.report) };
+    const attempt = signal.aborted ? null : await recordAttempt(test, settings, script);
+    if (attempt === null || signal.aborted) return null;
+    const kinds = new Set(attempt.report.faults.flatMap(({ kind, proof }) => (proof.held ? kind : [])));
+    const hasAllFaults = faultsIn(script).every(({ fault }) => kinds.has(fault.kind));
+    return { ...attempt, hasAllFaults, work: measureWork(test.system.kind, attempt.report) };
   };
 
 async function* playSeeds(recipe: Recipe, play: PlaySeed, budget: typeof budgets.measure) {
@@ -57,20 +62,22 @@ async function* playSeeds(recipe: Recipe, play: PlaySeed, budget: typeof budgets
     const attempt = await play(recipe, seed);
     if (attempt === null) return;
     work += attempt.work;
-    yield { attempt, verdict: judgeSeed(attempt.report, recipe) };
+    yield { attempt, verdict: judgeSeed(attempt, recipe) };
   }
 }
 
-function judgeSeed(report: RunReport, { failure }: Recipe): 'recurred' | 'passed' | 'other-failure' | 'inconclusive' {
-  const { outcome, reasonData, coverage, counts, faults } = report;
+function judgeSeed(
+  { report, hasAllFaults }: PlayedSeed,
+  { failure }: Recipe,
+): 'recurred' | 'passed' | 'other-failure' | 'inconclusive' {
+  const { outcome, reasonData, coverage, counts } = report;
   if (outcome.exitCode === 1) return nameFailures(report).includes(failure) ? 'recurred' : 'other-failure';
   // A few scenarios need not use every nemesis, or serve every function both with and without faults.
   const isMerelyShort =
     reasonData?.[0]?.kind === 'coverage' &&
     counts.ok > 0 &&
-    faults.some(({ proof }) => proof.held) &&
     coverage.every(({ met, f, name }) => met || f !== undefined || name === 'faults happened');
-  return outcome.exitCode === 0 || isMerelyShort ? 'passed' : 'inconclusive';
+  return hasAllFaults && (outcome.exitCode === 0 || isMerelyShort) ? 'passed' : 'inconclusive';
 }
 
 export interface MeasuredRecipe {
@@ -96,7 +103,8 @@ export interface RecipeResult extends Pick<Recipe, 'rate'> {
   readonly passes: number;
   /** The number of seeds that failed in another way than the recorded run. */
   readonly otherFailures: number;
-  readonly failing?: Attempt;
+  /** A seed with the recorded failure. If most seeds failed in another way, it is the first of those. */
+  readonly failing?: Attempt | undefined;
   /** A seed that passed. Set only if so many have passed that the buggy build would hardly have done the same. */
   readonly passing?: Attempt;
 }
@@ -104,14 +112,15 @@ export interface RecipeResult extends Pick<Recipe, 'rate'> {
 /** Runs seeds until one fails, until enough have passed, or until the budget ends. */
 export async function replayRecipe(recipe: Recipe, play: PlaySeed): Promise<RecipeResult> {
   const result = { passes: 0, otherFailures: 0, rate: recipe.rate };
+  let other: Attempt | undefined;
   const budget = (recipe.rate?.failures ?? 0) === 0 ? budgets.replayWithoutRate : budgets.replay;
   for await (const { attempt, verdict } of playSeeds(recipe, play, budget)) {
     if (verdict === 'recurred') return { ...result, failing: attempt };
-    if (verdict === 'other-failure') result.otherFailures++;
+    if (verdict === 'other-failure' && result.otherFailures++ === 0) other = attempt;
     if (verdict === 'passed') result.passes++;
     if (missChance(result) < maxMissChance) return { ...result, passing: attempt };
   }
-  return result;
+  return result.otherFailures > result.passes ? { ...result, failing: other } : result;
 }
 
 /**
@@ -136,7 +145,7 @@ function compareWithRate(result: RecipeResult): string {
   const [{ rate }, chance] = [result, missChance(result)];
   if (rate === undefined) return 'how often they failed on the buggy build is not known';
   if (rate.failures === 0)
-    return `that shows little, because none of ${formatCount(rate.seeds)} failed when the failure was kept`;
+    return `that shows little, because the buggy build also passed all ${formatCount(rate.seeds)}`;
   const before = `the buggy build failed ${formatCount(rate.failures)} of ${formatCount(rate.seeds)}`;
   return chance < maxMissChance
     ? `${before}, so the chance of missing the bug is below 1%`

@@ -30,11 +30,12 @@ const unmeasured = scriptOf({ elections: [{ node: test.plan.nodes[0]!, at: 0 }],
 const measured = { ...unmeasured, recipe: { ...recipe, rate: { seeds: 16, failures: 15 } } };
 
 /** `reports` are those of the script itself and of the later attempts. The last one repeats. */
-async function retry(script: Script, [exact = passes, ...reports]: readonly RunReport[]) {
+async function retry(script: Script, [exact = passes, ...reports]: readonly RunReport[], hasAllFaults = true) {
   const stages: string[] = [];
   const attempt = async (stage: string) => ({
     plan: test.plan,
     work: 1,
+    hasAllFaults,
     report: reports[stages.push(stage) - 1] ?? reports.at(-1)!,
   });
   const { shown } = await tryStages(script, exact, {
@@ -80,4 +81,12 @@ it.each([
   ],
 ])('%s', async (_, script, reports, stages, exitCode) => {
   expect(await retry(script, reports)).toEqual([stages, exitCode]);
+});
+
+it('a build whose seeds all fail in another way does not pass', async () => {
+  expect((await retry(measured, [passes, passes, violates]))[1]).toBe(1);
+});
+
+it("seeds that lack one of the script's faults do not show a fix", async () => {
+  expect((await retry(measured, [missesRoles, missesRoles, passes], false))[1]).toBe(2);
 });

@@ -37,8 +37,8 @@ export async function retryScript(
   const alignment = alignTo(script.elections, paceIn(plan) ?? kindOf(system).shrinking.pace(test));
   return await tryStages(script, exact, {
     align: async () =>
-      alignment && (await recordAttempt(test, settings, script.recipe, new ElectionAlignment(script, plan, alignment))),
-    playSeed: createSeedPlayer(plan, settings),
+      alignment && (await recordAttempt(test, settings, script, new ElectionAlignment(script, plan, alignment))),
+    playSeed: createSeedPlayer(plan, script, settings),
     searchNearby: () => searchNearby(test, script, settings.environment, settings.signal),
   });
 }
@@ -54,22 +54,23 @@ interface Stages {
 export async function tryStages(script: Script, exact: RunReport, stages: Stages): Promise<Retries> {
   const aligned = await stages.align();
   if (aligned?.report.outcome.exitCode === 1)
-    return found(aligned, "it did once it was aligned with this build's elections");
+    return found(aligned, "it failed when aligned with this build's elections");
   const seeds = script.recipe && (await replayRecipe(script.recipe, stages.playSeed));
-  if (seeds?.failing !== undefined) return found(seeds.failing, 'its scenarios did under a new seed');
+  if (seeds?.failing !== undefined) return found(seeds.failing, 'its scenarios failed under a new seed');
   const { failing, passing, tried } = await stages.searchNearby();
   if (failing !== null)
     return found(
       failing,
-      `a nearby schedule did (about ${Number(failing.scale.toPrecision(2))} times the length${failing.swapsNodes ? ', on other nodes' : ''})`,
+      `a nearby schedule failed (about ${Number(failing.scale.toPrecision(2))} times the length${failing.swapsNodes ? ', on other nodes' : ''})`,
     );
 
   const isUnmet = (item: string): boolean => exact.coverage.some(({ name, met }) => name === item && !met);
   const hasMissed = isUnmet(failoverItem) || (aligned !== undefined && isUnmet(scriptItem) && !isUnmet(fixItem));
   const alignedPass = aligned?.report.outcome.exitCode === 0 ? aligned : undefined;
   const shown = hasMissed ? (alignedPass ?? passing ?? seeds?.passing) : undefined;
+  const source = alignedPass ? 'the aligned run' : passing ? 'a nearby schedule' : 'its scenarios';
   const sentences = [
-    shown && 'The script itself was inconclusive, so the verdict is that of another attempt.',
+    shown && `The script itself was inconclusive, so the verdict comes from ${source}.`,
     aligned && `With aligned elections, the script ${alignedPass ? 'passed' : 'was inconclusive'}.`,
     seeds && describePasses(seeds),
     `None of ${pluralize(tried, 'nearby schedule')} failed${passing === null && exact.plan.bug === null ? ', but none was conclusive' : ''}.`,

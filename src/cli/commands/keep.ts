@@ -112,15 +112,16 @@ async function measureRecipe(
   options: KeepArguments,
   terminal: Terminal,
 ): Promise<MeasuredRecipe | undefined> {
-  const recipe = scriptIn(readPlan(path).plan)?.recipe;
-  if (recipe === undefined || options.shrink === false) return undefined;
+  const script = scriptIn(readPlan(path).plan);
+  const recipe = script?.recipe;
+  if (script === undefined || recipe === undefined || options.shrink === false) return undefined;
   terminal.note("Measuring how often the failure's scenarios fail under new seeds (--no-shrink skips this).");
   const measure = async (signal: AbortSignal): Promise<MeasuredRecipe> => {
     const saved = await openPlacedRun(path, { ...options, record: entry.path });
     const { plan, system } = resolveSimulated(saved);
     using grace = new GracePeriod(signal, system);
     const settings = { environment: grace.cuttingOff, catalogue: saved.catalogue, signal };
-    return await measureRate(recipe, createSeedPlayer(plan, settings));
+    return await measureRate(recipe, createSeedPlayer(plan, script, settings));
   };
   try {
     return await interruptible(terminal, measure, 'Interrupted: keeping the rate so far.');

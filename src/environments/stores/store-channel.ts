@@ -113,7 +113,7 @@ class StoreChannel implements Channel {
       if (!this.#closed) receiver.reply(attempt, answer);
     } catch (error) {
       if (isUsageError(error)) this.#ends.onUsageError(error);
-      // A connection that has failed once is not used again. A refusal is an answer, so it need not count as a failure.
+      // Drop a failed connection, unless the store has refused and the caller has asked to keep it.
       const isAnswered =
         isSent && error instanceof Error && error.cause instanceof Error && error.cause.name === 'Refused';
       if (!isAnswered || body['keepsConnection'] !== true) this.#drop(opened);

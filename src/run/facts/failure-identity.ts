@@ -15,7 +15,7 @@ import { type FailureSymptom, distinctSymptoms, exitFindings } from '../../repor
 import type { Incident } from '../../report/incident.ts';
 import type { FindingReport, RunReport } from '../../report/run-report.ts';
 import { readQuotedExit } from '../history/old-wording.ts';
-import { changesData, lostWrite, staleRead } from './anomalies.ts';
+import { changesData } from './anomalies.ts';
 
 type Failures = Pick<RunReport, 'models' | 'findings' | 'incidents'>;
 
@@ -84,13 +84,7 @@ export function listSymptoms({ models, findings, incidents = [] }: Failures): re
     const own = incidents.filter((one) => one.promised && one.models.includes(claim));
     return own.length === 0 ? [{ kind: 'violation', claim }] : own.flatMap((one) => fromIncident(claim, one));
   });
-  // Version 1.0 called a lost write a stale read if a diverged follower still held it.
-  const hasDiverged = findings.some(({ kind }) => kind === 'divergence');
-  const withFormer = (one: FailureSymptom): FailureSymptom =>
-    hasDiverged && one.kind === 'violation' && one.anomaly === lostWrite
-      ? { ...one, former: { ...one, anomaly: staleRead } }
-      : one;
-  return distinctSymptoms([...violations.map(withFormer), ...findings.map(fromFinding)]);
+  return distinctSymptoms([...violations, ...findings.map(fromFinding)]);
 }
 
 /** The warnings that are not about a rule of the protocol. */

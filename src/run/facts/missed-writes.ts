@@ -203,9 +203,11 @@ function hasForgotten({ read, write }: MissedWrite, faults: readonly LoggedFault
  * Returns the followers that still differed from their leader at the deadline. A deposed leader may keep a write in its own
  * state although the cluster has dropped it. If the final reads lack that write too, it is lost.
  */
-function findStrays(marks: readonly MarkEvent[]): readonly string[] {
+function findDivergedFollowers(marks: readonly MarkEvent[]): readonly string[] {
   const leader = marks.flatMap(({ mark }) => (mark.mark === 'leader' ? mark.node : [])).at(-1);
-  const diverged = marks.flatMap(({ mark }) => (mark.mark === 'unconverged' && mark.bound !== null ? mark.nodes : []));
+  const diverged = marks.flatMap(({ mark }) =>
+    mark.mark === 'finding' && mark.kind === 'divergence' ? (mark.nodes ?? []) : [],
+  );
   return leader === undefined || diverged.includes(leader) ? [] : diverged;
 }
 
@@ -216,13 +218,13 @@ export function keyHistories(
 ): (key: Value) => KeyHistory {
   const finalFrom = marks.find(({ mark }) => mark.mark === 'phase' && mark.phase === 'final')?.index ?? Infinity;
   const peeks = marks.flatMap(({ mark }) => (mark.mark === 'peek' ? [[mark.node, mark.values] as const] : []));
-  const [lastPeeks, strays] = [[...new Map(peeks)], findStrays(marks)];
+  const [lastPeeks, diverged] = [[...new Map(peeks)], findDivergedFollowers(marks)];
   return (key) => {
     const operations = operationsOn(key);
     const name = typeof key === 'string' ? key : valueId(key);
     const finalReads = operations.filter(({ type, called }) => type === 'ok' && called > finalFrom);
     const held = lastPeeks
-      .filter(([node, values]) => Object.hasOwn(values, name) && (finalReads.length === 0 || !strays.includes(node)))
+      .filter(([node, values]) => Object.hasOwn(values, name) && (finalReads.length === 0 || !diverged.includes(node)))
       .map(([, values]) => values[name] ?? null);
     const finalValues = [...held, ...finalReads.map(({ output }) => output)];
     return { operations, finalValues };

@@ -115,7 +115,7 @@ export interface RunPlan {
   readonly convergenceTime?: Duration | undefined;
   /**
    * Set if a simulated store gets only the polls and peeks that can show something new. Every request affects the run, so
-   * the plans of version 1.0, which lack this field, keep all of theirs.
+   * the plans of version 1.0, which lack this field, keep the original polling and replay exactly.
    */
   readonly pollsSparingly?: true | undefined;
   /** Set if the nodes of a store start on an old version. */

@@ -83,7 +83,7 @@ export class StatusPoller {
     if (!isSettled) this.#unsettledAt = now;
     const isCalm = isStateless && now - this.#unsettledAt >= periods.calm;
     const period = periods[isCalm ? 'calm' : isSettled ? 'settled' : 'unsettled'];
-    // Without faults, the leader learns of any new term. So while all nodes agree on the term, polling it suffices.
+    // Without faults, the leader learns of any new term. So while all nodes agree on the term, followers are polled less often.
     const terms = new Set(results.map((result) => (result.ok ? result.value.term : undefined)));
     const sparesFollowers = isSparing && leaders === 1 && terms.size === 1 && !terms.has(undefined) && !hasFaults();
     for (const [node, polled] of this.#nodes) {
