@@ -1,5 +1,5 @@
 /** `explore`, `shrink`, `replay` and `matrix` for a user's store. Needs Python, a C compiler and user namespaces. */
-import { appendFileSync, copyFileSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { appendFileSync, copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { beforeEach, expect, it, onTestFinished } from 'vitest';
 import { whyNoServers } from '../../src/environments/supervisor/testing/facilities.ts';
 import { projectWith, replaceText } from './simulated-stores.ts';
@@ -64,4 +64,33 @@ it('a shard that refuses writes after its restart has stalled, although the othe
     '--env sim --nemesis kill:n3 --time-limit 3 --nemesis-interval 1 --rate 15 --recovery-time 2 --operation-timeout 1';
   const stalled = { code: 1, out: expect.stringContaining('the group shard-n3 served no update') };
   expect(await project.harness(...`test --system ./store.mjs ${flags} --seed 1`.split(' '))).toMatchObject(stalled);
+});
+
+it('names the half-open connection of a replica that has diverged', async () => {
+  using project = await projectWith('Python');
+  copyFileSync(new URL('../fixtures/silent-replica.py', import.meta.url), project.path('store.py'));
+  writeFileSync(
+    project.path('store.mjs'),
+    `import { Refused, defineStore } from 'harness-ts';
+    const get = async (url) => (await fetch(url)).json();
+    export default defineStore({
+      name: 'pair',
+      ports: { client: 8080, peer: 9090 },
+      command: (me, all) => ['python3', ${JSON.stringify(project.path('store.py'))}, me.name, me.client, all[0].peer],
+      client: ({ url, node }) => ({
+        read: (key) => get(url + '/' + key),
+        write: (key, value) => (node === 'n1' ? get(url + '/' + key + '=' + value) : Promise.reject(new Refused('replica'))),
+      }),
+      peek: (client, key) => client.read(key),
+      claim: 'eventual',
+    });`,
+  );
+  const flags =
+    '--env sim --node-count 2 --nemesis power:n1 --time-limit 3 --nemesis-interval 1 --rate 15 --recovery-time 3';
+  const { code, out } = await project.harness(...`test --system ./store.mjs ${flags} --seed 1`.split(' '));
+  expect([code, out]).toEqual([
+    1,
+    expect.stringMatching(/n2 had a half-open connection with n1 .* without TCP keepalive/),
+  ]);
+  expect(out).not.toContain('To allow more');
 });

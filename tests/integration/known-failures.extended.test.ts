@@ -76,3 +76,23 @@ it("a single script takes the API's default reporter, and no other", async () =>
   const replay = async (name: string) => (await harness(`replay failures/stale.script.json --reporter ${name}`)).code;
   expect([await replay('console'), await replay('junit')]).toEqual([1, 254]);
 });
+
+it('keep measures the scenarios of a failover, and they find the bug when the script itself misses it', async () => {
+  const flags = '--env sim --nemesis partition --fault-pattern failovers --node-count 3 --time-limit 15 --seed 1';
+  expect((await harness(`test --system raft --bug stale-read ${flags}`)).code).toBe(1);
+  expect((await harness('keep --failures measured --name one')).out).toMatch(
+    /scenarios .*; [1-9]\d* of \d+ new seeds failed/,
+  );
+  const file = 'measured/one.script.json';
+  expect(await harness(`replay ${file} --bug none`)).toMatchObject({
+    code: 0,
+    out: expect.stringMatching(/\d+ seeds of its scenarios passed; the buggy build failed/),
+  });
+  const saved = JSON.parse(readFileSync(project.path(file), 'utf8'));
+  saved.script.actions = saved.script.actions.filter(({ f }: { f?: string }) => f !== 'read');
+  writeFileSync(project.path(file), JSON.stringify(saved));
+  expect(await harness(`replay ${file}`)).toMatchObject({
+    code: 1,
+    out: expect.stringContaining('failed under a new seed'),
+  });
+});

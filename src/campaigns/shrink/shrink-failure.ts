@@ -48,7 +48,9 @@ export async function shrinkFailure(
     if (shrunk.kind === 'gone') return giveUp('Its failure did not recur when it was replayed as a script.');
     if (shrunk.kind === 'unrepeatable') return giveUp(shrunk.reason);
     if (shrunk.kind === 'unfinished')
-      return giveUp(`There was not enough time. To try again: ${formatRunCommand('shrink', folder.path, setup)}`);
+      return giveUp(
+        `${signal.aborted ? 'Shrinking was interrupted' : 'There was not enough time'}. To try again: ${formatRunCommand('shrink', folder.path, setup)}`,
+      );
     if (shrunk.kind === 'script') {
       note(observer, describeScript(shrunk, store));
       return null;

@@ -74,6 +74,7 @@ export async function tryStages(script: Script, exact: RunReport, stages: Stages
     aligned && `With aligned elections, the script ${alignedPass ? 'passed' : 'was inconclusive'}.`,
     seeds && describePasses(seeds),
     `None of ${pluralize(tried, 'nearby schedule')} failed${passing === null && exact.plan.bug === null ? ', but none was conclusive' : ''}.`,
+    seeds?.passing === undefined && 'That does not prove a fix, so search again with harness explore.',
   ];
   return { shown, account: sentences.filter(Boolean).join(' ') };
 }

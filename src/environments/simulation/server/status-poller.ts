@@ -23,7 +23,10 @@ const periods = {
   calm: milliseconds(3_000),
 };
 const tickInterval = milliseconds(100);
-/** A client may also throw `Refused` if its connection is dead, so it is replaced after the first refusal and every tenth. */
+/**
+ * A client may also throw `Refused` if its connection is dead. It is therefore replaced after this many refusals in a row, or
+ * after the first if its node has just started.
+ */
 const refusalsPerConnection = 10;
 
 interface Polled {
@@ -96,8 +99,10 @@ export class StatusPoller {
   async #poll(node: NodeId, polled: Polled): Promise<void> {
     const startedAt = this.#timeline.now();
     polled.polledAt = Infinity;
+    const keepsConnection =
+      this.#settings.isSparing && (polled.result.ok || polled.failures % refusalsPerConnection > 0);
     polled.result = await this.#control
-      .inspect(node, this.#settings.isSparing && polled.failures % refusalsPerConnection > 0)
+      .inspect(node, keepsConnection)
       .then(success, (error: unknown) => failure(messageOf(error)));
     polled.polledAt = startedAt;
     polled.failures = polled.result.ok ? 0 : polled.failures + 1;

@@ -54,7 +54,9 @@ export function describeWait(
     phase === 'final'
       ? waited >= (finalReadsBound(test) ?? defaultSettleTimeout)
       : marks.some(({ mark }) => mark.mark === 'unconverged');
-  if (!hasRunOut) return [];
+  // More time would hardly help a node that waits on a half-open connection, which has a note of its own.
+  if (!hasRunOut || marks.some(({ mark }) => mark.mark === 'observation' && mark.observation.kind === 'half-open'))
+    return [];
   const field =
     isStore && test.plan.convergenceTime === undefined ? ", or set convergesWithin in the store's definition" : '';
   const flag = `--recovery-time ${Math.max(3, Math.round((3 * waited) / seconds(60)))}m`;
