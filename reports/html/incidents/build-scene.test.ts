@@ -78,7 +78,7 @@ test('a lost write is marked instead of the replicas if they agree', () => {
 
 test('a stall shows when operations last succeeded', () => {
   const [write, read] = sceneIn(stuck()).lanes.map(formatLane);
-  expect([write, read]).toEqual(['write: 6 successes | NONE IN 37.6 S', 'read: 13 successes | NONE IN 36.8 S']);
+  expect([write, read]).toEqual(['write: 6 successes | NONE SINCE 32.30 S', 'read: 13 successes | NONE SINCE 33.12 S']);
 });
 
 test('the role of a Byzantine node says so', () => {
