@@ -53,5 +53,5 @@ function checkTarget({ test, journal }: RunState, roles: readonly RoleChange[]):
   const [first] = marksOf(journal.events).flatMap(({ at, mark }) =>
     mark.mark === 'begin' ? { at, nodes: mark.nodes } : [],
   );
-  return nameTarget(first, roles) === target ? {} : { missedTarget: true };
+  return first === undefined || nameTarget(first, roles) === target ? {} : { missedTarget: true };
 }
