@@ -45,7 +45,9 @@ async function run(
     ...(name === 'laterLeader' ? { begunAt: 1.8e9, endAt: 2.8e9 } : { begunAt: 0.5e9, endAt: 1.5e9 }),
   }));
   writeFileSync(project.path('faults.json'), JSON.stringify({ timesFrom: 'main-phase', faults: scheduled }));
-  const load = `--time-limit 3 --rate 15 --attempt-timeout 0.3 --operation-timeout 0.6 --recovery-time ${recoveryTime} --seed 1`;
+  // Only a run that has seen a new leader gets a tour, and the polls may take 0.7 s to see one.
+  const timeLimit = names.includes('laterLeader') ? 3.5 : 3;
+  const load = `--time-limit ${timeLimit} --rate 15 --attempt-timeout 0.3 --operation-timeout 0.6 --recovery-time ${recoveryTime} --seed 1`;
   const flags = `--config replicated.mjs --system ${system} --set mistake=${mistake},keys=2 --schedule faults.json`;
   return (await simulate(project, `${flags} ${load}`)).report;
 }
