@@ -131,3 +131,11 @@ it('the seeds for transactions make thousands of calls without faults', () => {
   const { nemeses, rate, timeLimit } = draw('etcd', ['all']).plans['transactions'] ?? {};
   expect([nemeses, ((rate ?? 0) * (timeLimit ?? 0)) / 1e9 >= 2000]).toEqual([['none'], true]);
 });
+
+it('the seeds that resume a leader slowly keep the usual workload, whose keys the scenario can read', () => {
+  const swarm = createSwarm({ system: 'etcd', nemesis: ['all'], seed: 0 }, chosen, catalogues.etcd, 'deep', measured);
+  const seeds = Array.from({ length: 300 }, (_, seed) => seed).filter(
+    (seed) => swarm.rotation?.kindOf(seed).name === 'slow-resume',
+  );
+  expect(new Set(seeds.map((seed) => swarm(seed).workload))).toEqual(new Set(['register']));
+});

@@ -91,7 +91,7 @@ export const storeSeeds: readonly SeedKind[] = [
     ...failovers({ odds: { kill: 0.8, power: 0.7 }, clients: [8, 24], paces: 24 }, anyNemesis('kill', 'power')),
   },
   { name: 'bursts', weight: 2, needs: burstNeeds, draw: plain(bursts(burstOdds)) },
-  { name: 'thread-stalls', weight: 3, ...failovers({ uses: [threadStalls], paces: 16 }) },
+  { name: 'thread-stalls', weight: 4, ...failovers({ uses: [threadStalls], paces: 16 }) },
   { name: 'membership', weight: 2, ...failovers({ uses: ['membership'], nodeCounts: [3, 3, 4, 5], paces: 14 }) },
   { name: 'write-flood', weight: 2, ...failovers({ clients: [50, 100, 200], paces: 2 }) },
   { name: 'long-faults', weight: 1, needs: [noGivenTimeout(burstNeeds)], draw: plain(longFaults(0.3)) },
@@ -104,8 +104,8 @@ export const storeSeeds: readonly SeedKind[] = [
   { name: 'named-faults', weight: 4, needs: [namedNemesis, noGivenTimeout(burstNeeds)], draw: plain(drawNamedFaults) },
   {
     name: 'slow-resume',
-    weight: 3,
-    ...failovers({ uses: ['pause', 'packets'], required: 'pause', isPatient: true, paces: 24 }),
+    weight: 4,
+    ...failovers({ uses: ['pause', 'packets'], required: 'pause', isPatient: true, keepsUsual: 1, paces: 24 }),
   },
   { name: 'clock-back', weight: 3, ...scenarios({ uses: ['clock'], odds: { kill: 1 }, paces: 1 }) },
   { name: 'recoveries', weight: 3, ...scenarios({ odds: recoveryOdds, paces: 16 }, noElections) },
@@ -130,6 +130,8 @@ interface FailoverSettings {
   readonly clients?: readonly number[];
   /** Whether the clients always wait for a long time, instead of only in some seeds. */
   readonly isPatient?: true;
+  /** The probability of the usual workload. Only `register` lets a scenario choose the key that it reads. Default: 0.75. */
+  readonly keepsUsual?: number;
   /** For how long new scenarios start, in multiples of the time of a failover. */
   readonly paces: number;
 }
@@ -143,7 +145,7 @@ function failovers(settings: FailoverSettings, ...needs: readonly Need[]): Pick<
 function scenarios(settings: FailoverSettings, ...needs: readonly Need[]): Pick<SeedKind, 'needs' | 'draw'> {
   return {
     needs: [...scenarioNeeds, ...needs, ...(settings.uses ?? []).map((name) => anyNemesis(name))],
-    draw: duringFaults(0.75, (context, random) => ({
+    draw: duringFaults(settings.keepsUsual ?? 0.75, (context, random) => ({
       ...drawLoad(context, drawShape(context.widest, random.fork('keys')), random),
       ...drawFailovers(settings, context, random.fork('failovers')),
     })),

@@ -44,6 +44,8 @@ export class FailoverCluster {
   isStalled = false;
   /** The number of updates that the store has answered. A refused cas counts, because it usually is a log entry too. */
   updates = 0;
+  /** The number of updates that the store has refused since the last successful write. */
+  refusals = 0;
   /** The keys of the last acknowledged writes, latest first. */
   writtenKeys: readonly string[] = [];
   /** The fault that has ended last. */
@@ -166,7 +168,9 @@ export class FailoverCluster {
   /** Must be called when a client operation completes. */
   onOperation({ key, node, result, isRefused, wroteAfter }: CompletedOperation): void {
     if (result === 'write-ok' || isRefused === true) this.updates++;
+    if (isRefused === true) this.refusals++;
     if (result !== 'write-ok') return;
+    this.refusals = 0;
     this.#writer = node;
     this.hasWritten ||= (wroteAfter ?? -1) >= this.#changedAt;
     this.writtenKeys = [...new Set([key, ...this.writtenKeys])].slice(0, maxWrittenKeys);

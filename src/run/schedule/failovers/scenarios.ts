@@ -278,6 +278,8 @@ function* resumeSlowly(cluster: FailoverCluster): Steps {
   for (const id of backlog) cluster.heal(id);
   // TCP delivers later messages only after the delayed ones.
   yield { until: cluster.after(length) };
+  // The clients are still paused. Without this read, a run whose earlier reads were rightly rejected would be inconclusive.
+  cluster.moment.effects.sendRequest(leader, 'read');
 }
 
 function delayLink(cluster: FailoverCluster, [from, to]: Link, length: number): FaultId {

@@ -93,6 +93,15 @@ describe('if the connected majority accepts no write', () => {
     expect(Math.round((finishedAt ?? 0) / 1e9)).toBe(11);
   });
 
+  test.each([
+    [5, 0],
+    [6, 1],
+  ])('%d refused updates in a row move the clients to new keys %d times', (length, changes) => {
+    const refusal = { f: 'insert', key: 'k', node: 'n2' as NodeId, result: 'write-not-ok', isRefused: true } as const;
+    const completed = Array.from({ length }, () => ({ ...refusal, at: seconds(2) }));
+    expect(play([partition], { ...stuck, completed }).keyChanges).toHaveLength(changes);
+  });
+
   test('the faults continue if no liveness phase would judge that majority', () => {
     const { faults, finishedAt } = play([partition], { ...stuck, endsAtStall: false });
     expect([faults.length > 3, (finishedAt ?? 0) > seconds(60)]).toEqual([true, true]);

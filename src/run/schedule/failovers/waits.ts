@@ -24,6 +24,9 @@ const times = { writeTimeout: 10, firstRetry: 0.15, maxRetry: 1 };
 /** After this many answered updates, `fillLog` adds another concurrent write. */
 const updatesPerWriter = 8;
 
+/** After this many refusals in a row, the keys are taken to accept no more updates, as with put-if-absent. */
+const maxRefusals = 6;
+
 /** Waits for a time from `min` to `max` paces. Every order of magnitude is equally likely. */
 export const waitBetween = (cluster: FailoverCluster, min: number, max: number): Wait => ({
   until: cluster.after(logUniform(min, max, cluster.random)),
@@ -33,6 +36,10 @@ export const waitBetween = (cluster: FailoverCluster, min: number, max: number):
 export function* awaitWrite(cluster: FailoverCluster): Steps<boolean> {
   const deadline = cluster.after(times.writeTimeout);
   for (let retry = times.firstRetry; !cluster.hasWritten && !cluster.isStalled; retry *= 1.3) {
+    if (cluster.refusals >= maxRefusals) {
+      cluster.moment.effects.replaceKeys?.();
+      cluster.refusals = 0;
+    }
     cluster.sendWrites(cluster.random.pick(cluster.present), 1);
     yield { until: cluster.after(Math.min(retry, times.maxRetry)), isOver: () => cluster.hasWritten };
     cluster.isStalled = !cluster.hasWritten && cluster.now >= deadline;

@@ -66,6 +66,8 @@ export interface RunResult<S = Schedule> {
     readonly purpose: string;
     readonly key: string | undefined;
   }[];
+  /** When the schedule moved the clients to new keys. */
+  readonly keyChanges: readonly Instant[];
   readonly doneAt: Instant | null;
   readonly finishedAt: Instant | null;
   /** The end of the last client pause. */
@@ -92,6 +94,7 @@ function runWith<S extends FaultSchedule>(create: (plan: SchedulePlan) => S, opt
   const changes: Change[] = [];
   const requests: string[] = [];
   const clientRequests: RunResult['clientRequests'][number][] = [];
+  const keyChanges: Instant[] = [];
   const faults = new Map<FaultId, FaultRecord>();
   let now = instant(0);
   let doneAt: Instant | null = null;
@@ -127,6 +130,7 @@ function runWith<S extends FaultSchedule>(create: (plan: SchedulePlan) => S, opt
         later(milliseconds(10), { kind: 'completed', f: 'write', key: 'k', node, result: 'write-ok', wroteAfter: now });
     },
     readKey: (node, key) => void clientRequests.push({ at: now, node, purpose: 'read', key }),
+    replaceKeys: () => void keyChanges.push(now),
     pauseClients: (until) => void (pausedUntil = until),
     finished: () => void (finishedAt = now),
     wakeAt(at) {
@@ -155,6 +159,7 @@ function runWith<S extends FaultSchedule>(create: (plan: SchedulePlan) => S, opt
     changes,
     requests,
     clientRequests,
+    keyChanges,
     doneAt,
     finishedAt,
     pausedUntil,
