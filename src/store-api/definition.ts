@@ -82,7 +82,7 @@ export interface StoreRole extends Pick<
   readonly count?: number;
   /**
    * If false, these nodes receive operations only through redirects. Hooks still get a client for every node, but see
-   * docs/guides/compose.md. Default: true.
+   * docs/reference/store-reference.md. Default: true.
    */
   readonly serves?: boolean;
   /** Whether these nodes become ready only after `setup`. If so, `setup` does not wait for them. Default: false. */
