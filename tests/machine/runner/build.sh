@@ -5,7 +5,7 @@
 #
 # The versions and settings follow images/ubuntu/ in https://github.com/actions/runner-images, as of August 2026. The
 # machine has only those of the runner's programs that harness uses, so a job has to install the same packages here as
-# there. docs/reference/tested-setups.md lists the differences.
+# there. README.md lists the differences.
 set -euo pipefail
 here=$(dirname "$(realpath "$0")")
 root=$1/root
