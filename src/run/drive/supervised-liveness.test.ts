@@ -57,6 +57,15 @@ test.each(['program', 'store'] as const)('a %s that stops serving has stalled', 
   expect(await run(afterOneSecond, {}, kind)).toEqual({ stalls: ['With all nodes healthy for 32 s'], length: 32 });
 });
 
+test.each([
+  [5, 80],
+  [16, 80],
+  [30, 110],
+])('with an operation timeout of %d s, a stalled store gets %d s', async (timeout, length) => {
+  const { stalls } = await run(afterOneSecond, { operationTimeout: seconds(timeout) }, 'store');
+  expect(stalls).toEqual([`With all nodes healthy for ${length} s`]);
+});
+
 test('a program that never serves has stalled, whereas a store may have a broken client', async () => {
   expect((await run(() => true)).stalls).toHaveLength(1);
   expect((await run(() => true, {}, 'store')).stalls).toEqual([]);

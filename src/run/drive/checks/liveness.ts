@@ -106,6 +106,13 @@ const defaultRecovery = seconds(30);
 const maxTimeouts = 12;
 
 /**
+ * Returns how long the phase of a program or a store may last beyond the recovery time, in nanoseconds. With long timeouts,
+ * it allows fewer of them, but at least a minute. A stalled store may be busy all that time, and use up a search's budget.
+ */
+const supervisedGrace = (operationTimeout: Duration): number =>
+  Math.min(maxTimeouts * operationTimeout, Math.max(seconds(60), 3 * operationTimeout));
+
+/**
  * The minimum number of failed calls for a finding. Even a correct system may fail a few, for example because of a
  * conflict.
  */
@@ -188,7 +195,8 @@ export class Liveness {
       script === undefined || (isHonest && isLivenessClaimed(this.plan, progressClaims(options), nodes))
         ? ruleOnProgress(options)
         : { mode: 'noted', why: 'unclaimed-nodes', within: undefined };
-    this.#limit = nanoseconds(recoveryTime(this.#ruling) + maxTimeouts * operationTimeout);
+    const grace = this.#isSupervised ? supervisedGrace(operationTimeout) : maxTimeouts * operationTimeout;
+    this.#limit = nanoseconds(recoveryTime(this.#ruling) + grace);
     this.#deadline = plus(options.world.now(), prepareLimit);
     this.#requirements = required.map(({ node, f }) => ({ node, f, met: false, failedOn: [], lastError: '' }));
     const firstId = firstFaultId + (options.round ?? 0) * faultKinds.length;
