@@ -56,9 +56,18 @@ type SavedRunCall = Omit<CallOptions, 'system'> &
     system: PublicSystem;
   }>;
 
+type FormerTimeLimit = Optional<{
+  /** @deprecated Use `for` in a check, `extraLoadTime` in a disk sweep, and `rareMessageWait` in a network sweep. */
+  timeLimit: number | string;
+}>;
+
 export type TestOptions = RunCall & Inputs<Test>;
 export type ExploreOptions = RunCall & Inputs<Explore & FormerSweepOptions>;
-export type DiskSweepOptions = RunCall & Inputs<DiskSweep>;
-export type NetworkSweepOptions = CallOptions & Inputs<Omit<StoreSelection, 'system'> & OutputOptions & NetworkSweep>;
+export type DiskSweepOptions = RunCall & Inputs<DiskSweep> & FormerTimeLimit;
+export type NetworkSweepOptions = CallOptions &
+  Inputs<Omit<StoreSelection, 'system'> & OutputOptions & NetworkSweep> &
+  FormerTimeLimit;
 export type ReplayOptions = SavedRunCall & Inputs<FileOptions & StoreOption & OutputOptions & Replay>;
-export type CheckOptions = SavedRunCall & Inputs<Pick<FileOptions, 'config'> & StoreOption & HistoryOptions>;
+export type CheckOptions = SavedRunCall &
+  Inputs<Pick<FileOptions, 'config'> & StoreOption & HistoryOptions> &
+  FormerTimeLimit;

@@ -168,6 +168,7 @@ export type ExploreOptions = RunOptions &
 
 /** The options of a run that a sweep does not accept. A sweep chooses its own faults, and does not test protocols. */
 type NotInSweeps =
+  | 'timeLimit'
   | 'nemesis'
   | 'nemesisInterval'
   | 'faultPattern'
@@ -179,7 +180,7 @@ type NotInSweeps =
   | 'bug'
   | 'assertions';
 
-export type DiskSweepOptions = Omit<RunOptions, NotInSweeps> &
+type CommonSweepOptions = Omit<RunOptions, NotInSweeps> &
   Optional<{
     /**
      * The last stage to run. A sweep runs its cases in stages. The first stage is small, and covers every site: each
@@ -203,8 +204,16 @@ export type DiskSweepOptions = Omit<RunOptions, NotInSweeps> &
     shrink: boolean;
   }>;
 
-export type NetworkSweepOptions = Omit<DiskSweepOptions, 'topology' | 'failOn'> &
+export type DiskSweepOptions = CommonSweepOptions &
   Optional<{
+    /** How much longer the workload runs before the first admin call, in virtual time. Default: 0. */
+    extraLoadTime: Seconds;
+  }>;
+
+export type NetworkSweepOptions = Omit<CommonSweepOptions, 'topology' | 'failOn'> &
+  Optional<{
+    /** How long to wait for rare messages, such as those of a periodic task, in virtual time. */
+    rareMessageWait: Seconds;
     /**
      * The events that also count as failures. Besides those of the other commands, `gateway` is harm from a reply that
      * was replaced by the error 504, and `unread` makes a sweep with an unread connection inconclusive.
@@ -267,7 +276,7 @@ export type ReplayOptions = PullOption &
 export type ShrinkOptions = PullOption &
   Optional<{
     /** The time to spend on shrinking. Default: a fixed amount of work in simulation. */
-    timeLimit: Seconds;
+    for: Seconds;
     /** The number of simulated trials to run at once. Default: one per CPU. */
     jobs: number;
   }>;

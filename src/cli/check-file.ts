@@ -41,7 +41,7 @@ export function checkFile(
 function readRequest(args: readonly string[]): Request | null {
   const values = parseFlags(args, { name: 'check', flags: checkFlags, positional: { name: 'path' } });
   const { path } = values;
-  if (['html', 'config', 'workload', 'claim'].some((flag) => flag in values)) return null;
+  if (['html', 'json-file', 'config', 'workload', 'claim'].some((flag) => flag in values)) return null;
   if (typeof path !== 'string' || path === 'help' || (path !== '-' && statSync(path).isDirectory())) return null;
   return [path, readOptions(checkFlags, values)];
 }

@@ -231,7 +231,7 @@ const results: Commands = {
     flags: () => shrinkFlags,
     examples: [
       ['shrink', 'The latest run'],
-      ['shrink store/etcd-register-kill/latest --time-limit 30m', 'A run on real nodes, for up to half an hour'],
+      ['shrink store/etcd-register-kill/latest --for 30m', 'A run on real nodes, for up to half an hour'],
     ],
     run: async (flags, terminal) => (await import('./commands/shrink.ts')).shrinkCommand(flags, terminal),
   },

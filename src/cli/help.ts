@@ -5,7 +5,7 @@ import { capitalize, wrap } from '../core/format.ts';
 import type { Choices, Flag, Flags } from '../frontend/options/flag.ts';
 import { type Section, formatSections } from './columns.ts';
 import { type Command, commandGroups, commands, listKinds } from './commands.ts';
-import { formatUsage, visibleFlags } from './flag-definitions.ts';
+import { describeFlag, formatUsage, visibleFlags } from './flag-definitions.ts';
 
 export const generalFlags: Section = {
   title: 'General:',
@@ -61,7 +61,7 @@ export async function formatCommandHelp(
     title,
     rows: flags
       .filter(([, flag]) => heading(flag) === title)
-      .map(([spelling, flag]) => [formatUsage(spelling, flag), resolveDocLinks(flag.description)]),
+      .map(([spelling, flag]) => [formatUsage(spelling, flag), resolveDocLinks(describeFlag(flag))]),
   }));
   const rows = positional === undefined ? [] : [[positional.placeholder, positional.description] as const];
   const hasDuration = flags.some(([, { value }]) => value === 'TIME');

@@ -1,4 +1,4 @@
-import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
@@ -79,4 +79,29 @@ it.each([
 ])('harness %s shows the help of %s', async (line, name) => {
   const { code, text } = await run(line);
   expect([code, text.split('\n')[0]]).toEqual([0, `Usage: harness ${name} [flags]`]);
+});
+
+describe('--json=FILE', { timeout: 60_000 }, () => {
+  it('writes what --json prints, in a command that keeps no record', async () => {
+    expect(await run(`list raft --json=${file}`)).toEqual({ code: 0, text: `Wrote ${file}.` });
+    expect(readFileSync(file, 'utf8')).toBe(`${(await run('list raft --json')).text}\n`);
+  });
+
+  it.each(['list rfat', 'check FILE'])('leaves the file alone if "%s" is refused', async (line) => {
+    const { code } = await run(`${line.replace('FILE', file)} --json=${file}`);
+    expect([code, readFileSync(file, 'utf8')]).toEqual([254, '{}']);
+  });
+});
+
+it.each([
+  ['check', 'for'],
+  ['shrink', 'for'],
+  ['sweep disk', 'extra-load-time'],
+  ['sweep network', 'rare-message-wait'],
+])('harness %s reads --time-limit as --%s, and its help says so', async (command, flag) => {
+  expect(await run(`${command} --time-limit 1 --${flag} 1`)).toEqual({
+    code: 254,
+    text: `--${flag} was given twice. Keep one.`,
+  });
+  expect((await run(`${command} --help-all`)).text).toMatch(/--time-limit\s+is\s+an\s+older\s+name/);
 });

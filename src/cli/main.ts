@@ -61,15 +61,21 @@ async function dispatch(argv: readonly string[], screen: Terminal): Promise<numb
   if (name === undefined) throw new UsageError(`Choose a command: ${firstWords.join(', ')}. See harness --help.`);
   if (found === undefined) throw unknownCommand(name, words[index + 1]);
   const [, { flags, positional, run }] = found;
-  const values = parseFlags(args, { name, flags: await flags(noChoices), positional });
+  const table = await flags(noChoices);
+  const values = parseFlags(args, { name, flags: table, positional });
+  const jsonFile = readString(values, 'json-file');
+  const own = { ...screen, verbose: values['verbose'] === true };
   configureImages({ pull: readString(values, 'pull'), progress: screen.note });
   using _ = reportWaits(screen.note);
   try {
-    return await run(values, { ...screen, verbose: values['verbose'] === true });
+    if (jsonFile === undefined || 'json-file' in table) return await run(values, own);
+    return await (await import('./json-file.ts')).runToJsonFile(run, values, jsonFile, own);
   } catch (error) {
     if (!(error instanceof ContainerNeeded)) throw error;
     const { continueInContainer } = await import('../frontend/control-container.ts');
-    return (await continueInContainer(error, { kind: 'command', words: argv }, screen)).code;
+    const { engine, message, simulation } = error;
+    const needed = { engine, message, simulation: { ...simulation, options: { ...simulation.options, jsonFile } } };
+    return (await continueInContainer(needed, { kind: 'command', words: argv }, screen)).code;
   }
 }
 

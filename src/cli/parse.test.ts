@@ -44,7 +44,7 @@ test.each([
   ['test -x', 'Unknown flag of harness test "-x".'],
   ['test -5x', 'Unknown flag of harness test "-5".'],
   ['test --constructor', 'Unknown flag of harness test "--constructor".'],
-  ['runs --json=yes', '--json takes no value. Write --json or --no-json.'],
+  ['logs --all=yes', '--all takes no value. Write --all or --no-all.'],
   ['test --json out.json', 'Unexpected argument "out.json". To name a file, write --json=out.json.'],
   ['replay --repeat 1 --repeat 2', '--repeat was given twice. Keep one.'],
   ['replay a b', 'Unexpected argument "b". See harness replay --help.'],

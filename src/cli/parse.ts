@@ -4,6 +4,7 @@ import { currentFlagName } from '../core/options/aliases.ts';
 import { UsageError } from '../core/errors.ts';
 import { unknownName } from '../core/suggest.ts';
 import { type Flag, type Flags, type FlagValues, toggle } from '../frontend/options/flag.ts';
+import { jsonFile } from '../frontend/options/shared-flags.ts';
 import { visibleFlags } from './flag-definitions.ts';
 
 interface Syntax {
@@ -21,7 +22,7 @@ export function parseFlags(args: readonly string[], syntax: Syntax): FlagValues 
   const { name, flags, positional } = syntax;
   const ownArgs = beforeSeparator(args);
   const words = ownArgs.map((word) => resolveAlias(expandShortFlag(word, flags), flags));
-  const accepted = { ...flags, verbose: toggle('') };
+  const accepted = { ...flags, ...(flags['json'] && { 'json-file': jsonFile }), verbose: toggle('') };
   const spelled = words.map((word) => spellFileFlag(word, flags));
   for (const [index, word] of spelled.entries()) validateWord(word, spelled[index + 1], { name, flags: accepted });
   const { _: rest, ...values } = parseLeniently([...spelled, ...args.slice(ownArgs.length)], accepted);

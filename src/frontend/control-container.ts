@@ -24,7 +24,7 @@ import { type Terminal, interruptible } from './terminal.ts';
 type Exit = Ending & { kind: 'exit' };
 
 export async function continueInContainer(
-  { simulation, engine, message }: ContainerNeeded,
+  { simulation, engine, message }: Pick<ContainerNeeded, 'simulation' | 'engine' | 'message'>,
   job: Job,
   terminal: Pick<Terminal, 'note' | 'signal'>,
 ): Promise<Exit> {

@@ -22,7 +22,7 @@ function describe(fields: Partial<StoreDefinition>, nodeCount = 3): string {
 
 test('counts seeds rather than faults, and names the fields that the definition lacks', () => {
   expect(describe({ converges: false })).toMatchInlineSnapshot(`
-    "Of 3 seeds, 2 had a change of leader, 1 a stalled thread and 1 an admin call.
+    "Of 3 seeds, 2 had a change of leader, 1 a paused thread and 1 an admin call.
     To test more, add to the store's definition:
       status, so that harness sees the leader and aims faults at it
       peek, so that harness compares the replicas at the end of each seed

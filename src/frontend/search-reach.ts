@@ -30,14 +30,14 @@ export function describeReach(
 ): readonly string[] {
   if (system.kind !== 'store' || reached === undefined || plan.nodes.length < 3 || isStateless(system)) return [];
   const { leaderChange, stall, adminCall } = reached;
-  const counts = `${formatCount(leaderChange)} had a change of leader, ${formatCount(stall)} a stalled thread and ${formatCount(adminCall)} an admin call`;
+  const counts = `${formatCount(leaderChange)} had a change of leader, ${formatCount(stall)} a paused thread and ${formatCount(adminCall)} an admin call`;
   const missing = listMissingFields(system, replacesLeader);
   return [
     `Of ${pluralize(count, 'seed')}, ${counts}.`,
     ...(replacesLeader || system.leadership !== undefined
       ? []
       : [
-          'No seed used --fault-pattern failovers (floods of writes, stalled threads and interrupted elections). That needs one replication group without fixed roles, whose leader is replaced within 10 s.',
+          'No seed used --fault-pattern failovers (floods of writes, paused threads and interrupted elections). That needs one replication group without fixed roles, whose leader is replaced within 10 s.',
         ]),
     ...(missing.length === 0
       ? []

@@ -67,6 +67,11 @@ const scopeNames: { readonly [Name in Scope]: string } = {
   majority: 'on a majority',
 };
 
+/** The outcomes that need no look. They are the last ones of `cells`. */
+const harmless: ReadonlySet<Cell> = new Set(['exited', 'passed']);
+
+/** The longest table that is shown whole without `--verbose`. */
+const maxSitesInTable = 30;
 const maxRemarks = 8;
 const maxSitesOfFinding = 4;
 
@@ -151,15 +156,22 @@ export const formatPlan = (cases: readonly CaseIdentity[]): readonly string[] =>
   ),
 ];
 
-/** Each cell has the worst outcome of its cases. The sites with the worst outcomes come first. */
-export function formatSiteTable(results: SweepResults): readonly string[] {
+/**
+ * Each cell has the worst outcome of its cases. The sites with the worst outcomes come first. Unless `isVerbose` is set, a
+ * long table leaves out the sites that need no look.
+ */
+export function formatSiteTable(results: SweepResults, isVerbose: boolean): readonly string[] {
   const { cases } = results;
   const cellOf = (one: CaseResult): Cell => toCell(one, results);
   const severity = (own: readonly CaseResult[]): number =>
     Math.min(...own.map((one) => cellNames.indexOf(cellOf(one))));
-  const sites = [...groupBy(cases, ({ siteId }) => siteId).values()].toSorted(
+  const all = [...groupBy(cases, ({ siteId }) => siteId).values()].toSorted(
     (one, other) => severity(one) - severity(other),
   );
+  const isShortened = !isVerbose && all.length > maxSitesInTable;
+  const sites = isShortened ? all.filter((own) => own.some((one) => !harmless.has(cellOf(one)))) : all;
+  const omitted = describeOmitted(all.slice(sites.length), sites.length > 0);
+  if (sites.length === 0) return ['', ...omitted];
   const shown: CaseResult[] = [];
   const table = formatTable(sites, (own) => {
     const worst = own.find((one) => severity([one]) === severity(own));
@@ -176,9 +188,18 @@ export function formatSiteTable(results: SweepResults): readonly string[] {
     '',
     ...table,
     `  ${legend.join('')}-: not applicable, or not run.`,
+    ...omitted,
     ...(remarks.length === 0 ? [] : ['']),
     ...remarks.map(([one]) => `  ${one.siteId}  ${nameCase(one)}: ${printable(one.text)}`),
   ];
+}
+
+function describeOmitted(sites: readonly (readonly CaseResult[])[], hasTable: boolean): readonly string[] {
+  if (sites.length === 0) return [];
+  const exits = sites.filter((own) => own.some(({ outcome }) => outcome === 'exited')).length;
+  const detail = exits === 0 ? '' : ` At ${exits} of them, the node exited, but lost no data.`;
+  const count = pluralize(sites.length, hasTable ? 'other site' : 'site');
+  return [`  Every case passed at ${count}.${detail} Add --verbose to list all sites.`];
 }
 
 /** Returns the paragraphs that say what a sweep has excused or assumed, and what it could not read. */

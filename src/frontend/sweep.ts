@@ -50,7 +50,6 @@ import {
 import { type SearchView, prepareSearch } from './explore.ts';
 import type { SweepArguments } from './options/run-flags.ts';
 import { type Invocation, sweepCommandLine } from './options/work-flags.ts';
-import type { CommandRows } from './records/command-rows.ts';
 import { type Result, bareResult } from './result.ts';
 import { showSeed } from './run-reports.ts';
 import { recordedOutcome, runResult } from './run-result.ts';
@@ -88,7 +87,7 @@ async function runSweep(view: View, signal: AbortSignal): Promise<Result> {
     const shrunkRun = locateShrunkRun(setup.store, shrunk?.summary) ?? null;
     const whole = { schema: 1, seed: setup.request.seed, outcome, ...results, saved: runs, shrunk: shrunkRun, seconds };
     terminal.print(JSON.stringify(whole, null, 2));
-  } else rows.print(formatResult(result, outcome, rows.keepCommand));
+  } else rows.print(formatResult(result, outcome, view));
   for (const { first, error, run, result: original } of saved) {
     if (error !== null) terminal.note(`Site ${first.siteId} was not saved: ${error}`);
     if (run !== null && run.report.outcome.kind !== original.kind)
@@ -193,7 +192,7 @@ async function observe({ options, definitions, terminal, rows }: View): Promise<
   };
 }
 
-function formatResult(result: SweepResult, outcome: RunOutcome, keepCommand: CommandRows['keepCommand']): string {
+function formatResult(result: SweepResult, outcome: RunOutcome, { rows, terminal }: View): string {
   const { setup, results, baseline, saved, shrunk, seconds } = result;
   const runCommand = (name: string, path: string): string => formatRunCommand(name, path, setup);
   if (baseline.report.outcome.exitCode === 1 && shrunk !== null) {
@@ -226,12 +225,12 @@ function formatResult(result: SweepResult, outcome: RunOutcome, keepCommand: Com
       ...formatKeep(
         failsSweep(first, results) ? first : {},
         first.like === undefined && failsSweep(first, results)
-          ? keepCommand((failure.shrunk ?? failure).path)
+          ? rows.keepCommand((failure.shrunk ?? failure).path)
           : undefined,
       ),
     ];
   };
-  return formatSweep(results, outcome, seconds, details);
+  return formatSweep(results, outcome, { seconds, verbose: terminal.verbose === true }, details);
 }
 
 /**
@@ -252,7 +251,7 @@ const needsSync = (one: CaseResult): boolean =>
 export function formatSweep(
   results: SweepResults,
   outcome: RunOutcome,
-  seconds: number,
+  { seconds, verbose }: { readonly seconds: number; readonly verbose: boolean },
   details: (first: CaseResult) => readonly string[],
 ): string {
   const { cases, planned } = results;
@@ -272,7 +271,7 @@ export function formatSweep(
           "Only power losses and failed syncs did harm. They are bugs if the store claims to sync before it acknowledges. Otherwise, declare survives: 'kill'.",
         ]
       : [];
-  const table = cases.length === 0 ? [] : formatSiteTable(results);
+  const table = cases.length === 0 ? [] : formatSiteTable(results, verbose);
   return [
     ...formatFindings(results, details),
     ...table,

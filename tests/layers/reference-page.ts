@@ -3,17 +3,21 @@ import type { OptionDefinition } from '../../src/protocol/option-definition.ts';
 import { stores } from '../../systems/stores/index.ts';
 import { catalogue, programCatalogue } from '../../src/catalogue/built-in.ts';
 import { commands } from '../../src/cli/commands.ts';
-import { formatUsage, visibleFlags } from '../../src/cli/flag-definitions.ts';
+import { describeFlag, formatUsage, visibleFlags } from '../../src/cli/flag-definitions.ts';
 import { generalFlags } from '../../src/cli/help.ts';
 import { loadChoices } from '../../src/frontend/options/flag.ts';
 import { reporters } from '../../src/frontend/run-reports.ts';
 import { UsageError } from '../../src/core/errors.ts';
+import { groupBy } from '../../src/core/group-by.ts';
 import { nodeNames } from '../../src/core/ids.ts';
 import { simulation } from '../../src/environments/simulation/simulation.ts';
 import { listProperties } from '../../src/generators/workload.ts';
 import { markdownTable } from '../../src/campaigns/measure/markdown-table.ts';
 import { type PlanRequest, expand } from '../../src/run/plan/expand.ts';
 import { defaultNodeCount } from '../../src/run/plan/plan.ts';
+import { type RecoveryCheck, claimedRules, givenRules } from '../../src/run/plan/recovery-policy.ts';
+import { type Exemption, exemptions } from '../../src/report/checks.ts';
+import { capitalize } from '../../src/core/format.ts';
 import type { Bug, System } from '../../src/protocol/system.ts';
 
 /** The command that regenerates the pages. */
@@ -76,28 +80,103 @@ export const withSystemList = (readme: string): string =>
     ]),
   ]);
 
+const checkNames: Record<RecoveryCheck, string> = {
+  progress: 'progress',
+  tour: 'cutting off each leader',
+  restart: 'restart',
+  readiness: 'readiness',
+  stabilization: 'stabilization',
+  'final-reads': 'final reads',
+  durability: 'durability',
+  convergence: 'convergence',
+};
+
+/** Formats a row for each reason that exempts a run from some check. `impossible` lists the reasons that cannot apply. */
+function exemptionTable(rules: typeof givenRules, impossible: readonly Exemption[]): string {
+  const listChecks = (reason: Exemption, mode: 'skippedIf' | 'notedIf'): string =>
+    (Object.keys(checkNames) as RecoveryCheck[])
+      .filter((check) => rules[check][mode]?.some(({ reasons }) => reasons.includes(reason)))
+      .map((check) => checkNames[check])
+      .join(', ');
+  const all = (Object.keys(exemptions) as Exemption[])
+    .filter((reason) => !impossible.includes(reason))
+    .map((reason) => [
+      capitalize(exemptions[reason]).replaceAll(/--[\w-]+(?: sim| client)?|\b(?:status|peek)\b/g, code),
+      listChecks(reason, 'skippedIf'),
+      listChecks(reason, 'notedIf'),
+    ])
+    .filter(([, skipped, noted]) => skipped !== '' || noted !== '');
+  return rows(['reason, as harness prints it', 'skipped checks', 'checks that are only noted'], all, (row) => row);
+}
+
+/** Returns the page of the rules of recovery with its tables brought up to date. */
+export const withRecoveryTables = (page: string): string =>
+  withTables('docs/reference/recovery.md', page, [
+    '### With a recovery time',
+    exemptionTable(givenRules, ['real-time', 'no-recovery-time']),
+    '### Without a recovery time',
+    // The leaders are never cut off, so the further reasons for skipping that check are irrelevant.
+    exemptionTable(claimedRules, ['few-nodes', 'no-leader', 'no-partition', 'unscripted']),
+  ]);
+
+type FlagRow = readonly [usage: string, description: string];
+
+const flagTable = (flags: readonly FlagRow[]): string =>
+  rows(['flag', 'description'], flags, ([usage, description]) => [code(usage), description]);
+
+/** Each command starts with its examples. A flag that has the same text in several commands is described only once. */
 async function commandSections(): Promise<readonly string[]> {
   const choices = await loadChoices();
-  const flagTables = await Promise.all(
-    Object.entries(commands).map(async ([name, command]) => {
-      const flags = visibleFlags(await command.flags(choices));
-      if (flags.length === 0) return [];
-      return [
-        `### Flags of \`harness ${name}\``,
-        rows(['flag', 'description'], flags, ([spelling, flag]) => [
-          code(formatUsage(spelling, flag)),
-          flag.description,
-        ]),
-      ];
-    }),
+  const all = await Promise.all(
+    Object.entries(commands).map(async ([name, command]) => ({
+      name,
+      command,
+      flags: visibleFlags(await command.flags(choices)).map(([spelling, flag]) => ({
+        spelling,
+        row: [formatUsage(spelling, flag), describeFlag(flag)] as const,
+      })),
+    })),
   );
+  const byText = [
+    ...groupBy(
+      all.flatMap(({ flags }) => flags),
+      ({ row }) => row.join(),
+    ).values(),
+  ];
+  // If a flag has several texts, only the most common one is shared, so that its name identifies one row.
+  const shared = [
+    ...groupBy(
+      byText.filter(({ length }) => length > 1),
+      ([{ spelling }]) => spelling,
+    ).values(),
+  ]
+    .map((texts) => texts.reduce((best, one) => (one.length > best.length ? one : best)))
+    .toSorted(([one], [other]) => one.spelling.localeCompare(other.spelling, 'en'));
+  const isShared = new Set(shared.flat());
   return [
     '## Commands',
-    rows(['command', 'description'], Object.entries(commands), ([name, { summary }]) => [code(name), summary]),
+    rows(['command', 'description'], all, ({ name, command }) => [
+      `[${code(name)}](#harness-${name.replace(' ', '-')})`,
+      command.summary,
+    ]),
     '`TIME` is a number of seconds, or has a unit: `250ms`, `30s`, `1.5m`, `1h30m`. The environment variables `NO_COLOR` and `FORCE_COLOR` turn colors off and on.',
-    '### Flags of every command',
-    rows(['flag', 'description'], generalFlags.rows, ([flag, description]) => [code(flag), description]),
-    ...flagTables.flat(),
+    ...all.flatMap(({ name, command: { examples, positional }, flags }) => {
+      const own = flags.filter((flag) => !isShared.has(flag)).map(({ row }) => row);
+      const names = flags.filter((flag) => isShared.has(flag)).map(({ spelling }) => code(spelling));
+      const lines = examples.map(([line, comment]) => `# ${comment}\nharness ${line}`);
+      return [
+        `### \`harness ${name}\``,
+        ['```sh', ...lines, '```'].join('\n'),
+        ...(positional === undefined ? [] : [`${code(positional.placeholder)}: ${positional.description}.`]),
+        ...(own.length === 0 ? [] : [flagTable(own)]),
+        ...(names.length === 0 ? [] : [`[Shared flags](#shared-flags): ${names.join(', ')}.`]),
+      ];
+    }),
+    '## Shared flags',
+    'Every command has these flags:',
+    flagTable(generalFlags.rows),
+    'Each command above names those of the following flags that it has.',
+    flagTable(shared.map(([{ row }]) => row)),
   ];
 }
 
@@ -150,7 +229,7 @@ const nemesisSections = (): readonly string[] => [
   '## Nemeses',
   rows(['nemesis', 'description'], nemeses, ({ name, summary }) => [code(name), summary]),
   [
-    '- `--nemesis partition,kill` combines several nemeses.',
+    '- `--nemesis partition,kill` combines both nemeses in `test`. `explore` draws from them for each seed, and `matrix` gives each a cell of its own.',
     '- `--nemesis partition:ring` selects one variant.',
     '- `--nemesis all` selects every fault that the environment and the system support and that the claims allow. Add others by name: `--nemesis all,admin`.',
     `- If a system has roles, as craq does, a fault can target a role: \`kill:tail\`, \`partition:head\`.`,

@@ -4,7 +4,13 @@ import { expect, it } from 'vitest';
 import { catalogue } from '../../src/catalogue/built-in.ts';
 import { faultSupportPage } from './fault-support-page.ts';
 import { root } from './program.ts';
-import { referencePage, regenerateCommand, withSystemList, withSystemTables } from './reference-page.ts';
+import {
+  referencePage,
+  regenerateCommand,
+  withRecoveryTables,
+  withSystemList,
+  withSystemTables,
+} from './reference-page.ts';
 
 it('docs/reference/commands.md is up to date', async () => {
   await expect(
@@ -19,10 +25,13 @@ it('docs/reference/fault-support.md is up to date', async () => {
   );
 });
 
-it('the table of systems in docs/reference/systems.md is up to date', async () => {
-  const path = join(root, 'docs/reference/systems.md');
+it.each([
+  ['docs/reference/systems.md', withSystemList],
+  ['docs/reference/recovery.md', withRecoveryTables],
+])('the tables in %s are up to date', async (page, withTables) => {
+  const path = join(root, page);
   await expect(
-    withSystemList(readFileSync(path, 'utf8')),
+    withTables(readFileSync(path, 'utf8')),
     `The page is stale. Regenerate it with: ${regenerateCommand}`,
   ).toMatchFileSnapshot(path);
 });

@@ -10,7 +10,7 @@ const head = 'M0 0l-7 3v-6z';
 export const fates: { readonly [fate in MessageFate]: { readonly name: string; readonly tip: string } } = {
   delivered: { name: 'delivered', tip: head },
   late: { name: 'late', tip: head },
-  stalled: { name: 'stalled by a partition', tip: 'M0-5v10M-9-4l5 4l-5 4' },
+  stalled: { name: 'held up by a partition', tip: 'M0-5v10M-9-4l5 4l-5 4' },
   duplicate: { name: 'duplicate', tip: `${head}m-7 0l-7 3v-6z` },
   cut: { name: 'cut by a partition', tip: 'M0-5v10M-3.5-5v10' },
   lost: { name: 'lost', tip: 'M-4-4l8 8m0-8l-8 8' },

@@ -11,17 +11,19 @@ const consoleFlags = new Set(['json', 'list']);
 /** Returns the flags by option name. */
 export const listOptions = (flags: Flags): ReadonlyMap<string, string> =>
   new Map(
-    Object.keys(flags)
-      .filter(
-        (flag) => (flags[flag]?.isHidden !== true || flags[flag].isFormerOption === true) && !consoleFlags.has(flag),
-      )
-      .map((flag) => [optionName(flag), flag]),
+    Object.entries(flags).flatMap(([flag, { alias, isHidden = false, isFormerOption = false }]) => {
+      if (consoleFlags.has(flag) || (isHidden && !isFormerOption)) return [];
+      const names = alias !== undefined && isFormerOption ? [alias, flag] : [flag];
+      return names.map((name) => [optionName(name), flag] as const);
+    }),
   );
 
 /** Returns the values by flag name, with the switches that are on by default. Throws for an unknown option. */
 export function checkOptions({ command, options }: Pick<CallRequest, 'command' | 'options'>, flags: Flags): FlagValues {
   const known = listOptions(flags);
-  const current = [...known].flatMap(([option, flag]) => (flags[flag]?.isHidden === true ? [] : option));
+  const current = [...known].flatMap(([option, flag]) =>
+    flags[flag]?.isHidden === true || option !== optionName(flag) ? [] : option,
+  );
   const defaults = Object.keys(flags).flatMap((flag) => (flags[flag]?.isOnByDefault === true ? [[flag, true]] : []));
   const given = Object.entries(options).flatMap(([option, value]) => {
     const flag = known.get(option);

@@ -37,7 +37,7 @@ export async function shrinkOnRealNodes(
   const schedule = readFaultSchedule(original);
   const { failedAt, before } = examine(original);
   const runSeconds = inSeconds(plan.timeLimit) + estimateOverhead(report);
-  const timeLimit = options.timeLimit ?? Math.max(defaultLimit.seconds, Math.ceil(defaultLimit.runs * runSeconds));
+  const timeLimit = options.for ?? Math.max(defaultLimit.seconds, Math.ceil(defaultLimit.runs * runSeconds));
   const faults = pluralize(schedule.faults.length, 'fault');
   note(
     observer,
@@ -67,13 +67,13 @@ function examine({ folder, catalogue, report, failure, plan }: FailedRun): { fai
 function describeTimeLimit(timeLimit: number, runSeconds: number): string {
   const [limit, each] = [formatDuration(seconds(timeLimit)), formatDuration(seconds(runSeconds))];
   const runs = pluralize(Math.floor(timeLimit / runSeconds), 'run');
-  return `Time limit: ${limit} (--time-limit), enough for about ${runs} of ${each}, or more as the runs get shorter.`;
+  return `Time limit: ${limit} (--for), enough for about ${runs} of ${each}, or more as the runs get shorter.`;
 }
 
 function describeNoResult(count: number, isInterrupted: boolean): string {
   if (isInterrupted) return 'Interrupted before the failure recurred, so nothing was saved.';
-  if (count === 0) return 'No run fit into the time limit, so nothing was saved. Raise --time-limit.';
-  return `The failure did not recur in ${pluralize(count, 'run')}, so nothing was saved. Raise --time-limit to try more runs.`;
+  if (count === 0) return 'No run fit into the time limit, so nothing was saved. Raise --for.';
+  return `The failure did not recur in ${pluralize(count, 'run')}, so nothing was saved. Raise --for to try more runs.`;
 }
 
 function toShrinkage(original: FailedRun, before: RunSize, shrunk: ShrunkSchedule<FinishedRun>): Shrinkage {

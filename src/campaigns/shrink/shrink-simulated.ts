@@ -19,7 +19,7 @@ import { describeScript, shrinkRun } from './shrink-run.ts';
 export async function shrinkSimulatedRun(
   saved: SavedRun,
   known: Failure | null,
-  { timeLimit, jobs = availableParallelism() }: ShrinkOptions,
+  { for: timeLimit, jobs = availableParallelism() }: ShrinkOptions,
   observer: Observer,
   signal: AbortSignal,
 ): Promise<ShrinkResult> {
@@ -31,7 +31,7 @@ export async function shrinkSimulatedRun(
   const deadline = timeLimit === undefined ? undefined : AbortSignal.timeout(Math.ceil(1000 * timeLimit));
   const replay = `To see its current result: ${formatRunCommand('replay', path, saved)}`;
   const interrupted = 'Interrupted before the run had been repeated, so nothing was saved.';
-  const tooSlow = 'Repeating the run takes too long, so nothing was saved. Raise --time-limit.';
+  const tooSlow = 'Repeating the run takes too long, so nothing was saved. Raise --for.';
   using grace = new GracePeriod(signal, test.system, deadline);
   const unsaved = { ...savingSettings(saved), resultsFolder: null, test, environment: grace.cuttingOff, signal };
   const failure = known ?? findFailure((await run(unsaved)).report);

@@ -141,7 +141,7 @@ function planFaults({ system, plan: { nodes } }: Test, pace: Pace): readonly Scr
 async function listCalls(setup: Setup, prefersLarge: boolean, pace: Pace, signal: AbortSignal): Promise<Baseline> {
   const { seed, timeLimit } = setup.request;
   const faults = planFaults(planTest(setup, seed), pace);
-  // `--time-limit` prolongs the workload before the faults.
+  // `--extra-load-time` prolongs the workload before the faults.
   const delay = timeLimit === undefined ? 0 : seconds(timeLimit);
   const delayed = faults.map((one) => ({ ...one, at: instant(one.at + delay), until: instant(one.until + delay) }));
   const killedAt = delayed.at(-1)?.at ?? 0;

@@ -143,7 +143,8 @@ function planSweep(options: SweepRequest, definitions: Definitions, observer: Ob
   const { catalogue } = definitions;
   const { store = defaultResultsFolder, keepData, standIn } = options;
   const failOn = failOnInRuns.filter((name) => options.failOn?.includes(name));
-  const given = buildRequest({ ...options, failOn }, definitions, listReadySystems(catalogue));
+  const timeLimit = options.kind === 'disk' ? options.extraLoadTime : options.rareMessageWait;
+  const given = buildRequest({ ...options, failOn, timeLimit }, definitions, listReadySystems(catalogue));
   const system = catalogue.systems[given.system];
   const request = { ...given, nodeCount: given.nodeCount ?? system?.nodeCount ?? 3 };
   const setup: SweepSetup = { request, chosen: simulated(), catalogue, store, keepData, observer, standIn };

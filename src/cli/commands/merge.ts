@@ -157,7 +157,10 @@ interface Output {
   readonly json: ((text: string) => void) | null;
 }
 
-function showSweep({ results, outcome, asked, row }: JudgedSweep, { rows, timing, store, json }: Output): RunSummary {
+function showSweep(
+  { results, outcome, asked, row }: JudgedSweep,
+  { rows, timing, store, verbose, json }: Output,
+): RunSummary {
   const repeat = (site?: string): string => sweepCommandLine(asked, site === undefined ? {} : { site });
   // Older shards do not say where a case was saved.
   const details = ({ siteId, folder, like, ...first }: CaseResult): readonly string[] =>
@@ -171,7 +174,7 @@ function showSweep({ results, outcome, asked, row }: JudgedSweep, { rows, timing
             : []),
         ];
   saveSymptoms(results, store);
-  if (json === null) rows.print(formatSweep(results, outcome, timing.seconds, details));
+  if (json === null) rows.print(formatSweep(results, outcome, { seconds: timing.seconds, verbose }, details));
   else json(JSON.stringify({ schema: 1, outcome, ...results, seconds: timing.seconds }, null, 2));
   rows.setJsonDetails({ sweep: results });
   return sweepRow({ ...row, repeat: repeat() }, results, outcome);

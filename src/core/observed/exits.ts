@@ -76,8 +76,8 @@ const rules: { readonly [Name in Circumstance]: Rule } = {
   removal: ['while it was being removed', 'fails', 'excused', 'routine', 'routine'],
   rejoin: ['while it was rejoining', 'fails', 'excused', 'excused', 'noted'],
   // A watchdog may end a node whose thread has stalled. A panic usually shows a race, unless `intendedExits` lists it.
-  intended: ['after a thread stall, as intendedExits allows', 'fails', 'excused', 'excused', 'excused'],
-  'thread-stall': ['after one of its threads had stalled', 'fails', 'fails', 'excused', 'excused'],
+  intended: ['after a thread pause, as intendedExits allows', 'fails', 'excused', 'excused', 'excused'],
+  'thread-stall': ['after one of its threads was paused', 'fails', 'fails', 'excused', 'excused'],
   // Some workers exit cleanly when a connection breaks, and leave it to their restart policy to reconnect.
   'message-fault': ['after a fault at a message', 'fails', 'excused', 'excused', 'noted'],
   'restart-policy': ['under its restart policy', 'fails', 'excused', 'excused', 'noted'],

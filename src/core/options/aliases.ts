@@ -148,11 +148,16 @@ const formerSweepFlags = new Set(['sweep', 'nemesis', 'liveness', 'no-liveness',
  */
 export const formerSweepKind = (hasNemesis: boolean): 'disk' | 'network' => (hasNemesis ? 'network' : 'disk');
 
-/** Converts the flags of `explore --sweep` to those of `harness sweep`. The field `sweep` gets the kind of sweep. */
+/**
+ * Converts the flags of `explore --sweep`, or of an earlier release's sweep, to those of `harness sweep`. The field `sweep`
+ * gets the kind of sweep.
+ */
 export function upgradeSweepFlags(flags: { readonly [flag: string]: unknown }): { readonly [flag: string]: unknown } {
-  if (flags['sweep'] !== true) return flags;
+  const sweep = flags['sweep'] === true ? formerSweepKind(flags['nemesis'] !== undefined) : flags['sweep'];
+  if (typeof sweep !== 'string') return flags;
+  const time = sweep === 'disk' ? 'extra-load-time' : 'rare-message-wait';
   const kept = Object.entries(flags).filter(([flag]) => !formerSweepFlags.has(flag));
-  return { ...Object.fromEntries(kept), sweep: formerSweepKind(flags['nemesis'] !== undefined) };
+  return { ...renameKeys(Object.fromEntries(kept), (flag) => (flag === 'time-limit' ? time : flag)), sweep };
 }
 
 interface Tested {

@@ -178,7 +178,8 @@ export class RealFaults implements Faults {
       return await this.#checker.checkCut(fault.cut, open);
     }
     if (fault.kind === 'corrupt') return await this.#corrupt(fault);
-    if (fault.kind === 'pause' && fault.thread !== undefined) return failure('single threads stall only in simulation');
+    if (fault.kind === 'pause' && fault.thread !== undefined)
+      return failure('single threads can be paused only in simulation');
     if (fault.kind !== 'kill' && fault.kind !== 'pause')
       return (await this.#extraHandler(fault)?.inject(id, fault)) ?? unknown(fault);
     for (const node of upgradedNodes(fault)) this.#parts.upgrade?.(node);

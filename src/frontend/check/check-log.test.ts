@@ -488,7 +488,7 @@ describe('an ignored field', () => {
     );
 
   test('leaves a violation unknown if there is no time to try it as part of the key', async () => {
-    const { outcome } = await checkText(inTwoPlaces('tenant'), { timeLimit: 1e-9 });
+    const { outcome } = await checkText(inTwoPlaces('tenant'), { for: 1e-9 });
 
     expect([outcome.kind, outcome.reasons[0]]).toEqual(['unknown', expect.stringContaining('Raise --time-limit')]);
   });

@@ -30,7 +30,7 @@ export async function checkMaelstrom(
   read?: WrittenFile,
 ): Promise<Result> {
   const workload = find('workload', name, historyWorkloads);
-  const { claim, timeLimit, ignoreFields } = options;
+  const { claim, for: timeLimit, ignoreFields } = options;
   const format = options.format === undefined ? undefined : find('format', options.format, formats);
   const test = importedTest({ workload, claim, nemeses: catalogue.nemeses });
   try {

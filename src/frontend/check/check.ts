@@ -44,7 +44,7 @@ function isStandaloneHistory(path: string): boolean {
 
 /** Returns a given flag that does not apply to a log or a history of Maelstrom. */
 const findFileFlag = (options: CheckArguments): string | undefined =>
-  listGiven(historyFileFlags, options).find((flag) => !['time-limit', 'format', 'ignore-fields'].includes(flag));
+  listGiven(historyFileFlags, options).find((flag) => !['for', 'format', 'ignore-fields'].includes(flag));
 
 /**
  * Returns the options with `workload` set if a workload checks the history. Without `--workload`, it is detected from the

@@ -11,7 +11,7 @@ export type HistoryOptions = Optional<{
   /** The initial value. Default: null. */
   init: JsonText;
   /** The time after which the check is undecided. */
-  timeLimit: Seconds;
+  for: Seconds;
   /** How to treat events with equal timestamps. */
   ties: 'concurrent' | 'ordered';
   /** The file in which to write the report of a history file. */

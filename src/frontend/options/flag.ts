@@ -11,9 +11,9 @@ export interface Flag<Value = unknown> {
   readonly read: Reader<Value>;
   /** The letter of the short form, such as `w` for `-w`. */
   readonly short?: string;
-  /** An older name that only this command accepts. */
+  /** An older name that only this command accepts. The help line names it. */
   readonly alias?: string;
-  /** Marks a switch that also takes the form `--NAME=FILE`. The file is stored under `NAME-file`. */
+  /** Marks a switch that also takes the form `--NAME=FILE`. The parser stores the file under `NAME-file`. */
   readonly takesFile?: true;
   /** The heading under which the help lists the flag. */
   readonly group?: string;
@@ -23,8 +23,8 @@ export interface Flag<Value = unknown> {
   /** Marks a flag that is accepted, but left out of help and completion. */
   readonly isHidden?: true;
   /**
-   * Marks a hidden flag that the JavaScript API still accepts as an option, because an earlier release offered it. The
-   * API does not accept other hidden flags.
+   * Marks a hidden flag, or an alias, that the JavaScript API still accepts as an option, because an earlier release
+   * offered it. The API does not accept other hidden flags and aliases.
    */
   readonly isFormerOption?: true;
 }
@@ -93,6 +93,13 @@ export const toggle = (description: string): Flag<boolean> => ({ description, re
 export const hidden = <Value>(read: Reader<Value>, value: string): Flag<Value> => ({
   ...withReader(read, value, ''),
   isHidden: true,
+});
+
+/** Lets a flag still be given as `--time-limit`, and its option as `timeLimit`. */
+export const formerlyTimeLimit = <Value>(flag: Flag<Value>): Flag<Value> => ({
+  ...flag,
+  alias: 'time-limit',
+  isFormerOption: true,
 });
 
 export const inGroup = <Some extends Flags>(group: string, flags: Some): Some =>

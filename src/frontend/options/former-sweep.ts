@@ -35,6 +35,8 @@ export function toSweep({ sweep, nemesis, ...given }: ExploreArguments): SweepAr
   });
   if (conflict !== undefined)
     throw new UsageError(`A sweep chooses its own faults for one seed. Remove --${conflict}.`);
-  const { liveness: _, ...options } = given;
-  return { ...options, kind };
+  const { liveness: _, timeLimit, ...options } = given;
+  return kind === 'disk'
+    ? { ...options, kind, extraLoadTime: timeLimit }
+    : { ...options, kind, rareMessageWait: timeLimit };
 }

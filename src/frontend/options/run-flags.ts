@@ -21,6 +21,7 @@ import {
   type Flag,
   type Flags,
   type FlagsFor,
+  formerlyTimeLimit,
   hidden,
   inGroup,
   onByDefault,
@@ -338,7 +339,7 @@ const sweepFlags = <Own extends Flags, Event>(
   { stores, workloads }: Choices,
   own: Own,
   failOnEvents: Flag<Event[]>,
-  help: { readonly [Name in 'timeLimit' | 'concurrency' | 'rate' | 'nodeCount']: string },
+  help: { readonly [Name in 'concurrency' | 'rate' | 'nodeCount']: string },
 ) => ({
   ...inGroup('What to test', {
     system: withValue(
@@ -356,7 +357,6 @@ const sweepFlags = <Own extends Flags, Event>(
   ...inGroup('Cases', { ...sweptCases, list: toggle('list the sites and their cases, and run none of them') }),
   ...own,
   ...inGroup('Load', {
-    'time-limit': withTime(help.timeLimit),
     concurrency: clients(`number of clients, such as 10, or 2n for two per node (default ${help.concurrency})`),
     rate: withNumber(`operations per second, across all clients (default ${help.rate})`),
     'attempt-timeout': withTime('time before a client retries on another node'),
@@ -378,18 +378,31 @@ const sweepFlags = <Own extends Flags, Event>(
   ...output,
 });
 
+const sweepTime = (description: string) => formerlyTimeLimit(withTime(description));
+
+const ownDiskFlags = {
+  ...inGroup('Node programs', { ...program, ...lab, topology }),
+  ...inGroup('Load', {
+    'extra-load-time': sweepTime('additional workload before the first admin call, in virtual time (default: none)'),
+  }),
+};
+
+const ownNetworkFlags = inGroup('Cases', {
+  hold,
+  'rare-message-wait': sweepTime(
+    'how long to wait for rare messages, such as those of a periodic task, in virtual time (default 31s, and 10s in stages 2 and 3)',
+  ),
+});
+
 export const diskSweepFlags = (choices: Choices): FlagsFor<DiskSweepArguments> =>
-  sweepFlags(choices, inGroup('Node programs', { ...program, ...lab, topology }), failOn, {
-    timeLimit: 'additional workload before the first admin call, in virtual time (default: none)',
+  sweepFlags(choices, ownDiskFlags, failOn, {
     concurrency: '3n',
     rate: '40',
     nodeCount: "the store's own number or 3, and also a cluster of one",
   });
 
 export const networkSweepFlags = (choices: Choices): FlagsFor<NetworkSweepArguments> =>
-  sweepFlags(choices, inGroup('Cases', { hold }), networkFailOn, {
-    timeLimit:
-      'how long to wait for rare messages, such as those of a periodic task, in virtual time (default 31s, and 10s in stages 2 and 3)',
+  sweepFlags(choices, ownNetworkFlags, networkFailOn, {
     concurrency: '2n; stage 1 makes one call at a time',
     rate: '10; not used in stage 1',
     nodeCount: "the store's own number, or 3",

@@ -4,7 +4,16 @@ import type { KeepOptions } from '../../campaigns/known-failures/keep.ts';
 import type { ExploreOptions, ReplayOptions, ShrinkOptions, StoreOption } from '../../campaigns/options.ts';
 import type { FileOptions } from '../../catalogue/selection.ts';
 import { UsageError } from '../../core/errors.ts';
-import { type FlagsFor, inGroup, onByDefault, toggle, withPath, withReader, withValue } from './flag.ts';
+import {
+  type FlagsFor,
+  formerlyTimeLimit,
+  inGroup,
+  onByDefault,
+  toggle,
+  withPath,
+  withReader,
+  withValue,
+} from './flag.ts';
 import type { JsonOptions, OutputOptions } from './output-options.ts';
 import { json, pastResults, program, pull, reporter, store } from './shared-flags.ts';
 import { asCount, asName, asSeconds, asText } from './values.ts';
@@ -82,10 +91,12 @@ export const replayFlags: FlagsFor<ReplayArguments> = {
 };
 
 export const shrinkFlags: FlagsFor<ShrinkArguments> = {
-  'time-limit': withReader(
-    asShrinkTime,
-    'TIME',
-    'time to spend on shrinking (default: in simulation a fixed amount of work; on real nodes 10m, or 20 runs if that is longer)',
+  for: formerlyTimeLimit(
+    withReader(
+      asShrinkTime,
+      'TIME',
+      'time to spend on shrinking (default: in simulation a fixed amount of work; on real nodes 10m, or 20 runs if that is longer)',
+    ),
   ),
   jobs: withReader(asCount(1), 'N', 'in simulation: trials to run at once (default: one per CPU)'),
   pull,

@@ -12,14 +12,18 @@ import { type Flag, type FlagsFor, hidden, inGroup, toggle, withPath, withReader
 import { asNames, asPath, asSettings, asText, asWords } from './values.ts';
 
 export const store: Flag<string> = withPath('DIR', 'results folder (default ./store)');
-export const json: Flag<boolean> = toggle('print the result as JSON');
+export const json: Flag<boolean> = {
+  ...toggle('--json prints the result as JSON; --json=FILE writes it to a file instead'),
+  takesFile: true,
+};
+/** The flag of the commands that keep a record. They save it themselves, and still print their usual output. */
 export const jsonOrFile: Flag<boolean> = {
   ...toggle(
     '--json prints the result as JSON; --json=FILE saves the record of the command in a file (docs/guides/ci.md)',
   ),
   takesFile: true,
 };
-/** The command line turns `--json=FILE` into this flag. */
+/** Receives the file of `--json=FILE` in the commands that keep a record. */
 export const jsonFile: Flag<string> = hidden(asPath, 'FILE');
 export const pastResults: Flag<string> = withPath(
   'DIR',

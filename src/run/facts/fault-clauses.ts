@@ -25,7 +25,7 @@ export function describeFault(fault: LoggedFault, at: number): string | null {
     case 'pause':
       return begin.fault.thread === undefined
         ? `while ${nodes} ${was} paused`
-        : `while a thread of ${nodes} was stalled`;
+        : `while a thread of ${nodes} was paused`;
     case 'clock':
       return `while the ${isOne ? 'clock' : 'clocks'} of ${nodes} ${was} wrong`;
     case 'packets': {

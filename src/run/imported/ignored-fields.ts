@@ -35,7 +35,7 @@ export async function findDoubt(
   const doubt = await findFieldDoubt(written, ignored, async (rereading) => {
     const passes = await passesWhenReread(written, rereading, recheck);
     if (performance.now() >= recheck.deadline)
-      lateness = `The time limit was reached before the check could rule out ${describeFields(ignored)} as the cause. Raise --time-limit, or use --ignore-fields`;
+      lateness = `The time limit was reached before the check could rule out ${describeFields(ignored)} as the cause. Raise --for, or use --ignore-fields`;
     return passes;
   });
   return doubt ?? lateness;

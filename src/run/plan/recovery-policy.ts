@@ -11,7 +11,7 @@ import type { Exemption } from '../../report/checks.ts';
 import type { NemesisSelection } from '../schedule/selection.ts';
 import { agreementLimit, agreesWithin, convergenceBound } from './convergence-wait.ts';
 import { type Test, canPeek, claimsOf, paceIn } from './plan.ts';
-import { findObstruction, recoveryGuarantee } from './recovery.ts';
+import { findObstruction, obstructions, recoveryGuarantee } from './recovery.ts';
 import type { Ending } from './script.ts';
 import { exceedsSurvival, whyMayStayDown } from './survival.ts';
 
@@ -63,8 +63,19 @@ export interface Aftermath {
   readonly usualRecovery?: number;
 }
 
-/** Returns an exemption if it applies. */
-type Condition = (test: Test, run: Aftermath) => Exemption | null | false;
+interface Condition {
+  /** Every exemption that `find` may return. The manual's tables are generated from these lists. */
+  readonly reasons: readonly Exemption[];
+  readonly find: (test: Test, run: Aftermath) => Exemption | null | false;
+}
+
+const oneOf = <Reason extends Exemption>(
+  reasons: readonly Reason[],
+  find: (test: Test, run: Aftermath) => NoInfer<Reason> | null | false,
+): Condition => ({ reasons, find });
+
+const when = (why: Exemption, applies: (test: Test, run: Aftermath) => boolean): Condition =>
+  oneOf([why], (test, run) => applies(test, run) && why);
 
 interface Rule {
   readonly skippedIf?: readonly Condition[];
@@ -80,24 +91,32 @@ const minDeadline = milliseconds(500);
  */
 const maxMembershipRecovery = seconds(10);
 
+const tourGaps = ['undeclared', 'no-recovery-time', 'few-nodes', 'no-leader', 'unscripted', 'no-partition'] as const;
+
 /** A real machine may simply be slow. */
-const realTime: Condition = (_, run) => run.isRealTime === true && 'real-time';
-const finding: Condition = (_, run) => run.hasFindings === true && 'finding';
-const unhealed: Condition = (_, run) => run.unhealed !== undefined && 'unhealed';
-const nodeDown: Condition = (_, run) => run.hasNodeDown === true && 'node-down';
-const lossy: Condition = (_, run) => run.isLossy === true && 'unreliable-network';
+const realTime = when('real-time', (_, run) => run.isRealTime === true);
+const finding = when('finding', (_, run) => run.hasFindings === true);
+const unhealed = when('unhealed', (_, run) => run.unhealed !== undefined);
+const nodeDown = when('node-down', (_, run) => run.hasNodeDown === true);
+const lossy = when('unreliable-network', (_, run) => run.isLossy === true);
 /** A slow disk, and a crash at a disk call, do not count, because no call fails. */
-const diskError: Condition = (_, { faults }) => faults.some(failsDiskCalls) && 'disk-error';
-const clock: Condition = (_, { faults }) => faults.some(({ kind }) => kind === 'clock') && 'clock';
-const corruption: Condition = (_, { faults }) => faults.some(({ kind }) => kind === 'corrupt') && 'corruption';
-const dataLoss: Condition = (test, { faults }) => exceedsSurvival(test, faults) && 'data-loss';
-const crash: Condition = (test, { faults }) =>
-  test.plan.nodes.some((node) => whyMayStayDown(test, faults, node) !== null) && 'crash';
-const noPeek: Condition = ({ system }) => !canPeek(system) && 'no-peek';
-const unguaranteed: Condition = (test) => {
+const diskError = when('disk-error', (_, { faults }) => faults.some(failsDiskCalls));
+const clock = when('clock', (_, { faults }) => faults.some(({ kind }) => kind === 'clock'));
+const corruption = when('corruption', (_, { faults }) => faults.some(({ kind }) => kind === 'corrupt'));
+const dataLoss = when('data-loss', (test, { faults }) => exceedsSurvival(test, faults));
+const crash = when('crash', (test, { faults }) =>
+  test.plan.nodes.some((node) => whyMayStayDown(test, faults, node) !== null),
+);
+const noPeek = when('no-peek', ({ system }) => !canPeek(system));
+const obstructed = oneOf(obstructions, findObstruction);
+const unguaranteed = oneOf([...obstructions, 'slow-operations', 'unclaimed'], (test) => {
   const recovery = recoveryGuarantee(test);
   return recovery.kind === 'none' && recovery.why;
-};
+});
+const isUnguaranteed = (test: Test): boolean => recoveryGuarantee(test).kind === 'none';
+/** With a given recovery time, only an edited script can take the guarantee away. */
+const lossyScript = when('lossy-script', isUnguaranteed);
+const noTour = oneOf(tourGaps, whyNoTour);
 
 const givenTime: Rule['within'] = ({ plan }) => plan.recoveryTime;
 
@@ -118,7 +137,7 @@ export const declares = ({ system }: Test, field: 'converges' | 'anyMajorityServ
 const convergence = (...conditions: readonly Condition[]): Rule => ({
   skippedIf: [noPeek],
   notedIf: [
-    (test, { keys = 0 }) => !declares(test, 'converges') && agreesWithin(test, keys) === null && 'undeclared',
+    when('undeclared', (test, { keys = 0 }) => !declares(test, 'converges') && agreesWithin(test, keys) === null),
     ...conditions,
     unhealed,
   ],
@@ -127,13 +146,13 @@ const convergence = (...conditions: readonly Condition[]): Rule => ({
 });
 
 /** The rules of a run without `plan.recoveryTime`. In each list, the first condition that applies gives the reason. */
-const claimedRules: Record<RecoveryCheck, Rule> = {
+export const claimedRules: Record<RecoveryCheck, Rule> = {
   progress: { notedIf: [unguaranteed], within: (test) => claimedTime(test, {}, seconds(0)) },
-  tour: { skippedIf: [realTime, whyNoTour], within: givenTime },
-  restart: { skippedIf: [realTime, unhealed, finding, findObstruction], within: generousTime },
+  tour: { skippedIf: [realTime, noTour], within: givenTime },
+  restart: { skippedIf: [realTime, unhealed, finding, obstructed], within: generousTime },
   readiness: { notedIf: [realTime, unguaranteed, unhealed], within: (test, run) => claimedTime(test, run) },
   stabilization: {
-    notedIf: [(test) => listSettlingTimes(test).length === 0 && 'undeclared', realTime, findObstruction, unhealed],
+    notedIf: [when('undeclared', (test) => listSettlingTimes(test).length === 0), realTime, obstructed, unhealed],
     within: (test, _, isEnforced) =>
       isEnforced ? (Math.max(minDeadline, ...listSettlingTimes(test)) as Duration) : undefined,
   },
@@ -142,16 +161,19 @@ const claimedRules: Record<RecoveryCheck, Rule> = {
       realTime,
       unguaranteed,
       // Only the system itself can undo a membership change, so it must serve even if it has failed to do so.
-      (test, run) =>
-        (run.unhealed !== 'membership' || (claimedTime(test, run) ?? 0) > maxMembershipRecovery) && unhealed(test, run),
+      when('unhealed', (test, run) =>
+        run.unhealed === 'membership'
+          ? (claimedTime(test, run) ?? 0) > maxMembershipRecovery
+          : run.unhealed !== undefined,
+      ),
     ],
     within: (test, run, isEnforced) => (isEnforced ? claimedTime(test, run) : undefined),
   },
   durability: {
-    skippedIf: [realTime, unhealed, finding, findObstruction, clock, corruption, dataLoss, nodeDown],
+    skippedIf: [realTime, unhealed, finding, obstructed, clock, corruption, dataLoss, nodeDown],
     within: generousTime,
   },
-  convergence: convergence(realTime, (test, run) => unguaranteed(test, run) !== false && 'no-recovery-time'),
+  convergence: convergence(realTime, when('no-recovery-time', isUnguaranteed)),
 };
 
 /**
@@ -159,31 +181,31 @@ const claimedRules: Record<RecoveryCheck, Rule> = {
  * second run can tell whether it did (see judge/excuses/clock-delays.ts).
  */
 const lastingHarm = [diskError, corruption];
-const unscripted: Condition = (_, { ending }) => ending !== undefined && ending.kind !== 'liveness' && 'unscripted';
+const unscripted = when('unscripted', (_, { ending }) => ending !== undefined && ending.kind !== 'liveness');
 /** Only the liveness phase enforces a recovery time that the system has not claimed. */
-const onlyNoted: Rule = { notedIf: [() => 'unclaimed'], within: () => undefined };
+const onlyNoted: Rule = { notedIf: [when('unclaimed', () => true)], within: () => undefined };
 
 /** The rules of a run with `plan.recoveryTime`, which is always simulated. */
-const givenRules: Record<RecoveryCheck, Rule> = {
+export const givenRules: Record<RecoveryCheck, Rule> = {
   progress: {
     skippedIf: [...lastingHarm, unscripted, finding],
-    notedIf: [unguaranteed],
+    notedIf: [lossyScript],
     within: (test) => claimedTime(test, {}, seconds(0)),
   },
   tour: {
-    skippedIf: [whyNoTour, ...lastingHarm, crash, finding, unguaranteed, unhealed, nodeDown],
-    notedIf: [(test) => !declares(test, 'anyMajorityServes') && 'undeclared'],
+    skippedIf: [noTour, ...lastingHarm, crash, finding, lossyScript, unhealed, nodeDown],
+    notedIf: [when('undeclared', (test) => !declares(test, 'anyMajorityServes'))],
     within: givenTime,
   },
-  restart: { skippedIf: [realTime, unhealed, finding, unguaranteed], within: generousTime },
+  restart: { skippedIf: [realTime, unhealed, finding, lossyScript], within: generousTime },
   readiness: onlyNoted,
   stabilization: claimedRules.stabilization,
   'final-reads': onlyNoted,
   durability: {
-    skippedIf: [realTime, unhealed, finding, unguaranteed, clock, corruption, dataLoss, nodeDown],
+    skippedIf: [realTime, unhealed, finding, lossyScript, clock, corruption, dataLoss, nodeDown],
     within: generousTime,
   },
-  convergence: convergence(...lastingHarm, crash, finding, unguaranteed, nodeDown, lossy),
+  convergence: convergence(...lastingHarm, crash, finding, lossyScript, nodeDown, lossy),
 };
 
 export function ruleOn(check: RecoveryCheck, test: Test, run: Aftermath): Ruling {
@@ -193,7 +215,7 @@ export function ruleOn(check: RecoveryCheck, test: Test, run: Aftermath): Ruling
     within,
   } = (test.plan.recoveryTime === undefined ? claimedRules : givenRules)[check];
   for (const condition of [...skippedIf, ...notedIf]) {
-    const why = condition(test, run);
+    const why = condition.find(test, run);
     if (why)
       return { mode: skippedIf.includes(condition) ? 'skipped' : 'noted', why, within: within(test, run, false) };
   }
@@ -201,7 +223,10 @@ export function ruleOn(check: RecoveryCheck, test: Test, run: Aftermath): Ruling
 }
 
 /** Returns why the run has no tour, whatever its faults have done, or null if it has one. */
-export function whyNoTour(test: Test, { ending, hasChangedLeader = false }: Aftermath): Exemption | null {
+export function whyNoTour(
+  test: Test,
+  { ending, hasChangedLeader = false }: Aftermath,
+): (typeof tourGaps)[number] | null {
   const { system, plan } = test;
   if (system.kind !== 'store') return 'undeclared';
   if (plan.recoveryTime === undefined) return 'no-recovery-time';

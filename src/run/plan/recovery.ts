@@ -1,16 +1,20 @@
 /** The deadlines that follow from a system's claims: how soon it must serve again after all faults have healed. */
 import { traitsOf } from '../../core/environment-traits.ts';
 import type { Duration } from '../../core/time.ts';
-import type { Exemption } from '../../report/checks.ts';
 import { allowsProgress } from './network.ts';
 import { timeoutScale } from './options.ts';
 import { type Test, progressClaimsOf, scriptIn } from './plan.ts';
 import { scriptAllowsProgress } from './script-progress.ts';
 
+/** The ways in which the network can prevent a recovery. */
+export const obstructions = ['unreliable-network', 'client-delay', 'lossy-script'] as const;
+
+type Obstruction = (typeof obstructions)[number];
+
 /** The guaranteed recovery time, or the reason why none applies to this run. */
 export type Recovery =
   | { readonly kind: 'guaranteed'; readonly within: Duration }
-  | { readonly kind: 'none'; readonly why: Exemption };
+  | { readonly kind: 'none'; readonly why: Obstruction | 'slow-operations' | 'unclaimed' };
 
 /**
  * The longest tolerated client delay, as a fraction of the attempt timeout. The fraction is small, so that the system
@@ -19,7 +23,7 @@ export type Recovery =
 const maxClientDelayFraction = 0.025;
 
 /** Returns how the network prevents a claimed recovery by dropping or delaying too many messages, or null. */
-export function findObstruction(test: Test): Exemption | null {
+export function findObstruction(test: Test): Obstruction | null {
   const { plan } = test;
   const pace = Math.min(1, timeoutScale(test));
   if (!allowsProgress(plan.network, pace)) return 'unreliable-network';

@@ -91,7 +91,7 @@ export const storeSeeds: readonly SeedKind[] = [
     ...failovers({ odds: { kill: 0.8, power: 0.7 }, clients: [8, 24], paces: 24 }, anyNemesis('kill', 'power')),
   },
   { name: 'bursts', weight: 2, needs: burstNeeds, draw: plain(bursts(burstOdds)) },
-  { name: 'thread-stalls', weight: 4, ...failovers({ uses: [threadStalls], paces: 16 }) },
+  { name: 'thread-pauses', weight: 4, ...failovers({ uses: [threadStalls], paces: 16 }) },
   { name: 'membership', weight: 2, ...failovers({ uses: ['membership'], nodeCounts: [3, 3, 4, 5], paces: 14 }) },
   { name: 'write-flood', weight: 2, ...failovers({ clients: [50, 100, 200], paces: 2 }) },
   { name: 'long-faults', weight: 1, needs: [noGivenTimeout(burstNeeds)], draw: plain(longFaults(0.3)) },

@@ -31,7 +31,7 @@ export function hasListedSites(boot: Boot): boolean {
   return hasKeptClaims(boot) && [...calls.values()].every((own) => own.some(({ type }) => type === 'ok'));
 }
 
-/** The default of `--time-limit`, in seconds. It outlasts the common periods of heartbeats and cleanup tasks. */
+/** The default of `--rare-message-wait`, in seconds. It outlasts the common periods of heartbeats and cleanup tasks. */
 const defaultIdleTime = 31;
 
 /** A hold needs a client for the held call, and some for the calls that compete with it. */

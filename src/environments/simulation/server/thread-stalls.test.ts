@@ -218,7 +218,7 @@ describe('a fault that is injected in advance', () => {
             },
           ],
           "ok": true,
-          "value": "the thread “raft” of n1 stalled before it logged “elected in term 3”, in \`flush\` < \`append\`",
+          "value": "the thread “raft” of n1 was paused before it logged “elected in term 3”, in \`flush\` < \`append\`",
         },
       ]
     `);
@@ -242,7 +242,7 @@ describe('a fault that is injected in advance', () => {
   it('fails if no thread reaches its site within 5 s, and stalls none afterward', () => {
     const servers = new Servers().inject(stallAt(elected, 'n1', 'n2'));
     expect(servers.at(6000).reach('n1')).toBe(false);
-    expect(servers.heal().at(7000).events).toEqual(['5000 failed', '6100 healed: no thread was stalled']);
+    expect(servers.heal().at(7000).events).toEqual(['5000 failed', '6100 healed: no thread was paused']);
     expect(servers.results).toMatchInlineSnapshot(`
       [
         {
@@ -279,7 +279,7 @@ describe('the exit of a node', () => {
               "n1",
             ],
             "term": 0,
-            "text": "n1 exited with code 1 after one of its threads had stalled. Check its log: unless a watchdog caused the exit, it is a bug.",
+            "text": "n1 exited with code 1 after one of its threads was paused. Check its log: unless a watchdog caused the exit, it is a bug.",
           },
         ],
       ]

@@ -125,7 +125,7 @@ export class ThreadStalls {
     this.#stalls.set(id, stall);
     const confirm = ({ node, name, visit, awaitedFrom }: HeldThread): void =>
       done(
-        success(`the thread “${name}” of ${node} stalled ${describeStallSite(visit)}`, [
+        success(`the thread “${name}” of ${node} was paused ${describeStallSite(visit)}`, [
           { kind: 'stalled-thread', node, name, visit, awaitedFrom },
         ]),
       );
@@ -153,7 +153,7 @@ export class ThreadStalls {
       this.#releasedAt.set(stall.held.node, this.#timeline.now());
     const finish = (): void => {
       this.#stalls.delete(id);
-      if (stall?.held === undefined) return done(success('no thread was stalled'));
+      if (stall?.held === undefined) return done(success('no thread was paused'));
       done(success(stall.exit === undefined ? 'the thread was released' : `${stall.held.node} ${stall.exit}`));
     };
     this.#timeline.after(reactionTime, finish, false);
@@ -174,7 +174,7 @@ export class ThreadStalls {
     if (stall !== undefined) stall.exit ??= text;
     this.#releasedAt.delete(node);
     const advice = 'Check its log: unless a watchdog caused the exit, it is a bug.';
-    const warning = `${node} ${text} after one of its threads had stalled. ${advice}`;
+    const warning = `${node} ${text} after one of its threads was paused. ${advice}`;
     if (!this.warnings.has(node))
       this.warnings.set(node, { kind: 'exit-after-stall', at, nodes: [node], term: 0, text: warning });
     return circumstances;

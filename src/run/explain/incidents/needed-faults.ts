@@ -94,7 +94,7 @@ function faultNeed(fault: Fault): Need {
           };
     case 'pause':
       if (fault.thread !== undefined)
-        return { noun: 'thread stall', detail: `on ${joinNames(fault.nodes)} (${describeStallSite(fault.thread)})` };
+        return { noun: 'thread pause', detail: `on ${joinNames(fault.nodes)} (${describeStallSite(fault.thread)})` };
       return { noun: 'pause', detail: `of ${joinNames(fault.nodes)}` };
     case 'clock':
       return { noun: 'clock fault', detail: `on ${joinNames(fault.nodes)} (${describeSkew(fault.skew)})` };

@@ -126,7 +126,7 @@ function stalledThread(fault: LoggedFault, score: number, { focus }: StorySource
       score,
       evidence: focus.neededFaults.includes(begin.id) ? 'needed-node-fault' : undefined,
       subject: `The thread “${name}” of ${node}`,
-      action: `stalled${length} ${describeStallSite(visit)}`,
+      action: `was paused${length} ${describeStallSite(visit)}`,
       actors: [node],
       faults: [begin.id],
     }));

@@ -11,7 +11,7 @@ type SegmentMessage = TracedMessage & { readonly segment: Segment };
 
 const outcomes: { readonly [fate in TracedMessage['fate']]?: string } = {
   delivered: '',
-  stalled: ' (stalled by the partition)',
+  stalled: ' (held up by the partition)',
   down: ' (not running)',
 };
 

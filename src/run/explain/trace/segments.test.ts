@@ -69,7 +69,7 @@ test("the story of a store quotes its log, omits heartbeats, and does not date a
     classify: () => 'general',
   });
   expect(story.slice(0, -1).map(({ text }) => text)).toEqual([
-    'n1 sent 4 bytes containing “k1” to n2 and n3 (stalled by the partition).',
+    'n1 sent 4 bytes containing “k1” to n2 and n3 (held up by the partition).',
     'n2 logged “started a failover” and reported that it was leader in term 2.',
   ]);
 });

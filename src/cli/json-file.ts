@@ -1,0 +1,37 @@
+/** Implements `--json=FILE` for the commands that keep no record of their own. */
+import { rmSync, statSync } from 'node:fs';
+import { requireFile } from '../campaigns/writable.ts';
+import { UsageError } from '../core/errors.ts';
+import type { FlagValues } from '../frontend/options/flag.ts';
+import type { Terminal } from '../frontend/terminal.ts';
+import { writeAtomically } from '../run/results/atomic-write.ts';
+import type { Command } from './commands.ts';
+
+function isSameFile(one: string, other: string): boolean {
+  const [first, second] = [one, other].map((path) => statSync(path, { throwIfNoEntry: false }));
+  return first !== undefined && first.ino === second?.ino && first.dev === second.dev;
+}
+
+/** Runs the command as with `--json`, and writes its standard output to `file`. With both flags, it is also printed. */
+export async function runToJsonFile(
+  run: Command['run'],
+  { 'json-file': _, ...flags }: FlagValues,
+  file: string,
+  terminal: Terminal,
+): Promise<number> {
+  requireFile(file, '--json=FILE');
+  if (typeof flags['path'] === 'string' && isSameFile(file, flags['path']))
+    throw new UsageError(`--json=FILE would overwrite ${file}, which this command reads. Choose another file.`);
+  const texts: string[] = [];
+  const print = (text: string): void => void texts.push(text);
+  const exitCode = await run({ ...flags, json: true }, { ...terminal, print }).catch((error: unknown) => {
+    // A command that has started and then failed must not leave the result of an earlier one behind.
+    if (!(error instanceof UsageError)) rmSync(file, { force: true });
+    throw error;
+  });
+  if (texts.length === 0) return exitCode;
+  writeAtomically(file, `${texts.join('\n')}\n`);
+  if (flags['json'] === true) terminal.print(texts.join('\n'));
+  terminal.note(`Wrote ${file}.`);
+  return exitCode;
+}
