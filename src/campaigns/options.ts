@@ -206,7 +206,7 @@ type CommonSweepOptions = Omit<RunOptions, NotInSweeps> &
 
 export type DiskSweepOptions = CommonSweepOptions &
   Optional<{
-    /** How much longer the workload runs before the first admin call, in virtual time. Default: 0. */
+    /** How much longer the workload runs before the first admin call, in virtual time. */
     extraLoadTime: Seconds;
   }>;
 

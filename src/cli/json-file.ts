@@ -1,15 +1,16 @@
 /** Implements `--json=FILE` for the commands that keep no record of their own. */
-import { rmSync, statSync } from 'node:fs';
+import { existsSync, rmSync, statSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { requireFile } from '../campaigns/writable.ts';
-import { UsageError } from '../core/errors.ts';
+import { UsageError, ignoreErrors } from '../core/errors.ts';
 import type { FlagValues } from '../frontend/options/flag.ts';
 import type { Terminal } from '../frontend/terminal.ts';
 import { writeAtomically } from '../run/results/atomic-write.ts';
 import type { Command } from './commands.ts';
 
 function isSameFile(one: string, other: string): boolean {
-  const [first, second] = [one, other].map((path) => statSync(path, { throwIfNoEntry: false }));
-  return first !== undefined && first.ino === second?.ino && first.dev === second.dev;
+  const [first, second] = [one, other].map((path) => ignoreErrors(() => statSync(path)));
+  return first !== null && first.ino === second?.ino && first.dev === second.dev;
 }
 
 /** Runs the command as with `--json`, and writes its standard output to `file`. With both flags, it is also printed. */
@@ -22,6 +23,8 @@ export async function runToJsonFile(
   requireFile(file, '--json=FILE');
   if (typeof flags['path'] === 'string' && isSameFile(file, flags['path']))
     throw new UsageError(`--json=FILE would overwrite ${file}, which this command reads. Choose another file.`);
+  if (existsSync(file) && existsSync(join(dirname(file), 'test.json')))
+    throw new UsageError(`--json=FILE would overwrite ${file}, which is in the folder of a run. Choose another file.`);
   const texts: string[] = [];
   const print = (text: string): void => void texts.push(text);
   const exitCode = await run({ ...flags, json: true }, { ...terminal, print }).catch((error: unknown) => {

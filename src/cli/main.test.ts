@@ -2,6 +2,8 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'no
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { noChoices } from '../frontend/options/flag.ts';
+import { commands } from './commands.ts';
 import { main } from './main.ts';
 
 let folder = '';
@@ -87,6 +89,12 @@ describe('--json=FILE', { timeout: 60_000 }, () => {
     expect(readFileSync(file, 'utf8')).toBe(`${(await run('list raft --json')).text}\n`);
   });
 
+  it('does not overwrite a file of a run', async () => {
+    writeFileSync(join(folder, 'test.json'), '{}');
+    const { code } = await run(`list raft --json=${file}`);
+    expect([code, readFileSync(file, 'utf8')]).toEqual([254, '{}']);
+  });
+
   it.each(['list rfat', 'check FILE'])('leaves the file alone if "%s" is refused', async (line) => {
     const { code } = await run(`${line.replace('FILE', file)} --json=${file}`);
     expect([code, readFileSync(file, 'utf8')]).toEqual([254, '{}']);
@@ -104,4 +112,17 @@ it.each([
     text: `--${flag} was given twice. Keep one.`,
   });
   expect((await run(`${command} --help-all`)).text).toMatch(/--time-limit\s+is\s+an\s+older\s+name/);
+});
+
+it('every flag that takes a time accepts 2s', async () => {
+  for (const command of Object.values(commands))
+    for (const [name, { value, read }] of Object.entries(await command.flags(noChoices)))
+      if (value === 'TIME') expect(() => read('2s', name), name).not.toThrow();
+});
+
+it('a sweep names its own flag if the time is out of range', async () => {
+  expect(await run('sweep disk --system etcd --time-limit 0')).toEqual({
+    code: 254,
+    text: '--extra-load-time must be from 0.1 to 86400 seconds, for example 30s; got "0".',
+  });
 });

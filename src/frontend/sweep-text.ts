@@ -67,7 +67,7 @@ const scopeNames: { readonly [Name in Scope]: string } = {
   majority: 'on a majority',
 };
 
-/** The outcomes that need no look. They are the last ones of `cells`. */
+/** These outcomes must be the last ones of `cells`, so that their sites are sorted last. */
 const harmless: ReadonlySet<Cell> = new Set(['exited', 'passed']);
 
 /** The longest table that is shown whole without `--verbose`. */
@@ -158,7 +158,7 @@ export const formatPlan = (cases: readonly CaseIdentity[]): readonly string[] =>
 
 /**
  * Each cell has the worst outcome of its cases. The sites with the worst outcomes come first. Unless `isVerbose` is set, a
- * long table leaves out the sites that need no look.
+ * long table leaves out the sites whose outcomes are all harmless.
  */
 export function formatSiteTable(results: SweepResults, isVerbose: boolean): readonly string[] {
   const { cases } = results;

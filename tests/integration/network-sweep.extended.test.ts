@@ -58,7 +58,7 @@ describe('a network sweep', { timeout: 600_000, ...needs(whyNoServers) }, () => 
         await sweep(options).catch(({ message }) => message),
       ];`);
     const command =
-      "harness sweep network --system counter --set mistake=retry --site 'reply to `GET /add' --seed 1 --stages 1 --time-limit 2 --hold 3";
+      "harness sweep network --system counter --set mistake=retry --site 'reply to `GET /add' --seed 1 --stages 1 --rare-message-wait 2 --hold 3";
     const failed = { verdict: 'failed', repeatCommand: expect.stringContaining(command) };
     expect(results).toMatchObject([failed, expect.stringContaining("'disk' or 'network'")]);
   });

@@ -29,6 +29,18 @@ async function read(command: CallRequest['command'], options: CallRequest['optio
 }
 
 it.each([
+  ['check', 'for', '--for 2'],
+  ['sweep disk', 'extraLoadTime', '--extra-load-time 2'],
+  ['sweep network', 'rareMessageWait', '--rare-message-wait 2'],
+] as const)('%s reads timeLimit as %s, and refuses both together', async (command, option, line) => {
+  expect(await read(command, { timeLimit: 2 })).toMatchObject({
+    options: { [option]: 2 },
+    line: expect.stringContaining(line),
+  });
+  await expect(read(command, { timeLimit: 2, [option]: 2 })).rejects.toThrow('also given under its older name');
+});
+
+it.each([
   [
     'test',
     { timeLimit: '1m', nemesis: 'kill, pause', seed: undefined },

@@ -33,6 +33,9 @@ export function checkOptions({ command, options }: Pick<CallRequest, 'command' |
     // Any value is a valid `init`, so the checker takes it as JSON.
     return value === undefined ? [] : [[flag, flag === 'init' ? JSON.stringify(value) : value]];
   });
+  const [twice] = given.find(([flag], index) => given.findIndex(([other]) => other === flag) !== index) ?? [];
+  if (twice !== undefined)
+    throw new UsageError(`The option ${optionName(String(twice))} was also given under its older name. Keep one.`);
   return Object.fromEntries([...defaults, ...given]) as FlagValues;
 }
 

@@ -490,7 +490,7 @@ describe('an ignored field', () => {
   test('leaves a violation unknown if there is no time to try it as part of the key', async () => {
     const { outcome } = await checkText(inTwoPlaces('tenant'), { for: 1e-9 });
 
-    expect([outcome.kind, outcome.reasons[0]]).toEqual(['unknown', expect.stringContaining('Raise --time-limit')]);
+    expect([outcome.kind, outcome.reasons[0]]).toEqual(['unknown', expect.stringContaining('Raise --for')]);
   });
 
   test('that explains a violation as part of the key makes it unknown', async () => {

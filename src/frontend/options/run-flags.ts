@@ -378,7 +378,8 @@ const sweepFlags = <Own extends Flags, Event>(
   ...output,
 });
 
-const sweepTime = (description: string) => formerlyTimeLimit(withTime(description));
+const sweepTime = (description: string) =>
+  formerlyTimeLimit(withReader((given, flag) => asPlanTime(given, flag, 'time-limit'), 'TIME', description));
 
 const ownDiskFlags = {
   ...inGroup('Node programs', { ...program, ...lab, topology }),

@@ -17,14 +17,14 @@ export const asNemeses = (given: unknown, flag: string): NemesisList =>
     flag,
   );
 
-/** Reads a duration in seconds, and checks it against the plan's limits for that flag. */
-export function asPlanTime(given: unknown, flag: string): number {
+/** Reads a duration in seconds, and checks it against the plan's limits for `setting`, which usually is the flag itself. */
+export function asPlanTime(given: unknown, flag: string, setting = flag as keyof typeof durationLimits): number {
   const seconds = asSeconds(given, flag);
-  const [min, max] = durationLimits[flag as keyof typeof durationLimits];
+  const [min, max] = durationLimits[setting];
   const text = asText(given, flag).trim();
-  // The plan validates plain numbers itself. Durations with a unit are checked here, so that the error quotes them as
-  // typed.
-  if (String(seconds) === text || (seconds >= min && seconds <= max)) return seconds;
+  // The plan validates plain numbers itself, under the name of the setting. Other values are checked here, so that the
+  // error quotes them as typed.
+  if ((String(seconds) === text && setting === flag) || (seconds >= min && seconds <= max)) return seconds;
   throw new UsageError(`--${flag} must be from ${min} to ${max} seconds, for example 30s; got "${text}".`);
 }
 

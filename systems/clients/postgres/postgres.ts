@@ -88,7 +88,7 @@ function trackRole(connection: Client) {
     role,
     requirePrimary,
     isOwnWorker,
-    isStandby: async () => (known ??= await role()) === 'standby',
+    isStandby: async () => known !== 'primary' && (known = await role()) === 'standby',
     standbyTest: () => standbyTest,
   };
 }
@@ -174,7 +174,11 @@ export const postgres: ClientDefinition<PostgresClient> = {
     level: levelOption,
     ...transactionOptions,
   },
-  settings: sqlSettings,
+  settings(run) {
+    const settings = sqlSettings(run);
+    const isWeaker = settings['level'] === 'serializable' && settings['transactions'] === 'replicas';
+    return isWeaker ? { ...settings, level: 'serializable (repeatable read on standbys)' } : settings;
+  },
   functions,
   transactions: ['list-append', 'key-value'],
   load: loadPg,

@@ -49,6 +49,8 @@ export const postgres: ServiceSystem = defineStore({
       return 'Under read committed, each statement sees all commits made before that statement started. Use --set level=serializable.';
     if (level !== 'serializable' && isWriteSkew(violation))
       return `Under ${level}, two transactions may each miss the writes of the other (write skew). Use --set level=serializable.`;
+    if (transactions === 'replicas' && isWriteSkew(violation))
+      return 'A standby runs transactions at no more than repeatable read. Use --set transactions=primary.';
     if (reads !== 'standby' || !isStaleRead(violation)) return undefined;
     return 'A standby acknowledges a commit once it is stored, but readers see it only after it is replayed. Use --set reads=primary.';
   },

@@ -183,7 +183,9 @@ function heavyLoad(accepts: (test: Test) => boolean): SeedKind['draw'] {
       const { base, widest } = context;
       // Many clients reach races inside the server, but mostly abort each other's transactions.
       const load = hasTransactions(widest) && random.fork('clients').chance(0.75) ? fewClients : manyClients;
-      const rate = base.rate ?? rounded(Math.max(1, Math.min(load.rate, load.calls / (base.timeLimit ?? 0))));
+      // A given time limit lowers the rate, so that the number of calls stays the same.
+      const neededRate = base.timeLimit === undefined ? load.rate : load.calls / base.timeLimit;
+      const rate = base.rate ?? rounded(Math.max(1, Math.min(load.rate, neededRate)));
       return {
         ...drawLoad(context, drawShape(widest, random.fork('keys')), random),
         nodeCount: base.nodeCount ?? 3,

@@ -106,8 +106,9 @@ const defaultRecovery = seconds(30);
 const maxTimeouts = 12;
 
 /**
- * Returns how long the phase of a program or a store may last beyond the recovery time, in nanoseconds. With long timeouts,
- * it allows fewer of them, but at least a minute. A stalled store may be busy all that time, and use up a search's budget.
+ * Returns how long the phase of a program or a store may last beyond the recovery time, in nanoseconds. That is
+ * `maxTimeouts` operation timeouts, capped at a minute or three timeouts, whichever is longer. The cap exists because a
+ * stalled store may be busy all that time, and use up the CPU time of a search.
  */
 const supervisedGrace = (operationTimeout: Duration): number =>
   Math.min(maxTimeouts * operationTimeout, Math.max(seconds(60), 3 * operationTimeout));
