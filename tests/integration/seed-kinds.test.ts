@@ -20,9 +20,15 @@ const withoutElections = { ...measured, replacesLeader: false, failsOver: false 
 const chosen = simulated();
 
 /** Returns the rotation of a search, and the plan of one seed of each kind among its first 100 seeds. */
-function draw(system: keyof typeof catalogues, nemesis: readonly string[], search: Search = 'deep', facts = measured) {
+function draw(
+  system: keyof typeof catalogues,
+  nemesis: readonly string[],
+  search: Search = 'deep',
+  facts = measured,
+  failOn: PlanRequest['failOn'] = [],
+) {
   const catalogue = catalogues[system];
-  const swarm = createSwarm({ system, nemesis, seed: 0 }, chosen, catalogue, search, facts);
+  const swarm = createSwarm({ system, nemesis, failOn, seed: 0 }, chosen, catalogue, search, facts);
   const rotation = swarm.rotation as SeedRotation;
   const seeds = new Map(Array.from({ length: 100 }, (_, seed) => [rotation.kindOf(seed).name, seed]));
   const plans = [...seeds].map(
@@ -47,7 +53,11 @@ it.each([
 
 it.each(['etcd', 'node'] as const)('some search of %s allows each row', (system) => {
   const [deep, mixed] = [draw(system, ['all', 'clock']), draw(system, ['all'], 'mixed')];
-  const reached = { ...deep.plans, ...mixed.plans, ...draw(system, ['all'], 'deep', withoutElections).plans };
+  const reached = {
+    ...deep.plans,
+    ...mixed.plans,
+    ...draw(system, ['all'], 'deep', withoutElections, ['clock']).plans,
+  };
   expect(deep.rotation.rows.filter(({ name }) => !(name in reached))).toEqual([]);
 });
 
@@ -85,6 +95,13 @@ it('the summary counts the seeds of each kind, and names what the other kinds la
     'Seeds of each kind: a 3, c 1.',
     '  b and d would need five nodes.',
   ]);
+});
+
+it('--fail-on clock adds seeds that set clocks back', () => {
+  const added = [[], ['clock'] as const].map(
+    (failOn) => draw('etcd', ['all'], 'deep', measured, failOn).plans['more-clock-back'],
+  );
+  expect(added).toMatchObject([undefined, { nemeses: expect.arrayContaining(['clock']) }]);
 });
 
 it('a store that does not replace its leader gets the scenarios that need no election', () => {

@@ -75,6 +75,13 @@ const singleKeys: Need = {
   isMet: ({ workloads }) => !workloads.every(hasTransactions),
 };
 
+const failsOnClock: Need = {
+  what: '--fail-on clock',
+  isMet: ({ base }) => base.failOn?.includes('clock') === true,
+};
+
+/** A second step forward would cure the harm of the first step back, so there is time for only one scenario. */
+const clockBack: FailoverSettings = { uses: ['clock'], odds: { kill: 1 }, paces: 1 };
 const someFaults = { kill: 0.25, pause: 0.25, packets: 0.15 };
 const recoveryOdds = { kill: 0.8, power: 0.7, pause: 0.25, 'disk:slow': 0.2, admin: 0.5 };
 const churnOdds = { partition: 0.7, kill: 0.75, power: 0.25, pause: 0.35, packets: 0.25 };
@@ -107,7 +114,9 @@ export const storeSeeds: readonly SeedKind[] = [
     weight: 4,
     ...failovers({ uses: ['pause', 'packets'], required: 'pause', isPatient: true, keepsUsual: 1, paces: 24 }),
   },
-  { name: 'clock-back', weight: 3, ...scenarios({ uses: ['clock'], odds: { kill: 1 }, paces: 1 }) },
+  { name: 'clock-back', weight: 3, ...scenarios(clockBack) },
+  // A user who fails on clock delays is looking for them.
+  { name: 'more-clock-back', weight: 4, ...scenarios(clockBack, failsOnClock) },
   { name: 'recoveries', weight: 3, ...scenarios({ odds: recoveryOdds, paces: 16 }, noElections) },
   { name: 'transactions', weight: 4, needs: [anyFaults, transactions], draw: heavyLoad(hasTransactions) },
   { name: 'heavy-load', weight: 1, needs: [anyFaults, singleKeys], draw: heavyLoad((one) => !hasTransactions(one)) },
