@@ -10,13 +10,13 @@ import type { Command } from './commands.ts';
 
 function isSameFile(one: string, other: string): boolean {
   const [first, second] = [one, other].map((path) => ignoreErrors(() => statSync(path)));
-  return first !== null && first.ino === second?.ino && first.dev === second.dev;
+  return first?.ino !== undefined && first.ino === second?.ino && first.dev === second.dev;
 }
 
 /** Runs the command as with `--json`, and writes its standard output to `file`. With both flags, it is also printed. */
 export async function runToJsonFile(
   run: Command['run'],
-  { 'json-file': _, ...flags }: FlagValues,
+  flags: FlagValues,
   file: string,
   terminal: Terminal,
 ): Promise<number> {
@@ -27,11 +27,13 @@ export async function runToJsonFile(
     throw new UsageError(`--json=FILE would overwrite ${file}, which is in the folder of a run. Choose another file.`);
   const texts: string[] = [];
   const print = (text: string): void => void texts.push(text);
-  const exitCode = await run({ ...flags, json: true }, { ...terminal, print }).catch((error: unknown) => {
-    // A command that has started and then failed must not leave the result of an earlier one behind.
-    if (!(error instanceof UsageError)) rmSync(file, { force: true });
-    throw error;
-  });
+  const exitCode = await run({ ...flags, json: true, 'json-file': undefined }, { ...terminal, print }).catch(
+    (error: unknown) => {
+      // A command that has started and then failed must not leave the result of an earlier one behind.
+      if (!(error instanceof UsageError)) rmSync(file, { force: true });
+      throw error;
+    },
+  );
   if (texts.length === 0) return exitCode;
   writeAtomically(file, `${texts.join('\n')}\n`);
   if (flags['json'] === true) terminal.print(texts.join('\n'));

@@ -115,9 +115,9 @@ it.each([
 });
 
 it('every flag that takes a time accepts 2s', async () => {
-  for (const command of Object.values(commands))
-    for (const [name, { value, read }] of Object.entries(await command.flags(noChoices)))
-      if (value === 'TIME') expect(() => read('2s', name), name).not.toThrow();
+  const tables = await Promise.all(Object.values(commands).map(async ({ flags }) => await flags(noChoices)));
+  const times = tables.flatMap((table) => Object.entries(table)).filter(([, { value }]) => value === 'TIME');
+  expect(() => times.map(([name, { read }]) => read('2s', name))).not.toThrow();
 });
 
 it('a sweep names its own flag if the time is out of range', async () => {

@@ -230,7 +230,7 @@ function formatResult(result: SweepResult, outcome: RunOutcome, { rows, terminal
       ),
     ];
   };
-  return formatSweep(results, outcome, { seconds, verbose: terminal.verbose === true }, details);
+  return formatSweep(results, outcome, { seconds, verbose: terminal.verbose }, details);
 }
 
 /**

@@ -93,17 +93,17 @@ const checkNames: Record<RecoveryCheck, string> = {
 
 /** Formats a row for each reason that exempts a run from some check. `impossible` lists the reasons that cannot apply. */
 function exemptionTable(rules: typeof givenRules, impossible: readonly Exemption[]): string {
-  const listChecks = (reason: Exemption, mode: 'skippedIf' | 'notedIf'): string =>
+  const listChecks = (why: Exemption, mode: 'skippedIf' | 'notedIf'): string =>
     (Object.keys(checkNames) as RecoveryCheck[])
-      .filter((check) => rules[check][mode]?.some(({ reasons }) => reasons.includes(reason)))
+      .filter((check) => rules[check][mode]?.some(({ reasons }) => reasons.includes(why)))
       .map((check) => checkNames[check])
       .join(', ');
   const all = (Object.keys(exemptions) as Exemption[])
-    .filter((reason) => !impossible.includes(reason))
-    .map((reason) => [
-      capitalize(exemptions[reason]).replaceAll(/--[\w-]+(?: sim| client)?|\b(?:status|peek)\b/g, code),
-      listChecks(reason, 'skippedIf'),
-      listChecks(reason, 'notedIf'),
+    .filter((why) => !impossible.includes(why))
+    .map((why) => [
+      capitalize(exemptions[why]).replaceAll(/--[\w-]+(?: sim| client)?|\b(?:status|peek)\b/g, code),
+      listChecks(why, 'skippedIf'),
+      listChecks(why, 'notedIf'),
     ])
     .filter(([, skipped, noted]) => skipped !== '' || noted !== '');
   return rows(['reason, as harness prints it', 'skipped checks', 'checks that are only noted'], all, (row) => row);

@@ -31,11 +31,11 @@ export function checkOptions({ command, options }: Pick<CallRequest, 'command' |
       throw new UsageError(`The option system of ${command} must be a definition. To name its file, use config.`);
     if (flag === undefined) throw unknownName(`option of ${command}`, option, [...current, 'log', 'signal']);
     // Any value is a valid `init`, so the checker takes it as JSON.
-    return value === undefined ? [] : [[flag, flag === 'init' ? JSON.stringify(value) : value]];
+    return value === undefined ? [] : [[flag, flag === 'init' ? JSON.stringify(value) : value] as const];
   });
   const [twice] = given.find(([flag], index) => given.findIndex(([other]) => other === flag) !== index) ?? [];
   if (twice !== undefined)
-    throw new UsageError(`The option ${optionName(String(twice))} was also given under its older name. Keep one.`);
+    throw new UsageError(`The option ${optionName(twice)} was also given under its older name. Keep one.`);
   return Object.fromEntries([...defaults, ...given]) as FlagValues;
 }
 

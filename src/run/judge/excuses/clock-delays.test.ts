@@ -1,0 +1,27 @@
+import { expect, it } from 'vitest';
+import type { ControlOutcome } from '../../../core/observed/observations.ts';
+import type { System } from '../../../protocol/system.ts';
+import type { RunReport } from '../../../report/run-report.ts';
+import type { MarkEvent } from '../../history/marks.ts';
+import { fakeTest } from '../../testing/fake-test.ts';
+import { excuseClockDelays } from './clock-delays.ts';
+
+const base = fakeTest({ nemesis: ['none'] });
+const store = { ...base, system: { ...base.system, kind: 'store' } as System };
+const findings = ['liveness', 'exit'].map((kind) => ({
+  kind,
+  node: '',
+  at: 0,
+  text: 'Text.',
+})) as RunReport['findings'];
+
+it.each<[ControlOutcome | 'not run', string[]]>([
+  ['passed', ['exit']],
+  ['other', ['exit']],
+  ['late', ['liveness', 'exit']],
+  ['not run', ['liveness', 'exit']],
+])('with the control run "%s", the findings %j count', (outcome, kinds) => {
+  const observation = { kind: 'clock-control', outcome, headline: 'Headline.' };
+  const marks = (outcome === 'not run' ? [] : [{ at: 0, mark: { mark: 'observation', observation } }]) as MarkEvent[];
+  expect(excuseClockDelays(store, marks, { models: [], findings }).findings.map(({ kind }) => kind)).toEqual(kinds);
+});
