@@ -298,6 +298,11 @@ describe('a tour is abandoned', () => {
     expect(store.reported).toEqual([{ kind: 'abandoned-tour', because: 'no-leader', cuts: 0 }]);
   });
 
+  it('only after the failover time, if that is longer', () => {
+    const store = new FakeStore({ plan: paced(11) });
+    expect([store.serve(null, 5), store.poll(10.999), store.poll(0.001)]).toEqual(['running', 'running', 'done']);
+  });
+
   it('if only the node that is cut off claims to lead, and each round gets its own 2 s', () => {
     const store = afterFirstCut();
     expect([store.serve('n1', 5), store.poll(2)]).toEqual(['running', 'done']);

@@ -52,8 +52,11 @@ export interface TourOptions extends LivenessOptions {
  * to stores that do not declare `anyMajorityServes`.
  */
 const undeclaredRound = { failovers: 5, minTime: seconds(5) };
-/** How long to wait for a node's `status` to show that it leads, after the cluster has served. */
-const leaderTimeout = seconds(2);
+/**
+ * How long to wait for a node's `status` to show that it leads, after the cluster has served. A store with a longer failover
+ * time gets that long, because its `status` may need a call that the failover has held up.
+ */
+const minLeaderTimeout = seconds(2);
 /** The number of keys that are compared at the start of a round. */
 const recentKeys = 8;
 /** The number of differing keys that are read from each leader. Every read needs an idle client. */
@@ -143,7 +146,8 @@ export class Tour {
   }
 
   #advance(): LivenessState {
-    const { nodes, world, watch, script, injector } = this.#options;
+    const { test, nodes, world, watch, script, injector } = this.#options;
+    const leaderTimeout = Math.max(minLeaderTimeout, paceIn(test.plan) ?? 0);
     this.#servedAt ??= world.now();
     const leader = watch.leaderAmong(this.#round.plan.healthy);
     if (!watch.hasSingleLeader) return this.#abandon('no-leader');
