@@ -79,7 +79,7 @@ it('reads the flags of a released explore --sweep as harness sweep stores them, 
     set: ['flaw=retry,deadline=1'],
     seed: '1',
     stages: '1',
-    'time-limit': '2',
+    'rare-message-wait': '2',
     hold: '2',
     site: '/add',
   });
