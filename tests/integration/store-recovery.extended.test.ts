@@ -109,6 +109,14 @@ it.each<[string, Case]>([
   expect([findings, excuses]).toMatchObject([[{ kind: 'divergence', nodes: ['n3'] }], undefined]);
 });
 
+it('a run is undecided, and says why, if only its control run crashes', async () => {
+  using project = smallStores();
+  const crash = 'assert mistake != "wait" or latest > time.time() + 60 or message["version"][1] < 35';
+  replaceText(project, 'replicated.py', '    if mistake == "follow"', `    ${crash}\n    if mistake == "follow"`);
+  const { outcome } = await run(project, { ...waits, system: 'declared' }, 4);
+  expect([outcome.kind, outcome.reasons.join()]).toEqual(['unknown', expect.stringContaining('failed in another way')]);
+});
+
 it('the tour reads the differing keys from a stuck node once it leads, although nothing is declared', async () => {
   using project = smallStores();
   const report = await run(project, { system: 'undeclared', mistake: 'serve', faults: ['follower', 'laterLeader'] });

@@ -78,7 +78,7 @@ const texts: { readonly [Kind in Observation['kind']]: (observation: Observation
   'unserving-group': ({ group, calls, down, waited, error }) =>
     `With ${down.length === 0 ? 'all nodes healthy' : `${down.join(', ')} down`} for ${formatElapsed(waited)}, the group ${group} served no ${calls.join(' and no ')}, although another group did. Last error: ${withPeriod(error)}`,
   'clock-control': ({ outcome, headline }) =>
-    `A control run with the same seed and no clock faults ${{ passed: 'passed.', late: 'missed a deadline too.', other: `did not pass: ${headline}` }[outcome]}`,
+    `A control run with the same seed and no clock faults ${{ passed: 'passed.', late: 'missed a deadline too.', failed: `failed in another way: ${headline}`, other: `did not pass: ${headline}` }[outcome]}`,
   'finished-tour': ({ cuts }) => `The check of anyMajorityServes was complete after ${pluralize(cuts, 'cut')}.`,
   'abandoned-tour': ({ because, cuts }) =>
     `The check of anyMajorityServes stopped ${cuts === 0 ? 'before its first cut' : `after ${pluralize(cuts, 'cut')}`}, because ${because === 'no-leader' ? 'status showed no single leader although the store served' : 'the store needed more than half of the recovery time to serve'}.`,

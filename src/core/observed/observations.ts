@@ -233,5 +233,5 @@ type DriverObservation =
   /** The liveness phase has ended without a verdict. */
   | { readonly kind: 'undecided-liveness'; readonly text: string };
 
-/** `late` means that the control run missed a deadline too, and `other` that it failed in another way or had no verdict. */
-export type ControlOutcome = 'passed' | 'late' | 'other';
+/** `late`: the control run missed a deadline too. `failed`: it failed in another way. `other`: it had no verdict. */
+export type ControlOutcome = 'passed' | 'late' | 'failed' | 'other';

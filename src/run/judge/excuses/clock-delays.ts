@@ -22,6 +22,8 @@ type Failures = Pick<RunReport, 'models' | 'findings'>;
 /** The findings that say only that something did not happen in time. */
 const isLate = ({ kind }: { readonly kind: string }): boolean => kind === 'liveness' || kind === 'divergence';
 
+const isViolated = ({ judged, valid }: Failures['models'][number]): boolean => judged && valid === false;
+
 const isUnconverged = (marks: readonly MarkEvent[]): boolean => marks.some(({ mark }) => mark.mark === 'unconverged');
 
 const hasMissedDeadline = (test: Test, marks: readonly MarkEvent[]): boolean =>
@@ -37,7 +39,7 @@ export const needsClockControl = (test: Test, marks: readonly MarkEvent[]): bool
 
 /** Returns the violation of eventual consistency, if it consists of replicas that still differed at the deadline. */
 const findDiverged = ({ models }: Failures, marks: readonly MarkEvent[]): Failures['models'][number] | undefined =>
-  models.find(({ model, judged, valid }) => model === 'eventual' && judged && valid === false && isUnconverged(marks));
+  models.find((one) => one.model === 'eventual' && isViolated(one) && isUnconverged(marks));
 
 export function observeControl(control: {
   report: RunReport;
@@ -45,8 +47,11 @@ export function observeControl(control: {
 }): ObservationOf<'clock-control'> {
   const { report, history } = control;
   const isLateToo = report.findings.some(isLate) || findDiverged(report, marksOf(history)) !== undefined;
-  const outcome = isLateToo ? 'late' : report.outcome.exitCode === 0 ? 'passed' : 'other';
-  return { kind: 'clock-control', outcome, headline: report.outcome.headline };
+  const { exitCode, headline } = report.outcome;
+  const outcome = isLateToo ? 'late' : exitCode === 0 ? 'passed' : exitCode === 1 ? 'failed' : 'other';
+  // The control run is not saved, so keep its counterexample.
+  const evidence = report.models.find(isViolated)?.refutation?.sentence;
+  return { kind: 'clock-control', outcome, headline: evidence === undefined ? headline : `${headline} ${evidence}` };
 }
 
 /** Names the largest step backward. Healing a step forward is one too, which the list of faults does not show. */

@@ -169,6 +169,11 @@ function decide(input: OutcomeInput): Verdict | Omit<Verdict, 'headline'> {
       headline: `${subject} did not recover in time after a clock fault, but passed without clock faults.`,
       reasons: notes,
     };
+  // Only the unsaved control run has the failure. This run is undecided instead of inconclusive, so that a batch names it.
+  if (input.clockControl === 'failed') {
+    const headline = `Undecided: ${midSentence(subject)} failed in a control run without clock faults. To save such a failure, search without the nemesis clock.`;
+    return { kind: 'unknown', exitCode: 2, headline, reasons: notes };
+  }
   if (input.clockControl !== undefined)
     return inconclusive(`${midSentence(subject)} did not recover in time after a clock fault.`, notes);
   if (judged.length === 0 && models.some(({ exceeded }) => exceeded !== undefined))
