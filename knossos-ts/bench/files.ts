@@ -48,7 +48,7 @@ interface Row {
 function printRow({ title, model, runs, path = file, planted }: Row): void {
   const pairs = Array.from({ length: runs }, () => {
     const flag = model === 'all' ? '--models' : '--model';
-    const ours = measure(program, 'check', path, flag, model, '--output', 'json', '--time-limit', '600');
+    const ours = measure(program, 'check', path, flag, model, '--output', 'json', '--for', '600');
     const found = JSON.parse(ours.stdout) as FileAnalysis & { readonly holds?: readonly string[] };
     if (model !== 'all') mustBeRight(found, planted);
     else if (found.holds?.[0] !== 'linearizable') throw new Error('Expected a valid history.');

@@ -20,6 +20,7 @@ const options = {
   format: { type: 'string', short: 'f' },
   to: { type: 'string' },
   init: { type: 'string' },
+  for: { type: 'string' },
   'time-limit': { type: 'string' },
   memory: { type: 'string' },
   workers: { type: 'string' },

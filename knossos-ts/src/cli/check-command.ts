@@ -33,6 +33,8 @@ export interface CheckFlags {
   readonly models?: string | undefined;
   readonly format?: string | undefined;
   readonly init?: string | undefined;
+  readonly for?: string | undefined;
+  /** An older name of `for`. */
   readonly 'time-limit'?: string | undefined;
   readonly memory?: string | undefined;
   readonly workers?: string | undefined;
@@ -244,7 +246,9 @@ function parseModelName(name: string): (typeof modelNames)[number] | undefined {
 function parseSharedFlags(
   flags: CheckFlags,
 ): Pick<CheckFileOptions, 'finalReads' | 'initial' | 'budget' | 'ties' | 'witness' | 'workers'> {
-  const seconds = parseAmount('time-limit', flags['time-limit'], 'seconds');
+  if (flags.for !== undefined && flags['time-limit'] !== undefined)
+    throw new UsageError('--time-limit is an older name of --for. Give only one.');
+  const seconds = parseAmount('for', flags.for, 'seconds') ?? parseAmount('time-limit', flags['time-limit'], 'seconds');
   const megabytes = parseAmount('memory', flags.memory, 'megabytes');
   const budget = {
     ...optional('milliseconds', seconds && seconds * 1_000),

@@ -128,6 +128,29 @@ describe('the consistency models of a history', () => {
     expect(code).toBe(1);
   });
 
+  test('include the proof of each step of a cycle', async () => {
+    const calls = ['0,write,x,1', '1,write,x,2', '0,read,x,2', '1,write,y,1', '2,read,y,1', '2,read,x,1'];
+    const rows = calls.map((call, index) => `${call},${10 * index},${10 * index + 5}\n`);
+    const history = `client,op,key,value,start_ms,end_ms\n${rows.join('')}`;
+    expect((await run(['check', '-', '--models', 'sequential'], history)).out).toMatchInlineSnapshot(`
+      "Strongest models that hold: none. Weakest broken models: sequential.
+
+        sequential  broken
+
+      sequential: The required order has a cycle: process 0's write of 1 to x must precede process 1's write of 2 to x, because process 0's read of 2 from x is ordered after process 0's write of 1 to x but saw the other write's value; process 1's write of 2 to x must precede process 0's write of 1 to x, because process 2's read of 1 from x is ordered after process 1's write of 2 to x but saw the other write's value.
+      - process 0's write of 1 to x comes before process 1's write of 2 to x: process 0's read of 2 from x is ordered after process 0's write of 1 to x but saw the other write's value.
+        - process 0's write of 1 to x comes before process 0's read of 2 from x: process 0 executed them in this order.
+      - process 1's write of 2 to x comes before process 0's write of 1 to x: process 2's read of 1 from x is ordered after process 1's write of 2 to x but saw the other write's value.
+        - process 1's write of 2 to x comes before process 1's write of 1 to y: process 1 executed them in this order.
+        - process 1's write of 1 to y comes before process 2's read of 1 from y: the latter observed the value that the former wrote.
+        - process 2's read of 1 from y comes before process 2's read of 1 from x: process 2 executed them in this order.
+      - An independent check confirms the violation.
+
+      6 operations (csv) read in N ms and checked in N ms.
+      "
+    `);
+  });
+
   test('are all listed, except regular, with --models all', async () => {
     const { out } = await run(['check', '-', '--models', 'all'], serialize(stale, 'edn'));
     const listed = consistencyModels.filter((model) => new RegExp(`^  ${model} +(holds|broken)`, 'm').test(out));
@@ -141,7 +164,9 @@ describe('the consistency models of a history', () => {
       serialize(back.does(2, 'read', null, 2).does(2, 'read', null, 1).events, 'jsonl'),
     );
     expect(out).toContain('  pram             broken, since monotonic-reads is\n  monotonic-reads  broken\n');
-    expect(out).toContain('- operation 0 comes before operation 2: process 1 executed them in this order.');
+    expect(out).toContain(
+      "- process 1's write of 1 to 17 comes before process 1's write of 2 to 17: process 1 executed them in this order.",
+    );
     expect(out).not.toContain('linearizable');
     expect(code).toBe(1);
     expect((await run(['check', '-', '--models', 'sequential'], serialize(stale, 'jsonl'))).code).toBe(0);
@@ -161,7 +186,7 @@ describe('the consistency models of a history', () => {
     expect(empty.code).toBe(2);
     const long = new Script();
     for (let value = 0; value < 2_000; value++) long.does(1, 'write', value, null);
-    const late = await run(['check', '-', '--models', 'causal', '--time-limit', '0'], serialize(long.events, 'jsonl'));
+    const late = await run(['check', '-', '--models', 'causal', '--for', '0'], serialize(long.events, 'jsonl'));
     expect(late.out).toContain('  causal  unknown: stopped while reading the file, after 2,000 events');
     expect(late.code).toBe(2);
   });

@@ -74,7 +74,7 @@ export async function keepCertainViolations(
     if (why === undefined && certain.length > 0) return one;
     const counterexample = one === owner ? regrouped : byKey.get(valueKey(one.key));
     if (counterexample !== undefined) return { ...one, verdict: { valid: false, counterexample } };
-    const late = isLate ? 'The time limit was reached before a recheck could confirm that; raise --time-limit. ' : '';
+    const late = isLate ? 'The time limit was reached before a recheck could confirm that; raise --for. ' : '';
     const detail = `${found.sentence} ${late}${why ?? `${variantDoubt(model)} ${enforceAdvice(model)}`}`;
     return { ...one, verdict: { valid: 'unknown', reason: 'error', detail } };
   });

@@ -108,7 +108,7 @@ async function withCheckedTokens(
   const field = ignoredFields?.find(mayBeToken);
   const isLock = model === 'owned-lock' || (model === 'mutex' && options.model === undefined);
   if (field === undefined || !isLock || verdict.valid !== true) return analysis;
-  const detail = `the check stopped before it could test the ignored field ${showValue(field)} as a fencing token; raise --time-limit, or name the field in --ignore-fields`;
+  const detail = `the check stopped before it could test the ignored field ${showValue(field)} as a fencing token; raise --for, or name the field in --ignore-fields`;
   const unchecked = (reason: Undecided['reason']): FileAnalysis => {
     const keys = analysis.keys.map((one) => ({ ...one, verdict: { valid: 'unknown', reason, detail } as const }));
     return { ...analysis, ...buildAnalysis(keys, analysis.tied, milliseconds) };
@@ -196,7 +196,7 @@ function createRechecks(
     async envelope() {
       const consumer = await scan(() => new EnvelopeFinder());
       return consumer === undefined
-        ? 'The check stopped before it could rule out that dequeues return messages in a wrapper. Raise --time-limit'
+        ? 'The check stopped before it could rule out that dequeues return messages in a wrapper. Raise --for'
         : consumer.doubt;
     },
     async unwrittenRead() {

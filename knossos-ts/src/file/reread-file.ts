@@ -27,7 +27,7 @@ export async function findFileDoubt(
 ): Promise<string | undefined> {
   const suspects = ignoredFields.filter(mayBeKeyOrOutcome);
   if (suspects.length === 0) return undefined;
-  const lateDoubt = `The time limit was reached while checking whether that is explained by ${describeFields(suspects)}. Raise --time-limit, or name irrelevant fields in --ignore-fields`;
+  const lateDoubt = `The time limit was reached while checking whether that is explained by ${describeFields(suspects)}. Raise --for, or name irrelevant fields in --ignore-fields`;
   const file = readWrittenUntil(path, { format, ignoreFields: ignoredFields }, deadline);
   if (file === undefined) return lateDoubt;
   let isLate = false;

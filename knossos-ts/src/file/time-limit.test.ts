@@ -59,7 +59,7 @@ test.for([
       expect(cut).toEqual({
         valid: 'unknown',
         seconds: limit + 5,
-        details: expect.stringMatching(/--time-limit|"reason":"time"/),
+        details: expect.stringMatching(/--for|"reason":"time"/),
       });
     }
   },

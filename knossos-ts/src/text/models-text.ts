@@ -4,6 +4,7 @@
  */
 import type { EventualVerdict } from '../consistency/convergence/eventual-model.ts';
 import type { Edge, ModelCounterexample } from '../consistency/evidence/edges.ts';
+import { describeOperation } from '../consistency/evidence/explainer.ts';
 import { notForTransactions } from '../consistency/transactional.ts';
 import {
   overallVerdict,
@@ -68,7 +69,8 @@ function writeCycleNote({ levels, transactions }: ModelsFileAnalysis): string[] 
 }
 
 /** Formats the table of models, followed by their violations. Skips violations whose sentence is already in `shown`. */
-function verdictsText({ verdicts, holds, breaks }: ModelsFileAnalysis, shown: ReadonlySet<string>): string[] {
+function verdictsText(analysis: ModelsFileAnalysis, shown: ReadonlySet<string>): string[] {
+  const { verdicts, breaks } = analysis;
   const width = Math.max(...[...verdicts.keys()].map((model) => model.length));
   const broken = breaks.flatMap((model) => {
     const verdict = verdicts.get(model);
@@ -78,12 +80,21 @@ function verdictsText({ verdicts, holds, breaks }: ModelsFileAnalysis, shown: Re
   const rows = [...verdicts].filter(([, verdict]) => verdict !== notForTransactions);
   const skipped = verdicts.size - rows.length;
   return [
-    `Strongest models that hold: ${listedOrNone(holds)}. Weakest broken models: ${listedOrNone(breaks)}.`,
+    summarizeModels(analysis),
     '',
     ...rows.map(([model, verdict]) => `  ${model.padEnd(width)}  ${verdictText(verdict)}`),
     ...(skipped > 0 ? [`  unknown: ${pluralize(skipped, 'model')} that cannot be applied to transactions`] : []),
     ...broken,
   ];
+}
+
+/** Eventual consistency is checked apart from the other models, so it is listed whenever it was decided. */
+function summarizeModels({ holds, breaks, eventual }: ModelsFileAnalysis): string {
+  const held = eventual?.valid === true ? [...holds, 'eventual'] : holds;
+  const broken = eventual?.valid === false ? [...breaks, 'eventual'] : breaks;
+  return held.length + broken.length === 0
+    ? 'No consistency model could be decided.'
+    : `Strongest models that hold: ${listedOrNone(held)}. Weakest broken models: ${listedOrNone(broken)}.`;
 }
 
 function eventualText(verdict: EventualVerdict): string {
@@ -101,24 +112,34 @@ function verdictText(verdict: ModelVerdict): string {
   return valid ? `holds, since ${impliedBy} does` : `broken, since ${impliedBy} is`;
 }
 
-function counterexampleText({ model, sentence, cycle, verified }: ModelCounterexample): string[] {
-  const steps = cycle.slice(0, maxEdges).map(stepText);
-  const left = cycle.length - steps.length;
+function counterexampleText({ model, sentence, cycle, operations, verified }: ModelCounterexample): string[] {
+  const name = (end: Edge['from']): string => {
+    const operation = operations.find(({ id }) => id === end);
+    if (operation !== undefined) return describeOperation(operation);
+    return end === 'initial' ? 'the initial value' : `operation ${end}`;
+  };
+  // A step may rely on an order that follows from other operations. The lines below it derive that order.
+  const withProof = (edge: Edge): string[] => [
+    stepText(edge, name),
+    ...listSteps(edge.because, (reason) => [stepText(reason, name)]).map((line) => `  ${line}`),
+  ];
   return [
     `${model}: ${sentence}`,
-    ...steps,
-    ...(left > 0 ? [`- and ${pluralize(left, 'more step')} (--output json lists them)`] : []),
+    ...listSteps(cycle, withProof),
     verified
       ? '- An independent check confirms the violation.'
       : '- The counterexample is too large for an independent check.',
   ];
 }
 
-const stepText = ({ from, to, why }: Edge): string =>
-  `- ${endpointName(from)} comes before ${endpointName(to)}: ${why}.`;
+function listSteps(edges: readonly Edge[], format: (edge: Edge) => string[]): string[] {
+  const left = edges.length - maxEdges;
+  const rest = left > 0 ? [`- and ${pluralize(left, 'more step')} (--output json lists them)`] : [];
+  return [...edges.slice(0, maxEdges).flatMap(format), ...rest];
+}
 
-const endpointName = (end: number | 'initial'): string =>
-  end === 'initial' ? 'the initial value' : `operation ${end}`;
+const stepText = ({ from, to, why }: Edge, name: (end: Edge['from']) => string): string =>
+  `- ${name(from)} comes before ${name(to)}: ${why}.`;
 
 const maxSteps = 12;
 

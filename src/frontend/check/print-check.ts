@@ -142,7 +142,7 @@ function toCheckFlags(options: CheckArguments): CheckFlags {
     format: options.format,
     init: options.init,
     ties: options.ties,
-    'time-limit': options.for?.toString(),
+    for: options.for?.toString(),
     output: options.json === true ? 'json' : 'text',
     witness: options.witness,
     independent: options.independent,

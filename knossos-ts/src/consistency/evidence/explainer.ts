@@ -61,7 +61,7 @@ export class Explainer {
   ): Edge {
     const { operations } = this.#index;
     const to = source === initially ? 'initial' : this.id(source);
-    const why = `${describeOperation(operations[read]!)} came after ${describeOperation(operations[older]!)} but saw ${
+    const why = `${describeOperation(operations[read]!)} is ordered after ${describeOperation(operations[older]!)} but saw ${
       source === initially ? 'the initial value' : "the other write's value"
     }`;
     return { from: this.id(older), to, rule: 'seen-before-source', why, read: this.id(read), because };
