@@ -40,8 +40,8 @@ export interface Command {
   readonly shortHelp?: ShortHelp;
   /** Example command lines, without the program name. */
   readonly examples: readonly (readonly [line: string, comment: string])[];
-  /** Resolves to the exit code. */
-  readonly run: (flags: FlagValues, terminal: Terminal) => Promise<number>;
+  /** Resolves to the exit code. Commands that are shared with the API also pass their headline to `onHeadline`. */
+  readonly run: (flags: FlagValues, terminal: Terminal, onHeadline?: (headline: string) => void) => Promise<number>;
 }
 
 interface ShortHelp {
@@ -64,9 +64,11 @@ type Commands = { readonly [name: string]: Command };
 /** Reads the flags of a command that the API has too, and exits with the code of its result. */
 const adapt = <Options>({ flags, run }: SharedCommand<Options>): Pick<Command, 'flags' | 'run'> => ({
   flags,
-  async run(values, terminal) {
+  async run(values, terminal, onHeadline) {
     const options = readOptions(await flags(noChoices), values);
-    return (await run(options, terminal, { path: readString(values, 'path'), flags: values })).exitCode;
+    const { exitCode, headline } = await run(options, terminal, { path: readString(values, 'path'), flags: values });
+    onHeadline?.(headline);
+    return exitCode;
   },
 });
 

@@ -5,6 +5,7 @@ import { requireFile } from '../campaigns/writable.ts';
 import { UsageError, ignoreErrors } from '../core/errors.ts';
 import type { FlagValues } from '../frontend/options/flag.ts';
 import type { Terminal } from '../frontend/terminal.ts';
+import { toUserError } from '../frontend/user-error.ts';
 import { writeAtomically } from '../run/results/atomic-write.ts';
 import type { Command } from './commands.ts';
 
@@ -23,17 +24,16 @@ export async function runToJsonFile(
   requireFile(file, '--json=FILE');
   if (typeof flags['path'] === 'string' && isSameFile(file, flags['path']))
     throw new UsageError(`--json=FILE would overwrite ${file}, which this command reads. Choose another file.`);
-  if (existsSync(file) && existsSync(join(dirname(file), 'test.json')))
+  if (existsSync(file) && ['test.json', 'history.jsonl'].every((name) => existsSync(join(dirname(file), name))))
     throw new UsageError(`--json=FILE would overwrite ${file}, which is in the folder of a run. Choose another file.`);
   const texts: string[] = [];
   const print = (text: string): void => void texts.push(text);
-  const exitCode = await run({ ...flags, json: true, 'json-file': undefined }, { ...terminal, print }).catch(
-    (error: unknown) => {
-      // A command that has started and then failed must not leave the result of an earlier one behind.
-      if (!(error instanceof UsageError)) rmSync(file, { force: true });
-      throw error;
-    },
-  );
+  const jsonFlags = { ...flags, json: true, 'json-file': undefined };
+  const exitCode = await run(jsonFlags, { ...terminal, print }, terminal.note).catch((error: unknown) => {
+    // A command that has started and then failed must not leave the result of an earlier one behind.
+    if (!(toUserError(error) instanceof UsageError)) rmSync(file, { force: true });
+    throw error;
+  });
   if (texts.length === 0) return exitCode;
   writeAtomically(file, `${texts.join('\n')}\n`);
   if (flags['json'] === true) terminal.print(texts.join('\n'));

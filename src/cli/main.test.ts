@@ -85,17 +85,32 @@ it.each([
 
 describe('--json=FILE', { timeout: 60_000 }, () => {
   it('writes what --json prints, in a command that keeps no record', async () => {
+    // A file of this name does not make the folder a run.
+    writeFileSync(join(folder, 'test.json'), '{}');
     expect(await run(`list raft --json=${file}`)).toEqual({ code: 0, text: `Wrote ${file}.` });
     expect(readFileSync(file, 'utf8')).toBe(`${(await run('list raft --json')).text}\n`);
   });
 
+  it('shows the verdict of a check', async () => {
+    const history = join(folder, 'history.jsonl');
+    const calls = ['write', 'read'].flatMap((f) => ['invoke', 'ok'].map((type) => ({ process: 0, type, f, value: 1 })));
+    writeFileSync(history, calls.map((event) => `${JSON.stringify(event)}\n`).join(''));
+    const { text } = await run(`check ${history} --json=${file}`);
+    expect(text.replace(file, 'FILE')).toMatchInlineSnapshot(`
+      "Detected --model cas-register from the operations (write and read).
+      Note: 2 operations; no read observed another process's write, so little was tested.
+      The history is linearizable as cas-register.
+      Wrote FILE."
+    `);
+  });
+
   it('does not overwrite a file of a run', async () => {
-    writeFileSync(join(folder, 'test.json'), '{}');
+    for (const name of ['test.json', 'history.jsonl']) writeFileSync(join(folder, name), '{}');
     const { code } = await run(`list raft --json=${file}`);
     expect([code, readFileSync(file, 'utf8')]).toEqual([254, '{}']);
   });
 
-  it.each(['list rfat', 'check FILE'])('leaves the file alone if "%s" is refused', async (line) => {
+  it.each(['list rfat', 'check FILE', 'check FILE/x'])('leaves the file alone if "%s" is refused', async (line) => {
     const { code } = await run(`${line.replace('FILE', file)} --json=${file}`);
     expect([code, readFileSync(file, 'utf8')]).toEqual([254, '{}']);
   });

@@ -22,6 +22,17 @@ export function toUserError(error: unknown): Error | null {
   if (error instanceof UsageError || error instanceof MachineError) return error;
   if (error instanceof Error && 'syscall' in error && error.syscall === 'uv_cwd')
     return new MachineError('The current folder was deleted. Change to another one.', { cause: error });
+  // A typo can cause this wherever harness looks up a path that the user gave.
+  if (
+    error instanceof Error &&
+    'code' in error &&
+    error.code === 'ENOTDIR' &&
+    'syscall' in error &&
+    error.syscall === 'stat'
+  )
+    return new UsageError(`Cannot open ${locateError(error).path}: one of its parents is a file. Correct the path.`, {
+      cause: error,
+    });
   return isExhausted(error) ? machineError(error, locateError(error)) : null;
 }
 

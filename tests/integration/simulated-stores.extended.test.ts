@@ -97,6 +97,12 @@ it('doctor reports that a store repeats, with its version, although it restarts 
   expect(await doctor(project)).toMatchObject({ result: 'repeats', exitCode: 0, run });
 });
 
+it('doctor says below its check mark that the runs have failed, and how to shrink them', async () => {
+  using project = await projectWith('Node');
+  const { code, out } = await project.inProcess('doctor', '--system', 'mystore', '--node-count', '1');
+  expect([code, out.split('\n')[1]]).toEqual([0, expect.stringMatching(/Both runs failed.* shrink store\//)]);
+});
+
 it("etcd's client reports events, deletes, compactions and progress notices", async () => {
   using project = await projectWith('etcd');
   const flags = '--workload watch --node-count 1 --concurrency 4 --rate 200 --seed 1 --set';

@@ -5,7 +5,7 @@ import { outputLines } from '../../../reports/index.ts';
 import { type Step, describeFirstDifference } from '../../campaigns/seeds/determinism.ts';
 import { defaultResultsFolder } from '../../campaigns/options.ts';
 import { buildRequest } from '../../campaigns/request.ts';
-import { planTest, savingSettings } from '../../campaigns/run-test.ts';
+import { formatRunCommand, planTest, savingSettings } from '../../campaigns/run-test.ts';
 import { catalogue as own } from '../../catalogue/built-in.ts';
 import { loadDefinitions } from '../../catalogue/configuration.ts';
 import { Interruption, UnsupportedError, UsageError } from '../../core/errors.ts';
@@ -54,6 +54,8 @@ interface RunFacts {
   readonly faults: readonly string[];
   /** The headline of the run's verdict. The verdict does not affect the diagnosis. */
   readonly verdict: string;
+  /** The command that shrinks the run. Set only if the run has failed and was saved. */
+  readonly shrinkCommand?: string;
   /** Why the run did not pass: its unmet requirements, or its findings with the output that they quote. */
   readonly reasons: readonly string[];
   /** The folders of the runs. Those of a store are kept unless it passes and repeats. */
@@ -171,6 +173,8 @@ async function runTrial(plan: () => Test, signal: AbortSignal): Promise<Trial> {
     okOperations: report.counts.ok,
     faults: [...new Set(report.faults.filter(({ proof }) => proof.held).map(({ nemesis }) => nemesis))].toSorted(),
     verdict: report.outcome.headline,
+    ...(report.outcome.exitCode === 1 &&
+      folder !== null && { shrinkCommand: formatRunCommand('shrink', folder.path, { store: defaultResultsFolder }) }),
     reasons: hasPassed || failure !== null ? [] : [...reasons, ...outputLines(report)],
     folders: folder === null ? [] : [folder.path],
     virtualSeconds: inSeconds(nanoseconds(steps.at(-1)?.at ?? 0)),
@@ -198,7 +202,12 @@ function formatDiagnosis({ exitCode, headline, reason, run: facts }: Diagnosis):
           '',
           ...listFacts(facts).map(([label, text]) => `  ${label.padEnd(12)}${text.replaceAll('\n', '\n'.padEnd(15))}`),
         ];
-  return [`${exitCode === 0 ? '✓' : '?'} ${headline}`, ...reasons, ...rows].join('\n');
+  // A short search may miss this failure, so it must not go unnoticed below the check mark.
+  const failure =
+    exitCode === 0 && facts?.shrinkCommand !== undefined
+      ? [`  Both runs failed, as the verdict below shows. To find the cause: ${facts.shrinkCommand}`]
+      : [];
+  return [`${exitCode === 0 ? '✓' : '?'} ${headline}`, ...failure, ...reasons, ...rows].join('\n');
 }
 
 function listFacts(facts: RunFacts): readonly (readonly [label: string, text: string])[] {

@@ -34,7 +34,7 @@ export async function checkRun(path: string, options: CheckArguments, terminal: 
   const unused = listGiven({ ...historyFileFlags, ...maelstromFlags }, options)[0];
   if (unused !== undefined && existsSync(path))
     throw new UsageError(
-      `--${unused} applies only to a history file. Remove it: ${path} is a run. To judge it by another model, use --claim MODEL.`,
+      `--${unused} applies only to a history file, but ${path} is a run. Remove the flag.${unused.startsWith('model') ? ' For a run, --verbose shows all models, and --claim MODEL enforces one.' : ''}`,
     );
   const plan = peekPlan(path) ?? { system: '', source: null };
   const resolveOrigin = resolveToCheck(Object.values(readReport(path)?.services ?? {}));
