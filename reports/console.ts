@@ -4,7 +4,7 @@ import { styleText } from 'node:util';
 import { traitsOf } from '../src/core/environment-traits.ts';
 import { splitPosition } from '../src/core/observed/stack-trace.ts';
 import { formatDuration, formatElapsed, formatTime } from '../src/core/time-format.ts';
-import { capitalize, formatCount, pluralize } from '../src/core/format.ts';
+import { capitalize, formatCount, pluralize, joinNames } from '../src/core/format.ts';
 import type { ReportFiles, Reporter } from '../src/report/reporter.ts';
 import { describeCaveat } from '../src/report/caveats.ts';
 import { qualifyHolding } from '../src/report/checks.ts';
@@ -210,7 +210,7 @@ function excerptOutput(run: RunReport, maxLines: number): readonly string[] {
 const passRows = (run: RunReport, paint: Paint): readonly Row[] => [
   ['tested', [describeTested(run, paint)]],
   ['settings', optionalLine(describeSettings(run))],
-  ['lost', optionalLine(describeTotalLoss(run))],
+  ['lost', optionalLine(describeTotalLoss(run)).map((loss) => `${loss}; no enforced claim forbids this loss`)],
   ['outage', outageLines(run)],
   ['note', paragraph(noteLines(run))],
   ['warnings', paragraph([...caveatLines(run), ...warningLines(run, paint)])],
@@ -219,14 +219,24 @@ const passRows = (run: RunReport, paint: Paint): readonly Row[] => [
 const caveatLines = ({ caveats = [] }: RunReport): readonly string[] =>
   caveats.map((one) => sanitize(describeCaveat(one)));
 
+/** Names the strongest model that is violated but not claimed, and any other of the three main models that is too. */
+function describeUnclaimed(run: RunReport): string | undefined {
+  const [first, ...others] = run.models.filter(({ claimed, valid }) => !claimed && valid === false);
+  if (first === undefined) return undefined;
+  const names = [
+    first.model,
+    ...others.map(({ model }) => model).filter((model) => model === 'sequential' || model === 'eventual'),
+  ];
+  return `The history violates ${joinNames(names.map(modelNoun))}, which ${names.length === 1 ? 'is' : 'are'} ${claimStatus(first, run)}.`;
+}
+
 function noteLines(run: RunReport): readonly string[] {
-  const broken = run.models.find(({ claimed, valid }) => !claimed && valid === false);
   return [
     ...reasonLines(run, Infinity),
     ...run.models.flatMap(({ model, claimed, judged, exceeded, summary }) =>
       claimed && !judged ? sanitize(`The claim of ${modelNoun(model)} was not enforced: ${exceeded ?? summary}.`) : [],
     ),
-    ...optionalLine(broken && `The history violates ${modelNoun(broken.model)}, which is ${claimStatus(broken, run)}.`),
+    ...optionalLine(describeUnclaimed(run)),
     ...[...replicaLines(run), ...optionalLine(run.brokenRing?.summary)].map(asSentence),
   ];
 }

@@ -29,7 +29,9 @@ function faultEntries(fault: FaultReport): readonly LogEntry[] {
     text: `${faultName(fault)} ${verb}`,
     fault,
   });
-  return [entry(fault.begunAt, 'starts'), ...(fault.endedAt === null ? [] : [entry(fault.endedAt, 'ends')])];
+  // A node cannot log that it has lost data, so the fault's line says that.
+  const start = fault.effects?.some(({ kind }) => kind === 'lost-data') ? `starts (${fault.proof.text})` : 'starts';
+  return [entry(fault.begunAt, start), ...(fault.endedAt === null ? [] : [entry(fault.endedAt, 'ends')])];
 }
 
 function labelFailure({ evidence, nodes, anomaly }: Incident): string {

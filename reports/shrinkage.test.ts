@@ -28,8 +28,21 @@ test('counts disturbances if there were any, and says if shrinking is incomplete
 });
 
 test.each([
-  [121, 20, false, 'not shrunk', '121 faults and 20 operations remain of 122 faults and 300 operations'],
-  [1, 290, false, 'not shrunk', '1 fault and 290 operations remain of 122 faults and 300 operations'],
+  [
+    121,
+    20,
+    false,
+    'shrunk',
+    'partly, from 122 faults and 300 operations to 121 faults and 20 operations; a much smaller run may exist',
+  ],
+  [
+    1,
+    290,
+    false,
+    'shrunk',
+    'partly, from 122 faults and 300 operations to 1 fault and 290 operations; a much smaller run may exist',
+  ],
+  [122, 300, false, 'not shrunk', '122 faults and 300 operations remain'],
   [9, 4, false, 'shrunk', 'from 122 faults and 300 operations to 9 faults and 4 operations; a smaller run may exist'],
   [1, 290, true, 'shrunk', 'from 122 faults and 300 operations to 1 fault and 290 operations'],
 ])('a result of %i faults and %i operations (complete: %s) is %s', (faults, operations, isComplete, ...row) => {

@@ -53,7 +53,9 @@ export function shrinkageRow(sizes: Sizes): readonly [label: string, text: strin
   );
   const change = sizes.anomaly === undefined ? '' : `.${describeAnomalyChange(sizes)}`;
   if (isBarelyShrunk(sizes))
-    return ['not shrunk', `${after} remain${after === before ? '' : ` of ${before}`}${change}`];
+    return after === before
+      ? ['not shrunk', `${after} remain${change}`]
+      : ['shrunk', `partly, from ${before} to ${after}; a much smaller run may exist${change}`];
   return ['shrunk', `from ${before} to ${after}${sizes.isComplete ? '' : '; a smaller run may exist'}${change}`];
 }
 

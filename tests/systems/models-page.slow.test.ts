@@ -7,7 +7,7 @@ const page = readFileSync(new URL('../../docs/explanation/models.md', import.met
 
 const sections = page
   .split(/^## /m)
-  .slice(1)
+  .slice(1, -1)
   .map((text) => {
     const find = (pattern: RegExp): string => pattern.exec(text)?.[1] ?? 'missing';
     return {
@@ -59,4 +59,12 @@ it('the history and the run that are not linearizable are sequentially consisten
   const { history = '', command = '' } = sections[0] ?? {};
   const { code } = await runCommand(command.replace('--claim linearizable', '--claim sequential'));
   expect({ history: await checkHistory(history, 'sequential'), run: code }).toEqual({ history: 0, run: 0 });
+});
+
+it('the last command shows the verdicts of all three models, and so does its short summary', async () => {
+  const command = /^ {4}\.\/bin\/harness (.+) --verbose$/m.exec(page)?.[1] ?? 'missing';
+  expect((await runCommand(`${command} --verbose`)).out).toMatch(/✗ linearizable.*✗ sequential.*✓ eventual/s);
+  const { out } = await runCommand(command);
+  expect(out).toContain('violates linearizability and sequential consistency, which are not claimed');
+  expect(out).toContain('no enforced claim forbids this loss');
 });

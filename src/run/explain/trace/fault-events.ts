@@ -232,7 +232,7 @@ function describeLoss(fault: LoggedFault, harmed: readonly string[]): string {
     .join(', ')
     .replace(/^\S+\/(?=[^\s/]+\/)/, '…/');
   const loss = `${describeLostAmounts(first)} in ${files}${first.fileCount > 2 ? ' and other files' : ''}`;
-  if (fault.begin.nodes.length === 1) return ` and, with it, ${loss}`;
+  if (fault.begin.nodes.length === 1 && fault.begin.fault.kind === 'kill') return ` and, with it, ${loss}`;
   const rest = [...new Set(others.map(({ node }) => node))].filter((node) => node !== first.node);
   return ` (${first.node} lost ${loss}${rest.length === 0 ? '' : `; ${joinNames(rest)} also lost data`})`;
 }
