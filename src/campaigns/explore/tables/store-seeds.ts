@@ -80,7 +80,7 @@ const failsOnClock: Need = {
   isMet: ({ base }) => base.failOn?.includes('clock') === true,
 };
 
-/** A second step forward would cure the harm of the first step back, so there is time for only one scenario. */
+/** Plays only one scenario, because the next one would set the clock forward, and so undo the step back. */
 const clockBack: FailoverSettings = { uses: ['clock'], odds: { kill: 1 }, paces: 1 };
 const someFaults = { kill: 0.25, pause: 0.25, packets: 0.15 };
 const recoveryOdds = { kill: 0.8, power: 0.7, pause: 0.25, 'disk:slow': 0.2, admin: 0.5 };
