@@ -42,8 +42,8 @@ export interface Evidence<Step> {
   readonly operations: readonly Operation[];
   /**
    * The id of the impossible operation, which is one of `operations`. Once this operation returns, the history is
-   * violated, regardless of how the pending operations end. Normally this is the first such operation. If the search
-   * for the first one timed out, it is the earliest one found.
+   * violated, regardless of how the pending operations end. Normally this is the first such operation. It is a later
+   * one if the search for the first one timed out, or if a later violation of a weak model has a shorter proof.
    */
   readonly impossible?: number;
   /**

@@ -138,6 +138,7 @@ export {
   type ConvergenceVerdict,
 } from './consistency/convergence/convergence.ts';
 export type { Edge, EdgeRule, ModelCounterexample } from './consistency/evidence/edges.ts';
+export { type Proof, type ProofStep, writeProof } from './consistency/evidence/proof.ts';
 export { isolationVerdict } from './consistency/level-verdicts.ts';
 export { linearizability } from './consistency/linearizability.ts';
 export {

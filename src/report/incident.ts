@@ -188,7 +188,7 @@ export type Evidence =
   /** Operations on one key that have no legal order. */
   | (OperationEvidence & { readonly kind: 'key'; readonly counterexample: Counterexample })
   /** Operations or transactions that violate a whole-history model, usually by forming a cycle. */
-  | (OperationEvidence & { readonly kind: 'cycle' })
+  | CycleEvidence
   /** The final values of a key on which the replicas diverged. */
   | {
       readonly kind: 'replicas';
@@ -202,10 +202,18 @@ export type Evidence =
   /** No operation succeeded, although some should have. */
   | { readonly kind: 'progress'; readonly text: string };
 
+export interface CycleEvidence extends OperationEvidence {
+  readonly kind: 'cycle';
+  /** Set if `reasons` are the steps of a proof, which cite each other by their positions. This sentence ends the proof. */
+  readonly conclusion?: string;
+  /** Set if the violated model ignores real time, so that only the order within each process matters. */
+  readonly ignoresTime?: true;
+}
+
 export interface OperationEvidence {
   /** Sorted by invocation. */
   readonly operations: readonly Operation[];
-  /** The id of the earliest offending operation. The history is valid until this operation completes. */
+  /** The id of the offending operation, which is usually the earliest one. See `Evidence.impossible` in knossos-ts. */
   readonly impossible: number;
   /** Up to 50 later operations on the same keys that are also impossible. */
   readonly alsoImpossible: readonly Operation[];
@@ -221,6 +229,8 @@ export interface Reason {
   readonly why: string;
   /** The rule that forces the order, such as `real-time`, `reads-from` or `session`. */
   readonly rule: string;
+  /** Set for the steps of a proof that contradict each other. */
+  readonly isInCycle?: true;
 }
 
 /** A line of a node's log. */

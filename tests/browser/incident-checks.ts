@@ -24,7 +24,7 @@ export const coveredMarks = (page: Page): Promise<string[]> =>
 
 /** Returns the labels of drawings that overlap each other or overflow their drawing. */
 export const overlappingLabels = (page: Page): Promise<string[]> =>
-  page.evaluate<string[]>(`[...document.querySelectorAll('[data-drawing] svg')].flatMap((drawing) => {
+  page.evaluate<string[]>(`[...document.querySelectorAll('.drawing svg')].flatMap((drawing) => {
     const frame = drawing.getBoundingClientRect();
     const labels = [...drawing.querySelectorAll('text')].map((text) => ({ text: text.textContent, box: text.getBoundingClientRect() }));
     const covers = (one, other) =>

@@ -68,3 +68,9 @@ it('the last command shows the verdicts of all three models, and so does its sho
   expect(out).toContain('violates linearizability and sequential consistency, which are not claimed');
   expect(out).toContain('no enforced claim forbids this loss');
 });
+
+it('the second sequential run prints the quoted headline, and says that two processes disagree', async () => {
+  const [, command = 'missing', quoted = 'missing'] =
+    /^ {4}\.\/bin\/harness (.* --system quorum .* --claim sequential .*)\n\n```text\n(.*)/m.exec(page) ?? [];
+  expect((await runCommand(command)).out).toContain(`${quoted}\n  incident    Processes `);
+});

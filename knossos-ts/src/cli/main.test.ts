@@ -137,13 +137,14 @@ describe('the consistency models of a history', () => {
 
         sequential  broken
 
-      sequential: The required order has a cycle: process 0's write of 1 to x must precede process 1's write of 2 to x, because process 0's read of 2 from x is ordered after process 0's write of 1 to x but saw the other write's value; process 1's write of 2 to x must precede process 0's write of 1 to x, because process 2's read of 1 from x is ordered after process 1's write of 2 to x but saw the other write's value.
-      - process 0's write of 1 to x comes before process 1's write of 2 to x: process 0's read of 2 from x is ordered after process 0's write of 1 to x but saw the other write's value.
-        - process 0's write of 1 to x comes before process 0's read of 2 from x: process 0 executed them in this order.
-      - process 1's write of 2 to x comes before process 0's write of 1 to x: process 2's read of 1 from x is ordered after process 1's write of 2 to x but saw the other write's value.
-        - process 1's write of 2 to x comes before process 1's write of 1 to y: process 1 executed them in this order.
-        - process 1's write of 1 to y comes before process 2's read of 1 from y: the latter observed the value that the former wrote.
-        - process 2's read of 1 from y comes before process 2's read of 1 from x: process 2 executed them in this order.
+      sequential: Processes 0 and 2 disagree about the order of two writes to key x: for process 0, the write of 1 came before the write of 2; for process 2, it came after.
+      1. Process 0 ran its write of 1 to x before its read of 2 from x.
+      2. Process 0's write of 1 to x precedes process 1's write of 2 to x, because it precedes process 0's read of 2 from x (step 1), which saw the value of the second write.
+      3. Process 1 ran its write of 2 to x before its write of 1 to y.
+      4. Process 1's write of 1 to y precedes process 2's read of 1 from y, which saw it.
+      5. Process 2 ran its read of 1 from y before its read of 1 from x.
+      6. Process 1's write of 2 to x precedes process 0's write of 1 to x, because it precedes process 2's read of 1 from x (steps 3, 4 and 5), which saw the value of the second write.
+      - Steps 2 and 6 contradict each other, so no order of these operations explains their results.
       - An independent check confirms the violation.
 
       6 operations (csv) read in N ms and checked in N ms.
@@ -164,9 +165,7 @@ describe('the consistency models of a history', () => {
       serialize(back.does(2, 'read', null, 2).does(2, 'read', null, 1).events, 'jsonl'),
     );
     expect(out).toContain('  pram             broken, since monotonic-reads is\n  monotonic-reads  broken\n');
-    expect(out).toContain(
-      "- process 1's write of 1 to 17 comes before process 1's write of 2 to 17: process 1 executed them in this order.",
-    );
+    expect(out).toContain('1. Process 1 ran its write of 1 to 17 before its write of 2 to 17.');
     expect(out).not.toContain('linearizable');
     expect(code).toBe(1);
     expect((await run(['check', '-', '--models', 'sequential'], serialize(stale, 'jsonl'))).code).toBe(0);

@@ -36,8 +36,7 @@ describe('a verdict', () => {
       impliedBy: 'read-your-writes',
       counterexample: {
         verified: true,
-        sentence:
-          "Process 0 read 1 from key x, although it had already completed its own write of 2 to x, which is newer than process 0's write of 1 to x.",
+        sentence: 'Process 0 went back to an older state: it read 1 from key x after its own newer write of 2 to x.',
       },
     });
   });
@@ -46,8 +45,7 @@ describe('a verdict', () => {
     const script = new Script().does(-1, 'write', 1, null).does(-1, 'write', 2, null).does(-1, 'read', null, 1);
     expect(checkSync(script.events, { models: ['read-your-writes'] }).verdicts.get('read-your-writes')).toMatchObject({
       counterexample: {
-        sentence:
-          "Process -1 read 1 from key 17, although it had already completed its own write of 2 to 17, which is newer than process -1's write of 1 to 17.",
+        sentence: 'Process -1 went back to an older state: it read 1 from key 17 after its own newer write of 2 to 17.',
       },
     });
   });

@@ -16,7 +16,12 @@ import type { Analysis, Verdict } from '../verdict.ts';
 import { checkEventualModel } from './convergence/eventual-model.ts';
 import { Deciders } from './deciders.ts';
 import { impossibleCounterexample } from './evidence/counterexample.ts';
-import { preferDoubleSwap, type SearchContext, useFirstCounterexamples } from './first-counterexample.ts';
+import {
+  preferDoubleSwap,
+  type SearchContext,
+  useFirstCounterexamples,
+  useShortestProofs,
+} from './first-counterexample.ts';
 import { buildIndex, isListHistory } from './index/build-index.ts';
 import type { HistoryIndex, Indexed } from './index/history-index.ts';
 import { normalizeResults } from './index/normalize-results.ts';
@@ -317,6 +322,9 @@ export class ModelsCheck {
       const judged = [...this.#verdicts.of(this.#wanted).keys()];
       yield* useFirstCounterexamples(this.#verdicts, judged, this.#operations, this.#searchContext());
       if (indexed.kind === 'indexed') preferDoubleSwap(this.#verdicts, indexed.index, this.#operations);
+      // This search limits its own work, so only the deadline of the whole check applies.
+      const context = { ...this.#searchContext(), isLate: this.#time.isLate };
+      yield* useShortestProofs(this.#verdicts, judged, this.#operations, context);
     }
     yield* this.#judgeInterleavings();
     if (this.#onlyWithTies) this.#judgeTies();

@@ -1,4 +1,4 @@
-/** Finds the first operation that violates a consistency model. */
+/** Chooses which violation of a consistency model to report: the first, unless a later one is easier to prove. */
 import { firstRefuted, type Refuted } from '../history/first-violated.ts';
 import type { Operation, Value } from '../history/operation.ts';
 import { TimeUp, createWatch } from '../check/watch.ts';
@@ -11,6 +11,7 @@ import type { HistoryIndex } from './index/history-index.ts';
 import type { ConsistencyModel } from './models.ts';
 import { buildRegularIndex } from './regular.ts';
 import { findDoubleSwap } from './sequential/double-swap.ts';
+import { findShortestProof } from './shortest-proof.ts';
 import type { Verdicts } from './verdict.ts';
 import { MalformedOperation } from '../data-types/malformed.ts';
 
@@ -34,6 +35,22 @@ export function* useFirstCounterexamples(
     const verdict = verdicts.get(model);
     if (verdict?.valid !== false || verdict.impliedBy !== undefined || model === 'linearizable') continue;
     verdicts.explain(model, yield* firstCounterexample({ ...verdict.counterexample, model }, history, context));
+  }
+}
+
+/** For each violated model whose counterexample has a long proof, looks for a later violation with a shorter one. */
+export function* useShortestProofs(
+  verdicts: Verdicts,
+  models: readonly ConsistencyModel[],
+  history: readonly Operation[],
+  context: SearchContext,
+): Generator<void> {
+  for (const model of models) {
+    const verdict = verdicts.get(model);
+    if (verdict?.valid !== false || verdict.impliedBy !== undefined || model === 'linearizable') continue;
+    const refutePart = (part: readonly Operation[]): ModelCounterexample | undefined =>
+      refute(model, part, context)?.explain();
+    verdicts.explain(model, yield* findShortestProof(verdict.counterexample, history, refutePart));
   }
 }
 
@@ -61,7 +78,7 @@ export const firstCounterexample = (
 ): Generator<void, ModelCounterexample> =>
   firstRefuted<ModelCounterexample>(history, found, (known) => refute(found.model, known, context), context.isLate);
 
-/** Checks one prefix. Returns undefined if the model holds or cannot be decided in time. */
+/** Checks a prefix or another part of the history. Returns undefined if the model holds or cannot be decided in time. */
 function refute(
   model: DecidedModel,
   history: readonly Operation[],

@@ -1,5 +1,6 @@
 import type { Operation } from './operation.ts';
 import { completed, knownAt } from './prefix.ts';
+import { reportsNoEffect } from './results.ts';
 
 /**
  * Finds the shortest violated prefix of a history, that is, the shortest prefix without a legal order. Every extension
@@ -83,12 +84,20 @@ export function* firstRefuted<Counterexample extends Shown>(
   return impossible === undefined ? found : markOffending(impossible, first.explain(), history);
 }
 
-/** Restores the counterexample's operations from `history`, and marks `impossible` as the offending operation. */
+/**
+ * Restores the counterexample's operations from `history`, and marks `impossible` as the offending operation. An
+ * operation that was refused only after the end of the prefix stays indeterminate, because the proof relies on its effect.
+ */
 function markOffending<Counterexample extends Shown>(
   impossible: Operation,
   found: Counterexample,
   history: readonly Operation[],
 ): Counterexample {
-  const shown = new Set([...found.operations.map(({ id }) => id), impossible.id]);
-  return { ...found, operations: history.filter(({ id }) => shown.has(id)), impossible: impossible.id };
+  const shown = new Map([...found.operations, impossible].map((operation) => [operation.id, operation]));
+  const operations = history.flatMap((operation) => {
+    const inPrefix = shown.get(operation.id);
+    if (inPrefix === undefined) return [];
+    return inPrefix.type === 'info' && reportsNoEffect(operation.output) ? inPrefix : operation;
+  });
+  return { ...found, operations, impossible: impossible.id };
 }

@@ -3,8 +3,8 @@
  * counterexamples for the weakest violated models.
  */
 import type { EventualVerdict } from '../consistency/convergence/eventual-model.ts';
-import type { Edge, ModelCounterexample } from '../consistency/evidence/edges.ts';
-import { describeOperation } from '../consistency/evidence/explainer.ts';
+import type { ModelCounterexample } from '../consistency/evidence/edges.ts';
+import { type Proof, writeProof } from '../consistency/evidence/proof.ts';
 import { notForTransactions } from '../consistency/transactional.ts';
 import {
   overallVerdict,
@@ -19,7 +19,7 @@ import type { TransactionEdge } from '../transactions/anomalies.ts';
 import { weakestAnomalies, type IsolationAnalysis, type IsolationLevel } from '../transactions/levels.ts';
 import { formatElapsed, listed, pluralize } from '../wording.ts';
 
-const maxEdges = 12;
+const maxProofSteps = 24;
 
 /**
  * Formats an analysis as several lines, without a final newline. The first line summarizes the models, or the isolation
@@ -112,34 +112,25 @@ function verdictText(verdict: ModelVerdict): string {
   return valid ? `holds, since ${impliedBy} does` : `broken, since ${impliedBy} is`;
 }
 
-function counterexampleText({ model, sentence, cycle, operations, verified }: ModelCounterexample): string[] {
-  const name = (end: Edge['from']): string => {
-    const operation = operations.find(({ id }) => id === end);
-    if (operation !== undefined) return describeOperation(operation);
-    return end === 'initial' ? 'the initial value' : `operation ${end}`;
-  };
-  // A step may rely on an order that follows from other operations. The lines below it derive that order.
-  const withProof = (edge: Edge): string[] => [
-    stepText(edge, name),
-    ...listSteps(edge.because, (reason) => [stepText(reason, name)]).map((line) => `  ${line}`),
-  ];
+function counterexampleText(counterexample: ModelCounterexample): string[] {
+  const { model, sentence, verified } = counterexample;
+  const proof = writeProof(counterexample);
   return [
     `${model}: ${sentence}`,
-    ...listSteps(cycle, withProof),
+    ...(proof === undefined ? [] : proofText(proof)),
     verified
       ? '- An independent check confirms the violation.'
       : '- The counterexample is too large for an independent check.',
   ];
 }
 
-function listSteps(edges: readonly Edge[], format: (edge: Edge) => string[]): string[] {
-  const left = edges.length - maxEdges;
-  const rest = left > 0 ? [`- and ${pluralize(left, 'more step')} (--output json lists them)`] : [];
-  return [...edges.slice(0, maxEdges).flatMap(format), ...rest];
+function proofText({ steps, conclusion }: Proof): string[] {
+  const left = steps.length - maxProofSteps;
+  return [
+    ...steps.slice(0, maxProofSteps).map(({ sentence }, index) => `${index + 1}. ${sentence}`),
+    left > 0 ? `- and ${pluralize(left, 'more step')} (--output json lists them)` : `- ${conclusion}`,
+  ];
 }
-
-const stepText = ({ from, to, why }: Edge, name: (end: Edge['from']) => string): string =>
-  `- ${name(from)} comes before ${name(to)}: ${why}.`;
 
 const maxSteps = 12;
 

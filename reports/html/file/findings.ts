@@ -16,6 +16,7 @@ import {
   weakestAnomalies,
 } from 'knossos-ts';
 import { capitalize } from '../../../src/core/format.ts';
+import { cycleEvidence } from '../../../src/report/cycle-evidence.ts';
 import { type Evidence, keyEvidence } from '../../../src/report/incident.ts';
 import { modelNoun } from '../../../src/report/labels.ts';
 import { formatKey, formatValue } from '../../wording.ts';
@@ -156,8 +157,7 @@ function isolationFindings({ levels, transactions }: ModelsFileAnalysis): {
 
 function cycleViolation(refuted: Refuted): Violation {
   // An isolation anomaly has no single offending transaction.
-  const { sentence, operations, cycle, verified, impossible = -1 } = refuted;
-  const reasons = cycle.map(({ from, to, why, rule }) => ({ before: from, after: to, why, rule }));
+  const { sentence, impossible = -1 } = refuted;
   const title =
     'model' in refuted
       ? `Violation of ${modelNoun(refuted.model)}`
@@ -166,6 +166,6 @@ function cycleViolation(refuted: Refuted): Violation {
     title,
     isNamed: !('model' in refuted),
     sentence,
-    evidence: { kind: 'cycle', operations, impossible, alsoImpossible: [], reasons, verified },
+    evidence: cycleEvidence('model' in refuted ? refuted.model : refuted.level, refuted, impossible),
   };
 }

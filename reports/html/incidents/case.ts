@@ -2,18 +2,19 @@
  * Renders one case of an incident: the drawing, the ordering constraints, the counterexample and the node logs. An
  * incident has one case per key.
  */
-import type { HistoryEvent } from 'knossos-ts';
+import { type HistoryEvent, printable } from 'knossos-ts';
 import { formatExactTime } from '../../../src/core/time-format.ts';
-import { formatCount } from '../../../src/core/format.ts';
-import type { Evidence, Incident, OperationEvidence, Reason } from '../../../src/report/incident.ts';
+import { formatCount, pluralize } from '../../../src/core/format.ts';
+import type { CycleEvidence, Evidence, Incident, OperationEvidence, Reason } from '../../../src/report/incident.ts';
 import type { RunReport } from '../../../src/report/run-report.ts';
-import { isTransaction } from '../../wording.ts';
+import { clip, isTransaction } from '../../wording.ts';
 import { fold } from '../fold.ts';
 import { functionClass } from '../marks.ts';
 import { type Content, type Markup, dataElement, html } from '../markup.ts';
 import { type OrderCard, orderCards, counterexampleDetails } from './counterexample.ts';
 import { nodeLog } from './log.ts';
 import { drawnOperations, formatSteps, operationLabeler, nameDependency, mergeReasons } from './operation-lanes.ts';
+import { orderFigure } from './order-figure.ts';
 import { type SceneWithNotes, buildScene } from './build-scene.ts';
 
 const maxReasons = 24;
@@ -41,11 +42,14 @@ export function renderEvidence(
 ): Markup {
   const cards = evidence.kind === 'key' ? orderCards(evidence.counterexample) : [];
   const steps = cards.map(({ operations, description }) => ({ operations, description }));
+  const timeline = html`<figure ${scene.lanes.length === 0 && html`hidden`}>
+    <div class="drawing" data-drawing></div>
+  </figure>`;
+  const order = evidence.kind === 'cycle' ? orderFigure(evidence) : undefined;
   return html`<div data-case ${hidden && html`hidden`}>
-    <figure ${scene.lanes.length === 0 && html`hidden`}>
-      <div class="drawing" data-drawing></div>
-    </figure>
-    ${proof(evidence, notes, cards, scene.isUntimed !== true)} ${log} ${dataElement('data-scene', { scene, steps })}
+    ${order ?? timeline} ${evidence.kind === 'cycle' && proofSteps(evidence)}
+    ${order !== undefined && fold('Timeline', '', timeline)} ${proof(evidence, notes, cards, scene.isUntimed !== true)}
+    ${log} ${dataElement('data-scene', { scene, steps })}
   </div>`;
 }
 
@@ -63,11 +67,39 @@ function proof(evidence: Evidence, notes: readonly string[], cards: readonly Ord
       </div>`,
     );
   }
-  return fold('Proof', '', [
+  const hasSteps = evidence.kind === 'cycle' && evidence.conclusion !== undefined;
+  return fold(hasSteps ? 'Operations' : 'Proof', '', [
     notes.length > 0 && html`<p class="introduction">${notes.join(' ')}</p>`,
-    reasons(evidence),
+    !hasSteps && reasons(evidence),
     evidence.kind === 'key' ? counterexampleDetails(evidence.counterexample, cards) : transactions(evidence, hasTimes),
   ]);
+}
+
+const maxSteps = 60;
+
+/** Lists the steps of a proof under the numbers that their arrows have in the picture. */
+function proofSteps({ reasons: steps, conclusion }: CycleEvidence): Content {
+  if (conclusion === undefined) return null;
+  const left = steps.length - maxSteps;
+  return html`<div class="proof-steps">
+    <ol>
+      ${steps
+        .slice(0, maxSteps)
+        .map(
+          ({ before, after, why, isInCycle }) =>
+            html`<li
+              class="${isInCycle === true && 'in-cycle'}"
+              tabindex="0"
+              data-before="${before}"
+              data-after="${after}"
+            >
+              ${clip(printable(why), 600)}
+            </li>`,
+        )}
+    </ol>
+    ${left > 0 && html`<p>The proof has ${pluralize(left, 'more step')}.</p>`}
+    <p class="conclusion">${conclusion}</p>
+  </div>`;
 }
 
 /** Lists the ordering constraints. For a cycle, the checker's text does not name the operations, so their names are added. */

@@ -1,7 +1,7 @@
 /** Builds the operation lanes of a drawing: a lane per process and an arrow per ordering constraint. */
 import { type Operation, printable } from 'knossos-ts';
 import { formatDuration, formatExactTime } from '../../../src/core/time-format.ts';
-import type { OperationEvidence, Reason } from '../../../src/report/incident.ts';
+import type { CycleEvidence, OperationEvidence, Reason } from '../../../src/report/incident.ts';
 import { formatOperation, clip, formatKey, isTransaction } from '../../wording.ts';
 import { functionClass } from '../marks.ts';
 import type { Arrow, Item, Lane } from './scene.ts';
@@ -12,7 +12,7 @@ const maxWithOtherKeys = 8;
 
 export type DrawnEvidence = Pick<OperationEvidence, 'operations' | 'impossible' | 'alsoImpossible' | 'reasons'> & {
   readonly kind?: 'key' | 'cycle';
-};
+} & Pick<CycleEvidence, 'conclusion' | 'ignoresTime'>;
 
 /** Returns the operations to draw, in invocation order. */
 export function drawnOperations(evidence: DrawnEvidence): readonly Operation[] {
@@ -30,8 +30,8 @@ export function drawnOperations(evidence: DrawnEvidence): readonly Operation[] {
  * Drops the operations on unrelated keys from a long counterexample. They may be needed to order two other operations,
  * but they have no arrows and would clutter the drawing.
  */
-function dropUnrelatedKeys({ operations, impossible, reasons }: DrawnEvidence): readonly Operation[] {
-  if (operations.length <= maxWithOtherKeys || reasons.length === 0) return operations;
+function dropUnrelatedKeys({ operations, impossible, reasons, conclusion }: DrawnEvidence): readonly Operation[] {
+  if (operations.length <= maxWithOtherKeys || reasons.length === 0 || conclusion !== undefined) return operations;
   const named = new Set([impossible, ...reasons.flatMap(({ before, after }) => [before, after])]);
   const keys = new Set(operations.filter(({ id }) => named.has(id)).map(keyId));
   return operations.filter((operation) => keys.has(keyId(operation)));
@@ -49,18 +49,23 @@ export function operationLanes(evidence: DrawnEvidence, until: number, verdict: 
   const processes = [...new Set(drawn.map(({ process }) => process))];
   return processes.map((process) => {
     const own = drawn.filter((operation) => operation.process === process);
-    const nodes = [...new Set(own.flatMap(({ node }) => node ?? []))].map((node) => clip(printable(node), 16));
     return {
       kind: 'operations',
       name: `process ${process}`,
       offending: false,
-      subtitle: nodes.length === 0 ? '' : `at ${nodes.slice(0, 2).join(', ')}${nodes.length > 2 ? '…' : ''}`,
+      subtitle: describeNodes(own),
       items: own.map((operation) => ({
         ...operationItem(operation, operation.id === evidence.impossible ? 'impossible' : 'operation', until, verdict),
         label: label(operation),
       })),
     };
   });
+}
+
+/** Names the nodes that served the operations of one process, as in `at n1, n2`. Empty if they are unknown. */
+export function describeNodes(operations: readonly Operation[]): string {
+  const nodes = [...new Set(operations.flatMap(({ node }) => node ?? []))].map((node) => clip(printable(node), 16));
+  return nodes.length === 0 ? '' : `at ${nodes.slice(0, 2).join(', ')}${nodes.length > 2 ? '…' : ''}`;
 }
 
 /** Formats the reads and writes of a transaction. */
@@ -107,22 +112,30 @@ function operationItem(operation: Operation, look: Item['look'], until: number, 
  * Returns a function that labels operations. A transaction is labeled by its id, as in the checker's messages. Other
  * operations are labeled by their call, plus the key if `operations` span several keys.
  */
-export function operationLabeler(operations: readonly Operation[]): (operation: Operation) => string {
+export function operationLabeler(
+  operations: readonly Operation[],
+  maxValueLength: number = 18,
+): (operation: Operation) => string {
   const hasKeys = new Set(operations.map(keyId)).size > 1;
   return (operation) => {
     if (isTransaction(operation)) return `transaction #${operation.id}`;
     return hasKeys && operation.key !== null
-      ? `${formatOperation(operation, 18)} (${formatKey(operation.key, 12)})`
-      : formatOperation(operation, 18);
+      ? `${formatOperation(operation, maxValueLength)} (${formatKey(operation.key, 12)})`
+      : formatOperation(operation, maxValueLength);
   };
 }
 
-/** Returns an arrow for each constraint between two drawn operations. */
+/**
+ * Returns an arrow for each constraint between two drawn operations. A proof that ignores real time has none here,
+ * because it has its own picture.
+ */
 export function buildArrows(evidence: DrawnEvidence): readonly Arrow[] {
+  if (evidence.ignoresTime === true) return [];
   const drawn = new Set(drawnOperations(evidence).map(({ id }) => id));
-  return mergeReasons(evidence.reasons).flatMap((reason): readonly Arrow[] => {
+  return mergeReasons(evidence.reasons).flatMap((reason, index): readonly Arrow[] => {
     const { before, after, rule, why } = reason;
     if (before === 'initial' || after === 'initial' || !drawn.has(before) || !drawn.has(after)) return [];
+    if (evidence.conclusion !== undefined) return [{ before, after, rule, label: String(index + 1), why }];
     const label =
       evidence.kind === 'cycle'
         ? nameDependency(reason, evidence.reasons)

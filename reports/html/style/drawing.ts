@@ -171,11 +171,48 @@ export const drawingStyle: string = css`
     fill: var(--card);
     stroke: var(--line);
   }
-  .drawing .arrow:is(:hover, :focus, .highlighted) :is(.line, rect) {
+  .drawing .arrow circle {
+    fill: var(--card);
+    stroke: var(--ink);
+  }
+  .drawing .arrow.in-cycle :is(.line, circle) {
+    stroke: var(--bad);
+    stroke-width: 2;
+  }
+  .drawing .arrow.in-cycle .tip {
+    fill: var(--bad);
+  }
+  .drawing .arrow:is(:hover, :focus, .highlighted) :is(.line, rect, circle) {
     stroke: var(--focus);
     stroke-width: 2.25;
   }
   .drawing .arrow:is(:hover, :focus, .highlighted) .tip {
     fill: var(--focus);
+  }
+
+  .order-figure .drawing {
+    overflow-x: auto;
+  }
+  .order-figure .drawing svg {
+    width: auto;
+  }
+  @media print, (min-width: 900px) {
+    .order-figure .scaled svg {
+      max-width: 100%;
+    }
+  }
+  .order-figure .box rect {
+    fill: color-mix(in srgb, var(--c) 14%, var(--card));
+  }
+  .order-figure .drawing text {
+    stroke: none;
+  }
+  .order-figure .badge {
+    font-weight: 700;
+  }
+  .order-figure figcaption {
+    padding: 0 28px 12px;
+    font-size: 12.5px;
+    color: var(--ink-2);
   }
 `;

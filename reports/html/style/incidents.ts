@@ -74,6 +74,26 @@ export const incidentsStyle: string = css`
     max-width: 100ch;
     border-radius: 4px;
   }
+  .proof-steps {
+    padding: 0 28px 16px;
+    font-size: 13px;
+    overflow-wrap: anywhere;
+  }
+  .proof-steps ol {
+    margin: 0 0 6px;
+    padding-left: 26px;
+  }
+  .proof-steps li {
+    list-style: decimal;
+    padding: 2px 0;
+  }
+  .proof-steps li::marker,
+  .proof-steps .conclusion {
+    font-weight: 700;
+  }
+  .proof-steps .in-cycle::marker {
+    color: var(--bad);
+  }
   .dependency {
     padding: 1px 5px;
     border-radius: 4px;
@@ -86,6 +106,7 @@ export const incidentsStyle: string = css`
     font-size: 12.5px;
     color: var(--ink-2);
   }
+  .proof-steps li.highlighted,
   .reasons li.highlighted,
   .transactions li.highlighted {
     background: var(--sunk);

@@ -1,4 +1,5 @@
 /** Explains the failures that the judge has found. Nothing here changes whether a run passes. */
+import { staleRead } from '../facts/anomalies.ts';
 import type { Incident } from '../../report/incident.ts';
 import type { RunReport } from '../../report/run-report.ts';
 import { readClocks, withClockOffsets } from '../facts/clock-error.ts';
@@ -71,7 +72,7 @@ function measureMissedWrites(
 }
 
 export const describeWorst = (incidents: readonly Incident[]): Highlights => ({
-  anomaly: findAnomaly(incidents),
+  anomaly: nameForHeadline(incidents),
   isSplitBrain: incidents[0]?.splitBrain !== undefined,
   wiped: incidents.find(({ promised, lostWrites }) => promised && lostWrites?.wipe !== undefined),
   isFindingWorse: incidents[0]?.promised === true && incidents[0].models.length === 0,
@@ -114,8 +115,25 @@ function violatesClockFreeClaim(test: Test, models: RunReport['models']): boolea
 }
 
 /** Returns the name of the first anomaly that violates a claim. */
-export const findAnomaly = (incidents: readonly Incident[]): string | undefined =>
-  incidents.find((one) => one.promised && one.models.length > 0)?.anomaly;
+export const findAnomaly = (incidents: readonly Incident[]): string | undefined => findViolation(incidents)?.anomaly;
+
+const findViolation = (incidents: readonly Incident[]): Incident | undefined =>
+  incidents.find((one) => one.promised && one.models.length > 0);
+
+/** The rules by which a proof infers an order from the result of a read. */
+const inferences = ['seen-before-source', 'read-before-overwrite', 'list-order', 'not-in-list'];
+
+/**
+ * A model that ignores real time allows a read to be stale, unless its own process has seen something newer. If the
+ * cycle needs several reads, none of them is wrong alone, so the headline must not blame a stale read.
+ */
+function nameForHeadline(incidents: readonly Incident[]): string | undefined {
+  const { anomaly, evidence } = findViolation(incidents) ?? {};
+  if (evidence?.kind !== 'cycle' || evidence.ignoresTime !== true || (anomaly ?? staleRead) !== staleRead)
+    return anomaly;
+  const reads = evidence.reasons.filter(({ rule, isInCycle }) => isInCycle === true && inferences.includes(rule));
+  return reads.length > 1 ? 'conflicting orders of writes' : anomaly;
+}
 
 /**
  * Returns the stored result of shrinking, unless this run has a different trace hash. The causes that shrinking found

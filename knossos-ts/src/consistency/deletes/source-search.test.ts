@@ -32,7 +32,7 @@ test('a read of null violates a model if none of its possible sources explains i
   expect({ sentence, verified, impossible }).toMatchInlineSnapshot(`
     {
       "impossible": 8,
-      "sentence": "Process 1 read null from key x, but no delete or initial value explains that: for example, if it saw process 0's delete of x, then process 1 read null from key x, although it had already observed process 0's write of 2 to x, which is newer than process 0's delete of x.",
+      "sentence": "Process 1 read null from key x, but no delete or initial value explains that: for example, if it saw process 0's delete of x, then process 1 went back to an older state: it read null from key x after it had seen process 0's newer write of 2 to x.",
       "verified": true,
     }
   `);

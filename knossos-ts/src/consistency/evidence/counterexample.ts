@@ -7,49 +7,61 @@ import type { HistoryIndex, Impossible } from '../index/history-index.ts';
 import type { ConsistencyModel } from '../models.ts';
 import type { Edge, ModelCounterexample } from './edges.ts';
 import { explainCycle } from './sentence.ts';
+import { simplifyCycle } from './simplify.ts';
 import { flattenEdges, verifyCycle, verifyImpossible } from './verify.ts';
 import { classifyUnwritten } from '../../evidence.ts';
 
 /** `history` must be the full history, so that verification also covers the operations that the index omits. */
 export function buildCounterexample(
   model: ConsistencyModel,
-  cycle: readonly Edge[],
+  found: readonly Edge[],
   index: HistoryIndex,
   history: readonly Operation[],
 ): ModelCounterexample {
-  const byId = new Map(index.operations.map((operation) => [operation.id, operation]));
-  const ids = new Set(flattenEdges(cycle).flatMap(({ from, to, read }) => [from, to, read ?? from]));
-  const involved = [...ids].flatMap((id) => (id === 'initial' ? [] : (byId.get(id) ?? [])));
-  const operations = withWitnesses(index, involved);
+  const cycle = simplifyCycle(found);
+  // A weaker model forbids only some kinds of cycle, so it may allow the operations that remain without the detours.
+  const edges = flattenEdges(model === 'sequential' ? cycle : found);
+  const ids = new Set(edges.flatMap(({ from, to, read }) => [from, to, read ?? from]));
+  const involved = Array.from(index.operations.keys()).filter((vertex) => ids.has(index.operations[vertex]!.id));
+  const operations = completeOperations(index, involved).toSorted((one, other) => one.called - other.called);
   return {
     model,
-    ...explainCycle(cycle, byId),
-    operations: operations.toSorted((one, other) => one.called - other.called),
+    ...explainCycle(cycle, new Map(operations.map((operation) => [operation.id, operation]))),
+    operations,
     cycle,
     verified: verifyCycle(model, cycle, history, index.kind === 'list' ? null : index.initial, index.assumed),
   };
 }
 
 /**
- * Returns the involved operations together with their witnesses. A witness is an operation that shows that an
- * indeterminate operation took effect.
+ * Returns the operations at the `involved` vertices, and all others that they need to form a history of their own: the
+ * write of every value that they observed, and a witness for each indeterminate operation. A witness is an operation
+ * that shows that an indeterminate operation took effect.
  */
-function withWitnesses(index: HistoryIndex, involved: readonly Operation[]): Operation[] {
-  const indeterminate = involved.filter(({ type }) => type === 'info');
-  if (indeterminate.length === 0) return [...involved];
-  const { operations } = index;
-  const all = new Set(involved);
-  const vertexOf = new Map(operations.map((operation, vertex) => [operation, vertex]));
-  const witnesses = findWitnesses(index);
-  const shown = new Set<number>();
-  for (const operation of indeterminate) {
-    for (let at = vertexOf.get(operation) as number; operations[at]?.type === 'info' && !shown.has(at);) {
-      shown.add(at);
-      at = witnesses[at] as number;
-      all.add(operations[at] as Operation);
+function completeOperations(index: HistoryIndex, involved: readonly number[]): Operation[] {
+  const { operations, source, versions } = index;
+  const all = new Set<number>();
+  const addWithSources = (first: number): void => {
+    const open = [first];
+    for (let vertex = open.pop(); vertex !== undefined; vertex = open.pop()) {
+      if (all.has(vertex) || vertex < 0) continue;
+      all.add(vertex);
+      const version = vertex - operations.length;
+      if (version < 0) open.push(source[vertex] as number);
+      else open.push(versions.parent[version] as number, versions.element[version] as number);
     }
+  };
+  // An indeterminate operation is added only as a source, so that its witness is always included.
+  for (const vertex of involved) if (operations[vertex]!.type === 'ok') addWithSources(vertex);
+  let witnesses: Int32Array | undefined;
+  for (const vertex of involved) {
+    if (all.has(vertex)) continue;
+    witnesses ??= findWitnesses(index);
+    let witness = vertex;
+    while (operations[witness]!.type === 'info') witness = witnesses[witness] as number;
+    addWithSources(witness);
   }
-  return [...all];
+  return [...all].flatMap((vertex) => operations[vertex] ?? []);
 }
 
 /**

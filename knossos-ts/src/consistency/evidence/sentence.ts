@@ -1,45 +1,47 @@
 /**
- * Explains a cycle in one sentence. Common patterns have their own wording. For any other cycle, the sentence lists the
- * edges.
+ * States the reason for a violation in one sentence. In a model that ignores real time, there are three reasons: a
+ * process went back to an older state, several processes disagree about the order of writes, or a process read from its
+ * own future. `proof.ts` has the steps behind the sentence.
  */
 import { formatKey, phrase } from '../../data-types/phrase.ts';
 import { expectedValue } from '../../data-types/register-values.ts';
 import type { Operation } from '../../history/operation.ts';
-import { sameValue, showValue } from '../../history/value.ts';
+import { sameValue, showValue, valueKey } from '../../history/value.ts';
 import { formatGap } from '../../transactions/graph/describe.ts';
 import type { Edge } from './edges.ts';
 import { describeOperation } from './explainer.ts';
+import { exposeInferences, isInferred, throughSwaps } from './inferences.ts';
 import { writtenBy } from './verify.ts';
 import type { Statement } from '../../evidence.ts';
-import { capitalize } from '../../wording.ts';
+import { listed } from '../../wording.ts';
 
 type OperationsById = ReadonlyMap<number, Operation>;
 
-export function explainCycle(cycle: readonly Edge[], byId: OperationsById): Statement {
-  const derived = cycle.filter(({ read }) => read !== undefined);
-  const [single] = derived;
-  const tailored =
-    cycle.some(({ rule }) => rule === 'real-time') || single?.because[0]?.rule === 'real-time'
-      ? realTimeSentence(cycle, byId)
-      : derived.length === 1 && single !== undefined
-        ? explainStaleRead(single, cycle, byId)
-        : swapSentence(cycle, byId);
-  return (
-    tailored ?? {
-      kind: 'cycle',
-      sentence: `The required order has a cycle: ${cycle.map((edge) => describeEdge(edge, byId)).join('; ')}.`,
-    }
-  );
+export function explainCycle(found: readonly Edge[], byId: OperationsById): Statement {
+  if (found.some((edge) => [edge, ...edge.because].some(({ rule }) => rule === 'real-time')))
+    return realTimeSentence(found, byId) ?? listEdges(found, byId);
+  const swap = swapSentence(found, byId);
+  if (swap !== undefined) return swap;
+  const cycle = exposeInferences(found);
+  const [first, second] = cycle.filter(isInferred);
+  if (first === undefined) return { kind: 'cycle', sentence: describeFutureRead(cycle, byId) };
+  if (second !== undefined) return { kind: 'cycle', sentence: describeDisagreement(cycle, byId) };
+  const start = cycle.indexOf(first);
+  return describeStepBack(first, [...cycle.slice(start + 1), ...cycle.slice(0, start)], byId);
 }
 
-const describeWrite = (write: Operation | undefined): string =>
-  write === undefined ? 'the initial value' : describeOperation(write);
+const operationAt = (end: Edge['from'] | undefined, byId: OperationsById): Operation =>
+  byId.get(Number(end)) as Operation;
 
-const describeEndpoint = (end: number | 'initial', byId: OperationsById): string =>
-  describeWrite(byId.get(Number(end)));
+const describeEndpoint = (end: Edge['from'], byId: OperationsById): string =>
+  end === 'initial' ? 'the initial value' : describeOperation(operationAt(end, byId));
 
-const describeEdge = ({ from, to, why }: Edge, byId: OperationsById): string =>
-  `${describeEndpoint(from, byId)} must precede ${describeEndpoint(to, byId)}, because ${why}`;
+function listEdges(cycle: readonly Edge[], byId: OperationsById): Statement {
+  const edges = cycle.map(
+    ({ from, to, why }) => `${describeEndpoint(from, byId)} must precede ${describeEndpoint(to, byId)}, because ${why}`,
+  );
+  return { kind: 'cycle', sentence: `The required order has a cycle: ${edges.join('; ')}.` };
+}
 
 /** Explains a read that misses a completed write, or that returns the value of a later write. */
 function realTimeSentence([first, second, third]: readonly Edge[], byId: OperationsById): Statement | undefined {
@@ -63,103 +65,101 @@ function realTimeSentence([first, second, third]: readonly Edge[], byId: Operati
     : { kind: 'stale-read', sentence: `${stale}.` };
 }
 
-/** Explains a stale read, including why its process should have seen a newer value. */
-function explainStaleRead(edge: Edge, cycle: readonly Edge[], byId: OperationsById): Statement | undefined {
-  const sentence = staleSentence(edge, cycle, byId, (edges) => formatRoute(edges, byId));
-  const brief = staleSentence(edge, cycle, byId, () => '');
-  if (sentence === undefined || brief === undefined) return undefined;
-  const isDirect = edge.rule === 'not-in-list' || edge.to === 'initial' || isSessionOrder(throughSwaps(edge).because);
-  return { kind: isDirect ? 'stale-read' : 'cycle', sentence, ...(brief !== sentence && { brief }) };
-}
+const isObservation = ({ rule }: Edge): boolean => rule === 'reads-from' || rule === 'in-list';
 
-type Route = (edges: readonly Edge[]) => string;
-
-const isSessionOrder = (path: readonly Edge[]): boolean => path.length === 1 && path[0]?.rule === 'session';
-
-function staleSentence(edge: Edge, cycle: readonly Edge[], byId: OperationsById, route: Route): string | undefined {
-  const read = byId.get(edge.read ?? -1);
-  if (read === undefined) return undefined;
-  const rest = cycle.filter((other) => other !== edge);
-  if (edge.rule === 'seen-before-source') {
-    const newer = byId.get(Number(edge.from));
-    const last = throughSwaps(edge);
-    const reader = byId.get(last.read ?? -1);
-    if (last !== edge && reader !== undefined) {
-      const origin = `${describeEndpoint(edge.to, byId)}, which is older${route(rest)}`;
-      return `${describe(reader)}, although ${explainPrecedence(reader, last.because, newer, route)}, and the value derives through cas operations alone from ${origin}.`;
-    }
-    const reason = explainPrecedence(read, edge.because, newer, route);
-    return `${describe(read)}, although ${reason}, which is newer than ${describeEndpoint(edge.to, byId)}${route(rest)}.`;
-  }
-  if (edge.rule === 'not-in-list') {
-    const missing = describeEndpoint(edge.to, byId);
-    return `${describe(read)}, which is missing ${missing}${route(rest)}.`;
-  }
-  return undefined;
+/** Explains a cycle of session order and reads alone. */
+function describeFutureRead(cycle: readonly Edge[], byId: OperationsById): string {
+  const { from, to } = cycle.find(isObservation) as Edge;
+  const read = operationAt(to, byId);
+  const write = operationAt(from, byId);
+  const reason =
+    read.process === write.process
+      ? `its own ${phrase(write, 'keyed')} came only afterward`
+      : `${describeOperation(write)} depends on that ${read.f}`;
+  return `Process ${read.process} saw its own future: it ${phrase(read, 'past')}, but ${reason}.`;
 }
 
 /**
- * Follows nested `seen-before-source` edges while each depends on just one other such edge, and returns the innermost.
- * Cas operations cause this nesting: a write is ordered before a cas only because the write precedes a read of the
- * value that the cas wrote.
+ * Explains a cycle with one inferred edge. `rest` is the path from the end of that edge back to its start, and consists
+ * of session order and reads.
  */
-function throughSwaps(edge: Edge): Edge {
-  let last = edge;
-  while (last.because.length === 1 && last.because[0]?.rule === 'seen-before-source') last = last.because[0];
-  return last;
+function describeStepBack(edge: Edge, rest: readonly Edge[], byId: OperationsById): Statement {
+  if (edge.rule === 'list-order') {
+    const read = operationAt(edge.read, byId);
+    const order = `${describeEndpoint(edge.from, byId)} depends on ${describeEndpoint(edge.to, byId)}`;
+    const sentence = `Process ${read.process} saw two appends in the wrong order: it ${phrase(read, 'past')}, although ${order}.`;
+    return { kind: 'cycle', sentence };
+  }
+  const last = throughSwaps(edge);
+  const read = operationAt(last.read, byId);
+  const isOfWrites = edge.rule === 'seen-before-source';
+  const missed = operationAt(isOfWrites ? edge.from : edge.to, byId);
+  const path = isOfWrites ? last.because : rest;
+  const seen = path.findLast(isObservation);
+  const newer = edge.rule === 'not-in-list' ? '' : 'newer ';
+  const write = `process ${missed.process}'s ${newer}${phrase(missed, 'keyed')}`;
+  const reason =
+    seen === undefined
+      ? `its own ${newer}${phrase(missed, 'keyed')}`
+      : seen.from === missed.id
+        ? `it had seen ${write}`
+        : `it had seen ${describeEndpoint(seen.from, byId)}, which depends on ${write}`;
+  const isDirect = edge.rule === 'not-in-list' || edge.to === 'initial' || (isOfWrites && seen === undefined);
+  return {
+    kind: isDirect ? 'stale-read' : 'cycle',
+    sentence: `Process ${read.process} went back to an older state: it ${phrase(read, 'past')} after ${reason}.`,
+  };
 }
 
-/** Explains a successful cas that conflicts with another cas or a write. */
+/** The maximum number of writes whose order a sentence spells out. */
+const maxDisputed = 4;
+
+/**
+ * Explains a cycle with several inferred edges. Each of them ends at a write, and follows from the result of one
+ * operation. That result puts the write after the end of the previous inferred edge.
+ */
+function describeDisagreement(cycle: readonly Edge[], byId: OperationsById): string {
+  const inferred = cycle.filter(isInferred);
+  const writes = inferred.map(({ to }) => operationAt(to, byId));
+  const viewers = inferred.map((edge) => operationAt(throughSwaps(edge).read, byId).process);
+  const processes = [...new Set(viewers)].toSorted((one, other) => one - other).map(String);
+  const isOneKey = new Set(writes.map(({ key }) => valueKey(key))).size === 1;
+  const name = (write: Operation): string => `the ${phrase(write, isOneKey ? 'noun' : 'keyed')}`;
+  const what = `${writes.length === 2 ? 'two' : writes.length} writes${isOneKey ? formatKey(writes[0]!, 'to') : ''}`;
+  if (writes.length > maxDisputed)
+    return `The results of ${processes.length === 1 ? 'one process' : `${processes.length} processes`} allow no common order of ${what}.`;
+  const views = writes.map((write, position) => ({
+    process: viewers[position],
+    order: `${name(writes.at(position - 1)!)} came before ${name(write)}`,
+  }));
+  if (processes.length === 1)
+    return `Process ${processes[0]} saw ${what} in contradictory orders: ${views.map(({ order }) => order).join('; then ')}.`;
+  const claims = views.map(({ process, order }, position) =>
+    writes.length === 2 && position === 1
+      ? `for process ${process}, it came after`
+      : `for process ${process}, ${order}`,
+  );
+  return `Processes ${listed(processes)} disagree about the order of ${what}: ${claims.join('; ')}.`;
+}
+
+/** Explains two cas operations that replaced the same value. */
 function swapSentence(cycle: readonly Edge[], byId: OperationsById): Statement | undefined {
   const edge = cycle.find(({ rule }) => rule === 'read-before-overwrite');
-  const back = cycle.find((other) => other !== edge);
-  if (cycle.length !== 2 || edge === undefined || back === undefined) return undefined;
-  const [swap, rival] = [byId.get(Number(edge.from)), byId.get(Number(edge.to))];
+  if (cycle.length !== 2 || edge === undefined) return undefined;
+  const swap = byId.get(Number(edge.from));
+  const rival = byId.get(Number(edge.to));
   const expected = swap && writtenBy(swap) !== undefined ? expectedValue(swap) : undefined;
   if (swap === undefined || rival === undefined || expected === undefined) return undefined;
   const old = showValue(expected);
   const alsoExpected = expectedValue(rival);
-  if (alsoExpected !== undefined && sameValue(expected, alsoExpected)) {
-    const both = [swap, rival]
-      .toSorted((one, other) => one.returned - other.returned)
-      .map((one) => `process ${one.process} wrote ${showValue(writtenBy(one) ?? null)}${formatNode(one)}`);
-    const sentence = `Two cas operations both replaced ${old}${formatKey(swap, 'on')}, although the register held that value only once: ${both.join(', and ')}.`;
-    return { kind: 'lost-update', sentence };
-  }
-  if (back.rule !== 'seen-before-source') return undefined;
-  // Any of the three operations (the cas, the other write or the read) may be the wrong one, so the sentence blames
-  // none of them.
-  const read = describeEndpoint(back.read ?? 'initial', byId);
-  const sentence = `${capitalize(describeOperation(rival))} cannot be ordered before or after ${describeOperation(swap)}: if it came first, it would have overwritten the ${old} that the cas saw; if it came second, it would have overwritten the ${showValue(writtenBy(swap) ?? null)} that ${read} saw later.`;
-  return { kind: 'cycle', sentence };
+  if (alsoExpected === undefined || !sameValue(expected, alsoExpected)) return undefined;
+  const both = [swap, rival]
+    .toSorted((one, other) => one.returned - other.returned)
+    .map((one) => `process ${one.process} wrote ${showValue(writtenBy(one) ?? null)}${formatNode(one)}`);
+  const sentence = `Two cas operations both replaced ${old}${formatKey(swap, 'on')}, although the register held that value only once: ${both.join(', and ')}.`;
+  return { kind: 'lost-update', sentence };
 }
 
 const formatNode = ({ node }: Operation): string => (node === undefined ? '' : ` at node ${node}`);
 
 const describe = (operation: Operation): string => `Process ${operation.process} ${phrase(operation, 'past')}`;
-
-/**
- * Returns a clause that explains why `write` precedes a read. The first parameter is the operation that reads. `write`
- * is undefined for the initial value.
- */
-function explainPrecedence(
-  { f }: Operation,
-  because: readonly Edge[],
-  write: Operation | undefined,
-  route: Route,
-): string {
-  if (write !== undefined && isSessionOrder(because))
-    return `it had already completed its own ${phrase(write, 'keyed')}`;
-  const newer = describeWrite(write);
-  const [first, second] = because;
-  if (because.length === 2 && first?.rule === 'reads-from' && second?.rule === 'session')
-    return `it had already observed ${newer}`;
-  const came = because.some(({ read }) => read !== undefined) ? 'must have come' : 'came';
-  return `the ${f} ${came} after ${newer}${route(because)}`;
-}
-
-/** Lists the intermediate operations of a path. */
-function formatRoute(edges: readonly Edge[], byId: OperationsById): string {
-  const hops = edges.slice(1).map(({ from }) => describeEndpoint(from, byId));
-  return hops.length === 0 ? '' : ` (via ${hops.join(', then ')})`;
-}

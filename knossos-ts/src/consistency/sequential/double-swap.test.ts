@@ -38,7 +38,7 @@ test('an earlier violation takes precedence', () => {
 test('a write that fits neither before nor after a cas is explained without blaming either', () => {
   expect(sequential('w x 1; w x 3; r x 2', '; c x 1 2')).toMatchObject({
     sentence:
-      "Process 0's write of 3 to x cannot be ordered before or after process 1's cas from 1 to 2 on x: if it came first, it would have overwritten the 1 that the cas saw; if it came second, it would have overwritten the 2 that process 0's read of 2 from x saw later.",
+      'Processes 0 and 1 disagree about the order of two writes to key x: for process 0, the write of 3 came before the cas from 1 to 2; for process 1, it came after.',
     verified: true,
   });
 });
@@ -46,7 +46,7 @@ test('a write that fits neither before nor after a cas is explained without blam
 test('a stale read of a value derived by cas is explained in terms of that read', () => {
   expect(sequential('w x 1; w x 5; w y 7', '; c x 1 2; c x 2 3; r y 7; r x 3')).toMatchObject({
     sentence:
-      "Process 1 read 3 from key x, although the read came after process 0's write of 5 to x (via process 0's write of 7 to y, then process 1's read of 7 from y), and the value derives through cas operations alone from process 0's write of 1 to x, which is older.",
+      "Process 1 went back to an older state: it read 3 from key x after it had seen process 0's write of 7 to y, which depends on process 0's newer write of 5 to x.",
     offender: '1 read',
   });
 });

@@ -56,6 +56,7 @@ function describeLongFork(proof: Refutation): string | undefined {
 export function summarize(proof: Counterexample | Refutation, evidence: Evidence): string {
   const fork = 'key' in proof ? undefined : describeLongFork(proof);
   if (fork !== undefined) return fork;
+  if (evidence.kind === 'cycle' && evidence.ignoresTime === true) return proof.sentence;
   const offending = findOffending(evidence);
   const missed = isLong(proof) ? findMissed(evidence) : undefined;
   if (offending === undefined || missed === undefined || !['register', 'any'].includes(effectsOf(offending).target))

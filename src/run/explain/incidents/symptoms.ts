@@ -6,13 +6,13 @@ import { type Operation, type Counterexample, type Value, type Peek, effectsOf, 
 import { formatTime } from '../../../core/time-format.ts';
 import { groupBy } from '../../../core/group-by.ts';
 import { type Incident, keyEvidence } from '../../../report/incident.ts';
+import { cycleEvidence } from '../../../report/cycle-evidence.ts';
 import type { ModelReport, Refutation, FindingReport } from '../../../report/run-report.ts';
 import { type MarkEvent, tourVariant } from '../../history/marks.ts';
 import { type Repeats, failedNodes, firstLine, groupFindings, isDurabilityKind } from '../../facts/findings.ts';
 import { valueId } from '../../facts/value-id.ts';
 import { type KeyHistory, findForks, nameKeyAnomaly, nameTransactionAnomaly } from '../../facts/anomalies.ts';
 import { findSourceLocation } from '../../facts/failure-identity.ts';
-import { explainCycle } from './cycle-reasons.ts';
 import { findStall } from './stalls.ts';
 import { summarize } from './summary.ts';
 import { readStalledNodes } from '../../history/old-wording.ts';
@@ -105,19 +105,18 @@ const keyedValueId = ({ value }: { readonly value: Value }): string => valueId(v
  * Returns the symptom of a model that is checked over the whole history, or null if its refutation has no operations.
  */
 export function cycleSymptom(
-  { model, refutation }: ModelReport,
+  { model, impliedBy, refutation }: ModelReport,
   promised: boolean,
   all: readonly Operation[],
   historyOf: (key: Value) => KeyHistory,
 ): Symptom | null {
   const at = refutation === undefined ? undefined : findOffendingOperation(refutation);
   if (refutation === undefined || at === undefined) return null;
-  const { operations, verified, anomaly, name, hint, hintNeedsBackgroundWork } = refutation;
+  const { operations, anomaly, name, hint, hintNeedsBackgroundWork } = refutation;
   const names = new Set(effectsOf(at).keys.map(valueId));
   const from = name === undefined ? lastSuccess(at, names, all) : earliestCause(refutation, all);
-  const reasons = explainCycle(refutation);
   const readers = findForks(refutation)?.map(({ reader }) => reader) ?? [at];
-  const evidence = { kind: 'cycle', operations, impossible: at.id, alsoImpossible: [], reasons, verified } as const;
+  const evidence = cycleEvidence(impliedBy ?? model, refutation, at.id);
   return {
     sentence: summarize(refutation, evidence),
     hint,

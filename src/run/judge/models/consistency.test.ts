@@ -65,9 +65,7 @@ test('a process that misses its own write violates the claim, and the result nam
   );
 
   expect(found.get('sequential')).toMatchObject({ valid: false, impliedBy: 'read-your-writes' });
-  expect(found.get('sequential')?.refutation?.sentence).toContain(
-    'although it had already completed its own write of 2',
-  );
+  expect(found.get('sequential')?.refutation?.sentence).toContain('after its own newer write of 2');
 });
 
 test('a model that the workload cannot check is unknown, with a reason', async () => {

@@ -1,0 +1,94 @@
+/** Writes the cycle of a counterexample as a proof: numbered steps, each of which cites only earlier steps. */
+import { phrase } from '../../data-types/phrase.ts';
+import type { Operation } from '../../history/operation.ts';
+import { capitalize, listed } from '../../wording.ts';
+import type { Edge, EdgeRule, ModelCounterexample } from './edges.ts';
+import { describeOperation } from './explainer.ts';
+import { exposeInferences, isInferred, turnAround } from './inferences.ts';
+
+/** A step of a proof, which shows that one operation must precede another. */
+export interface ProofStep {
+  /** The id of the operation that must come first. */
+  readonly from: number;
+  /** The id of the operation that must come second. */
+  readonly to: number;
+  readonly rule: EdgeRule;
+  /** The step in words. It cites other steps by their positions in the proof, which start at 1. */
+  readonly sentence: string;
+  /** Whether the step is part of the cycle. Every other step is the reason for a later step. */
+  readonly isInCycle: boolean;
+}
+
+export interface Proof {
+  readonly steps: readonly ProofStep[];
+  /** A sentence that names the steps that contradict each other. */
+  readonly conclusion: string;
+}
+
+/** Returns the proof of a counterexample, or undefined if the counterexample has no cycle. */
+export function writeProof(counterexample: Pick<ModelCounterexample, 'cycle' | 'operations'>): Proof | undefined {
+  if (counterexample.cycle.length === 0) return undefined;
+  const cycle = withoutInitial(exposeInferences(counterexample.cycle));
+  const byId = new Map(counterexample.operations.map((operation) => [operation.id, operation]));
+  const inCycle = new Set(cycle.map(pairOf));
+  const numbers = new Map<string, number>();
+  const steps: ProofStep[] = [];
+  const add = (edge: Edge): number => {
+    const known = numbers.get(pairOf(edge));
+    if (known !== undefined) return known;
+    const sentence = describeStep(edge, edge.because.map(add), byId);
+    const { from, to, rule } = edge;
+    steps.push({ from: Number(from), to: Number(to), rule, sentence, isInCycle: inCycle.has(pairOf(edge)) });
+    numbers.set(pairOf(edge), steps.length);
+    return steps.length;
+  };
+  const cited = citeSteps(cycle.map(add).toSorted((one, other) => one - other));
+  const conflict = cycle.length === 2 ? 'contradict each other' : 'form a cycle';
+  return {
+    steps,
+    conclusion: `${capitalize(cited)} ${conflict}, so no order of these operations explains their results.`,
+  };
+}
+
+const pairOf = ({ from, to }: Edge): string => `${from} ${to}`;
+
+/** Restates a cycle through the write of the initial value, which is no operation, as a cycle through its reader. */
+function withoutInitial(cycle: readonly Edge[]): readonly Edge[] {
+  const edge = cycle.find(({ to }) => to === 'initial');
+  return edge !== undefined && isInferred(edge) ? turnAround(edge, cycle) : cycle;
+}
+
+/** The maximum number of steps that a sentence lists. */
+const maxCited = 12;
+
+function citeSteps(numbers: readonly number[]): string {
+  const cited = numbers.slice(0, maxCited).map(String);
+  if (numbers.length > maxCited) cited.push(`${numbers.length - maxCited} more`);
+  return `${numbers.length === 1 ? 'step' : 'steps'} ${listed(cited)}`;
+}
+
+function describeStep(edge: Edge, premises: readonly number[], byId: ReadonlyMap<number, Operation>): string {
+  const first = byId.get(Number(edge.from)) as Operation;
+  const second = byId.get(Number(edge.to)) as Operation;
+  const order = `${capitalize(describeOperation(first))} precedes ${describeOperation(second)}`;
+  const reader = (): string => describeOperation(byId.get(edge.read as number) as Operation);
+  const cited = (): string => `(${citeSteps(premises)})`;
+  switch (edge.rule) {
+    case 'session':
+      return `Process ${first.process} ran its ${phrase(first, 'keyed')} before its ${phrase(second, 'keyed')}.`;
+    case 'reads-from':
+    case 'in-list':
+      return `${order}, which saw it.`;
+    case 'seen-before-source':
+      return `${order}, because it precedes ${reader()} ${cited()}, which saw the value of the second ${second.f}.`;
+    case 'read-before-overwrite':
+      return premises.length === 0
+        ? `${order}, because it still saw the initial value.`
+        : `${order}, because it saw a value that is older than that ${second.f} ${cited()}.`;
+    case 'initial':
+    case 'real-time':
+    case 'list-order':
+    case 'not-in-list':
+      return `${order}: ${edge.why}.`;
+  }
+}
