@@ -233,6 +233,10 @@ export interface Reason {
   readonly isInCycle?: true;
 }
 
+/** Whether an order is inferred from the result of a read. Any other order is a plain fact of the history. */
+export const isInferred = ({ rule }: Reason): boolean =>
+  ['seen-before-source', 'read-before-overwrite', 'list-order', 'not-in-list'].includes(rule);
+
 /** A line of a node's log. */
 export interface LogLine {
   /** Nanoseconds since the start of the run. */

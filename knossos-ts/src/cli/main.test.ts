@@ -139,12 +139,12 @@ describe('the consistency models of a history', () => {
 
       sequential: Processes 0 and 2 disagree about the order of two writes to key x: for process 0, the write of 1 came before the write of 2; for process 2, it came after.
       1. Process 0 ran its write of 1 to x before its read of 2 from x.
-      2. Process 0's write of 1 to x precedes process 1's write of 2 to x, because it precedes process 0's read of 2 from x (step 1), which saw the value of the second write.
-      3. Process 1 ran its write of 2 to x before its write of 1 to y.
-      4. Process 1's write of 1 to y precedes process 2's read of 1 from y, which saw it.
-      5. Process 2 ran its read of 1 from y before its read of 1 from x.
-      6. Process 1's write of 2 to x precedes process 0's write of 1 to x, because it precedes process 2's read of 1 from x (steps 3, 4 and 5), which saw the value of the second write.
-      - Steps 2 and 6 contradict each other, so no order of these operations explains their results.
+      2. Process 1 ran its write of 2 to x before its write of 1 to y.
+      3. Process 1's write of 1 to y precedes process 2's read of 1 from y, which saw it.
+      4. Process 2 ran its read of 1 from y before its read of 1 from x.
+      5. Process 0's write of 1 to x precedes process 1's write of 2 to x, because it precedes process 0's read of 2 from x (step 1), and that read still saw 2.
+      6. Process 1's write of 2 to x precedes process 0's write of 1 to x, because it precedes process 2's read of 1 from x (steps 2, 3 and 4), and that read still saw 1.
+      - Steps 5 and 6 contradict each other, so no order of these operations explains their results.
       - An independent check confirms the violation.
 
       6 operations (csv) read in N ms and checked in N ms.

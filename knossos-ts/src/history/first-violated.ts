@@ -1,6 +1,6 @@
 import type { Operation } from './operation.ts';
 import { completed, knownAt } from './prefix.ts';
-import { reportsNoEffect } from './results.ts';
+import { fieldOf } from './value.ts';
 
 /**
  * Finds the shortest violated prefix of a history, that is, the shortest prefix without a legal order. Every extension
@@ -85,8 +85,8 @@ export function* firstRefuted<Counterexample extends Shown>(
 }
 
 /**
- * Restores the counterexample's operations from `history`, and marks `impossible` as the offending operation. An
- * operation that was refused only after the end of the prefix stays indeterminate, because the proof relies on its effect.
+ * Restores the counterexample's operations from `history`, and marks `impossible` as the offending operation. A
+ * cas that was refused only after the end of the prefix stays indeterminate, because the proof relies on its effect.
  */
 function markOffending<Counterexample extends Shown>(
   impossible: Operation,
@@ -97,7 +97,7 @@ function markOffending<Counterexample extends Shown>(
   const operations = history.flatMap((operation) => {
     const inPrefix = shown.get(operation.id);
     if (inPrefix === undefined) return [];
-    return inPrefix.type === 'info' && reportsNoEffect(operation.output) ? inPrefix : operation;
+    return inPrefix.type === 'info' && fieldOf(operation.output, 'swapped') === false ? inPrefix : operation;
   });
   return { ...found, operations, impossible: impossible.id };
 }

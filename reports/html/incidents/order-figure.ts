@@ -4,7 +4,7 @@
  * operation which completed earlier must come first.
  */
 import { type KeyedValue, type Operation, effectsOf, printable } from 'knossos-ts';
-import type { CycleEvidence, Reason } from '../../../src/report/incident.ts';
+import { type CycleEvidence, type Reason, isInferred } from '../../../src/report/incident.ts';
 import { functionClass } from '../marks.ts';
 import { type Markup, html } from '../markup.ts';
 import { valueId } from './node-lanes.ts';
@@ -20,6 +20,9 @@ const characterWidth = 7.9;
 /** A picture up to this width is scaled to fit a large screen. A wider one scrolls. */
 const maxScaledWidth = 1400;
 const margin = 28;
+
+const legend =
+  'An arrow means “must come before”, and the red arrows form a cycle. An arrow is dashed if the other order would have changed what a read returned. Each value that is read has only one write.';
 
 interface Box extends Cell {
   readonly operation: Operation;
@@ -55,8 +58,7 @@ export function orderFigure({ operations, reasons, ignoresTime }: CycleEvidence)
       </svg>
     </div>
     <figcaption>
-      Each row shows one client's order, from left to right. Real time does not matter.
-      ${reasons.length > 0 && html`An arrow means “must come before”, and the red arrows form a cycle.`}
+      Each row is one process, in its own order. Real time does not matter. ${reasons.length > 0 && legend}
     </figcaption>
   </figure>`;
 }
@@ -105,14 +107,11 @@ function drawBox({ operation, label, row, column }: Box, { rows, columns }: Orde
   </g>`;
 }
 
-function drawArrow(
-  { before, after, why, isInCycle }: Reason,
-  number: number,
-  { points, badge }: OrderLayout['arrows'][number],
-): Markup {
+function drawArrow(reason: Reason, number: number, { points, badge }: OrderLayout['arrows'][number]): Markup {
+  const { before, after, why, isInCycle } = reason;
   const path = `M${points.map(({ x, y }) => `${x} ${y}`).join('L')}`;
   return html`<g
-    class="arrow ${isInCycle === true && 'in-cycle'}"
+    class="arrow ${isInCycle === true && 'in-cycle'} ${isInferred(reason) && 'inferred'}"
     role="img"
     aria-label="${number}. ${printable(why)}"
     data-before="${before}"

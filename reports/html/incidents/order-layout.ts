@@ -32,7 +32,7 @@ export const badgeRadius = 9;
 /** The distance between parallel arrows. It leaves room for a number on each. */
 const pitch = 22;
 const minGutter = 52;
-const minChannel = 34;
+const minChannel = 44;
 
 /** A strip that holds parallel segments, each on a track of its own. */
 class Strip {

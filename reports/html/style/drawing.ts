@@ -179,6 +179,9 @@ export const drawingStyle: string = css`
     stroke: var(--bad);
     stroke-width: 2;
   }
+  .drawing .arrow.inferred .line {
+    stroke-dasharray: 6 4;
+  }
   .drawing .arrow.in-cycle .tip {
     fill: var(--bad);
   }

@@ -32,13 +32,13 @@ describe('a proof', () => {
   test('does not blame one process for an order that follows from the reads of another', () => {
     expect(prove('sequential', 'w x 1; w x 2', 'r x 2; r y 0', 'w y 1; r x 1')).toMatchInlineSnapshot(`
       "Processes 1 and 2 disagree about the order of two writes: for process 1, the write of 2 to x came before the write of 1 to y; for process 2, it came after.
-      1* Process 0's write of 2 to x precedes process 1's read of 2 from x, which saw it.
-      2* Process 1 ran its read of 2 from x before its read of 0 from y.
-      3* Process 1's read of 0 from y precedes process 2's write of 1 to y, because it still saw the initial value.
-      4* Process 2 ran its write of 1 to y before its read of 1 from x.
-      5 Process 0 ran its write of 1 to x before its write of 2 to x.
-      6* Process 2's read of 1 from x precedes process 0's write of 2 to x, because it saw a value that is older than that write (step 5).
-      Steps 1, 2, 3, 4 and 6 form a cycle, so no order of these operations explains their results."
+      1 Process 0 ran its write of 1 to x before its write of 2 to x.
+      2* Process 0's write of 2 to x precedes process 1's read of 2 from x, which saw it.
+      3* Process 1 ran its read of 2 from x before its read of 0 from y.
+      4* Process 1's read of 0 from y precedes process 2's write of 1 to y, because it still saw the initial value.
+      5* Process 2 ran its write of 1 to y before its read of 1 from x.
+      6* Process 2's read of 1 from x precedes process 0's write of 2 to x, because it still saw 1, which is older than 2 (step 1).
+      Steps 2, 3, 4, 5 and 6 form a cycle, so no order of these operations explains their results."
     `);
   });
 

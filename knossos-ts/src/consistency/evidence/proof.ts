@@ -1,10 +1,13 @@
 /** Writes the cycle of a counterexample as a proof: numbered steps, each of which cites only earlier steps. */
 import { phrase } from '../../data-types/phrase.ts';
+import { observedValue } from '../../data-types/register-values.ts';
 import type { Operation } from '../../history/operation.ts';
+import { showValue } from '../../history/value.ts';
 import { capitalize, listed } from '../../wording.ts';
 import type { Edge, EdgeRule, ModelCounterexample } from './edges.ts';
 import { describeOperation } from './explainer.ts';
 import { exposeInferences, isInferred, turnAround } from './inferences.ts';
+import { writtenBy } from './verify.ts';
 
 /** A step of a proof, which shows that one operation must precede another. */
 export interface ProofStep {
@@ -28,7 +31,7 @@ export interface Proof {
 /** Returns the proof of a counterexample, or undefined if the counterexample has no cycle. */
 export function writeProof(counterexample: Pick<ModelCounterexample, 'cycle' | 'operations'>): Proof | undefined {
   if (counterexample.cycle.length === 0) return undefined;
-  const cycle = withoutInitial(exposeInferences(counterexample.cycle));
+  const cycle = throughRead(exposeInferences(counterexample.cycle));
   const byId = new Map(counterexample.operations.map((operation) => [operation.id, operation]));
   const inCycle = new Set(cycle.map(pairOf));
   const numbers = new Map<string, number>();
@@ -42,6 +45,8 @@ export function writeProof(counterexample: Pick<ModelCounterexample, 'cycle' | '
     numbers.set(pairOf(edge), steps.length);
     return steps.length;
   };
+  // The premises come first, so that the steps of the cycle follow each other.
+  for (const edge of cycle) edge.because.forEach(add);
   const cited = citeSteps(cycle.map(add).toSorted((one, other) => one - other));
   const conflict = cycle.length === 2 ? 'contradict each other' : 'form a cycle';
   return {
@@ -52,10 +57,13 @@ export function writeProof(counterexample: Pick<ModelCounterexample, 'cycle' | '
 
 const pairOf = ({ from, to }: Edge): string => `${from} ${to}`;
 
-/** Restates a cycle through the write of the initial value, which is no operation, as a cycle through its reader. */
-function withoutInitial(cycle: readonly Edge[]): readonly Edge[] {
-  const edge = cycle.find(({ to }) => to === 'initial');
-  return edge !== undefined && isInferred(edge) ? turnAround(edge, cycle) : cycle;
+/**
+ * If a single read closes the cycle, restates the cycle so that it runs through that read. The checker's cycle has only
+ * the two writes, which are not at fault, and one of them may be the initial value, which is no operation.
+ */
+function throughRead(cycle: readonly Edge[]): readonly Edge[] {
+  const [edge, other] = cycle.filter(isInferred);
+  return edge?.rule === 'seen-before-source' && other === undefined ? turnAround(edge, cycle) : cycle;
 }
 
 /** The maximum number of steps that a sentence lists. */
@@ -80,11 +88,11 @@ function describeStep(edge: Edge, premises: readonly number[], byId: ReadonlyMap
     case 'in-list':
       return `${order}, which saw it.`;
     case 'seen-before-source':
-      return `${order}, because it precedes ${reader()} ${cited()}, which saw the value of the second ${second.f}.`;
+      return `${order}, because it precedes ${reader()} ${cited()}, and that ${byId.get(edge.read as number)?.f} still saw ${showValue(writtenBy(second) ?? null)}.`;
     case 'read-before-overwrite':
       return premises.length === 0
         ? `${order}, because it still saw the initial value.`
-        : `${order}, because it saw a value that is older than that ${second.f} ${cited()}.`;
+        : `${order}, because it still saw ${showValue(observedValue(first) ?? null)}, which is older than ${showValue(writtenBy(second) ?? null)} ${cited()}.`;
     case 'initial':
     case 'real-time':
     case 'list-order':

@@ -11,7 +11,7 @@ import { formatGap } from '../../transactions/graph/describe.ts';
 import type { Edge } from './edges.ts';
 import { describeOperation } from './explainer.ts';
 import { exposeInferences, isInferred, throughSwaps } from './inferences.ts';
-import { writtenBy } from './verify.ts';
+import { flattenEdges, writtenBy } from './verify.ts';
 import type { Statement } from '../../evidence.ts';
 import { listed } from '../../wording.ts';
 
@@ -119,28 +119,33 @@ const maxDisputed = 4;
  * operation. That result puts the write after the end of the previous inferred edge.
  */
 function describeDisagreement(cycle: readonly Edge[], byId: OperationsById): string {
-  const inferred = cycle.filter(isInferred);
+  const viewerOf = (edge: Edge): number => operationAt(throughSwaps(edge).read, byId).process;
+  const found = cycle.filter(isInferred);
+  const start = found.map(viewerOf).indexOf(listProcesses(found.map(viewerOf))[0] as number);
+  const inferred = [...found.slice(start), ...found.slice(0, start)];
   const writes = inferred.map(({ to }) => operationAt(to, byId));
-  const viewers = inferred.map((edge) => operationAt(throughSwaps(edge).read, byId).process);
-  const processes = [...new Set(viewers)].toSorted((one, other) => one - other).map(String);
+  const viewers = inferred.map(viewerOf);
   const isOneKey = new Set(writes.map(({ key }) => valueKey(key))).size === 1;
   const name = (write: Operation): string => `the ${phrase(write, isOneKey ? 'noun' : 'keyed')}`;
   const what = `${writes.length === 2 ? 'two' : writes.length} writes${isOneKey ? formatKey(writes[0]!, 'to') : ''}`;
+  const processes = listProcesses(viewers);
   if (writes.length > maxDisputed)
     return `The results of ${processes.length === 1 ? 'one process' : `${processes.length} processes`} allow no common order of ${what}.`;
-  const views = writes.map((write, position) => ({
-    process: viewers[position],
-    order: `${name(writes.at(position - 1)!)} came before ${name(write)}`,
-  }));
-  if (processes.length === 1)
-    return `Process ${processes[0]} saw ${what} in contradictory orders: ${views.map(({ order }) => order).join('; then ')}.`;
-  const claims = views.map(({ process, order }, position) =>
-    writes.length === 2 && position === 1
-      ? `for process ${process}, it came after`
-      : `for process ${process}, ${order}`,
-  );
-  return `Processes ${listed(processes)} disagree about the order of ${what}: ${claims.join('; ')}.`;
+  if (processes.length === 1) {
+    // The results of this process may contradict each other only because of what other processes have seen.
+    const all = listProcesses(flattenEdges(cycle).filter(isInferred).map(viewerOf));
+    return `The results of ${all.length === 1 ? 'process' : 'processes'} ${listed(all.map(String))} allow no order of ${what}: ${listed(writes.map(name))} would each have to come after ${writes.length === 2 ? 'the other' : 'another'}.`;
+  }
+  const views = writes.map((write, position) => {
+    const isReverse = writes.length === 2 && position === 1;
+    const order = isReverse ? 'it came after' : `${name(writes.at(position - 1)!)} came before ${name(write)}`;
+    return `for process ${viewers[position]}, ${order}`;
+  });
+  return `Processes ${listed(processes.map(String))} disagree about the order of ${what}: ${views.join('; ')}.`;
 }
+
+const listProcesses = (processes: readonly number[]): number[] =>
+  [...new Set(processes)].toSorted((one, other) => one - other);
 
 /** Explains two cas operations that replaced the same value. */
 function swapSentence(cycle: readonly Edge[], byId: OperationsById): Statement | undefined {

@@ -10,7 +10,7 @@ export function simplifyCycle(cycle: readonly Edge[]): Edge[] {
   const known = new Map<string, Edge>();
   const simplified = new Map<Edge, readonly Edge[]>();
 
-  const simplifyPath = (path: readonly Edge[]): Edge[] => joinSessionEdges(path.flatMap(simplifyEdge));
+  const simplifyPath = (path: readonly Edge[]): Edge[] => joinEdges(path.flatMap(simplifyEdge));
 
   function simplifyEdge(edge: Edge): readonly Edge[] {
     const path = simplified.get(edge) ?? replace(edge);
@@ -34,13 +34,24 @@ export function simplifyCycle(cycle: readonly Edge[]): Edge[] {
   return simplifyPath(cycle);
 }
 
-/** Joins consecutive edges of one session, because one statement about its order covers them. */
-function joinSessionEdges(path: readonly Edge[]): Edge[] {
+/** Replaces two consecutive edges by a simpler path between the same operations, wherever there is one. */
+function joinEdges(path: readonly Edge[]): Edge[] {
   const joined: Edge[] = [];
-  for (const edge of path) {
+  const add = (edge: Edge): void => {
     const last = joined.at(-1);
-    if (last?.rule === 'session' && edge.rule === 'session') joined[joined.length - 1] = { ...last, to: edge.to };
-    else joined.push(edge);
-  }
+    const simpler = last && findShortcut(last, edge);
+    if (simpler === undefined) return void joined.push(edge);
+    joined.pop();
+    simpler.forEach(add);
+  };
+  path.forEach(add);
   return joined;
+}
+
+function findShortcut(first: Edge, second: Edge): readonly Edge[] | undefined {
+  if (first.rule === 'session' && second.rule === 'session') return [{ ...first, to: second.to }];
+  // The premise of one edge may already span both, as when a path runs through a read only to reach the next write.
+  return [first.because, second.because].find(
+    (premise) => premise[0]?.from === first.from && premise.at(-1)?.to === second.to,
+  );
 }
