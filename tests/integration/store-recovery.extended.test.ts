@@ -26,6 +26,7 @@ const faults = {
   leader: isolate('n1'),
   laterLeader: isolate('n1'),
   clock: { kind: 'clock', nodes: ['n3'], skew: { type: 'bump', by: 3600e9 } },
+  clocks: { kind: 'clock', nodes: ['n1', 'n2', 'n3'], skew: { type: 'bump', by: 3600e9 } },
 };
 
 interface Case {
@@ -95,9 +96,18 @@ it.each<[string, Case]>([
   using project = smallStores();
   const report = await run(project, given, 4);
   const text = expect.stringMatching(/n3 was set back by .* no clock faults passed/);
-  const expected = { outcome: { exitCode: 0 }, findings: [], excuses: [{ kind: 'clock-delay', text }] };
+  const excuses = expect.arrayContaining([{ kind: 'clock-delay', text }]);
+  const expected = { outcome: { exitCode: 0 }, findings: [], excuses };
   expect(report).toMatchObject(expected);
+  expect(report.checks).toContainEqual({ name: 'final-reads' });
   expect(JSON.parse((await project.inProcess('analyze', '--json')).out)).toMatchObject(expected);
+});
+
+it('a store that a clock fault disables for good is inconclusive', async () => {
+  using project = smallStores();
+  replaceText(project, 'replicated.py', 'if me == "n3"', 'if True');
+  const { outcome, checks = [] } = await run(project, { ...waits, system: 'undeclared', faults: ['clocks'] }, 4);
+  expect([outcome.kind, checks[0]]).toEqual(['inconclusive', { name: 'final-reads', gap: expect.any(String) }]);
 });
 
 it.each<[string, Case]>([

@@ -78,9 +78,7 @@ export async function analyze(
   const notes = [
     ...judgment.notes,
     ...assumptionNotes(test, facts, explained.incidents, setAside.excused),
-    ...(endedAtStall(test.plan, findings) || judgment.clockControl !== undefined
-      ? []
-      : collectNotes(recording, injected, judgment.ending)),
+    ...(endedAtStall(test.plan, findings) ? [] : collectNotes(recording, injected, judgment.ending)),
     ...notices,
   ];
   const highlights = { ...describeWorst(explained.incidents), failedRestarts, openOutage: findOpenOutage(outages) };
@@ -133,7 +131,7 @@ function disclose(test: Test, judgment: Judgment, { onlyClaims }: CheckLimits) {
   const hasPassed = judge(judgment).exitCode === 0;
   const { caveats = [], ...settings } = hasPassed && onlyClaims !== true ? describePass(test, injected) : {};
   const hasJudgedReplicas =
-    judgment.clockControl !== undefined ||
+    evidence.hasJudgedReplicas === true ||
     findings.some(({ kind }) => kind === 'divergence') ||
     models.some(({ model, judged }) => model === 'eventual' && judged);
   const isPlainPass = hasPassed && isScript !== true && bug === null;

@@ -10,6 +10,7 @@ import { type Phase, phases } from '../history/phase.ts';
 import { type Test, scriptIn } from '../plan/plan.ts';
 import type { Journal } from '../history/journal.ts';
 import { type Mark, type MarkOf, markEvent } from '../history/marks.ts';
+import { hasUnexcusedFinding } from '../judge/judge-run.ts';
 import type { ScriptRecorder } from '../script/recorder.ts';
 import type { Position } from '../plan/script.ts';
 import type { Director } from './director.ts';
@@ -70,7 +71,7 @@ export class RunState {
   /** The longest time for which the current phase waits for the replicas to converge. Null if it does not wait for that. */
   convergenceWait: Duration | null = null;
   interrupted = false;
-  hasStalled = false;
+  readonly #findingKinds = new Set<string>();
 
   constructor(options: DriveOptions, safe: Guard, hooks: RunHooks) {
     const { test, cluster, journal, choices, recorder, director } = options;
@@ -121,10 +122,15 @@ export class RunState {
     });
   }
 
+  /** Whether the run has a finding of this kind that the judge will not excuse. Only then may it skip a check. */
+  hasFailedWith(kind: 'liveness' | 'no-restart' | 'unreadable'): boolean {
+    return this.#findingKinds.has(kind) && hasUnexcusedFinding({ test: this.test, events: this.journal.events }, kind);
+  }
+
   /** Appends a mark to the history and returns its time. */
   readonly mark = (mark: Mark): Instant => {
     const now = this.world.now();
-    this.hasStalled ||= mark.mark === 'finding' && mark.kind === 'liveness';
+    if (mark.mark === 'finding') this.#findingKinds.add(mark.kind);
     if (mark.mark === 'begin') this.pastFaults.push(mark.fault);
     this.watches.marked(now, mark);
     this.recorder?.mark(this.#position(), mark);

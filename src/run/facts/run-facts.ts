@@ -19,10 +19,14 @@ export interface RunConditions {
   readonly clockError?: ClockErrorReport | undefined;
 }
 
-export interface RunFacts extends RunConditions {
+/** The facts that need no logs. They can be read while the run is in progress. */
+export interface HistoryFacts extends RunConditions {
   readonly operations: readonly Operation[];
   readonly marks: readonly MarkEvent[];
   readonly clocks: ReturnType<typeof readClocks>;
+}
+
+export interface RunFacts extends HistoryFacts {
   readonly timeline: RunTimeline;
   /** The last mark of the run. Undefined if the history was cut short. */
   readonly end: MarkOf<'phase'> | undefined;
@@ -33,11 +37,10 @@ export interface RunFacts extends RunConditions {
 }
 
 /** @throws HistoryError if the history is malformed. */
-export async function establishFacts({ test, events }: Recording, readLogs: ReadLogs): Promise<RunFacts> {
+export function readHistoryFacts({ test, events }: Pick<Recording, 'test' | 'events'>): HistoryFacts {
   const [operations, marks] = [operationsIn(events), marksOf(events)];
   const faults = faultLog(marks);
   const clocks = readClocks(test, faults, events.at(-1)?.time ?? 0);
-  const end = marks.findLast(({ mark }) => isEnd(mark))?.mark as MarkOf<'phase'> | undefined;
   return {
     nodes: test.plan.nodes,
     operations,
@@ -46,7 +49,17 @@ export async function establishFacts({ test, events }: Recording, readLogs: Read
     clocks,
     clockError: clocks?.error,
     falseSuspicions: findFalseSuspicions(marks, faults),
-    timeline: await buildTimeline({ ...test.plan, operations, marks, faults, readLogs }),
+  };
+}
+
+/** @throws HistoryError if the history is malformed. */
+export async function establishFacts(recording: Recording, readLogs: ReadLogs): Promise<RunFacts> {
+  const facts = readHistoryFacts(recording);
+  const { operations, marks, faults } = facts;
+  const end = marks.findLast(({ mark }) => isEnd(mark))?.mark as MarkOf<'phase'> | undefined;
+  return {
+    ...facts,
+    timeline: await buildTimeline({ ...recording.test.plan, operations, marks, faults, readLogs }),
     end,
     isComplete: end !== undefined && end.interrupted !== true && findMemoryStop(marks) === undefined,
     finalFrom: marks.find(({ mark }) => mark.mark === 'phase' && mark.phase === 'final')?.index ?? Infinity,

@@ -8,7 +8,7 @@ import type { Evidence } from '../../report/notices.ts';
 import type { RunReport } from '../../report/run-report.ts';
 import { corruptedIn, faultLog } from '../facts/fault-log.ts';
 import { type Ending, type Recording, missedDeadlines, systemTitle } from '../facts/recording.ts';
-import type { RunFacts } from '../facts/run-facts.ts';
+import { type HistoryFacts, type RunFacts, readHistoryFacts } from '../facts/run-facts.ts';
 import type { MarkEvent } from '../history/marks.ts';
 import type { ReadLogs } from '../history/node-logs.ts';
 import { honestNodes } from '../plan/byzantine.ts';
@@ -30,7 +30,7 @@ import type { Coverage } from './coverage/coverage-item.ts';
 import { type InjectedRun, listUnreturned } from './coverage/fault-coverage.ts';
 import { findCoverage } from './coverage/run-coverage.ts';
 import { describeRefusal, listLeftBehind } from './coverage/upgrades.ts';
-import { excuseClockDelays } from './excuses/clock-delays.ts';
+import { excuseClockDelays, isMissedDeadline, needsClockControl } from './excuses/clock-delays.ts';
 import { judgeCorruption } from './excuses/corruption.ts';
 import { type JudgedExits, judgeExits } from './excuses/exits.ts';
 import { excuseFailedRestarts } from './excuses/failed-restarts.ts';
@@ -84,8 +84,9 @@ export async function judgeRun(
     stopsRemovedNodes && (scriptIn(plan) !== undefined || plan.optionalNemeses?.includes('membership') === true);
   const requested = { nemeses, mayFailAdminCalls, mayRefuseMembership, schedule: scheduleIn(plan) };
   const injected = { ...requested, operations, faults, marks, damaged, advice };
-  const counted = countFailures(test, injected, { models: checked, findings: recorded }, isComplete);
-  const { models, findings, control, delays, notes: clockNotes } = excuseClockDelays(test, marks, counted);
+  const clock = excuseClockDelays(test, marks, { models: checked, findings: recorded });
+  const counted = countFailures(test, injected, clock, isComplete);
+  const { models, findings } = counted;
 
   const wait = recording.imported
     ? []
@@ -99,7 +100,7 @@ export async function judgeRun(
     coverage,
     checks: accountForChecks(test, injected, finalFrom),
     notes: [
-      ...clockNotes,
+      ...clock.notes,
       ...wait,
       ...new Set(models.flatMap(({ note }) => note ?? [])),
       ...counted.notes,
@@ -107,7 +108,7 @@ export async function judgeRun(
       ...setAside.exitNotes,
     ],
     refusedCalls: counted.refusedCalls,
-    clockControl: control,
+    clockControl: clock.control,
     refusedToStart: setAside.refusedToStart,
     hasFailedFirstStart: setAside.hasFailedFirstStart,
     unserving: await findUnservingNodes(recording, injected, { coverage, finalFrom }, readLogs),
@@ -115,8 +116,20 @@ export async function judgeRun(
     ending,
     replicas,
     figures,
-    setAside: { ...setAside, evidence: { ...setAside.evidence, clockDelays: delays } },
+    setAside: { ...setAside, evidence: { ...setAside.evidence, ...clock.evidence } },
   };
+}
+
+/**
+ * Whether a run in progress has a finding of this kind that nothing excuses. Only such a finding may end a run before its
+ * remaining checks. A missed deadline does not count yet if a control run will decide on it.
+ */
+export function hasUnexcusedFinding(recording: Pick<Recording, 'test' | 'events'>, kind: string): boolean {
+  const { test } = recording;
+  const facts = readHistoryFacts(recording);
+  if (isMissedDeadline({ kind }) && needsClockControl(test, facts.marks)) return false;
+  const { findings } = judgeCorruption(test, facts, { models: [], findings: extractFindings(test, facts).findings });
+  return excuseAfterRefusals(facts.marks, [], findings).findings.some((finding) => finding.kind === kind);
 }
 
 /** Keeps the failures that count against the system, and explains the others. */
@@ -219,7 +232,7 @@ function describeTest(
 
 function extractFindings(
   test: Test,
-  facts: RunFacts,
+  facts: HistoryFacts,
 ): ReturnType<typeof excuseFindings> &
   ReturnType<typeof excuseRefusedStarts> &
   JudgedExits & { readonly evidence: Evidence } {

@@ -101,7 +101,10 @@ const nodeDown = when('node-down', (_, run) => run.hasNodeDown === true);
 const lossy = when('unreliable-network', (_, run) => run.isLossy === true);
 /** A slow disk, and a crash at a disk call, do not count, because no call fails. */
 const diskError = when('disk-error', (_, { faults }) => faults.some(failsDiskCalls));
-const clock = when('clock', (_, { faults }) => faults.some(({ kind }) => kind === 'clock'));
+const clock = when(
+  'clock',
+  ({ plan }, { faults }) => plan.failOn?.includes('clock') !== true && faults.some(({ kind }) => kind === 'clock'),
+);
 const corruption = when('corruption', (_, { faults }) => faults.some(({ kind }) => kind === 'corrupt'));
 const dataLoss = when('data-loss', (test, { faults }) => exceedsSurvival(test, faults));
 const crash = when('crash', (test, { faults }) =>

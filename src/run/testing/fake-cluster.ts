@@ -1,5 +1,5 @@
 /** A fake cluster on virtual time, backed by a single map. It is correct unless a test overrides its behavior. */
-import type { Observation } from '../../core/observed/observations.ts';
+import { type Observation, environmentError } from '../../core/observed/observations.ts';
 import { Heap } from '../../core/heap.ts';
 import type { NodeId } from '../../core/ids.ts';
 import { nodeNames } from '../../core/ids.ts';
@@ -12,6 +12,7 @@ import type {
   Environment,
   Finding,
   Sequencer,
+  StoreCluster,
   VirtualTime,
   World,
 } from '../../environments/environment.ts';
@@ -33,6 +34,10 @@ export interface FakeBehaviour {
   /** The trace of a simulation. Defaults to none, as on real machines. */
   readonly trace?: ReturnType<VirtualTime['trace']>;
   readonly failures?: (now: Instant) => readonly string[];
+  /** The observations that the environment reports from the start. */
+  readonly observations?: readonly Observation[];
+  /** The nodes of a store that are not back. Without this, the cluster is not a store. */
+  readonly recovering?: StoreCluster['recoveringNodes'];
   readonly finalObservations?: readonly Observation[];
   /** Simulates a stall: every event that is due in this interval fires at its end. */
   readonly stall?: { readonly from: Instant; readonly to: Instant };
@@ -125,11 +130,17 @@ export class FakeCluster implements Cluster {
   }
 
   findings(): readonly Finding[] {
-    return this.#behaviour.findings ?? [];
+    return (this.#behaviour.findings ?? []).filter(({ at }) => at <= this.#now);
   }
 
   observations(): readonly Observation[] {
-    return (this.#behaviour.failures?.(this.#now) ?? []).map((message) => ({ kind: 'environment-error', message }));
+    const { observations = [], failures } = this.#behaviour;
+    return [...observations, ...(failures?.(this.#now) ?? []).map(environmentError)];
+  }
+
+  get store(): StoreCluster | undefined {
+    const { recovering } = this.#behaviour;
+    return recovering && { facts: async () => null, declareLeaderless: () => {}, recoveringNodes: recovering };
   }
 
   finalObservations(): readonly Observation[] {

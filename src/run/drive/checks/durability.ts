@@ -26,6 +26,7 @@ export class DurabilityCheck {
   readonly #startWithin: number;
   readonly #healedAt: Instant;
   readonly #limit: number;
+  #hasReportedStarts = false;
   /** Cancels the next retry. */
   close: Cancel = () => {};
 
@@ -56,34 +57,39 @@ export class DurabilityCheck {
     if (this.#run.test.plan.nodes.every((node) => injector.corrupted.has(node)) && allowed.length > 0) return 'failed';
     // Skip the check if a node is allowed to stay down, because the other nodes may be unable to start without it.
     if (allowed.length > 0 || this.#run.ruleOn('restart').mode !== 'enforced') return 'proceed';
+    if (this.#hasReportedStarts) return 'proceed';
     const exited = unstarted.filter(({ exits }) => exits > 0);
     const failed =
       exited.length > 0 || !this.#mustServe ? exited : unstarted.filter(({ isClientStuck }) => !isClientStuck);
     if (failed.length === 0) return 'proceed';
     if (waited < Math.max(this.#limit, this.#startWithin)) return 'wait';
     for (const one of failed) this.#reportStart(one);
-    return 'failed';
+    this.#hasReportedStarts = true;
+    if (this.#run.hasFailedWith('no-restart')) return 'failed';
+    // The judge has other excuses too, such as an old version's refusal of a newer format.
+    for (const { node } of failed) injector.corrupted.add(node);
+    return 'proceed';
   }
 
   /**
    * Rereads the keys that have an acknowledged write but no successful final read. `since` is the time at which the
    * final reads started.
    */
-  checkReads(since: Instant, isReady: boolean, done: (hasFailed: boolean) => void): void {
+  checkReads(since: Instant, isReady: boolean, done: () => void): void {
     const { test, injector, world, operations, journal } = this.#run;
     const isExcused =
       injector.corrupted.size + this.#recovering('unstarted').length > 0 ||
       (!isReady && test.plan.nodes.some((node) => this.#mayStayDown(node)));
-    if (isExcused || !this.#mustServe) return done(false);
+    if (isExcused || !this.#mustServe) return done();
     const unread = findUnreadKeys(operationsIn(journal.events), since);
-    if (unread.length === 0) return done(false);
+    if (unread.length === 0) return done();
     const retried = unread.slice(0, maxRetriedKeys);
     const end = since + this.#limit;
     const confirmed = retried.filter(({ last }) => last.invokedAt >= end);
     const [first] = confirmed;
     if (first !== undefined) {
       // Do not blame the store if the read failed instantly, because the request then never left the client.
-      if (first.last.completedAt === first.last.invokedAt) return done(false);
+      if (first.last.completedAt === first.last.invokedAt) return done();
       const others = unread.length - confirmed.length;
       const keys =
         confirmed.map(({ key }) => key).join(', ') + (others > 0 ? ` and ${pluralize(others, 'other key')}` : '');
@@ -93,7 +99,7 @@ export class DurabilityCheck {
         '',
         `The acknowledged data of ${keys} was still unreadable ${formatElapsed(this.#limit)} after all faults had healed. Last error: ${error}.`,
       );
-      return done(true);
+      return done();
     }
     const reads = test.plan.nodes.flatMap((node) => retried.map(({ call }) => ({ node, call })));
     this.close = world.after(nanoseconds(Math.max(0, Math.min(world.now() - since, end - world.now()))), () => {

@@ -14,9 +14,9 @@ export class FinalPhase extends RunPhase {
   reads: FinalReads | null = null;
 
   start(recovery: RecoveryResult): void {
-    const { test, world, operations, injector, player, hasStalled, recoveryLimit } = this.run;
-    // Skip the final reads if a scripted run has stalled. They would take long and add nothing to a shrunk run.
-    if (hasStalled && player !== null && test.plan.stopsEarly === true) return this.go.end();
+    const { test, world, operations, injector, player, recoveryLimit } = this.run;
+    // Skip the final reads if a scripted run has failed with a stall. They would take long and add nothing to a shrunk run.
+    if (player !== null && test.plan.stopsEarly === true && this.run.hasFailedWith('liveness')) return this.go.end();
     if (scriptIn(test.plan)?.ending.kind === 'stop') return this.go.end();
     const ruling = this.run.ruleOn('final-reads');
     const done = (): void => this.#checkDurability(recovery);
@@ -35,7 +35,7 @@ export class FinalPhase extends RunPhase {
     const violation = isLate ? reads.describeViolation(run.injector.isHealed) : null;
     if (violation !== null) {
       run.addStall(violation);
-      return this.go.end();
+      if (run.hasFailedWith('liveness')) return this.go.end();
     }
     // Note the timeout unless only retries remain. The coverage check already reports reads that never succeeded.
     if (isLate && !reads.isRetrying) run.observe({ kind: 'late-final-reads', ...run.measuredLimit });
@@ -46,8 +46,8 @@ export class FinalPhase extends RunPhase {
   #checkDurability({ durability, hasRecovered }: RecoveryResult): void {
     if (durability === null || this.run.interrupted) return this.go.next();
     [this.reads, this.run.deadline] = [null, instant(Infinity)];
-    durability.checkReads(this.run.enteredAt, hasRecovered, (hasFailed) =>
-      hasFailed ? this.go.end() : this.go.next(),
+    durability.checkReads(this.run.enteredAt, hasRecovered, () =>
+      this.run.hasFailedWith('unreadable') ? this.go.end() : this.go.next(),
     );
   }
 }

@@ -35,10 +35,12 @@ export class HealPhase extends RunPhase {
 
   /** Called twice: when the operations of the main phase have completed, and when its faults have ended. */
   settle(): void {
-    const { test, cluster, phase, hasStalled } = this.run;
+    const { test, cluster, phase } = this.run;
     if (--this.#pending > 0 || phase !== 'heal') return;
-    // End the run if a program or a store has stalled, because waiting again for its recovery would waste CPU time.
-    const isOver = scriptIn(test.plan)?.ending.kind === 'stop' || (hasStalled && test.plan.recoveryTime !== undefined);
+    // End the run if a program or a store has failed with a stall, because waiting again for its recovery would waste CPU time.
+    const isOver =
+      scriptIn(test.plan)?.ending.kind === 'stop' ||
+      (test.plan.recoveryTime !== undefined && this.run.hasFailedWith('liveness'));
     const unstarted = ofKind(cluster.store?.recoveringNodes() ?? [], 'unstarted');
     if (isOver && !unstarted.some(({ exits }) => exits > 0)) this.go.end();
     else this.go.next();

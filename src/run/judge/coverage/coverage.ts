@@ -556,7 +556,7 @@ function findStarvedRead({ operations, finalFrom, clients }: FinalReadsInput): O
  * Requires every planned final read to succeed. For workloads with `mayFailOften`, it is enough that one node serves
  * its final reads.
  */
-function finalReadsServed(input: CoverageInput): Coverage {
+export function finalReadsServed(input: FinalReadsInput & Pick<CoverageInput, 'events'>): Coverage {
   const name = finalReadsItem;
   const { planned, ok, nodes, failed } = tallyFinalReads(input);
   if (planned === 0)

@@ -7,7 +7,7 @@ import { byzantineNodes } from '../../plan/byzantine.ts';
 import { primaryTargets } from '../../plan/plan.ts';
 import type { MarkOf } from '../../history/marks.ts';
 import { type Coverage, memoryItem } from './coverage-item.ts';
-import { checkByzantineCoverage, checkCoverage } from './coverage.ts';
+import { checkByzantineCoverage, checkCoverage, finalReadsServed } from './coverage.ts';
 import { GroupHistory } from '../../facts/group-history.ts';
 import { type InjectedRun, isMembershipChange } from './fault-coverage.ts';
 import { checkOutages } from './outage-coverage.ts';
@@ -36,30 +36,37 @@ export function findCoverage(
   const ended = end !== undefined;
   const interrupted = end?.interrupted === true;
   // Skip the coverage checks if a finding ended the run early, because the finding explains the missing coverage. A
-  // node program's run ends at its first finding, and any run ends at an endless loop.
-  if (capabilitiesOf(system).endsAtFinding && marks.some(({ mark }) => mark.mark === 'finding' && mark.node !== ''))
-    return [];
-  if (marks.some(({ mark }) => mark.mark === 'finding' && mark.kind === 'runaway')) return [];
+  // node program's run ends at its first finding, and any run ends at an endless loop. An excused finding explains nothing.
+  if (capabilitiesOf(system).endsAtFinding && findings.some(({ node }) => node !== '')) return [];
+  if (findings.some(({ kind }) => kind === 'runaway')) return [];
   if (endedAtStall(plan, findings)) return [];
   const outOfMemory = findMemoryStop(marks);
   if (outOfMemory !== undefined) return [{ name: memoryItem, met: false, text: outOfMemory }];
   const hasFailed = findings.length > 0 || models.some(({ judged, valid }) => judged && valid === false);
   const mayPass = ended && !interrupted && !hasFailed;
-  if (plan.pattern.kind === 'script') {
-    const { script } = plan.pattern;
-    const fix = mayPass ? checkFixCoverage(script, plan, end) : [];
-    const required = faults.filter((one) => injected.mayRefuseMembership !== true || !isMembershipChange(one));
-    return [...checkScriptCoverage(script, operations, required, end, events), ...fix];
-  }
-  const common = checkCoverage({
-    ...injected,
-    primaryTargets: system.kind === 'store' && system.leadership === undefined ? primaryTargets(test) : [],
-    namedTargets: namedTargets(test),
+  const finalReads = {
     events,
+    operations,
+    finalFrom,
     clients: plan,
     corrupted: damaged,
     servers: servingNodes(test),
     mayFailOften: workload.mayFailOften === true,
+  };
+  if (plan.pattern.kind === 'script') {
+    const { script } = plan.pattern;
+    const fix = mayPass ? checkFixCoverage(script, plan, end) : [];
+    const required = faults.filter((one) => injected.mayRefuseMembership !== true || !isMembershipChange(one));
+    // A script needs no final reads, unless only they can show that the system has come back from an excused stall.
+    const hasStalled = marks.some(({ mark }) => mark.mark === 'finding' && mark.kind === 'liveness');
+    const served = mayPass && hasStalled ? [finalReadsServed(finalReads)] : [];
+    return [...checkScriptCoverage(script, operations, required, end, events), ...served, ...fix];
+  }
+  const common = checkCoverage({
+    ...injected,
+    ...finalReads,
+    primaryTargets: system.kind === 'store' && system.leadership === undefined ? primaryTargets(test) : [],
+    namedTargets: namedTargets(test),
     imported,
     functions: workload.functions(plan.workloadOptions),
     supportsWrites: imported === undefined && system.operations.includes('write'),
@@ -67,7 +74,6 @@ export function findCoverage(
     ended,
     interrupted,
     missedDeadlines: missedDeadlines(marks),
-    finalFrom,
     recoveryFrom:
       plan.recoveryTime === undefined
         ? undefined

@@ -35,10 +35,12 @@ it('the violation of a control run is quoted with its counterexample', () => {
   const stalled = { models: [], findings: findings.slice(0, 1) };
   expect(excuseClockDelays(store, marks, stalled)).toMatchObject({
     control: 'failed',
-    delays: [
-      {
-        text: 'Text. A control run with the same seed and no clock faults failed in another way: Violated. A read was stale.',
-      },
-    ],
+    evidence: {
+      clockDelays: [
+        {
+          text: 'Text. A control run with the same seed and no clock faults failed in another way: Violated. A read was stale.',
+        },
+      ],
+    },
   });
 });

@@ -10,6 +10,7 @@ import { describeObservation } from '../../../core/observed/observation-text.ts'
 import { type ControlOutcome, type ObservationOf, ofKind } from '../../../core/observed/observations.ts';
 import { formatElapsed, formatTime } from '../../../core/time-format.ts';
 import { capabilitiesOf } from '../../../protocol/system-capabilities.ts';
+import type { Evidence } from '../../../report/notices.ts';
 import type { RunReport } from '../../../report/run-report.ts';
 import { type LoggedFault, faultLog } from '../../facts/fault-log.ts';
 import { firstLine } from '../../facts/findings.ts';
@@ -20,14 +21,16 @@ import type { Test } from '../../plan/plan.ts';
 type Failures = Pick<RunReport, 'models' | 'findings'>;
 
 /** The findings that say only that something did not happen in time. */
-const isLate = ({ kind }: { readonly kind: string }): boolean => kind === 'liveness' || kind === 'divergence';
+export const isMissedDeadline = ({ kind }: { readonly kind: string }): boolean =>
+  kind === 'liveness' || kind === 'divergence';
 
 const isViolated = ({ judged, valid }: Failures['models'][number]): boolean => judged && valid === false;
 
 const isUnconverged = (marks: readonly MarkEvent[]): boolean => marks.some(({ mark }) => mark.mark === 'unconverged');
 
 const hasMissedDeadline = (test: Test, marks: readonly MarkEvent[]): boolean =>
-  marks.some(({ mark }) => mark.mark === 'finding' && isLate(mark)) || (decidesEventual(test) && isUnconverged(marks));
+  marks.some(({ mark }) => mark.mark === 'finding' && isMissedDeadline(mark)) ||
+  (decidesEventual(test) && isUnconverged(marks));
 
 /** A protocol states its assumptions about clocks instead, and real nodes cannot repeat a run. */
 export const needsClockControl = (test: Test, marks: readonly MarkEvent[]): boolean =>
@@ -46,7 +49,7 @@ export function observeControl(control: {
   history: readonly HistoryEvent[];
 }): ObservationOf<'clock-control'> {
   const { report, history } = control;
-  const isLateToo = report.findings.some(isLate) || findDiverged(report, marksOf(history)) !== undefined;
+  const isLateToo = report.findings.some(isMissedDeadline) || findDiverged(report, marksOf(history)) !== undefined;
   const { exitCode, headline } = report.outcome;
   const outcome = isLateToo ? 'late' : exitCode === 0 ? 'passed' : exitCode === 1 ? 'failed' : 'other';
   // The control run is not saved, so keep its counterexample.
@@ -73,8 +76,8 @@ function describeStepBack(faults: readonly LoggedFault[]): readonly string[] {
 export interface ClockDelays extends Failures {
   /** The outcome of the control run. Set only if a failure was excused. */
   readonly control?: ControlOutcome;
-  /** The excused failure, for the table of notices. */
-  readonly delays: readonly { readonly text: string }[];
+  /** The excused failures, for the table of notices. */
+  readonly evidence?: Pick<Evidence, 'clockDelays' | 'hasJudgedReplicas'>;
   /** What the clocks did, if the failure counts. */
   readonly notes: readonly string[];
 }
@@ -82,17 +85,23 @@ export interface ClockDelays extends Failures {
 export function excuseClockDelays(test: Test, marks: readonly MarkEvent[], failures: Failures): ClockDelays {
   const { models, findings } = failures;
   const diverged = findDiverged(failures, marks);
-  const miss = findings.find(isLate)?.text ?? diverged?.refutation?.sentence;
-  if (miss === undefined || !capabilitiesOf(test.system).isSupervised) return { ...failures, delays: [], notes: [] };
+  const misses = [
+    ...findings.filter(isMissedDeadline).map(({ text }) => text),
+    diverged?.refutation?.sentence ?? [],
+  ].flat();
+  if (misses.length === 0 || !capabilitiesOf(test.system).isSupervised) return { ...failures, notes: [] };
   const [control] = ofKind(observationsIn(marks), 'clock-control');
   const notes = [...describeStepBack(faultLog(marks)), ...(control ? [describeObservation(control)] : [])];
-  if (control === undefined || control.outcome === 'late') return { ...failures, delays: [], notes };
+  if (control === undefined || control.outcome === 'late') return { ...failures, notes };
   const exceeded = 'a clock fault delayed the replicas';
   return {
     models: models.map((one) => (one === diverged ? { ...one, judged: false, exceeded } : one)),
-    findings: findings.filter((one) => !isLate(one)),
+    findings: findings.filter((one) => !isMissedDeadline(one)),
     control: control.outcome,
-    delays: [{ text: [withPeriod(firstLine(miss)), ...notes].join(' ') }],
+    evidence: {
+      clockDelays: [{ text: [...misses.map((miss) => withPeriod(firstLine(miss))), ...notes].join(' ') }],
+      hasJudgedReplicas: diverged !== undefined || findings.some(({ kind }) => kind === 'divergence'),
+    },
     notes: [],
   };
 }

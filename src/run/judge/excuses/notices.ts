@@ -15,7 +15,7 @@ import {
 } from '../../../report/notices.ts';
 import type { FindingReport, RunReport } from '../../../report/run-report.ts';
 import { firstLine } from '../../facts/findings.ts';
-import type { RunFacts } from '../../facts/run-facts.ts';
+import type { HistoryFacts } from '../../facts/run-facts.ts';
 import { observationsIn, warningsIn } from '../../history/marks.ts';
 import type { Test } from '../../plan/plan.ts';
 import { exceedsSurvival } from '../../plan/survival.ts';
@@ -23,7 +23,7 @@ import { exceedsSurvival } from '../../plan/survival.ts';
 /** Adds the run's history and the nodes' warnings to the failures that the judge has set aside. */
 export function gatherEvidence(
   test: Test,
-  { operations, marks, faults }: RunFacts,
+  { operations, marks, faults }: HistoryFacts,
   { exits, down, untolerated }: Pick<Evidence, 'down' | 'untolerated'> & { readonly exits: readonly Observation[] },
 ): Evidence {
   const observations = observationsIn(marks);

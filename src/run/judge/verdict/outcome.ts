@@ -161,25 +161,31 @@ function decide(input: OutcomeInput): Verdict | Omit<Verdict, 'headline'> {
     const open = undecided.map(({ model, summary }) => ({ kind: 'undecided-model', model, summary }) as const);
     return { kind: 'unknown', exitCode: 2, headline, reasons: [...open, ...reasons] };
   }
-  // The missed deadline explains any gaps in the coverage, and the control run has met the same goals.
-  if (input.clockControl === 'passed')
-    return {
-      kind: 'valid',
-      exitCode: 0,
-      headline: `${subject} did not recover in time after a clock fault, but passed without clock faults.`,
-      reasons: notes,
-    };
+  const unchecked = undecided.map(({ model, summary }) => ({ kind: 'unchecked-model', model, summary }) as const);
+  const gaps = [...unchecked, ...unmet];
+  if (input.clockControl !== undefined) return judgeClockDelay(input, gaps, notes);
+  if (judged.length === 0 && models.some(({ exceeded }) => exceeded !== undefined))
+    return exceededOutcome(subject, models, [...notes, ...unmet]);
+  return judgeCoverage(input, judged, gaps, notes);
+}
+
+/** Decides a run whose only failures are deadlines that its control run has not missed. */
+function judgeClockDelay(
+  { subject, clockControl, checks }: OutcomeInput,
+  gaps: readonly VerdictReason[],
+  notes: readonly VerdictReason[],
+): Verdict {
   // Only the unsaved control run has the failure. This run is undecided instead of inconclusive, so that a batch names it.
-  if (input.clockControl === 'failed') {
+  if (clockControl === 'failed') {
     const headline = `Undecided: ${midSentence(subject)} failed in a control run without clock faults. To save such a failure, search without the nemesis clock.`;
     return { kind: 'unknown', exitCode: 2, headline, reasons: notes };
   }
-  if (input.clockControl !== undefined)
-    return inconclusive(`${midSentence(subject)} did not recover in time after a clock fault.`, notes);
-  if (judged.length === 0 && models.some(({ exceeded }) => exceeded !== undefined))
-    return exceededOutcome(subject, models, [...notes, ...unmet]);
-  const unchecked = undecided.map(({ model, summary }) => ({ kind: 'unchecked-model', model, summary }) as const);
-  return judgeCoverage(input, judged, [...unchecked, ...unmet], notes);
+  const delay = 'did not recover in time after a clock fault';
+  if (clockControl !== 'passed') return inconclusive(`${midSentence(subject)} ${delay}.`, notes);
+  // The control run excuses only the deadline. The run itself must still test enough, which includes its final reads.
+  if (gaps.length > 0) return inconclusive(`${midSentence(subject)} ${delay}.`, [...gaps, ...notes]);
+  const headline = `${subject} ${delay}, but passed its other checks, and a run without clock faults.`;
+  return { kind: 'valid', exitCode: 0, headline: headline + qualifyPass(checks), reasons: notes };
 }
 
 /** Decides whether a run without a failure has tested enough to pass. */
