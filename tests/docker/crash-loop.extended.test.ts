@@ -31,6 +31,17 @@ test('a start in containers gives up on a crash loop, and names its cause', asyn
   expect([code, err]).toEqual([254, expect.stringMatching(/^api exited .*FATAL: bad FOO$/m)]);
 });
 
+test('an exit during the first start is routine, even if another node is already ready', async () => {
+  const slow = shell(`test -e /tmp/once || { : >/tmp/once; sleep 5; exit 1; }; ${serve}`, {
+    ...restarting,
+    environment: { PRIMARY: 'http://fast:8080' },
+  });
+  using project = await withServices({ fast: shell(serve, restarting), slow });
+  const command = 'test --services fast:8080,slow:8080 --nemesis none --time-limit 3 --fail-on crash --json';
+  const { code, out } = await project.harness(...wordsOf(command));
+  expect([code, JSON.parse(out).findings]).toEqual([0, []]);
+});
+
 test('a simulated service may restart until a slow database listens', async () => {
   const api = shell(`node -e "net.connect(5432, 'db', process.exit)"; ${serve}`, restarting);
   const db = shell(`sleep 45; exec node -e "net.createServer((socket) => socket.destroy()).listen(5432)"`);

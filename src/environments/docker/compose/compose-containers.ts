@@ -213,11 +213,11 @@ export class ComposeContainers implements NodeContainers {
         throw error;
       },
     );
+    if (this.#started.add(node).size < this.#context.deployment.nodes.length) return;
     this.#isReady = true;
     // Stop watching for crash loops once all nodes have started. Discovery keeps watching, because its nodes have only
     // been launched at this point, and may not be ready.
-    if (this.#started.add(node).size === this.#context.deployment.nodes.length && !this.#isDiscovery)
-      this.loops[Symbol.dispose]();
+    if (!this.#isDiscovery) this.loops[Symbol.dispose]();
   }
 
   async #onExit(name: string, exit: StartExit): Promise<void> {
