@@ -5,7 +5,7 @@ import type { Claim } from '../../protocol/claim.ts';
 import { drive } from './driver.ts';
 import { guard } from './guard.ts';
 import { Journal } from '../history/journal.ts';
-import { type Mark, marksOf } from '../history/marks.ts';
+import { type Mark, marksOf, observationsIn } from '../history/marks.ts';
 import { type FakeBehaviour, FakeCluster, serve } from '../testing/fake-cluster.ts';
 import { fakeTest } from '../testing/fake-test.ts';
 import type { Test } from '../plan/plan.ts';
@@ -60,6 +60,15 @@ describe('a run', () => {
     const peeks = marks.flatMap((mark) => (mark.mark === 'peek' ? [`${mark.round} ${mark.node}`] : []));
     expect(peeks).toEqual(['1 n1', '1 n2', '1 n3', '2 n1', '2 n2', '2 n3']);
     expect(cluster.waiting).toBe(0);
+  });
+
+  it('reports only the half-open connections of a node that differs', async () => {
+    const journal = new Journal(null);
+    const cluster = new FakeCluster({ peek: (node) => ({ ok: true, value: node === 'n3' ? 1 : 2 }) });
+    const halfOpen = ['n2', 'n3'].map((node) => ({ kind: 'half-open', node, peer: 'n1' }));
+    const simulation = { listHalfOpen: () => halfOpen, counters: () => undefined, roleChanges: () => [] };
+    await drive({ test: peeking(), cluster: Object.assign(cluster, { simulation } as object), journal, signal: never });
+    expect(observationsIn(marksOf(journal.events))).toEqual([halfOpen[1]]);
   });
 
   it('stops polling at the deadline if the nodes never agree', async () => {

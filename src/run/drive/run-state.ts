@@ -135,8 +135,7 @@ export class RunState {
     this.watches.marked(now, mark);
     this.recorder?.mark(this.#position(), mark);
     this.journal.append(markEvent(now, mark));
-    if (mark.mark === 'unconverged' || (mark.mark === 'finding' && mark.kind === 'liveness'))
-      this.#observeHalfOpen(mark.nodes);
+    if (mark.mark === 'finding' && mark.kind === 'liveness') this.observeHalfOpen(mark.nodes);
     return now;
   };
 
@@ -172,7 +171,7 @@ export class RunState {
   }
 
   /** Records one half-open connection for each pair of nodes that includes a stuck one. By default, all count as stuck. */
-  #observeHalfOpen(stuck: readonly string[] = []): void {
+  observeHalfOpen(stuck: readonly string[] = []): void {
     const all = this.cluster.simulation?.listHalfOpen() ?? [];
     const relevant = all.filter(({ node, peer }) => stuck.length === 0 || stuck.includes(node) || stuck.includes(peer));
     this.events.record([...new Map(relevant.map((one) => [`${one.node} ${one.peer}`, one])).values()]);

@@ -124,6 +124,11 @@ export class ConvergenceCheck {
     return { mark: 'unconverged', nodes: this.#options.nodes, bound: this.bound };
   }
 
+  /** The nodes that differed from the others in the last round, or have never answered. */
+  get lateNodes(): readonly string[] {
+    return [...listDissenters(this.#differences), ...this.#silent];
+  }
+
   get #stuck(): readonly Difference[] {
     return this.#differences.filter(({ lasted }) => lasted >= (this.#recoveryTime ?? Infinity));
   }

@@ -36,7 +36,10 @@ export class ConvergePhase extends RunPhase {
     if (run.interrupted) return this.go.end();
     if (check?.isUnsupported !== true && (!run.isLate || check?.isCatchingUp === true)) return;
     const { omission = null, difference = null, divergence = null } = check ?? {};
-    if (check?.isUnsupported === false) run.mark(check.timeoutMark);
+    if (check?.isUnsupported === false) {
+      run.mark(check.timeoutMark);
+      run.observeHalfOpen(check.lateNodes);
+    }
     if (omission !== null) run.observe(omission);
     if (difference !== null) run.observe(difference);
     if (divergence !== null)
