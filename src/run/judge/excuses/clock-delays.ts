@@ -85,22 +85,22 @@ export interface ClockDelays extends Failures {
 export function excuseClockDelays(test: Test, marks: readonly MarkEvent[], failures: Failures): ClockDelays {
   const { models, findings } = failures;
   const diverged = findDiverged(failures, marks);
-  const misses = [
-    ...findings.filter(isMissedDeadline).map(({ text }) => text),
-    diverged?.refutation?.sentence ?? [],
-  ].flat();
-  if (misses.length === 0 || !capabilitiesOf(test.system).isSupervised) return { ...failures, notes: [] };
+  const late = findings.find(isMissedDeadline);
+  const miss = late?.text ?? diverged?.refutation?.sentence;
+  if (miss === undefined || !capabilitiesOf(test.system).isSupervised) return { ...failures, notes: [] };
   const [control] = ofKind(observationsIn(marks), 'clock-control');
   const notes = [...describeStepBack(faultLog(marks)), ...(control ? [describeObservation(control)] : [])];
   if (control === undefined || control.outcome === 'late') return { ...failures, notes };
+  const hasJudgedReplicas = diverged !== undefined || findings.some(({ kind }) => kind === 'divergence');
+  const also = hasJudgedReplicas && late?.kind === 'liveness' ? ['The replicas also differed at the end.'] : [];
   const exceeded = 'a clock fault delayed the replicas';
   return {
     models: models.map((one) => (one === diverged ? { ...one, judged: false, exceeded } : one)),
     findings: findings.filter((one) => !isMissedDeadline(one)),
     control: control.outcome,
     evidence: {
-      clockDelays: [{ text: [...misses.map((miss) => withPeriod(firstLine(miss))), ...notes].join(' ') }],
-      hasJudgedReplicas: diverged !== undefined || findings.some(({ kind }) => kind === 'divergence'),
+      clockDelays: [{ text: [withPeriod(firstLine(miss)), ...also, ...notes].join(' ') }],
+      hasJudgedReplicas,
     },
     notes: [],
   };
