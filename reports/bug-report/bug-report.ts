@@ -2,6 +2,7 @@
  * Renders one case of a sweep as Markdown for the maintainers of the store, service or library, who have neither harness nor the run's
  * files.
  */
+import type { Reaction } from '../../src/core/observed/fault-effects.ts';
 import { basename } from 'node:path';
 import { type Operation, effectsOf } from 'knossos-ts';
 import { codeBlock, codeSpan, escapeMarkdown } from '../rows/markdown.ts';
@@ -178,12 +179,14 @@ function describeResult({
       expected:
         'The node starts again. This is a bug only if the store is meant to recover from such a fault by itself.',
     };
-  const crashed = faults.flatMap(({ effects = [] }) => effects.filter(({ kind }) => kind === 'crashed'));
+  const crashed = faults.flatMap(({ effects = [] }) =>
+    effects.filter((one): one is Reaction => one.kind === 'crashed'),
+  );
   if (crashed.length === 0) return { title: 'no failure', seen: escapeMarkdown(outcome.headline), expected: guarantee };
   return {
     title: 'crash',
-    seen: `${crashed.map(({ node }) => node).join(', ')} crashed; see the log below. No loss of data was seen after the restart.`,
-    expected: 'After the error, the node keeps running or exits deliberately.',
+    seen: `${crashed.map(({ node, text = `${node} crashed.` }) => escapeMarkdown(text)).join(' ')} No loss of data was seen after the restart.`,
+    expected: 'The node does not crash, neither at the fault nor during its recovery. It may exit deliberately.',
   };
 }
 

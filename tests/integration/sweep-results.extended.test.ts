@@ -57,6 +57,13 @@ describe('a sweep', needs(whyNoServers), () => {
     expect(codes).toEqual([1, 0]);
   });
 
+  it('shows an assertion that fails during the recovery from a kill as a crash', async () => {
+    using project = fragileStore('if (unlink("temporary") == 0) puts("Assertion 0 failed"), fflush(stdout), abort();');
+    const { code, cases } = await sweep(project, '--stages 1 --site write --fail-on crash');
+    const crash = { effect: 'kill', outcome: 'crashed', text: expect.stringContaining('Assertion') };
+    expect([code, cases]).toEqual([1, expect.arrayContaining([expect.objectContaining(crash)])]);
+  });
+
   it('keeps the logs of a store that does not start', async () => {
     using project = fragileStore('puts("no configuration"); exit(3);');
     const { code, err } = await project.harness(...`sweep disk --system ${name}`.split(' '));

@@ -2,6 +2,7 @@
 import type { CallProblem, CallSite } from '../../core/observed/disk-calls.ts';
 import { formatCount, formatPercentFloor, pluralize } from '../../core/format.ts';
 import { groupBy } from '../../core/group-by.ts';
+import type { Reaction } from '../../core/observed/fault-effects.ts';
 import type { MessageSite } from '../../core/observed/messages.ts';
 import { formatEstimate } from '../../core/time-format.ts';
 import type { FailureSymptom } from '../../report/failure-symptom.ts';
@@ -31,7 +32,7 @@ import {
 } from './network/unread-connections.ts';
 
 /**
- * The outcomes of a case, worst first. `crashed`, `refused` and `exited` say how a node reacted to an error when no
+ * The outcomes of a case, worst first. `crashed`, `refused` and `exited` say how a node reacted to a fault when no
  * loss of data was seen. `missed` means that the fault was not injected, because the node did not repeat the call or
  * the message.
  */
@@ -148,8 +149,10 @@ export function toCaseResult(one: PlannedCase, result: SeedResult): CaseResult {
     if (fault === null) return ['missed', reasons[0] ?? ''];
     if (!(isMessageCase(one) && one.siteId !== concurrentCalls.id ? hasCheckedClaims(result) : isConclusive(result)))
       return ['undecided', reasons[0] ?? headline];
-    const ending = (['crashed', 'exited'] as const).find((name) => effects.some((found) => found.kind === name));
-    return [ending ?? 'passed', reaction];
+    const crash = effects.find((found): found is Reaction => found.kind === 'crashed');
+    // The text of a healed disk fault does not mention a crash during the recovery.
+    if (crash !== undefined) return ['crashed', isMessageCase(one) ? reaction : (crash.text ?? reaction)];
+    return [effects.some((found) => found.kind === 'exited') ? 'exited' : 'passed', reaction];
   })();
   const excuses =
     result.excuses?.filter((it) => failOnInRuns.some((name) => name === noticeKinds[it.kind].failOn)) ?? [];

@@ -29,10 +29,15 @@ export interface StalledThread {
 }
 
 /**
- * How a node's process ended after a failed disk call. `crashed` means an invalid memory access or an unhandled null,
- * and `exited` means that the program stopped deliberately.
+ * How a node's process ended after a fault at a disk call or a message. `crashed` may show a bug, and `exited` means that
+ * the program stopped deliberately. Reactions are derived from the exits in a history; only older runs store them.
  */
-type Reaction = 'crashed' | 'exited';
+export interface Reaction {
+  readonly kind: 'crashed' | 'exited';
+  readonly node: string;
+  /** A sentence that describes the exit. A stored reaction has none. */
+  readonly text?: string;
+}
 
 /**
  * One effect of a fault on a node. Some faults wait for a single disk call or message. The kind `affected-call` means
@@ -41,7 +46,8 @@ type Reaction = 'crashed' | 'exited';
 export type FaultEffect =
   | DataLoss
   | StalledThread
-  | { readonly kind: 'affected-call' | Reaction; readonly node: string };
+  | Reaction
+  | { readonly kind: 'affected-call'; readonly node: string };
 
 /** Returns a phrase such as `600 unsynced bytes (1 torn write) and 2 metadata changes`. */
 export function describeLostAmounts({ bytes, metadataChanges, tornWrites }: DataLoss): string {

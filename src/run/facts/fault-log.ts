@@ -2,8 +2,11 @@
 import type { Operation } from 'knossos-ts';
 import type { Interval } from '../../report/incident.ts';
 import { type MarkEvent, type MarkOf, observationsIn } from '../history/marks.ts';
+import { isStartFault } from '../plan/scheduled-faults.ts';
 import { Spans } from './spans.ts';
-import { ofKind } from '../../core/observed/observations.ts';
+import { hasCrashed, judgeExit } from '../../core/observed/exits.ts';
+import { describeObservation } from '../../core/observed/observation-text.ts';
+import { type ObservationOf, ofKind } from '../../core/observed/observations.ts';
 import type { FaultEffect } from '../../core/observed/fault-effects.ts';
 
 export interface LoggedFault {
@@ -55,18 +58,36 @@ export function faultLog(marks: readonly MarkEvent[]): readonly LoggedFault[] {
     const fault = faults.get(mark.id);
     if (fault !== undefined) faults.set(mark.id, { ...fault, ...applyMark(fault, mark, index, at) });
   }
-  // Add the first exit of each node after a fault at a message.
-  for (const { fault: id = NaN, node, text, exit } of ofKind(observationsIn(marks), 'exit')) {
-    const fault = faults.get(id);
-    if (fault === undefined || fault.effects.some((one) => one.node === node && one.kind !== 'affected-call')) continue;
-    const healed = { ...fault.healed, text: text.split('\n', 3).join(' ') };
-    faults.set(id, {
-      ...fault,
-      healed,
-      effects: [...fault.effects, { kind: exit.kind === 'clean' ? 'exited' : 'crashed', node }],
-    });
+  for (const exit of ofKind(observationsIn(marks), 'exit')) {
+    const fault = exit.fault === undefined ? findCallFault([...faults.values()], exit.at) : faults.get(exit.fault);
+    if (fault !== undefined) faults.set(fault.begin.id, withReaction(fault, exit));
   }
   return [...faults.values()];
+}
+
+/** Returns the last fault that had affected a disk call by this time. A fault of the first start is recorded late. */
+const findCallFault = (faults: readonly LoggedFault[], at: number): LoggedFault | undefined =>
+  faults.findLast(
+    ({ begin: { fault }, begunAt, effects }) =>
+      fault.kind === 'disk' &&
+      (begunAt <= at || isStartFault(fault)) &&
+      effects.some(({ kind }) => kind === 'affected-call'),
+  );
+
+/**
+ * Adds an exit to the effects of a fault, unless its node has already had the same or a worse one. An exit that `judgeExit`
+ * excuses or fails is a crash. The exception is a deliberate exit after a disk fault, which is a correct way to handle it.
+ */
+function withReaction(fault: LoggedFault, observation: ObservationOf<'exit'>): LoggedFault {
+  const { node, text, exit } = observation;
+  const isAtDisk = fault.begin.fault.kind === 'disk';
+  const isDeliberate = isAtDisk && exit.kind !== 'assertion' && !hasCrashed(exit);
+  const kind = !isDeliberate && judgeExit(exit, ['crash']) === 'fails' ? 'crashed' : 'exited';
+  if (fault.effects.some((one) => one.node === node && (one.kind === kind || one.kind === 'crashed'))) return fault;
+  const effects = [...fault.effects, { kind, node, text: describeObservation(observation) } as const];
+  // Healing a disk fault restarts its nodes, and reports that. Healing a fault at a message has nothing to report.
+  const healed = isAtDisk ? fault.healed : { ...fault.healed, text: text.split('\n', 3).join(' ') };
+  return { ...fault, healed, effects };
 }
 
 function applyMark(

@@ -7,7 +7,7 @@ import type { NodeId } from '../../../core/ids.ts';
 import { formatElapsed } from '../../../core/time-format.ts';
 import { type Cancel, nanoseconds, seconds } from '../../../core/time.ts';
 import { type CallEffect, isCrashEffect } from '../../../core/observed/disk-calls.ts';
-import { type NodeExit, hasCrashed, summarizeExit } from '../../../core/observed/exits.ts';
+import { type NodeExit, summarizeExit } from '../../../core/observed/exits.ts';
 import { type DiskProblem, type Done, type Fault, type FaultId, failure, success } from '../../faults.ts';
 import type { NodeDisks } from '../disk/server-disk.ts';
 import type { NodeFaults } from './node-faults.ts';
@@ -112,13 +112,9 @@ export class CallFaults {
       this.#nodes.kill(id, node);
       return [`${node} ${reaction}`, this.#disks.disk(node).dropCache() ?? []].flat();
     });
-    const effects = Array.from(isCrash ? [] : exits, ([node, exit]): FaultEffect => ({
-      kind: hasCrashed(exit) ? 'crashed' : 'exited',
-      node,
-    }));
     this.#nodes.release(id, nodes, () =>
       this.#nodes.confirmResponding(nodes, 'restarted', (result) =>
-        done(result.ok ? success([...reactions, result.value].join('; '), effects) : result),
+        done(result.ok ? success([...reactions, result.value].join('; ')) : result),
       ),
     );
   }

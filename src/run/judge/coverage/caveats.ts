@@ -54,9 +54,10 @@ export function describePass(test: Test, run: Run): Pick<RunReport, 'settings' |
   };
   // Skip these caveats for a script, because it makes only the calls that it lists.
   const coverage = plan.pattern.kind === 'script' ? [] : findCaveats(run, context);
-  // Look for a crash after a disk error. A crash after a fault that hit a message is reported in a separate remark.
+  // Look for a crash after a disk error. Older runs have it only as a stored effect of the fault, which has no text.
   const crash = run.faults.find(
-    ({ begin, effects }) => begin.fault.kind !== 'packets' && effects.some(({ kind }) => kind === 'crashed'),
+    ({ begin, effects }) =>
+      begin.fault.kind !== 'packets' && effects.some((one) => one.kind === 'crashed' && one.text === undefined),
   );
   const observed = ofKind(observationsIn(run.marks), 'exit').find(
     ({ exit }) => exit.circumstances.includes('disk-error') && hasCrashed(exit),
