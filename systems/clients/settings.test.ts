@@ -24,7 +24,9 @@ test('MySQL reports the isolation level and the session variables that follow fr
     level: 'repeatable read',
     transactions: 'primary',
     innodb_snapshot_isolation: "on (if the server has it, set for the test's sessions)",
+    tidb_txn_mode: "optimistic (on TiDB, set for the test's sessions)",
   });
+  expect(settingsOf(mysql, 'read-atomic', 'txn')).toEqual(settingsOf(mysql, 'snapshot-isolation', 'txn'));
   expect(settingsOf(mysql, 'linearizable', 'read', { session: 'server' })).toEqual({ reads: 'primary' });
 });
 

@@ -62,6 +62,9 @@ const onlyReads = (parts: readonly TransactionPart[]): boolean => parts.every(([
 export const mayRunAtReplica = ({ options }: StoreAddress, parts: readonly TransactionPart[]): boolean =>
   options['transactions'] === 'replicas' && onlyReads(parts);
 
+/** Matches the models that need each transaction to work on one snapshot. */
+export const snapshotModels: RegExp = /snapshot|read-atomic/;
+
 /** Returns the isolation level for transactions. Only serializable provides `repeatable-read`, which forbids write skew. */
 export function isolationLevel({
   options: { level = 'auto' },
@@ -70,7 +73,7 @@ export function isolationLevel({
   if (level !== 'auto') return String(level);
   const isClaimed = (models: RegExp): boolean => claims.some((claim) => models.test(claim));
   if (isClaimed(/serializable|repeatable-read/)) return 'serializable';
-  if (isClaimed(/snapshot|read-atomic/)) return 'repeatable read';
+  if (isClaimed(snapshotModels)) return 'repeatable read';
   return isClaimed(/committed/) ? 'read committed' : 'serializable';
 }
 

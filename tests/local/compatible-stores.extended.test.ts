@@ -42,15 +42,22 @@ async function exercise<C extends StoreClient>(client: ClientDefinition<C>, addr
 const primary = { read: 7, status: { leader: true } };
 const replica = { read: 'redirected', status: { leader: false } };
 
-/** Forwards connections to a port. If `answer` returns bytes for a request, they are sent instead of the response. */
-async function relay(port: number, answer: (request: string) => Buffer | string | null): Promise<number> {
+/**
+ * Forwards connections to a port. If `answer` returns bytes for a request, they are sent instead of the response. `edit`
+ * may change the other requests.
+ */
+async function relay(
+  port: number,
+  answer: (request: string) => Buffer | string | null,
+  edit = (request: Buffer) => request,
+): Promise<number> {
   const server = createServer((client) => {
     const target = connect(port, '127.0.0.1').setNoDelay();
     target.on('error', () => client.destroy()).pipe(client.setNoDelay());
     client.on('error', () => {}).on('close', () => target.destroy());
     client.on('data', (chunk) => {
       const reply = answer(chunk.toString('latin1'));
-      return reply === null ? target.write(chunk) : client.write(reply);
+      return reply === null ? target.write(edit(chunk)) : client.write(reply);
     });
   }).listen(0, '127.0.0.1');
   onTestFinished(() => void server.close());
@@ -135,15 +142,72 @@ describe('mysql', needs(whyNoLinux), () => {
     });
 
   test.each([
-    [/show (?:replica|slave) status/, 1235, '42000'],
-    [/show (?:replica|slave) status/, 1105, 'HY000'],
+    [/show (?:replica|slave|all slaves) status/, 1235, '42000'],
+    [/show (?:replica|slave|all slaves) status/, 1105, 'HY000'],
     [/@@global.read_only/, 1193, 'HY000'],
     [/show variables/, 1142, '42000'],
   ])('the client works if %s fails with %i', async (statement, errno, state) => {
     expect(await exercise(mysql, addressAt(mysql, await rejecting(statement, errno, state)))).toEqual(primary);
   });
 
-  test('a user who may not ask for replica status recognizes a writable replica', async () => {
+  /** Replaces parts of statements, so that MariaDB answers as another server would. */
+  const rewriting = (target: number, ...edits: readonly (readonly [RegExp, string])[]): Promise<number> =>
+    relay(
+      target,
+      () => null,
+      (request) => {
+        const original = request.subarray(5).toString('latin1');
+        const text = edits.reduce((result, [from, to]) => result.replace(from, to), original);
+        if (text === original) return request;
+        const header = Buffer.from(request.subarray(0, 5));
+        header.writeUIntLE(text.length + 1, 0, 3);
+        return Buffer.concat([header, Buffer.from(text, 'latin1')]);
+      },
+    );
+  const showing = (kind: string, name: string, value: string) =>
+    [new RegExp(`^show ${kind} .*'${name}'.*`), `select '${name}' as Variable_name, '${value}' as Value`] as const;
+  const selectIn = (target: number, claim: string, expression: string) =>
+    onConnection(mysql, { ...addressAt(mysql, target), claims: [claim] }, async ({ connection }) =>
+      String((await connection.query(`select ${expression} as value`))[0].value),
+    );
+
+  test.each([
+    ['snapshot-isolation', '1', 'optimistic'],
+    ['read-atomic', '1', 'optimistic'],
+    ['read-committed', '0', 'null'],
+  ])(
+    "with the claim %s, MariaDB's snapshot isolation is %s, and TiDB's mode is set to %s",
+    async (claim, ...expected) => {
+      const tidb = await rewriting(port, showing('variables', 'tidb_txn_mode', 'pessimistic'), [
+        /session (?=tidb)/,
+        '@',
+      ]);
+      expect([
+        await selectIn(port, claim, '@@innodb_snapshot_isolation'),
+        await selectIn(tidb, claim, '@tidb_txn_mode'),
+      ]).toEqual(expected);
+    },
+  );
+
+  const commitAt = (target: number) => onConnection(mysql, addressAt(mysql, target), (own) => outcomeOf(own.txn([])));
+
+  test("TiDB's write conflict at a commit is definite", async () => {
+    expect(await commitAt(await rejecting(/commit$/, 9007, 'HY000'))).toBe('refused');
+  });
+
+  test.each([
+    ['ON', 'refused'],
+    ['OFF', 'indeterminate'],
+  ])("if Galera's wsrep_ready is %s after a deadlock at a commit, the transaction is %s", async (isReady, expected) => {
+    const galera = await rewriting(
+      port,
+      showing('variables', 'wsrep_on', 'ON'),
+      showing('status', 'wsrep_ready', isReady),
+    );
+    expect(await commitAt(await rejecting(/commit$/, 1213, '40001', galera))).toBe(expected);
+  });
+
+  test('a writable replica is recognized by its named connection, and by a user who may not ask for its status', async () => {
     await using second = new ServerFolder();
     const other = await startMariadb(second, '--server-id=2');
     await awaitReady(mysql, addressAt(mysql, other));
@@ -151,21 +215,24 @@ describe('mysql', needs(whyNoLinux), () => {
       onConnection(mysql, addressAt(mysql, other), async ({ connection }) => {
         for (const statement of statements) await connection.query(statement);
       });
-    const isReplica = () => onConnection(mysql, addressAt(mysql, other, { user: 'app' }), (own) => own.isReplica());
+    const ask = (user: string) => onConnection(mysql, addressAt(mysql, other, { user }), (own) => own.isReplica());
     await asRoot('create user app@localhost');
-    expect(await isReplica()).toBe(false);
+    expect([await ask('root'), await ask('app')]).toEqual([false, false]);
+    await asRoot(`change master 'a' to master_host = '127.0.0.1', master_port = ${port}`, "start replica 'a'");
+    expect(await ask('root')).toBe(true);
+    await asRoot("stop replica 'a'", "reset replica 'a' all");
     await asRoot(`change master to master_host = '127.0.0.1', master_port = ${port}`, 'start replica');
-    expect(await isReplica()).toBe(true);
+    expect([await ask('root'), await ask('app')]).toEqual([true, true]);
   });
 
   test.each([
     [
       1227,
-      /show (?:replica|slave) status|Slave_running/,
+      /show (?:replica|slave|all slaves) status|Slave_running/,
       [expect.stringContaining('Grant the user REPLICATION CLIENT')],
     ],
-    [1227, /show (?:replica|slave) status/, []],
-    [1235, /show (?:replica|slave) status|Slave_running/, []],
+    [1227, /show (?:replica|slave|all slaves) status/, []],
+    [1235, /show (?:replica|slave|all slaves) status|Slave_running/, []],
   ])('a remark names the privilege only if that would reveal replicas: %i, %s', async (errno, statement, expected) => {
     const single = addressAt(mysql, await rejecting(statement, errno, '42000'));
     const nodes = ['n1', 'n2'].map((name) => ({ ...single, name, client: '', peer: '' }));
@@ -174,7 +241,7 @@ describe('mysql', needs(whyNoLinux), () => {
   });
 
   test('a node whose replica status was interrupted does not count as a primary', async () => {
-    const address = addressAt(mysql, await rejecting(/show replica status/, 1317, '70100'));
+    const address = addressAt(mysql, await rejecting(/show all slaves status/, 1317, '70100'));
     expect(await onConnection(mysql, address, (own) => outcomeOf(mysql.status?.(own, address)))).toBe('indeterminate');
   });
 
@@ -182,7 +249,8 @@ describe('mysql', needs(whyNoLinux), () => {
     await using second = new ServerFolder();
     const other = await startMariadb(second, '--server-id=2');
     await awaitReady(mysql, addressAt(mysql, other));
-    const hiding = (target: number) => rejecting(/show (?:replica|slave) status|Slave_running/, 1227, '42000', target);
+    const hiding = (target: number) =>
+      rejecting(/show (?:replica|slave|all slaves) status|Slave_running/, 1227, '42000', target);
 
     expect(await folder.test('mysql', 'linearizable', [await hiding(port), await hiding(other)])).toMatchObject({
       code: 254,

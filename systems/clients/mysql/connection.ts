@@ -87,10 +87,10 @@ export const connect: (address: StoreAddress) => Promise<Session> = authenticate
 /**
  * The errors after which a statement has had no effect: a row changed since it was read (1020), a Galera node is outside
  * the primary component (1047), the database or table is missing (1049, 1146), a lock timed out (1205), a deadlock or a
- * failed Galera certification (1213), and a conflict in Group Replication (3101). Galera reports a commit whose
- * replication was interrupted as 1180, which is indeterminate.
+ * failed Galera certification (1213), and a conflict in Group Replication (3101) or in TiDB (9007). Galera usually reports
+ * a commit whose replication was interrupted as 1180, which is indeterminate; see also `classifyOnGalera`.
  */
-const aborted = [1020, 1047, 1049, 1146, 1205, 1213, 3101];
+const aborted = [1020, 1047, 1049, 1146, 1205, 1213, 3101, 9007];
 const readOnly = [1290, 1836];
 
 export function classify(error: SqlError): never {

@@ -1,5 +1,5 @@
 /** The client for MySQL and MariaDB, with replicas or with Galera. Each key is a row of the run's table. */
-import type { Connection } from 'mariadb';
+import type { Connection, SqlError } from 'mariadb';
 import type { Json } from '../../../src/core/json.ts';
 import { unknownVersion } from '../../../src/protocol/store-node.ts';
 import type { ClientDefinition, StoreAddress, StoreClient } from '../../../src/store-api/definition.ts';
@@ -9,9 +9,11 @@ import { firstAnswer, optional } from '../optional.ts';
 import { atPrimary, listAddresses, withClient } from '../primary.ts';
 import {
   type Statements,
+  isolationLevel,
   levelOption,
   mayRunAtReplica,
   requireLevel,
+  snapshotModels,
   sqlSettings,
   tableOf,
   transact,
@@ -51,25 +53,39 @@ async function show(
 }
 
 /**
- * Returns whether the claimed models need the session variables `wsrep_sync_wait` (`syncWait`) and
- * `innodb_snapshot_isolation` (`snapshots`). Both are false with `session=server`, which keeps the server's values.
+ * Returns whether the claimed models need reads to wait for earlier commits (`syncWait`), and a transaction to abort if a
+ * row that it writes has changed since its snapshot (`snapshots`). Both are false with `session=server`, which keeps the server's values.
  */
 function sessionNeeds({ options, claims = [] }: Pick<StoreAddress, 'options' | 'claims'>) {
   const needs = (models: RegExp): boolean =>
     options['session'] !== 'server' && claims.some((claim) => models.test(claim));
-  return { syncWait: needs(/linearizable|^strict|^strong/), snapshots: needs(/snapshot/) };
+  return { syncWait: needs(/linearizable|^strict|^strong/), snapshots: needs(snapshotModels) };
 }
 
 /** Applies the session settings that the claim needs, and returns whether the node belongs to a Galera cluster. */
 async function prepareSession(connection: Connection, address: StoreAddress): Promise<boolean> {
-  const variables = await show(connection, 'variables', 'wsrep_on', 'innodb_snapshot_isolation');
+  const variables = await show(connection, 'variables', 'wsrep_on', 'innodb_snapshot_isolation', 'tidb_txn_mode');
   const isGalera = variables.get('wsrep_on') === 'ON';
   const { syncWait, snapshots } = sessionNeeds(address);
   // 7 makes reads, updates and inserts wait until the node has applied all earlier commits.
   if (isGalera && syncWait) await connection.query('set session wsrep_sync_wait = 7');
   if (variables.has('innodb_snapshot_isolation') && snapshots)
     await connection.query('set session innodb_snapshot_isolation = on');
+  // TiDB's pessimistic transactions write to the latest row instead. Only they support read committed.
+  if (variables.has('tidb_txn_mode') && snapshots && isolationLevel(address) === 'repeatable read')
+    await connection.query("set session tidb_txn_mode = 'optimistic'");
   return isGalera;
+}
+
+/**
+ * Classifies an error of a Galera node. If the node loses its cluster while it replicates a commit that an applier has
+ * marked for abort, it reports a deadlock (1213), although the other nodes may still commit the write set.
+ */
+async function classifyOnGalera(connection: Connection, error: SqlError): Promise<never> {
+  if (error.errno !== 1213) return classify(error);
+  const status = await show(connection, 'status', 'wsrep_ready').catch(() => null);
+  if (status === null || status.get('wsrep_ready') === 'OFF') throw error;
+  return classify(error);
 }
 
 /**
@@ -94,6 +110,8 @@ function replicaTest(connection: Connection): () => Promise<boolean> {
   const readOnly = firstAnswer(isDeclined, () => ask('select @@global.read_only as read_only'));
   const replicates = firstAnswer(
     isDeclined,
+    // In MariaDB, the next statement leaves out the connections that have a name.
+    hasSource('show all slaves status'),
     hasSource('show replica status'),
     // Older servers know the statement only by this name.
     hasSource('show slave status'),
@@ -145,7 +163,10 @@ async function client(address: StoreAddress): Promise<MysqlClient> {
     throw error;
   });
   const table = `${connection.escapeId(database)}.${tableOf(address)}`;
-  const execute = (text: string, values: readonly string[] = []) => connection.query(text, values).catch(classify);
+  const execute = (text: string, values: readonly string[] = []) =>
+    connection
+      .query(text, values)
+      .catch((error: SqlError) => (isGalera ? classifyOnGalera(connection, error) : classify(error)));
   const isReplica = replicaTest(connection);
   // Ask before each operation, because a primary becomes a replica without a restart.
   async function atOwnPrimary<T>(operation: () => Promise<T>): Promise<T> {
@@ -214,7 +235,7 @@ export const mysql: ClientDefinition<MysqlClient> = {
       value: 'auto',
       choices: ['auto', 'server'],
       summary:
-        "auto sets wsrep_sync_wait and innodb_snapshot_isolation if the claim needs them. server keeps the server's values.",
+        "auto sets wsrep_sync_wait, innodb_snapshot_isolation and tidb_txn_mode if the claim needs them. server keeps the server's values.",
     },
   },
   settings: (run) => ({
@@ -224,6 +245,9 @@ export const mysql: ClientDefinition<MysqlClient> = {
     }),
     ...(sessionNeeds(run).snapshots && {
       innodb_snapshot_isolation: "on (if the server has it, set for the test's sessions)",
+      ...(isolationLevel(run) === 'repeatable read' && {
+        tidb_txn_mode: "optimistic (on TiDB, set for the test's sessions)",
+      }),
     }),
   }),
   functions,
