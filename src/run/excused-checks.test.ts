@@ -43,18 +43,17 @@ function toTest({ system, plan, fault }: Case): Test {
   const base = fakeTest({ nemesis: ['none'], operationTimeout: 0.2, attemptTimeout: 0.1 });
   const description = { nemesis: fault?.kind, variant: 'one', targets: 'n3', nodes: [n3] };
   const faults = fault === undefined ? [] : [{ ...description, fault, at: seconds(1), until: seconds(2) }];
-  const origin = { kind: 'service', claim: base.system.claims({})[0] };
   return {
     ...base,
     workload: { ...base.workload, generator: (...given) => onAllClients(base.workload.generator(...given)) },
-    system: { ...base.system, kind: 'store', origin, peek: () => {}, ...system },
+    system: { ...base.system, kind: 'store', origin: { kind: 'service' }, peek: async () => null, ...system },
     plan: {
       ...base.plan,
       recoveryTime: seconds(2),
       pattern: { kind: 'schedule', schedule: { file: 'faults.json', timesFrom: 'main-phase', faults } },
       ...plan,
     },
-  } as Test;
+  } as unknown as Test;
 }
 
 /** `afterHealing` adds behavior once the faults have healed. The control run of a clock fault has a correct cluster. */

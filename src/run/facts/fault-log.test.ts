@@ -25,7 +25,9 @@ function listReactions(name: keyof typeof faults, exits: readonly Exit[]): reado
       return { at, mark: { mark: 'observation', observation } };
     }),
   ];
-  return faultLog(marks as MarkEvent[]).flatMap(({ effects }) => effects.slice(1).map(({ kind }) => kind));
+  return faultLog(marks.map((one, index) => ({ ...one, index })) as MarkEvent[]).flatMap(({ effects }) =>
+    effects.slice(1).map(({ kind }) => kind),
+  );
 }
 
 it.each<[keyof typeof faults, Exit[], string[]]>([
