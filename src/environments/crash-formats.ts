@@ -30,7 +30,7 @@ const redis = { maxLogLines: 80 };
 export const crashFormats: readonly CrashFormat[] = [
   // Go
   {
-    start: /^panic: runtime error: |^fatal error: (?:fault|unexpected signal)/,
+    start: /^panic: (?:runtime error: |assignment to entry in nil map)|^fatal error: (?:fault|unexpected signal)/,
     kind: 'memory-error',
     position: goModule,
   },
@@ -41,7 +41,7 @@ export const crashFormats: readonly CrashFormat[] = [
   { start: /Assertion .*failed/, kind: 'assertion', position: inFirstLine },
   { start: /^terminate called|^libc\+\+abi: terminating/, kind: 'assertion', continuation: /^ +what\(\): +(.*)/ },
   { start: /ERROR: LeakSanitizer/, kind: 'error' },
-  { start: /ERROR: \w+Sanitizer/, kind: 'memory-error', position: sanitizerFrame },
+  { start: /ERROR: \w+Sanitizer|WARNING: MemorySanitizer/, kind: 'memory-error', position: sanitizerFrame },
   { start: /^Segmentation fault|^\*\*\* SIG(?:SEGV|BUS|ILL|FPE) /, kind: 'memory-error', isGeneric: true },
   // The checks of glibc
   {
@@ -49,9 +49,11 @@ export const crashFormats: readonly CrashFormat[] = [
     kind: 'memory-error',
   },
   {
-    start: /^(?:free|malloc\w*|realloc|munmap_chunk)\(\): .*(?:invalid|corrupt|double free|unaligned)/,
+    start:
+      /^(?:free|\w*mall\w+|realloc|m\w+map_chunk|tcache_\w+)\(\): .*(?:invalid|corrupt|double free|unaligned|mismatching|too many chunks)/,
     kind: 'memory-error',
   },
+  { start: /^invalid fastbin entry|^Fatal glibc error: malloc/, kind: 'memory-error' },
   // glog and Abseil
   { start: /^F\d{4,8} [\d:. ]+\S+\] (?<message>Check failed: .*)/, kind: 'assertion', position: inFirstLine },
   { start: /^F\d{4,8} [\d:. ]+\S+\] (?<message>.+)/, kind: 'error', position: inFirstLine },
@@ -73,6 +75,17 @@ export const crashFormats: readonly CrashFormat[] = [
   { start: /^[\w.]*Error(?: \[\w+\])?: /, kind: 'error', isSurvivable: true },
   // Erlang
   { start: /^Kernel pid terminated|^init terminating in do_boot|^Runtime terminating during boot/, kind: 'error' },
+  // MySQL and MariaDB. InnoDB stops on purpose with a FATAL line, which MySQL follows with a failed assertion.
+  { start: /(?<message>(?:\[FATAL\] InnoDB:|\[InnoDB\] \[FATAL\]) .*)/, kind: 'error' },
+  {
+    start: /InnoDB[:\]] (?<message>Assertion failure\b.*?)(?: thread \d+)?$/,
+    kind: 'assertion',
+    continuation: /^InnoDB: Failing assertion: (.*)/,
+    position: inFirstLine,
+  },
+  { start: /\b(?:mysqld|mariadbd) got signal (?:4|7|8|11) ?;/, kind: 'memory-error', isGeneric: true },
+  // PostgreSQL
+  { start: /^(?<message>TRAP: (?:failed Assert|FailedAssertion)\(.*, Line: \d+)/, kind: 'assertion' },
   // Redis and Valkey
   {
     start: / # (?:==> \S+:\d+ '.*' is not true|Guru Meditation: )/,

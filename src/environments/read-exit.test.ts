@@ -50,6 +50,55 @@ it.each(['redis-assert.txt', 'redis-module-assert.txt'])(
   },
 );
 
+const mysqlSignal = (signal: number): string =>
+  [
+    `2026-01-01T12:00:00Z UTC - mysqld got signal ${signal} ;`,
+    'Thread pointer: 0x0',
+    ...Array.from({ length: 30 }, (_, index) => ` #${index} 0x17b52b7 <unknown>`),
+  ].join('\n');
+const innodb = '2026-01-01T12:00:00.1Z 0 [ERROR] [MY-013183] [InnoDB]';
+
+it.each([
+  [mysqlSignal(11), 'memory-error', undefined],
+  ['260101 12:00:00 [ERROR] /usr/sbin/mariadbd got signal 7 ;\nThread pointer: 0x0', 'memory-error', undefined],
+  [
+    `${innodb} Assertion failure: log.cc:111:a <= b thread 1398\n${mysqlSignal(6)}`,
+    'assertion',
+    'Assertion failure: log.cc:111:a <= b',
+  ],
+  [
+    `2026-01-01 12:00:00 0x7f00  InnoDB: Assertion failure in file log.cc line 7\nInnoDB: Failing assertion: a\n${mysqlSignal(6)}`,
+    'assertion',
+    'Assertion failure in file log.cc line 7: a',
+  ],
+  [
+    `${innodb} [FATAL] A wait was too long.\n${innodb} Assertion failure: srv0srv.cc:1878:ib::fatal triggered thread 1\n${mysqlSignal(6)}`,
+    'error',
+    expect.stringContaining('A wait was too long.'),
+  ],
+  [
+    'TRAP: failed Assert("a"), File: "xlog.c", Line: 7, PID: 93\n12:00:00 LOG:  database system is shut down',
+    'assertion',
+    'TRAP: failed Assert("a"), File: "xlog.c", Line: 7',
+  ],
+])('reads the crash report %# of a database that ends with an exit code', (output, kind, message) => {
+  const exit = readExit(2, `12:00:00 ready\n${output}\n`);
+  expect([exit.kind, exit.message]).toEqual([kind, message]);
+});
+
+it.each([
+  '==7==WARNING: MemorySanitizer: use-of-uninitialized-value',
+  'malloc(): mismatching next->prev_size (unsorted)',
+  'free(): too many chunks detected in tcache',
+  'tcache_thread_shutdown(): unaligned tcache chunk detected',
+  'mremap_chunk(): invalid pointer',
+  'invalid fastbin entry (free)',
+  'Fatal glibc error: malloc assertion failure in sysmalloc: old_size >= MINSIZE',
+  'panic: assignment to entry in nil map',
+])('"%s" is a memory error', (line) => {
+  expect(readExit(2, `${line}\n`).kind).toBe('memory-error');
+});
+
 const caught = '12:00:00 WARN request failed\njava.lang.NullPointerException\n\tat Kv.get(Kv.java:3)\n';
 
 it.each([
