@@ -334,6 +334,11 @@ describe('the exit of a node', () => {
       'the log has a hole',
     ],
     [
+      "Rust with the thread's id",
+      "thread 'tokio-runtime-worker' (4242) panicked at src/log.rs:31:9:\nthe log has a hole",
+      'the log has a hole',
+    ],
+    [
       'Java',
       'Exception in thread "sync" java.lang.AssertionError: the log has a hole\n\tat kv.Log.append(Log.java:40)',
       'Exception in thread "sync" java.lang.AssertionError: the log has a hole',

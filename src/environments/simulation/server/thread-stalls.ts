@@ -193,7 +193,7 @@ const minStableLength = 16;
  * Returns the whole line if that part is too short.
  */
 function findStablePart(line: string): string {
-  const parts = line.replace(/^thread '.*?' panicked at|^panic:/, '').split(/\S*\d\S*/);
+  const parts = line.replace(/^thread '.*?' (?:\(\d+\) )?panicked at|^panic:/, '').split(/\S*\d\S*/);
   const longest = parts.reduce((one, other) => (other.length > one.length ? other : one)).trim();
   return (longest.length < minStableLength ? line : longest).slice(0, maxQuotedLength);
 }
