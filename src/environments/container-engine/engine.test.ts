@@ -81,6 +81,18 @@ describe('probeEngine', () => {
     });
   });
 
+  it.each([
+    ['colima', true],
+    ['colima-work', true],
+    ['build-server', false],
+  ])('tells from the host name %s whether Ubuntu is the virtual machine of Colima', async (Name, desktop) => {
+    const ubuntu = { ...info, Name, OperatingSystem: 'Ubuntu 24.04.1 LTS' };
+    const probe = await probing(engine({ Version: '27.3.1', ApiVersion: '1.47' }, ubuntu), (host) =>
+      probeEngine({ variables: { DOCKER_HOST: host } }),
+    );
+    expect(probe).toMatchObject({ facts: { desktop } });
+  });
+
   it('refuses an engine that is too old', async () => {
     const probe = await probing(engine({ Version: '18.09.1', ApiVersion: '1.39' }, info), (host) =>
       probeEngine({ variables: { DOCKER_HOST: host } }),

@@ -126,6 +126,7 @@ interface EngineVersion {
 }
 
 interface EngineInfo {
+  readonly Name?: string;
   readonly OperatingSystem: string;
   readonly OSType: string;
   readonly Architecture: string;
@@ -148,7 +149,9 @@ function toFacts(endpoint: string, { Version, ApiVersion, Components }: EngineVe
     kernel: info.KernelVersion,
     cgroup: info.CgroupVersion === '2' ? 2 : 1,
     rootless: (info.SecurityOptions ?? []).some((option) => option.includes('name=rootless')),
-    desktop: /docker desktop|orbstack|colima|rancher desktop/i.test(info.OperatingSystem),
+    // Colima's machine runs plain Ubuntu, so only its host name identifies it.
+    desktop:
+      /docker desktop|orbstack|rancher desktop/i.test(info.OperatingSystem) || /^colima(?:-|$)/.test(info.Name ?? ''),
     remote: !endpoint.startsWith('unix://') && !endpoint.startsWith('npipe://'),
     cpus: info.NCPU,
     memory: info.MemTotal,

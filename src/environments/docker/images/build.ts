@@ -17,7 +17,9 @@ export interface BuildOptions {
 /** A progress event of a build or pull. */
 interface EngineEvent {
   readonly stream?: string;
+  /** Deprecated since version 1.48 of the API, in favor of `errorDetail`. */
   readonly error?: string;
+  readonly errorDetail?: { readonly message?: string };
 }
 
 /** The timeout for a build. It is generous because downloading packages from a slow mirror takes minutes. */
@@ -111,7 +113,7 @@ export function followProgress(
         else resolve();
       },
       (event: EngineEvent) => {
-        failure = event.error ?? failure;
+        failure = event.errorDetail?.message ?? event.error ?? failure;
         onEvent(event);
       },
     );
