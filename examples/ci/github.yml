@@ -39,7 +39,7 @@ jobs:
       - name: Replay the known failures
         run: |
           if [ -n "$(find failures -name '*.json' 2>/dev/null)" ]; then
-            npx --no -- harness replay failures
+            npx --no -- harness replay failures --keep-data never
           fi
       # Exclude symlinks, which would be uploaded as copies.
       - uses: actions/upload-artifact@v7
@@ -86,7 +86,7 @@ jobs:
         if: ${{ !cancelled() && steps.install.outcome == 'success' }}
         run: |
           if [ -n "$(find failures -name '*.json' 2>/dev/null)" ]; then
-            npx --no -- harness replay failures --past-results harness-history
+            npx --no -- harness replay failures --keep-data never --past-results harness-history
           fi
       - uses: actions/cache/save@v6
         if: always()

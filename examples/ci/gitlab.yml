@@ -44,7 +44,7 @@ harness-replay:
     # "npx harness keep" creates the folder. Until then, there is nothing to replay.
     - |
       if [ -n "$(find failures -name '*.json' 2>/dev/null)" ]; then
-        npx --no -- harness replay failures --reporter junit=store/junit-replay.xml
+        npx --no -- harness replay failures --keep-data never --reporter junit=store/junit-replay.xml
       fi
 
 harness-nightly:
@@ -67,7 +67,7 @@ harness-nightly:
       --reporter junit=store/junit-matrix.xml || status=$?
     - |
       if [ -n "$(find failures -name '*.json' 2>/dev/null)" ]; then
-        npx --no -- harness replay failures --past-results harness-history --reporter junit=store/junit-replay.xml || status=$?
+        npx --no -- harness replay failures --keep-data never --past-results harness-history --reporter junit=store/junit-replay.xml || status=$?
       fi
     - exit "$status"
   # Keep the results of earlier nights for comparison.

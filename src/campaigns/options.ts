@@ -269,6 +269,8 @@ export type ReplayOptions = PullOption &
     bug: 'none';
     /** The file in which to save a simulated run as a script. */
     record: Path;
+    /** When to keep the nodes' data files. */
+    keepData: 'failed' | 'always' | 'never';
     /** For a folder of failures: the number of scripts that run at once. Default: one per CPU. */
     jobs: number;
   }>;

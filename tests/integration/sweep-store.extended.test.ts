@@ -1,6 +1,6 @@
 /** The commands around `sweep disk`, on a small store in C. */
 import { execFileSync } from 'node:child_process';
-import { readFileSync } from 'node:fs';
+import { readFileSync, readdirSync } from 'node:fs';
 import { beforeEach, expect, it } from 'vitest';
 import type { DiskResult, SweepResults } from '../../src/campaigns/sweep/results.ts';
 import { whyNoServers } from '../../src/environments/supervisor/testing/facilities.ts';
@@ -41,7 +41,9 @@ it('leads with the call, and shrinks to a script that finds its site in another 
   ]);
   expect(await listRuns(project)).toMatchObject([{ exitCode: 1, shrunk: { folder: folder.replace('store/', '') } }]);
   rebuild(project, '  int fd = open(mistake', '  getpid();\n  int fd = open(mistake');
-  expect((await project.harness('replay', `${folder}/script.json`)).code).toBe(1);
+  const replayed = await project.harness('replay', `${folder}/script.json`, '--keep-data', 'never');
+  const files = readdirSync(project.path('store/latest/nodes/n1'), { recursive: true, encoding: 'utf8' });
+  expect([replayed.code, files.filter((path) => path.startsWith('data/'))]).toEqual([1, []]);
 });
 
 it('runs each case in exactly one shard, and merges the shards of both spellings into one verdict', async () => {

@@ -100,7 +100,7 @@ test.for(['github', 'gitlab'])(
   (service) => {
     const text = readFileSync(join(root, `examples/ci/${service}.yml`), 'utf8');
     expect(text).toMatch(/npx --no -- harness matrix .*--nemesis \S+ --fail-on-skip/);
-    expect(text).toContain(' --keep-data never ');
+    expect(text.match(/ --keep-data never\b/g)).toHaveLength(text.split('npx --no -- harness ').length - 1);
   },
 );
 

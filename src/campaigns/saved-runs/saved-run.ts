@@ -20,7 +20,7 @@ import type { RunPlan, Test } from '../../run/plan/plan.ts';
 import { resolveScript } from '../../run/plan/script-plan.ts';
 import { latestRun } from '../../run/results/run-folders.ts';
 import { type StoredPlan, readScriptFile, readStoredPlan, scriptFile } from '../../run/results/stored-plan.ts';
-import { type StoreOption, defaultResultsFolder } from '../options.ts';
+import { type ReplayOptions, type StoreOption, defaultResultsFolder } from '../options.ts';
 import type { Failure } from '../trials/failure.ts';
 import { requireFolder } from '../writable.ts';
 import * as v from 'valibot';
@@ -40,6 +40,8 @@ export interface SavedRun extends StoredPlan {
   readonly reports: readonly Reporter[];
   /** The results folder for new runs. */
   readonly store: string;
+  /** When new runs keep their nodes' data files. */
+  readonly keepData?: ReplayOptions['keepData'];
 }
 
 export interface FailedRun extends SavedRun {
@@ -48,7 +50,10 @@ export interface FailedRun extends SavedRun {
 }
 
 /** Opens the run at `given`, or the latest run. Throws a UsageError if it cannot be run again. */
-export async function openSavedRun(given: string | undefined, options: FileOptions & StoreOption): Promise<SavedRun> {
+export async function openSavedRun(
+  given: string | undefined,
+  options: FileOptions & StoreOption & Pick<ReplayOptions, 'keepData'>,
+): Promise<SavedRun> {
   const { store = defaultResultsFolder } = options;
   const path = locateRun(given, store);
   const { plan, ...stored } = readPlan(path);
@@ -69,6 +74,7 @@ export async function openSavedRun(given: string | undefined, options: FileOptio
     catalogue,
     reports: config.reports ?? [],
     store,
+    keepData: options.keepData,
   };
 }
 

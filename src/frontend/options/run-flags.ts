@@ -37,7 +37,6 @@ import {
   asAxis,
   asCpus,
   asFaultPattern,
-  asKeepData,
   asMemory,
   asNemeses,
   asOptionSets,
@@ -54,6 +53,7 @@ import {
   failures,
   jsonFile,
   jsonOrFile,
+  keepData,
   kubernetes,
   pastResults,
   program,
@@ -220,12 +220,6 @@ const environment = inGroup('Environment', {
   'node-cpus': withReader(asCpus, 'N', 'CPU limit per node, such as 0.5 (docker only; default no limit)'),
   pull,
 });
-
-const keepData = withReader(
-  asKeepData,
-  'WHEN',
-  "when to keep the nodes' data files: failed (unless the run passes without a warning), always or never; logs are always kept (default failed)",
-);
 
 const output = inGroup('Output', {
   store,

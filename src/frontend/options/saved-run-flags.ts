@@ -15,7 +15,7 @@ import {
   withValue,
 } from './flag.ts';
 import type { JsonOptions, OutputOptions } from './output-options.ts';
-import { json, pastResults, program, pull, reporter, store } from './shared-flags.ts';
+import { json, keepData, pastResults, program, pull, reporter, store } from './shared-flags.ts';
 import { asCount, asName, asSeconds, asText } from './values.ts';
 
 export type SavedRunArguments = Pick<FileOptions, 'config'> & StoreOption & Pick<JsonOptions, 'json'>;
@@ -81,6 +81,7 @@ export const replayFlags: FlagsFor<ReplayArguments> = {
     "the node to stop (default: the step's first node; with --break, the first to reach the line)",
   ),
   pull,
+  'keep-data': keepData,
   ...otherProgram,
   ...savedRunFlags,
   ...inGroup('For a folder of failures', {

@@ -8,7 +8,9 @@ import { type Settings, splitSettings } from '../../core/options/settings.ts';
 import { unknownName } from '../../core/suggest.ts';
 import { type PullPolicy, resolvePullPolicy } from '../../environments/docker/images/pull-policy.ts';
 import { defaultImages } from '../../environments/kubernetes/default-images.ts';
+import type { KeepData } from '../../run/results/node-data.ts';
 import { type Flag, type FlagsFor, hidden, inGroup, toggle, withPath, withReader, withValue } from './flag.ts';
+import { asKeepData } from './run-values.ts';
 import { asNames, asPath, asSettings, asText, asWords } from './values.ts';
 
 export const store: Flag<string> = withPath('DIR', 'results folder (default ./store)');
@@ -42,6 +44,11 @@ export const pull: Flag<PullPolicy> = withReader(
   (given, flag) => resolvePullPolicy(asText(given, flag)),
   'POLICY',
   'missing: pull the images that Docker lacks; never: do not contact a registry (default $HARNESS_PULL, or missing)',
+);
+export const keepData: Flag<KeepData> = withReader(
+  asKeepData,
+  'WHEN',
+  "when to keep the nodes' data files: failed (unless the run passes without a warning), always or never; logs are always kept (default failed)",
 );
 export const config: Flag<string> = withPath(
   'FILE',
