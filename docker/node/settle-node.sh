@@ -1,6 +1,6 @@
 # Links Node and libfaketime at the paths that harness expects, wherever their packages installed them.
 set -eu
-node=$(command -v node) || { echo "The base image does not contain Node. Use one that does, such as node:22-bookworm-slim." >&2; exit 1; }
+node=$(command -v node) || { echo "The base image does not contain Node. Use one that does, such as node:24-bookworm-slim." >&2; exit 1; }
 [ "$node" = /usr/local/bin/node ] || ln -sf "$node" /usr/local/bin/node
 node --input-type=module -e '
 const [major, minor] = process.versions.node.split(".").map(Number);

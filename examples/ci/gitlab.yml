@@ -7,7 +7,7 @@
   # Debian releases before trixie have only Compose 1.
   image: node:24-trixie
   services:
-    - docker:28-dind
+    - docker:29-dind
   variables:
     # List the faults that your store supports. The nightly job fails if one of them cannot be injected.
     FAULTS: partition,kill,pause

@@ -42,7 +42,7 @@ describe("on a user's machine", needs(whyNoMachine), () => {
     const result = await run(checkout, findCommand('README.md', '--system raft --nemesis partition'));
     expect(result).toEqual(passes);
     expect(result.output).toContain('Environment: docker');
-    expect(await run(checkout, 'docker images node:22-bookworm-slim')).toEqual(ends(0, '24-bookworm-slim'));
+    expect(await run(checkout, 'docker images node:24-bookworm-slim')).toEqual(ends(0, '24-bookworm-slim'));
   });
 
   it('the built-in client tests a Compose project of PostgreSQL', async () => {
