@@ -7,6 +7,7 @@ import { instant, seconds } from '../core/time.ts';
 import type { Environment } from '../environments/environment.ts';
 import { type Fault, failure, success } from '../environments/faults.ts';
 import type { Generator } from '../generators/generator.ts';
+import type { WorkloadPlan } from '../generators/workload.ts';
 import type { Excuse } from '../report/notices.ts';
 import { marksOf } from './history/marks.ts';
 import type { RunPlan, Test } from './plan/plan.ts';
@@ -45,7 +46,7 @@ function toTest({ system, plan, fault }: Case): Test {
   const faults = fault === undefined ? [] : [{ ...description, fault, at: seconds(1), until: seconds(2) }];
   return {
     ...base,
-    workload: { ...base.workload, generator: (...given) => onAllClients(base.workload.generator(...given)) },
+    workload: { ...base.workload, generator: (given: WorkloadPlan) => onAllClients(base.workload.generator(given)) },
     system: { ...base.system, kind: 'store', origin: { kind: 'service' }, peek: async () => null, ...system },
     plan: {
       ...base.plan,
