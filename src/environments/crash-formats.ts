@@ -78,7 +78,7 @@ export const crashFormats: readonly CrashFormat[] = [
   // MySQL and MariaDB. InnoDB stops on purpose with a FATAL line, which MySQL follows with a failed assertion.
   { start: /(?<message>(?:\[FATAL\] InnoDB:|\[InnoDB\] \[FATAL\]) .*)/, kind: 'error' },
   {
-    start: /InnoDB[:\]] (?<message>Assertion failure\b.*?)(?: thread \d+)?$/,
+    start: /InnoDB[:\]] (?<message>Assertion failure\b.*?)(?: thread \d+)?$/i,
     kind: 'assertion',
     continuation: /^InnoDB: Failing assertion: (.*)/,
     position: inFirstLine,
