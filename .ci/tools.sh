@@ -24,6 +24,8 @@ install_tools() {
   wanted+=(etcd-server redis-server redis-sentinel nats-server postgresql zookeeper default-jre-headless)
   wanted+=(mariadb-server galera-4 rsync pgbouncer openssl python3)
   wanted+=(golang-github-hashicorp-raft-dev golang-github-hashicorp-raft-boltdb-dev)
+  # Minimal systems lack ps and mkfs.ext4.
+  wanted+=(procps e2fsprogs)
   has go || wanted+=(golang-go)
   has cc || wanted+=(gcc libc6-dev)
   has gdb || wanted+=(gdb)
@@ -40,8 +42,10 @@ install_tools() {
     { install_once compose from_conda 'docker-compose>=2' && PATH=$cache/compose/bin:$PATH; }
 }
 
-# Installs the servers that only the extended tests use.
+# Installs the servers and tools that only the extended tests use.
 install_servers() {
+  # Without a registry, the image of the control container starts from a new Debian system.
+  .ci/install-packages debootstrap
   has mongod || install_once mongodb .ci/install-mongodb
   has minio rabbitmq-server epmd kvrocks garage || install_once servers from_conda minio-server rabbitmq-server kvrocks garage
   PATH=$PATH:$cache/mongodb/bin:$cache/servers/bin
