@@ -1,9 +1,9 @@
 /** Runs commands in the control container. Needs an engine, Compose, etcd, and root for debootstrap and setpriv. */
-import { once } from 'node:events';
 import { cpSync, existsSync, mkdirSync, readFileSync, readdirSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, test } from 'vitest';
+import { firstOutput } from '../../src/environments/testing/first-output.ts';
 import { requireEngine } from '../../src/environments/container-engine/engine.ts';
 import { broadcastNode, flags, writeProgram } from '../integration/gossip-program.ts';
 import { setNode } from '../integration/set-program.ts';
@@ -99,7 +99,7 @@ test('the container has no network or socket, writes only results, and ends if t
   using project = gossipProject('sorted(seen)');
   const words = ['explore', '--bin', 'node.py', '--for', '1h', ...flags];
   const running = execa(program, words, { cwd: project.folder, env: variables, reject: false });
-  await once(running.stdout, 'data');
+  await firstOutput(running.stdout);
   const [container] = await listContainers();
   const { HostConfig, Mounts } = await docker.getContainer(container?.Id ?? 'none').inspect();
   running.kill('SIGKILL');

@@ -7,6 +7,7 @@ import { type AddressInfo, connect } from 'node:net';
 import { delimiter } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { firstOutput } from '../../src/environments/testing/first-output.ts';
 import { needs } from '../../src/environments/testing/needs.ts';
 import { TempProject } from '../integration/temp-project.ts';
 import { context, createNamespace, whyNoCluster } from './cluster.ts';
@@ -20,7 +21,7 @@ async function serveCluster(): Promise<number> {
   const args = ['--context', context, 'proxy', '--port=0', `--api-prefix=${prefix}/`, '--reject-paths=^$'];
   const child = execa('kubectl', args, { reject: false });
   onTestFinished(() => void child.kill());
-  return Number(/:(\d+)/.exec(String(await once(child.stdout, 'data')))?.[1]);
+  return Number(/:(\d+)/.exec(await firstOutput(child.stdout))?.[1]);
 }
 
 /** Starts the proxy. Outside the prefix, it serves another cluster, in which every namespace allows faults. */

@@ -1,5 +1,4 @@
 /** Tests the Kubernetes and GitHub examples of docs/guides/ci.md. */
-import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -7,6 +6,7 @@ import { execa } from 'execa';
 import { Job } from 'kubernetes-models/batch/v1/Job';
 import { PersistentVolumeClaim } from 'kubernetes-models/v1/PersistentVolumeClaim';
 import { expect, it, onTestFinished } from 'vitest';
+import { firstOutput } from '../../src/environments/testing/first-output.ts';
 import { parse } from 'yaml';
 import { openOverlay, root } from './program.ts';
 
@@ -59,7 +59,7 @@ it.for([0, 1, 2, 255])('a pod exits with %i if harness does', async (exitCode) =
 it('a terminated pod lets harness save its results, and exits with a code that is retried', async () => {
   const script = `trap 'echo saved; exit 2' TERM; echo started; for _ in $(seq 600); do sleep 0.1; done`;
   const container = runContainer(job, script);
-  await once(container.stdout, 'data');
+  await firstOutput(container.stdout);
 
   container.kill('SIGTERM');
 

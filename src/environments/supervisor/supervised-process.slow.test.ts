@@ -1,9 +1,9 @@
 import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { readFileSync, readdirSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';
 import { Worker } from 'node:worker_threads';
 import { describe, expect, it } from 'vitest';
+import { firstOutput } from '../testing/first-output.ts';
 import { instant } from '../../core/time.ts';
 import { needs } from '../testing/needs.ts';
 import { whyNoSupervisor } from './testing/facilities.ts';
@@ -82,7 +82,7 @@ describe('a supervised program', needs(whyNoSupervisor), () => {
   it('ends when its worker thread is terminated', async () => {
     const seconds = `2${process.pid}`;
     const worker = new Worker(script(seconds), { eval: true, stdout: true });
-    await once(worker.stdout, 'data');
+    await firstOutput(worker.stdout);
     expect(countSleepers(seconds)).toBe(1);
     await worker.terminate();
     await expect.poll(() => countSleepers(seconds)).toBe(0);
@@ -91,7 +91,7 @@ describe('a supervised program', needs(whyNoSupervisor), () => {
   it('ends when harness is killed', async () => {
     const seconds = `3${process.pid}`;
     const harness = spawn(process.execPath, ['-e', script(seconds)]);
-    await once(harness.stdout, 'data');
+    await firstOutput(harness.stdout);
     expect(countSleepers(seconds)).toBe(1);
     harness.kill('SIGKILL');
     await expect.poll(() => countSleepers(seconds)).toBe(0);
