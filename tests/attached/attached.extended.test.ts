@@ -29,7 +29,10 @@ test('a correct store passes under kills and pauses, and all faults are healed a
   );
   expect(out).toContain('kill, pause. Skipped: clock');
   expect(out).toMatch(/faults +(\d+) injected, (?:all )?confirmed and healed: \d+ kill, \d+ pause/);
-  expect(out).toMatch(/repeat .* --nodes 127\.0\.0\.1:\d+,\S+ --fault-script \.\/faults\.sh --seed 1$/m);
+  // On a busy machine, the store measures as slow, and the command repeats those times.
+  expect(out).toMatch(
+    /repeat .* --nodes 127\.0\.0\.1:\d+,\S+ --fault-script \.\/faults\.sh (--timing \S+ )?--seed 1$/m,
+  );
   expect({ code, states: running.states().includes('T') }).toEqual({ code: 0, states: false });
   const calls = readFileSync(running.place.path('calls'), 'utf8').trim().split('\n');
   expect(calls.filter((call) => call.startsWith('begin'))).toHaveLength(calls.length / 2);
