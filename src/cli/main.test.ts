@@ -104,6 +104,13 @@ describe('--json=FILE', { timeout: 60_000 }, () => {
     `);
   });
 
+  it.each(['malformed.jsonl', 'missing.jsonl'])('removes an earlier verdict if %s is refused', async (name) => {
+    writeFileSync(join(folder, 'malformed.jsonl'), '{"process": 0, "type": "ok"}\n');
+    writeFileSync(file, '{"verdict": {"valid": true}}');
+    const { code } = await run(`check ${join(folder, name)} --json=${file}`);
+    expect([code, existsSync(file)]).toEqual([254, false]);
+  });
+
   it('does not overwrite a file of a run', async () => {
     for (const name of ['test.json', 'history.jsonl']) writeFileSync(join(folder, name), '{}');
     const { code } = await run(`list raft --json=${file}`);
