@@ -1,4 +1,5 @@
-import { writeFileSync } from 'node:fs';
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
 import { checkFile } from '../file/check-file.ts';
@@ -178,4 +179,14 @@ test.each([
   const { code, err } = await run(['check', '-'], `${text}\n`);
 
   expect([code, err]).toEqual([254, expect.stringContaining(expected)]);
+});
+
+test('adds without a successful read belong to a counter if the history is named after one', async () => {
+  const text = sequentialEdn('add 3; add -2; fail read');
+  const folder = join(dirname(writeFile('unnamed.edn', text)), 'pn-counter');
+  mkdirSync(folder);
+  writeFileSync(join(folder, 'history.edn'), text);
+  const named = await checkFile(folder);
+  const unnamed = await checkFile(join(folder, '../unnamed.edn'));
+  expect([named.model, unnamed.model]).toEqual(['eventual-counter', 'eventual-set']);
 });

@@ -4,6 +4,7 @@
  * the number of operations.
  */
 import { statSync } from 'node:fs';
+import { resolve } from 'node:path';
 import { StreamCheck } from '../check/check.ts';
 import { hasColumns } from '../check/router.ts';
 import { buildAnalysis } from '../check/summary.ts';
@@ -56,7 +57,8 @@ import { withCopy } from './temporary-file.ts';
  */
 export async function checkFile(path: string, options: CheckFileOptions = {}): Promise<FileAnalysis> {
   const startedAt = performance.now();
-  return withPlainFile(path, (file) => checkPlain(file, options, startedAt), options);
+  const choice = new ModelChoice(options.model, resolve(path));
+  return withPlainFile(path, (file) => checkPlain(file, options, choice, startedAt), options);
 }
 
 /**
@@ -65,8 +67,12 @@ export async function checkFile(path: string, options: CheckFileOptions = {}): P
  */
 const [maxSmallFileBytes, minHeapBytes] = [2 ** 16, 2 ** 26];
 
-async function checkPlain(path: string, options: CheckFileOptions, startedAt: number): Promise<FileAnalysis> {
-  const choice = new ModelChoice(options.model);
+async function checkPlain(
+  path: string,
+  options: CheckFileOptions,
+  choice: ModelChoice,
+  startedAt: number,
+): Promise<FileAnalysis> {
   const judged = await checkModel(path, options, choice, startedAt);
   const first = withUncheckedToken(choice.conclude(judged), choice.usages, options);
   const deadline = recheckDeadline(startedAt, options.budget);

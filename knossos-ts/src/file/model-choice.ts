@@ -3,6 +3,7 @@
  * The check starts with a guess and restarts when an operation rules that guess out, usually within the first few
  * events.
  */
+import { sep } from 'node:path';
 import { partFunction } from '../data-types/cells.ts';
 import { renamer, canonicalName } from '../data-types/function-names.ts';
 import { partsIn } from '../history/results.ts';
@@ -28,10 +29,18 @@ class GuessRuledOut extends Error {}
 
 export class ModelChoice {
   readonly #named: FileModel | undefined;
-  readonly #detector = new ModelDetector();
+  readonly #detector: ModelDetector;
 
-  constructor(named: FileModel | undefined) {
+  /** `path` is the absolute path of the history, before it was unpacked or copied. */
+  constructor(named: FileModel | undefined, path: string = '') {
     this.#named = named;
+    // Jepsen and Maelstrom save a history as WORKLOAD/TIME/history.edn.
+    this.#detector = new ModelDetector(
+      path
+        .split(sep)
+        .slice(-3)
+        .some((name) => /counter/i.test(name)),
+    );
   }
 
   get model(): FileModel {
@@ -129,8 +138,8 @@ interface View {
   /** Returns the usage of `r`, `w` or `append` within transactions. */
   readonly part: (f: string) => Usage;
   readonly lock: Readonly<LockUsage>;
-  /** Whether another process repeated the first add of a number. */
-  readonly repeatsAdd: boolean;
+  /** Whether the history's name is that of a counter, or another process repeated the first add of a number. */
+  readonly suggestsCounter: boolean;
 }
 
 const only = (kinds: number, allowed: number): boolean => (kinds & ~(allowed | kind.null)) === 0;
@@ -173,11 +182,11 @@ const fitsCounter = ({ of }: View): boolean =>
   only(of('read').results, kind.number | (only(of('add').inputs, kind.number) ? kind.text : 0));
 
 /**
- * Whether the history fits a set: it has adds, and its reads return lists. If no read succeeded, the adds decide,
- * because tests add unique elements to a set, but the same few amounts to a counter.
+ * Whether the history fits a set: it has adds, and its reads return lists. If no read succeeded, its name and its
+ * adds decide, because tests add unique elements to a set, but the same few amounts to a counter.
  */
-const fitsSet = ({ of, repeatsAdd }: View): boolean =>
-  of('add').inputs !== 0 && (of('read').results === 0 ? !repeatsAdd : only(of('read').results, kind.list));
+const fitsSet = ({ of, suggestsCounter }: View): boolean =>
+  of('add').inputs !== 0 && (of('read').results === 0 ? !suggestsCounter : only(of('read').results, kind.list));
 
 /** The candidate models, in order of preference. */
 const candidates: readonly (readonly [FileModel, (view: View) => boolean])[] = [
@@ -245,8 +254,12 @@ export class ModelDetector {
   readonly #lock = new LockUsage();
   #hasLocks = false;
   #firstAdd: HistoryEvent | undefined;
-  #repeatsAdd = false;
+  #suggestsCounter: boolean;
   #detection: Detection | undefined;
+
+  constructor(isNamedAsCounter: boolean = false) {
+    this.#suggestsCounter = isNamedAsCounter;
+  }
 
   /** The model detected from the events added so far. Adding an event twice does not change it. */
   get detection(): Detection {
@@ -280,10 +293,11 @@ export class ModelDetector {
     if (f === 'txn' && this.#addParts(partsIn(value) ?? [], isResult)) isNew = true;
     if (isNew) this.#hasLocks ||= canonicalName(f, vocabularyOf('mutex')) !== undefined;
     if (this.#hasLocks && this.#lock.add(event)) isNew = true;
-    if (!isResult && f === 'add' && typeof value === 'number' && !this.#repeatsAdd) {
+    if (!isResult && f === 'add' && typeof value === 'number' && !this.#suggestsCounter) {
       const first = (this.#firstAdd ??= event);
-      this.#repeatsAdd = value === first.value && event.process !== first.process && sameValue(event.key, first.key);
-      isNew ||= this.#repeatsAdd;
+      this.#suggestsCounter =
+        value === first.value && event.process !== first.process && sameValue(event.key, first.key);
+      isNew ||= this.#suggestsCounter;
     }
     if (isNew) this.#detection = undefined;
     return isNew;
@@ -335,7 +349,7 @@ export class ModelDetector {
       of: (f) => this.#functions.merged((name) => canonicalName(name, vocabulary) === f),
       part: (f) => this.#parts.merged((name) => partFunction(name) === f),
       lock: this.#lock,
-      repeatsAdd: this.#repeatsAdd,
+      suggestsCounter: this.#suggestsCounter,
     };
   }
 }
