@@ -86,7 +86,7 @@ export { analysisJson } from './text/analysis-text.ts';
 export { analysisText, type TextOptions } from './text/analysis-text.ts';
 export { readingNotes } from './text/reading-notes.ts';
 export { tieWarning } from './text/reading-notes.ts';
-export { modelsText } from './text/models-text.ts';
+export { listAssumptions, modelsText } from './text/models-text.ts';
 export type {
   Anomaly,
   TransactionCounterexample,

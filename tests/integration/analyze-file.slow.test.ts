@@ -80,7 +80,7 @@ it('checks several consistency models with --models', async () => {
     ])
     .join('\n');
   const all = await analyze('stale.edn', stale, '--models', 'all');
-  expect(all.out).toMatch(/^Strongest models that hold: sequential\. Weakest broken models: linearizable\.\n/);
+  expect(all.out).toMatch(/^Weakest broken models: linearizable\. Strongest models that hold: sequential\.\n/);
   expect(all.code).toBe(1);
   expect((await analyze('stale.edn', stale, '--models', 'sequential,pram')).code).toBe(0);
   const unknown = await analyze('stale.edn', stale, '--models', 'sequental');

@@ -166,3 +166,16 @@ test('a malformed history gets no page', async () => {
   const path = write('{"process": 0, "type": "ok"}\n{"process": 0}\n');
   expect([(await check(path, '--html', `${path}.html`)).code, existsSync(`${path}.html`)]).toEqual([254, false]);
 });
+
+test('the page of a claim says what the check assumed, and why it is undecided', async () => {
+  const textFor = async (claim: string, ...rows: string[]): Promise<string> => {
+    const path = write(['client,op,value,start,end,status', '0,write,1,0,1,ok', ...rows].join('\n'));
+    await check(path, '--claim', claim, '--html', `${path}.html`);
+    const all = elements(parseStrictly(readFileSync(`${path}.html`, 'utf8')));
+    return all.flatMap((element) => (element.name === 'h1' || element.name === 'p' ? textOf(element) : [])).join('\n');
+  };
+  expect(await textFor('sequential', '0,read,,2,3,timeout', '0,read,1,4,5,ok')).toMatch(
+    /^The history satisfies sequential consistency\.\n.*assumed that a client starts a new session/m,
+  );
+  expect(await textFor('eventual', '1,read,1,2,3,ok')).toContain('The history has no successful final read');
+});

@@ -46,7 +46,7 @@ it('passes a correct store', async () => {
   await runClients(false);
   expect(await check('--models', 'all')).toMatchObject({
     code: 0,
-    out: expect.stringContaining('Strongest models that hold: linearizable. Weakest broken models: none.'),
+    out: expect.stringContaining('Strongest models that hold: linearizable.'),
   });
 });
 

@@ -113,7 +113,7 @@ describe('the consistency models of a history', () => {
     );
     expect(err).toBe('');
     expect(out).toMatchInlineSnapshot(`
-      "Strongest models that hold: sequential. Weakest broken models: linearizable.
+      "Weakest broken models: linearizable. Strongest models that hold: sequential.
 
         linearizable  broken
         sequential    holds
@@ -133,9 +133,7 @@ describe('the consistency models of a history', () => {
     const rows = calls.map((call, index) => `${call},${10 * index},${10 * index + 5}\n`);
     const history = `client,op,key,value,start_ms,end_ms\n${rows.join('')}`;
     expect((await run(['check', '-', '--models', 'sequential'], history)).out).toMatchInlineSnapshot(`
-      "Strongest models that hold: none. Weakest broken models: sequential.
-
-        sequential  broken
+      "Sequential consistency is broken.
 
       sequential: Processes 0 and 2 disagree about the order of two writes to key x: for process 0, the write of 1 came before the write of 2; for process 2, it came after.
       1. Process 0 ran its write of 1 to x before its read of 2 from x.
@@ -186,7 +184,7 @@ describe('the consistency models of a history', () => {
     const long = new Script();
     for (let value = 0; value < 2_000; value++) long.does(1, 'write', value, null);
     const late = await run(['check', '-', '--models', 'causal', '--for', '0'], serialize(long.events, 'jsonl'));
-    expect(late.out).toContain('  causal  unknown: stopped while reading the file, after 2,000 events');
+    expect(late.out).toContain('Causal consistency is unknown: stopped while reading the file, after 2,000 events');
     expect(late.code).toBe(2);
   });
 });

@@ -1,9 +1,10 @@
 /** Checks consistency models for the events of a file, whose data type may have to be detected first. */
 import { checkModels } from '../consistency/check-models.ts';
+import { isRead } from '../consistency/convergence/final-values.ts';
 import { indexedFunctions } from '../consistency/index/normalize-results.ts';
 import type { ModelsOptions } from '../consistency/options.ts';
 import { overallVerdict, type ModelsAnalysis } from '../consistency/verdict.ts';
-import { canonicalName, vocabularies } from '../data-types/function-names.ts';
+import { canonicalName, type DataTypeName, renamer, vocabularies } from '../data-types/function-names.ts';
 import type { HistoryEvent } from '../history/operation.ts';
 import { initialProblem, isInvariant } from '../invariants/catalogue.ts';
 import { downgradeViolatedModels } from './downgrade.ts';
@@ -15,17 +16,21 @@ import { isOfClient } from './variants.ts';
  * variants, such as reentrant locks and queues that deliver a message twice.
  */
 export async function checkDetectedType(
-  events: readonly HistoryEvent[],
+  recorded: readonly HistoryEvent[],
   options: ModelsOptions,
-): Promise<ModelsAnalysis> {
+): Promise<ModelsAnalysis & { readonly detectedType?: DataTypeName }> {
+  const events = withNamesOf(options.dataType ?? 'key-value', recorded);
   if (options.dataType !== undefined) return checkModels(events, options);
   if (!events.some(needsDataType)) return doubtRegister(await checkModels(events, options), events, options);
-  const ofClients = events.filter(isOfClient);
+  const ofClients = recorded.filter(isOfClient);
   const { model, fit } = detect(ofClients).detection;
   const dataType = model === 'eventual-counter' ? 'counter' : model === 'eventual-set' ? 'set' : model;
   if (fit === 'partial' || isInvariant(dataType) || initialProblem(dataType, options.initial ?? null) !== undefined)
     return checkModels(events, options);
-  const analysis = await checkModels(events, { ...options, dataType });
+  const checked = await checkModels(withNamesOf(dataType, recorded), { ...options, dataType });
+  // The check of eventual consistency does not depend on the variant of the data type.
+  const usesType = checked.verdicts.size > 0 || checked.levels !== undefined;
+  const analysis = usesType ? { ...checked, detectedType: dataType } : checked;
   if ((dataType === 'counter' || dataType === 'set') && !ofClients.some((one) => isUnclear(one, dataType)))
     return analysis;
   const meaning = dataType === 'counter' ? ', whose add returns the new count or nothing,' : '';
@@ -33,8 +38,18 @@ export async function checkDetectedType(
     analysis,
     `The data type ${dataType}${meaning} was detected automatically; to enforce it, add --model ${dataType}`,
   );
-  // The check of eventual consistency does not use the detected data type.
   return analysis.eventual === undefined ? doubted : { ...doubted, eventual: analysis.eventual };
+}
+
+/** Replaces the aliases of the data type's functions. A name such as `final-read` becomes the flag that it stands for. */
+function withNamesOf(dataType: DataTypeName, events: readonly HistoryEvent[]): readonly HistoryEvent[] {
+  const rename = renamer(vocabularies[dataType]);
+  return events.map((event) => {
+    const renamed = isOfClient(event) ? rename(event) : event;
+    return renamed !== event && event.type === 'invoke' && isRead(event.f) && event.f !== 'read'
+      ? { ...renamed, final: true }
+      : renamed;
+  });
 }
 
 function detect(ofClients: readonly HistoryEvent[]): ModelDetector {

@@ -13,7 +13,7 @@ import type { Budget } from '../check/options.ts';
 import { isNamedAsTime } from '../formats/events/field-clocks.ts';
 import type { ReaderOptions } from '../formats/format.ts';
 import { filePieces } from '../formats/history-file.ts';
-import { Interpretations } from '../formats/interpretations.ts';
+import { Interpretations, type OrderGuess } from '../formats/interpretations.ts';
 import { readHistory, type HistoryReading, type ReadOptions } from '../formats/read-history.ts';
 import { BrokenRule } from '../formats/events/well-formed.ts';
 import type { HistoryEvent, Value } from '../history/operation.ts';
@@ -37,6 +37,8 @@ export interface HistoryCheck<Result> {
   readonly confirmed: (result: Result, other: Result, doubt: Doubt) => Result;
   /** Downgrades the violations to `unknown` if the model depends on the order of the elements in a result. */
   readonly withoutElementOrder?: (result: Result, why: string) => Result;
+  /** Adds the reader's guesses of each client's order to the result, if the model depends on that order. */
+  readonly withOrderGuesses?: (result: Result, guesses: readonly OrderGuess[]) => Result;
 }
 
 /** Describes how to downgrade verdicts when the order of the events is uncertain. */
@@ -49,7 +51,7 @@ export interface Doubt {
 
 const readingFacts = ({ hasRealTime }: HistoryReading): ReadingFacts => (hasRealTime ? {} : { realTime: false });
 
-export interface SourceOptions extends ReadOptions, Pick<ReaderOptions, 'timeField'> {
+export interface SourceOptions extends ReadOptions, Pick<ReaderOptions, 'timeField' | 'reversedGuess'> {
   readonly initial?: Value;
   readonly budget?: Partial<Budget>;
   readonly signal?: AbortSignal;
@@ -80,10 +82,11 @@ export async function judgeInOrder<Result extends object>(
   const judged = await judgeSorted(path, reading, limits, check, () => (last = readHistory(filePieces(path), reading)));
   const { rival: timeField, unclear = [] } = last?.clocks ?? {};
   const [interpretations, ignoredFields] = [found.sentences(), [...new Set([...found.fields, ...unclear])]];
-  const { setLine } = found;
+  const { setLine, orderGuesses } = found;
+  const guessed = { ...judged, ...check.withOrderGuesses?.(judged, orderGuesses) };
   const result = {
-    ...judged,
-    ...(setLine !== undefined && check.withoutElementOrder?.(judged, describeSets(setLine))),
+    ...guessed,
+    ...(setLine !== undefined && check.withoutElementOrder?.(guessed, describeSets(setLine))),
     ...(interpretations.length > 0 && { interpretations }),
     ...(ignoredFields.length > 0 && { ignoredFields }),
   };

@@ -5,7 +5,9 @@
 import { requestedLevels, requestedModels, wantsEventual, type ModelsOptions } from '../consistency/options.ts';
 import { TransactionStream } from '../consistency/transaction-stream.ts';
 import { overallVerdict, type ModelsAnalysis } from '../consistency/verdict.ts';
-import { renamer, vocabularies } from '../data-types/function-names.ts';
+import { type DataTypeName, renamer, vocabularies } from '../data-types/function-names.ts';
+import type { ReaderOptions } from '../formats/format.ts';
+import type { OrderGuess } from '../formats/interpretations.ts';
 import type { ReadOptions } from '../formats/read-history.ts';
 import type { HistoryEvent } from '../history/operation.ts';
 import { hasCompare, hasWrite, inferKindFromWrite } from '../transactions/history-kind.ts';
@@ -23,6 +25,7 @@ import { ObservationTracker, type Observations } from './observations.ts';
 import type { ReadingFacts, FileAnalysis } from './file-options.ts';
 import { InitialReadFinder, type InitialRead } from './initial-read.ts';
 import { checkDetectedType } from './check-detected-type.ts';
+import { confirmGuess, mayDependOn, usesSessions } from './client-order.ts';
 import { judgeInOrder } from './check-in-order.ts';
 import { readPass, recheckDeadline, withTimeLeft, type Pass, type Undecided } from './file-pass.ts';
 import { heapLimit } from './read-events.ts';
@@ -43,6 +46,10 @@ export interface ModelsFileAnalysis
   readonly initialRead?: InitialRead;
   /** The number of events that were read. */
   readonly events?: number;
+  /** The data type that the models were checked for, if it was detected and is neither a register nor a list. */
+  readonly detectedType?: DataTypeName;
+  /** What was taken for a client's order where the file leaves it open. Absent if no requested model depends on it. */
+  readonly orderGuesses?: readonly OrderGuess[];
 }
 
 /**
@@ -64,7 +71,7 @@ export async function checkPlainModels(
   startedAt: number,
   deadline: number,
 ): Promise<ModelsFileAnalysis> {
-  const analysis = await checkRewritten(path, options, startedAt);
+  const analysis = await checkWithGuesses(path, options, startedAt, deadline);
   if (overallVerdict(analysis) !== false) return analysis;
   const doubt = await findFileDoubt(path, analysis, deadline, async (createRewrite, milliseconds) => {
     const limited = { ...options, budget: { ...options.budget, milliseconds } };
@@ -79,6 +86,22 @@ export async function checkPlainModels(
   return doubt === undefined ? analysis : downgradeViolatedModels(analysis, doubt);
 }
 
+/** Checks the file, and then again for each guess of a client's order that may have decided a verdict. */
+async function checkWithGuesses(
+  path: string,
+  options: ModelsFileOptions,
+  startedAt: number,
+  deadline: number,
+): Promise<ModelsFileAnalysis> {
+  let analysis = await checkRewritten(path, options, startedAt);
+  for (const guess of analysis.orderGuesses ?? []) {
+    if (!mayDependOn(analysis, guess)) continue;
+    const limited = { ...withTimeLeft(options, { deadline }), reversedGuess: guess.kind };
+    analysis = confirmGuess(analysis, await checkRewritten(path, limited, performance.now()), guess);
+  }
+  return { ...analysis, milliseconds: performance.now() - startedAt };
+}
+
 type Verdicts<Name> = ReadonlyMap<Name, RecheckVerdict> | undefined;
 
 /** Returns the verdicts in `second` of the models or isolation levels that are violated in `first`. */
@@ -89,7 +112,7 @@ const recheckedViolations = <Name>(first: Verdicts<Name>, second: Verdicts<Name>
 
 async function checkRewritten(
   path: string,
-  options: ModelsFileOptions,
+  options: ModelsFileOptions & Pick<ReaderOptions, 'reversedGuess'>,
   startedAt: number,
   createRewrite?: () => Rewrite,
 ): Promise<ModelsFileAnalysis> {
@@ -112,12 +135,18 @@ async function checkRewritten(
       isViolated: (found) => hasRealTimeViolation(found) || isRuledOutByTime(found),
       confirmed: (found, other, doubt) => confirmLevels(confirmModels(found, other, doubt), other, doubt),
       withoutElementOrder: (found, why) => (history.hasAppends ? downgradeViolatedModels(found, why) : found),
+      withOrderGuesses(found, guesses) {
+        const orderGuesses = guesses.filter(({ kind }) => kind !== 'tied-calls' || options.ties !== 'ordered');
+        return orderGuesses.length > 0 && usesSessions(found) ? { ...found, orderGuesses } : found;
+      },
     },
   );
   const whole = { ...analysis, milliseconds: performance.now() - startedAt };
   const why = whyUntested(whole);
   if (why === undefined) return whole;
-  return downgradeLevels(markModelsUntested(whole, why), why, (_level, valid) => valid);
+  // Without a successful read, the operations do not show the data type.
+  const { detectedType: _, ...untyped } = whole;
+  return downgradeLevels(markModelsUntested(untyped, why), why, (_level, valid) => valid);
 }
 
 /**
@@ -142,13 +171,14 @@ async function readAndCheck(
     seen.add(event);
     initial.add(event);
     if (stream !== undefined) return stream.add(event);
-    events.push(event);
+    // Keep the recorded name, because an alias such as `put` or `remove` depends on the data type.
+    events.push(recorded);
     if (!isBeforeWrites || !hasWrite(event)) return;
     isBeforeWrites = false;
     history.hasAppends = inferKindFromWrite(event) === 'lists';
     if (!mayStream || event.f !== 'txn' || hasCompare(event)) return;
     stream = new TransactionStream(inferKindFromWrite(event), options);
-    for (const earlier of events.splice(0)) stream.add(earlier);
+    for (const earlier of events.splice(0)) stream.add(earlier.process === 'nemesis' ? earlier : rename(earlier));
   });
   if (stopped !== undefined) return { ...unreadAnalysis(options, stopped), ...facts };
   const limited = withTimeLeft(options, pass.pace);

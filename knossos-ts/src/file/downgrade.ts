@@ -114,7 +114,7 @@ export function confirmModels<Models extends ModelsAnalysis>(
   };
 }
 
-const verdictIn = ({ levels, transactions }: ModelsAnalysis, level: IsolationLevel): LevelVerdict | undefined =>
+export const verdictIn = ({ levels, transactions }: ModelsAnalysis, level: IsolationLevel): LevelVerdict | undefined =>
   levels?.get(level)?.valid ?? transactions?.isolation?.levels.get(level);
 
 /** Whether the isolation level is violated, and the violation depends on the real-time order. */

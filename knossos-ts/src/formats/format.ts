@@ -3,7 +3,7 @@
  * written line by line.
  */
 import type { EventType, HistoryEvent, Value } from '../history/operation.ts';
-import type { OnInterpretation } from './interpretations.ts';
+import type { OnInterpretation, OrderGuess } from './interpretations.ts';
 import type { LineOrder } from './line-order.ts';
 import type { Unused } from './operation-fields.ts';
 import type { Piece } from './piece.ts';
@@ -54,6 +54,11 @@ export interface ReaderOptions extends FormatOptions {
   readonly versioned?: boolean;
   /** The field to read in place of a missing `time`. */
   readonly timeField?: string;
+  /**
+   * The guess of a client's order to reverse. The operations that it concerns each get a process of their own, so a
+   * session continues across an indeterminate operation, or tied calls have no order.
+   */
+  readonly reversedGuess?: OrderGuess['kind'];
   /** Receives the unknown fields of the events that have neither a time nor an index. */
   readonly clocks?: { add(process: number, type: EventType, fields?: Unused): void };
 }

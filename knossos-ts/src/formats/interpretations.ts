@@ -17,19 +17,36 @@ const sentences = {
   notFound: () => 'Reads with found: false were taken as reads of null, although they have a value',
   finalOnCompletion: () => 'A final flag on a completion was ignored; put it on the invocation',
   finalNotBoolean: () => 'A final flag that is neither true nor false was ignored',
-  errorInResult: () => 'Updates whose result holds an error were taken as indeterminate',
+  errorInResult: () => 'Updates whose result holds an error were taken as indeterminate, and ended their sessions',
   processes: (names: string) => `The events of named processes were ignored: ${names}`,
   timeField: (names: string) =>
     `The field ${names} behaves like a clock, and was read as the time of each event; if it is none, name it in --ignore-fields`,
+  nodeField: (names: string) =>
+    `The field ${names} was read as the node that served each operation; if it is none, name it in --ignore-fields`,
   logLines: () => 'Log lines with an incomplete operation were ignored',
 } as const;
 
 /**
- * A way in which the reader ignored or reinterpreted data. The kind `fields` means that a field was ignored, and `sets`
- * that a set was sorted into a list. Neither has an entry in `sentences`: the verdict lists the ignored fields
- * separately, and the order of a set matters to few models.
+ * The ways in which records of whole operations can leave a client's order open.
+ * - `split-sessions`: a client continued after an indeterminate operation, which was taken to end its session.
+ * - `tied-calls`: calls of a client started and returned at the same time, and were taken in the order of their lines.
  */
-export type Interpretation = keyof typeof sentences | 'fields' | 'sets';
+const orderGuesses = ['split-sessions', 'tied-calls'] as const;
+
+export interface OrderGuess {
+  readonly kind: (typeof orderGuesses)[number];
+  /** The first line to which the guess applies. */
+  readonly line: number;
+}
+
+/**
+ * A way in which the reader ignored or reinterpreted data. The kind `fields` means that a field was ignored, and `sets`
+ * that a set was sorted into a list. These and the guesses of a client's order have no entry in `sentences`: the
+ * verdict lists the ignored fields separately, and the others matter only to some models.
+ */
+export type Interpretation = keyof typeof sentences | 'fields' | 'sets' | OrderGuess['kind'];
+
+const hasSentence = (kind: Interpretation): kind is keyof typeof sentences => kind in sentences;
 
 /** Reports an interpretation. `name` is that of a field or a process. */
 export type OnInterpretation = (kind: Interpretation, line: number, name?: string) => void;
@@ -58,14 +75,19 @@ export class Interpretations {
     return this.#found.get('sets')?.line;
   }
 
+  get orderGuesses(): readonly OrderGuess[] {
+    return orderGuesses.flatMap((kind) => {
+      const line = this.#found.get(kind)?.line;
+      return line === undefined ? [] : { kind, line };
+    });
+  }
+
   /** Returns one sentence for each kind, in line order. */
   sentences(): readonly string[] {
     return [...this.#found]
       .toSorted(([, one], [, other]) => one.line - other.line)
       .flatMap(([kind, { line, names }]) =>
-        kind === 'fields' || kind === 'sets'
-          ? []
-          : `${sentences[kind](abridged([...names], showValue))} (first on line ${line}).`,
+        hasSentence(kind) ? `${sentences[kind](abridged([...names], showValue))} (first on line ${line}).` : [],
       );
   }
 }

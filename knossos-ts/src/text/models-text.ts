@@ -5,6 +5,7 @@
 import type { EventualVerdict } from '../consistency/convergence/eventual-model.ts';
 import type { ModelCounterexample } from '../consistency/evidence/edges.ts';
 import { type Proof, writeProof } from '../consistency/evidence/proof.ts';
+import type { ConsistencyModel } from '../consistency/models.ts';
 import { notForTransactions } from '../consistency/transactional.ts';
 import {
   overallVerdict,
@@ -13,6 +14,7 @@ import {
   type LevelCounterexample,
 } from '../consistency/verdict.ts';
 import type { ModelsFileAnalysis } from '../file/check-models-file.ts';
+import { describeGuess } from '../file/client-order.ts';
 import { describeFields } from '../formats/events/ignored-fields.ts';
 import { printable } from '../history/printable.ts';
 import type { TransactionEdge } from '../transactions/anomalies.ts';
@@ -22,8 +24,8 @@ import { formatElapsed, listed, pluralize } from '../wording.ts';
 const maxProofSteps = 24;
 
 /**
- * Formats an analysis as several lines, without a final newline. The first line summarizes the models, or the isolation
- * levels for transactions.
+ * Formats an analysis as several lines, without a final newline. The first line is the verdict on the requested
+ * models or isolation levels.
  */
 export function modelsText(analysis: ModelsFileAnalysis): string {
   const { verdicts, levels, transactions, operations, format, readMilliseconds, milliseconds } = analysis;
@@ -34,22 +36,31 @@ export function modelsText(analysis: ModelsFileAnalysis): string {
   const eventual = analysis.eventual === undefined ? [] : [eventualText(analysis.eventual), ''];
   // The first line must show the verdict that decides the exit code.
   const isEventualFirst = analysis.eventual?.valid === overallVerdict(analysis);
+  const ofModels =
+    verdicts.size === 0 ? [] : [...verdictsText(analysis, new Set(shown.map(({ sentence }) => sentence))), ''];
+  const isModelFirst = verdicts.size === 1 && levels === undefined;
   const [verdict, ...details] = [
     ...(isEventualFirst ? eventual : []),
+    ...(isModelFirst ? ofModels : []),
     ...(ofLevels === undefined
       ? []
       : [...ofLevels, ...writeCycleNote(analysis), ...(lost === undefined ? [] : [`- ${lost.sentence}`]), '']),
-    ...(verdicts.size === 0 ? [] : [...verdictsText(analysis, new Set(shown.map(({ sentence }) => sentence))), '']),
+    ...(isModelFirst ? [] : ofModels),
     ...(isEventualFirst ? [] : eventual),
     `${pluralize(operations, 'operation')} (${format}) read in ${formatElapsed(readMilliseconds)} and checked in ${formatElapsed(milliseconds - readMilliseconds)}.`,
   ];
-  const { ignoredFields } = analysis;
+  return [[verdict, ...listAssumptions(analysis)].join(' '), ...details].map(printable).join('\n');
+}
+
+/** Returns a sentence for each thing that the check guessed or ignored, and that the verdict rests on. */
+export function listAssumptions(analysis: ModelsFileAnalysis): readonly string[] {
+  const { detectedType, orderGuesses = [], ignoredFields } = analysis;
+  const isDecided = overallVerdict(analysis) !== 'unknown' || analysis.holds.length > 0;
   return [
-    `${verdict}${ignoredFields === undefined ? '' : ` This ignores ${describeFields(ignoredFields)}.`}`,
-    ...details,
-  ]
-    .map(printable)
-    .join('\n');
+    ...(detectedType === undefined ? [] : [`The data type was taken as ${detectedType}; --model names another.`]),
+    ...(isDecided ? orderGuesses : []).map((guess) => `${describeGuess(guess)}.`),
+    ...(ignoredFields === undefined ? [] : [`This ignores ${describeFields(ignoredFields)}.`]),
+  ];
 }
 
 /**
@@ -77,6 +88,8 @@ function verdictsText(analysis: ModelsFileAnalysis, shown: ReadonlySet<string>):
     const isNew = verdict?.valid === false && !shown.has(verdict.counterexample.sentence);
     return isNew ? ['', ...counterexampleText(verdict.counterexample)] : [];
   });
+  const [single] = verdicts.size === 1 ? verdicts : [];
+  if (single !== undefined) return [singleModelText(...single), ...broken];
   const rows = [...verdicts].filter(([, verdict]) => verdict !== notForTransactions);
   const skipped = verdicts.size - rows.length;
   return [
@@ -88,13 +101,32 @@ function verdictsText(analysis: ModelsFileAnalysis, shown: ReadonlySet<string>):
   ];
 }
 
-/** Eventual consistency is checked apart from the other models, so it is listed whenever it was decided. */
-function summarizeModels({ holds, breaks, eventual }: ModelsFileAnalysis): string {
-  const held = eventual?.valid === true ? [...holds, 'eventual'] : holds;
-  const broken = eventual?.valid === false ? [...breaks, 'eventual'] : breaks;
-  return held.length + broken.length === 0
-    ? 'No consistency model could be decided.'
-    : `Strongest models that hold: ${listedOrNone(held)}. Weakest broken models: ${listedOrNone(broken)}.`;
+/** Names the weakest broken models, the undecided ones, and the strongest that hold. The worst verdict comes first. */
+function summarizeModels({ verdicts, holds, breaks }: ModelsFileAnalysis): string {
+  if (holds.length + breaks.length === 0) return 'No consistency model could be decided.';
+  const undecided = [...verdicts].flatMap(([model, { valid }]) => (valid === 'unknown' ? model : []));
+  const groups = {
+    'Weakest broken models': breaks,
+    Undecided: breaks.length === 0 ? undecided : [],
+    'Strongest models that hold': holds,
+  };
+  return Object.entries(groups)
+    .flatMap(([title, models]) => (models.length === 0 ? [] : `${title}: ${listed(models)}.`))
+    .join(' ');
+}
+
+const modelNouns: { readonly [model in ConsistencyModel]?: string } = {
+  linearizable: 'Linearizability',
+  sequential: 'Sequential consistency',
+  causal: 'Causal consistency',
+  regular: 'Regularity',
+};
+
+function singleModelText(model: ConsistencyModel, verdict: ModelVerdict): string {
+  const noun = modelNouns[model] ?? `The model ${model}`;
+  if (verdict.valid === 'unknown') return `${noun} is unknown: ${verdict.detail}.`;
+  // A counterexample names the weaker model from which a violation follows.
+  return `${noun} ${verdict.valid ? verdictText(verdict) : 'is broken'}.`;
 }
 
 function eventualText(verdict: EventualVerdict): string {

@@ -12,6 +12,7 @@ import {
   type Value,
   type Verdict,
   dataTypes,
+  listAssumptions,
   overallVerdict,
   weakestAnomalies,
 } from 'knossos-ts';
@@ -102,21 +103,25 @@ function ofModels(analysis: ModelsFileAnalysis): Findings {
   const name = (models: readonly string[], verdict: Findings['valid']): string =>
     [...models, ...(eventual?.valid === verdict ? ['eventual'] : [])].map(modelNoun).join(', ');
   const holds = name([...isolation.holds, ...analysis.holds], true);
-  const breaks = name(isolation.breaks.length > 0 ? isolation.breaks : analysis.breaks, false);
+  // If a single model was requested, the headline is about that model, even if the history has transactions.
+  const isSingle = verdicts.size === 1 && levels === undefined && analysis.breaks.length > 0;
+  const breaks = name(isolation.breaks.length > 0 && !isSingle ? isolation.breaks : analysis.breaks, false);
   const undecided = [...(levels ?? []), ...verdicts].flatMap(([model, one]) => (one.valid === 'unknown' ? model : []));
   const open = name(undecided, 'unknown');
   const held = holds === '' ? '' : ` The history satisfies ${holds}.`;
+  const why = [...(levels?.values() ?? []), ...verdicts.values(), eventual].find((one) => one?.valid === 'unknown');
+  const agreement = eventual?.valid === true ? toSentence(eventual.summary) : 'No requested model is violated.';
   const texts = {
-    true: [held.trim(), 'No requested model is violated.'],
+    true: [held.trim(), agreement],
     false: [`The history violates ${breaks}.`, `${violations[0]?.sentence ?? ''}${held}`],
-    unknown: ['The check is undecided.', `It could not decide ${open}.${held}`],
+    unknown: ['The check is undecided.', `It could not decide ${open}. ${toSentence(why?.detail ?? '')}${held}`],
   } as const;
   const [headline, summary] = texts[`${valid}`];
   const overall = (verdicts.get('linearizable') ?? levels?.get('strict-serializable'))?.valid;
   return {
     valid,
     headline,
-    summary: [summary, analysis.transactions?.lostAppends?.sentence ?? []].flat().join(' '),
+    summary: [summary, analysis.transactions?.lostAppends?.sentence ?? [], listAssumptions(analysis)].flat().join(' '),
     violations,
     // Some keys may be linearizable even if the whole history is not.
     isConfirmed: (_, found, isWhole) => found === overall || (overall === false && !isWhole),

@@ -106,9 +106,7 @@ test('--final-reads makes early reads final, and --models all leaves the model o
       "err": "",
       "out": "Eventual consistency is broken. Replicas diverged on key x: n1 ended with 1 and n2 with 2. The replicas had N ms to converge.
 
-    Strongest models that hold: sequential. Weakest broken models: eventual.
-
-      sequential  holds
+    Sequential consistency holds.
 
     4 operations (jsonl) read in N ms and checked in N ms.
     ",

@@ -8,6 +8,7 @@ import type { Value } from '../../history/operation.ts';
 import { isUsedPart, tokenFieldOf } from '../../history/results.ts';
 import { abridged, isRecord, sameValue, showValue } from '../../history/value.ts';
 import type { FormatOptions } from '../format.ts';
+import type { Unused } from '../operation-fields.ts';
 import { readers, updates } from './names.ts';
 
 const oneOf = (words: string): string => `(?:${words.replaceAll(' ', '|')})`;
@@ -27,6 +28,9 @@ const remarks = oneOf(
 );
 const suffix = `(?:-?${oneOf('id name index number address addr url seconds')})?$`;
 const irrelevant = new RegExp(`(?:^|-)(?:${places}s?|${clients}|${durations}|${remarks})${suffix}`);
+
+/** Matches the other usual names of the field `node`. A host or a region may also be that of the client. */
+const nodeName = new RegExp(`^${oneOf('node replica server served-by')}${suffix}`);
 
 /** Matches names such as `poll-ms` and `time_ns`, which do not say whether the field is a duration or a timestamp. */
 const timeUnit = new RegExp(`(?:^|-)${oneOf('elapsed ns nanos us micros ms millis')}${suffix}`);
@@ -55,7 +59,7 @@ const maxRememberedNames = 1_000;
 /** A field name that is longer than this is assumed to be data. Matching it against the patterns would be slow. */
 const maxNameLength = 200;
 
-type NameKind = 'irrelevant' | 'time-unit' | 'unknown';
+type NameKind = 'node' | 'irrelevant' | 'time-unit' | 'unknown';
 
 const kinds = new Map<string, NameKind>();
 
@@ -64,6 +68,7 @@ function classifyName(name: string): NameKind {
   if (kind !== undefined) return kind;
   const words = name.length > maxNameLength ? '' : toWords(name);
   if (timeUnit.test(words)) kind = durationWord.test(words) ? 'irrelevant' : 'time-unit';
+  else if (nodeName.test(words)) kind = 'node';
   else kind = irrelevant.test(words) ? 'irrelevant' : 'unknown';
   if (kinds.size < maxRememberedNames) kinds.set(name, kind);
   return kind;
@@ -100,6 +105,16 @@ export const mayBeToken = (name: string): boolean =>
 /** Reports a field that the check does not use, unless it cannot matter. */
 export function reportField(name: string, line: number, options: FormatOptions, value?: Value): void {
   if (mayMatter(name, options, value)) options.onInterpretation?.('fields', line, name);
+}
+
+/** Returns the node of a record that has no field `node`, if one of its unknown fields has a name such as `replica`. */
+export function findNode(unknown: Unused, line: number, options: FormatOptions): Value | undefined {
+  for (const [name, value = null] of unknown) {
+    if (value === null || classifyName(name) !== 'node' || isDeclaredIrrelevant(name, options)) continue;
+    options.onInterpretation?.('nodeField', line, name);
+    return value;
+  }
+  return undefined;
 }
 
 const acquires = withAliases(['acquire']);

@@ -13,7 +13,7 @@ import { isCount, isType } from './event-rules.ts';
 import { ExactTimes, isNoTime, withWrittenTime } from '../exact-times.ts';
 import { missingField, invalidFieldHint, missingValueHint } from './field-hints.ts';
 import type { EventFields, FormatOptions, ReaderOptions } from '../format.ts';
-import { mayMatter, reportField } from './ignored-fields.ts';
+import { findNode, mayMatter, reportField } from './ignored-fields.ts';
 import { LineOrder } from '../line-order.ts';
 import { isNonClient, mutators, keywordName, readers } from './names.ts';
 import { observed } from './observations.ts';
@@ -111,6 +111,10 @@ export class JepsenEvents {
   event(map: JepsenMap, unknown?: Unused): HistoryEvent {
     if (unknown !== undefined) reportIgnored(map.process, this.#takeTime(map, unknown), map.line, this.#options);
     const frame = this.#frame(map);
+    if (unknown !== undefined && frame.process !== 'nemesis' && this.#options.allFields !== true) {
+      const node = map.node ?? findNode(unknown, map.line, this.#options);
+      if (node !== undefined) map.node = node;
+    }
     if (frame.process !== 'nemesis' && !hasIndex(map) && isNoTime(map.time))
       this.#options.clocks?.add(frame.process, frame.type, unknown);
     const event = withWrittenTime(
@@ -299,11 +303,13 @@ const singleObjectHint = '; for a history of a single object, use "independent: 
 const hasIndex = ({ index }: JepsenMap): boolean => index !== undefined && index !== -1;
 
 function withRest(plain: HistoryEvent, map: JepsenMap): HistoryEvent {
-  const { error: rawError = null, node, 'final?': final = map.final } = map;
+  const { error: rawError = null, node: rawNode = null, 'final?': final = map.final } = map;
   const event = final === true && plain.type === 'invoke' ? { ...plain, final } : plain;
   const error = normalizeError(rawError);
-  if (error === undefined) return typeof node === 'string' ? { ...event, node } : event;
-  return typeof node === 'string' ? { ...event, error, node } : { ...event, error };
+  if (rawNode === null) return error === undefined ? event : { ...event, error };
+  // A history may also identify a node by a number, or by an address in several parts.
+  const node = typeof rawNode === 'string' ? rawNode : showValue(rawNode);
+  return error === undefined ? { ...event, node } : { ...event, error, node };
 }
 
 function normalizeError(error: Value): { code: number | null; text: string } | undefined {

@@ -8,7 +8,7 @@ import { overlappingCalls } from '../../history/markers.ts';
 import { showValue, valueKey, type ValueKey } from '../../history/value.ts';
 import { withWrittenTime, type WrittenTime } from '../exact-times.ts';
 import type { ReaderOptions } from '../format.ts';
-import { mayMatter, reportField } from './ignored-fields.ts';
+import { findNode, mayMatter, reportField } from './ignored-fields.ts';
 import { JepsenEvents, jepsenFields, type JepsenMap } from './jepsen-events.ts';
 import { readers } from './names.ts';
 import { roleOf, type Unused, type Written } from '../operation-fields.ts';
@@ -57,11 +57,13 @@ export class OperationEvents {
 
   /** Adds the record of one operation. @throws HistoryError with the line. */
   add(record: Written, line: number): void {
-    const operation = this.#records.read(record, line);
-    if (operation === undefined) return;
-    const { client } = operation;
+    const read = this.#records.read(record, line);
+    if (read === undefined) return;
+    const { client } = read;
     if (isProcess(client)) this.#unused = Math.max(this.#unused, client + 1);
     const { unused } = this.#records;
+    const node = read.node === null ? findNode(unused, line, this.#options) : undefined;
+    const operation = node === undefined ? read : { ...read, node };
     for (const [name, value] of unused) {
       if (value === undefined || value === null) continue;
       reportField(name, line, this.#options, value);
@@ -84,6 +86,7 @@ export class OperationEvents {
     this.#resolveDoubts();
     const calls = this.#calls.splice(0).toSorted(byCall);
     const returns = calls.filter(({ operation }) => operation.returned < Infinity).toSorted(byReturn);
+    const tied = findTiedCalls(calls);
     let next = 0;
     for (const call of calls) {
       const { called, client } = call.operation;
@@ -91,7 +94,7 @@ export class OperationEvents {
         if (one.isOpen) yield this.#completion(one);
       const previous = client === null ? undefined : this.#sessions.get(valueKey(client));
       if (previous?.isOpen === true && previous.operation.returned === called) yield this.#completion(previous);
-      this.#assign(call, previous);
+      this.#assign(call, previous, tied.has(call));
       if (call.isSpare && !this.#hasOverlap) yield this.#overlap(call.operation);
       yield this.#invocation(call);
       // A failed operation without a return time completes right after its invocation. That is safe, because it had no
@@ -132,11 +135,20 @@ export class OperationEvents {
 
   /**
    * Assigns a process to a call. After an indeterminate operation, the client continues as a new process, because that
-   * operation may still be running.
+   * operation may still be running. `isTied` means that the times do not order the call and another of its client.
    */
-  #assign(call: Call, previous: Call | undefined): void {
-    const { client } = call.operation;
+  #assign(call: Call, previous: Call | undefined, isTied: boolean): void {
+    const { client, type, line } = call.operation;
     const isRetired = previous?.operation.type === 'info';
+    if (isRetired) this.#options.onInterpretation?.('split-sessions', previous.operation.line);
+    if (isTied) this.#options.onInterpretation?.('tied-calls', line);
+    const { reversedGuess } = this.#options;
+    if (reversedGuess === 'tied-calls' ? isTied : reversedGuess === 'split-sessions' && type === 'info') {
+      call.process = this.#unused++;
+      // An indeterminate operation still ends the session of its client.
+      if (reversedGuess === 'tied-calls' && type === 'info') this.#sessions.set(valueKey(client), call);
+      return;
+    }
     call.isSpare = client === null || (previous?.isOpen === true && !isRetired);
     if (call.isSpare) {
       call.process = this.#spare.pop() ?? this.#unused++;
@@ -203,6 +215,20 @@ export class OperationEvents {
  */
 const isProcess = (client: RecordedOperation['client']): client is number =>
   Number.isInteger(client) && (client as number) >= 0 && (client as number) < 2 ** 48;
+
+/** Returns the calls that took no time, and share their time with another such call of their client. */
+function findTiedCalls(sorted: readonly Call[]): ReadonlySet<Call> {
+  const tied = new Set<Call>();
+  const latest = new Map<ValueKey, Call>();
+  for (const call of sorted) {
+    const { client, called, returned, type } = call.operation;
+    if (called !== returned || client === null || type === 'fail') continue;
+    const other = latest.get(valueKey(client));
+    if (other?.operation.called === called) tied.add(other).add(call);
+    latest.set(valueKey(client), call);
+  }
+  return tied;
+}
 
 const compare = (one: number, other: number): number => (one < other ? -1 : one > other ? 1 : 0);
 

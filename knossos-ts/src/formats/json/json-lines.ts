@@ -8,7 +8,7 @@ import { isRecord } from '../../history/value.ts';
 import { invalidEventError, isEvent, isType, type Fields } from '../events/event-rules.ts';
 import { ExactTimes, withWrittenTime, writtenTime, type WrittenTime } from '../exact-times.ts';
 import type { EventFields, EventReader, Format, ReaderOptions } from '../format.ts';
-import { reportField } from '../events/ignored-fields.ts';
+import { findNode, reportField } from '../events/ignored-fields.ts';
 import { reportIgnored, unknownFieldsOf } from '../events/jepsen-events.ts';
 import { JsonLineScanner } from './json-line-scanner.ts';
 import { JsonObjects, tooDeep } from './json-objects.ts';
@@ -158,12 +158,15 @@ export class OwnEvents {
   event(record: Fields, line: number, text: string): HistoryEvent {
     const times = this.#times;
     const time = writtenNumber(text, 'time', record['time'], times.hasFractions);
-    const event = toEvent(record, time, line, times);
-    reportIgnored(record['process'] as Value, unknownFieldsOf(record), line, this.#options);
+    const unknown = unknownFieldsOf(record);
+    const node = record['node'] ?? findNode(unknown, line, this.#options);
+    const named = node === undefined || node === record['node'] ? record : { ...record, node };
+    const event = toEvent(named, time, line, times);
+    reportIgnored(record['process'] as Value, unknown, line, this.#options);
     if (typeof (record['final'] ?? record['final?'] ?? false) !== 'boolean')
       this.#options.onInterpretation?.('finalNotBoolean', line);
     if ('result' in record) reportField('result', line, this.#options);
-    return this.areAsWritten ? { ...event, value: { ...record, time, line } as EventFields } : event;
+    return this.areAsWritten ? { ...event, value: { ...named, time, line } as EventFields } : event;
   }
 
   /**
@@ -207,7 +210,7 @@ function withDefaults(written: Fields): Fields {
     ...(error === null || error === ''
       ? {}
       : { error: typeof error === 'string' ? { code: null, text: error } : error }),
-    ...(node === null ? {} : { node }),
+    ...(node === null ? {} : { node: typeof node === 'number' ? String(node) : node }),
   };
 }
 
