@@ -3,13 +3,14 @@
  * cause is a missing `--init`. Events are examined while the file is read, because the check of consistency models does
  * not keep transactions in memory.
  */
+import { isRead } from '../consistency/convergence/final-values.ts';
 import { withAliases } from '../data-types/function-names.ts';
 import { initialOf } from '../data-types/key-value.ts';
 import { strictEffectsOf, type KeyedValue } from '../data-types/effects.ts';
 import { FirstWrites } from '../explain/recording-mistakes.ts';
 import { reportsNotFound } from '../history/results.ts';
 import type { HistoryEvent, Operation, Value } from '../history/operation.ts';
-import { sameValue } from '../history/value.ts';
+import { sameValue, valueKey, type ValueKey } from '../history/value.ts';
 import { createOperation } from '../intake/packed-operations.ts';
 import { MalformedOperation } from '../data-types/malformed.ts';
 
@@ -28,6 +29,8 @@ export class InitialReadFinder {
   readonly #assumed: Value;
   readonly #invocations = new Map<number, HistoryEvent>();
   readonly #writes = new FirstWrites();
+  /** The keys with an update that does not say which value it writes, such as an increment or a dequeue. */
+  readonly #changed = new Set<ValueKey>();
   #events = 0;
   #hasIncrements = false;
   #found: { readonly operation: Operation; readonly seen: KeyedValue } | undefined;
@@ -65,7 +68,9 @@ export class InitialReadFinder {
     this.#invocations.set(process, event);
     this.#hasIncrements ||= increments.has(event.f);
     const operation = operationFrom(event);
-    for (const written of strictEffectsOf(operation).attempts) this.#writes.add(operation, written);
+    const { attempts, readOnly } = strictEffectsOf(operation);
+    if (attempts.length === 0 && !readOnly && !isRead(event.f)) this.#changed.add(valueKey(event.key));
+    for (const written of attempts) this.#writes.add(operation, written);
   }
 
   #retract(invocation: HistoryEvent): void {
@@ -76,7 +81,7 @@ export class InitialReadFinder {
   #complete(invocation: HistoryEvent, completion: HistoryEvent): void {
     const operation = operationFrom(invocation, completion);
     for (const seen of strictEffectsOf(operation).reads) {
-      if (!this.#writes.isInitialRead(operation, seen)) continue;
+      if (this.#changed.has(valueKey(seen.key)) || !this.#writes.isInitialRead(operation, seen)) continue;
       if (sameValue(seen.value, initialOf(this.#assumed)(seen.key))) this.#isRefuted = true;
       else if (typeof seen.value !== 'object' && !reportsNotFound(seen.value)) this.#found ??= { operation, seen };
     }

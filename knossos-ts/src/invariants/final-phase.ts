@@ -20,7 +20,14 @@ export class QuietPeriodFinder<Event extends Pick<HistoryEvent, 'process' | 'typ
   #pending = 0;
   #isHealed = true;
   #hasKilled = false;
+  #hasStarted = false;
   readonly #activeFaults = new Set<string>();
+
+  /** A fault that the events so far have started and not healed, such as `partition`, or `fault` for other kinds. */
+  get activeFault(): string | undefined {
+    const [named] = this.#activeFaults;
+    return named ?? (this.#hasStarted ? 'fault' : undefined);
+  }
 
   /**
    * Adds the next event of the history. The final phase is normally recognized by the pause that precedes it. Set
@@ -37,6 +44,7 @@ export class QuietPeriodFinder<Event extends Pick<HistoryEvent, 'process' | 'typ
       this.#hasKilled ||= f.includes('kill');
       // In Jepsen, `start` restarts killed nodes, and otherwise starts a fault.
       this.#isHealed = /stop|heal|resume|recover|reset|restart/.test(f) || (f === 'start' && this.#hasKilled);
+      this.#hasStarted = !this.#isHealed && (this.#hasStarted || /^start(-|$)/.test(f));
       this.#trackFault(f);
       this.next = undefined;
     } else if (type !== 'invoke') this.#pending--;
@@ -80,9 +88,13 @@ export class FinalPhaseFinder {
    */
   #run: { finalFrom: number | null; isComplete: boolean } | undefined;
   readonly #quiet = new QuietPeriodFinder<HistoryEvent>();
+  /** The positions at which the active fault changed. */
+  readonly #faults: { readonly from: number; readonly fault: string | undefined }[] = [];
 
   addNemesis(event: HistoryEvent, position: number): void {
     this.#quiet.add(event, false);
+    const fault = this.#quiet.activeFault;
+    if (fault !== this.#faults.at(-1)?.fault) this.#faults.push({ from: position, fault });
     const value = readMark(event, 'phase');
     if (value === undefined) return;
     this.#run ??= { finalFrom: null, isComplete: false };
@@ -105,6 +117,18 @@ export class FinalPhaseFinder {
 
   isFlagged({ called }: Operation): boolean {
     return this.#flagged.has(called);
+  }
+
+  /**
+   * Returns a clause that says why a read cannot show that the replicas failed to converge, if it ran during a fault. A
+   * flag does not make such a read final.
+   */
+  describeFaultDuring({ called }: Pick<Operation, 'called'>): string | undefined {
+    const fault = this.#faults.findLast(({ from }) => from < called)?.fault;
+    return (
+      fault &&
+      `the history shows a ${fault} that had not ended by then; heal all faults before the final reads, and record that as a nemesis event such as stop-partition`
+    );
   }
 
   /** Whether harness recorded the history. */

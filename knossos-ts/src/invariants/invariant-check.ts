@@ -7,7 +7,7 @@ import type { HistoryEvent, Operation, Value } from '../history/operation.ts';
 import { valueKey, type ValueKey } from '../history/value.ts';
 import { createOperation } from '../intake/packed-operations.ts';
 import type { TieRule } from '../intake/time-ties.ts';
-import type { Analysis, Verdict } from '../verdict.ts';
+import type { Analysis, Counterexample, Verdict } from '../verdict.ts';
 import { FinalPhaseFinder } from './final-phase.ts';
 import { invariants, type InvariantName } from './catalogue.ts';
 import { undecided, type InvariantOptions, type KeyChecker } from './invariant.ts';
@@ -18,6 +18,9 @@ interface Options extends Partial<Omit<InvariantOptions, 'precedes'>> {
 }
 
 const maxWarnings = 3;
+
+/** Whether the violation is a read that lacks an update, which a replica may still receive later. */
+export const missesUpdate = ({ kind }: Counterexample): boolean => kind === 'lost-write' || kind === 'stale-read';
 
 /**
  * Checks at-least-once delivery for a caller that recorded the events itself, in order. The queues start empty, and a
@@ -100,6 +103,12 @@ export class InvariantCheck {
     const { needsFinalReads = false } = invariants[this.#name];
     const select = this.#finalPhase.select(inferredStart, this.#assumesFinalReads);
     const verdict = checker.verdict(select, inferredStart !== undefined && !this.#assumesFinalReads);
+    if (verdict.valid === false && needsFinalReads && missesUpdate(verdict.counterexample)) {
+      const { sentence, operations, impossible } = verdict.counterexample;
+      const read = operations.find(({ id }) => id === impossible);
+      const fault = read && this.#finalPhase.describeFaultDuring(read);
+      if (fault !== undefined) return undecided(`${sentence} However, ${fault}`);
+    }
     const isUnconfirmed = verdict.valid === true && needsFinalReads && this.#finalPhase.isInterrupted;
     return isUnconfirmed ? undecided('the run ended before its final reads were complete') : verdict;
   }

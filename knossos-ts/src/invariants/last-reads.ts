@@ -168,6 +168,11 @@ export class LastReads {
     );
   }
 
+  /** The final reads that each process attempted, for the processes whose node is unknown. */
+  get unplacedAttempts(): readonly (readonly Operation[])[] {
+    return this.areFinal ? this.#attempts.filter((own) => own.every((read) => this.#nodeOf(read) === undefined)) : [];
+  }
+
   /** A read that timed out may not name its node, so this falls back to the node of the process. */
   #nodeOf({ node, process }: Operation): string | undefined {
     return node ?? this.#processes.get(process)?.node;

@@ -227,7 +227,7 @@ function judgeKey(
   const diverged = [pair, latest].find((peeks) => peeks !== undefined && excuse(...peeks) === undefined);
   if (diverged !== undefined) {
     const [one, other] = diverged;
-    const sentence = `Replicas diverged${mentionKey('on', one)}: ${one.replica} ended with ${showValue(one.value)} and ${other.replica} with ${showValue(other.value)}.`;
+    const sentence = `Replicas diverged${mentionKey('on', one)}: ${nameReplica(one.replica)} ended with ${showValue(one.value)} and ${nameReplica(other.replica)} with ${showValue(other.value)}.`;
     return { verdict: { valid: false, sentence, peeks: diverged }, lost };
   }
   const late = findDifferingPair(all)?.find(({ replica }) => isCatchingUp(replica));
@@ -271,6 +271,9 @@ const findUnwritten = (
 
 /** A history of a single object has no keys. */
 export const nameKey = (key: Value): string => (key === null ? 'the object' : `key ${showKey(key)}`);
+
+/** A bare number could be mistaken for a value. */
+export const nameReplica = (replica: string): string => (/^\d+$/.test(replica) ? `node ${replica}` : replica);
 
 const mentionKey = (preposition: string, { key }: Peek): string =>
   key === null ? '' : ` ${preposition} ${nameKey(key)}`;

@@ -2,20 +2,24 @@
  * Checks a history for eventual consistency. That model says nothing about the order of operations, so it neither
  * implies another model nor follows from one. It is decided by the values with which the replicas ended.
  */
-import { canonicalName, renamer } from '../../data-types/function-names.ts';
+import { effectsOf } from '../../data-types/effects.ts';
+import { canonicalName, renamer, vocabularies } from '../../data-types/function-names.ts';
 import { MalformedOperation } from '../../data-types/malformed.ts';
 import type { Evidence } from '../../evidence.ts';
+import { groupBy } from '../../grouping.ts';
 import { readMark } from '../../history/markers.ts';
 import type { HistoryEvent, Operation, Value } from '../../history/operation.ts';
-import { isList } from '../../history/value.ts';
+import { abridged, isList, showValue, valueKey, type ValueKey } from '../../history/value.ts';
 import { type InvariantName, vocabularyOf } from '../../invariants/catalogue.ts';
-import { InvariantCheck } from '../../invariants/invariant-check.ts';
+import { InvariantCheck, missesUpdate } from '../../invariants/invariant-check.ts';
 import type { Verdict } from '../../verdict.ts';
 import { duration, pluralize } from '../../wording.ts';
 import { normalizeResults } from '../index/normalize-results.ts';
 import type { ModelsOptions } from '../options.ts';
-import { defaultConvergenceTime, judgeConvergence, lastPeeks, type Peek } from './convergence.ts';
+import { defaultConvergenceTime, judgeConvergence, lastPeeks, nameKey, type Peek } from './convergence.ts';
+import { findInvented, isUntouched } from './final-origins.ts';
 import { type FinalValues, describeShortWait, findPeekedValues, findReadValues, isRead } from './final-values.ts';
+import { type PairedHistory, toReadsAndUpdates, withoutRemovedElements } from './reads-and-updates.ts';
 
 export type EventualVerdict =
   | { readonly valid: true; readonly summary: string }
@@ -42,43 +46,77 @@ export function checkEventualModel(
   options: ModelsOptions,
 ): EventualVerdict {
   const { initial = null, finalReads = false } = options;
-  const operations = recorded.map((one) => (one.f !== 'read' && isRead(one.f) ? { ...one, f: 'read' } : one));
+  const isSet = isSetHistory(recorded, options);
+  const history = toReadsAndUpdates({ events, operations: recorded }, isSet);
+  const { operations } = history;
   const foreign = operations.find(({ f, type }) => type !== 'fail' && !registerFunctions.has(f));
   const peeked = findPeekedValues(events, finalReads);
   // A peek may support only registers, and then finds no value for the keys of other data types.
-  if (peeked !== undefined && (foreign === undefined || peeked.peeks.some(({ value }) => value !== null)))
-    return judge(operations, peeked, initial);
-  if (foreign !== undefined) {
-    const invariant = operations.some(({ output }) => isList(output)) ? 'eventual-set' : 'eventual-counter';
+  const isPlain = foreign === undefined && !recorded.some(({ f }) => f === 'txn');
+  if (peeked !== undefined && (isPlain || peeked.peeks.some(({ value }) => value !== null)))
+    return judge(operations, peeked, initial, isPlain && isTraceable(operations) ? 'values' : 'none');
+  const shrinks = isSet && operations.some(({ f, type }) => (f === 'remove' || f === 'contains') && type !== 'fail');
+  if (foreign !== undefined && !shrinks) {
+    const invariant = isSet ? 'eventual-set' : 'eventual-counter';
     if (canonicalName(foreign.f, vocabularyOf(invariant)) !== undefined)
-      return checkInvariant(invariant, events, operations, options);
+      return checkInvariant(invariant, history, options);
     return unknown(
-      `this model applies to registers, lists, sets and counters, but operation ${foreign.id} is a ${foreign.f}`,
+      `this model applies to registers, lists, texts, sets and counters, but operation ${foreign.id} is a ${foreign.f}`,
     );
   }
-  const read = findReadValues(events, operations, finalReads);
-  return read === undefined ? noFinalReads : judge(operations, read, initial);
+  const read = findReadValues(history.events, operations, finalReads);
+  if (read === undefined) return noFinalReads;
+  if (!shrinks) return judge(operations, read, initial, isTraceable(operations) ? 'values' : 'parts');
+  const compared = judge(operations, read, initial, 'parts');
+  const growing = withoutRemovedElements(history);
+  if (compared.valid !== true || !growing.operations.some(({ f, type }) => f === 'add' && type === 'ok'))
+    return compared;
+  const kept = checkInvariant('eventual-set', growing, options);
+  return kept.valid === true ? compared : kept;
+}
+
+/** Whether the keys are sets. A counter also has adds, and a register has inserts, but neither gathers them in lists. */
+function isSetHistory(operations: readonly Operation[], { dataType }: ModelsOptions): boolean {
+  const named = operations.map(renamer(vocabularies.set));
+  if (named.some(({ f, type }) => type !== 'fail' && !Object.hasOwn(vocabularies.set, f))) return false;
+  const isAdd = ({ f, input }: Operation): boolean =>
+    f === 'insert' ? !isList(input) : f === 'add' || f === 'broadcast';
+  return dataType === 'set' || (operations.some(isAdd) && operations.some(({ output }) => isList(output)));
 }
 
 /** Whether each final value must equal a written value, or be a list of appended values. */
 function isTraceable(operations: readonly Operation[]): boolean {
   const appends = operations.some(({ f }) => f === 'append');
   return operations.every(
-    ({ f, output }) =>
-      registerFunctions.has(f) && f !== 'insert' && !(appends && f === 'read' && typeof output === 'string'),
+    ({ f, type, output }) =>
+      (type === 'fail' || (registerFunctions.has(f) && f !== 'insert')) &&
+      !(appends && f === 'read' && typeof output === 'string'),
   );
 }
+
+/**
+ * How the final values are traced to updates: as whole `values` of registers and lists, or by the `parts` of sets,
+ * texts and inserts. A peek may show other data types in any form, so its values are only compared with each other.
+ */
+type Tracing = 'values' | 'parts' | 'none';
+
+const guessedReplicas = 'each process was taken as a replica where a read does not name its node';
+
+/** Returns a clause for the end of a summary. */
+const mentionGuess = ({ hasGuessedReplicas }: FinalValues): string =>
+  hasGuessedReplicas ? `; ${guessedReplicas}` : '';
+
+/** Returns a sentence for the end of a counterexample. */
+const describeGuess = (values: FinalValues | undefined): string =>
+  values?.hasGuessedReplicas === true ? ` Note that ${guessedReplicas}.` : '';
 
 /** In a history without timestamps, the times are the positions of the events, so a tiny wait means nothing. */
 const describeWait = (waited: number): string =>
   waited < 1e5 ? '' : ` The replicas had ${duration(waited)} to converge.`;
 
-function judge(
-  recorded: readonly Operation[],
-  { peeks, gap, ...values }: FinalValues,
-  initial: Value,
-): EventualVerdict {
-  const onlyCompare = !isTraceable(recorded);
+function judge(recorded: readonly Operation[], values: FinalValues, initial: Value, tracing: Tracing): EventualVerdict {
+  const { peeks, gap } = values;
+  const onlyCompare = tracing !== 'values';
   let operations: readonly Operation[];
   try {
     operations = onlyCompare ? recorded : normalizeResults(recorded);
@@ -95,9 +133,10 @@ function judge(
   if (!verdict.valid) {
     const waited = Math.min(...verdict.peeks.map(({ time }) => time)) - values.since;
     const wait = verdict.peeks.length > 1 ? describeWait(waited) : '';
-    const counterexample = { sentence: verdict.sentence + wait, operations: [], cycle: [], verified: false };
-    return { valid: false, counterexample, held: lastPeeks(peeks, verdict.peeks, values.abstains) };
+    return violated(verdict.sentence + wait, values, verdict.peeks);
   }
+  const unexplained = tracing === 'none' ? undefined : judgeOrigins(operations, agreed, values, initial, tracing);
+  if (unexplained !== undefined) return unexplained;
   if (gap !== undefined) return unknown(gap);
   if (!operations.some(({ f, type }) => f !== 'read' && type === 'ok'))
     return unknown('nothing was checked: no update succeeded');
@@ -105,21 +144,59 @@ function judge(
     lost.length === 0 ? '' : `, but lost ${pluralize(lost.length, 'acknowledged write')}, which this model allows`;
   return {
     valid: true,
-    summary: `${pluralize(values.replicas.length, 'replica')} agree on ${pluralize(agreed.size, 'key')}${losses}`,
+    summary: `${pluralize(values.replicas.length, 'replica')} (${abridged(values.replicas, String)}) agree on ${pluralize(agreed.size, 'key')}${losses}${mentionGuess(values)}`,
   };
+}
+
+const violated = (sentence: string, values: FinalValues, violating: readonly Peek[]): EventualVerdict => ({
+  valid: false,
+  counterexample: { sentence: sentence + describeGuess(values), operations: [], cycle: [], verified: false },
+  held: lastPeeks(values.peeks, violating, values.abstains),
+});
+
+/** Returns a verdict if the replicas agree on a value that does not come from the updates of its key. */
+function judgeOrigins(
+  operations: readonly Operation[],
+  agreed: ReadonlyMap<ValueKey, Value>,
+  values: FinalValues,
+  initial: Value,
+  tracing: Tracing,
+): EventualVerdict | undefined {
+  const changes = operations.filter((one) => one.f !== 'read' && one.type !== 'fail' && !effectsOf(one).refused);
+  const updates = groupBy(changes, ({ key }) => valueKey(key));
+  const peeks = new Map(values.peeks.map((peek) => [valueKey(peek.key), peek]));
+  let untouched: EventualVerdict | undefined;
+  for (const [name, value] of agreed) {
+    const own = updates.get(name) ?? [];
+    const peek = peeks.get(name)!;
+    const ending = `replicas ended with ${showValue(value)} for ${nameKey(peek.key)}`;
+    const invented = tracing === 'parts' ? findInvented(value, own, initial) : undefined;
+    if (invented !== undefined)
+      return violated(
+        `All ${ending}, but no successful or indeterminate operation wrote ${showValue(invented)}.`,
+        values,
+        [peek],
+      );
+    // This is no violation, because a correct store may lose its only copy of a write, or let a key expire.
+    if (isUntouched(value, own, initial))
+      untouched ??= unknown(
+        `all ${ending}, although an update was acknowledged and nothing deleted it; the store lost every update of the key, so their agreement does not show that it replicates`,
+      );
+  }
+  return untouched;
 }
 
 /** Checks a set or a counter. Unlike the invariant alone, this requires several replicas, and enough time for them. */
 function checkInvariant(
   name: InvariantName,
-  events: readonly HistoryEvent[],
-  all: readonly Operation[],
+  { events, operations: all }: PairedHistory,
   options: ModelsOptions,
 ): EventualVerdict {
   const check = new InvariantCheck(name, options);
   for (const event of events) check.add(event);
   const { verdict, keys, inferredFinalPhase } = check.judge();
-  const [rename, { finalReads = false }] = [renamer(vocabularyOf(name)), options];
+  const { finalReads = false } = options;
+  const rename = renamer(vocabularyOf(name));
   // A name such as `final-read` marks a read as final, so it must not be replaced.
   const finals = findReadValues(
     events.map((event) => (isRead(event.f) ? event : rename(event))),
@@ -133,17 +210,17 @@ function checkInvariant(
       return keys.map((key) => key.verdict).find((one) => one.valid === 'unknown') ?? verdict;
     // A run of harness sends its final reads to every node, but a leader may answer them all.
     if (finals.gap !== undefined && runPhase === undefined) return unknown(finals.gap);
-    return { valid: true, summary: 'the final reads show every acknowledged update' };
+    return { valid: true, summary: `the final reads show every acknowledged update${mentionGuess(finals)}` };
   }
-  const { kind, sentence, operations, impossible } = verdict.counterexample;
-  const missesUpdate = kind === 'lost-write' || kind === 'stale-read';
+  const { sentence, operations, impossible } = verdict.counterexample;
+  const isMissing = missesUpdate(verdict.counterexample);
   const waited = (operations.find(({ id }) => id === impossible)?.invokedAt ?? 0) - (finals?.since ?? 0);
   // A run records a bound only if it repeats its final reads for as long as the store may take.
   const hadTime = runPhase === undefined ? inferredFinalPhase === undefined : finalReads || 'bound' in runPhase;
-  if (missesUpdate && !hadTime && waited < defaultConvergenceTime)
+  if (isMissing && !hadTime && waited < defaultConvergenceTime)
     return unknown(`${sentence} However, ${describeShortWait(waited)}`);
   const counterexample = {
-    sentence: sentence + (missesUpdate ? describeWait(waited) : ''),
+    sentence: sentence + (isMissing ? describeWait(waited) + describeGuess(finals) : ''),
     operations,
     impossible,
     cycle: [],

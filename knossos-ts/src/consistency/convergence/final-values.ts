@@ -7,7 +7,7 @@ import { isList, isRecord, sameValue, showValue, valueKey, type ValueKey } from 
 import { FinalPhaseFinder, minQuietPeriod } from '../../invariants/final-phase.ts';
 import { type LastReads, ReadCollector } from '../../invariants/last-reads.ts';
 import { duration } from '../../wording.ts';
-import { type ConvergenceOptions, defaultConvergenceTime, nameKey, type Peek } from './convergence.ts';
+import { type ConvergenceOptions, defaultConvergenceTime, nameKey, nameReplica, type Peek } from './convergence.ts';
 import { readPeekRounds } from './peek-rounds.ts';
 
 export interface FinalValues extends Required<Pick<ConvergenceOptions, 'since' | 'replicas' | 'abstains' | 'excuse'>> {
@@ -15,10 +15,12 @@ export interface FinalValues extends Required<Pick<ConvergenceOptions, 'since' |
   readonly peeks: readonly Peek[];
   /** The reason why agreement among these values does not prove that the replicas converged. */
   readonly gap: string | undefined;
+  /** Whether some final read does not name its node, so that its process was taken as a replica. */
+  readonly hasGuessedReplicas: boolean;
 }
 
 const describeDifference = (one: Peek, other: Peek): string =>
-  `${one.replica} and ${other.replica} differ on ${nameKey(one.key)}`;
+  `${nameReplica(one.replica)} and ${nameReplica(other.replica)} differ on ${nameKey(one.key)}`;
 
 export const describeShortWait = (waited: number): string =>
   `only ${duration(waited)} had passed, and a correct store may need ${duration(defaultConvergenceTime)} to converge; if yours must be faster, use --final-reads`;
@@ -55,6 +57,7 @@ export function findPeekedValues(events: readonly HistoryEvent[], areFinal: bool
       end === undefined || end['interrupted'] === true
         ? 'the run ended before it had compared the replicas'
         : uncompared,
+    hasGuessedReplicas: false,
   };
 }
 
@@ -108,12 +111,15 @@ export function findReadValues(
     excuse(one, other) {
       const waited = Math.min(one.time, other.time) - since;
       const doubt =
-        needsLongWait && waited < defaultConvergenceTime
+        finder.describeFaultDuring(reads.get(one)!) ??
+        finder.describeFaultDuring(reads.get(other)!) ??
+        (needsLongWait && waited < defaultConvergenceTime
           ? `their reads are only inferred to be final; ${describeShortWait(waited)}`
-          : doubtReads(keys.get(valueKey(one.key))!, reads.get(one)!, reads.get(other)!);
+          : doubtReads(keys.get(valueKey(one.key))!, reads.get(one)!, reads.get(other)!));
       return doubt && `${describeDifference(one, other)}, but ${doubt}`;
     },
     gap: [...keys.values()].map(findGap).find((gap) => gap !== undefined),
+    hasGuessedReplicas: [...keys.values()].some(({ last }) => last.unplacedAttempts.length > 0),
   };
 }
 
@@ -158,9 +164,15 @@ function findGap({ operations, last, replicas }: KeyReads): string | undefined {
     return `process ${unserved.process}'s final read did not succeed, so its node was not compared`;
   const update = operations.findLast(isUpdate);
   if (update === undefined) return undefined;
+  // Only the last read of a replica counts, so a process that visits several nodes would hide their differences.
+  for (const attempts of last.unplacedAttempts) {
+    const [first, ...later] = attempts.filter(({ type }) => type === 'ok');
+    if (later.some(({ output }) => !sameValue(output, first?.output ?? null)))
+      return `process ${first?.process}'s final reads of ${nameKey(update.key)} differ, and may come from different replicas; record the replica of each read in the field node`;
+  }
   const readers = last.attemptsByReader;
   const unread = [...replicas].find((replica) => !readers.has(replica));
-  if (unread !== undefined) return `${unread} served ${nameKey(update.key)}, but has no final read of it`;
+  if (unread !== undefined) return `${nameReplica(unread)} served ${nameKey(update.key)}, but has no final read of it`;
   if (last.finalReads.filter(({ called }) => called > update.called).length > 1) return undefined;
   return `${nameKey(update.key)} has final reads from fewer than two replicas; end the test with a read of each key on every node`;
 }
