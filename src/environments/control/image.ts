@@ -5,9 +5,10 @@ import { execa } from 'execa';
 import { UsageError, clauseOf } from '../../core/errors.ts';
 import { packagesVariable } from '../control-handover.ts';
 import type { Engine } from '../container-engine/engine.ts';
-import { hostNodeEntry, registryImage, requireSamePlatform } from '../docker/images/bases.ts';
+import { registryImage, requireSamePlatform } from '../docker/images/bases.ts';
 import { type BuildOptions, ensureImage, hashImage } from '../docker/images/build.ts';
 import { ensureDebian } from '../docker/images/debootstrap.ts';
+import { nodeForDebian } from '../docker/images/host-programs.ts';
 import { packageRoot } from '../docker/images/package-root.ts';
 import { findPackage, packageEntries } from '../docker/images/program.ts';
 import { ensurePulled } from '../docker/images/pull.ts';
@@ -78,7 +79,7 @@ function ensureBase(engine: Engine, packages: readonly string[], buildOptions: B
     parent: Parent,
     names: readonly string[],
     options: BuildOptions,
-    more: ContextEntry[] = [],
+    more: readonly ContextEntry[] = [],
   ) => {
     const recipe = await packagesRecipe(engine, parent, names);
     return await ensureImage(
@@ -96,7 +97,7 @@ function ensureBase(engine: Engine, packages: readonly string[], buildOptions: B
     requireSamePlatform(engine);
     const name = await ensureDebian(engine, options, tools);
     const identity = (await hashImage(engine.docker, name)) ?? name;
-    return await install({ name, identity }, [...tools, ...packages], options, [hostNodeEntry()]);
+    return await install({ name, identity }, [...tools, ...packages], options, await nodeForDebian());
   };
   const sources = [
     { name: registryImage, provide: fromRegistry },

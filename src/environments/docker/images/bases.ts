@@ -13,7 +13,7 @@ import { findFaketime } from '../../real/faketime.ts';
 import type { Engine } from '../../container-engine/engine.ts';
 import { hashImage } from './build.ts';
 import { ensureDebian } from './debootstrap.ts';
-import { hostNode, hostTools, script, inImage } from './host-programs.ts';
+import { hostNode, hostTools, nodeForDebian, script } from './host-programs.ts';
 import { ensurePulled } from './pull.ts';
 import { type ContextEntry, type ImageRole, type Recipe, baseLabel } from './recipe.ts';
 import type { ImageSource } from './sources.ts';
@@ -79,14 +79,6 @@ function hostSource(engine: Engine, docker: string): BaseSource {
   return { name: "this machine's own programs", provide };
 }
 
-/** Returns the entry that copies this machine's Node into a Debian image. */
-export const hostNodeEntry = (): ContextEntry => ({
-  kind: 'copy',
-  path: inImage('/usr/local/bin/node'),
-  from: process.execPath,
-  executable: true,
-});
-
 function debianSource(engine: Engine, docker: string): BaseSource {
   const origin = "a debootstrap Debian system and this machine's node";
   return {
@@ -95,7 +87,7 @@ function debianSource(engine: Engine, docker: string): BaseSource {
       requireSamePlatform(engine);
       const name = await ensureDebian(engine, options);
       const identity = (await hashImage(engine.docker, name)) ?? name;
-      return debianRecipes(engine, docker, { name, identity }, { origin, base: null }, [hostNodeEntry()]);
+      return debianRecipes(engine, docker, { name, identity }, { origin, base: null }, await nodeForDebian());
     },
   };
 }

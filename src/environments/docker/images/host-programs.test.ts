@@ -1,7 +1,7 @@
-import { copyFileSync, mkdtempSync, rmSync } from 'node:fs';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { copyFileSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { needs, whyNoLinux } from '../../testing/needs.ts';
-import { findProgram, hostNode, parseLdd } from './host-programs.ts';
+import { findProgram, hostNode, nodeForDebian, parseLdd } from './host-programs.ts';
 
 describe('parseLdd', () => {
   it('parses the output on 64-bit ARM', () => {
@@ -59,5 +59,20 @@ describe('hostNode', needs(whyNoLinux), () => {
       { kind: 'copy', path: `root/harness/host${folder}/node`, from: `${folder}/node`, executable: true },
       { kind: 'link', path: 'root/usr/local/bin/node', to: `/harness/host${folder}/node` },
     ]);
+  });
+});
+
+describe('nodeForDebian', needs(whyNoLinux), () => {
+  it("copies the libraries that are installed with Node, but not the system's", async () => {
+    const folder = mkdtempSync('/tmp/node-');
+    onTestFinished(() => rmSync(folder, { recursive: true }));
+    onTestFinished(() => void vi.unstubAllEnvs());
+    mkdirSync(`${folder}/bin`);
+    writeFileSync(`${folder}/bin/node`, '');
+    const libraries = `\tlibnode.so => ${folder}/bin/../lib/libnode.so (0x1)\n\tlibc.so.6 => /lib/libc.so.6 (0x2)`;
+    writeFileSync(`${folder}/bin/ldd`, `#!/bin/sh\necho '${libraries}'`, { mode: 0o755 });
+    vi.stubEnv('PATH', `${folder}/bin`);
+    const entries = await nodeForDebian(`${folder}/bin/node`);
+    expect(entries.map(({ path }) => path)).toEqual(['root/usr/local/bin/node', 'root/usr/local/lib/libnode.so']);
   });
 });

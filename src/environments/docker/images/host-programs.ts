@@ -121,6 +121,22 @@ export async function hostNode(
   ];
 }
 
+/**
+ * Returns the build context entries that copy this machine's Node.js to /usr/local in a Debian image. A relocatable
+ * installation, such as conda's, also needs the libraries in its own folder `lib`. The system's libraries are left out,
+ * because they must match the image's loader.
+ */
+export async function nodeForDebian(program: string = process.execPath): Promise<readonly ContextEntry[]> {
+  const node = await realpath(program);
+  const own = join(node, '../../lib');
+  const { found } = own === '/usr/lib' || own === '/lib' ? { found: [] } : await findLibraries([node]);
+  const libraries = found.filter((library) => join(library, '..') === own);
+  return [
+    { ...copyEntry(node), path: inImage('/usr/local/bin/node') },
+    ...libraries.map((library) => ({ ...copyEntry(library), path: inImage(`/usr/local/lib/${basename(library)}`) })),
+  ];
+}
+
 async function faketimeEntries(library: string): Promise<readonly ContextEntry[]> {
   const own = { ...copyEntry(library), path: inImage('/harness/lib/libfaketimeMT.so.1') } as ContextEntry;
   return [...(await withLibraries([library])).filter(({ path }) => path !== copyEntry(library).path), own];
