@@ -114,8 +114,13 @@ test("a normal user's results belong to that user", needs(whyNoOtherUser), async
   using project = gossipProject('sorted(seen)');
   mkdirSync(project.path('home'));
   await execa('chown', ['-R', '65534:65534', project.folder]);
-  // The checkout may be in root's home folder, so the user may read everything.
-  const capabilities = ['--inh-caps=+dac_read_search', '--ambient-caps=+dac_read_search'];
+  // The checkout may be in root's home folder, so the user may read everything. Without the secure bit, the system call
+  // `access` would ignore that capability.
+  const capabilities = [
+    '--securebits=+no_setuid_fixup',
+    '--inh-caps=+dac_read_search',
+    '--ambient-caps=+dac_read_search',
+  ];
   const user = ['--reuid=65534', '--regid=65534', `--groups=${statSync('/var/run/docker.sock').gid}`, ...capabilities];
   const words = ['explore', '--bin', 'node.py', '--seeds', '1', ...flags];
   const env = { ...variables, HOME: project.path('home') };
