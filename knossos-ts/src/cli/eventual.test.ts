@@ -103,6 +103,11 @@ test.each<[string, number, readonly string[], string?, string?]>([
   expect(await check(toCsv(calls))).toMatchObject({ code });
 });
 
+test('a set may lose the initial elements that were removed', async () => {
+  const text = toCsv(['0,n1,add,3', '0,n1,remove,1', '0,n1,read,"[2,3]"', '1,n2,read,"[2,3]"']);
+  expect(await check(text, '--init', '[1,2]')).toMatchObject({ code: 0 });
+});
+
 test('a text is checked alike if its data type is named', async () => {
   const text = toCsv(['0,n1,append,ab', '0,n1,read,abz', '1,n2,read,abz']);
   expect(await check(text, '--model', 'append-string')).toEqual(await check(text));

@@ -68,19 +68,20 @@ export function checkEventualModel(
   if (read === undefined) return noFinalReads;
   if (!shrinks) return judge(operations, read, initial, isTraceable(operations) ? 'values' : 'parts');
   const compared = judge(operations, read, initial, 'parts');
-  const growing = withoutRemovedElements(history);
+  const growing = withoutRemovedElements(history, initial);
   if (compared.valid !== true || !growing.operations.some(({ f, type }) => f === 'add' && type === 'ok'))
     return compared;
-  const kept = checkInvariant('eventual-set', growing, options);
+  const kept = checkInvariant('eventual-set', growing, { ...options, initial: null });
   return kept.valid === true ? compared : kept;
 }
+
+const isAdd = ({ f, input }: Operation): boolean =>
+  f === 'insert' ? !isList(input) : f === 'add' || f === 'broadcast';
 
 /** Whether the keys are sets. A counter also has adds, and a register has inserts, but neither gathers them in lists. */
 function isSetHistory(operations: readonly Operation[], { dataType }: ModelsOptions): boolean {
   const named = operations.map(renamer(vocabularies.set));
   if (named.some(({ f, type }) => type !== 'fail' && !Object.hasOwn(vocabularies.set, f))) return false;
-  const isAdd = ({ f, input }: Operation): boolean =>
-    f === 'insert' ? !isList(input) : f === 'add' || f === 'broadcast';
   return dataType === 'set' || (operations.some(isAdd) && operations.some(({ output }) => isList(output)));
 }
 

@@ -16,10 +16,11 @@ export function findInvented(final: Value, updates: readonly Operation[], initia
     return final.find((element) => !added.has(valueKey(element)));
   }
   if (typeof final !== 'string') return final;
-  // A store may append a number as its digits.
-  const toText = (value: Value): string => (typeof value === 'string' ? value : value === null ? '' : showValue(value));
   return findInventedText(final, whole.map(toText), inputs('append').map(toText));
 }
+
+/** A store may append a number as its digits. */
+const toText = (value: Value): string => (typeof value === 'string' ? value : value === null ? '' : showValue(value));
 
 /** Returns the rest of the text after its longest prefix that consists of one of `starts` and any appended parts. */
 function findInventedText(text: string, starts: readonly string[], appended: readonly string[]): string | undefined {
@@ -43,6 +44,6 @@ export function isUntouched(final: Value, updates: readonly Operation[], initial
     const value = update.f === 'append' ? update.input : attemptedValue(update);
     return value === undefined ? update.f !== 'add' : value === null || sameValue(value, final);
   };
-  const isAcknowledged = (update: Operation): boolean => update.type === 'ok';
-  return (isEmpty || sameValue(final, initial)) && updates.some(isAcknowledged) && !updates.some(mayRestore);
+  const isAcknowledged = updates.some(({ type }) => type === 'ok');
+  return (isEmpty || sameValue(final, initial)) && isAcknowledged && !updates.some(mayRestore);
 }

@@ -58,15 +58,17 @@ function splitTransaction(transaction: Operation): readonly Operation[] {
 }
 
 /**
- * Returns the grow-only part of a set's history: the elements that no client may have removed. All other updates fail,
- * so that they still show when the writes ended.
+ * Returns the grow-only part of a set's history: the elements that clients added and cannot have removed. All other
+ * updates fail, so that they still show when the writes ended.
  */
-export function withoutRemovedElements(history: PairedHistory): PairedHistory {
+export function withoutRemovedElements(history: PairedHistory, initial: Value): PairedHistory {
   const removals = history.operations.filter(({ f, type }) => f === 'remove' && type !== 'fail');
   const removed = new Map<ValueKey, ReadonlySet<ValueKey>>();
   for (const [name, own] of groupBy(removals, ({ key }) => valueKey(key)))
     removed.set(name, new Set(own.map(({ input }) => valueKey(input))));
-  const isKept = (key: Value, element: Value): boolean => removed.get(valueKey(key))?.has(valueKey(element)) !== true;
+  const preset = new Set(isList(initial) ? initial.map(valueKey) : []);
+  const isKept = (key: Value, element: Value): boolean =>
+    !preset.has(valueKey(element)) && removed.get(valueKey(key))?.has(valueKey(element)) !== true;
   const isDropped = ({ f, key, input }: Operation): boolean => f !== 'read' && (f !== 'add' || !isKept(key, input));
   const events = mapEvents(history, (event, operation) => {
     const { type, key, value } = event;
