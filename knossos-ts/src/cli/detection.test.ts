@@ -181,6 +181,16 @@ test.each([
   expect([code, err]).toEqual([254, expect.stringContaining(expected)]);
 });
 
+test.each([
+  ['counterexamples', 'add 3; fail read'],
+  ['g-counter', 'add "a"; fail read'],
+])('the folder %s does not make a counter of %s', async (name, operations) => {
+  const folder = join(dirname(writeFile('other.edn', '')), name);
+  mkdirSync(folder);
+  writeFileSync(join(folder, 'history.edn'), sequentialEdn(operations));
+  expect((await checkFile(folder)).model).toBe('eventual-set');
+});
+
 test('adds without a successful read belong to a counter if the history is named after one', async () => {
   const text = sequentialEdn('add 3; add -2; fail read');
   const folder = join(dirname(writeFile('unnamed.edn', text)), 'pn-counter');

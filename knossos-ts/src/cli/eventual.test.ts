@@ -33,6 +33,15 @@ async function check(text: string, ...flags: string[]) {
 /** Two nodes have diverged, and both clients read both. */
 const visits = ['0,1,write,a', '1,2,write,b', '0,1,read,a', '0,2,read,b', '1,1,read,a', '1,2,read,b'];
 
+test.each([true, { host: 'n1' }])('a field replica with the value %j names no node', async (replica) => {
+  const events = ['invoke', 'ok'].flatMap((type, index) => [
+    { index, time: index, process: 0, type, f: 'read', key: 'x', value: null, replica },
+  ]);
+  const { code, out } = await run(['check', '-'], events.map((event) => `${JSON.stringify(event)}\n`).join(''));
+  expect(code).not.toBe(254);
+  expect(out).not.toContain('was read as the node');
+});
+
 test.each(['node', 'replica', 'replica_id', 'servedBy'])('numbers in the field %s are replicas', async (field) => {
   const events = toEvents(
     visits.map((call) => {
@@ -77,8 +86,8 @@ test('the verdict says what it took for the replicas', async () => {
   expect(verdicts).toMatchInlineSnapshot(`
     [
       "Eventual consistency holds: 2 replicas (n1, n2) agree on 1 key.",
-      "Eventual consistency holds: 2 replicas (process 0, process 1) agree on 1 key; each process was taken as a replica where a read does not name its node.",
-      "Eventual consistency is broken. Replicas diverged on key x: process 0 ended with "a" and process 1 with "b". The replicas had N ms to converge. Note that each process was taken as a replica where a read does not name its node.",
+      "Eventual consistency holds: 2 replicas (process 0, process 1) agree on 1 key; some reads name no node, so each of their processes was counted as a replica.",
+      "Eventual consistency is broken. Replicas diverged on key x: process 0 ended with "a" and process 1 with "b". The replicas had N ms to converge. Note that some reads name no node, so each of their processes was counted as a replica.",
     ]
   `);
 });

@@ -140,8 +140,8 @@ describe('the consistency models of a history', () => {
       2. Process 1 ran its write of 2 to x before its write of 1 to y.
       3. Process 1's write of 1 to y precedes process 2's read of 1 from y, which saw it.
       4. Process 2 ran its read of 1 from y before its read of 1 from x.
-      5. Process 0's write of 1 to x precedes process 1's write of 2 to x, because it precedes process 0's read of 2 from x (step 1), and that read still saw 2.
-      6. Process 1's write of 2 to x precedes process 0's write of 1 to x, because it precedes process 2's read of 1 from x (steps 2, 3 and 4), and that read still saw 1.
+      5. Process 0's write of 1 to x precedes process 1's write of 2 to x, because process 0's read of 2 from x comes after the former (step 1), but saw the latter.
+      6. Process 1's write of 2 to x precedes process 0's write of 1 to x, because process 2's read of 1 from x comes after the former (steps 2, 3 and 4), but saw the latter.
       - Steps 5 and 6 contradict each other, so no order of these operations explains their results.
       - An independent check confirms the violation.
 

@@ -16,7 +16,7 @@ test.each(['read,x,', 'write,y,2'])('a client that goes back after a timeout of 
   for (const model of ['sequential', 'monotonic-reads', 'strong-session-serializable'])
     expect(await check(rows, '--models', model)).toEqual({
       code: 2,
-      verdict: expect.stringMatching(/depends on whether a client starts a new session|is undecided/),
+      verdict: expect.stringMatching(/may depend on whether a client starts a new session|is undecided/),
     });
 });
 

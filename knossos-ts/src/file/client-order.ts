@@ -13,7 +13,7 @@ const guesses: { readonly [kind in OrderGuess['kind']]: { readonly taken: string
   'split-sessions': {
     taken: 'a client starts a new session after an indeterminate operation',
     advice:
-      'If its session continues, give each indeterminate operation a client id of its own; otherwise, give the client a new id afterward',
+      'To keep the session, record the indeterminate operation under another client id. To end it, use a new id for the later operations',
   },
   'tied-calls': {
     taken: "a client's calls with equal times happened in the order of their lines",
@@ -55,7 +55,7 @@ export function confirmGuess<A extends ModelsAnalysis>(analysis: A, reversed: Mo
   const isDoubted = (valid: ModelVerdict['valid'], other: ModelVerdict['valid'] | undefined): boolean =>
     valid === favored[guess.kind] && valid === (other === false);
   const { taken, advice } = guesses[guess.kind];
-  const why = `The verdict depends on whether ${taken} (first on line ${guess.line}). ${advice}`;
+  const why = `The verdict may depend on whether ${taken} (first on line ${guess.line}). ${advice}`;
   const verdicts = new Map(analysis.verdicts);
   for (const [model, one] of analysis.verdicts) {
     const other = reversed.verdicts.get(model);
@@ -63,7 +63,10 @@ export function confirmGuess<A extends ModelsAnalysis>(analysis: A, reversed: Mo
     if (one.valid === true && other?.valid === true) verdicts.set(model, other);
     if (!isDoubted(one.valid, other?.valid)) continue;
     const refuted = one.valid === false ? one : other;
-    const detail = refuted?.valid === false ? `${refuted.counterexample.sentence} ${why}` : why;
+    const detail =
+      refuted?.valid === false
+        ? `${why}. Under one of the two assumptions, this is the violation: ${refuted.counterexample.sentence.replace(/\.$/, '')}`
+        : why;
     verdicts.set(model, { valid: 'unknown', reason: 'sessions', detail });
   }
   const isLevelDoubted = (level: IsolationLevel, valid: boolean): boolean =>

@@ -39,7 +39,7 @@ export class ModelChoice {
       path
         .split(sep)
         .slice(-3)
-        .some((name) => /counter/i.test(name)),
+        .some((name) => /counters?(?![a-z])/i.test(name)),
     );
   }
 
@@ -186,7 +186,10 @@ const fitsCounter = ({ of }: View): boolean =>
  * adds decide, because tests add unique elements to a set, but the same few amounts to a counter.
  */
 const fitsSet = ({ of, suggestsCounter }: View): boolean =>
-  of('add').inputs !== 0 && (of('read').results === 0 ? !suggestsCounter : only(of('read').results, kind.list));
+  of('add').inputs !== 0 &&
+  (of('read').results === 0
+    ? !(suggestsCounter && only(of('add').inputs, kind.number))
+    : only(of('read').results, kind.list));
 
 /** The candidate models, in order of preference. */
 const candidates: readonly (readonly [FileModel, (view: View) => boolean])[] = [

@@ -22,7 +22,7 @@ const sentences = {
   timeField: (names: string) =>
     `The field ${names} behaves like a clock, and was read as the time of each event; if it is none, name it in --ignore-fields`,
   nodeField: (names: string) =>
-    `The field ${names} was read as the node that served each operation; if it is none, name it in --ignore-fields`,
+    `The field ${names} was read as the node that served each operation; if it is something else, name it in --ignore-fields`,
   logLines: () => 'Log lines with an incomplete operation were ignored',
 } as const;
 

@@ -31,6 +31,6 @@ test.each([
 ])('a queue with %s and %s is checked, and the verdict names its data type', async (enqueue, dequeue) => {
   const history = toCsv(`0,${enqueue},1`, `0,${enqueue},2`, `1,${dequeue},2`, `1,${dequeue},1`);
   expect(await openingOf(history, 'all')).toBe(
-    'Strongest models that hold: linearizable. The data type was taken as unordered-queue; --model names another.',
+    'Strongest models that hold: linearizable. The data type was taken as unordered-queue; use --model to choose another.',
   );
 });

@@ -57,7 +57,9 @@ export function listAssumptions(analysis: ModelsFileAnalysis): readonly string[]
   const { detectedType, orderGuesses = [], ignoredFields } = analysis;
   const isDecided = overallVerdict(analysis) !== 'unknown' || analysis.holds.length > 0;
   return [
-    ...(detectedType === undefined ? [] : [`The data type was taken as ${detectedType}; --model names another.`]),
+    ...(detectedType === undefined
+      ? []
+      : [`The data type was taken as ${detectedType}; use --model to choose another.`]),
     ...(isDecided ? orderGuesses : []).map((guess) => `${describeGuess(guess)}.`),
     ...(ignoredFields === undefined ? [] : [`This ignores ${describeFields(ignoredFields)}.`]),
   ];

@@ -19,7 +19,7 @@ import type { ModelsOptions } from '../options.ts';
 import { defaultConvergenceTime, judgeConvergence, lastPeeks, nameKey, type Peek } from './convergence.ts';
 import { findInvented, isUntouched } from './final-origins.ts';
 import { type FinalValues, describeShortWait, findPeekedValues, findReadValues, isRead } from './final-values.ts';
-import { type PairedHistory, toReadsAndUpdates, withoutRemovedElements } from './reads-and-updates.ts';
+import { type PairedHistory, hasUnknownPart, toReadsAndUpdates, withoutRemovedElements } from './reads-and-updates.ts';
 
 export type EventualVerdict =
   | { readonly valid: true; readonly summary: string }
@@ -55,13 +55,16 @@ export function checkEventualModel(
   const isPlain = foreign === undefined && !recorded.some(({ f }) => f === 'txn');
   if (peeked !== undefined && (isPlain || peeked.peeks.some(({ value }) => value !== null)))
     return judge(operations, peeked, initial, isPlain && isTraceable(operations) ? 'values' : 'none');
+  const opaque = recorded.find(hasUnknownPart);
+  if (opaque !== undefined)
+    return unknown(`transaction ${opaque.id} has a part that is neither a read, a write nor an append`);
   const shrinks = isSet && operations.some(({ f, type }) => (f === 'remove' || f === 'contains') && type !== 'fail');
   if (foreign !== undefined && !shrinks) {
     const invariant = isSet ? 'eventual-set' : 'eventual-counter';
     if (canonicalName(foreign.f, vocabularyOf(invariant)) !== undefined)
       return checkInvariant(invariant, history, options);
     return unknown(
-      `this model applies to registers, lists, texts, sets and counters, but operation ${foreign.id} is a ${foreign.f}`,
+      `this model applies to registers, lists, texts, sets and counters, but operation ${foreign.id} has the function ${foreign.f}`,
     );
   }
   const read = findReadValues(history.events, operations, finalReads);
@@ -78,7 +81,7 @@ export function checkEventualModel(
 const isAdd = ({ f, input }: Operation): boolean =>
   f === 'insert' ? !isList(input) : f === 'add' || f === 'broadcast';
 
-/** Whether the keys are sets. A counter also has adds, and a register has inserts, but neither gathers them in lists. */
+/** Whether the keys are sets. A counter also has adds, and a register has inserts, but their reads return no lists. */
 function isSetHistory(operations: readonly Operation[], { dataType }: ModelsOptions): boolean {
   const named = operations.map(renamer(vocabularies.set));
   if (named.some(({ f, type }) => type !== 'fail' && !Object.hasOwn(vocabularies.set, f))) return false;
@@ -101,7 +104,7 @@ function isTraceable(operations: readonly Operation[]): boolean {
  */
 type Tracing = 'values' | 'parts' | 'none';
 
-const guessedReplicas = 'each process was taken as a replica where a read does not name its node';
+const guessedReplicas = 'some reads name no node, so each of their processes was counted as a replica';
 
 /** Returns a clause for the end of a summary. */
 const mentionGuess = ({ hasGuessedReplicas }: FinalValues): string =>
@@ -181,7 +184,7 @@ function judgeOrigins(
     // This is no violation, because a correct store may lose its only copy of a write, or let a key expire.
     if (isUntouched(value, own, initial))
       untouched ??= unknown(
-        `all ${ending}, although an update was acknowledged and nothing deleted it; the store lost every update of the key, so their agreement does not show that it replicates`,
+        `all ${ending}, although an update was acknowledged and nothing deleted it; the store lost every update of the key, so the agreement proves nothing`,
       );
   }
   return untouched;

@@ -16,11 +16,14 @@ export function findInvented(final: Value, updates: readonly Operation[], initia
     return final.find((element) => !added.has(valueKey(element)));
   }
   if (typeof final !== 'string') return final;
-  return findInventedText(final, whole.map(toText), inputs('append').map(toText));
+  return findInventedText(final, whole.map(toText), [...inputs('append').map(toText), ...separators]);
 }
 
 /** A store may append a number as its digits. */
 const toText = (value: Value): string => (typeof value === 'string' ? value : value === null ? '' : showValue(value));
+
+/** A store may put one of these between the parts that it appends. */
+const separators = [' ', ',', ';', '\n'];
 
 /** Returns the rest of the text after its longest prefix that consists of one of `starts` and any appended parts. */
 function findInventedText(text: string, starts: readonly string[], appended: readonly string[]): string | undefined {

@@ -174,5 +174,6 @@ function findGap({ operations, last, replicas }: KeyReads): string | undefined {
   const unread = [...replicas].find((replica) => !readers.has(replica));
   if (unread !== undefined) return `${nameReplica(unread)} served ${nameKey(update.key)}, but has no final read of it`;
   if (last.finalReads.filter(({ called }) => called > update.called).length > 1) return undefined;
-  return `${nameKey(update.key)} has final reads from fewer than two replicas; end the test with a read of each key on every node`;
+  const found = readers.size === 1 ? ` (only ${Array.from(readers.keys(), nameReplica).join()})` : '';
+  return `${nameKey(update.key)} has final reads from fewer than two replicas${found}; end the test with a read of each key on every node`;
 }

@@ -7,6 +7,7 @@ import { renamer, vocabularies } from '../../data-types/function-names.ts';
 import { membersSeen } from '../../data-types/set.ts';
 import { groupBy } from '../../grouping.ts';
 import type { HistoryEvent, Operation, Value } from '../../history/operation.ts';
+import { partsIn } from '../../history/results.ts';
 import { isList, valueKey, type ValueKey } from '../../history/value.ts';
 import { isRead } from './final-values.ts';
 
@@ -47,6 +48,12 @@ export function toReadsAndUpdates(recorded: PairedHistory, isSet: boolean): Pair
   return { events, operations };
 }
 
+/** Whether a transaction has a part that `toReadsAndUpdates` would drop although it may write, such as an increment. */
+export const hasUnknownPart = (operation: Operation): boolean =>
+  operation.f === 'txn' &&
+  operation.type !== 'fail' &&
+  parseParts(operation).length < ((partsIn(operation.output) ?? partsIn(operation.input))?.length ?? 0);
+
 /** The reads of a transaction that also writes are left out, because they cannot be final. */
 function splitTransaction(transaction: Operation): readonly Operation[] {
   const { readOnly, refused } = effectsOf(transaction);
@@ -58,17 +65,19 @@ function splitTransaction(transaction: Operation): readonly Operation[] {
 }
 
 /**
- * Returns the grow-only part of a set's history: the elements that clients added and cannot have removed. All other
- * updates fail, so that they still show when the writes ended.
+ * Returns the grow-only part of a set's history: the elements that clients added and cannot have removed. A removal
+ * without a value may empty the set, and a list may name several elements. The other updates are kept as failed
+ * operations, so that the time of the last write is unchanged.
  */
 export function withoutRemovedElements(history: PairedHistory, initial: Value): PairedHistory {
   const removals = history.operations.filter(({ f, type }) => f === 'remove' && type !== 'fail');
   const removed = new Map<ValueKey, ReadonlySet<ValueKey>>();
   for (const [name, own] of groupBy(removals, ({ key }) => valueKey(key)))
-    removed.set(name, new Set(own.map(({ input }) => valueKey(input))));
+    removed.set(name, new Set(own.flatMap(({ input }) => [input, ...(isList(input) ? input : [])]).map(valueKey)));
   const preset = new Set(isList(initial) ? initial.map(valueKey) : []);
   const isKept = (key: Value, element: Value): boolean =>
-    !preset.has(valueKey(element)) && removed.get(valueKey(key))?.has(valueKey(element)) !== true;
+    !preset.has(valueKey(element)) &&
+    ![element, null].some((one) => removed.get(valueKey(key))?.has(valueKey(one)) === true);
   const isDropped = ({ f, key, input }: Operation): boolean => f !== 'read' && (f !== 'add' || !isKept(key, input));
   const events = mapEvents(history, (event, operation) => {
     const { type, key, value } = event;

@@ -79,24 +79,17 @@ function describeStep(edge: Edge, premises: readonly number[], byId: ReadonlyMap
   const first = byId.get(Number(edge.from)) as Operation;
   const second = byId.get(Number(edge.to)) as Operation;
   const order = `${capitalize(describeOperation(first))} precedes ${describeOperation(second)}`;
-  const reader = (): string => describeOperation(byId.get(edge.read as number) as Operation);
-  const cited = (): string => `(${citeSteps(premises)})`;
-  switch (edge.rule) {
-    case 'session':
-      return `Process ${first.process} ran its ${phrase(first, 'keyed')} before its ${phrase(second, 'keyed')}.`;
-    case 'reads-from':
-    case 'in-list':
-      return `${order}, which saw it.`;
-    case 'seen-before-source':
-      return `${order}, because it precedes ${reader()} ${cited()}, and that ${byId.get(edge.read as number)?.f} still saw ${showValue(writtenBy(second) ?? null)}.`;
-    case 'read-before-overwrite':
-      return premises.length === 0
-        ? `${order}, because it still saw the initial value.`
-        : `${order}, because it still saw ${showValue(observedValue(first) ?? null)}, which is older than ${showValue(writtenBy(second) ?? null)} ${cited()}.`;
-    case 'initial':
-    case 'real-time':
-    case 'list-order':
-    case 'not-in-list':
-      return `${order}: ${edge.why}.`;
+  const { rule } = edge;
+  if (rule === 'session')
+    return `Process ${first.process} ran its ${phrase(first, 'keyed')} before its ${phrase(second, 'keyed')}.`;
+  if (rule === 'reads-from' || rule === 'in-list') return `${order}, which saw it.`;
+  if (rule === 'seen-before-source') {
+    const reader = describeOperation(byId.get(edge.read as number) as Operation);
+    return `${order}, because ${reader} comes after the former (${citeSteps(premises)}), but saw the latter.`;
   }
+  if (rule !== 'read-before-overwrite') return `${order}: ${edge.why}.`;
+  if (premises.length === 0) return `${order}, because it still saw the initial value.`;
+  const written = writtenBy(second) ?? null;
+  const newer = written === null ? `that ${second.f}` : showValue(written);
+  return `${order}, because it still saw ${showValue(observedValue(first) ?? null)}, which is older than ${newer} (${citeSteps(premises)}).`;
 }

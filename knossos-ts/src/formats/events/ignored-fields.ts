@@ -107,10 +107,12 @@ export function reportField(name: string, line: number, options: FormatOptions, 
   if (mayMatter(name, options, value)) options.onInterpretation?.('fields', line, name);
 }
 
-/** Returns the node of a record that has no field `node`, if one of its unknown fields has a name such as `replica`. */
+/** Returns the node of a record that has no field `node`, if a field such as `replica` has a text or a number. */
 export function findNode(unknown: Unused, line: number, options: FormatOptions): Value | undefined {
-  for (const [name, value = null] of unknown) {
-    if (value === null || classifyName(name) !== 'node' || isDeclaredIrrelevant(name, options)) continue;
+  for (const [name, value] of unknown) {
+    if (typeof value !== 'string' && typeof value !== 'number') continue;
+    if (value === 'true' || value === 'false' || classifyName(name) !== 'node' || isDeclaredIrrelevant(name, options))
+      continue;
     options.onInterpretation?.('nodeField', line, name);
     return value;
   }

@@ -169,7 +169,7 @@ function decide(input: OutcomeInput): Verdict | Omit<Verdict, 'headline'> {
   return judgeCoverage(input, judged, gaps, notes);
 }
 
-/** Decides a run whose only failures are deadlines that its control run has not missed. */
+/** Decides a run that has only missed deadlines which its control run has met. */
 function judgeClockDelay(
   { subject, clockControl, checks }: OutcomeInput,
   gaps: readonly VerdictReason[],
@@ -184,7 +184,7 @@ function judgeClockDelay(
   if (clockControl !== 'passed') return inconclusive(`${midSentence(subject)} ${delay}.`, notes);
   // The control run excuses only the deadline. The run itself must still test enough, which includes its final reads.
   if (gaps.length > 0) return inconclusive(`${midSentence(subject)} ${delay}.`, [...gaps, ...notes]);
-  const headline = `${subject} ${delay}, but passed its other checks, and a run without clock faults.`;
+  const headline = `${subject} ${delay}, but passed its other checks. A run without clock faults passed too.`;
   return { kind: 'valid', exitCode: 0, headline: headline + qualifyPass(checks), reasons: notes };
 }
 
