@@ -103,6 +103,7 @@ const verbatimRows: ReadonlySet<string> = new Set([
   'errors',
   'by fault',
   'request',
+  'commands',
   'intended?',
   'report',
   'repeat',
@@ -110,7 +111,7 @@ const verbatimRows: ReadonlySet<string> = new Set([
 
 /**
  * Returns the rows that explain a failed run. They are limited so that the whole output takes at most eleven lines, not
- * counting the outage, a failure of another kind, thread stacks and the request. That total includes the verdict, the
+ * counting the outage, a failure of another kind, thread stacks, the request and the commands. That total includes the verdict, the
  * `report` and `repeat` rows, and the lines that the command prints itself.
  */
 function failureRows(run: RunReport): readonly Row[] {
@@ -118,6 +119,11 @@ function failureRows(run: RunReport): readonly Row[] {
   const [label, text] = shrinkageRow(run.shrunk);
   return [...explanationRows(run, 3), [label, [text]]];
 }
+
+const maxCommandLines = 20;
+
+const commandLines = (run: RunReport): readonly string[] =>
+  listFirst(run.commandSteps?.lines ?? [], maxCommandLines, (line) => sanitize(line), run);
 
 /**
  * Says what happened in a failed run and why. The first incident gets at most `maxLines` lines, so its least important
@@ -161,6 +167,7 @@ export function explanationRows(run: RunReport, maxLines: number): readonly Row[
   const declarable = (run.reasonData ?? []).filter(({ kind }) => kind === 'declarable');
   const rest: readonly Row[] = [
     ['intended?', declarable.map((reason) => sanitize(describeReason(reason)))],
+    ['commands', commandLines(run)],
     ['also', optionalLine(describeOtherKind(run))],
     ...after,
     ['stacks', stackLines(run)],
@@ -209,12 +216,16 @@ function excerptOutput(run: RunReport, maxLines: number): readonly string[] {
  */
 const passRows = (run: RunReport, paint: Paint): readonly Row[] => [
   ['tested', [describeTested(run, paint)]],
+  ['figures', run.plan.workload === 'commands' ? figureLines(run) : []],
   ['settings', optionalLine(describeSettings(run))],
   ['lost', optionalLine(describeTotalLoss(run)).map((loss) => `${loss}; no enforced claim forbids this loss`)],
   ['outage', outageLines(run)],
   ['note', paragraph(noteLines(run))],
   ['warnings', paragraph([...caveatLines(run), ...warningLines(run, paint)])],
 ];
+
+const figureLines = (run: RunReport): readonly string[] =>
+  (run.workloadFigures?.lines ?? []).map((line) => sanitize(line));
 
 const caveatLines = ({ caveats = [] }: RunReport): readonly string[] =>
   caveats.map((one) => sanitize(describeCaveat(one)));
@@ -285,7 +296,8 @@ function detailRows(run: RunReport, paint: Paint): readonly Row[] {
     ['staleness', stalenessLines(run)],
     ['replicas', replicaLines(run)],
     ['ring', optionalLine(run.brokenRing?.summary)],
-    ['figures', (run.workloadFigures?.lines ?? []).map((line) => sanitize(line))],
+    ['figures', figureLines(run)],
+    ['commands', commandLines(run)],
     ['operations', operationLines(run)],
     ['errors', errorLines(run)],
     ['available', availabilityLines(run)],

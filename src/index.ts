@@ -20,6 +20,8 @@ export type {
   NodeStatus,
   ReachableNode,
 } from './store-api/definition.ts';
+export type { Dump } from './store-api/commands/command-fields.ts';
+export type { CommandFailure, CommandStep } from './core/store-commands.ts';
 export type { Violation } from './protocol/system.ts';
 export { program } from './store-api/program.ts';
 export { Redirect, Refused } from './store-api/failures.ts';

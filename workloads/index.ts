@@ -2,6 +2,7 @@
 import type { LabWorkload, ProgramWorkload, Workload } from '../src/generators/workload.ts';
 import { append } from './append.ts';
 import { coins } from './coins.ts';
+import { commands } from './commands/commands.ts';
 import { converge } from './converge.ts';
 import { counter } from './counter.ts';
 import { insert } from './insert.ts';
@@ -42,6 +43,7 @@ export const workloads: {
   readonly watch: Workload;
   readonly jobs: Workload;
   readonly invariants: Workload;
+  readonly commands: Workload;
 } = {
   register,
   converge,
@@ -58,6 +60,7 @@ export const workloads: {
   watch,
   jobs,
   invariants,
+  commands,
 };
 
 /** The workloads of node programs (`--bin`). The first one is the default. */

@@ -11,6 +11,7 @@ import { faultsSection } from './faults.ts';
 import { html } from './markup.ts';
 import { getMessageNotes } from '../message-notes.ts';
 import { messagesSection } from './messages/section.ts';
+import { commandStepsSection } from './command-steps.ts';
 import { requestSection } from './request.ts';
 import { ringSection } from './ring.ts';
 import { runSection } from './run-section.ts';
@@ -34,7 +35,7 @@ export function page(run: RunReport, history: readonly HistoryEvent[]): string {
     script: pageScript,
     skipLink: 'Skip to the verdict',
     breadcrumb: `${system} · ${plan.workload}`,
-    main: html`${verdictSection(run, history)} ${requestSection(run)} ${ringSection(run)}
+    main: html`${verdictSection(run, history)} ${commandStepsSection(run)} ${requestSection(run)} ${ringSection(run)}
     ${getMessageNotes(run).map((note) => html`<p class="sub">${note}</p>`)} ${stacksSection(run)}
     ${messagesSection(run, history)} ${faultsSection(run)} ${incidentsSection(run, history)} ${runSection(run)}
     ${run.requestTrace === undefined && plotsSection(run, all)} ${operationsSection(run, history, all)}`,

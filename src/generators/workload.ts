@@ -1,6 +1,7 @@
 /** A workload defines the operations to generate and the consistency models that can be checked on its histories. */
 import type { Operation } from 'knossos-ts';
 import type { Json } from '../core/json.ts';
+import type { CommandSteps } from '../core/store-commands.ts';
 import type { Call } from '../protocol/client.ts';
 import type { AnyConsistencyModel, Guarantee } from '../protocol/guarantees.ts';
 import type { OptionDefinition } from '../protocol/option-definition.ts';
@@ -62,8 +63,8 @@ export interface Workload {
   /** Returns remarks about the history, in full sentences, to show next to the verdict. */
   remarks?(operations: readonly Operation[], values: OptionValues, finalFrom?: number): readonly string[];
   /**
-   * Returns the generator of the main phase. The generator must always have a call ready and never end, because the run
-   * itself applies the rate and the time limit.
+   * Returns the generator of the main phase. Unless the workload has rounds, the generator must always have a call ready
+   * and never end, because the run itself applies the rate and the time limit.
    */
   generator(plan: WorkloadPlan): Generator;
   /**
@@ -81,6 +82,11 @@ export interface Workload {
    * then not be checked apart from the others.
    */
   readonly sharesState?: true;
+  /**
+   * Set if the workload plays a fixed number of rounds with one client, and asks for a fault in each (see
+   * run/schedule/event-scheduler.ts). Its calls are not limited to a rate, and the main phase ends after its last round.
+   */
+  readonly hasRounds?: true;
   /** Returns a copy of the workload that is adapted to the system. Needed if the system defines its own operations. */
   forSystem?(system: PublicSystem): Workload;
 }
@@ -161,11 +167,44 @@ export interface Property {
   readonly claimedAs?: readonly Guarantee[];
   /**
    * Checks the property. `operations` are sorted by invocation. The operations with `called > finalFrom` belong to the
-   * final phase. `finalFrom` is null if the run was interrupted or had no final phase.
+   * final phase. `finalFrom` is null if the run was interrupted or had no final phase. `run` is missing if the operations
+   * are not a whole run of harness.
    */
-  check(operations: readonly Operation[], finalFrom: number | null): PropertyResult;
+  check(operations: readonly Operation[], finalFrom: number | null, run?: RunContext): PropertyResult;
   /** A weaker form of the property, which is checked instead if the system claims only that. */
   readonly weaker?: Property;
+}
+
+/** What a property may need to know about a run, besides its operations. Times are in nanoseconds. */
+export interface RunContext {
+  readonly nodes: readonly string[];
+  readonly faults: readonly PastFault[];
+  /** Whether the faults allow this node not to start again. */
+  readonly mayStayDown: (node: string) => boolean;
+  /** The values of the system's options. */
+  readonly options: OptionValues;
+  readonly isScript: boolean;
+  /** How long a client waits for the reply of a node. */
+  readonly timeout: number;
+}
+
+export interface PastFault {
+  /** The nemesis and its targets, such as `kill n1`. */
+  readonly label: string;
+  readonly nemesis: string;
+  readonly variant: string;
+  readonly nodes: readonly string[];
+  readonly begunAt: number;
+  /** When the healing was requested. Like `endedAt`, it is Infinity if that never happened. */
+  readonly healingAt: number;
+  /** When the fault was confirmed to have healed. */
+  readonly endedAt: number;
+  /** The nodes whose processes the fault has ended. */
+  readonly restarted: readonly string[];
+  /** Whether the data must survive the fault. */
+  readonly isCovered: boolean;
+  /** Whether even a correct system may stay slow or unavailable after the fault has healed. */
+  readonly mayDelay: boolean;
 }
 
 /** Lists the property of a workload and its weaker forms, strongest first. */
@@ -177,6 +216,8 @@ export type PropertyResult = {
   readonly summary: string;
   /** Measurements in two forms: `values` for results.json, and lines of text for people. */
   readonly figures?: { readonly values: { readonly [name: string]: Json }; readonly lines: readonly string[] };
+  /** Set by the workload `commands` for a short run. */
+  readonly steps?: CommandSteps | undefined;
 } & (
   | {
       /**
@@ -191,6 +232,8 @@ export type PropertyResult = {
 export interface PropertyViolation {
   /** The usual name of the anomaly, such as `duplicate id`. */
   readonly name: string;
+  /** The names of the other anomalies that the same run shows. */
+  readonly otherNames?: readonly string[];
   /** One sentence that names the operations, their nodes and their times. */
   readonly sentence: string;
   /** The operation that reveals the violation. */

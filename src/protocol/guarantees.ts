@@ -79,6 +79,7 @@ export const workloadProperties = [
   'exactly-once-jobs',
   'at-least-once-jobs',
   'invariants',
+  'data-integrity',
 ] as const;
 
 /** A guarantee that a system can claim. */

@@ -17,7 +17,8 @@ export interface OperationError {
  * still happen.
  */
 export type Outcome =
-  | { readonly type: 'ok'; readonly value: Json }
+  /** `unrecorded` is passed to the generator, but stays out of the history. */
+  | { readonly type: 'ok'; readonly value: Json; readonly unrecorded?: Json }
   | { readonly type: 'fail'; readonly error: OperationError }
   | { readonly type: 'info'; readonly error: OperationError };
 

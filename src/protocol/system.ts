@@ -7,6 +7,7 @@ import type { Picture } from '../core/pictures/picture.ts';
 import type { Duration } from '../core/time.ts';
 import type { Claim, Survival } from './claim.ts';
 import type { Call, ClientContext, ClientMachine } from './client.ts';
+import type { CommandSupport } from '../core/store-commands.ts';
 import type { OwnChecks } from './invariants.ts';
 import type { ComposeProject } from './compose-project.ts';
 import type { OptionDefinition } from './option-definition.ts';
@@ -191,6 +192,8 @@ interface StoreChecks {
   ): SystemOptions['values'];
   /** The operations and invariants that the user's application defines for itself (`defineService`). */
   readonly own?: OwnChecks;
+  /** Set if the definition has the hooks of the workload `commands`. */
+  readonly commands?: CommandSupport;
   /** Returns the worst crash that acknowledged data must survive. Default: `power`. */
   survives?(options: SystemOptions): Survival;
   /** Whether a fault may make a lock expire. Default: false. */

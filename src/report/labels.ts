@@ -19,6 +19,7 @@ const modelNouns: ReadonlyMap<string, string> = new Map([
   ['exactly-once-jobs', 'exactly-once execution'],
   ['at-least-once-jobs', 'at-least-once execution'],
   ['invariants', 'its invariants'],
+  ['data-integrity', 'data integrity'],
   ['state-machine-safety', 'state machine safety'],
 ]);
 

@@ -14,6 +14,7 @@ import type {
   ViolationKind,
 } from 'knossos-ts';
 import type { NodeExit } from '../core/observed/exits.ts';
+import type { CommandSteps } from '../core/store-commands.ts';
 import type { NodeWarning } from '../core/observed/node-warnings.ts';
 import type { Json } from '../core/json.ts';
 import type { Caveat } from './caveats.ts';
@@ -162,6 +163,8 @@ export interface RunReport {
   readonly counters?: { readonly [name: string]: number };
   /** Sentences from the system that interpret its counters. */
   readonly figures?: readonly string[];
+  /** Set for a short script of the workload `commands`. */
+  readonly commandSteps?: CommandSteps;
   /** The workload's own measurements, such as stable latencies, as data and as lines of text. Missing if it has none. */
   readonly workloadFigures?: { readonly values: { readonly [name: string]: Json }; readonly lines: readonly string[] };
   /**
@@ -358,6 +361,8 @@ export interface Refutation extends Evidence<Edge | TransactionEdge> {
   readonly anomaly?: Anomaly;
   /** The name of the anomaly, such as `duplicate id`. Set only for a property that the workload checks itself. */
   readonly name?: string;
+  /** See `PropertyViolation`. */
+  readonly otherNames?: readonly string[];
   /** Set if only the final phase of a run can show this anomaly. */
   readonly needsFinalPhase?: true;
   /** A setting or a weaker claim that would explain the anomaly. */

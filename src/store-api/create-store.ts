@@ -5,6 +5,7 @@ import type { Inspection } from '../core/inspection.ts';
 import { addSecrets, redact } from '../core/secrets.ts';
 import { seconds } from '../core/time.ts';
 import { type Claim, plainClaim, survivalAssumptions } from '../protocol/claim.ts';
+import { commandFunctions, runCommand } from '../core/store-commands.ts';
 import { isJobModel, isLogModel, isQueueModel } from '../protocol/guarantees.ts';
 import { type Member, type MemberNode, listSecrets, noPort } from '../protocol/members.ts';
 import { type ResolvedOrigin, hasMembers, listMembers } from '../protocol/origin.ts';
@@ -12,13 +13,14 @@ import type { ConnectionContext, Endpoint } from '../protocol/store-node.ts';
 import type { StoreSystem, Violation } from '../protocol/system.ts';
 import { clientScope } from './address-translation.ts';
 import { AuxiliaryNodes } from './auxiliary-nodes.ts';
+import { CommandClient } from './command-client.ts';
+import { describeSupport, findCommands } from './commands/command-calls.ts';
 import type { NodeSettings, StoreAddress, StoreClient, StoreDefinition, StoreNode, Options } from './definition.ts';
 import { isRedirect } from './failures.ts';
 import { claimedIsolation, claimedModels, claimedSurvival, normalizeOptions } from './options.ts';
 import { type OwnFunctions, listOwnFunctions } from './own-functions.ts';
 import { reach } from './reach.ts';
 import { type Roles, adaptRoles, checkNodeCount, locateNode } from './roles.ts';
-import { RoutingClient } from './routing-client.ts';
 import { toInspection } from './status.ts';
 import { StoreConnection, checkHttpStatus, functionNames, listFunctions, WrittenNumbers } from './store-connection.ts';
 
@@ -61,7 +63,7 @@ export function createStore<C extends StoreClient>(
     origin,
     ...describeStore(store),
     ...roles,
-    ...adaptInvariants(store),
+    ...adaptOwnChecks(store),
     isStateless: store.stateless ?? hasStatelessReplicas(store),
     ...(memberNodes && { answerWithoutClient: auxiliary.answer.bind(auxiliary) }),
     ...(store.failoverWithin === undefined ? {} : { failoverWithin: seconds(store.failoverWithin) }),
@@ -97,7 +99,7 @@ export function createStore<C extends StoreClient>(
     answeredBy: (opened, type) => store.answeredBy?.(asConnection(opened).client, type),
     isReady: (opened) => isReady(store, asConnection(opened)),
     ...adaptHooks(store),
-    client: (context) => new RoutingClient(context, context.nodes.filter(servesClients), store.idempotent),
+    client: (context) => new CommandClient(context, context.nodes.filter(servesClients), store.idempotent),
     claims({ values }, nodes) {
       checkNodeCount(store, nodes.length);
       return storeClaims(store, operations, values);
@@ -112,21 +114,25 @@ export function createStore<C extends StoreClient>(
 }
 
 /**
- * Lists the operations that workloads may call. If the definition has its own `operations` and `invariants` but no
- * claim, the client's functions are left out, because they are only helpers for those operations.
+ * Lists the operations that workloads may call. If the definition has its own operations or commands but no claim,
+ * the client's functions are left out, because they are only helpers for those.
  */
 function listOperations<C extends StoreClient>(
   store: StoreDefinition<C>,
   listClient: () => readonly string[],
 ): readonly string[] {
-  const own = listOwnFunctions(store);
+  const own = [...listOwnFunctions(store), ...(findCommands(store) === undefined ? [] : commandFunctions)];
   return own.length > 0 && (store.claim ?? store.promise) === undefined ? own : [...listClient(), ...own];
 }
 
-function adaptInvariants<C extends StoreClient>(store: StoreDefinition<C>): Pick<StoreSystem, 'hasReady' | 'own'> {
+function adaptOwnChecks<C extends StoreClient>(
+  store: StoreDefinition<C>,
+): Pick<StoreSystem, 'hasReady' | 'own' | 'commands'> {
   const { operations = {}, invariants } = store;
+  const commands = describeSupport(store);
   return {
     hasReady: store.ready !== undefined || invariants !== undefined,
+    ...(commands && { commands }),
     ...(invariants && { own: { operations, invariants } }),
   };
 }
@@ -195,6 +201,7 @@ function describeStore<C extends StoreClient>(
     workloadFor(values) {
       const models = claimedModels(store, values);
       if (store.invariants !== undefined) return 'invariants';
+      if (models.length === 0 && findCommands(store) !== undefined) return 'commands';
       if (models.length > 0 && models.every(isJobModel)) return 'jobs';
       return models.some(isQueueModel) ? 'queue' : models.length > 0 && models.every(isLogModel) ? 'log' : undefined;
     },
@@ -481,7 +488,7 @@ function storeClaims(
 ): readonly Claim[] {
   const { locksExpire = false } = store;
   const own = listOwnFunctions(store);
-  const operations = all.filter((f) => !own.includes(f));
+  const operations = all.filter((f) => !own.includes(f) && !commandFunctions.includes(f));
   const models = claimedModels(store, options);
   const isExpiring = (f: string): boolean => locksExpire && (f === 'acquire' || f === 'release');
   const expiring = operations.filter(isExpiring);
@@ -499,6 +506,7 @@ function storeClaims(
     ]),
     ...(isolationLevel === undefined ? [] : [plainClaim(isolationLevel, ['txn'])]),
     ...(own.length === 0 ? [] : [plainClaim('invariants', own)]),
+    ...(all.includes(runCommand) ? [plainClaim('data-integrity', commandFunctions)] : []),
   ].map((claim) => ({ ...claim, assumes: { ...claim.assumes, ...assumed } }));
 }
 

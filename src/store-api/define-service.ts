@@ -18,7 +18,8 @@ export interface ServiceDefinition<Client, Inputs, Values> extends Omit<
       call(client: Client, input: Inputs[Name], id: string): ReturnType<OwnOperation<Client>['call']>;
     };
   };
-  readonly invariants: {
+  /** Required unless the service has `dump`. */
+  readonly invariants?: {
     readonly [Name in keyof Values]: Pick<OwnInvariant<Client>, 'atomic'> & {
       read(client: Client): Promise<Values[Name]>;
       check(value: Values[Name], operations: PastOperations<AnyOperation<Inputs>>): boolean | string | void;

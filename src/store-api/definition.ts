@@ -10,6 +10,7 @@ import type { PastOperations } from '../protocol/invariants.ts';
 import type { Violation } from '../protocol/system.ts';
 import type { TransactionPart } from '../protocol/transactions.ts';
 import type { KeyDeletion, KeysPut, WatchRequest, WatchResponse } from '../protocol/watches.ts';
+import type { CommandFields } from './commands/command-fields.ts';
 
 export type Options = { readonly [name: string]: string | number | boolean };
 
@@ -416,7 +417,7 @@ export interface ClientFields<C extends StoreClient> {
 /** The fields that say what the store guarantees. */
 export interface CheckFields<C extends StoreClient> {
   /**
-   * The consistency model that the store claims. It is required unless the definition has `invariants`. Use a function
+   * The consistency model that the store claims. It is required unless the definition has `invariants` or `dump`. Use a function
    * if the model depends on the options.
    */
   readonly claim?: ClaimedModels | ((options: Options) => ClaimedModels);
@@ -427,7 +428,7 @@ export interface CheckFields<C extends StoreClient> {
     | AnyTransactionModel
     | ModelAlias
     | ((options: Options) => AnyTransactionModel | ModelAlias | undefined);
-  /** The service's own operations, by name. They need `invariants`. */
+  /** The service's own operations, by name. They need `invariants` or `dump`. */
   readonly operations?: { readonly [name: string]: OwnOperation<C> };
   /** What must be true of the service's data, by name. With invariants, `claim` is optional. */
   readonly invariants?: { readonly [name: string]: OwnInvariant<C> };
@@ -493,7 +494,7 @@ export interface CheckFields<C extends StoreClient> {
 
 /** A store is defined by a client, its checks and an origin. */
 export interface StoreDefinition<C extends StoreClient = StoreClient>
-  extends ClientFields<C>, CheckFields<C>, OriginFields {
+  extends ClientFields<C>, CheckFields<C>, CommandFields<C, StoreAddress>, OriginFields {
   /** The name to pass to `--system`. */
   readonly name: string;
   /** The name shown in reports. Default: `name`, capitalized. */

@@ -7,6 +7,7 @@ import type { NodeId } from '../core/ids.ts';
 import { type Instant, type Now, nanoseconds, plus, seconds } from '../core/time.ts';
 import { Attempts } from '../protocol/attempts.ts';
 import type { Call, ClientContext, ClientEffects, ClientInput, ClientMachine } from '../protocol/client.ts';
+import { describeCommands } from '../core/store-commands.ts';
 import { readInvariant } from '../core/service-functions.ts';
 import { isReadOnly, requestOf } from '../protocol/key-value.ts';
 import type { OperationError, Outcome } from '../protocol/outcomes.ts';
@@ -22,6 +23,7 @@ const readOnlyFunctions: ReadonlySet<string> = new Set([
   'watchKeys',
   'listDone',
   readInvariant,
+  describeCommands,
 ]);
 
 interface Operation {
@@ -32,10 +34,11 @@ interface Operation {
 }
 
 export class RoutingClient implements ClientMachine {
+  /** The node at which each operation starts. */
+  home: NodeId;
   readonly #context: ClientContext;
   readonly #servers: readonly NodeId[];
-  readonly #home: NodeId;
-  readonly #attempts = new Attempts();
+  readonly #attempts: Attempts;
   readonly #idempotent: NonNullable<StoreDefinition['idempotent']>;
   #operation: Operation | null = null;
   #repeated: RepeatedCall | null = null;
@@ -46,12 +49,18 @@ export class RoutingClient implements ClientMachine {
   /**
    * `servers` are the nodes that serve clients. Clients whose home node is not a server are spread over the servers.
    */
-  constructor(context: ClientContext, servers: readonly NodeId[], idempotent: StoreDefinition['idempotent'] = {}) {
+  constructor(
+    context: ClientContext,
+    servers: readonly NodeId[],
+    idempotent: StoreDefinition['idempotent'] = {},
+    attempts: Attempts = new Attempts(),
+  ) {
+    this.#attempts = attempts;
     this.#idempotent = idempotent;
     const { home, nodes } = context;
     this.#context = context;
     this.#servers = servers;
-    this.#home = servers.includes(home) ? home : (servers[nodes.indexOf(home) % servers.length] as NodeId);
+    this.home = servers.includes(home) ? home : (servers[nodes.indexOf(home) % servers.length] as NodeId);
   }
 
   step({ monotonic: now }: Now, input: ClientInput, effects: ClientEffects): void {
@@ -62,7 +71,7 @@ export class RoutingClient implements ClientMachine {
     if (this.#repeated !== null) return this.#repeated.step(now, input, effects);
     if (input.kind === 'invoke') {
       this.#operation = { call: input.call, deadline: plus(now, this.#context.operationTimeout), visited: [] };
-      return this.#send(now, this.#operation, this.#home, effects);
+      return this.#send(now, this.#operation, this.home, effects);
     }
     const operation = this.#operation;
     if (operation === null) return;
@@ -92,7 +101,7 @@ export class RoutingClient implements ClientMachine {
   #repeat(now: Instant, call: Call): RepeatedCall | null {
     const time = Object.hasOwn(this.#idempotent, call.f) ? this.#idempotent[call.f] : undefined;
     if (time === undefined) return null;
-    const [context, home] = [this.#context, this.#servers.indexOf(this.#home)];
+    const [context, home] = [this.#context, this.#servers.indexOf(this.home)];
     const servers = [...this.#servers.slice(home), ...this.#servers.slice(0, home)];
     const id = `${context.process}.${++this.#repeatedCount}`;
     return new RepeatedCall({ context, attempts: this.#attempts, call, id, within: seconds(time), servers }, now);

@@ -3,22 +3,25 @@ import { isUsageError } from '../core/errors.ts';
 import type { Json } from '../core/json.ts';
 import { seeded } from '../core/random.ts';
 import { formatUuid } from '../core/uuid.ts';
+import { commandFunctions } from '../core/store-commands.ts';
 import { codes } from '../protocol/outcomes.ts';
 import type { NodeConnection } from '../protocol/store-node.ts';
 import { parseParts, parseTransactionPart, type TransactionPart } from '../protocol/transactions.ts';
 import type { KeysPut, WatchRequest } from '../protocol/watches.ts';
 import { type RequestBody, type ResponseBody, errorBody } from '../protocol/wire.ts';
 import type { ConnectionScope } from './address-translation.ts';
+import { type CommandConnection, type CommandDefinition, callCommandHook } from './commands/command-calls.ts';
 import { isolated } from './isolation.ts';
 import { type OwnFunctions, callOwnFunction, listOwnFunctions } from './own-functions.ts';
 import { pad, unpad } from './padding.ts';
-import type { ExtendedStoreClient, StoreAddress, StoreClient } from './definition.ts';
+import type { ExtendedStoreClient, StoreAddress, StoreClient, StoreDefinition } from './definition.ts';
 import {
   httpFailure,
   countRequests,
   formatErrorChain,
   isDefiniteFailure,
   isRedirect,
+  isRefused,
   rethrowRedacted,
 } from './failures.ts';
 import { validateDeletion, validateResponses, validateRevision } from './watch-results.ts';
@@ -246,8 +249,8 @@ export class StoreConnection<C extends StoreClient = StoreClient> implements Nod
   readonly #prefix: string;
   readonly #pendingRejects = new Set<(error: unknown) => void>();
   readonly #scope: ConnectionScope;
-  /** The operations and invariants that the definition has besides the client's functions. */
-  own: OwnFunctions<C> = {};
+  /** The operations, invariants and commands that the definition has besides the client's functions. */
+  own: OwnFunctions<C> & Pick<StoreDefinition<C>, 'status'> & CommandDefinition<C, StoreAddress> = {};
   #isLost = false;
   #isClosed = false;
 
@@ -306,11 +309,28 @@ export class StoreConnection<C extends StoreClient = StoreClient> implements Nod
   #prepare(body: RequestBody): (() => Promise<ResponseBody>) | null {
     const { type, key, id } = body;
     if (listOwnFunctions(this.own).includes(type)) return () => callOwnFunction(this.own, this.client, body);
+    if (commandFunctions.includes(type) && this.own.dump !== undefined)
+      return () => callCommandHook(this.own, this.#forCommands(), body);
     if (!listFunctions(this.client).includes(type)) return null;
     const keyOf = (name: string): string => this.keyOf(name);
     const client = typeof id === 'string' ? withId(this.client, type, keyOf(id)) : this.client;
     return () =>
       functions[type as keyof typeof functions](client, { ...body, key: keyOf(key as string) }, this.numbers, keyOf);
+  }
+
+  #forCommands(): CommandConnection<C, StoreAddress> {
+    const { client, address } = this;
+    return {
+      client,
+      address,
+      findGroup: async () => {
+        const roles = [(await this.own.status?.(client, address)) ?? []].flat();
+        const groups = roles.flatMap(({ group }) => (group === undefined ? [] : String(group)));
+        return { group: groups.toSorted().join(', '), leads: roles.some(({ leader }) => leader) };
+      },
+      checkResult: checkHttpStatus,
+      isRejection: (error) => isRefused(error) && !isRedirect(error),
+    };
   }
 
   /** Runs code from the store definition. Also rejects if the client raises an uncaught error in the meantime. */

@@ -49,6 +49,11 @@ const kinds: { readonly [field in keyof Required<StoreDefinition>]: string } = {
   idempotent: 'object',
   operations: 'object',
   invariants: 'object',
+  commands: 'object',
+  dump: 'function',
+  verify: 'function',
+  position: 'function',
+  mayDiffer: 'object',
   stateless: 'boolean',
   locksExpire: 'boolean',
   ready: 'function',
@@ -127,8 +132,11 @@ export function validateDefinition(given: object): void {
   if (store.claim !== undefined && store.promise !== undefined)
     throw new UsageError(`The field promise of ${title} is the former name of claim. Remove one of them.`);
   validateOwnFunctions(store, title);
+  validateCommands(store, title);
   validateIdempotence(store, title);
-  if ((store.claim ?? store.promise ?? store.invariants) === undefined)
+  // Commands that a definition only inherits from a built-in client do not replace its claim.
+  const ownDump = store.commands?.onlyIfNamed === true ? undefined : fields['dump'];
+  if ((store.claim ?? store.promise ?? store.invariants ?? ownDump) === undefined)
     throw new UsageError(
       `The field claim of ${title} is missing.${store.usualClaims === undefined ? '' : ` The usual claims are ${store.usualClaims.join(', ')}.`}`,
     );
@@ -163,7 +171,7 @@ export function validateDefinition(given: object): void {
   if (store.roles !== undefined) validateRoles(given as StoreDefinition, title);
   validateSeconds(store.failoverWithin, maxFailoverSeconds, `failoverWithin of ${title}`);
   validateSeconds(store.convergesWithin, maxConvergenceSeconds, `convergesWithin of ${title}`);
-  if (claimed.length === 0 && store.invariants === undefined)
+  if (claimed.length === 0 && (store.invariants ?? ownDump) === undefined)
     throw new UsageError(`The field claim of ${title} must list at least one model.`);
 }
 
@@ -233,7 +241,7 @@ function validateAdmin(admin: object, title: string): void {
   }
 }
 
-type OwnFields = Pick<StoreDefinition, 'operations' | 'invariants' | 'idempotent'>;
+type OwnFields = Pick<StoreDefinition, 'operations' | 'invariants' | 'idempotent' | 'commands' | 'dump' | 'mayDiffer'>;
 
 /**
  * The names that a user's operation must not have, because they already have a meaning in a history. The names in
@@ -241,13 +249,14 @@ type OwnFields = Pick<StoreDefinition, 'operations' | 'invariants' | 'idempotent
  */
 const reservedNames = ['append', 'broadcast', 'echo', 'commit_offsets', 'list_committed_offsets', readInvariant];
 
-function validateOwnFunctions({ operations, invariants }: OwnFields, store: string): void {
+function validateOwnFunctions({ operations, invariants, dump }: OwnFields, store: string): void {
   if (operations === undefined && invariants === undefined) return;
   const kindsOf = [
     ['operation', operations, { input: 'function', call: 'function' }, ['call']],
     ['invariant', invariants, { atomic: 'boolean', read: 'function', check: 'function' }, ['read', 'check']],
   ] as const;
   for (const [noun, all = {}, allowed, needed] of kindsOf) {
+    if (noun === 'invariant' && invariants === undefined && dump !== undefined) continue;
     if (Object.keys(all).length === 0)
       throw new UsageError(`The field ${noun}s of ${store} must define at least one ${noun}.`);
     for (const [name, fields] of Object.entries<object>(all)) {
@@ -263,6 +272,29 @@ function validateOwnFunctions({ operations, invariants }: OwnFields, store: stri
     if (functionNames.includes(name) || reservedNames.includes(name))
       throw new UsageError(`Rename the operation ${name} of ${store}, because harness has a function of that name.`);
   }
+}
+
+const commandKinds: { readonly [field in keyof Required<NonNullable<StoreDefinition['commands']>>]: string } = {
+  describe: 'function',
+  generator: 'function',
+  run: 'function',
+  isAtomic: 'function',
+  kindOf: 'function',
+  format: 'function',
+  simplify: 'function',
+  script: 'function',
+  onlyIfNamed: 'boolean',
+};
+
+function validateCommands({ commands, dump, mayDiffer = {} }: OwnFields, store: string): void {
+  const unexplained = Object.entries(mayDiffer).find(([, reason]) => typeof reason !== 'string' || reason === '');
+  if (unexplained !== undefined)
+    throw new UsageError(`The field mayDiffer of ${store} must give the reason why ${unexplained[0]} may differ.`);
+  if (commands === undefined) return;
+  validateFields(commands, commandKinds, `the commands of ${store}`);
+  if ((['generator', 'run'] as const).some((hook) => !(hook in commands)))
+    throw new UsageError(`Define the commands of ${store} as an object with generator and run.`);
+  if (dump === undefined) throw new UsageError(`The commands of ${store} cannot be checked without dump. Add it.`);
 }
 
 function validateIdempotence({ idempotent = {}, operations = {} }: OwnFields, store: string): void {

@@ -321,3 +321,15 @@ export const rounded = (number: number): number => Number(number.toPrecision(2))
 
 /** The timeout that is assumed if the system's is unknown, in milliseconds. */
 export const defaultTimeout = 1000;
+
+/** Stands in for the result of a calibration run that was not needed. */
+export const unmeasured: Calibration = {
+  timeout: defaultTimeout,
+  replacesLeader: false,
+  failsOver: false,
+  latency: 0,
+  evidence: 'none',
+  findings: [],
+  restoresState: false,
+  hasServed: false,
+};

@@ -220,14 +220,15 @@ async function runSearch(search: Search, pool: SeedPool, { emit }: Observer<Expl
       emit({ type: 'judged', report, seconds, testFor: planSeed(search) });
     },
     selectSeedsToSave: ({ failures }) =>
-      failures.length === 0 && !signal.aborted ? examples.all : selectExamples(failures, maxSavedRuns),
+      failures.length === 0 && !signal.aborted ? examples.all : selectExamples(failures, maxSavedRuns(failures)),
   };
   const result = await runCampaign(setup, campaign, pool, signal);
   return { ...result, cpuSeconds, isOutOfTime: isOutOfTime?.() === true && !isCutShort(result.totals) };
 }
 
-/** One failure per symptom is saved, up to this many. */
-const maxSavedRuns = 3;
+/** One failure per symptom is saved, up to this many. A store's own commands often show many unrelated bugs. */
+const maxSavedRuns = (failures: readonly SeedResult[]): number =>
+  failures.some(({ workload }) => workload === 'commands') ? 20 : 3;
 
 function checkDeterminism(search: Search): DeterminismCheck {
   const { options, setup, kind, range } = search;

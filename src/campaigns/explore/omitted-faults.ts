@@ -1,7 +1,9 @@
 /** Names the nemeses that `--nemesis all` omits from a search, so that users do not assume that a pass covers them. */
 import { UnsupportedError } from '../../core/errors.ts';
+import { joinNames } from '../../core/format.ts';
 import { includesAll, namesNemesis, namesVariant } from '../../core/options/nemesis-list.ts';
 import { expandWidest } from './protocols/swarm.ts';
+import { commandNemeses } from './tables/command-seeds.ts';
 import { type PlanRequest, nemesesFor } from '../../run/plan/expand.ts';
 import { optInFaults } from '../../run/plan/fault-support.ts';
 import { type Test, byNameRemarks, survivalRemarks } from '../../run/plan/plan.ts';
@@ -17,6 +19,8 @@ export function describeOmittedFaults(
   const expand = (one: PlanRequest): Test => planTest({ ...setup, request: one }, one.seed);
   const widest = expandWidest(request, expand);
   const { plan, system } = widest;
+  if (widest.workload.hasRounds === true)
+    return `With the workload ${plan.workload}, --nemesis all draws only from ${joinNames(commandNemeses)}. Add others by name.`;
   const isSupported = (nemesis: string): boolean => {
     try {
       expand({ ...request, nemesis: [nemesis], nodeCount: plan.nodes.length });

@@ -5,15 +5,16 @@ import { membersOf } from '../../protocol/store-accessors.ts';
 import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
 import type { Catalogue } from '../../run/plan/catalogue.ts';
 import { type PlanRequest, expand } from '../../run/plan/expand.ts';
-import { claimsOf } from '../../run/plan/plan.ts';
+import { type Test, claimsOf } from '../../run/plan/plan.ts';
 import type { ChosenEnvironment } from '../environments.ts';
-import { type Measurements, defaultTimeout } from '../calibration/calibration.ts';
+import { type Measurements, defaultTimeout, unmeasured } from '../calibration/calibration.ts';
 import { drawLiveness } from '../calibration/recovery-time.ts';
 import { listAlternatives } from './draw-options.ts';
 import { type Search, defaultSearch, drawsWorkloads, searches } from '../searches.ts';
 import { drawSwarm, expandWidest } from './protocols/swarm.ts';
+import { commandSeeds, findCommandTest } from './tables/command-seeds.ts';
 import { programSeeds, programTimeout } from './tables/program-seeds.ts';
-import { type SearchContext, type SeedRotation, rotateKinds } from './tables/seed-kind.ts';
+import { type SearchContext, type SeedKind, type SeedRotation, rotateKinds } from './tables/seed-kind.ts';
 import { storeSeeds } from './tables/store-seeds.ts';
 import { listWorkloads } from './tables/store-workloads.ts';
 
@@ -57,10 +58,11 @@ export function createSwarm(
   if (capabilitiesOf(widest.system).isSupervised) {
     // Before the calibration has started a store, its client's functions may be unknown.
     const isOpen = measured !== undefined && drawsWorkloads(request, widest);
-    const workloads = listWorkloads(request, widest, isOpen ? Object.keys(catalogue.workloads) : [], (other) =>
-      expandWidest(other, (one) => expand(one, choice, catalogue)),
-    );
-    return createTableSwarm({ base, widest, workloads, policy: searches[search] }, measured);
+    const expandOther = (other: PlanRequest): Test => expandWidest(other, (one) => expand(one, choice, catalogue));
+    const workloads = listWorkloads(request, widest, isOpen ? Object.keys(catalogue.workloads) : [], expandOther);
+    const added = isOpen ? findCommandTest(request, widest, expandOther) : undefined;
+    const commands = widest.workload.hasRounds === true ? widest : added;
+    return createTableSwarm({ base, widest, workloads, commands, policy: searches[search] }, measured);
   }
   // An alternative is expanded on its own, because its claims determine the faults and node counts.
   const alternatives = (searches[search].isDeep === true ? listAlternatives(base, widest) : []).flatMap((setting) => {
@@ -83,19 +85,33 @@ export function createSwarm(
   };
 }
 
+/** A store without commands gets no row for them, so that a search does not list that row as lacking. */
+function chooseStoreSeeds({ system, workload }: Test): readonly SeedKind[] {
+  if (workload.hasRounds === true) return [commandSeeds];
+  return system.kind === 'store' && system.commands?.syntax.onlyIfNamed !== true && system.commands !== undefined
+    ? [...storeSeeds, commandSeeds]
+    : storeSeeds;
+}
+
 function createTableSwarm(known: Omit<SearchContext, 'measured' | 'pace'>, calibration?: Measurements): Swarm {
-  const { base, widest, workloads } = known;
-  const measured = calibration ?? { timeout: defaultTimeout, replacesLeader: false, failsOver: false };
+  const { base, widest, workloads, commands } = known;
+  const measured = calibration ?? unmeasured;
   const [table, timeout] =
-    widest.system.kind === 'store' ? [storeSeeds, measured.timeout] : [programSeeds, programTimeout(widest)];
+    widest.system.kind === 'store'
+      ? [chooseStoreSeeds(widest), measured.timeout]
+      : [programSeeds, programTimeout(widest)];
   const pace = base.pattern?.timeout ?? Math.min(maxPace, Math.max(minPace, (timeout || defaultTimeout) / 1000));
   const context = { ...known, measured, pace };
   const rotation = rotateKinds(table, context);
   const draw = (seed: number): PlanRequest => {
-    const fields = rotation.kindOf(seed).draw(context, seeded(seed).fork('program'));
+    const kind = rotation.kindOf(seed);
+    const fields = kind.draw(context, seeded(seed).fork('program'));
     // Neither a program nor a store claims a recovery time, so only `drawLiveness` can add a liveness phase.
     const drawn = { ...base, ...fields, seed, liveness: false };
-    return calibration === undefined ? drawn : drawLiveness(base, drawn, widest, calibration);
+    return calibration === undefined || kind.name === commandSeeds.name
+      ? drawn
+      : drawLiveness(base, drawn, widest, calibration);
   };
-  return Object.assign(draw, { rotation, workloads: workloads.map(({ plan }) => plan.workload) });
+  const names = [...workloads, ...(commands === undefined ? [] : [commands])].map(({ plan }) => plan.workload);
+  return Object.assign(draw, { rotation, workloads: [...new Set(names)] });
 }

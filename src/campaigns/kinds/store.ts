@@ -8,6 +8,7 @@ import {
   estimate,
   observeElections,
   planCalibration,
+  unmeasured,
 } from '../calibration/calibration.ts';
 import { describeRecoveryTime } from '../calibration/recovery-time.ts';
 import { GracePeriod } from '../grace-period.ts';
@@ -44,6 +45,9 @@ async function prepareSearch(setup: Setup, signal: AbortSignal): Promise<Prepara
   const nodeCount = setup.request.nodeCount ?? setup.catalogue.systems[setup.request.system]?.nodeCount;
   const completed = (): Test => planCalibration(setup, nodeCount ?? 3, 60 + inSeconds(maxFailoverWait));
   const test = completed();
+  // The rounds wait for as long as the store needs, so no time has to be measured.
+  if (test.workload.hasRounds === true)
+    return { request: { ...setup.request, nodeCount }, measured: unmeasured, remarks: [] };
   const { failover: given } = givenTiming({ ...test, plan: { ...test.plan, timing: setup.request.timing } });
   const whyNoFailover = given === null ? 'the store has no failover' : explainNoFailover(test);
   using grace = new GracePeriod(signal, test.system);

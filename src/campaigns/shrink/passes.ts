@@ -27,6 +27,9 @@ import type { Search } from './search.ts';
 
 export type Pass = (search: Search) => Promise<void>;
 
+/** The passes of one kind of run. `coarse` runs once, `fine` while it has an effect, and `final` only tidies up. */
+export type PassPlan = Readonly<Record<'coarse' | 'fine' | 'final', readonly Pass[]>>;
+
 /** A list of parts that can be removed from a candidate. */
 export interface Parts<Part> {
   readonly list: (candidate: Candidate) => readonly Part[];
@@ -85,7 +88,10 @@ function* lazily<Item>(items: Iterable<Item>, edit: (item: Item) => Candidate | 
  * Tries each edit that `list` returns, in order. After an edit is accepted, calls `list` for the new candidate and
  * continues at the same index.
  */
-async function tryEach(search: Search, list: (best: Candidate) => readonly (() => Candidate | null)[]): Promise<void> {
+export async function tryEach(
+  search: Search,
+  list: (best: Candidate) => readonly (() => Candidate | null)[],
+): Promise<void> {
   for (let [start, left] = [0, list(search.best).length]; left > 0; left--) {
     const index = await search.tryInOrder(lazily(list(search.best).slice(start), (edit) => edit()));
     if (index < 0) return;

@@ -7,6 +7,7 @@
 import { type NodeWarning, warningKinds } from '../../core/observed/node-warnings.ts';
 import { UsageError } from '../../core/errors.ts';
 import { inSeconds, nanoseconds } from '../../core/time.ts';
+import { membersOf } from '../../protocol/store-accessors.ts';
 import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
 import type { RunSize, Shrinkage } from '../../report/shrinkage.ts';
 import { isUnfoundedRead, lostWrite, staleRead } from '../../run/facts/anomalies.ts';
@@ -19,12 +20,14 @@ import type { Failure } from '../trials/failure.ts';
 import { toRecipe } from '../trials/recipes.ts';
 import {
   type Pass,
+  type PassPlan,
   coarsePasses,
   finePasses,
   finalPasses,
   removeIncidentalCauses,
   removeSingleCauses,
 } from './passes.ts';
+import { commandPasses } from './command-passes.ts';
 import { programPasses } from './program-passes.ts';
 import { shortenScenarios } from './scenario-search.ts';
 import { type Budget, type Problem, Search, Trials, candidatePlan, withoutRepeats } from './search.ts';
@@ -100,6 +103,7 @@ export async function shrinkSimulation(options: SimulationOptions): Promise<RunP
 async function shrinkPlan(options: SimulationOptions): Promise<RunPlan | null> {
   const { test, failure, runners, budget, onProgress, onStage } = options;
   const { plan } = test;
+  const passes = choosePasses(test);
   let smallest = Infinity;
   const onChange = ({ problem, best, result }: Search): void => {
     if (cost(best) > smallest) return;
@@ -115,11 +119,10 @@ async function shrinkPlan(options: SimulationOptions): Promise<RunPlan | null> {
   const original = await trials.findFirst([{ plan, failure }]);
   if (original === null) return null;
   options.onRepeat?.(original.failed.trace);
-  // Without the write whose value an operation observed, the run fails in a way that the original did not.
-  if (!isUnfoundedRead(original.failed.anomaly)) trials.isSameFailure = (one) => !isUnfoundedRead(one.anomaly);
+  trials.isSameFailure = (one) => isAllowedAnomaly(one.anomaly, original.failed.anomaly, test);
   const anomaly = plan.shrunk?.anomaly?.before ?? original.failed.anomaly;
   const readyAt = shrinking.keepsCluster ? original.failed.script.actions[0]?.at : undefined;
-  const allows = shrinking.keepsCluster ? keepsCluster(plan, readyAt) : claimsChecker(test);
+  const allows = shrinking.keepsCluster ? keepsCluster(countNeededNodes(test), readyAt) : claimsChecker(test);
   const problem: Problem = {
     plan,
     failure,
@@ -152,25 +155,33 @@ async function shrinkPlan(options: SimulationOptions): Promise<RunPlan | null> {
   onStage?.('Trying fewer scenarios');
   const shorter = shrinking.keepsCluster ? await startWithFewerScenarios(problem, original.failed) : null;
   onStage?.('Removing faults and calls');
-  const best = await findSmallest(shorter ?? first, shrinking.keepsCluster ? null : others);
+  const best = await findSmallest(shorter ?? first, shrinking.keepsCluster ? null : others, passes);
   if (!isSlow) await best.apply(removeIncidentalCauses);
-  await reduceFinely(best);
+  await reduceFinely(best, passes);
   const reducedCost = trials.isOver ? null : cost(best.best);
   trials.limit = limits.final;
-  await runPasses(best, finalPasses);
+  await runPasses(best, passes.final);
   trials.limit = Infinity;
   onStage?.('Checking which faults are needed');
   await best.stopAligning();
   trials.limit = 1;
   const areNeeded = await removeSingleCauses(best);
   trials.limit = Infinity;
-  const needsFinalReads =
-    shrinking.needsFinalReads &&
-    failure.kind === 'violation' &&
-    (test.workload.property !== undefined || failure.model === 'total-queue');
-  await restoreFinalReads(best, original.failed.anomaly, needsFinalReads);
+  await restoreFinalReads(best, original.failed.anomaly, needsFinalReads(options));
   const isComplete = areNeeded && reducedCost !== null && cost(best.best) <= reducedCost;
   return await toPlan(best, { from: options.from, before, isComplete }, areNeeded);
+}
+
+const needsFinalReads = ({ test, failure }: SimulationOptions): boolean =>
+  kindOf(test.system).shrinking.needsFinalReads &&
+  failure.kind === 'violation' &&
+  (test.workload.property !== undefined || failure.model === 'total-queue');
+
+function isAllowedAnomaly(anomaly: string | undefined, original: string | undefined, { workload }: Test): boolean {
+  // Arbitrary commands often reach several bugs in one run, and a smaller run must not drift to another.
+  if (workload.hasRounds === true) return anomaly === original;
+  // Without the write whose value an operation observed, the run fails in a way that the original did not.
+  return isUnfoundedRead(original) || !isUnfoundedRead(anomaly);
 }
 
 const isAsFundamental = (kind: NodeWarning['kind'] | undefined, than: NodeWarning['kind']): boolean =>
@@ -220,7 +231,7 @@ async function startWithFewerScenarios(problem: Problem, original: FailedTrial):
   const readyAt = shorter.script.actions[0]?.at;
   const recipe = toRecipe(problem.plan, problem.failure, shorter);
   const search = await startSearch(
-    { ...problem, recipe, readyAt, allows: keepsCluster(problem.plan, readyAt) },
+    { ...problem, recipe, readyAt, allows: keepsCluster(problem.plan.nodes.length, readyAt) },
     shorter,
   );
   if (search !== null) problem.onChange(search);
@@ -231,15 +242,15 @@ async function startWithFewerScenarios(problem: Problem, original: FailedTrial):
  * Shrinks the original run. While the result is still large, also finds and shrinks other runs with the same failure.
  * `others` is null for a store, whose runs are too slow for that.
  */
-async function findSmallest(first: Search, others: OtherRuns | null): Promise<Search> {
+async function findSmallest(first: Search, others: OtherRuns | null, passes: PassPlan): Promise<Search> {
   const { trials, isSlow } = first.problem;
   let best = first;
   const reduce = async (search: Search): Promise<void> => {
     trials.limit = limits.reduce;
-    await runPasses(search, isSlow ? programPasses : coarsePasses);
+    await runPasses(search, passes.coarse);
     // Leave some of the budget to other runs.
     if (others !== null) trials.limit = (trials.used + limits.reduce) / 2;
-    if (measure(search.best).faults <= maxFineFaults) await reduceFinely(search);
+    if (measure(search.best).faults <= maxFineFaults) await reduceFinely(search, passes);
     if (cost(search.best) < cost(best.best)) best = search;
   };
   await reduce(first);
@@ -251,7 +262,7 @@ async function findSmallest(first: Search, others: OtherRuns | null): Promise<Se
       await reduce(search);
     }
     trials.limit = fineLimit;
-    await reduceFinely(best);
+    await reduceFinely(best, passes);
   }
   return best;
 }
@@ -302,10 +313,10 @@ async function runPasses(search: Search, passes: readonly Pass[]): Promise<void>
 }
 
 /** Repeats the fine passes while they make the run smaller. */
-async function reduceFinely(search: Search): Promise<void> {
+async function reduceFinely(search: Search, { fine }: PassPlan): Promise<void> {
   for (let before = Infinity; cost(search.best) < before;) {
     before = cost(search.best);
-    await runPasses(search, finePasses);
+    await runPasses(search, fine);
   }
 }
 
@@ -333,13 +344,32 @@ function claimsChecker(test: Test): Problem['allows'] {
 }
 
 /**
- * Returns a predicate that accepts only candidates that keep all of a store's nodes and its startup time. A store's
- * claims do not cover a smaller cluster, or one that is still forming.
+ * Returns a predicate that accepts only candidates that keep enough of a store's nodes, and its startup time. A store's
+ * claims do not cover a cluster that is still forming.
  */
 const keepsCluster =
-  (plan: RunPlan, readyAt = 0): Problem['allows'] =>
+  (minNodes: number, readyAt = 0): Problem['allows'] =>
   ({ nodes, script }) =>
-    nodes.length === plan.nodes.length && (script.actions[0] ?? script.end).at >= readyAt;
+    nodes.length >= minNodes && (script.actions[0] ?? script.end).at >= readyAt;
+
+/**
+ * A store's claims do not cover a smaller cluster. The rules of the workload `commands` hold for any size, but a store
+ * that defines its size may not start with another.
+ */
+const countNeededNodes = ({ system, workload, plan }: Test): number =>
+  workload.hasRounds === true && system.nodeCount === undefined && membersOf(system).length === 0
+    ? 1
+    : plan.nodes.length;
+
+function choosePasses({ system, workload }: Test): PassPlan {
+  if (workload.hasRounds === true && system.kind === 'store' && system.commands !== undefined)
+    return commandPasses(system.commands.syntax);
+  return {
+    coarse: capabilitiesOf(system).isSupervised ? programPasses : coarsePasses,
+    fine: finePasses,
+    final: finalPasses,
+  };
+}
 
 /** Drops the recorded random draws that the failure does not need, and returns the final plan. */
 async function toPlan(

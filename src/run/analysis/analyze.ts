@@ -156,7 +156,9 @@ function measureImpact(
   const [{ nodes, operations, marks, timeline }, { system }] = [facts, test];
   const faults = withReleases(facts.faults, timeline);
   const [shards, end] = [new GroupHistory(marks), events.at(-1)?.time ?? 0];
-  const services = onlyClaims === true ? [] : measureServices(operations, shards.divide(operations), marks, end);
+  // The client of a workload with rounds waits for each fault to heal, so its pauses are no outages.
+  const isMeasured = onlyClaims !== true && test.workload.hasRounds !== true;
+  const services = !isMeasured ? [] : measureServices(operations, shards.divide(operations), marks, end);
   const roleOf = (node: NodeId): string | undefined => system.roleOf?.(node);
   const cluster = {
     ...timeline,

@@ -26,6 +26,7 @@ import {
 } from '../schedule/schedule.ts';
 import type { CompletedOperation, FaultOrder } from '../schedule/scheduler.ts';
 import { shortFaultStyles } from '../schedule/short-fault-style.ts';
+import { type DumpRequest, readDump } from '../../core/store-commands.ts';
 import { isReadOnly } from '../../protocol/key-value.ts';
 import { boundedClocks } from '../plan/clocks.ts';
 import { estimatePace } from '../plan/fault-pattern.ts';
@@ -205,6 +206,7 @@ export class FaultInjector {
 
 function toCompletedOperation({ call, outcome, node, invokedAt }: EndedOperation): CompletedOperation {
   const { f, key } = call;
+  if (f === readDump) return { f, key, result: 'read-ok', event: (call.value as DumpRequest).event };
   const effects =
     outcome.type === 'ok' ? effectsOf({ f, key, input: call.value, type: 'ok', output: outcome.value }) : null;
   const isDone = effects !== null && !effects.refused;
@@ -241,6 +243,7 @@ export function createSchedule(
       pacing,
       anyVariant: test.plan.nemeses,
       shortFaults: shortFaultOptions(test, onScenario),
+      hasRounds: test.workload.hasRounds === true,
       hasQuietPeriods: needsQuietPeriods(test),
     });
   return new RoundSchedule(schedulePlan(test, nodes), {
@@ -273,7 +276,7 @@ const schedulePlan = (test: Test, nodes: readonly NodeId[]): SchedulePlan => ({
  * leave their own gaps, and the faults of a schedule or a script have fixed times.
  */
 const needsQuietPeriods = (test: Test): boolean =>
-  faultNemesisNames(test).length > 1 && test.plan.pattern.kind === 'long';
+  faultNemesisNames(test).length > 1 && test.plan.pattern.kind === 'long' && test.workload.hasRounds !== true;
 
 function shortFaultOptions(
   { plan, system, workload, selections }: Test,

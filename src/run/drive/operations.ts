@@ -90,11 +90,11 @@ export function createOperations(
 ): Operations {
   const { plan, system, workload } = test;
   const random = seeded(simulationSeed(plan));
-  const workloadPlan = workloadPlanOf(plan);
+  const workloadPlan = { ...workloadPlanOf(plan), convergesWithin: finalReadsBound(test) };
   const workloadRandom = random.fork('workload');
   const interpreter = new Interpreter({
-    main: main ?? rate(plan.rate, workload.generator(workloadPlan)),
-    final: workload.final({ ...workloadPlan, convergesWithin: finalReadsBound(test) }),
+    main: main ?? rate(workload.hasRounds ? Infinity : plan.rate, workload.generator(workloadPlan)),
+    final: workload.final(workloadPlan),
     nodes,
     concurrency: plan.concurrency,
     random: workloadRandom,

@@ -21,7 +21,7 @@ export class ProgressMeter {
     const active = run.injector.active.map(
       ({ nemesis, targets }) => `${nemesis} ${renamePrimary(targets, run.test.system.vocabulary)}`,
     );
-    const end = run.director === undefined ? run.deadline : instant(Infinity);
+    const end = run.director === undefined && run.test.workload.hasRounds !== true ? run.deadline : instant(Infinity);
     const left = phase === 'main' ? Math.max(0, inSeconds(since(world.now(), end))) : 0;
     // Show no outage once a final read has succeeded. Only failed reads are retried, so a series of failures in this
     // phase does not mean that the cluster is down.

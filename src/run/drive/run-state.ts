@@ -15,13 +15,14 @@ import type { ScriptRecorder } from '../script/recorder.ts';
 import type { Position } from '../plan/script.ts';
 import type { Director } from './director.ts';
 import { EventRecorder } from './event-recorder.ts';
+import { readDump } from '../../core/store-commands.ts';
 import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
 import { type Aftermath, type RecoveryCheck, type Ruling, ruleOn } from '../plan/recovery-policy.ts';
 import { FaultInjector, createSchedule } from './fault-injector.ts';
 import { type Guard, guardedFaults, guardedWorld } from './guard.ts';
 import { type EndedOperation, type Operations, createOperations } from './operations.ts';
 import { withoutClockFaults } from './omitted-clock-faults.ts';
-import { readyLimit } from './time-limits.ts';
+import { readyLimit, roundTimeouts } from './time-limits.ts';
 import type { Progress } from './progress.ts';
 import { type PlayerTargets, ScriptPlayer } from './script-player.ts';
 import { Watches } from './watches/watches.ts';
@@ -198,9 +199,10 @@ export class RunState {
       called: (process, call) => this.recorder?.call(this.#position(), process, call),
       finding: (text) => this.addFinding('client', '', text),
       observe: (observation) => this.observe(observation),
-      timeouts: timing?.timeouts.bind(timing),
+      timeouts: this.test.workload.hasRounds ? (call) => roundTimeouts(this.test, call) : timing?.timeouts.bind(timing),
       ended: (operation) => {
-        timing?.ended(world.now(), operation);
+        // A quiet point consists of many requests and pauses, so it says nothing about the store's latency.
+        if (operation.call.f !== readDump) timing?.ended(world.now(), operation);
         this.injector.ended(operation);
         operationEnded(operation);
       },

@@ -1,5 +1,8 @@
 /** The time limits of a run's phases, and the interval at which the driver polls. */
 import { type Duration, milliseconds, seconds } from '../../core/time.ts';
+import type { Call } from '../../protocol/client.ts';
+import { type DumpRequest, maxDumpTime, readDump } from '../../core/store-commands.ts';
+import type { Test } from '../plan/plan.ts';
 import type { Phase } from '../history/phase.ts';
 
 export const tick: Duration = milliseconds(100);
@@ -15,3 +18,11 @@ export const shouldInspect = (phase: Phase, count: number): boolean => phase ===
 export const readyLimit: Duration = seconds(15);
 export const healLimit: Duration = seconds(60);
 export const finalLimit: Duration = seconds(30);
+
+/** Returns the timeouts of a call in a workload with rounds. They do not follow the store's measured latency. */
+export function roundTimeouts(
+  { plan }: Test,
+  { f, value }: Call,
+): Pick<Test['plan'], 'attemptTimeout' | 'operationTimeout'> {
+  return f === readDump ? { ...plan, operationTimeout: maxDumpTime(value as DumpRequest) } : plan;
+}

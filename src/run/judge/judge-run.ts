@@ -41,6 +41,7 @@ import { describeWait, excuseShortWait } from './models/convergence-time.ts';
 import { type CheckLimits, claimedProperty, modelReports } from './models/model-reports.ts';
 import { checkProperty, checkSettlement } from './models/property.ts';
 import { checkConvergence, checkReplicaCoverage } from './models/replicas.ts';
+import { describeRun } from './models/run-context.ts';
 import type { OutcomeInput } from './verdict/outcome.ts';
 import { findUnservingNodes } from './verdict/unserving-nodes.ts';
 
@@ -72,7 +73,13 @@ export async function judgeRun(
   const { replicas, ...eventual } = checkEventual(test, operations, marks, damaged, ending);
   const judgedFrom = isComplete && finalFrom < Infinity ? finalFrom : null;
   const claimed = { property: claimedProperty(test) };
-  const { property, ...figures } = checkProperty(claimed, operations, judgedFrom, end?.fellBehind === true);
+  const { property, ...figures } = checkProperty(
+    claimed,
+    operations,
+    judgedFrom,
+    end?.fellBehind === true,
+    describeRun(test, faults),
+  );
   // Drop the convergence result if the script stops after its last call, because the replicas had no time to converge.
   const checked = (await modelReports({ test, events, ...facts, limits, property, ...eventual })).filter(
     ({ model }) => model !== 'eventual' || scriptIn(plan)?.ending.kind !== 'stop',

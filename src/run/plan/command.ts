@@ -27,6 +27,7 @@ import { usesConvergenceTime } from './convergence-wait.ts';
 import { claimDefaults, withFallbacks, workloadFallbacks, workloadOptionsOf } from './options.ts';
 import { formatNetwork } from './network.ts';
 import { defaultNodes } from './nodes.ts';
+import { roundDefaults } from './rounds.ts';
 import { defaultsForSystem, formatTiming } from './timing.ts';
 import { usualWorkload } from './workload-support.ts';
 
@@ -56,7 +57,10 @@ export function identifyPlan(test: Test): PlanIdentity {
 /** Returns the flags of the repeat command that do not depend on the seed, each with its value. */
 function planFlags(test: Test): readonly string[] {
   const { plan, system, bug } = test;
-  const defaults = defaultsForSystem(system, plan);
+  const defaults = {
+    ...defaultsForSystem(system, plan),
+    ...(test.workload.hasRounds && roundDefaults({}, system, { name: plan.environment })),
+  };
   // Without its flag, a time would follow the store's measurements.
   const usualTime = (name: (typeof derivableTimes)[number]): string =>
     plan.derived?.includes(name) === false ? '' : String(defaults[name]);

@@ -1,6 +1,7 @@
 /** Decides how long a run waits for the replicas to agree. Every wait ends as soon as they do. */
 import { defaultConvergenceTime } from 'knossos-ts';
 import { type Duration, nanoseconds, seconds } from '../../core/time.ts';
+import { maxDumpTime } from '../../core/store-commands.ts';
 import { type Test, claimsOf } from './plan.ts';
 import { isRealStore, recoveryGuarantee } from './recovery.ts';
 
@@ -25,17 +26,31 @@ export const decidesEventual = (test: Test): boolean =>
 
 /** Whether `--recovery-time` changes how long the run waits for the replicas. */
 export const usesConvergenceTime = (test: Test): boolean =>
-  decidesEventual(test) || isRealStore(test) || (test.system.kind === 'store' && test.system.converges === true);
+  decidesEventual(test) ||
+  test.workload.hasRounds === true ||
+  isRealStore(test) ||
+  (test.system.kind === 'store' && test.system.converges === true);
 
 /**
- * How long to repeat the final reads of a set or a counter while they miss an update. Undefined leaves that to the
+ * How long to repeat the final reads of a set or a counter while they miss an update, or how long a quiet point
+ * waits for equal dumps. Undefined leaves that to the
  * workload. A node program gets more time only if the user asks for it, because Maelstrom allows just 10 s.
  */
 export function finalReadsBound(test: Test): Duration | undefined {
+  if (test.workload.hasRounds) return convergenceBound(test, 0);
   if (!decidesEventual(test)) return undefined;
   if (test.system.kind === 'program') return test.plan.convergenceTime;
   return test.workload.settlement && convergenceBound(test, Number(test.plan.workloadOptions['keys'] ?? 1));
 }
+
+/** The longest time that one operation of a workload with rounds can take. It is 0 for any other workload. */
+export const maxQuietPointTime = (test: Test): Duration =>
+  test.workload.hasRounds
+    ? maxDumpTime({
+        settlesFor: seconds(Number(test.plan.workloadOptions['deadline'])),
+        within: convergenceBound(test, 0),
+      })
+    : seconds(0);
 
 /** The minimum wait for agreement. It allows for several rounds of polling. */
 const minAgreementWait = seconds(2);

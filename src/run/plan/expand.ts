@@ -34,6 +34,7 @@ import {
 import {
   durationLimits,
   type PlannedSchedule,
+  type Defaults,
   type RunPlan,
   type RunningCluster,
   type Source,
@@ -46,6 +47,7 @@ import {
   ownClaims,
   rateLimits,
 } from './plan.ts';
+import { roundDefaults } from './rounds.ts';
 import { readSecrets } from './secret-options.ts';
 import { validate, validateClaim, validateSchedule } from './validate.ts';
 import { restrictTo, defaultWorkload, usualWorkload } from './workload-support.ts';
@@ -111,7 +113,7 @@ export interface EnvironmentChoice extends EnvironmentFaults {
 /** Fills in the defaults and validates the result. Throws a UsageError if the request cannot be run. */
 export function expand(request: PlanRequest, environment: EnvironmentChoice, catalogue: Catalogue): Test {
   const { system, bug, workload } = findParts(request, catalogue);
-  const defaults = defaultsForSystem(system, { ...givenTimes(request), environment: environment.name });
+  const defaults = findDefaults(request, { system, workload }, environment);
   const timeLimit = checkDuration('time-limit', request.timeLimit ?? defaults.timeLimit);
   const nodeCount = checkInteger(
     '--node-count',
@@ -168,7 +170,8 @@ export function expand(request: PlanRequest, environment: EnvironmentChoice, cat
     network: parseNetwork(request.network),
     nodeLimits: { memory: null, cpus: null, ...request.nodeLimits },
     ...readTiming(request, system),
-    liveness: request.liveness ?? false,
+    // Rounds check after every fault that the store serves, so they need no liveness phase.
+    liveness: request.liveness === true && workload.hasRounds !== true,
     ...readUpgrade(request, selections),
     ...readSimulation(request, system.kind === 'store' && traitsOf(environment.name).simulatesHardware),
     ...readSearchSettings(request),
@@ -197,6 +200,15 @@ const readSearchSettings = ({
 }: PlanRequest): Pick<RunPlan, 'optionalNemeses' | 'stopsEarly'> => ({
   ...(optionalNemeses && { optionalNemeses }),
   ...(stopsEarly === true && { stopsEarly }),
+});
+
+const findDefaults = (
+  request: PlanRequest,
+  { system, workload }: Pick<Test, 'system' | 'workload'>,
+  environment: EnvironmentChoice,
+): Defaults => ({
+  ...defaultsForSystem(system, { ...givenTimes(request), environment: environment.name }),
+  ...(workload.hasRounds && roundDefaults(request, system, environment)),
 });
 
 const givenTimes = ({ timing, timeLimit = Infinity, operationTimeout = Infinity }: PlanRequest): Partial<RunPlan> => ({
@@ -237,7 +249,8 @@ function readRecovery(request: PlanRequest, test: Test): Pick<RunPlan, 'recovery
   const stated = readDuration('recovery-time', request.recoveryTime);
   const stall = readDuration('stall-time', request.stallTime);
   const { claimsLiveness } = capabilitiesOf(test.system);
-  const detectsStalls = !claimsLiveness && traitsOf(test.plan.environment).hasVirtualTime;
+  const detectsStalls =
+    !claimsLiveness && test.workload.hasRounds !== true && traitsOf(test.plan.environment).hasVirtualTime;
   const convergenceTime = stated !== undefined && usesConvergenceTime(test) ? stated : undefined;
   if (!detectsStalls && (stall !== undefined || stated !== convergenceTime)) {
     const flag = stall === undefined ? '--recovery-time' : '--stall-time';

@@ -72,6 +72,7 @@ export function choosePattern(test: Test, request: PatternRequest | undefined, i
 
 /** Prefers quorum churn, which found the most violations in `npm run bench:patterns`. */
 function defaultPattern(test: Test, isAll: boolean): RealPatternName {
+  if (test.workload.hasRounds) return 'long';
   if (!supportsPatterns(test) || test.plan.pattern.kind === 'schedule' || isStateless(test.system)) return 'long';
   // Churn chooses its own targets, so it would not inject a named variant.
   if (!isAll || test.plan.nemeses.some((name) => name.includes(':')) || !hasTimeForChurn(test)) return 'long';

@@ -16,6 +16,7 @@ import {
   nameScenarios,
   paceIn,
 } from './plan.ts';
+import { validateRounds } from './rounds.ts';
 import { validateUpgrade } from './upgrade.ts';
 import { supportedBy, unsupported } from './workload-support.ts';
 
@@ -26,6 +27,7 @@ export function validate(test: Test): void {
   if (plan.assertions === false && (!simulatesHardware || isSupervised))
     throw new UsageError('--no-assertions works only for protocols in simulation. Remove it.');
   validateUpgrade(test);
+  validateRounds(test);
   if (plan.attemptTimeout > plan.operationTimeout)
     throw new UsageError(
       `--attempt-timeout ${inSeconds(plan.attemptTimeout)} must not be longer than --operation-timeout ` +

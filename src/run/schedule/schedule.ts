@@ -3,7 +3,8 @@
  * own scheduler (periodic-scheduler.ts). These start one after another so that their faults overlap, and faults on the
  * same nodes are extended to end together. With fault bursts (burst-scheduler.ts, broadcast-scheduler.ts, or triggered-scheduler.ts for a store)
  * or quorum churn (churn/), the nemeses that support short faults share one scheduler instead. Admin calls,
- * corruption and stalls of threads have their own (admin-scheduler.ts, corruption-scheduler.ts, stall-scheduler.ts).
+ * corruption and stalls of threads have their own (admin-scheduler.ts, corruption-scheduler.ts, stall-scheduler.ts). A workload with
+ * rounds asks for each fault itself (event-scheduler.ts).
  *
  * The schedule is a synchronous state machine that only requests effects, so the same code runs in simulation and
  * against real processes. After `stop`, it ends every fault before it reports `done`.
@@ -21,6 +22,7 @@ import { BroadcastScheduler } from './broadcast-scheduler.ts';
 import { BurstScheduler } from './burst-scheduler.ts';
 import { ChurnScheduler, type ChurnOptions } from './churn/scheduler.ts';
 import { CorruptionScheduler } from './corruption-scheduler.ts';
+import { EventScheduler } from './event-scheduler.ts';
 import { type FailoverOptions, servesFailovers } from './failovers/plan.ts';
 import { FailoverScheduler } from './failovers/scheduler.ts';
 import type { ScheduleEffects } from './fault-record.ts';
@@ -58,6 +60,8 @@ export interface SchedulePlan {
   readonly stopsRemoved?: boolean;
   /** The variants that wait until there is a leader, such as `kill:primary` (default: none). */
   readonly awaitsLeader?: readonly string[];
+  /** Whether the workload asks for the faults, one in each of its rounds (default: false). */
+  readonly hasRounds?: boolean;
   /** Whether periodic faults wait while writes keep failing (default: false). */
   readonly hasQuietPeriods?: boolean;
   /** If set, the nemeses that support short faults inject those instead of their periodic faults. */
@@ -170,6 +174,7 @@ export class Schedule {
   get observesOperations(): boolean {
     const { shortFaults, selections } = this.#plan;
     return (
+      this.#plan.hasRounds === true ||
       selections.some(corruptsData) ||
       this.#quiet !== undefined ||
       (shortFaults?.churn ?? shortFaults?.failovers) !== undefined ||
@@ -205,8 +210,10 @@ export class Schedule {
     const { selections, interval, random, shortFaults, script, matchesRoles, nodes, roles = [nodes] } = this.#plan;
     if (script !== undefined) return [new ScriptedScheduler(script(now), this.#context, random, matchesRoles)];
     const withShortFaults = selections.filter((selection) => this.#hasShortFaults(selection));
-    const periodic = selections.filter(
-      (selection) => selection.variants.length > 0 && !withShortFaults.includes(selection),
+    const faulty = selections.filter(({ variants }) => variants.length > 0);
+    const inRounds = faulty.filter((one) => this.#plan.hasRounds === true && !stallsThreads(one) && !corruptsData(one));
+    const periodic = faulty.filter(
+      (selection) => !withShortFaults.includes(selection) && !inRounds.includes(selection),
     );
     const awaitsFault = shortFaults?.churn !== undefined;
     const schedulers = periodic.map((selection, index) => {
@@ -236,6 +243,7 @@ export class Schedule {
       const first = nanoseconds(Math.ceil(interval / 3 + (interval * index) / periodic.length));
       return new PeriodicScheduler(selection, this.#context, random.fork(selection.nemesis.name), plus(now, first));
     });
+    if (inRounds.length > 0) return [...schedulers, new EventScheduler(inRounds, this.#context, random.fork('events'))];
     if (shortFaults === undefined || withShortFaults.length === 0) return schedulers;
     const { pace, within, style = shortFaultStyles.protocol, followsBroadcasts, churn, failovers } = shortFaults;
     const plan = {

@@ -7,6 +7,7 @@ import type { Result, ThreadStall, Trigger } from '../../environments/faults.ts'
 import type { FaultRecord, ScheduleEffects } from './fault-record.ts';
 import { FaultTracker } from './fault-tracker.ts';
 import type { NemesisView, PlannedFault } from '../../nemesis/nemesis.ts';
+import type { DumpRequest } from '../../core/store-commands.ts';
 import { InspectionRound } from './inspection-round.ts';
 import type { SchedulerContext } from './scheduler-context.ts';
 
@@ -116,6 +117,8 @@ export interface CompletedOperation {
    * Whether the system rejected the write because of its data, as when a cas finds a value other than the expected one.
    */
   readonly isRefused?: boolean;
+  /** Set if the operation is a quiet point that asks for a fault. */
+  readonly event?: DumpRequest['event'];
 }
 
 /** Returns the earlier of two instants, ignoring null. */

@@ -13,6 +13,8 @@ export interface SearchContext {
   readonly widest: Test;
   /** One test for each workload that a seed may draw. The first is `widest`. */
   readonly workloads: readonly Test[];
+  /** The test with the workload `commands`, if a seed may draw it. Only `commandSeeds` uses it. */
+  readonly commands?: Test | undefined;
   readonly policy: SearchPolicy;
   readonly measured: FailoverFacts;
   /** A program's longest timeout or a store's failover time, in seconds. All drawn times are multiples of it. */

@@ -33,6 +33,7 @@ export function listWorkloads(
   for (const workload of names)
     try {
       const test = expand({ ...request, workload, nemesis: ['none'], pattern: undefined });
+      if (test.workload.hasRounds === true) continue;
       const isClaimed = areClaimsDecidable(test) && claimsOf(test).some((claim) => isEnforceable(claim, test));
       if (!isClaimed || tests.some((other) => addsNothingTo(other, test))) continue;
       if (isClaimedDuringFaults(test)) tests.push(expand({ ...request, workload }));

@@ -12,7 +12,7 @@ import type { World } from '../../../environments/environment.ts';
 import { readAt } from '../../../generators/final-reads.ts';
 import type { Call } from '../../../protocol/client.ts';
 import { finalReadId } from '../../judge/coverage/coverage.ts';
-import { finalReadsBound } from '../../plan/convergence-wait.ts';
+import { finalReadsBound, maxQuietPointTime } from '../../plan/convergence-wait.ts';
 import type { Test } from '../../plan/plan.ts';
 import type { Ruling } from '../../plan/recovery-policy.ts';
 import type { EndedOperation, Operations } from '../operations.ts';
@@ -65,7 +65,9 @@ export class FinalReads {
     const recoveryTime = ruling.within ?? 0;
     const forKeys = Math.max(0, operations.keys.length - baseKeys) * timePerKey;
     const wait = test.workload.finalWait?.(test.plan.workloadOptions) ?? finalReadsBound(test) ?? 0;
-    return (Math.max(finalLimit, recoveryTime + 2 * test.plan.operationTimeout) + forKeys + wait) as Duration;
+    return (Math.max(finalLimit, recoveryTime + 2 * test.plan.operationTimeout) +
+      forKeys +
+      Math.max(wait, maxQuietPointTime(test))) as Duration;
   }
 
   /** Whether every planned read has been tried, and only retries are left. */

@@ -3,6 +3,7 @@ import { traitsOf } from '../../../core/environment-traits.ts';
 import { ofKind } from '../../../core/observed/observations.ts';
 import { nanoseconds } from '../../../core/time.ts';
 import { maxPodRestart } from '../../../protocol/store-timing.ts';
+import { maxQuietPointTime } from '../../plan/convergence-wait.ts';
 import { scriptIn } from '../../plan/plan.ts';
 import { Liveness } from '../checks/liveness.ts';
 import { healLimit } from '../time-limits.ts';
@@ -21,7 +22,7 @@ export class HealPhase extends RunPhase {
     } = this.run;
     const limit = traitsOf(plan.environment).restartsKilledNodes
       ? maxPodRestart
-      : nanoseconds(Math.max(healLimit, 1.5 * plan.operationTimeout));
+      : nanoseconds(Math.max(healLimit, 1.5 * plan.operationTimeout, maxQuietPointTime(this.run.test)));
     this.run.enter('heal', limit, violated === undefined ? {} : { violated });
     const stop = (): void => (player ?? operations).stop();
     if (round !== null) return round.heal(() => (stop(), this.settle()));

@@ -1,5 +1,6 @@
 /** In the main phase, the clients run the workload while the nemeses inject and heal faults. */
-import { type Cancel, type Duration, type Instant, plus } from '../../../core/time.ts';
+import { type Cancel, type Duration, type Instant, plus, seconds } from '../../../core/time.ts';
+import { hasFixedFaults } from '../../plan/plan.ts';
 import { mainPhaseLength } from '../../plan/scheduled-faults.ts';
 import { checkGroupTargets } from '../../schedule/named-targets.ts';
 import { MainExtension } from './main-extension.ts';
@@ -30,7 +31,11 @@ export class MainPhase extends RunPhase<MainTransitions> {
       );
     const length = mainPhaseLength(test.plan, world.now());
     this.run.enter('main', length);
-    operations.start(this.go.drained);
+    operations.start(() => {
+      this.go.drained();
+      // The workload has played its last round. The faults of a schedule still get their time.
+      if (this.run.phase === 'main' && !hasFixedFaults(test.plan)) this.endAfter(seconds(0), true);
+    });
     injector.start();
     if (player === null) this.endAfter(length);
     const [poll, isOver] = [() => operations.poll(), () => this.run.phase !== 'main'];

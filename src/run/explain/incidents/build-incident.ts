@@ -254,6 +254,7 @@ function nameAnomalies(
   anomaly: string | undefined,
   all: readonly Symptom[],
 ): Pick<Incident, 'anomaly' | 'otherAnomalies'> {
-  const others = new Set(all.flatMap((one) => (one.anomaly === anomaly ? [] : (one.anomaly ?? []))));
+  const names = all.flatMap((one) => [one.anomaly ?? [], one.otherAnomalies ?? []].flat());
+  const others = new Set(names.filter((name) => name !== anomaly));
   return { ...(anomaly !== undefined && { anomaly }), ...(others.size > 0 && { otherAnomalies: [...others] }) };
 }

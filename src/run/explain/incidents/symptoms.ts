@@ -22,6 +22,8 @@ export interface Symptom extends Pick<
   'models' | 'promised' | 'window' | 'keys' | 'nodes' | 'evidence' | 'sentence' | 'count'
 > {
   readonly anomaly: string | undefined;
+  /** See `Refutation.otherNames`. */
+  readonly otherAnomalies?: readonly string[] | undefined;
   /** See `Refutation.hint`. */
   readonly hint?: string | undefined;
   readonly hintNeedsBackgroundWork?: true | undefined;
@@ -124,6 +126,7 @@ export function cycleSymptom(
     anomaly:
       name ??
       (anomaly === undefined ? nameKeyAnomaly(at, historyOf(at.key)) : nameTransactionAnomaly(anomaly, refutation)),
+    otherAnomalies: refutation.otherNames,
     onset: at.invokedAt,
     models: [model],
     promised,

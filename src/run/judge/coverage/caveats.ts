@@ -52,8 +52,9 @@ export function describePass(test: Test, run: Run): Pick<RunReport, 'settings' |
       ['linearizable', 'regular', 'strict-serializable'].includes(model),
     ),
   };
-  // Skip these caveats for a script, because it makes only the calls that it lists.
-  const coverage = plan.pattern.kind === 'script' ? [] : findCaveats(run, context);
+  // Skip these caveats for a script, because it makes only the calls that it lists, and for rounds, whose client waits
+  // during most faults.
+  const coverage = plan.pattern.kind === 'script' || workload.hasRounds === true ? [] : findCaveats(run, context);
   // Look for a crash after a disk error. Older runs have it only as a stored effect of the fault, which has no text.
   const crash = run.faults.find(
     ({ begin, effects }) =>

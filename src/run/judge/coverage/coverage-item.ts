@@ -30,3 +30,6 @@ export const finalReadsItem = 'served after healing';
 
 /** The name of the coverage item that is met if a script's calls and faults were all performed. */
 export const scriptItem = 'script performed';
+
+/** The name of the coverage item that requires a successful operation during a fault. */
+export const servedItem = 'served during faults';

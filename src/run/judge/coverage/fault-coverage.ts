@@ -10,7 +10,7 @@ import { type Fault, isThreadStall } from '../../../environments/faults.ts';
 import type { PlannedSchedule } from '../../plan/plan.ts';
 import { scheduledFaults, timeLimitFor } from '../../plan/scheduled-faults.ts';
 import { type MarkEvent, mainPhaseStart } from '../../history/marks.ts';
-import { type Coverage, unmet } from './coverage-item.ts';
+import { type Coverage, servedItem, unmet } from './coverage-item.ts';
 import { checkAdminCoverage, isAdminCall, wasHitAtSite } from './admin-coverage.ts';
 import { type LoggedFault, affectsCall, withinAnyFault } from '../../facts/fault-log.ts';
 import { GroupHistory } from '../../facts/group-history.ts';
@@ -157,7 +157,7 @@ function faultsHealed(faults: readonly LoggedFault[]): Coverage {
  * probably never reached that leader, so failover was not tested.
  */
 function servedDuringFaults(input: FaultCoverageInput): Coverage {
-  const name = 'served during faults';
+  const name = servedItem;
   if (isServed(input)) return { name, met: true, text: 'Operations succeeded during faults.' };
   const [missed] = missedLeaders(input);
   if (missed === undefined)

@@ -3,10 +3,11 @@ import { deadlinesOf } from '../../../protocol/store-timing.ts';
 import { capabilitiesOf } from '../../../protocol/system-capabilities.ts';
 import type { RunReport } from '../../../report/run-report.ts';
 import { findTiming } from '../../facts/measured-timing.ts';
+import { withRoundAdvice } from '../../../report/reasons.ts';
 import { byzantineNodes } from '../../plan/byzantine.ts';
 import { primaryTargets } from '../../plan/plan.ts';
 import type { MarkOf } from '../../history/marks.ts';
-import { type Coverage, memoryItem } from './coverage-item.ts';
+import { type Coverage, finalReadsItem, memoryItem, servedItem } from './coverage-item.ts';
 import { checkByzantineCoverage, checkCoverage, finalReadsServed } from './coverage.ts';
 import { GroupHistory } from '../../facts/group-history.ts';
 import { type InjectedRun, isMembershipChange } from './fault-coverage.ts';
@@ -81,6 +82,7 @@ export function findCoverage(
     reachedTimeLimit: reachedTimeLimit(plan, marks),
     churnEnd: plan.pattern.kind !== 'churn' ? undefined : (mainPhase(marks)?.to ?? Infinity),
   });
+  if (workload.hasRounds === true) return adaptToRounds(common);
   const main = imported === undefined ? mainPhase(marks) : null;
   // Quorum churn always leaves a working majority, so its faults do not excuse an outage. This rule does not apply to
   // protocol systems: they may need all their nodes, and the liveness phase checks their claimed availability.
@@ -96,3 +98,7 @@ export function findCoverage(
     ...checkByzantineCoverage(byzantineNodes(test), findCounters(marks)?.counters),
   ];
 }
+
+/** The property of a workload with rounds judges the quiet points itself, and its client waits during most faults. */
+const adaptToRounds = (items: readonly Coverage[]): readonly Coverage[] =>
+  items.filter(({ name, met }) => met || (name !== finalReadsItem && name !== servedItem)).map(withRoundAdvice);

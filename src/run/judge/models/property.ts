@@ -1,6 +1,12 @@
 /** Checks the guarantees that a workload judges itself: its own property, and convergence of its final reads. */
 import type { Operation } from 'knossos-ts';
-import { type Property, type PropertyResult, type Workload, excuseOverdue } from '../../../generators/workload.ts';
+import {
+  type Property,
+  type PropertyResult,
+  type RunContext,
+  type Workload,
+  excuseOverdue,
+} from '../../../generators/workload.ts';
 import type { RunReport } from '../../../report/run-report.ts';
 import { type ModelResult, noKeys, undecided } from './model-result.ts';
 
@@ -13,13 +19,18 @@ export function checkProperty(
   operations: readonly Operation[],
   finalFrom: number | null,
   fellBehind: boolean,
-): { readonly property?: ModelResult } & Pick<RunReport, 'workloadFigures'> {
+  run?: RunContext,
+): { readonly property?: ModelResult } & Pick<RunReport, 'workloadFigures' | 'commandSteps'> {
   if (property === undefined) return {};
-  const checked = property.check(operations, finalFrom);
+  const checked = property.check(operations, finalFrom, run);
   const isExcused = fellBehind && checked.valid === false && checked.violation.isOverdue === true;
   const result = isExcused ? excuseOverdue(checked, 'the run fell far behind the real clock') : checked;
-  const { figures } = result;
-  return { property: toModelResult(result), ...(figures === undefined ? {} : { workloadFigures: figures }) };
+  const { figures, steps } = result;
+  return {
+    property: toModelResult(result),
+    ...(figures && { workloadFigures: figures }),
+    ...(steps && { commandSteps: steps }),
+  };
 }
 
 function toModelResult(result: PropertyResult): ModelResult {

@@ -5,7 +5,7 @@ import { capitalize } from '../../../core/format.ts';
 import { ofKind } from '../../../core/observed/observations.ts';
 import { inSeconds, nanoseconds } from '../../../core/time.ts';
 import { noticeKinds } from '../../../report/notices.ts';
-import { runLonger } from '../../../report/reasons.ts';
+import { runLonger, withRoundAdvice } from '../../../report/reasons.ts';
 import { optionsWithByzantine } from '../../plan/byzantine.ts';
 import { estimatePace } from '../../plan/fault-pattern.ts';
 import {
@@ -50,6 +50,11 @@ const noFailover = 'Failover was not tested, because no node takes over from the
 const adminVariants = ({ plan, selections }: Test): readonly string[] =>
   hasFixedFaults(plan) ? [] : (selections.find(callsAdmin)?.variants.map(({ name }) => name) ?? []);
 
+function listAdminRemarks(test: Test, faults: FaultCoverageInput['faults']): readonly Note[] {
+  const remarks = adminRemarks(faults, adminVariants(test), namedTargets(test));
+  return test.workload.hasRounds === true ? remarks.map(withRoundAdvice) : remarks;
+}
+
 /** Version 1.0 recorded some notices as remarks. They are left out, because the table of notices shows them. */
 const readRemark = ({ mark }: MarkEvent): readonly string[] =>
   mark.mark === 'remark' && mark.observations?.some(({ kind }) => kind in noticeKinds) !== true ? [mark.text] : [];
@@ -90,14 +95,14 @@ export function collectNotes(
           },
         ]
       : []),
-    ...adminRemarks(faults, adminVariants(test), namedTargets(test)),
+    ...listAdminRemarks(test, faults),
     ...idleGroupRemarks(injected, servingNodes(test)),
     ...unreachedRemarks(injected, plan.nodes),
     ...(refusal === null ? [] : [`${capitalize(refusal)}.`]),
     ...(plan.pattern.kind !== 'script' ? upgradeRemarks(injected, plan.nodes) : []),
     ...leaderlessRemarks(injected).concat(membershipRemarks(injected)),
     ...(failover === null ? [] : [neverFailsOver(test) ? noFailover : failover]),
-    ...(plan.pattern.kind !== 'script' ? unservedRemarks(injected) : []),
+    ...(plan.pattern.kind !== 'script' && workload.hasRounds !== true ? unservedRemarks(injected) : []),
     ...(plan.pattern.kind !== 'script'
       ? finalReadRemarks({ operations, finalFrom, clients: plan, mayFailOften: workload.mayFailOften === true })
       : []),

@@ -1,0 +1,80 @@
+/** The kind of seed that tests a store with its own commands (see workloads/commands). */
+import { UsageError } from '../../../core/errors.ts';
+import { type NemesisList, everything, includesAll } from '../../../core/options/nemesis-list.ts';
+import type { Random } from '../../../core/random.ts';
+import { adminFunctions } from '../../../protocol/store-accessors.ts';
+import type { PlanRequest } from '../../../run/plan/expand.ts';
+import { type Test, claimsOf, survivalOf } from '../../../run/plan/plan.ts';
+import { userSettings } from '../../request.ts';
+import { drawSystem } from '../draw-options.ts';
+import type { SearchContext, SeedKind } from './seed-kind.ts';
+
+/**
+ * Returns the test with the workload `commands`, if a search that draws its workloads may use it. `expand` throws a
+ * UsageError if the user's options rule it out.
+ */
+export function findCommandTest(
+  request: PlanRequest,
+  { system }: Test,
+  expand: (request: PlanRequest) => Test,
+): Test | undefined {
+  const support = system.kind === 'store' ? system.commands : undefined;
+  if (support === undefined || support.syntax.onlyIfNamed === true) return undefined;
+  try {
+    const test = expand({ ...request, workload: 'commands', pattern: undefined });
+    return claimsOf(test).some(({ model }) => model === test.workload.property?.name) ? test : undefined;
+  } catch (error) {
+    if (error instanceof UsageError) return undefined;
+    throw error;
+  }
+}
+
+/** A single node shows what a replica would repair, and two nodes are the cheapest cluster that replicates. */
+const nodeCounts = [1, 2, 2, 2, 3];
+
+/** The probability that a seed adds each nemesis to its graceful stops. Restarts find the most for their cost. */
+const odds = { kill: 0.3, power: 0.15, pause: 0.1, partition: 0.1 };
+
+export const commandNemeses: readonly string[] = ['stop', 'admin', ...Object.keys(odds)];
+
+function drawNemeses(
+  named: NemesisList,
+  test: Test,
+  nodeCount: number,
+  random: Random,
+): Pick<PlanRequest, 'nemesis' | 'optionalNemeses'> {
+  const drawn = Object.entries(odds).flatMap(([name, probability]) =>
+    test.plan.nemeses.includes(name) && (name !== 'partition' || nodeCount > 1) && random.fork(name).chance(probability)
+      ? name
+      : [],
+  );
+  const optionalNemeses = [...(adminFunctions(test.system).length > 0 ? ['admin'] : []), ...drawn];
+  const restarts = survivalOf(test) === 'nothing' ? [] : ['stop'];
+  const nemesis = [...new Set([...restarts, ...optionalNemeses, ...named.filter((name) => name !== everything)])];
+  return { nemesis: nemesis.length === 0 ? ['none'] : nemesis, optionalNemeses };
+}
+
+function draw({ base, commands }: SearchContext, random: Random): Partial<PlanRequest> {
+  const test = commands as Test;
+  const nodeCount = base.nodeCount ?? random.fork('nodes').pick(nodeCounts);
+  const options = drawSystem(userSettings(base, test).system, test, random.fork('store options'), 0.3);
+  return {
+    workload: test.plan.workload,
+    nodeCount,
+    pattern: undefined,
+    set: { ...base.set, ...options },
+    ...(includesAll(base.nemesis) && drawNemeses(base.nemesis ?? [], test, nodeCount, random.fork('nemeses'))),
+  };
+}
+
+export const commandSeeds: SeedKind = {
+  name: 'commands',
+  weight: 4,
+  needs: [
+    {
+      what: 'a definition with its own commands and dump, and flags that the workload commands accepts',
+      isMet: ({ commands }) => commands !== undefined,
+    },
+  ],
+  draw,
+};

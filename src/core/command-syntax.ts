@@ -1,0 +1,14 @@
+/** Names and formats a store's commands, with the definition's hooks or their defaults. */
+import type { Json } from './json.ts';
+import type { CommandSyntax } from './store-commands.ts';
+
+export function kindOfCommand(syntax: CommandSyntax, command: Json): string {
+  if (syntax.kindOf !== undefined) return syntax.kindOf(command);
+  const first: unknown = Array.isArray(command)
+    ? command[0]
+    : ((command as { readonly type?: Json } | null)?.type ?? command);
+  return typeof first === 'string' ? (/\S+/.exec(first)?.[0] ?? 'command') : 'command';
+}
+
+export const formatCommand = (syntax: CommandSyntax, command: Json): string =>
+  syntax.format?.(command) ?? (typeof command === 'string' ? command : JSON.stringify(command));

@@ -1,0 +1,157 @@
+/**
+ * The operations of the workload `commands`, which tests a store with its own commands and without a model of them. The
+ * history has the commands and the _quiet points_: the dumps of all nodes, taken while no command is in flight.
+ */
+import type { Json } from './json.ts';
+import type { Random } from './random.ts';
+import { type Duration, nanoseconds, seconds } from './time.ts';
+
+/** The names under which a history records the calls. */
+export const describeCommands = 'describeCommands';
+export const runCommand = 'runCommand';
+export const readDump = 'readDump';
+
+export const commandFunctions: readonly string[] = [describeCommands, runCommand, readDump];
+
+/** The hooks that need no connection to a node. `Command` and `Description` must be JSON. */
+export interface CommandSyntax<Command = Json, Description = Json> {
+  /**
+   * Called once per run. It picks the features of that run, and returns a function that draws one command. That function
+   * receives the names of the objects in the latest dump. Use only `random`, so that a seed repeats the run.
+   */
+  generator(random: Random, description: Description): (names: readonly string[]) => Command;
+  /**
+   * Returns the kind of a command, such as `HSET`. A pass counts the commands by kind. Default: the command's first word
+   * or element, or its field `type`.
+   */
+  kindOf?(command: Command): string;
+  /** Returns a command in the store's own syntax, for reports. Default: its JSON. */
+  format?(command: Command): string;
+  /** Returns simpler forms of a command, such as the parts of a transaction, which shrinking tries in its place. */
+  simplify?(command: Command): readonly Command[];
+  /** Returns a shell script that repeats a failure without harness, for `bug-report.md`. */
+  script?(failure: CommandFailure<Command>): string;
+  /** Set if `harness explore` must use these commands only with `--workload commands`. Default: false. */
+  readonly onlyIfNamed?: boolean;
+}
+
+/** The steps that lead to a failure. */
+export interface CommandFailure<Command = Json> {
+  readonly nodes: readonly string[];
+  /** The values of the store's options. */
+  readonly options: { readonly [name: string]: string | number | boolean };
+  readonly steps: readonly CommandStep<Command>[];
+  /** The object in which the dumps differed. Undefined if the store failed in another way. */
+  readonly object: string | undefined;
+}
+
+export type CommandStep<Command = Json> =
+  | { readonly type: 'command'; readonly command: Command; readonly node: string | undefined }
+  | { readonly type: 'dump' }
+  /** The start or the end of a fault. `variant` is the function's name if `nemesis` is `admin`. */
+  | {
+      readonly type: 'inject' | 'heal';
+      readonly nemesis: string;
+      readonly variant: string;
+      readonly nodes: readonly string[];
+    };
+
+/** The steps of a short run, for people. */
+export interface CommandSteps {
+  /** The commands in the store's own syntax. The faults and the quiet points stand between them, in parentheses. */
+  readonly lines: readonly string[];
+  /** A shell script that takes those steps without harness. Missing if the definition cannot write one. */
+  readonly script?: string;
+}
+
+/** What the workload knows about a store that has the hooks. */
+export interface CommandSupport {
+  readonly syntax: CommandSyntax;
+  /** Whether the commands are the operations of a service, which may work on in the background. */
+  readonly isService: boolean;
+  readonly hasPosition: boolean;
+  readonly hasAtomicCommands: boolean;
+  readonly hasVerify: boolean;
+  /** The facets that are not compared, each with its reason. */
+  readonly mayDiffer: { readonly [facet: string]: string };
+}
+
+/**
+ * The result of `runCommand`. A rejected command is an `ok` operation too, because the store has answered it, and it may
+ * have had an effect unless it is atomic.
+ */
+export type CommandResult = 'accepted' | { readonly rejected: string; readonly isAtomic: boolean };
+
+/** The input of `readDump`. Times are in nanoseconds. */
+export type DumpRequest = {
+  /** How long the dumps must stay the same. */
+  readonly settlesFor: number;
+  /** How long the nodes may take to give equal dumps. */
+  readonly within: number;
+  readonly verifies?: true;
+  /**
+   * Asks for a fault after this quiet point. With `quiet`, the clients wait until it has healed. A number is the time for
+   * which they keep sending commands.
+   */
+  readonly event?: 'quiet' | number;
+};
+
+/** How long a node may take to answer one poll for its dump, or to verify its data. */
+export const pollTimeout: Duration = seconds(20);
+
+/** Returns the longest time that a quiet point can take: its wait, a last pause and poll, and the verification. */
+export const maxDumpTime = ({ settlesFor, within }: DumpRequest): Duration =>
+  nanoseconds(2 * settlesFor + within + 3 * pollTimeout);
+
+/**
+ * For each object of a dump, the digest of each facet: its JSON if that is short, and otherwise a hash. Null stands for
+ * an object that may expire, and is not compared.
+ */
+export type Digests = { readonly [object: string]: { readonly [facet: string]: string } | null };
+
+/** A facet in which two dumps differ. */
+export type Difference = {
+  readonly object: string;
+  /** The value of the object's facet `type`, if it has one. */
+  readonly type?: string;
+  /** Missing if one of the dumps lacks the whole object. */
+  readonly facet?: string;
+  /** The two values as JSON, shortened to the part that differs. Null for a missing object or facet. */
+  readonly values: readonly [string | null, string | null];
+};
+
+/** The result of `readDump`. */
+export type QuietPoint = {
+  /** The time since which the dumps had not changed, in nanoseconds. */
+  readonly since: number;
+  /**
+   * Why the polling ended:
+   * - `agreed`: all nodes gave the expected dump for the settling time.
+   * - `caught-up`: the dumps are not as expected, although the replicas have reported the same position.
+   * - `deadline`: the dumps are not as expected, and had stopped changing long before the deadline.
+   * - `unsettled`: at the deadline, the dumps were still changing, or the positions differed although the dumps did not.
+   */
+  readonly end: 'agreed' | 'caught-up' | 'deadline' | 'unsettled';
+  /** The nodes that gave a dump. */
+  readonly nodes: readonly string[];
+  /** The nodes that give no dumps by design. */
+  readonly abstained: readonly string[];
+  /** The other nodes. `isRefused` means that the node was down or said that it cannot serve, so the hook is not at fault. */
+  readonly absent: readonly { readonly node: string; readonly error: string; readonly isRefused: boolean }[];
+  /** The number of replication groups that had at least two dumps to compare. */
+  readonly groups: number;
+  /** The dump of one node of each group. */
+  readonly digests: Digests;
+  /** Where two replicas differ. */
+  readonly differences: readonly (Difference & { readonly nodes: readonly [string, string] })[];
+  /** What has changed since the previous quiet point, if the client had sent no command that could change it. */
+  readonly changes: readonly Difference[];
+  /** A facet that was still changing, if `end` is `unsettled`. */
+  readonly changing?: Difference;
+  /** The result of `verify` on each node on which it has returned: a problem, or null. */
+  readonly verified?: { readonly [node: string]: string | null };
+  /** The error of a `verify` that has not returned. */
+  readonly verifyError?: string;
+  /** A clause that says what is wrong with a hook of the definition. */
+  readonly mistake?: string;
+};

@@ -1,0 +1,47 @@
+/** The defaults and the restrictions of a run whose workload has rounds, which is the workload `commands`. */
+import { traitsOf } from '../../core/environment-traits.ts';
+import { UnsupportedError, UsageError } from '../../core/errors.ts';
+import { adminFunctions } from '../../protocol/store-accessors.ts';
+import type { System } from '../../protocol/system.ts';
+import type { EnvironmentFaults } from './fault-support.ts';
+import { type Defaults, type Test, hasFixedFaults } from './plan.ts';
+
+/** A command that a healthy store has not answered after this many seconds fails the run. */
+const commandTimeout = 15;
+
+/** The rounds end the run, so the time limit only bounds a run that makes little progress. */
+export function roundDefaults(
+  { operationTimeout }: { readonly operationTimeout?: number | undefined },
+  system: System,
+  { name }: Pick<EnvironmentFaults, 'name'>,
+): Partial<Defaults> {
+  const nemesis = traitsOf(name).startsCluster
+    ? ['stop', ...(adminFunctions(system).length > 0 ? ['admin'] : [])]
+    : ['none'];
+  return {
+    nemesis,
+    concurrency: '1',
+    timeLimit: 900,
+    attemptTimeout: operationTimeout ?? commandTimeout,
+    operationTimeout: 2 * commandTimeout,
+  };
+}
+
+export function validateRounds({ plan, system, workload }: Test): void {
+  if (workload.hasRounds !== true) return;
+  const subject = `The workload ${workload.name}`;
+  if (system.kind !== 'store' || system.commands === undefined)
+    throw new UnsupportedError(
+      `${subject} needs a store whose definition has commands and dump, or operations and dump, and ${system.name} has neither. Add them, or choose another workload.`,
+    );
+  if (!traitsOf(plan.environment).startsCluster)
+    throw new UnsupportedError(
+      `${subject} deletes data and changes settings, so it runs only on nodes that harness has created for the run. Remove --nodes or --env kubernetes, or choose another workload.`,
+    );
+  if (plan.concurrency !== 1)
+    throw new UsageError(
+      `${subject} sends one command at a time, so that it can take dumps between them. Remove --concurrency.`,
+    );
+  if (plan.pattern.kind !== 'long' && !hasFixedFaults(plan))
+    throw new UsageError(`${subject} times its own faults. Remove --fault-pattern.`);
+}

@@ -1,0 +1,123 @@
+/** Calls the hooks of the workload `commands` on one connection. */
+import { messageOf } from '../../core/errors.ts';
+import type { Json } from '../../core/json.ts';
+import type { Random } from '../../core/random.ts';
+import { formatUuid } from '../../core/uuid.ts';
+import { type CommandResult, type CommandSupport, describeCommands, runCommand } from '../../core/store-commands.ts';
+import type { RequestBody, ResponseBody } from '../../protocol/wire.ts';
+import type { CommandFields, CommandHooks } from './command-fields.ts';
+import { type CanonicalDump, InvalidDump, canonicalize } from './dumps.ts';
+
+/** The fields of a definition that the workload uses. */
+export interface CommandDefinition<C, Address> extends CommandFields<C, Address> {
+  readonly operations?: {
+    readonly [name: string]: {
+      input?(random: Random): unknown;
+      call(client: C, input: never, id: string): Promise<unknown>;
+    };
+  };
+}
+
+/** A node's reply to a poll for its dump. */
+export type NodeDump =
+  | { readonly objects: CanonicalDump; readonly position?: Json; readonly group: string; readonly leads: boolean }
+  | { readonly abstains: true }
+  | { readonly mistake: string };
+
+type ServiceCommand = { readonly type: string; readonly input: Json; readonly id: string };
+
+/** Returns the definition's `commands`, or else commands that call its `operations`. Undefined if it has no `dump`. */
+export function findCommands<C, Address>(store: CommandDefinition<C, Address>): CommandHooks<C, Address> | undefined {
+  const { commands, operations } = store;
+  if (store.dump === undefined) return undefined;
+  if (commands !== undefined || operations === undefined) return commands as CommandHooks<C, Address> | undefined;
+  const hooks: CommandHooks<C, Address, ServiceCommand> = {
+    generator: (random) => () => {
+      const type = random.pick(Object.keys(operations));
+      return {
+        type,
+        input: (operations[type]?.input?.(random) ?? null) as Json,
+        id: formatUuid(() => random.below(16)),
+      };
+    },
+    run: async (client, { type, input, id }) => await operations[type]?.call(client, input as never, id),
+    format: ({ type, input }) => `${type}(${input === null ? '' : JSON.stringify(input)})`,
+  };
+  return hooks;
+}
+
+export function describeSupport<C, Address>(store: CommandDefinition<C, Address>): CommandSupport | undefined {
+  const syntax = findCommands(store);
+  return (
+    syntax && {
+      syntax,
+      isService: store.commands === undefined,
+      hasPosition: store.position !== undefined,
+      hasAtomicCommands: syntax.isAtomic !== undefined,
+      hasVerify: store.verify !== undefined,
+      mayDiffer: store.mayDiffer ?? {},
+    }
+  );
+}
+
+export interface CommandConnection<C, Address> {
+  readonly client: C;
+  readonly address: Address;
+  /** Returns the node's replication group, which is empty if the store has only one, and whether the node leads it. */
+  readonly findGroup: () => Promise<{ readonly group: string; readonly leads: boolean }>;
+  /** Throws if a result is an unsuccessful HTTP response. */
+  readonly checkResult: (result: unknown) => void;
+  /** Whether an error is the store's rejection of a command, and not a redirect or a lost connection. */
+  readonly isRejection: (error: unknown) => boolean;
+}
+
+const maxErrorLength = 120;
+
+/** Answers a request of one of the `commandFunctions`. */
+export async function callCommandHook<C, Address>(
+  store: CommandDefinition<C, Address>,
+  connection: CommandConnection<C, Address>,
+  { type, value = null }: RequestBody,
+): Promise<ResponseBody> {
+  const { client, address } = connection;
+  const hooks = findCommands(store) as CommandHooks<C, Address>;
+  const reply = (result: Json): ResponseBody => ({ type: `${type}_ok`, result });
+  if (type === describeCommands) return reply((await hooks.describe?.(client, address)) ?? null);
+  if (type === runCommand) return reply(await run(hooks, connection, value));
+  if (value !== 'verify') return reply(await dump(store, connection));
+  const problem: unknown = await store.verify?.(client, address);
+  if (problem === undefined || problem === null || typeof problem === 'string')
+    return reply({ problem: problem || null });
+  return reply({ mistake: 'verify must return a string that describes the problem, or nothing' });
+}
+
+async function run<C, Address>(
+  hooks: CommandHooks<C, Address>,
+  { client, address, checkResult, isRejection }: CommandConnection<C, Address>,
+  command: Json,
+): Promise<CommandResult> {
+  try {
+    checkResult(await hooks.run(client, command, address));
+    return 'accepted';
+  } catch (error) {
+    if (!isRejection(error)) throw error;
+    return { rejected: messageOf(error).slice(0, maxErrorLength), isAtomic: hooks.isAtomic?.(command) === true };
+  }
+}
+
+async function dump<C, Address>(
+  store: CommandDefinition<C, Address>,
+  { client, address, findGroup }: CommandConnection<C, Address>,
+): Promise<NodeDump> {
+  // The position comes first, so that the dump is at least as new.
+  const position = await store.position?.(client, address);
+  const found = await store.dump?.(client, address);
+  if (found === null) return { abstains: true };
+  try {
+    const objects = canonicalize(found, store.mayDiffer ?? {});
+    return { objects, ...(position !== undefined && { position }), ...(await findGroup()) };
+  } catch (error) {
+    if (error instanceof InvalidDump) return { mistake: `dump ${error.message}` };
+    throw error;
+  }
+}

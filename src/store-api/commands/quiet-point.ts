@@ -1,0 +1,230 @@
+/**
+ * Takes a quiet point: polls the dumps of all nodes until they agree and stay the same, or until waiting longer cannot
+ * help. All polls form one operation, so a script that keeps this operation waits as long as the cluster needs, whatever
+ * else has been removed from it.
+ */
+import { groupBy } from '../../core/group-by.ts';
+import type { NodeId } from '../../core/ids.ts';
+import type { Json } from '../../core/json.ts';
+import { type Instant, milliseconds, nanoseconds, seconds } from '../../core/time.ts';
+import type { Attempts } from '../../protocol/attempts.ts';
+import type { Attempt, ClientEffects, ClientInput } from '../../protocol/client.ts';
+import {
+  type Difference,
+  type DumpRequest,
+  type QuietPoint,
+  pollTimeout,
+  readDump,
+} from '../../core/store-commands.ts';
+import { classifyCode } from '../../protocol/outcomes.ts';
+import type { NodeDump } from './command-calls.ts';
+import { type CanonicalDump, compareDumps, toDigests } from './dumps.ts';
+
+/** How long unexpected dumps must persist although the replicas report the same position. */
+const confirmationTime = seconds(1);
+/** The pause between two polls is a quarter of the time that has passed, within these bounds. */
+const pauses = { min: milliseconds(20), max: seconds(5) };
+/** Unexpected dumps count as final at the deadline only if they have not changed for this fraction of the wait. */
+const minStableFraction = 1 / 3;
+const maxDifferences = 5;
+
+type Failure = Omit<QuietPoint['absent'][number], 'node'>;
+type Answer = NodeDump | Failure | { readonly problem: string | null };
+type Dumped = Extract<NodeDump, { readonly objects: unknown }> & { readonly node: NodeId };
+
+/** The dumps of one poll, and how they compare. */
+interface Poll extends Pick<QuietPoint, 'nodes' | 'abstained' | 'absent' | 'groups' | 'differences'> {
+  readonly dumps: readonly Dumped[];
+  /** The objects of one node of each group. */
+  readonly objects: CanonicalDump;
+  /** Whether the nodes of each group have reported the same position. Undefined if the store reports none. */
+  readonly isCaughtUp: boolean | undefined;
+}
+
+export interface QuietPointOptions {
+  readonly request: DumpRequest;
+  readonly nodes: readonly NodeId[];
+  readonly attempts: Attempts;
+  /** The dump of the previous quiet point, if no command can have changed it since. */
+  readonly expected: CanonicalDump | undefined;
+}
+
+export class QuietPointCall {
+  /** The dump on which all nodes have agreed. Set when the call ends. */
+  agreed: CanonicalDump | undefined;
+  readonly #options: QuietPointOptions;
+  readonly #startedAt: Instant;
+  readonly #pending = new Map<Attempt, NodeId>();
+  #answers = new Map<NodeId, Answer>();
+  #last: Poll | undefined;
+  #since: Instant;
+  /** When the replicas were first seen to have caught up since their dumps last changed. */
+  #caughtUpAt: Instant | undefined;
+  #changing: Difference | undefined;
+  /** Set while the nodes verify their data. */
+  #result: QuietPoint | undefined;
+  #isDone = false;
+
+  constructor(options: QuietPointOptions, now: Instant) {
+    this.#options = options;
+    this.#startedAt = now;
+    this.#since = now;
+  }
+
+  step(now: Instant, input: ClientInput, effects: ClientEffects): void {
+    if (this.#isDone) return;
+    if (input.kind === 'invoke' || (input.kind === 'timer' && this.#pending.size === 0))
+      return this.#ask(this.#options.nodes, null, effects);
+    if (input.kind === 'timer') {
+      for (const node of this.#pending.values())
+        this.#answers.set(node, { error: 'no response in time', isRefused: false });
+      this.#pending.clear();
+    } else {
+      const node = this.#pending.get(input.attempt);
+      if (node === undefined) return;
+      this.#pending.delete(input.attempt);
+      this.#answers.set(node, readAnswer(input));
+    }
+    if (this.#pending.size > 0) return;
+    if (this.#result === undefined) this.#judgePoll(now, effects);
+    else this.#end({ ...this.#result, ...this.#readVerification() }, effects);
+  }
+
+  #ask(nodes: readonly NodeId[], value: Json, effects: ClientEffects): void {
+    this.#answers = new Map();
+    effects.setTimer('answer', pollTimeout);
+    for (const node of nodes) this.#pending.set(this.#options.attempts.open(node, 'harmless'), node);
+    for (const [attempt, node] of this.#pending) effects.request(attempt, node, { type: readDump, value });
+  }
+
+  #judgePoll(now: Instant, effects: ClientEffects): void {
+    const { request, expected, nodes } = this.#options;
+    const poll = comparePoll(nodes, this.#answers);
+    const isRepeated = this.#follow(now, poll);
+    const isAgreed = poll.absent.length === 0 && poll.differences.length === 0;
+    const changes = isAgreed && expected !== undefined ? compareDumps(expected, poll.objects, maxDifferences) : [];
+    const isExpected = isAgreed && changes.length === 0;
+    const mistake = this.#findMistake();
+    const end = 'mistake' in mistake ? 'unsettled' : this.#findEnd(now, poll, isExpected, isRepeated);
+    if (end === undefined) {
+      const backoff = Math.min(pauses.max, Math.max(pauses.min, (now - this.#startedAt) / 4));
+      const settling = isExpected && this.#isInStep(poll) ? this.#since + request.settlesFor - now : undefined;
+      return effects.setTimer('answer', nanoseconds(Math.ceil(Math.max(1, settling ?? backoff))));
+    }
+    const { dumps, objects, isCaughtUp: _, ...compared } = poll;
+    const changing = end === 'unsettled' && this.#changing !== undefined ? { changing: this.#changing } : {};
+    const result = {
+      since: this.#since,
+      end,
+      ...compared,
+      digests: toDigests(objects),
+      changes,
+      ...changing,
+      ...mistake,
+    };
+    if (isAgreed && end !== 'unsettled') this.agreed = objects;
+    if (request.verifies !== true || end !== 'agreed' || dumps.length === 0) return this.#end(result, effects);
+    this.#result = result;
+    this.#ask(
+      dumps.map(({ node }) => node),
+      'verify',
+      effects,
+    );
+  }
+
+  /** Compares a poll with the previous one. Returns whether every node has given the same answer. */
+  #follow(now: Instant, poll: Poll): boolean {
+    const last = this.#last;
+    this.#last = poll;
+    const hasSameNodes = last?.nodes.join() === poll.nodes.join();
+    const [change] = hasSameNodes
+      ? poll.dumps.flatMap(({ objects }, index) => compareDumps(last.dumps[index]!.objects, objects, 1))
+      : [];
+    const isRepeated = hasSameNodes && change === undefined;
+    if (!isRepeated) {
+      this.#since = now;
+      this.#caughtUpAt = undefined;
+      this.#changing = change;
+    }
+    if (poll.isCaughtUp === true && poll.absent.length === 0) this.#caughtUpAt ??= now;
+    return isRepeated;
+  }
+
+  /** Whether no replica is known to lag. Equal dumps alone do not show that, because later writes may cancel out. */
+  #isInStep(poll: Poll): boolean {
+    return poll.isCaughtUp === undefined || this.#caughtUpAt !== undefined;
+  }
+
+  #findEnd(now: Instant, poll: Poll, isExpected: boolean, isRepeated: boolean): QuietPoint['end'] | undefined {
+    const { settlesFor, within } = this.#options.request;
+    const stableFor = now - this.#since;
+    const hasSettled = isRepeated && stableFor >= settlesFor;
+    if (isExpected && hasSettled && this.#isInStep(poll)) return 'agreed';
+    if (hasSettled && poll.isCaughtUp === true && now - (this.#caughtUpAt ?? now) >= confirmationTime)
+      return 'caught-up';
+    if (now - this.#startedAt < within + settlesFor) return undefined;
+    return !isExpected && hasSettled && stableFor >= minStableFraction * within ? 'deadline' : 'unsettled';
+  }
+
+  #findMistake(): Pick<QuietPoint, 'mistake'> {
+    return [...this.#answers.values()].find((answer) => 'mistake' in answer) ?? {};
+  }
+
+  #readVerification(): Pick<QuietPoint, 'verified' | 'verifyError' | 'mistake'> {
+    const results = [...this.#answers].flatMap(([node, answer]) =>
+      'problem' in answer ? [[node, answer.problem] as const] : [],
+    );
+    const failure = [...this.#answers.values()].find((answer) => 'error' in answer);
+    return {
+      verified: Object.fromEntries(results),
+      ...(failure && { verifyError: failure.error }),
+      ...this.#findMistake(),
+    };
+  }
+
+  #end(value: QuietPoint, effects: ClientEffects): void {
+    this.#isDone = true;
+    effects.clearTimer('answer');
+    effects.complete({ type: 'ok', value });
+  }
+}
+
+function readAnswer(input: Extract<ClientInput, { readonly attempt: Attempt }>): Answer {
+  if (input.kind === 'undeliverable') return { error: input.why, isRefused: input.when === 'before' };
+  const { result, text, code } = input.body;
+  if (result !== undefined) return result as Answer;
+  return { error: typeof text === 'string' ? text : 'an error', isRefused: classifyCode(Number(code)) === 'definite' };
+}
+
+const haveSamePosition = (members: readonly Dumped[]): boolean =>
+  new Set(members.map(({ position }) => JSON.stringify(position))).size === 1;
+
+function comparePoll(nodes: readonly NodeId[], answers: ReadonlyMap<NodeId, Answer>): Poll {
+  const all = nodes.map((node) => ({ node, ...(answers.get(node) as Answer) }));
+  const dumps = all.filter((one): one is Dumped => 'objects' in one);
+  // The leader's dump comes first, because reports show the others as deviations from it.
+  const leadersFirst = dumps.toSorted((one, other) => Number(other.leads) - Number(one.leads));
+  const groups = [...groupBy(leadersFirst, ({ group }) => group).values()];
+  const differences = groups.flatMap(([first, ...others]) =>
+    others.flatMap(({ node, objects }) =>
+      compareDumps(first.objects, objects, maxDifferences).map((one) => ({
+        ...one,
+        nodes: [first.node, node] as const,
+      })),
+    ),
+  );
+  const objects = groups.flatMap(([{ group, objects: own }]) =>
+    Object.entries(own).map(([name, facets]) => [groups.length > 1 ? `${name} (${group})` : name, facets] as const),
+  );
+  const hasPositions = dumps.length > 0 && dumps.every(({ position }) => position !== undefined);
+  return {
+    dumps,
+    objects: Object.fromEntries(objects),
+    nodes: dumps.map(({ node }) => node),
+    abstained: all.filter((one) => 'abstains' in one).map(({ node }) => node),
+    absent: all.filter((one) => 'error' in one),
+    groups: groups.filter(({ length }) => length > 1).length,
+    differences: differences.slice(0, maxDifferences),
+    isCaughtUp: hasPositions ? groups.every(haveSamePosition) : undefined,
+  };
+}

@@ -1,0 +1,150 @@
+import type { Operation } from 'knossos-ts';
+import { describe, expect, test } from 'vitest';
+import { judgeCommands } from './verdict.ts';
+
+const second = 1e9;
+const support = {
+  syntax: { generator: () => () => null },
+  isService: false,
+  hasPosition: true,
+  hasAtomicCommands: true,
+  hasVerify: true,
+  mayDiffer: {},
+};
+const difference = { object: 'a', type: 'list', facet: 'items', values: ['[1]', '[2]'] };
+
+const command = (output: unknown = 'accepted', more = {}) => ({ f: 'runCommand', input: 'push a 1', output, ...more });
+const rejected = (isAtomic: boolean) => command({ rejected: 'no', isAtomic });
+const timedOut = command(null, { type: 'info' });
+const stop = (more = {}) => ({ fault: { label: 'stop n1', nemesis: 'stop', restarted: ['n1'], ...more } });
+const stopAll = stop({ restarted: ['n1', 'n2'] });
+
+function dump(items: string, more = {}) {
+  const point = {
+    end: 'agreed',
+    nodes: ['n1', 'n2'],
+    abstained: [],
+    absent: [],
+    groups: 1,
+    differences: [],
+    changes: [],
+  };
+  return { f: 'readDump', input: {}, output: { ...point, digests: { a: { type: '"list"', items } }, ...more } };
+}
+
+const changed = dump('[2]', { changes: [difference] });
+
+type Step = Partial<Record<'output' | 'fault', unknown> & { f: string; type: string; seconds: number }>;
+
+/** Starts a step every 100 seconds. */
+function judge(steps: readonly Step[], context = {}) {
+  const timed = steps.map((step, index) => ({ ...step, index, at: 100 * index * second }));
+  const operations = timed
+    .filter(({ fault }) => fault === undefined)
+    .map(({ index, at, output, ...step }) => ({
+      id: index,
+      process: 0,
+      key: null,
+      type: 'ok',
+      node: 'n1',
+      called: 2 * index,
+      returned: step.type === 'info' ? Infinity : 2 * index + 1,
+      invokedAt: at,
+      completedAt: at + (step.seconds ?? 1) * second,
+      output: step.f === 'readDump' ? { since: at, ...(output as object) } : output,
+      ...step,
+    }));
+  const faults = timed
+    .filter(({ fault }) => fault !== undefined)
+    .map(({ at, fault }) => ({
+      variant: '',
+      nodes: ['n1'],
+      begunAt: at,
+      healingAt: at + second,
+      endedAt: at + 2 * second,
+      isCovered: true,
+      mayDelay: false,
+      ...(fault as object),
+    }));
+  const run = {
+    nodes: ['n1', 'n2'],
+    faults,
+    options: {},
+    mayStayDown: () => false,
+    isScript: true,
+    timeout: 15 * second,
+  };
+  return judgeCommands(support, operations as Operation[], { ...run, ...context } as never);
+}
+
+const start = [dump('[]'), command(), dump('[1]')];
+const diverged = { differences: [{ ...difference, nodes: ['n1', 'n2'] }] };
+const down = { end: 'deadline', nodes: ['n1'], absent: [{ node: 'n2', error: 'refused', isRefused: true }] };
+
+describe('the rules', () => {
+  test.each([
+    ['data changed (list items)', [stop(), changed]],
+    ['data changed (list items)', [changed]],
+    ['data changed (list items)', [timedOut, stopAll, dump('[1]'), stop(), changed]],
+    ['rejected command took effect (list items)', [rejected(true), changed]],
+    ['replicas differ (list items)', [command(), dump('[1]', { end: 'caught-up', ...diverged })]],
+    ['failed integrity check', [dump('[1]', { verified: { n1: null, n2: 'a wrong count' } })]],
+    ['node stopped serving', [stop(), dump('[1]', down)]],
+    ['unanswered command (push)', [{ ...timedOut, seconds: 15 }]],
+  ])('find %s', (name, steps) => {
+    expect(judge([...start, ...steps])).toMatchObject({ valid: false, violation: { name } });
+  });
+
+  test.each([
+    ['a restart that keeps the data', [stop(), dump('[1]')]],
+    ['a change after an accepted command', [command(), stop(), changed]],
+    ['a change after a rejected command that is not atomic', [rejected(false), changed]],
+    ['a command that takes effect two quiet points after its timeout', [timedOut, dump('[1]'), dump('[1]'), changed]],
+    ['a forwarded command that outlives its node', [timedOut, stop(), dump('[1]'), changed]],
+    ['a loss in a fault that the claims do not cover', [stop({ isCovered: false }), changed]],
+    ['a timeout before the store has recovered', [stop(), { ...timedOut, seconds: 15 }]],
+  ])('allow %s', (_, steps) => {
+    expect(judge([...start, ...steps]).valid).toBe(true);
+  });
+
+  test.each([
+    ['replicas that are still catching up', [stop(), dump('[1]', { end: 'unsettled', ...diverged })], {}],
+    ['a node that may stay down', [stop(), dump('[1]', down)], { mayStayDown: () => true }],
+    ['an integrity check that only throws', [dump('[1]', { verified: {}, verifyError: 'no such call' })], {}],
+    ['too few accepted commands', [stop(), dump('[1]')], { isScript: false }],
+  ])('are undecided about %s', (_, steps, context) => {
+    expect(judge([...start, ...steps], context).valid).toBe('unknown');
+  });
+
+  test('name every anomaly of a run', () => {
+    const result = judge([...start, stop(), changed, dump('[2]', { verified: { n1: 'a wrong count' } })]);
+    expect(result).toMatchObject({ violation: { otherNames: ['failed integrity check'] } });
+  });
+});
+
+test('a run in which no command changes the dump is inconclusive', () => {
+  const steps = [dump('[]'), ...Array.from({ length: 30 }, () => command()), dump('[]')];
+  expect(judge(steps, { isScript: false })).toMatchObject({
+    valid: 'unknown',
+    summary: expect.stringContaining('no command changed the dump'),
+  });
+});
+
+test.each([
+  [{ mistake: 'dump must return JSON' }, "The store's dump must return JSON."],
+  [{ end: 'unsettled', changing: difference }, "The store's dump never settled"],
+  [{ end: 'caught-up', ...diverged }, 'The dumps differ before the first command'],
+])('a bad hook is a usage error: %j', (point, message) => {
+  expect(() => judge([dump('[]', point), command()])).toThrow(message);
+});
+
+test('a short script lists its commands, its faults and its quiet points', () => {
+  expect(judge([...start, rejected(true), stop(), changed]).steps?.lines).toEqual([
+    'n1> push a 1',
+    '(take dumps)',
+    'n1> push a 1 (rejected: no)',
+    '(stop n1)',
+    '(start n1)',
+    '(take dumps)',
+  ]);
+});

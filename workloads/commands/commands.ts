@@ -1,0 +1,101 @@
+/**
+ * A workload that sends a store's own commands, and needs no model of what they do: while no command is sent, the data
+ * must not change, and all replicas must have the same data. `rounds.ts` generates the calls, and `rules.ts` judges them.
+ */
+import { seconds } from '../../src/core/time.ts';
+import type { Generator } from '../../src/generators/generator.ts';
+import type { Workload, WorkloadPlan } from '../../src/generators/workload.ts';
+import { kindOfCommand } from '../../src/core/command-syntax.ts';
+import {
+  type CommandSupport,
+  type DumpRequest,
+  commandFunctions,
+  readDump,
+  runCommand,
+} from '../../src/core/store-commands.ts';
+import { deadlineOf } from '../deadline.ts';
+import { dumpCall, isUsable, playRounds } from './rounds.ts';
+import { judgeCommands } from './verdict.ts';
+
+/** The default of the option `deadline`, in seconds. A service may finish its work long after it has replied. */
+const settlingTime = ({ isService, hasPosition }: CommandSupport): number => (isService ? 45 : hasPosition ? 0.02 : 1);
+
+const dumpRequest = ({ values, convergesWithin = seconds(0) }: WorkloadPlan): DumpRequest => ({
+  settlesFor: deadlineOf(values),
+  within: convergesWithin,
+});
+
+const create = (support: CommandSupport): Workload => ({
+  name: 'commands',
+  summary: "Sends the store's own commands, and compares the dumps of its nodes with each other and across faults.",
+  options: [
+    {
+      name: 'rounds',
+      summary: 'Number of rounds, each with a burst of commands and one fault.',
+      fallback: support.isService ? 3 : 10,
+      range: [1, 100_000],
+    },
+    { name: 'burst', summary: 'Maximum number of commands in a burst.', fallback: 300, range: [1, 100_000] },
+    {
+      name: 'deadline',
+      summary: 'Seconds for which the dumps must stay the same. It must outlast all work in the background.',
+      fallback: settlingTime(support),
+      range: [0, 86_400],
+      fractions: true,
+    },
+    { name: 'avoid', summary: 'The kinds of command that are not sent, separated by +.', fallback: '' },
+  ],
+  forSystem: (system) => create((system.kind === 'service' ? system.commands : undefined) ?? support),
+  functions: () => [runCommand, readDump],
+  accepts: ({ f, value }) => (f === readDump ? isDumpRequest(value) : commandFunctions.includes(f)),
+  updates: [runCommand],
+  hasRounds: true,
+  mayFailOften: true,
+  sharesState: true,
+  decides: [],
+  property: {
+    name: 'data-integrity',
+    check: (operations, _finalFrom, run) =>
+      run === undefined
+        ? { valid: 'unknown', summary: 'the faults of the run are unknown' }
+        : judgeCommands(support, operations, run),
+  },
+  generator: (plan) =>
+    playRounds({
+      support,
+      rounds: Number(plan.values['rounds']),
+      maxBurst: Number(plan.values['burst']),
+      avoided: String(plan.values['avoid']).split('+').filter(Boolean),
+      kindOf: (command) => kindOfCommand(support.syntax, command),
+      dump: dumpRequest(plan),
+    }),
+  final: (plan) => lastQuietPoint({ ...dumpRequest(plan), ...(support.hasVerify && { verifies: true }) }),
+});
+
+function isDumpRequest(value: unknown): boolean {
+  const { settlesFor, within } = (value ?? {}) as Partial<Record<keyof DumpRequest, unknown>>;
+  return [settlesFor, within].every((time) => typeof time === 'number' && time >= 0);
+}
+
+/** Takes one quiet point. It does not wait if an earlier one has waited in vain, because that one has the verdict. */
+const lastQuietPoint = (request: DumpRequest): Generator => ({
+  next: ({ free }) => ({
+    kind: 'call',
+    process: free[0]!.process,
+    call: dumpCall(request),
+    rest: { next: () => ({ kind: 'done' }) },
+  }),
+  update(event) {
+    const isFutile = event.kind === 'complete' && event.call.f === readDump && !isUsable(event.outcome);
+    return isFutile ? { next: () => ({ kind: 'done' }) } : this;
+  },
+});
+
+export const commands: Workload = create({
+  syntax: { generator: () => () => null },
+  isService: false,
+  hasPosition: false,
+  hasAtomicCommands: false,
+  hasVerify: false,
+  mayDiffer: {},
+});

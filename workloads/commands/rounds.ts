@@ -1,0 +1,172 @@
+/**
+ * Generates the rounds of the workload `commands`. A round has a burst of commands, a quiet point, one fault, and
+ * another quiet point. In some rounds the commands continue during the fault. One client makes all calls, so no command
+ * is in flight during a quiet point.
+ */
+import { UsageError, messageOf } from '../../src/core/errors.ts';
+import { noKey } from '../../src/core/ids.ts';
+import type { Json } from '../../src/core/json.ts';
+import { type Random, logUniform } from '../../src/core/random.ts';
+import { type Duration, type Instant, nanoseconds, plus, seconds } from '../../src/core/time.ts';
+import type { Generator as CallGenerator, GeneratorStep } from '../../src/generators/generator.ts';
+import type { Call } from '../../src/protocol/client.ts';
+import {
+  type CommandSupport,
+  type DumpRequest,
+  type QuietPoint,
+  describeCommands,
+  readDump,
+  runCommand,
+} from '../../src/core/store-commands.ts';
+import type { Outcome } from '../../src/protocol/outcomes.ts';
+
+export interface RoundsPlan {
+  readonly support: CommandSupport;
+  readonly rounds: number;
+  /** The maximum number of commands in a burst. */
+  readonly maxBurst: number;
+  /** The kinds of command that are not sent. */
+  readonly avoided: readonly string[];
+  readonly kindOf: (command: Json) => string;
+  readonly dump: DumpRequest;
+}
+
+/** A sequence of calls and pauses. Each `yield` of a call returns its outcome. */
+type Steps<Result = void> = Generator<Call | Duration, Result, Outcome>;
+
+/** The probabilities that a round sends commands during its fault, verifies the data, or dumps after each command. */
+const probabilities = { load: 0.35, verify: 0.25, singleCommands: 0.15 };
+const singleCommands = 6;
+/** The commands during a fault are spread over a time within these bounds, in seconds. */
+const load = { commands: 60, minTime: 0.1, maxTime: 3 };
+/** An empty store needs no time to catch up, so a hook that never settles is reported early. */
+const maxFirstWait = seconds(15);
+const describeAttempts = 20;
+const maxDraws = 100;
+
+export const dumpCall = (value: DumpRequest): Call => ({ f: readDump, key: noKey, value });
+
+/** Whether the run can go on after a quiet point. Otherwise every later one would only wait for its deadline. */
+export function isUsable(outcome: Outcome): boolean {
+  if (outcome.type !== 'ok') return false;
+  const { end, absent, differences, mistake } = outcome.value as QuietPoint;
+  return end !== 'unsettled' && absent.length + differences.length === 0 && mistake === undefined;
+}
+
+class Rounds {
+  readonly #plan: RoundsPlan;
+  readonly #random: Random;
+  #draw: (names: readonly string[]) => Json = () => null;
+  #names: readonly string[] = [];
+
+  constructor(plan: RoundsPlan, random: Random) {
+    this.#plan = plan;
+    this.#random = random;
+  }
+
+  *play(): Steps {
+    const { support, rounds, dump } = this.#plan;
+    const description = yield* describe();
+    if (description === undefined) return;
+    this.#draw = blameDefinition(() => support.syntax.generator(this.#random.fork('commands'), description));
+    if (
+      !(yield* this.#dump({
+        settlesFor: Math.min(dump.settlesFor, seconds(1)),
+        within: Math.min(dump.within, maxFirstWait),
+      }))
+    )
+      return;
+    for (let round = 0; round < rounds; round++)
+      if (!(yield* this.#playRound(this.#random.fork(`round ${round}`)))) return;
+  }
+
+  *#playRound(random: Random): Steps<boolean> {
+    const { support, maxBurst } = this.#plan;
+    const burst = Math.ceil(logUniform(Math.min(5, maxBurst), maxBurst, random));
+    for (let sent = 0; sent < burst; sent++) yield* this.#send();
+    if (support.hasAtomicCommands && random.chance(probabilities.singleCommands))
+      for (let sent = 0; sent < singleCommands; sent++) {
+        if (!(yield* this.#dump({}))) return false;
+        yield* this.#send();
+      }
+    const loadTime = random.chance(probabilities.load)
+      ? seconds(logUniform(load.minTime, load.maxTime, random))
+      : undefined;
+    if (!(yield* this.#dump({ event: loadTime ?? 'quiet' }))) return false;
+    if (loadTime !== undefined)
+      for (let sent = 0; sent < load.commands; sent++) {
+        yield nanoseconds(Math.ceil(loadTime / load.commands));
+        yield* this.#send();
+      }
+    return yield* this.#dump(support.hasVerify && random.chance(probabilities.verify) ? { verifies: true } : {});
+  }
+
+  *#send(): Steps {
+    const { avoided, kindOf, support } = this.#plan;
+    const isAvoided = (command: Json): boolean =>
+      avoided.includes(kindOf(command)) ||
+      (support.syntax.simplify?.(command) ?? []).some((part) => avoided.includes(kindOf(part)));
+    for (let draws = 0; draws < maxDraws; draws++) {
+      const value = blameDefinition(() => JSON.parse(JSON.stringify(this.#draw(this.#names))) as Json);
+      if (avoided.length > 0 && isAvoided(value)) continue;
+      yield { f: runCommand, key: noKey, value };
+      return;
+    }
+  }
+
+  *#dump(request: Partial<DumpRequest>): Steps<boolean> {
+    const outcome = yield dumpCall({ ...this.#plan.dump, ...request });
+    if (outcome.type === 'ok') this.#names = Object.keys((outcome.value as QuietPoint).digests);
+    return isUsable(outcome);
+  }
+}
+
+function* describe(): Steps<Json | undefined> {
+  for (let attempt = 0; attempt < describeAttempts; attempt++) {
+    const outcome = yield { f: describeCommands, key: noKey, value: null };
+    if (outcome.type === 'ok') return outcome.unrecorded ?? null;
+    yield seconds(0.5);
+  }
+  return undefined;
+}
+
+function blameDefinition<T>(draw: () => T): T {
+  try {
+    return draw();
+  } catch (cause) {
+    const rule = 'It must return a function, and that function must return a command as JSON';
+    throw new UsageError(`The generator of the store's commands failed: ${messageOf(cause)}. ${rule}.`, { cause });
+  }
+}
+
+/**
+ * Returns the generator of the main phase. Unlike other generators it has state, because each call depends on the outcome
+ * of the previous one, and so does the definition's own generator. It has no call for a nemesis that needs one at once.
+ */
+export function playRounds(plan: RoundsPlan): CallGenerator {
+  let steps: Steps | undefined;
+  let outcome: Outcome = { type: 'ok', value: null };
+  let isBusy = false;
+  let resumesAt: Instant | undefined;
+  const generator: CallGenerator = {
+    next({ now, free, random, isUrgent }): GeneratorStep {
+      if (isBusy || isUrgent === true) return { kind: 'wait', until: 'event', rest: generator };
+      if (resumesAt !== undefined && now < resumesAt) return { kind: 'wait', until: resumesAt, rest: generator };
+      steps ??= new Rounds(plan, random).play();
+      const { done, value } = steps.next(outcome);
+      if (done === true) return { kind: 'done' };
+      if (typeof value === 'number') {
+        resumesAt = plus(now, value);
+        return generator.next({ now, free, threads: free, random });
+      }
+      isBusy = true;
+      return { kind: 'call', process: free[0]!.process, call: value, rest: generator };
+    },
+    update(event) {
+      isBusy = event.kind === 'invoke';
+      if (event.kind === 'complete') outcome = event.outcome;
+      return generator;
+    },
+  };
+  return generator;
+}

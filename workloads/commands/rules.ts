@@ -1,0 +1,173 @@
+/**
+ * Judges a history of commands and quiet points. The rules refer only to the order of the operations and the faults, and
+ * never to the plan of rounds, so any subsequence of a run is a valid test.
+ *
+ * 1. The data stays the same while no command is sent.
+ * 2. The replicas agree at a quiet point.
+ * 3. A rejected command changes nothing, if the definition calls it atomic.
+ * 4. The store's own integrity check passes.
+ * 5. The store keeps serving.
+ */
+import type { Operation } from 'knossos-ts';
+import type { PastFault, RunContext } from '../../src/generators/workload.ts';
+import {
+  type CommandResult,
+  type Difference,
+  type QuietPoint,
+  readDump,
+  runCommand,
+} from '../../src/core/store-commands.ts';
+
+export type Breach = { readonly offending: Operation } & (
+  | {
+      readonly rule: 'stable' | 'rejected';
+      readonly difference: Difference;
+      readonly previous: Operation;
+      /** The faults and the rejected commands between the two quiet points. */
+      readonly faults: readonly PastFault[];
+      readonly commands: readonly Operation[];
+    }
+  | { readonly rule: 'replicas'; readonly difference: QuietPoint['differences'][number] }
+  | { readonly rule: 'verify' | 'absent'; readonly node: string; readonly text: string }
+  | { readonly rule: 'unanswered' }
+);
+
+export interface Ruling {
+  /** In the order of the history. */
+  readonly breaches: readonly Breach[];
+  /** The number of comparisons that each rule has made. `skipped` counts those of the rules 1 and 3 that were unsafe. */
+  readonly counts: Readonly<Record<'stable' | 'replicas' | 'rejected' | 'verify' | 'skipped', number>>;
+  /** The first quiet point at which the cluster did not settle, although no rule blames the store for that. */
+  readonly unsettled: Operation | undefined;
+}
+
+export const pointOf = (dump: Operation): QuietPoint => dump.output as unknown as QuietPoint;
+
+export const resultOf = (command: Operation): CommandResult => command.output as unknown as CommandResult;
+
+export function applyRules(operations: readonly Operation[], run: RunContext): Ruling {
+  const judge = new Judge(run);
+  let busyUntil = -1;
+  for (const [index, operation] of operations.entries()) {
+    const isAlone = busyUntil < operation.called && (operations[index + 1]?.called ?? Infinity) > operation.returned;
+    if (operation.f === runCommand) judge.addCommand(operation);
+    else if (operation.f === readDump && operation.type === 'ok' && isAlone) judge.addDump(operation);
+    if (operation.type !== 'info') busyUntil = Math.max(busyUntil, operation.returned);
+  }
+  return judge;
+}
+
+class Judge implements Ruling {
+  readonly breaches: Breach[] = [];
+  readonly counts = { stable: 0, replicas: 0, rejected: 0, verify: 0, skipped: 0 };
+  unsettled: Operation | undefined;
+  readonly #run: RunContext;
+  /** The last quiet point at which all nodes agreed. */
+  #previous: Operation | undefined;
+  /** The commands since then that reached a node. */
+  #commands: Operation[] = [];
+  /** The commands with an unknown outcome that may still take effect. */
+  #lingering: Operation[] = [];
+
+  constructor(run: RunContext) {
+    this.#run = run;
+  }
+
+  addCommand(command: Operation): void {
+    if (command.type === 'fail') return;
+    this.#commands.push(command);
+    if (command.type === 'ok') return;
+    this.#lingering.push(command);
+    // A store may still be recovering after a fault has healed, so only a quiet point shows that it is healthy again.
+    const healthySince = this.#previous && pointOf(this.#previous).since;
+    const isHealthy = healthySince !== undefined && this.#faultsIn(healthySince, command.completedAt).length === 0;
+    if (isHealthy && command.completedAt - command.invokedAt >= this.#run.timeout && this.#mustServe(command))
+      this.breaches.push({ rule: 'unanswered', offending: command });
+  }
+
+  addDump(dump: Operation): void {
+    const point = pointOf(dump);
+    // A result at the deadline counts only if the cluster had all of that time without a fault.
+    const quietSince = point.end === 'agreed' || point.end === 'caught-up' ? point.since : dump.invokedAt;
+    if (this.#faultsIn(quietSince, dump.completedAt).length > 0) return;
+    if (this.#faultsIn(0, dump.completedAt).some(({ isCovered }) => !isCovered)) return void this.counts.skipped++;
+    if (point.end === 'unsettled' || (point.end === 'deadline' && !this.#mustServe(dump)))
+      return void (this.unsettled ??= dump);
+    if (point.absent.length > 0) return this.#judgeAbsence(dump);
+    if (point.groups > 0) this.counts.replicas++;
+    for (const difference of point.differences) this.breaches.push({ rule: 'replicas', offending: dump, difference });
+    if (point.differences.length > 0) return;
+    this.#compareWithPrevious(dump);
+    for (const [node, text] of Object.entries(point.verified ?? {})) {
+      this.counts.verify++;
+      if (text !== null) this.breaches.push({ rule: 'verify', offending: dump, node, text });
+    }
+    this.#lingering = this.#lingering.filter((command) => !this.#hasEnded(command, dump));
+    this.#previous = dump;
+    this.#commands = [];
+  }
+
+  /** Blames a node that refuses to give a dump, unless it may stay down, or the hook has never worked on it. */
+  #judgeAbsence(dump: Operation): void {
+    const { absent } = pointOf(dump);
+    const served = this.#previous === undefined ? [] : pointOf(this.#previous).nodes;
+    const refusing = absent.find(({ node, isRefused }) => isRefused && served.includes(node));
+    // The other nodes may be unable to serve without a node that is allowed to stay down.
+    if (refusing === undefined || absent.some(({ node }) => this.#run.mayStayDown(node))) this.unsettled ??= dump;
+    else this.breaches.push({ rule: 'absent', offending: dump, node: refusing.node, text: refusing.error });
+  }
+
+  #compareWithPrevious(dump: Operation): void {
+    const previous = this.#previous;
+    const commands = this.#commands;
+    if (previous === undefined || !commands.every(isAtomicRejection)) return;
+    const faults = this.#faultsIn(previous.completedAt, dump.completedAt);
+    const { changes, digests } = pointOf(dump);
+    // Without `changes`, different digests only mean that the client did not wait for the earlier data to return.
+    const isUnconfirmed = changes.length === 0 && !haveSameDigests(pointOf(previous).digests, digests);
+    if (this.#lingering.length > 0 || isUnconfirmed) return void this.counts.skipped++;
+    const rule = faults.length === 0 && commands.length > 0 ? 'rejected' : 'stable';
+    this.counts[rule]++;
+    for (const difference of changes)
+      this.breaches.push({ rule, offending: dump, difference, previous, faults, commands });
+  }
+
+  /**
+   * Whether a command with an unknown outcome can no longer take effect after this quiet point. Either every node has
+   * restarted since, or the node that got it has, and a later write is visible on all nodes. A node may have forwarded
+   * the command, and that write shows that the others are past it.
+   */
+  #hasEnded(command: Operation, dump: Operation): boolean {
+    const crashes = this.#faultsIn(command.invokedAt, dump.completedAt).filter(
+      ({ healingAt }) => healingAt > command.invokedAt,
+    );
+    const restartOf = (node: string | undefined): PastFault | undefined =>
+      crashes.find(({ restarted }) => restarted.some((one) => one === node));
+    if (this.#run.nodes.every(restartOf)) return true;
+    const previous = this.#previous;
+    if (previous === undefined || (restartOf(command.node)?.endedAt ?? Infinity) > previous.completedAt) return false;
+    const hasWritten = this.#commands.some((one) => one.type === 'ok' && resultOf(one) === 'accepted');
+    return hasWritten && !haveSameDigests(pointOf(previous).digests, pointOf(dump).digests);
+  }
+
+  /** Whether the store must have been responsive during an operation. Some faults may slow down even a correct store. */
+  #mustServe({ completedAt }: Operation): boolean {
+    return this.#faultsIn(0, completedAt).every(({ isCovered, mayDelay }) => isCovered && !mayDelay);
+  }
+
+  #faultsIn(from: number, to: number): readonly PastFault[] {
+    return this.#run.faults.filter(({ begunAt, endedAt }) => begunAt < to && endedAt > from);
+  }
+}
+
+function isAtomicRejection(command: Operation): boolean {
+  const result = command.type === 'ok' ? resultOf(command) : 'accepted';
+  return result !== 'accepted' && result.isAtomic;
+}
+
+/** Ignores the objects that may expire. */
+export function haveSameDigests(one: QuietPoint['digests'], other: QuietPoint['digests']): boolean {
+  return Object.keys({ ...one, ...other }).every(
+    (name) => one[name] === null || other[name] === null || JSON.stringify(one[name]) === JSON.stringify(other[name]),
+  );
+}

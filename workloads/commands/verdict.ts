@@ -1,0 +1,209 @@
+/** Turns the ruling on a history of commands into a verdict: the first breach in words, or what a pass has covered. */
+import type { Operation } from 'knossos-ts';
+import { UsageError } from '../../src/core/errors.ts';
+import { formatCount, joinNames, pluralize } from '../../src/core/format.ts';
+import { groupBy } from '../../src/core/group-by.ts';
+import type { Json } from '../../src/core/json.ts';
+import { formatElapsed } from '../../src/core/time-format.ts';
+import type { PropertyResult, PropertyViolation, RunContext } from '../../src/generators/workload.ts';
+import {
+  type CommandSupport,
+  type Difference,
+  type QuietPoint,
+  describeCommands,
+  readDump,
+  runCommand,
+} from '../../src/core/store-commands.ts';
+import { formatCommand, kindOfCommand } from '../../src/core/command-syntax.ts';
+import { listSteps } from './steps.ts';
+import { type Breach, type Ruling, applyRules, haveSameDigests, pointOf, resultOf } from './rules.ts';
+
+/** A run with fewer accepted commands is inconclusive, unless it follows a script. */
+const minAccepted = 20;
+const maxListed = 12;
+const maxTextLength = 200;
+
+/** @throws UsageError if a hook of the definition has a bug. */
+export function judgeCommands(
+  support: CommandSupport,
+  operations: readonly Operation[],
+  run: RunContext,
+): PropertyResult {
+  const dumps = operations.filter(({ f, type }) => f === readDump && type === 'ok');
+  const commands = operations.filter(({ f }) => f === runCommand);
+  rejectBadHooks(dumps, commands, run);
+  const ruling = applyRules(operations, run);
+  const accepted = commands.filter((one) => one.type === 'ok' && resultOf(one) === 'accepted');
+  const kinds = [...groupBy(accepted, ({ input }) => kindOfCommand(support.syntax, input as Json))]
+    .map(([kind, { length }]) => [kind, length] as const)
+    .toSorted((one, other) => other[1] - one[1]);
+  const figures = {
+    values: { commands: commands.length, accepted: Object.fromEntries(kinds), comparisons: ruling.counts },
+    lines: [
+      `The store accepted ${formatCount(accepted.length)} of ${pluralize(commands.length, 'command')}${kinds.length === 0 ? '' : `: ${abridge(kinds.map(([kind, count]) => `${formatCount(count)} ${kind}`))}`}.`,
+      describeComparisons(ruling.counts),
+      ...describeOmissions(support, operations, dumps),
+    ],
+  };
+  const [breach, ...others] = ruling.breaches;
+  const object = breach !== undefined && 'difference' in breach ? breach.difference.object : undefined;
+  const steps = run.isScript ? listSteps(support.syntax, operations, run, object) : undefined;
+  if (breach !== undefined) {
+    const violation = describeBreach(breach, support);
+    const otherNames = [...new Set(others.map((one) => describeBreach(one, support).name))].filter(
+      (name) => name !== violation.name,
+    );
+    return { valid: false, summary: violation.name, violation: { ...violation, otherNames }, figures, steps };
+  }
+  const gap = findGap(ruling, accepted.length, dumps, run);
+  const summary = gap ?? `no difference in the dumps after ${pluralize(accepted.length, 'accepted command')}`;
+  return { valid: gap === undefined ? true : 'unknown', summary, figures, steps };
+}
+
+const abridge = (items: readonly string[]): string =>
+  joinNames(
+    items.length > maxListed ? [...items.slice(0, maxListed - 1), `${items.length - maxListed + 1} more`] : items,
+  );
+
+const shorten = (text: string): string => (text.length > maxTextLength ? `${text.slice(0, maxTextLength)}...` : text);
+
+/** A dump that is unstable or differs between nodes before any command or fault cannot be the store's failure. */
+function rejectBadHooks(dumps: readonly Operation[], commands: readonly Operation[], { faults }: RunContext): void {
+  const mistake = dumps.map(pointOf).find((point) => point.mistake !== undefined)?.mistake;
+  if (mistake !== undefined) throw new UsageError(`The store's ${mistake}.`);
+  const advice = "Leave the facet out of the store's dump, or list it in mayDiffer.";
+  for (const dump of dumps.filter(({ completedAt }) => faults.every(({ begunAt }) => begunAt >= completedAt))) {
+    const { changing, differences } = pointOf(dump);
+    if (changing !== undefined)
+      throw new UsageError(
+        `The store's dump never settled, although no command was in flight and no fault had been injected: ${describeChange(changing)}. ${advice}`,
+      );
+    if (differences[0] !== undefined && dump.called < (commands[0]?.called ?? -1))
+      throw new UsageError(
+        `The dumps differ before the first command: ${describeDivergence(differences[0])}. ${advice}`,
+      );
+  }
+}
+
+function describeComparisons({ stable, replicas, rejected, verify, skipped }: Ruling['counts']): string {
+  const made = `Comparisons: ${formatCount(stable)} of the data before and after a pause or a fault, ${formatCount(replicas)} between replicas, and ${formatCount(rejected)} after a rejected command. Integrity checks: ${formatCount(verify)}.`;
+  return skipped === 0
+    ? made
+    : `${made} Skipped: ${formatCount(skipped)}, after a command with an unknown outcome or a fault that the claims do not cover.`;
+}
+
+function describeOmissions(
+  { mayDiffer }: CommandSupport,
+  operations: readonly Operation[],
+  dumps: readonly Operation[],
+): string[] {
+  const description = operations.find(({ f, type }) => f === describeCommands && type === 'ok');
+  const objects = dumps.flatMap((dump) => Object.values(pointOf(dump).digests));
+  const lists = {
+    'Commands that are never sent': (description?.output as { readonly omitted?: string[] } | undefined)?.omitted ?? [],
+    'Types whose contents the dump does not read': objects.flatMap((facets) =>
+      facets?.['type']?.startsWith('"') === true && Object.keys(facets).length === 1 ? facets['type'].slice(1, -1) : [],
+    ),
+    'Facets that are not compared': Object.keys(mayDiffer),
+    'Nodes that give no dump': dumps.flatMap((dump) => pointOf(dump).abstained),
+  };
+  return Object.entries(lists).flatMap(([title, items]) =>
+    items.length === 0 ? [] : `${title}: ${[...new Set(items)].join(', ')}.`,
+  );
+}
+
+/** Returns a clause that says why the run has tested too little, if it has. */
+function findGap(
+  { counts, unsettled }: Ruling,
+  accepted: number,
+  dumps: readonly Operation[],
+  run: RunContext,
+): string | undefined {
+  if (unsettled !== undefined) return describeUnsettled(unsettled);
+  const [first] = dumps;
+  if (first === undefined) return 'the run took no dump';
+  const verifyError = dumps.map((dump) => pointOf(dump).verifyError).find((error) => error !== undefined);
+  if (counts.verify === 0 && verifyError !== undefined)
+    return `the store's verify always threw: ${shorten(verifyError)}`;
+  if (run.isScript)
+    return counts.stable + counts.replicas + counts.rejected + counts.verify > 0 ? undefined : 'no dumps were compared';
+  if (accepted < minAccepted)
+    return `the store accepted only ${pluralize(accepted, 'command')}, and ${minAccepted} are needed`;
+  if (dumps.every((dump) => haveSameDigests(pointOf(first).digests, pointOf(dump).digests)))
+    return "no command changed the dump. Check that the store's dump returns the data that its commands write";
+  if (run.faults.length > 0 && counts.stable === 0)
+    return 'no dump could be compared with one from before a fault. Raise --set rounds';
+  if (run.faults.length + counts.replicas + counts.verify === 0)
+    return 'a single dump without faults has nothing to be compared with. Add --nemesis stop';
+  return undefined;
+}
+
+function describeUnsettled(dump: Operation): string {
+  const { absent, changing, differences } = pointOf(dump);
+  const time = formatElapsed(dump.completedAt - dump.invokedAt);
+  if (absent[0] !== undefined) return `${absent[0].node} gave no dump for ${time}: ${shorten(absent[0].error)}`;
+  if (changing !== undefined) return `the data was still changing after ${time}: ${describeChange(changing)}`;
+  if (differences[0] !== undefined)
+    return `the replicas may only need more than ${time} to catch up: ${describeDivergence(differences[0])}`;
+  return `the replicas had not caught up with each other after ${time}`;
+}
+
+const nameObject = ({ object, type }: Difference): string => `the ${type ?? 'object'} ${shorten(object)}`;
+
+function describeChange(difference: Difference): string {
+  const { facet, values } = difference;
+  if (facet !== undefined)
+    return `the facet ${facet} of ${nameObject(difference)} changed from ${values[0] ?? 'nothing'} to ${values[1] ?? 'nothing'}`;
+  return values[1] === null
+    ? `${nameObject(difference)} disappeared. It was ${values[0]}`
+    : `${nameObject(difference)} appeared as ${values[1]}`;
+}
+
+function describeDivergence(difference: QuietPoint['differences'][number]): string {
+  const { facet, values, nodes } = difference;
+  const subject = `${facet === undefined ? '' : `the facet ${facet} of `}${nameObject(difference)}`;
+  return `${subject} is ${values[0] ?? 'missing'} on ${nodes[0]} and ${values[1] ?? 'missing'} on ${nodes[1]}`;
+}
+
+/** Names a difference without the name of its object, so that the same bug gets the same name in every run. */
+const nameFacet = ({ type = 'object', facet, values }: Difference): string =>
+  facet === undefined ? `${values[1] === null ? 'missing' : 'extra'} ${type}` : `${type} ${facet}`;
+
+function describeBreach(breach: Breach, { syntax }: CommandSupport): PropertyViolation {
+  const { offending } = breach;
+  const time = formatElapsed(offending.completedAt - offending.invokedAt);
+  const quote = ({ input }: Operation): string => shorten(formatCommand(syntax, input as Json));
+  const base = { offending, others: [] };
+  switch (breach.rule) {
+    case 'stable': {
+      const faults = joinNames([...new Set(breach.faults.map(({ label }) => `“${label}”`))]);
+      const sentence = `No command was accepted ${faults === '' ? 'between two dumps' : `between the dumps before and after ${faults}`}, but ${describeChange(breach.difference)}.`;
+      return { ...base, name: `data changed (${nameFacet(breach.difference)})`, sentence, others: [breach.previous] };
+    }
+    case 'rejected': {
+      const sentence = `The store rejected ${joinNames(breach.commands.slice(-3).map(quote))}, but ${describeChange(breach.difference)}.`;
+      const others = [breach.previous, ...breach.commands.slice(-3)];
+      return { ...base, name: `rejected command took effect (${nameFacet(breach.difference)})`, sentence, others };
+    }
+    case 'replicas': {
+      const when =
+        pointOf(offending).end === 'caught-up' ? 'The replicas had caught up' : `No command had been sent for ${time}`;
+      const sentence = `${when}, but ${describeDivergence(breach.difference)}.`;
+      return { ...base, name: `replicas differ (${nameFacet(breach.difference)})`, sentence };
+    }
+    case 'verify':
+      return {
+        ...base,
+        name: 'failed integrity check',
+        sentence: `The integrity check failed on ${breach.node}: ${shorten(breach.text)}`,
+      };
+    case 'absent': {
+      const sentence = `${breach.node} gave no dump for ${time}, although all faults had healed: ${shorten(breach.text)}`;
+      return { ...base, name: 'node stopped serving', sentence };
+    }
+    case 'unanswered':
+  }
+  const sentence = `${offending.node ?? 'The store'} did not answer within ${time}, although no fault was active. The command was “${quote(offending)}”.`;
+  const name = `unanswered command (${kindOfCommand(syntax, offending.input as Json)})`;
+  return { ...base, name, sentence, isOverdue: true };
+}
