@@ -10,6 +10,7 @@ import { library } from '../library.ts';
 import { authenticate, connectTimeoutMs, fromVariables, loginOptions } from '../login.ts';
 import { optional } from '../optional.ts';
 import { type TlsSettings, tlsOptions } from '../tls.ts';
+import { etcdCommands } from './commands/commands.ts';
 import { acquire, release, revokeLeases } from './locks.ts';
 import { watchClient, watchFunctions } from './watches.ts';
 
@@ -218,6 +219,7 @@ export const etcd: ClientDefinition<EtcdClient> = {
     return { leader: leader === header.member_id, term: Number(raftTerm), id: BigInt(header.member_id).toString(16) };
   },
   peek: async ({ connection }, key) => decode(await connection.get(key).serializable(true)),
+  ...etcdCommands,
   likelyCause(violation, { reads, lease }) {
     const { model, functions, faults, failover } = violation;
     if (

@@ -14,6 +14,7 @@ import { firstAnswer, optional } from '../optional.ts';
 import { atPrimary, listAddresses, withClient } from '../primary.ts';
 import { tlsOptions } from '../tls.ts';
 import { parseStatus } from './cluster.ts';
+import { type CommandClient, redisCommands } from './commands/commands.ts';
 import { type Connection, askHello, askInfo, classify, connect, isDeclined, loadRedis } from './connection.ts';
 
 const functions = [
@@ -39,7 +40,7 @@ interface Role {
 }
 
 export interface RedisClient
-  extends Connection, Required<Pick<ExtendedStoreClient, (typeof functions)[number] | 'close'>> {
+  extends CommandClient, Required<Pick<ExtendedStoreClient, (typeof functions)[number] | 'close'>> {
   /** Returns null if the server does not reveal its role. */
   role(): Promise<Role | null>;
   /** Runs a command on the primary. Throws `Redirect` on a replica. */
@@ -133,6 +134,9 @@ async function client(address: StoreAddress): Promise<RedisClient> {
   return {
     ...connection,
     role,
+    async forEachNode(action) {
+      for (const node of listAddresses(address)) await withClient(client(node), (other) => action(other, node.node));
+    },
     call,
     peek: async (key) => decode(await readLocal('get', key)),
     read: async (key) => decode(await query('get', key)),
@@ -219,5 +223,6 @@ export const redis: ClientDefinition<RedisClient> = {
     return role === null ? [] : { leader: !role.isReplica };
   },
   peek: (own, key) => own.peek(key),
+  ...redisCommands,
   likelyCause,
 };

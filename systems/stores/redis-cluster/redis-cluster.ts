@@ -8,8 +8,11 @@ import { explainPowerLoss } from '../redis/durability.ts';
 import { serverCommand, serverSettings } from '../redis/server.ts';
 import { createShards, shardCount, tagKey } from './shards.ts';
 
+// The drawn commands have keys of several slots, which a cluster rejects.
+const { commands: _commands, ...clusterClient } = redisClient;
+
 export const redisCluster: ServiceSystem = defineStore<RedisClient>({
-  ...redisClient,
+  ...clusterClient,
   name: 'redis-cluster',
   title: 'Redis Cluster',
   summary: 'Redis Cluster: three shards replicate asynchronously, so a failover may lose acknowledged writes.',

@@ -2,6 +2,7 @@
 import type { ServiceSystem } from '../../../src/protocol/system.ts';
 import { defineStore } from '../../../src/store-api/define-store.ts';
 import { isStartedByHarness } from '../password.ts';
+import { admin } from './admin.ts';
 import { redisClient } from './client.ts';
 import { explainPowerLoss } from './durability.ts';
 import { configuration, sentinelId, serverAndSentinelCommand } from './server.ts';
@@ -21,6 +22,7 @@ export const redis: ServiceSystem = defineStore({
   environment: configuration,
   command: ({ folder }) => serverAndSentinelCommand(folder),
   claim: 'eventual',
+  admin,
   likelyCause: (violation, options) =>
     explainPowerLoss(violation, options) ?? redisClient.likelyCause?.(violation, options),
   async ready({ server }, address) {

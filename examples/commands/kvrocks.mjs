@@ -1,0 +1,32 @@
+// One Kvrocks server, for the workload commands. Kvrocks does not describe the arguments of its commands, so borrow the
+// description of a Redis server: save `redis-cli -2 --json command docs` in a file, and pass --set commandDocs=FILE.
+import { setTimeout as sleep } from 'node:timers/promises';
+import { clients, defineStore } from 'harness-ts';
+
+async function compact({ server }) {
+  await server.call('compact');
+  while ((await server.info('rocksdb')).includes('is_compacting:yes')) await sleep(50);
+}
+
+export default defineStore({
+  ...clients.redis,
+  name: 'kvrocks',
+  options: {
+    ...clients.redis.options,
+    commandDocs: { value: '', summary: "A file with a Redis server's reply to COMMAND DOCS." },
+  },
+  nodeCount: 1,
+  ports: { client: 6666 },
+  files: ({ folder, client }) => ({
+    'kvrocks.conf': [
+      `bind ${client.split(':')[0]}`,
+      `port ${client.split(':')[1]}`,
+      `dir ${folder}`,
+      'log-dir stdout',
+      'workers 2',
+      'rocksdb.write_options.sync yes\n',
+    ].join('\n'),
+  }),
+  command: ({ folder }) => ['kvrocks', '-c', `${folder}/kvrocks.conf`],
+  admin: { compact },
+});

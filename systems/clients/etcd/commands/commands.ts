@@ -1,0 +1,76 @@
+/** The hooks of the workload `commands` for etcd. */
+import type { Etcd3, IHashKVResponse } from 'etcd3';
+import type { CommandFields } from '../../../../src/store-api/commands/command-fields.ts';
+import type { StoreAddress } from '../../../../src/store-api/definition.ts';
+import { Redirect, Refused } from '../../../../src/store-api/failures.ts';
+import { dumpMember } from './dump.ts';
+import { generator } from './generator.ts';
+import { type Body, type EtcdCommand, encodeBody, hasRevision, senders, simplify } from './requests.ts';
+import { writeScript } from './shell-script.ts';
+
+interface Client {
+  readonly connection: Etcd3;
+  readonly open: (url: string) => Etcd3;
+}
+
+/** The gRPC statuses with which etcd rejects a request. After any other error, the request may still take effect. */
+const rejections = /\b(?:INVALID_ARGUMENT|OUT_OF_RANGE|NOT_FOUND|FAILED_PRECONDITION|ALREADY_EXISTS)\b/;
+
+async function run({ connection }: Client, { type, body }: EtcdCommand): Promise<void> {
+  const request = encodeBody(body, {
+    bytes: (bytes) => bytes,
+    revision: await findRevisions(connection, body),
+  });
+  await senders[type](connection, request as never).catch((error: Error) => {
+    if (error.message.includes('No connection established')) throw new Redirect(error.message);
+    throw rejections.test(error.message) ? new Refused(error.message.replace(/.*etcdserver: /, '')) : error;
+  });
+}
+
+/** Throws `Redirect` if the node does not tell its revision, because the request has not been sent then. */
+async function findRevisions({ kv }: Etcd3, body: Body): Promise<(offset: number) => number> {
+  if (!hasRevision(body)) return (offset) => offset;
+  const { header } = await kv.range({ key: Buffer.of(0), serializable: true }).catch((error: Error) => {
+    throw new Redirect(error.message);
+  });
+  return (offset) => Number(header.revision) + offset;
+}
+
+/** The library's own `hashKV` misspells the name of the gRPC method. */
+const hashKeys = (connection: Etcd3): Promise<IHashKVResponse> =>
+  (Reflect.get(connection, 'pool') as { exec(...call: readonly unknown[]): Promise<IHashKVResponse> }).exec(
+    'Maintenance',
+    'HashKV',
+    {},
+  );
+
+/** Compares etcd's own hash of the keys and their history with that of the first member. */
+async function verify(
+  { connection, open }: Client,
+  { node, nodes: [first] = [] }: StoreAddress,
+): Promise<string | undefined> {
+  const own = await hashKeys(connection);
+  if (first === undefined || first.name === node) return undefined;
+  const other = open(first.url);
+  const expected = await hashKeys(other).finally(() => other.close());
+  const isComparable =
+    own.header.revision === expected.header.revision && own.compact_revision === expected.compact_revision;
+  return isComparable && own.hash !== expected.hash
+    ? `its HashKV at revision ${own.header.revision} is ${own.hash}, but that of ${first.name} is ${expected.hash}`
+    : undefined;
+}
+
+export const etcdCommands: Required<Omit<CommandFields<Client, StoreAddress>, 'mayDiffer'>> = {
+  commands: {
+    generator,
+    run,
+    isAtomic: () => true,
+    format: ({ type, body }: EtcdCommand) => `${type} ${JSON.stringify(body)}`,
+    simplify,
+    script: writeScript,
+    onlyIfNamed: true,
+  },
+  dump: ({ connection }) => dumpMember(connection),
+  verify,
+  position: async ({ connection }) => (await connection.maintenance.status()).raftAppliedIndex,
+};

@@ -1,0 +1,121 @@
+/** Asks a server which commands and settings it has, and keeps those that are safe to use. */
+import { readFile } from 'node:fs/promises';
+import { UsageError, messageOf } from '../../../../src/core/errors.ts';
+import type { Json } from '../../../../src/core/json.ts';
+import { type Ask, fieldsOf, itemsOf, pairsOf, textOf } from './replies.ts';
+
+/** An argument as `COMMAND DOCS` describes it. */
+export type Argument = {
+  readonly name: string;
+  readonly type: string;
+  readonly token?: string;
+  readonly flags: readonly string[];
+  /** The parts of a `block`, or the choices of a `oneof`. */
+  readonly parts: readonly Argument[];
+};
+
+export type CommandDescription = {
+  /** In lowercase. A subcommand follows a vertical bar, as in `xgroup|create`. */
+  readonly name: string;
+  /** The family of the command, such as `hash`. Each family gets its own keys. */
+  readonly group: string;
+  /** The number of words, or its negated minimum. */
+  readonly arity: number;
+  /** Null if the server does not describe them. */
+  readonly arguments: readonly Argument[] | null;
+};
+
+export type ServerDescription = {
+  readonly commands: readonly CommandDescription[];
+  /** The settings that may be changed, with their current values. */
+  readonly settings: { readonly [name: string]: string };
+  readonly omitted: readonly string[];
+};
+
+/**
+ * The commands that write, but must not be drawn: they reach other hosts, load code or files, need a cluster, or build
+ * an index in the background. Scripts are sent only with a fixed text. Administrative commands are left out by their flag.
+ */
+const unsafeCommands =
+  /^(?:_|migrate|module|function|fcall|eval|script|replicaof|slaveof|failover|cluster|trimslots|restore-asking|pfdebug|applybatch|rdb|sst|movex|ft\.|search\.|flushmem|flushblock|timeseries\.)/;
+
+/** The settings that change only how data is encoded, freed, persisted or transferred, and never what is kept. */
+const safeSettings =
+  /listpack|intset|compress-depth|compression$|^stream-node|^hll-|lazyfree|lazy-flush|preamble|aof-timestamp|sanitize|diskless-(?:sync|load)$|channel|rehashing|json-storage|blob_files|min_blob|txn-context|group-sync/;
+/** Of the settings above, these concern access to publish-subscribe channels. */
+const accessSettings = /^acl/;
+
+function toArgument(reply: Json): Argument {
+  const { name, type, token, flags, arguments: parts } = fieldsOf(reply);
+  return {
+    name: textOf(name),
+    type: textOf(type),
+    ...(typeof token === 'string' && { token }),
+    flags: itemsOf(flags).map(textOf),
+    parts: itemsOf(parts).map(toArgument),
+  };
+}
+
+type Docs = ReadonlyMap<string, Readonly<Record<string, Json | undefined>>>;
+
+const listDocs = (reply: Json | undefined): (readonly [string, ReturnType<typeof fieldsOf>])[] =>
+  pairsOf(reply).flatMap(([name, doc]) => [
+    [name.toLowerCase(), fieldsOf(doc)] as const,
+    ...listDocs(fieldsOf(doc)['subcommands']),
+  ]);
+
+async function readDocs(file: string): Promise<Json> {
+  try {
+    return JSON.parse(await readFile(file, 'utf8')) as Json;
+  } catch (cause) {
+    throw new UsageError(
+      `Cannot read the option commandDocs: ${messageOf(cause)}. Create the file with: redis-cli -2 --json command docs`,
+      { cause },
+    );
+  }
+}
+
+function describeCommand(name: string, arity: number, docs: Docs): CommandDescription {
+  const doc = docs.get(name);
+  const { group = 'module', arguments: all } = doc ?? {};
+  // The commands of a module share a prefix, such as `json.`, or else at least their first letter.
+  const family = group === 'module' ? (/^\w+(?=\.)/.exec(name)?.[0] ?? name.charAt(0)) : textOf(group);
+  return { name, group: family, arity, arguments: all === undefined ? null : itemsOf(all).map(toArgument) };
+}
+
+/** `docsFile` has another server's reply to `COMMAND DOCS`, for a server that lacks that command. */
+export async function describeServer(ask: Ask, docsFile: string): Promise<ServerDescription> {
+  const docs: Docs = new Map(listDocs(docsFile === '' ? await ask('COMMAND', 'DOCS') : await readDocs(docsFile)));
+  const writes = itemsOf(await ask('COMMAND'))
+    .flatMap((entry) => [entry, ...itemsOf(itemsOf(entry)[9])])
+    .map(itemsOf)
+    .filter(([, , flags]) => itemsOf(flags).includes('write'))
+    .flatMap(([listed, arity, flags]) => {
+      const name = textOf(listed).toLowerCase();
+      const subcommands = [...docs.keys()].filter((other) => other.startsWith(`${name}|`) && !other.endsWith('|help'));
+      const isSafe = !unsafeCommands.test(name) && !itemsOf(flags).includes('admin');
+      return (subcommands.length > 0 ? subcommands : [name]).map((one) => ({
+        isSafe,
+        command: describeCommand(one, Number(arity), docs),
+      }));
+    })
+    // The server lists its commands in the order of a hash table, which differs from run to run.
+    .toSorted((one, other) => (one.command.name < other.command.name ? -1 : 1));
+  const omitted = writes
+    .filter(({ isSafe }) => !isSafe)
+    .map(({ command }) => command.name.replace(/(?<=\.).*|\|.*/, '*').toUpperCase());
+  // A setting that a restart would undo could make two nodes, or two incarnations, encode the same command differently.
+  const keepsSettings = (await ask('CONFIG', 'REWRITE')) === 'OK';
+  const settings = (keepsSettings ? pairsOf(await ask('CONFIG', 'GET', '*')) : [])
+    .filter(([name]) => safeSettings.test(name) && !accessSettings.test(name))
+    .map(([name, value]) => [name, textOf(value)] as const)
+    .toSorted(([one], [other]) => (one < other ? -1 : 1));
+  return {
+    commands: writes.filter(({ isSafe }) => isSafe).map(({ command }) => command),
+    settings: Object.fromEntries(settings),
+    omitted: [
+      ...new Set(omitted),
+      ...(keepsSettings ? [] : ['CONFIG SET (the server cannot rewrite its configuration file)']),
+    ],
+  };
+}

@@ -1,0 +1,42 @@
+import { expect, test } from 'vitest';
+import { seeded } from '../../../../src/core/random.ts';
+import { type ServerDescription, describeServer } from './description.ts';
+import { generator } from './generator.ts';
+import { toWire } from './syntax.ts';
+
+const key = ['name', 'key', 'type', 'key'];
+const replies = {
+  COMMAND: [
+    ['get', 2, ['readonly']],
+    ['newset', 3, ['write']],
+    ['migrate', -6, ['write']],
+    ['newadmin', 1, ['write', 'admin']],
+  ],
+  'COMMAND DOCS': ['newset', ['group', 'string', 'arguments', [key, ['name', 'count', 'type', 'integer']]]],
+  'CONFIG REWRITE': 'OK',
+  'CONFIG GET *': ['dir', '/data', 'appendfsync', 'always', 'maxmemory', '0', 'hash-max-listpack-entries', '128'],
+};
+
+const describeWith = (changes = {}) =>
+  describeServer(async (...words) => ({ ...replies, ...changes })[words.join(' ')] ?? null, '');
+
+const drawAll = (description: ServerDescription) =>
+  Array.from({ length: 50 }, (_, seed) => generator(seeded(seed), description))
+    .flatMap((draw) => Array.from({ length: 20 }, draw))
+    .flatMap(toWire);
+
+test('a command that harness does not know is drawn, but no unsafe command or setting is', async () => {
+  const description = await describeWith();
+  const sent = drawAll(description);
+  expect(new Set(sent.map(([name]) => name))).toEqual(new Set(['NEWSET', 'CONFIG', 'MULTI', 'EXEC', 'EVAL']));
+  expect(new Set(sent.flatMap(([name, , setting]) => (name === 'CONFIG' ? setting : [])))).toEqual(
+    new Set(['hash-max-listpack-entries']),
+  );
+  expect(description.omitted).toEqual(['MIGRATE', 'NEWADMIN']);
+});
+
+test('no setting is changed if a restart would undo it', async () => {
+  const description = await describeWith({ 'CONFIG REWRITE': { error: 'no config file' } });
+  expect(drawAll(description).filter(([name]) => name === 'CONFIG')).toEqual([]);
+  expect(description.omitted.at(-1)).toContain('CONFIG SET');
+});

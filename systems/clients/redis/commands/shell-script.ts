@@ -1,0 +1,124 @@
+/** Writes a shell script that repeats a failure with only a server and its command-line client. */
+import type { CommandFailure, CommandStep } from '../../../../src/core/store-commands.ts';
+import { type RedisCommand, type Words, isWords, largeValue, quoteWord, serializedValue, toWire } from './syntax.ts';
+
+const functions = String.raw`SERVER=${'${SERVER:-redis-server}'} CLI=${'${CLI:-redis-cli}'} PORT=${'${PORT:-7700}'}
+dir=$(mktemp -d)
+port() { echo $((PORT + ${'${1#n}'})); }
+# send NODE COMMAND... sends the commands on one connection.
+send() { to=$1; shift; printf '%s\n' "$@" | "$CLI" --no-raw -p "$(port "$to")"; }
+start() {
+  mkdir -p "$dir/$1"
+  [ -e "$dir/$1/conf" ] || printf 'bind 127.0.0.1\nappendonly yes\nappendfsync always\nrepl-diskless-sync-delay 0\n' >"$dir/$1/conf"
+  "$SERVER" "$dir/$1/conf" --port "$(port "$1")" --dir "$dir/$1" >>"$dir/$1/log" 2>&1 &
+  echo $! >"$dir/$1/pid"
+  sleep 1
+}
+signal() { kill "-$1" "$(cat "$dir/$2/pid")"; sleep 1; }
+follow() { send "$1" "REPLICAOF $2" 'CONFIG REWRITE' >/dev/null; }
+promote() {
+  follow "$1" 'NO ONE'
+  for node in $nodes; do [ "$node" = "$1" ] || follow "$node" "127.0.0.1 $(port "$1")"; done
+}
+x() { head -c "$1" /dev/zero | tr '\0' x; }
+digits() { seq 99999 | tr -d '\n' | head -c "$1"; }
+# show KEY prints the key on every node.
+show() {
+  sleep 2
+  for node in $nodes; do
+    case $(send "$node" "TYPE $1") in
+      string) reads="GET $1" ;;
+      list) reads="LRANGE $1 0 -1" ;;
+      set) reads="SMEMBERS $1" ;;
+      zset) reads="ZRANGE $1 0 -1 WITHSCORES" ;;
+      hash) reads="HGETALL $1" ;;
+      stream) reads="XINFO STREAM $1 FULL" ;;
+      *) reads="DUMP $1" ;;
+    esac
+    echo "$node:" $(send "$node" "$reads" "PEXPIRETIME $1" "DUMP $1" | cut -c 1-300)
+  done
+}
+trap 'kill -9 $(cat "$dir"/*/pid) 2>/dev/null; echo "The logs are in $dir."' EXIT`;
+
+/** Formats a command as one argument of the shell. `quoteWord` has escaped every single quote. */
+function formatLine(words: Words, node: string): string {
+  const formatWord = (word: string): string => {
+    const large = largeValue.exec(word);
+    if (large !== null) return `'"$(${large[1]} ${large[2]})"'`;
+    const key = serializedValue.exec(word)?.[1];
+    return key === undefined ? quoteWord(word) : `'"$(send ${node} 'DUMP ${quoteWord(key)}')"'`;
+  };
+  return `'${words.map(formatWord).join(' ')}'`;
+}
+
+const signals: Readonly<Record<string, string>> = { stop: 'TERM', kill: 'KILL', power: 'KILL' };
+
+class Script {
+  readonly #failure: CommandFailure<RedisCommand>;
+  #primary: string;
+
+  constructor(failure: CommandFailure<RedisCommand>) {
+    this.#failure = failure;
+    this.#primary = failure.nodes[0] ?? 'n1';
+  }
+
+  write(): string {
+    const { nodes, steps } = this.#failure;
+    return [
+      '#!/bin/sh',
+      '# Set SERVER and CLI to other programs, such as valkey-server. The steps run one after another, without their timing.',
+      functions,
+      `nodes='${nodes.join(' ')}'`,
+      'for node in $nodes; do start "$node"; done',
+      `promote ${this.#primary}`,
+      '',
+      ...steps.flatMap((step) => this.#formatStep(step)),
+    ].join('\n');
+  }
+
+  #formatStep(step: CommandStep<RedisCommand>): readonly string[] {
+    const { object } = this.#failure;
+    if (step.type === 'command') return this.#formatCommand(step.command, step.node ?? this.#primary);
+    if (step.type === 'dump') return [object === undefined ? 'sleep 2' : `show '${quoteWord(object)}'`];
+    const { type, nemesis, variant, nodes } = step;
+    const signal = signals[nemesis];
+    if (signal !== undefined)
+      return nodes.map((node) => (type === 'inject' ? `signal ${signal} ${node}` : `start ${node}`));
+    if (nemesis === 'pause') return nodes.map((node) => `signal ${type === 'inject' ? 'STOP' : 'CONT'} ${node}`);
+    if (nemesis === 'admin' && type === 'heal') return [];
+    const calls = nemesis === 'admin' ? this.#formatAdmin(variant, nodes[0] ?? this.#primary) : undefined;
+    return calls ?? [`# This script cannot ${type} the fault ${nemesis}:${variant} on ${nodes.join(' ')}.`];
+  }
+
+  #formatCommand(command: RedisCommand, node: string): readonly string[] {
+    const lines = toWire(command).map((words) => formatLine(words, node));
+    if (!isWords(command) && 'setting' in command)
+      return [`for node in $nodes; do send "$node" ${lines.join(' ')} 'CONFIG REWRITE'; done`];
+    const promotion = node === this.#primary ? [] : this.#promote(node);
+    // redis-cli waits for each reply, unless it gets --pipe.
+    const isPipeline = !isWords(command) && command.batch === 'pipeline';
+    return [
+      ...promotion,
+      isPipeline
+        ? `printf '%s\\r\\n' ${lines.join(' ')} | "$CLI" -p "$(port ${node})" --pipe --pipe-timeout 15`
+        : `send ${node} ${lines.join(' ')}`,
+    ];
+  }
+
+  #formatAdmin(name: string, node: string): readonly string[] | undefined {
+    const replica = node === this.#primary ? this.#failure.nodes.find((other) => other !== node) : node;
+    if (name === 'rewrite') return [`send ${node} BGREWRITEAOF; sleep 1`];
+    if (replica === undefined) return undefined;
+    if (name === 'promote') return this.#promote(replica);
+    return name === 'resync'
+      ? [`follow ${replica} 'NO ONE'; follow ${replica} "127.0.0.1 $(port ${this.#primary})"`]
+      : undefined;
+  }
+
+  #promote(node: string): readonly string[] {
+    this.#primary = node;
+    return [`promote ${node}`];
+  }
+}
+
+export const writeScript = (failure: CommandFailure<RedisCommand>): string => new Script(failure).write();

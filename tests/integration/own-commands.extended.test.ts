@@ -1,0 +1,49 @@
+/** The workload `commands` in simulation: a planted bug for each rule, shrinking, and real stores. */
+import { readFileSync } from 'node:fs';
+import { beforeEach, expect, it } from 'vitest';
+import { whyNoServers } from '../../src/environments/supervisor/testing/facilities.ts';
+import { lists, testCommands } from './own-commands.ts';
+import { TempProject } from './temp-project.ts';
+
+beforeEach(({ skip }) => skip(whyNoServers !== null, whyNoServers ?? ''));
+
+it.each([
+  ['local-sort', 'replicas differ (list items)'],
+  ['early-delete --node-count 1', 'rejected command took effect (missing list)'],
+  ['wrong-count', 'failed integrity check'],
+  ['stuck-pop', 'unanswered command (pop)'],
+])('the bug %s is found, also when its run is checked again', async (bug, name) => {
+  using project = new TempProject();
+  const { code, anomaly } = await testCommands(project, lists, `--env sim --seed 1 --set mistake=${bug}`);
+  expect([code, anomaly]).toEqual([1, name]);
+  expect(await project.harness('check', 'store/latest')).toMatchObject({ code: 1, out: expect.stringContaining(name) });
+});
+
+it('a search shrinks a lost sort to a few commands, which pass once the bug is fixed', async () => {
+  using project = new TempProject();
+  const { code, out } = await project.harness(
+    'explore',
+    '--system',
+    lists,
+    '--set',
+    'mistake=unlogged-sort',
+    '--seed',
+    '1',
+  );
+  expect([code, out]).toEqual([1, expect.stringContaining('data changed (list items)')]);
+  const report = readFileSync(project.path('store/latest/bug-report.md'), 'utf8');
+  const commands = report.match(/^n\d> \w+/gm) ?? [];
+  expect(commands.length).toBeLessThanOrEqual(5);
+  expect(commands).toContain('n1> sort');
+  expect((await project.harness('replay', 'store/latest', '--set', 'mistake=none')).code).toBe(0);
+});
+
+it.each(['redis', 'etcd'])('%s keeps its data across restarts and admin calls', async (system) => {
+  using project = new TempProject();
+  const flags = '--env sim --seed 1 --node-count 3 --set rounds=6 --set burst=50 --set avoid=kv/txn';
+  const { report } = await testCommands(project, system, flags);
+  expect(report.outcome).toMatchObject({ kind: 'valid' });
+  expect(new Set(report.faults.flatMap(({ nemesis, proof }) => (proof.held ? nemesis : [])))).toEqual(
+    new Set(['stop', 'admin']),
+  );
+});
