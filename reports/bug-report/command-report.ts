@@ -1,12 +1,11 @@
 /** Renders a short failure of the workload `commands` as Markdown, for maintainers who do not have harness. */
 import { pluralize } from '../../src/core/format.ts';
-import { hideCredentials } from '../../src/core/hide-credentials.ts';
 import type { CommandSteps } from '../../src/core/store-commands.ts';
 import type { RunReport } from '../../src/report/run-report.ts';
 import { codeBlock, escapeMarkdown } from '../rows/markdown.ts';
 import { formatVersion } from '../wording.ts';
 
-const block = (text: string, language: string): string => codeBlock(hideCredentials(text).split('\n'), language);
+const block = (text: string, language: string): string => codeBlock(text.split('\n'), language);
 
 export function formatCommandReport(run: RunReport, { lines, script }: CommandSteps): string {
   const { plan, versions, outcome, incidents: [incident] = [] } = run;

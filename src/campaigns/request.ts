@@ -35,9 +35,13 @@ export function buildRequest(
 }
 
 /** @throws UsageError if a built-in client is used without `--claim`. A protocol does not determine the guarantees. */
-export function requireClaim({ claim }: TestOptions, { system = '', source, catalogue }: LoadedDefinitions): void {
+export function requireClaim(
+  { claim, workload }: TestOptions,
+  { system = '', source, catalogue }: LoadedDefinitions,
+): void {
   const store = catalogue.systems[system];
-  if (claim === undefined && source?.client !== undefined && store?.kind === 'defined-store')
+  // Every store with commands makes the claim that their workload checks.
+  if (claim === undefined && workload !== 'commands' && source?.client !== undefined && store?.kind === 'defined-store')
     throw new UsageError(
       `--client ${source.client} needs the model that your store claims. Add --claim MODEL. The usual ones are ${store.standalone.usualClaims?.join(', ')}.`,
     );

@@ -19,3 +19,11 @@ test.each([
 ])('%j is rejected', async (options, message) => {
   await expect(loadDefinitions(options, catalogue)).rejects.toThrow(message);
 });
+
+test.each(['redis', 'etcd'])('the commands of the client %s replace none of its workloads', async (client) => {
+  const { system = '', catalogue: loaded } = await loadDefinitions({ client, nodes }, catalogue);
+  const store = loaded.systems[system];
+  if (store?.kind !== 'defined-store') throw new Error('the client has defined no store');
+  expect(store.standalone.operations).toEqual(expect.arrayContaining(['read', 'write', 'runCommand']));
+  expect(store.standalone.workloadFor?.({})).toBeUndefined();
+});

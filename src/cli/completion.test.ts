@@ -32,7 +32,7 @@ const cases: readonly (readonly [line: string, offers: readonly string[]])[] = [
   ['harness test --system ', systems],
   ['harness test --system raf', ['raft']],
   ['harness test --system=red', ['--system=redis', '--system=redis-cluster']],
-  ['harness test --workload co', ['converge', 'counter', 'coins']],
+  ['harness test --workload co', ['converge', 'counter', 'coins', 'commands']],
   ['harness test --nemesis pa', ['packets', 'partition', 'pause']],
   ['harness test --nemesis a', ['all', 'admin']],
   ['harness test --nemesis partition:ri', ['partition:ring']],
@@ -44,7 +44,10 @@ const cases: readonly (readonly [line: string, offers: readonly string[]])[] = [
   ['harness test --system raft --bug stale-', ['stale-read']],
   ['harness test --bug stale-', [...new Set(bugs.filter((name) => name.startsWith('stale-')))]],
   ['harness matrix --system raft,', systems.filter((name) => name !== 'raft').map((name) => `raft,${name}`)],
-  ['harness matrix --workload register,co', ['register,converge', 'register,counter', 'register,coins']],
+  [
+    'harness matrix --workload register,co',
+    ['register,converge', 'register,counter', 'register,coins', 'register,commands'],
+  ],
   ['harness matrix --nemeses kill,pa', ['kill,packets', 'kill,partition', 'kill,pause']],
   [
     'harness matrix --nemesis kill,pause+k',

@@ -14,7 +14,7 @@ import type { StoreSystem, Violation } from '../protocol/system.ts';
 import { clientScope } from './address-translation.ts';
 import { AuxiliaryNodes } from './auxiliary-nodes.ts';
 import { CommandClient } from './command-client.ts';
-import { describeSupport, findCommands } from './commands/command-calls.ts';
+import { describeSupport, findCommands, hasOwnCommands } from './commands/command-calls.ts';
 import type { NodeSettings, StoreAddress, StoreClient, StoreDefinition, StoreNode, Options } from './definition.ts';
 import { isRedirect } from './failures.ts';
 import { claimedIsolation, claimedModels, claimedSurvival, normalizeOptions } from './options.ts';
@@ -121,8 +121,9 @@ function listOperations<C extends StoreClient>(
   store: StoreDefinition<C>,
   listClient: () => readonly string[],
 ): readonly string[] {
-  const own = [...listOwnFunctions(store), ...(findCommands(store) === undefined ? [] : commandFunctions)];
-  return own.length > 0 && (store.claim ?? store.promise) === undefined ? own : [...listClient(), ...own];
+  const own = listOwnFunctions(store);
+  const areHelpers = (own.length > 0 || hasOwnCommands(store)) && (store.claim ?? store.promise) === undefined;
+  return [...(areHelpers ? [] : listClient()), ...own, ...(findCommands(store) === undefined ? [] : commandFunctions)];
 }
 
 function adaptOwnChecks<C extends StoreClient>(
@@ -201,7 +202,7 @@ function describeStore<C extends StoreClient>(
     workloadFor(values) {
       const models = claimedModels(store, values);
       if (store.invariants !== undefined) return 'invariants';
-      if (models.length === 0 && findCommands(store) !== undefined) return 'commands';
+      if (models.length === 0 && hasOwnCommands(store)) return 'commands';
       if (models.length > 0 && models.every(isJobModel)) return 'jobs';
       return models.some(isQueueModel) ? 'queue' : models.length > 0 && models.every(isLogModel) ? 'log' : undefined;
     },

@@ -13,6 +13,7 @@ import {
   validateExplored,
 } from './options.ts';
 import { checkNodeCount } from './roles.ts';
+import { hasOwnCommands } from './commands/command-calls.ts';
 import { functionNames } from './store-connection.ts';
 
 /** The allowed types of each field of a definition. */
@@ -135,7 +136,7 @@ export function validateDefinition(given: object): void {
   validateCommands(store, title);
   validateIdempotence(store, title);
   // Commands that a definition only inherits from a built-in client do not replace its claim.
-  const ownDump = store.commands?.onlyIfNamed === true ? undefined : fields['dump'];
+  const ownDump = hasOwnCommands(store) ? fields['dump'] : undefined;
   if ((store.claim ?? store.promise ?? store.invariants ?? ownDump) === undefined)
     throw new UsageError(
       `The field claim of ${title} is missing.${store.usualClaims === undefined ? '' : ` The usual claims are ${store.usualClaims.join(', ')}.`}`,

@@ -32,7 +32,7 @@ test('--set and --network accept the old names', () => {
 test.each([
   ...Object.keys(catalogue.systems).map((system) => [system, undefined]),
   ...Object.keys(catalogue.workloads)
-    .filter((workload) => !['log', 'watch', 'jobs', 'invariants'].includes(workload))
+    .filter((workload) => !['log', 'watch', 'jobs', 'invariants', 'commands'].includes(workload))
     .map((workload) => ['two-phase-commit', workload]),
 ])('a stored plan of %s with %s is upgraded to the current option names', (system = '', workload) => {
   const { plan } = expand({ system, workload, seed: 1 }, environment, catalogue);

@@ -122,6 +122,14 @@ describe('the rules', () => {
   });
 });
 
+test('a run is inconclusive if commands were sent during its only fault', () => {
+  const commands = Array.from({ length: 30 }, () => command());
+  expect(judge([dump('[]'), stop(), ...commands, dump('[1]'), dump('[1]')], { isScript: false })).toMatchObject({
+    valid: 'unknown',
+    summary: expect.stringContaining('from before a fault'),
+  });
+});
+
 test('a run in which no command changes the dump is inconclusive', () => {
   const steps = [dump('[]'), ...Array.from({ length: 30 }, () => command()), dump('[]')];
   expect(judge(steps, { isScript: false })).toMatchObject({

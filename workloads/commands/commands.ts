@@ -77,7 +77,7 @@ function isDumpRequest(value: unknown): boolean {
   return [settlesFor, within].every((time) => typeof time === 'number' && time >= 0);
 }
 
-/** Takes one quiet point. It does not wait if an earlier one has waited in vain, because that one has the verdict. */
+/** Takes the final quiet point, unless an earlier one has failed to settle. That one already decides the verdict. */
 const lastQuietPoint = (request: DumpRequest): Generator => ({
   next: ({ free }) => ({
     kind: 'call',

@@ -141,7 +141,7 @@ function blameDefinition<T>(draw: () => T): T {
 
 /**
  * Returns the generator of the main phase. Unlike other generators it has state, because each call depends on the outcome
- * of the previous one, and so does the definition's own generator. It has no call for a nemesis that needs one at once.
+ * of the previous one, and so does the definition's own generator. It ignores a nemesis's request for an immediate call.
  */
 export function playRounds(plan: RoundsPlan): CallGenerator {
   let steps: Steps | undefined;

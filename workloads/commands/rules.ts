@@ -35,8 +35,11 @@ export type Breach = { readonly offending: Operation } & (
 export interface Ruling {
   /** In the order of the history. */
   readonly breaches: readonly Breach[];
-  /** The number of comparisons that each rule has made. `skipped` counts those of the rules 1 and 3 that were unsafe. */
-  readonly counts: Readonly<Record<'stable' | 'replicas' | 'rejected' | 'verify' | 'skipped', number>>;
+  /**
+   * The number of comparisons that each rule has made. Rule 1 has `stable` across a fault, and `idle` without one.
+   * `skipped` counts those of the rules 1 and 3 that were unsafe.
+   */
+  readonly counts: Readonly<Record<'stable' | 'idle' | 'replicas' | 'rejected' | 'verify' | 'skipped', number>>;
   /** The first quiet point at which the cluster did not settle, although no rule blames the store for that. */
   readonly unsettled: Operation | undefined;
 }
@@ -59,7 +62,7 @@ export function applyRules(operations: readonly Operation[], run: RunContext): R
 
 class Judge implements Ruling {
   readonly breaches: Breach[] = [];
-  readonly counts = { stable: 0, replicas: 0, rejected: 0, verify: 0, skipped: 0 };
+  readonly counts = { stable: 0, idle: 0, replicas: 0, rejected: 0, verify: 0, skipped: 0 };
   unsettled: Operation | undefined;
   readonly #run: RunContext;
   /** The last quiet point at which all nodes agreed. */
@@ -107,7 +110,7 @@ class Judge implements Ruling {
     this.#commands = [];
   }
 
-  /** Blames a node that refuses to give a dump, unless it may stay down, or the hook has never worked on it. */
+  /** Blames a node that gave the previous dump but refuses this one, unless some absent node may stay down. */
   #judgeAbsence(dump: Operation): void {
     const { absent } = pointOf(dump);
     const served = this.#previous === undefined ? [] : pointOf(this.#previous).nodes;
@@ -123,11 +126,11 @@ class Judge implements Ruling {
     if (previous === undefined || !commands.every(isAtomicRejection)) return;
     const faults = this.#faultsIn(previous.completedAt, dump.completedAt);
     const { changes, digests } = pointOf(dump);
-    // Without `changes`, different digests only mean that the client did not wait for the earlier data to return.
+    // If the client had no earlier dump to expect, it has not waited for that data to return, so a difference may be brief.
     const isUnconfirmed = changes.length === 0 && !haveSameDigests(pointOf(previous).digests, digests);
     if (this.#lingering.length > 0 || isUnconfirmed) return void this.counts.skipped++;
     const rule = faults.length === 0 && commands.length > 0 ? 'rejected' : 'stable';
-    this.counts[rule]++;
+    this.counts[faults.length + commands.length === 0 ? 'idle' : rule]++;
     for (const difference of changes)
       this.breaches.push({ rule, offending: dump, difference, previous, faults, commands });
   }

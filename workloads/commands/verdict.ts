@@ -86,7 +86,7 @@ function rejectBadHooks(dumps: readonly Operation[], commands: readonly Operatio
 }
 
 function describeComparisons({ stable, replicas, rejected, verify, skipped }: Ruling['counts']): string {
-  const made = `Comparisons: ${formatCount(stable)} of the data before and after a pause or a fault, ${formatCount(replicas)} between replicas, and ${formatCount(rejected)} after a rejected command. Integrity checks: ${formatCount(verify)}.`;
+  const made = `Comparisons: ${formatCount(stable)} of the data before and after a fault, ${formatCount(replicas)} between replicas, and ${formatCount(rejected)} after a rejected command. Integrity checks: ${formatCount(verify)}.`;
   return skipped === 0
     ? made
     : `${made} Skipped: ${formatCount(skipped)}, after a command with an unknown outcome or a fault that the claims do not cover.`;
@@ -126,15 +126,17 @@ function findGap(
   if (counts.verify === 0 && verifyError !== undefined)
     return `the store's verify always threw: ${shorten(verifyError)}`;
   if (run.isScript)
-    return counts.stable + counts.replicas + counts.rejected + counts.verify > 0 ? undefined : 'no dumps were compared';
+    return counts.stable + counts.idle + counts.replicas + counts.rejected + counts.verify > 0
+      ? undefined
+      : 'no dumps were compared';
   if (accepted < minAccepted)
     return `the store accepted only ${pluralize(accepted, 'command')}, and ${minAccepted} are needed`;
   if (dumps.every((dump) => haveSameDigests(pointOf(first).digests, pointOf(dump).digests)))
     return "no command changed the dump. Check that the store's dump returns the data that its commands write";
   if (run.faults.length > 0 && counts.stable === 0)
     return 'no dump could be compared with one from before a fault. Raise --set rounds';
-  if (run.faults.length + counts.replicas + counts.verify === 0)
-    return 'a single dump without faults has nothing to be compared with. Add --nemesis stop';
+  if (run.faults.length + counts.replicas + counts.rejected === 0)
+    return 'the dumps of a single node without faults have nothing to be compared with. Add --nemesis stop';
   return undefined;
 }
 

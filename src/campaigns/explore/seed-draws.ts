@@ -85,7 +85,7 @@ export function createSwarm(
   };
 }
 
-/** A store without commands gets no row for them, so that a search does not list that row as lacking. */
+/** Omits `commandSeeds` for a store without commands of its own, so that a search does not report it as unavailable. */
 function chooseStoreSeeds({ system, workload }: Test): readonly SeedKind[] {
   if (workload.hasRounds === true) return [commandSeeds];
   return system.kind === 'store' && system.commands?.syntax.onlyIfNamed !== true && system.commands !== undefined

@@ -15,9 +15,11 @@ export function roundDefaults(
   system: System,
   { name }: Pick<EnvironmentFaults, 'name'>,
 ): Partial<Defaults> {
-  const nemesis = traitsOf(name).startsCluster
-    ? ['stop', ...(adminFunctions(system).length > 0 ? ['admin'] : [])]
-    : ['none'];
+  // A run that `validateRounds` refuses gets no nemesis, because the refusal of a nemesis would hide that reason.
+  const nemesis =
+    traitsOf(name).startsCluster && system.kind === 'store'
+      ? ['stop', ...(adminFunctions(system).length > 0 ? ['admin'] : [])]
+      : ['none'];
   return {
     nemesis,
     concurrency: '1',

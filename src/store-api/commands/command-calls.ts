@@ -10,6 +10,7 @@ import { type CanonicalDump, InvalidDump, canonicalize } from './dumps.ts';
 
 /** The fields of a definition that the workload uses. */
 export interface CommandDefinition<C, Address> extends CommandFields<C, Address> {
+  readonly invariants?: object;
   readonly operations?: {
     readonly [name: string]: {
       input?(random: Random): unknown;
@@ -26,11 +27,21 @@ export type NodeDump =
 
 type ServiceCommand = { readonly type: string; readonly input: Json; readonly id: string };
 
+/** Commands from a built-in client give way to `operations` that no invariant checks, because those would never run. */
+const usesOperations = <C, Address>({ commands, operations, invariants }: CommandDefinition<C, Address>): boolean =>
+  operations !== undefined && (commands === undefined || (commands.onlyIfNamed === true && invariants === undefined));
+
+/** Whether the workload may run without being named, which excludes the commands of the built-in clients. */
+export function hasOwnCommands<C, Address>(store: CommandDefinition<C, Address>): boolean {
+  const hooks = findCommands(store);
+  return hooks !== undefined && hooks.onlyIfNamed !== true;
+}
+
 /** Returns the definition's `commands`, or else commands that call its `operations`. Undefined if it has no `dump`. */
 export function findCommands<C, Address>(store: CommandDefinition<C, Address>): CommandHooks<C, Address> | undefined {
   const { commands, operations } = store;
   if (store.dump === undefined) return undefined;
-  if (commands !== undefined || operations === undefined) return commands as CommandHooks<C, Address> | undefined;
+  if (operations === undefined || !usesOperations(store)) return commands as CommandHooks<C, Address> | undefined;
   const hooks: CommandHooks<C, Address, ServiceCommand> = {
     generator: (random) => () => {
       const type = random.pick(Object.keys(operations));
@@ -51,7 +62,7 @@ export function describeSupport<C, Address>(store: CommandDefinition<C, Address>
   return (
     syntax && {
       syntax,
-      isService: store.commands === undefined,
+      isService: usesOperations(store),
       hasPosition: store.position !== undefined,
       hasAtomicCommands: syntax.isAtomic !== undefined,
       hasVerify: store.verify !== undefined,

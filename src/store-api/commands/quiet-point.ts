@@ -1,7 +1,6 @@
 /**
  * Takes a quiet point: polls the dumps of all nodes until they agree and stay the same, or until waiting longer cannot
- * help. All polls form one operation, so a script that keeps this operation waits as long as the cluster needs, whatever
- * else has been removed from it.
+ * help. All polls form one operation, so that shrinking cannot shorten the wait.
  */
 import { groupBy } from '../../core/group-by.ts';
 import type { NodeId } from '../../core/ids.ts';

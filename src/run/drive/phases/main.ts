@@ -34,7 +34,8 @@ export class MainPhase extends RunPhase<MainTransitions> {
     operations.start(() => {
       this.go.drained();
       // The workload has played its last round. The faults of a schedule still get their time.
-      if (this.run.phase === 'main' && !hasFixedFaults(test.plan)) this.endAfter(seconds(0), true);
+      if (test.workload.hasRounds === true && this.run.phase === 'main' && !hasFixedFaults(test.plan))
+        this.endAfter(seconds(0), true);
     });
     injector.start();
     if (player === null) this.endAfter(length);

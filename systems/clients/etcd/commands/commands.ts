@@ -44,19 +44,17 @@ const hashKeys = (connection: Etcd3): Promise<IHashKVResponse> =>
     {},
   );
 
-/** Compares etcd's own hash of the keys and their history with that of the first member. */
-async function verify(
-  { connection, open }: Client,
-  { node, nodes: [first] = [] }: StoreAddress,
-): Promise<string | undefined> {
+/** Compares etcd's own hash of the keys and their history with that of another member. */
+async function verify({ connection, open }: Client, { node, nodes = [] }: StoreAddress): Promise<string | undefined> {
   const own = await hashKeys(connection);
-  if (first === undefined || first.name === node) return undefined;
-  const other = open(first.url);
+  const peer = nodes.find(({ name }) => name !== node);
+  if (peer === undefined) return undefined;
+  const other = open(peer.url);
   const expected = await hashKeys(other).finally(() => other.close());
   const isComparable =
     own.header.revision === expected.header.revision && own.compact_revision === expected.compact_revision;
   return isComparable && own.hash !== expected.hash
-    ? `its HashKV at revision ${own.header.revision} is ${own.hash}, but that of ${first.name} is ${expected.hash}`
+    ? `its HashKV at revision ${own.header.revision} is ${own.hash}, but that of ${peer.name} is ${expected.hash}`
     : undefined;
 }
 

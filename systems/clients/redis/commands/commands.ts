@@ -11,7 +11,7 @@ import { askerOf, encode } from './replies.ts';
 import { writeScript } from './shell-script.ts';
 import {
   type RedisCommand,
-  type Setting,
+  type Settings,
   type Words,
   format,
   isWords,
@@ -49,18 +49,17 @@ function reject(error: Error): never {
   throw error.message.startsWith('READONLY') ? new Redirect(error.message) : new Refused(error.message);
 }
 
-async function applySetting(own: CommandClient, { setting, value }: Setting): Promise<void> {
-  await own.server.config('SET', setting, value).catch(reject);
-  await own.forEachNode(async ({ server }) => {
-    await server.config('SET', setting, value);
+/** A value that the server rejects is skipped, because the generator only guesses the range of each setting. */
+const applySettings = (own: CommandClient, command: Settings): Promise<void> =>
+  own.forEachNode(async ({ server }) => {
+    for (const words of toWire(command)) await askerOf(server)(...words);
     await server.config('REWRITE');
   });
-}
 
 async function run(own: CommandClient, command: RedisCommand): Promise<void> {
   if (isWords(command)) return void (await own.server.callBuffer(...encode(await expand(own, command))).catch(reject));
-  if ('setting' in command) return await applySetting(own, command);
-  // A batch has no single error that could say that the node is a replica.
+  if ('settings' in command) return await applySettings(own, command);
+  // Check the role first, because a batch can hide the error READONLY.
   const role = await own.role();
   if (role?.isReplica === true) throw new Redirect('the node is a replica', role.primary);
   const pipeline = own.server.pipeline();

@@ -39,6 +39,9 @@ export type ServerDescription = {
 const unsafeCommands =
   /^(?:_|migrate|module|function|fcall|eval|script|replicaof|slaveof|failover|cluster|trimslots|restore-asking|pfdebug|applybatch|rdb|sst|movex|ft\.|search\.|flushmem|flushblock|timeseries\.)/;
 
+/** Without a description of its arguments, such a command could get a timeout with which it rightly never returns. */
+const blockingCommands = /^(?:b[lrz]|xread)/;
+
 /** The settings that change only how data is encoded, freed, persisted or transferred, and never what is kept. */
 const safeSettings =
   /listpack|intset|compress-depth|compression$|^stream-node|^hll-|lazyfree|lazy-flush|preamble|aof-timestamp|sanitize|diskless-(?:sync|load)$|channel|rehashing|json-storage|blob_files|min_blob|txn-context|group-sync/;
@@ -93,7 +96,8 @@ export async function describeServer(ask: Ask, docsFile: string): Promise<Server
     .flatMap(([listed, arity, flags]) => {
       const name = textOf(listed).toLowerCase();
       const subcommands = [...docs.keys()].filter((other) => other.startsWith(`${name}|`) && !other.endsWith('|help'));
-      const isSafe = !unsafeCommands.test(name) && !itemsOf(flags).includes('admin');
+      const mayHang = blockingCommands.test(name) && docs.get(name)?.['arguments'] === undefined;
+      const isSafe = !unsafeCommands.test(name) && !mayHang && !itemsOf(flags).includes('admin');
       return (subcommands.length > 0 ? subcommands : [name]).map((one) => ({
         isSafe,
         command: describeCommand(one, Number(arity), docs),
@@ -102,7 +106,7 @@ export async function describeServer(ask: Ask, docsFile: string): Promise<Server
     // The server lists its commands in the order of a hash table, which differs from run to run.
     .toSorted((one, other) => (one.command.name < other.command.name ? -1 : 1));
   const omitted = writes
-    .filter(({ isSafe }) => !isSafe)
+    .filter(({ isSafe, command }) => !isSafe && command.name !== 'eval')
     .map(({ command }) => command.name.replace(/(?<=\.).*|\|.*/, '*').toUpperCase());
   // A setting that a restart would undo could make two nodes, or two incarnations, encode the same command differently.
   const keepsSettings = (await ask('CONFIG', 'REWRITE')) === 'OK';

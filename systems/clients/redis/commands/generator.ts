@@ -5,7 +5,7 @@
 import type { Random } from '../../../../src/core/random.ts';
 import { ArgumentDraws } from './arguments.ts';
 import type { CommandDescription, ServerDescription } from './description.ts';
-import type { Batch, RedisCommand, Setting } from './syntax.ts';
+import type { Batch, RedisCommand, Words } from './syntax.ts';
 
 /** The families whose commands apply to keys of any type. */
 const generalGroups: ReadonlySet<string> = new Set(['generic', 'server']);
@@ -18,9 +18,9 @@ const settingValues: readonly (readonly [RegExp, readonly string[]])[] = [
   [/^list-max/, ['-5', '-1', '0', '1', '2', '4']],
 ];
 
-function drawSetting(setting: string, current: string, random: Random): Setting {
+function drawSetting(setting: string, current: string, random: Random): Words {
   const usual = current === 'yes' ? ['no'] : current === 'no' ? ['yes'] : ['0', '1', '2', '4', '16', '256'];
-  return { setting, value: random.pick(settingValues.find(([pattern]) => pattern.test(setting))?.[1] ?? usual) };
+  return [setting, random.pick(settingValues.find(([pattern]) => pattern.test(setting))?.[1] ?? usual)];
 }
 
 /** Keeps each command with this probability, but at least one, and repeats some so that they are drawn more often. */
@@ -65,13 +65,14 @@ export function generator(random: Random, { commands, settings }: ServerDescript
     scripts: isOn() ? 0.1 : 0,
     pipelines: random.pick([0, 0.2, 0.9, 0.9]),
   };
-  // The settings come first, because replaying a log under other settings may rightly give another encoding.
+  // The settings form the first command, which precedes every fault and so reaches all nodes. Nodes with different
+  // settings may rightly encode the same data differently.
   const settingShare = random.pick([0.1, 0.4, 0.7]);
   const setup = Object.entries(settings).flatMap(([name, current]) =>
-    random.chance(settingShare) ? drawSetting(name, current, random) : [],
+    random.chance(settingShare) ? [drawSetting(name, current, random)] : [],
   );
   return () => {
-    if (setup.length > 0) return setup.shift() as Setting;
+    if (setup.length > 0) return { settings: setup.splice(0) };
     if (random.chance(shares.transactions)) return drawBatch('MULTI', 4);
     if (random.chance(shares.scripts)) return drawBatch('EVAL', 4);
     return random.chance(shares.pipelines) ? drawBatch('pipeline', 16) : drawWords();

@@ -22,6 +22,12 @@ promote() {
 }
 x() { head -c "$1" /dev/zero | tr '\0' x; }
 digits() { seq 99999 | tr -d '\n' | head -c "$1"; }
+# queue WORD... adds a command to a pipeline, and flush NODE sends the pipeline at once.
+queue() {
+  printf '*%d\r\n' $#
+  for word; do printf '$%d\r\n%b\r\n' "$(printf %b "$word" | wc -c)" "$word"; done
+} >>"$dir/pipeline"
+flush() { "$CLI" -p "$(port "$1")" --pipe --pipe-timeout 15 <"$dir/pipeline"; rm "$dir/pipeline"; }
 # show KEY prints the key on every node.
 show() {
   sleep 2
@@ -35,7 +41,7 @@ show() {
       stream) reads="XINFO STREAM $1 FULL" ;;
       *) reads="DUMP $1" ;;
     esac
-    echo "$node:" $(send "$node" "$reads" "PEXPIRETIME $1" "DUMP $1" | cut -c 1-300)
+    printf '%s\n' "$node: $(send "$node" "$reads" "PEXPIRETIME $1" "DUMP $1" | cut -c 1-300 | tr -s ' \n' ' ')"
   done
 }
 trap 'kill -9 $(cat "$dir"/*/pid) 2>/dev/null; echo "The logs are in $dir."' EXIT`;
@@ -49,6 +55,13 @@ function formatLine(words: Words, node: string): string {
     return key === undefined ? quoteWord(word) : `'"$(send ${node} 'DUMP ${quoteWord(key)}')"'`;
   };
   return `'${words.map(formatWord).join(' ')}'`;
+}
+
+/** Formats a word for `queue`, which reads octal escapes. */
+function formatQueued(word: string): string {
+  const large = largeValue.exec(word);
+  if (large !== null) return `"$(${large[1]} ${large[2]})"`;
+  return `'${word.replaceAll(/[^ -&(-[\]-~]/g, (byte) => `\\0${byte.charCodeAt(0).toString(8).padStart(3, '0')}`)}'`;
 }
 
 const signals: Readonly<Record<string, string>> = { stop: 'TERM', kill: 'KILL', power: 'KILL' };
@@ -92,17 +105,14 @@ class Script {
 
   #formatCommand(command: RedisCommand, node: string): readonly string[] {
     const lines = toWire(command).map((words) => formatLine(words, node));
-    if (!isWords(command) && 'setting' in command)
+    if (!isWords(command) && 'settings' in command)
       return [`for node in $nodes; do send "$node" ${lines.join(' ')} 'CONFIG REWRITE'; done`];
     const promotion = node === this.#primary ? [] : this.#promote(node);
-    // redis-cli waits for each reply, unless it gets --pipe.
-    const isPipeline = !isWords(command) && command.batch === 'pipeline';
-    return [
-      ...promotion,
-      isPipeline
-        ? `printf '%s\\r\\n' ${lines.join(' ')} | "$CLI" -p "$(port ${node})" --pipe --pipe-timeout 15`
-        : `send ${node} ${lines.join(' ')}`,
-    ];
+    const sent = toWire(command);
+    // `queue` cannot ask for a serialized value, so such a pipeline is sent one command at a time.
+    if (isWords(command) || command.batch !== 'pipeline' || sent.flat().some((word) => serializedValue.test(word)))
+      return [...promotion, `send ${node} ${lines.join(' ')}`];
+    return [...promotion, ...sent.map((words) => `queue ${words.map(formatQueued).join(' ')}`), `flush ${node}`];
   }
 
   #formatAdmin(name: string, node: string): readonly string[] | undefined {

@@ -9,10 +9,10 @@ export type Words = readonly string[];
 
 export type Batch = { readonly batch: 'MULTI' | 'EVAL' | 'pipeline'; readonly commands: readonly Words[] };
 
-/** A setting goes to every node, and into its configuration file. */
-export type Setting = { readonly setting: string; readonly value: string };
+/** The settings go to every node, and into its configuration file. Each has a name and a value. */
+export type Settings = { readonly settings: readonly Words[] };
 
-export type RedisCommand = Words | Batch | Setting;
+export type RedisCommand = Words | Batch | Settings;
 
 export const isWords = (command: RedisCommand): command is Words => Array.isArray(command);
 
@@ -25,7 +25,7 @@ const script = 'local i=1 while i<=#ARGV do local n=tonumber(ARGV[i]) redis.pcal
 /** Returns the commands that a client sends. */
 export function toWire(command: RedisCommand): readonly Words[] {
   if (isWords(command)) return [command];
-  if ('setting' in command) return [['CONFIG', 'SET', command.setting, command.value]];
+  if ('settings' in command) return command.settings.map((words) => ['CONFIG', 'SET', ...words]);
   const { batch, commands } = command;
   if (batch === 'MULTI') return [['MULTI'], ...commands, ['EXEC']];
   return batch === 'EVAL'
@@ -42,20 +42,24 @@ export const quoteWord = (word: string): string =>
 const formatWords = (words: Words): string => words.map(quoteWord).join(' ');
 
 export function format(command: RedisCommand): string {
-  if (isWords(command) || 'setting' in command || command.batch === 'MULTI')
+  if (isWords(command) || 'settings' in command || command.batch === 'MULTI')
     return toWire(command).map(formatWords).join('; ');
   return `${command.batch === 'EVAL' ? 'in a script' : 'in a pipeline'}: ${command.commands.map(formatWords).join('; ')}`;
 }
 
 export const kindOf = (command: RedisCommand): string =>
-  isWords(command) ? (command[0] ?? '') : 'setting' in command ? 'CONFIG' : command.batch;
+  isWords(command) ? (command[0] ?? '') : 'settings' in command ? 'CONFIG' : command.batch;
 
-/** A batch can be replaced by one of its commands, or by a batch with one half or with one command fewer. */
+/** Returns the halves of a long list, and then the list without each of its items. */
+function shorten(items: readonly Words[]): readonly (readonly Words[])[] {
+  const half = items.length >> 1;
+  const halves = half > 2 ? [items.slice(0, half), items.slice(half)] : [];
+  return half === 0 ? [] : [...halves, ...items.map((_, index) => items.toSpliced(index, 1))];
+}
+
+/** A batch can be replaced by one of its commands or by a shorter batch, and the settings by fewer. */
 export function simplify(command: RedisCommand): readonly RedisCommand[] {
-  if (isWords(command) || 'setting' in command) return [];
-  const { commands } = command;
-  const half = commands.length >> 1;
-  const parts = half > 2 ? [commands.slice(0, half), commands.slice(half)] : [];
-  const shorter = half === 0 ? [] : [...parts, ...commands.map((_, index) => commands.toSpliced(index, 1))];
-  return [...commands, ...shorter.map((some) => ({ ...command, commands: some }))];
+  if (isWords(command)) return [];
+  if ('settings' in command) return shorten(command.settings).map((settings) => ({ settings }));
+  return [...command.commands, ...shorten(command.commands).map((commands) => ({ ...command, commands }))];
 }
