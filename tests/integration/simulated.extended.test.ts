@@ -45,7 +45,9 @@ describe('a simulated run', () => {
     const { code, out } = await simulated('--bug', 'drop-session-token', '--nemesis', 'partition', '--seed', '1');
     expect(out).toContain('Raft with the bug drop-session-token violated sequential consistency');
     expect(out).toMatch(/✗ sequential +violated \(claimed\): it requires read-your-writes, which does not hold/);
-    expect(out).toMatch(/incident {4}.*[Pp]rocess \d+ read \d+ from key k\d+ at node n\d, although it had already/);
+    expect(out).toMatch(
+      /incident {4}.*[Pp]rocess \d+ went back to an older state: it read \d+ from key k\d+ at node n\d after its own/,
+    );
     expect(out).toContain('this also violates a weaker model: read-your-writes');
     expect(code).toBe(1);
   });

@@ -47,9 +47,8 @@ export function renderEvidence(
   </figure>`;
   const order = evidence.kind === 'cycle' ? orderFigure(evidence) : undefined;
   return html`<div data-case ${hidden && html`hidden`}>
-    ${order ?? timeline} ${evidence.kind === 'cycle' && proofSteps(evidence)}
-    ${order !== undefined && fold('Timeline', '', timeline)} ${proof(evidence, notes, cards, scene.isUntimed !== true)}
-    ${log} ${dataElement('data-scene', { scene, steps })}
+    ${order ?? timeline} ${proof(evidence, notes, cards, scene.isUntimed !== true)}
+    ${order !== undefined && fold('Timeline', '', timeline)} ${log} ${dataElement('data-scene', { scene, steps })}
   </div>`;
 }
 
@@ -67,10 +66,9 @@ function proof(evidence: Evidence, notes: readonly string[], cards: readonly Ord
       </div>`,
     );
   }
-  const hasSteps = evidence.kind === 'cycle' && evidence.conclusion !== undefined;
-  return fold(hasSteps ? 'Operations' : 'Proof', '', [
+  return fold('Proof', '', [
     notes.length > 0 && html`<p class="introduction">${notes.join(' ')}</p>`,
-    !hasSteps && reasons(evidence),
+    (evidence.kind === 'cycle' && proofSteps(evidence)) || reasons(evidence),
     evidence.kind === 'key' ? counterexampleDetails(evidence.counterexample, cards) : transactions(evidence, hasTimes),
   ]);
 }
@@ -82,6 +80,7 @@ function proofSteps({ reasons: steps, conclusion }: CycleEvidence): Content {
   if (conclusion === undefined) return null;
   const left = steps.length - maxSteps;
   return html`<div class="proof-steps">
+    <p>Real time does not matter here. Each value that is read has only one write.</p>
     <ol>
       ${steps
         .slice(0, maxSteps)

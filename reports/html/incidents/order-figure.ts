@@ -22,7 +22,7 @@ const maxScaledWidth = 1400;
 const margin = 28;
 
 const legend =
-  'An arrow means “must come before”, and the red arrows form a cycle. An arrow is dashed if the other order would have changed what a read returned. Each value that is read has only one write.';
+  'Arrows mean “must come before”, and the red ones form a cycle. Reversing a dashed one would change a read.';
 
 interface Box extends Cell {
   readonly operation: Operation;
@@ -30,7 +30,7 @@ interface Box extends Cell {
 }
 
 /** Returns undefined if the model depends on real time, or if the counterexample is too large. */
-export function orderFigure({ operations, reasons, ignoresTime }: CycleEvidence): Markup | undefined {
+export function orderFigure({ operations, reasons, impossible, ignoresTime }: CycleEvidence): Markup | undefined {
   if (ignoresTime !== true || operations.length === 0 || operations.length > maxOperations) return undefined;
   const processes = [...new Set(operations.map(({ process }) => process))];
   const boxes = placeBoxes(operations, processes);
@@ -53,13 +53,11 @@ export function orderFigure({ operations, reasons, ignoresTime }: CycleEvidence)
         viewBox="0 0 ${width} ${height}"
       >
         ${names.map(({ name, nodes }, row) => drawRow(name, nodes, rows[row] as number, layout))}
-        ${boxes.map((box) => drawBox(box, layout))}
+        ${boxes.map((box) => drawBox(box, layout, box.operation.id === impossible))}
         ${reasons.map((reason, index) => drawArrow(reason, index + 1, layout.arrows[index]!))}
       </svg>
     </div>
-    <figcaption>
-      Each row is one process, in its own order. Real time does not matter. ${reasons.length > 0 && legend}
-    </figcaption>
+    <figcaption>Each row is one process, in its own order. ${reasons.length > 0 && legend}</figcaption>
   </figure>`;
 }
 
@@ -90,17 +88,18 @@ const drawRow = (name: string, nodes: string, y: number, { columns, width }: Ord
     <text class="name" x="${margin}" y="${nodes === '' ? y + 4 : y - 3}">${name}</text>
     ${nodes !== '' && html`<text class="more" x="${margin}" y="${y + 13}">${nodes}</text>`}`;
 
-function drawBox({ operation, label, row, column }: Box, { rows, columns }: OrderLayout): Markup {
+function drawBox({ operation, label, row, column }: Box, { rows, columns }: OrderLayout, isMarked: boolean): Markup {
   const { id, f, process } = operation;
   const { left, width } = columns[column]!;
   const y = rows[row] as number;
   return html`<g
-    class="item box ${functionClass(f)}"
+    class="item box ${functionClass(f)} ${isMarked && 'impossible'}"
     tabindex="0"
     role="img"
     aria-label="process ${process}: ${label}"
     data-operation="${id}"
     data-go="${id}"
+    ${isMarked && html`data-marked`}
   >
     <rect x="${left}" y="${y - boxHeight / 2}" width="${width}" height="${boxHeight}" rx="4"></rect>
     <text class="value" x="${left + width / 2}" y="${y + 4.5}" text-anchor="middle">${label}</text>

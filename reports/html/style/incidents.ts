@@ -75,12 +75,12 @@ export const incidentsStyle: string = css`
     border-radius: 4px;
   }
   .proof-steps {
-    padding: 0 28px 16px;
+    margin-bottom: 16px;
     font-size: 13px;
     overflow-wrap: anywhere;
   }
   .proof-steps ol {
-    margin: 0 0 6px;
+    margin: 6px 0;
     padding-left: 26px;
   }
   .proof-steps li {
