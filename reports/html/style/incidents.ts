@@ -75,7 +75,7 @@ export const incidentsStyle: string = css`
     border-radius: 4px;
   }
   .proof-steps {
-    margin-bottom: 16px;
+    padding: 0 28px 16px;
     font-size: 13px;
     overflow-wrap: anywhere;
   }
