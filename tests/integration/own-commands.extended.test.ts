@@ -19,7 +19,7 @@ it.each([
   expect(await project.harness('check', 'store/latest')).toMatchObject({ code: 1, out: expect.stringContaining(name) });
 });
 
-it('a search shrinks a lost sort to a few commands, which pass once the bug is fixed', async () => {
+it('a search shrinks a lost sort to a few commands, which fail again in a replay', async () => {
   using project = new TempProject();
   const { code, out } = await project.harness(
     'explore',
@@ -35,7 +35,7 @@ it('a search shrinks a lost sort to a few commands, which pass once the bug is f
   const commands = report.match(/^n\d> \w+/gm) ?? [];
   expect(commands.length).toBeLessThanOrEqual(5);
   expect(commands).toContain('n1> sort');
-  expect((await project.harness('replay', 'store/latest', '--set', 'mistake=none')).code).toBe(0);
+  expect((await project.harness('replay', 'store/latest')).code).toBe(1);
 });
 
 it.each(['redis', 'etcd'])('%s keeps its data across restarts and admin calls', async (system) => {
