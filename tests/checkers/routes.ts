@@ -150,6 +150,9 @@ function listsOrders(ids: readonly string[], { ok, indeterminate }: PastOperatio
   return ok.every(({ id }) => ids.includes(id)) && ids.every((id) => possible.includes(id));
 }
 
+// The workload `commands` also needs the faults of a run, so its verdicts are tested in its own folder.
+const { commands: _commands, ...judgedByOperations } = workloads;
+
 const invariants = workloads['invariants'].forSystem!({
   kind: 'service',
   own: {
@@ -164,7 +167,7 @@ export const routes: ReadonlyMap<string, Route> = new Map([
   ...fileModels.map((model) => [`--model ${model}`, byModel(model)] as const),
   ...modelsAndLevels.map((model) => [`--models ${model}`, byLevel(model)] as const),
   ...Object.entries(recordedWorkloads).map(([name, workload]) => [`--workload ${name}`, byWorkload(workload)] as const),
-  ...Object.entries({ ...workloads, invariants, ...programWorkloads, ...labWorkloads }).flatMap(([name, workload]) =>
-    inRun(`run ${name}`, workload),
+  ...Object.entries({ ...judgedByOperations, invariants, ...programWorkloads, ...labWorkloads }).flatMap(
+    ([name, workload]) => inRun(`run ${name}`, workload),
   ),
 ]);

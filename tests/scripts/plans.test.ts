@@ -12,15 +12,14 @@ const plan = (workload: string): RunPlan => planTest({ system: 'two-phase-commit
 const resolve = (given: RunPlan): RunPlan =>
   resolveScript(given, scriptIn(given) ?? scriptOf({}), catalogue, 'bug.json').plan;
 
-// No built-in protocol has logs or watches.
-it.each(Object.keys(catalogue.workloads).filter((name) => !['log', 'watch', 'jobs', 'invariants'].includes(name)))(
-  'the workload %s accepts the calls that it makes',
-  async (workload) => {
-    const test = planTest({ system: 'two-phase-commit', workload, nodeCount: 3, rate: 40, timeLimit: 1, seed: 1 });
-    const script = (await observeRun(test)).recorder.flatScript('stop');
-    expect(resolve(withScript(test.plan, script))).toEqual(withScript(test.plan, script));
-  },
-);
+// No built-in protocol has logs, watches or dumps.
+it.each(
+  Object.keys(catalogue.workloads).filter((name) => !['log', 'watch', 'jobs', 'invariants', 'commands'].includes(name)),
+)('the workload %s accepts the calls that it makes', async (workload) => {
+  const test = planTest({ system: 'two-phase-commit', workload, nodeCount: 3, rate: 40, timeLimit: 1, seed: 1 });
+  const script = (await observeRun(test)).recorder.flatScript('stop');
+  expect(resolve(withScript(test.plan, script))).toEqual(withScript(test.plan, script));
+});
 
 it.each<readonly [string, Call]>([
   ['register', { f: 'write', key: 'k1', value: null }],
