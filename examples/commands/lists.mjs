@@ -3,7 +3,16 @@ import { fileURLToPath } from 'node:url';
 import { Redirect, Refused, defineStore } from 'harness-ts';
 
 const server = fileURLToPath(new URL('server.mjs', import.meta.url));
-const bugs = ['none', 'unlogged-sort', 'local-sort', 'early-delete', 'wrong-count', 'stuck-pop'];
+const bugs = [
+  'none',
+  'unlogged-sort',
+  'local-sort',
+  'early-delete',
+  'wrong-count',
+  'stuck-pop',
+  'crash-at-stop',
+  'unreadable-log',
+];
 
 async function request(url, body) {
   const response = await fetch(url, body && { method: 'POST', body });

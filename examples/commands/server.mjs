@@ -1,5 +1,6 @@
 // A small store of lists. The primary logs each command to disk, and the replicas fetch its log into memory.
-// The variable BUG turns on one of five planted bugs.
+// The variable BUG turns on one of seven planted bugs.
+import assert from 'node:assert';
 import * as fs from 'node:fs';
 import { createServer, get } from 'node:http';
 import { json, text } from 'node:stream/consumers';
@@ -62,6 +63,7 @@ function writeDurably(path, flags, lines) {
 function recover() {
   const saved = fs.existsSync(`${FOLDER}/log`) ? fs.readFileSync(`${FOLDER}/log`, 'utf8') : '';
   log = Array.from(saved.matchAll(/([\w ]+);\n/gy), ([, command]) => command);
+  if (BUG === 'unreadable-log' && log.some((command) => command.startsWith('rename'))) throw new Error('bad log');
   log.forEach(apply);
   writeDurably(`${FOLDER}/next`, 'w', log);
   fs.renameSync(`${FOLDER}/next`, `${FOLDER}/log`);
@@ -105,6 +107,7 @@ function serve(path, body, reply) {
   return reply(200, { lists: Object.fromEntries(lists), itemCount, position: `${epoch} ${log.length}` });
 }
 
+if (BUG === 'crash-at-stop') process.on('SIGTERM', () => assert.fail('requests are still open'));
 if (isPrimary) recover();
 else void follow();
 const [host, port] = ADDRESS.split(':');

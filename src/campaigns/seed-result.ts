@@ -48,6 +48,7 @@ export interface SeedResult {
   readonly isUntested?: boolean | undefined;
   readonly excuses?: RunReport['excuses'];
   readonly checks?: RunReport['checks'];
+  readonly commandTally?: RunReport['commandTally'];
   /** The seconds from the start of the main phase to the first warning that a committed entry was lost, if any. */
   readonly lostCommitAfter?: number;
   /** Set if the replicas of a store still differed at the end of the run. */
@@ -175,6 +176,7 @@ export function seedResult(
     }),
     ...(report.excuses && { excuses: report.excuses }),
     ...(report.checks && { checks: report.checks }),
+    ...(report.commandTally && { commandTally: report.commandTally }),
     ...findLostCommit(report, history),
     ...(report.differingReplicas && { hasDifferingReplicas: true }),
     ...(atCall && {

@@ -1,10 +1,11 @@
 /** The ways in which a node program can fail, and their messages. */
 import type { NodeExit } from '../core/observed/exits.ts';
 import type { NodeId } from '../core/ids.ts';
+import type { ObservationOf } from '../core/observed/observations.ts';
 import { findAbortedFrames, withPosition } from '../core/observed/stack-trace.ts';
 import { type CrashExcerpt, findCrash, quoteLine, quotedLogLines } from './crash-excerpt.ts';
 import { type ProgramEnd, maxOutputBytes } from './program-process.ts';
-import { readExit } from './read-exit.ts';
+import { readExit, readShutdownCrash } from './read-exit.ts';
 
 /**
  * An error that ends a node's program. The first line of the message is a sentence, and any further lines quote the
@@ -60,6 +61,17 @@ export function withOutput(sentence: string, log: string, isExplained = false): 
     isEnd ? 'Its log ends with' : 'Its crash report starts with',
     ...lines.map((line) => `    ${quoteLine(line)}`),
   ].join('\n');
+}
+
+/** Returns what to record if a node has crashed after its stop signal. `output` starts at that signal. */
+export function observeShutdown(
+  node: NodeId,
+  at: number,
+  ending: NodeExit['status'],
+  output: string,
+): ObservationOf<'exit'> | null {
+  const exit = readShutdownCrash(ending, output);
+  return exit && { kind: 'exit', node, at, text: withOutput(`${node} crashed after its stop signal`, output), exit };
 }
 
 type OwnEnd = Extract<ProgramEnd, { kind: 'exit' | 'exec' }>;

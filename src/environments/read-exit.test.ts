@@ -1,7 +1,7 @@
 import { readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { readExit } from './read-exit.ts';
+import { readExit, readShutdownCrash } from './read-exit.ts';
 
 const folder = join(import.meta.dirname, 'testdata/crashes');
 
@@ -135,4 +135,16 @@ it("prefers a program's own error to the line with which its shell reports the e
     former: { message: shell },
   });
   expect(readExit(1, `ready\n${shell}\n`).message).toBe(shell);
+});
+
+it.each([
+  ['go-panic.txt', 2, 'assertion'],
+  ['c-segfault.txt', 'SIGSEGV', 'memory-error'],
+  ['redis-assert.txt', 143, 'assertion'],
+  ['node-error.txt', 1, undefined],
+  ['java-null.txt', 143, undefined],
+])('after a stop signal, the output in %s with the ending %s is a crash of the kind %s', (file, ending, kind) => {
+  const crash = readShutdownCrash(ending, readFileSync(join(folder, file), 'utf8'));
+  expect(crash?.kind).toBe(kind);
+  expect(crash?.circumstances).toEqual(kind && ['shutdown']);
 });

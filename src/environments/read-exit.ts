@@ -1,6 +1,6 @@
 /** Turns the status and the output of a program that has ended into a `NodeExit`. */
 import { withoutProgramExit } from '../core/logs/log-lines.ts';
-import { type ExitKind, type NodeExit, isMemorySignal } from '../core/observed/exits.ts';
+import { type ExitKind, type NodeExit, isMemorySignal, withCircumstances } from '../core/observed/exits.ts';
 import { isErrorLine, logMessage } from '../core/logs/log-message.ts';
 import { redact } from '../core/secrets.ts';
 import { type CrashExcerpt, findCrash, quoteLine, quotedLogLines, timeOfDay } from './crash-excerpt.ts';
@@ -34,6 +34,19 @@ export function readExit(ending: NodeExit['status'], output: string, maxLines: n
     ...(former && (former.message !== message || former.position !== position) && { former }),
     circumstances: [],
   };
+}
+
+/** The endings of a program that has no handler for the stop signal, and of a shell or a JVM that has received it. */
+const stoppedEndings: ReadonlySet<NodeExit['status']> = new Set(['SIGTERM', 143]);
+
+/** Returns null unless a program has crashed after its stop signal. `output` starts at that signal. */
+export function readShutdownCrash(ending: NodeExit['status'], output: string): NodeExit | null {
+  const exit = readExit(ending, output);
+  if (exit.kind !== 'memory-error' && exit.kind !== 'assertion') return null;
+  // A shell's ending says nothing about the server below it. Only a crash report does, and not an error that was logged.
+  const { format } = findCrash(output, quotedLogLines);
+  if (stoppedEndings.has(ending) && (format === undefined || format.isSurvivable === true)) return null;
+  return withCircumstances(exit, 'shutdown');
 }
 
 /** A message is longer than a quoted line, because a C++ assertion starts with the signature of its function. */

@@ -155,7 +155,9 @@ function formatSimilarSeeds(similar: readonly SeedResult[]): string {
 
 function formatFailure(failure: SeedResult, details: ExplorationDetails, hasSummary: boolean): readonly string[] {
   const { seed, kind, reasons } = failure;
-  const { verbose, runCommand, shortCommand, fullCommand } = details;
+  const { verbose, runCommand, fullCommand } = details;
+  // The commands that a seed leaves out depend on the earlier seeds, so the seed alone does not repeat its run.
+  const shortCommand = failure.commandTally === undefined ? details.shortCommand : fullCommand;
   const saved = details.saved.get(seed);
   const output = hasSummary || !saved?.details?.length ? [] : [field('output', saved.details.join('\n'))];
   const explanation = saved?.explanation?.map(([label, lines]) => field(label, lines.join('\n')));

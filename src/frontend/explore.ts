@@ -1,6 +1,7 @@
 /** Runs `explore`, prints its events and its result, and records the result. */
 import type { Observer } from '../campaigns/events.ts';
 import { type ExploreEvent, type ExploreResult, explore, willShrink } from '../campaigns/explore/explore.ts';
+import { programName } from '../campaigns/installation.ts';
 import { requireClaim } from '../campaigns/request.ts';
 import { kindOf } from '../campaigns/kinds/kind-of.ts';
 import { formatRunCommand, planTest } from '../campaigns/run-test.ts';
@@ -8,9 +9,11 @@ import type { SeedTotals } from '../campaigns/seeds/seed-totals.ts';
 import { catalogue as builtIn } from '../catalogue/built-in.ts';
 import { describeMembers } from '../catalogue/resolve-store.ts';
 import { type Definitions, type LoadedDefinitions, loadDefinitions, withResolved } from '../catalogue/configuration.ts';
+import { describeCommandCounts } from '../core/command-tally.ts';
 import { pluralize } from '../core/format.ts';
 import { formatSettings } from '../core/options/settings.ts';
 import { type Test, faultNemesisNames, primaryTargets, randomPrimaryRemarks } from '../run/plan/plan.ts';
+import { repeatCommand } from '../run/plan/command.ts';
 import { formatShard } from '../run/plan/shard.ts';
 import { callsAdmin } from '../run/schedule/selection.ts';
 import {
@@ -30,7 +33,7 @@ import { withNodes } from './nodes.ts';
 import { placeProgram, placeSystems } from './placement.ts';
 import { createCommandRows } from './records/row-reporters.ts';
 import { Summaries, showSeed } from './run-reports.ts';
-import { describeReach, describeSeedKinds } from './search-reach.ts';
+import { describeAvoided, describeReach, describeSeedKinds } from './search-reach.ts';
 import { campaignRemarks, showEvents } from './show-events.ts';
 import { type Terminal, interruptible } from './terminal.ts';
 import type { Result } from './result.ts';
@@ -117,7 +120,10 @@ async function observe(view: View, signal: AbortSignal): Promise<Observer<Explor
     summaries,
   } = view;
   const announce = json === true ? terminal.note : (text: string) => rows.print(text);
-  const repeat = ({ plan }: Test): string => singleSeedCommand(workFlags, plan.seed, view.options);
+  const repeat = (test: Test): string =>
+    test.workload.hasRounds === true
+      ? repeatCommand(test, programName())
+      : singleSeedCommand(workFlags, test.plan.seed, view.options);
   const show = await showEvents(terminal, { progressEvery: rows.progressEvery, repeat });
   return {
     emit(event) {
@@ -209,7 +215,10 @@ function printResult({ options, terminal, rows, workFlags, summaries }: View, re
   for (const warning of result.saved.flatMap(formatSaveWarnings)) terminal.note(warning);
   if (terminal.verbose && result.rotation !== undefined && totals.count > 0)
     for (const line of describeSeedKinds(result.rotation, totals)) terminal.note(line);
+  for (const line of describeAvoided(result.avoidedCommands)) terminal.note(line);
   if (report.outcome.exitCode !== 0) return;
+  for (const line of totals.commandCounts === undefined ? [] : describeCommandCounts(totals.commandCounts))
+    terminal.note(line);
   const test = planTest(setup, setup.request.seed);
   for (const line of describeReach(test, totals, result.replacesLeader)) terminal.note(line);
   noteUnusedNemeses(terminal, test, totals);
@@ -221,7 +230,8 @@ function noteUnusedNemeses(
   { nemeses: used, proven, provenVariants }: SeedTotals,
 ): void {
   const unused = faultNemesisNames(test).filter((name) => !used.includes(name) && proven[name] === undefined);
-  if (unused.length > 0)
+  // The workload `commands` has already said which nemeses it draws from.
+  if (unused.length > 0 && test.workload.hasRounds !== true)
     note(`No seed used ${unused.join(', ')}. Run more seeds, or select fewer nemeses with --nemesis.`);
   const functions = test.selections.find(callsAdmin)?.variants.map(({ name }) => `admin:${name}`) ?? [];
   for (const name of functions.filter((one) => provenVariants[one] === undefined))

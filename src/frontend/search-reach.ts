@@ -22,13 +22,24 @@ export function describeSeedKinds({ rows, kindOf }: SeedRotation, { first, count
   return [`Seeds of each kind: ${counts.join(', ')}.`, ...omitted];
 }
 
-/** Returns no line for a protocol or a node program, and for a store that does not replicate its data. */
+export const describeAvoided = (kinds: readonly string[]): readonly string[] =>
+  kinds.length === 0
+    ? []
+    : [
+        `Repeated failures followed the commands ${joinNames(kinds)}, so most later seeds left those out. To send every command in every seed, add --set avoid=none.`,
+      ];
+
+/**
+ * Returns no line for a protocol or a node program, for a store that does not replicate its data, and for the workload
+ * `commands`, which does not aim at failovers.
+ */
 export function describeReach(
-  { system, plan }: Test,
+  { system, plan, workload }: Test,
   { count, reached }: SeedTotals,
   replacesLeader: boolean,
 ): readonly string[] {
   if (system.kind !== 'store' || reached === undefined || plan.nodes.length < 3 || isStateless(system)) return [];
+  if (workload.hasRounds === true) return [];
   const { leaderChange, stall, adminCall } = reached;
   const counts = `${formatCount(leaderChange)} had a change of leader, ${formatCount(stall)} a paused thread and ${formatCount(adminCall)} an admin call`;
   const missing = listMissingFields(system, replacesLeader);

@@ -1,6 +1,7 @@
 /** A workload defines the operations to generate and the consistency models that can be checked on its histories. */
 import type { Operation } from 'knossos-ts';
 import type { Json } from '../core/json.ts';
+import type { CommandTally } from '../core/command-tally.ts';
 import type { CommandSteps } from '../core/store-commands.ts';
 import type { Call } from '../protocol/client.ts';
 import type { AnyConsistencyModel, Guarantee } from '../protocol/guarantees.ts';
@@ -218,6 +219,8 @@ export type PropertyResult = {
   readonly figures?: { readonly values: { readonly [name: string]: Json }; readonly lines: readonly string[] };
   /** Set by the workload `commands` for a short run. */
   readonly steps?: CommandSteps | undefined;
+  /** Set by the workload `commands`. */
+  readonly tally?: CommandTally;
 } & (
   | {
       /**

@@ -14,6 +14,7 @@ import type {
   ViolationKind,
 } from 'knossos-ts';
 import type { NodeExit } from '../core/observed/exits.ts';
+import type { CommandTally } from '../core/command-tally.ts';
 import type { CommandSteps } from '../core/store-commands.ts';
 import type { NodeWarning } from '../core/observed/node-warnings.ts';
 import type { Json } from '../core/json.ts';
@@ -165,6 +166,8 @@ export interface RunReport {
   readonly figures?: readonly string[];
   /** Set for a short script of the workload `commands`. */
   readonly commandSteps?: CommandSteps;
+  /** Set for the workload `commands`. */
+  readonly commandTally?: CommandTally;
   /** The workload's own measurements, such as stable latencies, as data and as lines of text. Missing if it has none. */
   readonly workloadFigures?: { readonly values: { readonly [name: string]: Json }; readonly lines: readonly string[] };
   /**

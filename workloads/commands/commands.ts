@@ -5,7 +5,6 @@
 import { seconds } from '../../src/core/time.ts';
 import type { Generator } from '../../src/generators/generator.ts';
 import type { Workload, WorkloadPlan } from '../../src/generators/workload.ts';
-import { kindOfCommand } from '../../src/core/command-syntax.ts';
 import {
   type CommandSupport,
   type DumpRequest,
@@ -66,7 +65,6 @@ const create = (support: CommandSupport): Workload => ({
       rounds: Number(plan.values['rounds']),
       maxBurst: Number(plan.values['burst']),
       avoided: String(plan.values['avoid']).split('+').filter(Boolean),
-      kindOf: (command) => kindOfCommand(support.syntax, command),
       dump: dumpRequest(plan),
     }),
   final: (plan) => lastQuietPoint({ ...dumpRequest(plan), ...(support.hasVerify && { verifies: true }) }),

@@ -3,6 +3,7 @@
  * another quiet point. In some rounds the commands continue during the fault. One client makes all calls, so no command
  * is in flight during a quiet point.
  */
+import { listKindsIn } from '../../src/core/command-syntax.ts';
 import { UsageError, messageOf } from '../../src/core/errors.ts';
 import { noKey } from '../../src/core/ids.ts';
 import type { Json } from '../../src/core/json.ts';
@@ -27,7 +28,6 @@ export interface RoundsPlan {
   readonly maxBurst: number;
   /** The kinds of command that are not sent. */
   readonly avoided: readonly string[];
-  readonly kindOf: (command: Json) => string;
   readonly dump: DumpRequest;
 }
 
@@ -102,13 +102,10 @@ class Rounds {
   }
 
   *#send(): Steps {
-    const { avoided, kindOf, support } = this.#plan;
-    const isAvoided = (command: Json): boolean =>
-      avoided.includes(kindOf(command)) ||
-      (support.syntax.simplify?.(command) ?? []).some((part) => avoided.includes(kindOf(part)));
+    const { avoided, support } = this.#plan;
     for (let draws = 0; draws < maxDraws; draws++) {
       const value = blameDefinition(() => JSON.parse(JSON.stringify(this.#draw(this.#names))) as Json);
-      if (avoided.length > 0 && isAvoided(value)) continue;
+      if (avoided.length > 0 && listKindsIn(support.syntax, value).some((kind) => avoided.includes(kind))) continue;
       yield { f: runCommand, key: noKey, value };
       return;
     }

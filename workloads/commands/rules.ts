@@ -9,6 +9,7 @@
  * 5. The store keeps serving.
  */
 import type { Operation } from 'knossos-ts';
+import type { Comparisons } from '../../src/core/command-tally.ts';
 import type { PastFault, RunContext } from '../../src/generators/workload.ts';
 import {
   type CommandResult,
@@ -35,11 +36,7 @@ export type Breach = { readonly offending: Operation } & (
 export interface Ruling {
   /** In the order of the history. */
   readonly breaches: readonly Breach[];
-  /**
-   * The number of comparisons that each rule has made. Rule 1 has `stable` across a fault, and `idle` without one.
-   * `skipped` counts those of the rules 1 and 3 that were unsafe.
-   */
-  readonly counts: Readonly<Record<'stable' | 'idle' | 'replicas' | 'rejected' | 'verify' | 'skipped', number>>;
+  readonly counts: Comparisons;
   /** The first quiet point at which the cluster did not settle, although no rule blames the store for that. */
   readonly unsettled: Operation | undefined;
 }

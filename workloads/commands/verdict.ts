@@ -1,8 +1,7 @@
 /** Turns the ruling on a history of commands into a verdict: the first breach in words, or what a pass has covered. */
 import type { Operation } from 'knossos-ts';
 import { UsageError } from '../../src/core/errors.ts';
-import { formatCount, joinNames, pluralize } from '../../src/core/format.ts';
-import { groupBy } from '../../src/core/group-by.ts';
+import { joinNames, pluralize } from '../../src/core/format.ts';
 import type { Json } from '../../src/core/json.ts';
 import { formatElapsed } from '../../src/core/time-format.ts';
 import type { PropertyResult, PropertyViolation, RunContext } from '../../src/generators/workload.ts';
@@ -15,12 +14,13 @@ import {
   runCommand,
 } from '../../src/core/store-commands.ts';
 import { formatCommand, kindOfCommand } from '../../src/core/command-syntax.ts';
+import { describeCommandCounts } from '../../src/core/command-tally.ts';
 import { listSteps } from './steps.ts';
-import { type Breach, type Ruling, applyRules, haveSameDigests, pointOf, resultOf } from './rules.ts';
+import { tallyCommands } from './tally.ts';
+import { type Breach, type Ruling, applyRules, haveSameDigests, pointOf } from './rules.ts';
 
 /** A run with fewer accepted commands is inconclusive, unless it follows a script. */
 const minAccepted = 20;
-const maxListed = 12;
 const maxTextLength = 200;
 
 /** @throws UsageError if a hook of the definition has a bug. */
@@ -33,17 +33,11 @@ export function judgeCommands(
   const commands = operations.filter(({ f }) => f === runCommand);
   rejectBadHooks(dumps, commands, run);
   const ruling = applyRules(operations, run);
-  const accepted = commands.filter((one) => one.type === 'ok' && resultOf(one) === 'accepted');
-  const kinds = [...groupBy(accepted, ({ input }) => kindOfCommand(support.syntax, input as Json))]
-    .map(([kind, { length }]) => [kind, length] as const)
-    .toSorted((one, other) => other[1] - one[1]);
+  const tally = tallyCommands(support.syntax, operations, ruling);
+  const accepted = Object.values(tally.counts.accepted).reduce((sum, count) => sum + count, 0);
   const figures = {
-    values: { commands: commands.length, accepted: Object.fromEntries(kinds), comparisons: ruling.counts },
-    lines: [
-      `The store accepted ${formatCount(accepted.length)} of ${pluralize(commands.length, 'command')}${kinds.length === 0 ? '' : `: ${abridge(kinds.map(([kind, count]) => `${formatCount(count)} ${kind}`))}`}.`,
-      describeComparisons(ruling.counts),
-      ...describeOmissions(support, operations, dumps),
-    ],
+    values: tally.counts,
+    lines: [...describeCommandCounts(tally.counts), ...describeOmissions(support, operations, dumps)],
   };
   const [breach, ...others] = ruling.breaches;
   const object = breach !== undefined && 'difference' in breach ? breach.difference.object : undefined;
@@ -53,17 +47,12 @@ export function judgeCommands(
     const otherNames = [...new Set(others.map((one) => describeBreach(one, support).name))].filter(
       (name) => name !== violation.name,
     );
-    return { valid: false, summary: violation.name, violation: { ...violation, otherNames }, figures, steps };
+    return { valid: false, summary: violation.name, violation: { ...violation, otherNames }, figures, steps, tally };
   }
-  const gap = findGap(ruling, accepted.length, dumps, run);
-  const summary = gap ?? `no difference in the dumps after ${pluralize(accepted.length, 'accepted command')}`;
-  return { valid: gap === undefined ? true : 'unknown', summary, figures, steps };
+  const gap = findGap(ruling, accepted, dumps, run);
+  const summary = gap ?? `no difference in the dumps after ${pluralize(accepted, 'accepted command')}`;
+  return { valid: gap === undefined ? true : 'unknown', summary, figures, steps, tally };
 }
-
-const abridge = (items: readonly string[]): string =>
-  joinNames(
-    items.length > maxListed ? [...items.slice(0, maxListed - 1), `${items.length - maxListed + 1} more`] : items,
-  );
 
 const shorten = (text: string): string => (text.length > maxTextLength ? `${text.slice(0, maxTextLength)}...` : text);
 
@@ -83,13 +72,6 @@ function rejectBadHooks(dumps: readonly Operation[], commands: readonly Operatio
         `The dumps differ before the first command: ${describeDivergence(differences[0])}. ${advice}`,
       );
   }
-}
-
-function describeComparisons({ stable, replicas, rejected, verify, skipped }: Ruling['counts']): string {
-  const made = `Comparisons: ${formatCount(stable)} of the data before and after a fault, ${formatCount(replicas)} between replicas, and ${formatCount(rejected)} after a rejected command. Integrity checks: ${formatCount(verify)}.`;
-  return skipped === 0
-    ? made
-    : `${made} Skipped: ${formatCount(skipped)}, after a command with an unknown outcome or a fault that the claims do not cover.`;
 }
 
 function describeOmissions(

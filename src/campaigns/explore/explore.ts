@@ -6,6 +6,7 @@ import { pluralize } from '../../core/format.ts';
 import { everything } from '../../core/options/nemesis-list.ts';
 import { find } from '../../run/plan/catalogue.ts';
 import { describeUnrepeatable } from '../../run/plan/command.ts';
+import type { PlanRequest } from '../../run/plan/expand.ts';
 import type { Test } from '../../run/plan/plan.ts';
 import { seedRange } from '../../run/plan/shard.ts';
 import type { FinishedRun } from '../../run/finish.ts';
@@ -19,6 +20,7 @@ import { type ExploreOptions, defaultResultsFolder, maxSeeds } from '../options.
 import { buildRequest, requireSafeSeeds } from '../request.ts';
 import { type Setup, planTest } from '../run-test.ts';
 import { type CampaignResult, type Campaign, runCampaign } from '../seeds/campaign.ts';
+import { maxKeptRuns } from '../seeds/first-runs.ts';
 import { selectExamples } from '../seeds/failure-groups.ts';
 import { type Seeds, isFutile, isOnlyExit, pastExits } from '../seeds/run-seeds.ts';
 import { SeedPool } from '../seeds/seed-pool.ts';
@@ -28,6 +30,7 @@ import { type ShrunkFailure, shrinkFailure } from '../shrink/shrink-failure.ts';
 import { requireFolder } from '../writable.ts';
 import type { DeterminismCheck } from '../seeds/determinism.ts';
 import { listAddedNemeses } from './tables/store-seeds.ts';
+import { AvoidedCommands } from './avoided-commands.ts';
 import { Examples } from './examples.ts';
 import { type Exploration, judgeExploration, judgeWithinBudget, seedsPerMachine } from './exploration.ts';
 import { FollowUps } from './follow-ups.ts';
@@ -80,6 +83,8 @@ export interface ExploreResult extends CampaignResult<Exploration> {
   readonly replacesLeader: boolean;
   /** The kinds of seed of a node program or a store. */
   readonly rotation: SeedRotation | undefined;
+  /** The kinds of command that most of the last seeds have left out, because they came before repeated failures. */
+  readonly avoidedCommands: readonly string[];
   /** The run that decided the outcome in place of the seeds. */
   readonly neverWorked: FinishedRun | undefined;
   /** Whether the seeds used all the time of `for`. */
@@ -111,6 +116,7 @@ export async function explore(
     testFor: planSeed(search),
     shrunk,
     rotation: search.rotation,
+    avoidedCommands: search.avoided.kinds,
     replacesLeader: preparation?.measured.replacesLeader === true,
     neverWorked: preparation?.neverWorked,
   };
@@ -124,6 +130,7 @@ interface Search {
   /** Undefined without the option `for`. */
   readonly isOutOfTime?: Seeds['isOutOfTime'];
   readonly seeds: FollowUps;
+  readonly avoided: AvoidedCommands;
   readonly preparation?: Preparation;
   readonly rotation?: SeedRotation | undefined;
 }
@@ -151,7 +158,7 @@ function planSearch(options: Search['options'], definitions: Definitions, observ
   const kind = kindOf(find('system', request.system, catalogue.systems));
   const range = chooseSeeds(options, request.seed, kind);
   const seeds = new FollowUps(createSwarm(request, setup.chosen, catalogue, options.search));
-  const search = { options, setup, kind, range, seeds };
+  const search = { options, setup, kind, range, seeds, avoided: new AvoidedCommands() };
   const requested = (): Test => planTest(setup, range.first);
   const added =
     searches[options.search ?? defaultSearch].churn === 'focused'
@@ -172,14 +179,17 @@ function chooseSeeds({ seeds, shard, for: budget }: ExploreOptions, seed: number
 
 /** Measures a node program or a store, so that the seeds draw times that fit it. */
 async function calibrate(search: Search, { emit }: Observer<ExploreEvent>, signal: AbortSignal): Promise<Search> {
-  const { options, setup, kind } = search;
+  const { options, setup, kind, avoided } = search;
   if (kind.prepareSearch === null) return search;
   const preparation = await kind.prepareSearch(setup, signal);
   const { request, measured, addedNemeses } = preparation;
   const omitted = kind.measuresNemeses ? describeOmittedFaults(setup, addedNemeses) : null;
   const swarm = createSwarm(request, setup.chosen, setup.catalogue, options.search, measured);
   emit({ type: 'calibrated', preparation, omitted, workloads: swarm.workloads ?? [] });
-  const seeds = new FollowUps(swarm, measured.failsOver && request.liveness === true);
+  if (swarm.omitsCommands === true)
+    note(setup.observer, 'The flags rule out the workload commands. To see why, add --workload commands.');
+  const draw = (seed: number): PlanRequest => avoided.apply(swarm(seed));
+  const seeds = new FollowUps(draw, measured.failsOver && request.liveness === true);
   return { ...search, preparation, seeds, rotation: swarm.rotation };
 }
 
@@ -208,6 +218,7 @@ async function runSearch(search: Search, pool: SeedPool, { emit }: Observer<Expl
     determinism: checkDeterminism(search),
     onResult: (result) => {
       examples.add(result);
+      search.avoided.add(result);
       if (isStopped(result) && stoppedSeeds++ === 0) note(setup.observer, `Seed ${result.seed}: ${result.reasons[0]}`);
       explainExit(result);
     },
@@ -228,7 +239,7 @@ async function runSearch(search: Search, pool: SeedPool, { emit }: Observer<Expl
 
 /** One failure per symptom is saved, up to this many. A store's own commands often show many unrelated bugs. */
 const maxSavedRuns = (failures: readonly SeedResult[]): number =>
-  failures.some(({ workload }) => workload === 'commands') ? 20 : 3;
+  failures.some(({ workload }) => workload === 'commands') ? maxKeptRuns : 3;
 
 function checkDeterminism(search: Search): DeterminismCheck {
   const { options, setup, kind, range } = search;

@@ -12,7 +12,7 @@ import { drawLiveness } from '../calibration/recovery-time.ts';
 import { listAlternatives } from './draw-options.ts';
 import { type Search, defaultSearch, drawsWorkloads, searches } from '../searches.ts';
 import { drawSwarm, expandWidest } from './protocols/swarm.ts';
-import { commandSeeds, findCommandTest } from './tables/command-seeds.ts';
+import { commandSeeds, findCommandTest, offersCommands } from './tables/command-seeds.ts';
 import { programSeeds, programTimeout } from './tables/program-seeds.ts';
 import { type SearchContext, type SeedKind, type SeedRotation, rotateKinds } from './tables/seed-kind.ts';
 import { storeSeeds } from './tables/store-seeds.ts';
@@ -25,6 +25,8 @@ import { listWorkloads } from './tables/store-workloads.ts';
 export type Swarm = ((seed: number) => PlanRequest) & {
   readonly rotation?: SeedRotation;
   readonly workloads?: readonly string[];
+  /** Whether the seeds would draw the workload `commands`, but the user's flags rule it out. */
+  readonly omitsCommands?: boolean;
 };
 
 /** The limits of the timeout of a node program or a store, in seconds. */
@@ -62,7 +64,8 @@ export function createSwarm(
     const workloads = listWorkloads(request, widest, isOpen ? Object.keys(catalogue.workloads) : [], expandOther);
     const added = isOpen ? findCommandTest(request, widest, expandOther) : undefined;
     const commands = widest.workload.hasRounds === true ? widest : added;
-    return createTableSwarm({ base, widest, workloads, commands, policy: searches[search] }, measured);
+    const swarm = createTableSwarm({ base, widest, workloads, commands, policy: searches[search] }, measured);
+    return Object.assign(swarm, { omitsCommands: isOpen && offersCommands(widest) && commands === undefined });
   }
   // An alternative is expanded on its own, because its claims determine the faults and node counts.
   const alternatives = (searches[search].isDeep === true ? listAlternatives(base, widest) : []).flatMap((setting) => {
@@ -86,11 +89,9 @@ export function createSwarm(
 }
 
 /** Omits `commandSeeds` for a store without commands of its own, so that a search does not report it as unavailable. */
-function chooseStoreSeeds({ system, workload }: Test): readonly SeedKind[] {
-  if (workload.hasRounds === true) return [commandSeeds];
-  return system.kind === 'store' && system.commands?.syntax.onlyIfNamed !== true && system.commands !== undefined
-    ? [...storeSeeds, commandSeeds]
-    : storeSeeds;
+function chooseStoreSeeds(test: Test): readonly SeedKind[] {
+  if (test.workload.hasRounds === true) return [commandSeeds];
+  return offersCommands(test) ? [...storeSeeds, commandSeeds] : storeSeeds;
 }
 
 function createTableSwarm(known: Omit<SearchContext, 'measured' | 'pace'>, calibration?: Measurements): Swarm {

@@ -2,6 +2,7 @@
  * Totals over a range of seeds. They are plain data of bounded size, and the totals of consecutive ranges can be
  * merged, so several machines can share a campaign.
  */
+import type { CommandCounts } from '../../core/command-tally.ts';
 import type { CheckAccount } from '../../report/checks.ts';
 import { combineFigures } from '../../report/figures.ts';
 import type { Likeness } from '../../report/known-failures.ts';
@@ -63,6 +64,8 @@ export interface SeedTotals {
   readonly leaderChanges: number;
   /** How many seeds reached each hard state. The shards of older versions lack it. */
   readonly reached?: Reached | undefined;
+  /** The sums over the seeds with the workload `commands`, if there are any. */
+  readonly commandCounts?: CommandCounts | undefined;
   /** The number of simulated steps, summed over all seeds. */
   readonly events: number;
   /** The number of seeds that were run twice. */
@@ -137,6 +140,7 @@ export function toTotals(result: SeedResult): SeedTotals {
       stall: Number('pause:thread' in provenVariants),
       adminCall: Number('admin' in proven),
     },
+    ...(result.commandTally && { commandCounts: result.commandTally.counts }),
     events: trace?.events ?? 0,
     compared: Number(result.compared),
     nemeses,
@@ -174,6 +178,7 @@ export function mergeTotals(earlier: SeedTotals, later: SeedTotals): SeedTotals 
     figures: roundDuration(combineFigures([earlier.figures, later.figures])),
     leaderChanges: sum('leaderChanges'),
     reached: earlier.reached && later.reached && addCounts(earlier.reached, later.reached),
+    commandCounts: addCommandCounts(earlier.commandCounts, later.commandCounts),
     events: sum('events'),
     compared: sum('compared'),
     nemeses: union(earlier.nemeses, later.nemeses),
@@ -197,6 +202,15 @@ function addCounts<T extends Counts>(one: T, later: T): T {
   const total: Record<string, number> = { ...one };
   for (const name in later) total[name] = (total[name] ?? 0) + (later[name] ?? 0);
   return total as T;
+}
+
+function addCommandCounts(one: CommandCounts | undefined, later: CommandCounts | undefined): CommandCounts | undefined {
+  if (one === undefined || later === undefined) return one ?? later;
+  return {
+    commands: one.commands + later.commands,
+    accepted: addCounts(one.accepted, later.accepted),
+    comparisons: addCounts(one.comparisons, later.comparisons),
+  };
 }
 
 /** Rounds the duration to microseconds, so that sums do not depend on the order of addition. */

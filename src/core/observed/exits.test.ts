@@ -32,7 +32,8 @@ it('judges each kind of exit in each circumstance, without and with --fail-on cr
     thread-stall     fails/fails      fails/fails      excused/fails    excused/fails
     message-fault    fails/fails      excused/fails    excused/fails    noted/noted
     restart-policy   fails/fails      excused/fails    excused/fails    noted/noted
-    restart          fails/fails      excused/fails    excused/fails    noted/noted"
+    restart          fails/fails      excused/fails    excused/fails    noted/noted
+    shutdown         excused/fails    excused/fails    routine/routine  routine/routine"
   `);
 });
 

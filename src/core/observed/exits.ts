@@ -44,6 +44,7 @@ export const circumstances = [
   'message-fault',
   'restart-policy',
   'restart',
+  'shutdown',
 ] as const;
 
 export type Circumstance = (typeof circumstances)[number];
@@ -83,6 +84,8 @@ const rules: { readonly [Name in Circumstance]: Rule } = {
   'restart-policy': ['under its restart policy', 'fails', 'excused', 'excused', 'noted'],
   // A restarted node may have to wait for a peer, or for a lease to expire.
   restart: ['while it was restarting', 'fails', 'excused', 'excused', 'noted'],
+  // A crash on the way out does not break a consistency claim. The workload `commands` does not accept this excuse.
+  shutdown: ['during a graceful stop', 'excused', 'excused', 'routine', 'routine'],
 };
 
 export const mainCircumstance = (exit: NodeExit): Circumstance | undefined =>

@@ -33,6 +33,7 @@ import { NodeStartError, type StartFailure, isRefusal } from '../stores/start-fa
 import { createStore } from '../stores/store-cluster.ts';
 import { SuspicionWatch } from './suspicion-watch.ts';
 import { poll } from '../os/timeouts.ts';
+import { observeShutdown } from '../program-error.ts';
 import { readExit } from '../read-exit.ts';
 import { toStepExit } from '../step-crash.ts';
 
@@ -378,6 +379,10 @@ export class RealCluster implements Cluster {
       ...startTimeout(system),
       onStarted: () => this.#restartHook.started(name),
       onEnded: (incarnation) => this.#suspicions?.ended(name, incarnation),
+      onShutdown: ({ signal, code }, output) => {
+        const crash = observeShutdown(name, this.world.now(), signal ?? code, output);
+        if (crash !== null) this.#observations.push(crash);
+      },
       onExit: (ended, text, log) => {
         const [at, circumstances] = [this.world.now(), this.faults.circumstancesOf(name)];
         const exit = { ...readExit(ended.signal ?? ended.code, log), circumstances };

@@ -3,7 +3,7 @@
  * from the active faults. State changes are serialized, so overlapping faults can be applied in any order. A kill takes
  * precedence over a pause, and a node that restarts during a pause is paused as soon as it has responded once.
  */
-import { HarnessError, isUsageError, messageOf } from '../../core/errors.ts';
+import { HarnessError, ignoreErrors, isUsageError, messageOf } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
 import type { Inspection } from '../../core/inspection.ts';
 import {
@@ -89,6 +89,8 @@ export interface RealNodeOptions {
   responds(incarnation: number): Promise<boolean>;
   /** Called when the node exits unexpectedly. `log` is the end of its log. */
   onExit(exit: Exit, text: string, log: string): void;
+  /** Called when the node has exited after its stop signal. `output` starts at that signal. */
+  readonly onShutdown?: (exit: Exit, output: string) => void;
   /** Called whenever the node's program has been started. It may not listen yet. */
   readonly onStarted?: () => void;
   /** Called as soon as an incarnation is known to have ended, for any reason. */
@@ -293,8 +295,11 @@ export class RealNode {
   /** Sends the stop signal, waits for at most the grace period, and describes the outcome. */
   async #terminate(incarnation: Incarnation): Promise<string> {
     this.#log('is being stopped gracefully');
+    const log = ignoreErrors(() => divertLog(this.#options.folder));
     const policy = await incarnation.terminate();
-    return describeStop((await withTimeout(inMilliseconds(policy.gracePeriod), incarnation.exited)) !== null, policy);
+    const exit = await withTimeout(inMilliseconds(policy.gracePeriod), incarnation.exited);
+    if (exit !== null) this.#options.onShutdown?.(exit, ignoreErrors(() => log?.read()) ?? '');
+    return describeStop(exit !== null, policy);
   }
 
   /** Waits until a killed incarnation is gone, and returns a description. Returns null if none was killed. */

@@ -189,7 +189,7 @@ export class ClusterNodes {
       logClient: logs === null ? undefined : (line) => logs.addClientLine(line),
       onRefusal: (node, call) => this.#refused(node, call),
       onFailure: (failure) => this.fail(failure),
-      onServiceExit: (exit) => void this.observations.push(exit),
+      onExit: (exit) => void this.observations.push(exit),
       isStartDisturbed: () => this.faults.affectedAtStart.length > 0,
       hasFaults: () => this.faults.isAnyInEffect,
     });

@@ -1,13 +1,14 @@
 /** etcd: the Raft-based key-value store that Kubernetes uses. */
 import type { ServiceSystem } from '../../../src/protocol/system.ts';
 import { defineStore } from '../../../src/store-api/define-store.ts';
-import { etcd as client, etcdOptions } from '../../clients/etcd/etcd.ts';
+import { etcdCommands } from '../../clients/etcd/commands/commands.ts';
+import { type EtcdClient, etcd as client, etcdOptions } from '../../clients/etcd/etcd.ts';
 import { ifFast, tuningOption } from '../vendor-defaults.ts';
 import { compact, snapshot, transferLeadership } from './admin.ts';
 
 const isAt = (peer: string, urls: readonly string[]): boolean => urls.includes(`http://${peer}`);
 
-export const etcd: ServiceSystem = defineStore({
+export const etcd: ServiceSystem = defineStore<EtcdClient>({
   ...client,
   name: 'etcd',
   title: 'etcd',
@@ -54,6 +55,7 @@ export const etcd: ServiceSystem = defineStore({
       if (!members.some(({ peerURLs }) => isAt(peer, peerURLs)))
         await cluster.memberAdd({ peerURLs: [`http://${peer}`] });
   },
+  commands: { ...etcdCommands.commands, onlyIfNamed: false },
   admin: {
     compact: ({ connection }) => compact(connection),
     defragment: ({ connection }) => connection.maintenance.defragment(),

@@ -1,6 +1,7 @@
 /** Redis with Sentinel: replicas follow a primary, and the Sentinels promote a replica when the primary fails. */
 import type { ServiceSystem } from '../../../src/protocol/system.ts';
 import { defineStore } from '../../../src/store-api/define-store.ts';
+import { redisCommands } from '../../clients/redis/commands/commands.ts';
 import { isStartedByHarness } from '../password.ts';
 import { admin } from './admin.ts';
 import { redisClient } from './client.ts';
@@ -23,6 +24,7 @@ export const redis: ServiceSystem = defineStore({
   command: ({ folder }) => serverAndSentinelCommand(folder),
   claim: 'eventual',
   admin,
+  commands: { ...redisCommands.commands, onlyIfNamed: false },
   likelyCause: (violation, options) =>
     explainPowerLoss(violation, options) ?? redisClient.likelyCause?.(violation, options),
   async ready({ server }, address) {

@@ -9,17 +9,20 @@ import { userSettings } from '../../request.ts';
 import { drawSystem } from '../draw-options.ts';
 import type { SearchContext, SeedKind } from './seed-kind.ts';
 
+/** Whether the store has commands that a search may use although the user has not named their workload. */
+export const offersCommands = ({ system }: Test): boolean =>
+  system.kind === 'store' && system.commands !== undefined && system.commands.syntax.onlyIfNamed !== true;
+
 /**
  * Returns the test with the workload `commands`, if a search that draws its workloads may use it. `expand` throws a
  * UsageError if the user's options rule it out.
  */
 export function findCommandTest(
   request: PlanRequest,
-  { system }: Test,
+  widest: Test,
   expand: (request: PlanRequest) => Test,
 ): Test | undefined {
-  const support = system.kind === 'store' ? system.commands : undefined;
-  if (support === undefined || support.syntax.onlyIfNamed === true) return undefined;
+  if (!offersCommands(widest)) return undefined;
   try {
     const test = expand({ ...request, workload: 'commands', pattern: undefined });
     return claimsOf(test).some(({ model }) => model === test.workload.property?.name) ? test : undefined;

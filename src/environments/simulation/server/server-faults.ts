@@ -9,6 +9,7 @@ import { ServerDisk } from '../disk/server-disk.ts';
 import type { ServerParts } from './server-parts.ts';
 import { Streams } from './streams.ts';
 import { type Corruption, type Result, defaultStop, describeStop, failure, success } from '../../faults.ts';
+import { observeShutdown } from '../../program-error.ts';
 import { corruptFolder } from '../../corruption.ts';
 
 export class ServerFaults {
@@ -33,7 +34,11 @@ export class ServerFaults {
       });
     };
     finishAfter(defaultStop.gracePeriod, false);
-    machine.terminate(() => finishAfter(seconds(0), true));
+    machine.terminate((ending, output) => {
+      const crash = observeShutdown(node, timeline.now(), ending, output);
+      if (crash !== null) this.#parts.onExit(crash);
+      finishAfter(seconds(0), true);
+    });
   }
 
   /** Must be called before a node is killed to simulate a power loss, so that its connections are left half-open. */

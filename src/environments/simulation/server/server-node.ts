@@ -6,6 +6,7 @@ import { constants } from 'node:os';
 import { StringDecoder } from 'node:string_decoder';
 import type { NodeId } from '../../../core/ids.ts';
 import type { Inspection } from '../../../core/inspection.ts';
+import type { NodeExit } from '../../../core/observed/exits.ts';
 import { type Instant, type Now, instant, nanoseconds } from '../../../core/time.ts';
 import type { Effects, Input, Machine, NodeContext, ProtocolTypes } from '../../../protocol/protocol.ts';
 import { type ProgramLog, maxLogLength } from '../program/program-log.ts';
@@ -47,7 +48,7 @@ export class ServerNode implements Machine<ProtocolTypes> {
   #isStopped = false;
   #wakeAt: Instant | null = null;
   /** Set after SIGTERM. */
-  #onExit: (() => void) | null = null;
+  #onExit: ((ending: NodeExit['status']) => void) | null = null;
 
   /** Does not start the server. The server starts in a separate step, at the same instant. */
   constructor({ self, random }: NodeContext, options: ServerNodeOptions) {
@@ -84,7 +85,7 @@ export class ServerNode implements Machine<ProtocolTypes> {
       else if (event.number > standardStreams.stderr) this.#sockets.handle(event);
       else this.#readOutput(this.#decoder.write(event.bytes), effects);
     }
-    if (end?.kind === 'exit' && this.#onExit !== null) return this.#onExit();
+    if (end?.kind === 'exit' && this.#onExit !== null) return this.#onExit(end.signal ?? end.code);
     if (end !== null) {
       // The threads that outlive an exit belong to child processes, and do not explain it.
       const diagnosis = { ...supervisor.diagnose(), ...(end.kind === 'exit' ? { threads: [] } : {}) };
@@ -114,9 +115,14 @@ export class ServerNode implements Machine<ProtocolTypes> {
     return this.#options.supervisor.takeStacks();
   }
 
-  /** Sends SIGTERM to the server's processes. Their exit is then no crash, and calls `onExit`, possibly more than once. */
-  terminate(onExit: () => void): void {
-    this.#onExit = onExit;
+  /** Sends SIGTERM to the server's processes. Their exit then calls `onExit` once, with their output since the signal. */
+  terminate(onExit: (ending: NodeExit['status'], output: string) => void): void {
+    const lengthAtSignal = this.#outputLength;
+    this.#onExit = (ending) => {
+      const { tail } = this.#options.log;
+      this.#onExit = () => {};
+      onExit(ending, tail.slice(Math.max(0, tail.length - (this.#outputLength - lengthAtSignal))));
+    };
     this.send({ kind: eventKinds.signal, number: constants.signals.SIGTERM, data: '' });
   }
 

@@ -47,8 +47,8 @@ export interface ServersOptions {
   readonly onRefusal: (node: string, call: string) => void;
   /** Called if the clients, or a Compose service that is not a node, can no longer run. */
   readonly onFailure: (failure: Observation) => void;
-  /** Called when a Compose service that is not a node has exited, and its policy restarts it. */
-  readonly onServiceExit: (exit: Observation) => void;
+  /** Called when a node has crashed during a graceful stop, or a restart policy restarts a service that is not a node. */
+  readonly onExit: (exit: Observation) => void;
   /** Whether a fault has hit a node during its first start. */
   readonly isStartDisturbed: () => boolean;
   /** Whether any fault is in effect. */

@@ -37,7 +37,7 @@ export function judgeExits(
 ): JudgedExits {
   const restarted = ofKind(observationsIn(run.marks), 'exit')
     .filter((one) => !unstarted.some((finding) => isAttemptOf(finding, one)))
-    .map((one) => withLostData(test, run, one));
+    .map((one) => withLostData(test, run, withoutShutdown(test, one)));
   // A node that may stay down should refuse to start. If it crashes instead, that is an excused exit too.
   const crashed = down.flatMap(({ node, at, text, exit }): readonly ExitEvent[] =>
     exit?.kind === 'memory-error' || exit?.kind === 'assertion'
@@ -68,6 +68,12 @@ const isAttemptOf = (finding: FindingReport, one: ExitEvent): boolean =>
   finding.node === one.node &&
   one.exit.circumstances.includes('restart') &&
   isSameWhenShrunk(toIdentity({ ...finding, kind: one.kind }), toIdentity(one));
+
+/** The workload `commands` requires that a store stops without a crash. */
+function withoutShutdown({ workload }: Test, one: ExitEvent): ExitEvent {
+  if (workload.hasRounds !== true) return one;
+  return { ...one, exit: { ...one.exit, circumstances: one.exit.circumstances.filter((name) => name !== 'shutdown') } };
+}
 
 /** A corruption counts even if it was not confirmed, because a file may still have changed. */
 const withCorruption = ({ faults }: Run, one: ExitEvent): ExitEvent =>

@@ -20,16 +20,17 @@ export function checkProperty(
   finalFrom: number | null,
   fellBehind: boolean,
   run?: RunContext,
-): { readonly property?: ModelResult } & Pick<RunReport, 'workloadFigures' | 'commandSteps'> {
+): { readonly property?: ModelResult } & Pick<RunReport, 'workloadFigures' | 'commandSteps' | 'commandTally'> {
   if (property === undefined) return {};
   const checked = property.check(operations, finalFrom, run);
   const isExcused = fellBehind && checked.valid === false && checked.violation.isOverdue === true;
   const result = isExcused ? excuseOverdue(checked, 'the run fell far behind the real clock') : checked;
-  const { figures, steps } = result;
+  const { figures, steps, tally } = result;
   return {
     property: toModelResult(result),
     ...(figures && { workloadFigures: figures }),
     ...(steps && { commandSteps: steps }),
+    ...(tally && { commandTally: tally }),
   };
 }
 

@@ -41,7 +41,7 @@ export interface ProjectOptions {
   readonly logService: ((name: string, line: string) => void) | undefined;
   readonly onRefusal: (name: string, call: string) => void;
   readonly onFailure: (failure: Observation) => void;
-  readonly onServiceExit: (exit: Observation) => void;
+  readonly onExit: (exit: Observation) => void;
 }
 
 interface Member {
@@ -263,7 +263,7 @@ export class SimulatedProject {
 
   /** A service that fails for good makes the run inconclusive, because the nodes or the clients may need it. */
   #onEnd(member: Member, auxiliary: AuxiliaryService, end: ProgramEnd, output: string): void {
-    const [{ service, restarts }, { timeline, onFailure, onServiceExit }] = [member, this.#options];
+    const [{ service, restarts }, { timeline, onFailure, onExit }] = [member, this.#options];
     const { kind, message: text, exit } = explainServerEnd(service.name as NodeId, end, output, true);
     const failure = toFailure(service.name as NodeId, end, output, true);
     if (failure !== null) this.#recordExit(member, failure);
@@ -272,7 +272,7 @@ export class SimulatedProject {
     const [at, circumstances] = [timeline.now(), policyCircumstances(false, this.isReady)];
     const delay = mayRestart ? restarts.decide({ at, isSuccess, isExpected: isSuccess }) : null;
     if (delay !== null && exit !== undefined) {
-      onServiceExit({ kind: 'exit', node: service.name, at, text, exit: { ...exit, circumstances } });
+      onExit({ kind: 'exit', node: service.name, at, text, exit: { ...exit, circumstances } });
       timeline.after(delay, () => auxiliary.start(service));
     } else if (isSuccess) this.#finished.push(member);
     else {

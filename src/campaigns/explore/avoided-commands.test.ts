@@ -1,0 +1,62 @@
+import { expect, test } from 'vitest';
+import { fakeSeedResult } from '../testing/seed-results.ts';
+import { AvoidedCommands } from './avoided-commands.ts';
+
+const comparisons = { stable: 0, idle: 0, replicas: 0, rejected: 0, verify: 0, skipped: 0 };
+
+/** A seed with one burst of these kinds. It has failed if it has a symptom. */
+const seed = (kinds: string, symptom?: string) =>
+  fakeSeedResult(1, {
+    ...(symptom !== undefined && { kind: 'violated', identity: symptom }),
+    commandTally: {
+      counts: { commands: 0, accepted: {}, comparisons },
+      bursts: Object.fromEntries(kinds.split(' ').map((kind) => [kind, 1])),
+      suspects: kinds.split(' '),
+    },
+  });
+
+function after(...results: ReturnType<typeof seed>[]) {
+  const avoided = new AvoidedCommands();
+  for (const result of results) avoided.add(result);
+  return avoided;
+}
+
+const repeated = [seed('push pop'), seed('push sort', 'order'), seed('push pop sort', 'order')];
+
+test('the command that precedes repeated failures is blamed, and not one that passing seeds send too', () => {
+  expect(after(...repeated).kinds).toEqual(['sort']);
+});
+
+test('one failure blames nothing, and neither do two with different symptoms', () => {
+  expect(after(seed('sort', 'order'), seed('sort', 'hang')).kinds).toEqual([]);
+});
+
+test('a symptom with two causes blames both', () => {
+  const causes = ['sort', 'move', 'sort', 'move'].map((kind) => seed(kind, 'order'));
+  expect(after(...causes).kinds).toEqual(['move', 'sort']);
+});
+
+test('a wrong guess is withdrawn if the failure returns without that command', () => {
+  const first = [seed('sort'), seed('trim sort', 'order'), seed('trim sort', 'order')];
+  expect(after(...first).kinds).toEqual(['trim']);
+  expect(after(...first, seed('sort', 'order')).kinds).toEqual(['sort']);
+});
+
+const request = (number: number, set = {}) => ({ system: 'lists', seed: number, workload: 'commands', set });
+
+test('most seeds leave the command out, and a seed keeps the request with which it has started', () => {
+  const avoided = new AvoidedCommands();
+  const numbers = Array.from({ length: 100 }, (_, index) => index);
+  const count = (offset: number) =>
+    numbers.filter((one) => avoided.apply(request(offset + one)).set?.['workload.avoid'] === 'sort').length;
+  expect(count(0)).toBe(0);
+  for (const result of repeated) avoided.add(result);
+  expect(count(0)).toBe(0);
+  expect(count(100)).toBeGreaterThan(60);
+  expect(count(100)).toBeLessThan(90);
+});
+
+test("the user's own choice stays", () => {
+  const requests = [1, 2, 3, 4].map((number) => request(number, { avoid: 'none' }));
+  expect(requests.map((one) => after(...repeated).apply(one))).toEqual(requests);
+});

@@ -1,0 +1,66 @@
+/**
+ * Keeps one frequent bug from ending most seeds of the workload `commands`, which would hide the other bugs.
+ *
+ * Once several seeds have failed with the same symptom, later seeds leave out the kind of command that best explains those
+ * failures: it was sent just before many of them, and in few other bursts. This is the Ochiai score of spectrum-based fault
+ * localization (Abreu et al. 2007). It needs no further run, and it corrects itself: if the symptom returns without that
+ * command, another kind explains it better.
+ */
+import type { PlanRequest } from '../../run/plan/expand.ts';
+import { seeded } from '../../core/random.ts';
+import { type SeedResult, isFailing } from '../seed-result.ts';
+
+/** A kind of command is blamed only if it was sent before at least this many failures with one symptom. */
+const minFailures = 2;
+
+/** The other seeds send every command, because a blamed command may be innocent, or have a second bug. */
+const avoidProbability = 0.75;
+
+/** The kinds of command that were sent just before one failure. */
+type Suspects = readonly string[];
+
+export class AvoidedCommands {
+  /** For each kind of command, the number of bursts of all seeds that had it. */
+  readonly #bursts = new Map<string, number>();
+  readonly #failuresBySymptom = new Map<string | undefined, Suspects[]>();
+  /** The kinds that are blamed now, by symptom. */
+  readonly #blamed = new Map<string | undefined, readonly string[]>();
+  /** What each seed leaves out. It is fixed when the seed starts, because saving and shrinking must repeat that run. */
+  readonly #bySeed = new Map<number, readonly string[]>();
+
+  /** The kinds of command that most seeds leave out from now on. */
+  get kinds(): readonly string[] {
+    return [...new Set([...this.#blamed.values()].flat())].toSorted();
+  }
+
+  add(result: SeedResult): void {
+    const { commandTally: tally, identity } = result;
+    if (tally === undefined) return;
+    for (const [kind, count] of Object.entries(tally.bursts))
+      this.#bursts.set(kind, (this.#bursts.get(kind) ?? 0) + count);
+    if (!isFailing(result)) return;
+    const failures = [...(this.#failuresBySymptom.get(identity) ?? []), tally.suspects];
+    this.#failuresBySymptom.set(identity, failures);
+    this.#blamed.set(identity, this.#blame(failures));
+  }
+
+  /** Adds the option `avoid` to the request of a seed, unless the user has set it. */
+  apply(request: PlanRequest): PlanRequest {
+    const { seed, workload, set = {} } = request;
+    if (workload !== 'commands' || 'avoid' in set || 'workload.avoid' in set) return request;
+    const kinds = this.#bySeed.get(seed) ?? (seeded(seed).fork('avoid').chance(avoidProbability) ? this.kinds : []);
+    this.#bySeed.set(seed, kinds);
+    return kinds.length === 0 ? request : { ...request, set: { ...set, 'workload.avoid': kinds.join('+') } };
+  }
+
+  /** One symptom may have several causes, so this goes on with the failures that the best kind does not explain. */
+  #blame(failures: readonly Suspects[]): readonly string[] {
+    const [best] = [...new Set(failures.flat())]
+      .map((kind) => ({ kind, count: failures.filter((suspects) => suspects.includes(kind)).length }))
+      .filter(({ count }) => count >= minFailures)
+      .map(({ kind, count }) => ({ kind, score: count ** 2 / (this.#bursts.get(kind) ?? count) }))
+      .toSorted((one, other) => other.score - one.score);
+    if (best === undefined) return [];
+    return [best.kind, ...this.#blame(failures.filter((suspects) => !suspects.includes(best.kind)))];
+  }
+}

@@ -1,0 +1,47 @@
+/** What a run of the workload `commands` has sent and compared. A search adds up the tallies of its seeds. */
+import { formatCount, joinNames, pluralize } from './format.ts';
+
+type Counts = { readonly [kind: string]: number };
+
+/**
+ * The number of comparisons that each rule has made. Rule 1 has `stable` across a fault, and `idle` without one.
+ * `skipped` counts those of the rules 1 and 3 that were unsafe.
+ */
+export type Comparisons = Readonly<Record<'stable' | 'idle' | 'replicas' | 'rejected' | 'verify' | 'skipped', number>>;
+
+export type CommandCounts = {
+  readonly commands: number;
+  /** The number of accepted commands, by kind. */
+  readonly accepted: Counts;
+  readonly comparisons: Comparisons;
+};
+
+export interface CommandTally {
+  readonly counts: CommandCounts;
+  /** For each kind of command, the number of bursts that had it. A burst is the commands between two quiet points. */
+  readonly bursts: Counts;
+  /** If the run has failed, these kinds of command were sent just before the failure. */
+  readonly suspects: readonly string[];
+}
+
+const maxListed = 12;
+
+/** Returns one line about the commands, and one about the comparisons. */
+export function describeCommandCounts({ commands, accepted, comparisons }: CommandCounts): readonly string[] {
+  const kinds = Object.entries(accepted).toSorted((one, other) => other[1] - one[1]);
+  const total = kinds.reduce((sum, [, count]) => sum + count, 0);
+  const items = kinds.map(([kind, count]) => `${formatCount(count)} ${kind}`);
+  const listed =
+    items.length > maxListed ? [...items.slice(0, maxListed - 1), `${items.length - maxListed + 1} more kinds`] : items;
+  return [
+    `The store accepted ${formatCount(total)} of ${pluralize(commands, 'command')}${total === 0 ? '' : `: ${joinNames(listed)}`}.`,
+    describeComparisons(comparisons),
+  ];
+}
+
+function describeComparisons({ stable, replicas, rejected, verify, skipped }: Comparisons): string {
+  const made = `Comparisons: ${formatCount(stable)} of the data before and after a fault, ${formatCount(replicas)} between replicas, and ${formatCount(rejected)} after a rejected command. Integrity checks: ${formatCount(verify)}.`;
+  return skipped === 0
+    ? made
+    : `${made} Skipped: ${formatCount(skipped)}, after a command with an unknown outcome or a fault that the claims do not cover.`;
+}

@@ -1,0 +1,44 @@
+/** Counts the commands of a run by kind, and notes which kinds came just before its failure. */
+import type { Operation } from 'knossos-ts';
+import { kindOfCommand, listKindsIn } from '../../src/core/command-syntax.ts';
+import type { CommandTally } from '../../src/core/command-tally.ts';
+import type { Json } from '../../src/core/json.ts';
+import { type CommandSyntax, readDump, runCommand } from '../../src/core/store-commands.ts';
+import { type Ruling, resultOf } from './rules.ts';
+
+function countEach(kinds: readonly string[]): Record<string, number> {
+  const counts = new Map<string, number>();
+  for (const kind of kinds) counts.set(kind, (counts.get(kind) ?? 0) + 1);
+  return Object.fromEntries(counts);
+}
+
+/** Splits the commands that reached a node at the quiet points. */
+function listBursts(operations: readonly Operation[]): readonly (readonly Operation[])[] {
+  const bursts: Operation[][] = [[]];
+  for (const operation of operations)
+    if (operation.f === readDump) bursts.push([]);
+    else if (operation.f === runCommand && operation.type !== 'fail') bursts.at(-1)?.push(operation);
+  return bursts.filter(({ length }) => length > 0);
+}
+
+export function tallyCommands(syntax: CommandSyntax, operations: readonly Operation[], ruling: Ruling): CommandTally {
+  const commands = operations.filter(({ f }) => f === runCommand);
+  const accepted = commands.filter((one) => one.type === 'ok' && resultOf(one) === 'accepted');
+  const kindsOf = (burst: readonly Operation[]): readonly string[] => [
+    ...new Set(burst.flatMap(({ input }) => listKindsIn(syntax, input as Json))),
+  ];
+  // A crash is no breach of the rules, but it ends the run.
+  const end = ruling.breaches[0]?.offending.called ?? Infinity;
+  const bursts = listBursts(operations.filter(({ called }) => called <= end));
+  const last = bursts.at(-1) ?? [];
+  const unanswered = last.find(({ type }) => type === 'info');
+  return {
+    counts: {
+      commands: commands.length,
+      accepted: countEach(accepted.map(({ input }) => kindOfCommand(syntax, input as Json))),
+      comparisons: ruling.counts,
+    },
+    bursts: countEach(bursts.flatMap(kindsOf)),
+    suspects: kindsOf(unanswered === undefined ? last : [unanswered]),
+  };
+}
