@@ -6,7 +6,7 @@ import type { Random } from '../../../../src/core/random.ts';
 import type { Argument, CommandDescription } from './description.ts';
 import type { Words } from './syntax.ts';
 
-/** The kinds of unusual value that a run uses. */
+/** The kinds of unusual value that a phase of a run uses. */
 export interface ValueFeatures {
   readonly large: boolean;
   /** Numbers at the limits of their types. */
@@ -56,12 +56,12 @@ export class ArgumentDraws {
   readonly #groups: readonly string[];
   readonly #keysPerGroup: number;
   readonly #memberCount: number;
-  /** For each optional argument, how often this run uses it. */
+  /** For each optional argument, how often this phase uses it. */
   readonly #frequencies = new Map<string, number>();
   /** The time of the latest stream id. */
   #clock = 1;
 
-  /** `groups` are the families of commands that have keys in this run. */
+  /** `groups` are the families of commands that have keys in this phase. */
   constructor(random: Random, features: ValueFeatures, groups: readonly string[]) {
     this.#random = random;
     this.#features = features;

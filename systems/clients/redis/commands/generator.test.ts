@@ -22,7 +22,7 @@ const describeWith = (changes = {}) =>
 
 const drawAll = (description: ServerDescription) =>
   Array.from({ length: 50 }, (_, seed) => generator(seeded(seed), description))
-    .flatMap((draw) => Array.from({ length: 20 }, draw))
+    .flatMap((draw) => Array.from({ length: 20 }, () => draw([])))
     .flatMap(toWire);
 
 test('a command that harness does not know is drawn, but no unsafe command or setting is', async () => {
@@ -39,4 +39,10 @@ test('no setting is changed if a restart would undo it', async () => {
   const description = await describeWith({ 'CONFIG REWRITE': { error: 'no config file' } });
   expect(drawAll(description).filter(([name]) => name === 'CONFIG')).toEqual([]);
   expect(description.omitted.at(-1)).toContain('CONFIG SET');
+});
+
+test('a long run deletes the keys that its recent phases no longer use', async () => {
+  const draw = generator(seeded(1), await describeWith());
+  const sent = Array.from({ length: 1000 }, () => draw(['string0', 'hash0'])).flatMap(toWire);
+  expect(new Set(sent.filter(([name]) => name === 'DEL').map(String))).toEqual(new Set(['DEL,hash0']));
 });

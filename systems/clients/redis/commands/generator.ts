@@ -1,8 +1,9 @@
 /**
- * Draws the commands of one run. Each run picks a few families of commands, some of their members, and some features
- * (swarm testing, Groce et al. 2012), because a bug often needs many calls of the same few commands on the same key.
+ * Draws the commands of one run, in phases. Each phase picks a few families of commands, some of their members, and some
+ * features (swarm testing, Groce et al. 2012), because a bug often needs many calls of the same few commands on the same
+ * key. A run has several phases, because starting and restarting its nodes costs more than the commands of one phase.
  */
-import type { Random } from '../../../../src/core/random.ts';
+import { type Random, logUniform } from '../../../../src/core/random.ts';
 import { ArgumentDraws } from './arguments.ts';
 import type { CommandDescription, ServerDescription } from './description.ts';
 import type { Batch, RedisCommand, Words } from './syntax.ts';
@@ -35,7 +36,16 @@ function pickSome(
   );
 }
 
-export function generator(random: Random, { commands, settings }: ServerDescription): () => RedisCommand {
+/** The number of draws in a phase lies between these bounds. A transaction, a script or a pipeline is one draw. */
+const phaseLength = { min: 20, max: 200 };
+
+interface Phase {
+  /** The families of commands. The name of each key begins with that of a family. */
+  readonly groups: readonly string[];
+  readonly draw: () => RedisCommand;
+}
+
+function drawPhase(commands: readonly CommandDescription[], random: Random): Phase {
   const typed = commands.filter(({ group }) => !generalGroups.has(group));
   // A family with many commands is picked more often.
   const groups = [...new Set(Array.from({ length: random.pick([1, 1, 1, 2, 3]) }, () => random.pick(typed).group))];
@@ -65,16 +75,37 @@ export function generator(random: Random, { commands, settings }: ServerDescript
     scripts: isOn() ? 0.1 : 0,
     pipelines: random.pick([0, 0.2, 0.9, 0.9]),
   };
+  const draw = (): RedisCommand => {
+    if (random.chance(shares.transactions)) return drawBatch('MULTI', 4);
+    if (random.chance(shares.scripts)) return drawBatch('EVAL', 4);
+    return random.chance(shares.pipelines) ? drawBatch('pipeline', 16) : drawWords();
+  };
+  return { groups, draw };
+}
+
+export function generator(
+  random: Random,
+  { commands, settings }: ServerDescription,
+): (names: readonly string[]) => RedisCommand {
   // The settings form the first command, which precedes every fault and so reaches all nodes. Nodes with different
   // settings may rightly encode the same data differently.
   const settingShare = random.pick([0.1, 0.4, 0.7]);
   const setup = Object.entries(settings).flatMap(([name, current]) =>
     random.chance(settingShare) ? [drawSetting(name, current, random)] : [],
   );
-  return () => {
+  let phase: Phase | undefined;
+  let drawsLeft = 0;
+  let earlierNames: readonly string[] = [];
+  return (names) => {
     if (setup.length > 0) return { settings: setup.splice(0) };
-    if (random.chance(shares.transactions)) return drawBatch('MULTI', 4);
-    if (random.chance(shares.scripts)) return drawBatch('EVAL', 4);
-    return random.chance(shares.pipelines) ? drawBatch('pipeline', 16) : drawWords();
+    if (phase !== undefined && drawsLeft-- > 0) return phase.draw();
+    const recent = phase?.groups ?? [];
+    phase = drawPhase(commands, random);
+    drawsLeft = logUniform(phaseLength.min, phaseLength.max, random);
+    // The keys of older phases have been compared by now, and would make every later dump slower.
+    const used = [...recent, ...phase.groups];
+    const unused = earlierNames.filter((name) => !used.some((group) => name.startsWith(group)));
+    earlierNames = names;
+    return unused.length > 0 ? ['DEL', ...unused] : phase.draw();
   };
 }

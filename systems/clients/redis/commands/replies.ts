@@ -19,10 +19,15 @@ export type Ask = (...words: readonly (string | number)[]) => Promise<Json>;
 /** Returns a function that sends a command. If the server declines the command, the result is `{ error }`. */
 export const askerOf =
   (server: Redis): Ask =>
-  (...words) =>
-    server
+  (...words) => {
+    // The commands of one turn of the event loop go out in one write, which saves the server most of its system calls.
+    const { stream } = server;
+    stream.cork();
+    process.nextTick(() => stream.uncork());
+    return server
       .callBuffer(...encode(words))
       .then(decode, (error: unknown) => (isDeclined(error) ? decode(error) : Promise.reject(error as Error)));
+  };
 
 /** Returns the items of a reply, or none if it is not a list. */
 export const itemsOf = (reply: Json | undefined): readonly Json[] =>
