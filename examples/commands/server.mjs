@@ -38,8 +38,10 @@ const commands = {
   rename(key, target) {
     const list = lists.get(key);
     if (list === undefined) return 'no such list';
-    if (lists.has(target) && BUG === 'early-delete') commands.drop(key);
-    if (lists.has(target)) return 'the target exists';
+    if (lists.has(target)) {
+      if (BUG === 'early-delete') commands.drop(key);
+      return 'the target exists';
+    }
     lists.delete(key);
     lists.set(target, list);
     return undefined;
@@ -107,7 +109,7 @@ function serve(path, body, reply) {
   return reply(200, { lists: Object.fromEntries(lists), itemCount, position: `${epoch} ${log.length}` });
 }
 
-if (BUG === 'crash-at-stop') process.on('SIGTERM', () => assert.fail('requests are still open'));
+process.on('SIGTERM', () => (BUG === 'crash-at-stop' ? assert.fail('requests are still open') : process.exit()));
 if (isPrimary) recover();
 else void follow();
 const [host, port] = ADDRESS.split(':');

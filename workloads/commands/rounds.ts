@@ -37,8 +37,11 @@ type Steps<Result = void> = Generator<Call | Duration, Result, Outcome>;
 /** The probabilities that a round sends commands during its fault, verifies the data, or dumps after each command. */
 const probabilities = { load: 0.35, verify: 0.25, singleCommands: 0.15 };
 const singleCommands = 6;
-/** The commands during a fault are spread over a time within these bounds, in seconds. */
-const load = { commands: 60, minTime: 0.1, maxTime: 3 };
+/**
+ * The commands during a fault are spread over a time between `minTime` and `maxTime`, in seconds. Each pause is `growth`
+ * times as long as the one before, so that the commands meet a sync of a few milliseconds as well as a slow failover.
+ */
+const load = { commands: 60, minTime: 0.1, maxTime: 3, growth: 1.08 };
 /** An empty store needs no time to catch up, so a hook that never settles is reported early. */
 const maxFirstWait = seconds(15);
 const describeAttempts = 20;
@@ -95,7 +98,7 @@ class Rounds {
     if (!(yield* this.#dump({ event: loadTime ?? 'quiet' }))) return false;
     if (loadTime !== undefined)
       for (let sent = 0; sent < load.commands; sent++) {
-        yield nanoseconds(Math.ceil(loadTime / load.commands));
+        yield nanoseconds(Math.ceil(loadTime * (load.growth - 1) * load.growth ** (sent - load.commands)));
         yield* this.#send();
       }
     return yield* this.#dump(support.hasVerify && random.chance(probabilities.verify) ? { verifies: true } : {});

@@ -16,7 +16,7 @@ type Event = NonNullable<DumpRequest['event']>;
 
 type Stage = { readonly until: Instant } & (
   | { readonly kind: 'inspecting'; readonly event: Event }
-  | { readonly kind: 'resuming' }
+  | { readonly kind: 'loading' | 'resuming' }
 );
 
 /**
@@ -24,6 +24,12 @@ type Stage = { readonly until: Instant } & (
  * waiting costs time and finds little.
  */
 const longProbability = 0.2;
+
+/**
+ * If a fault is still active after this share of its round's load, the rest of the load waits for its end. Otherwise the
+ * next rounds could pass without a fault of their own.
+ */
+const loadShare = 0.9;
 
 /** A fault of the disk or of packets has an effect only while commands are sent. */
 const needsLoad = ({ nemesis }: NemesisSelection): boolean =>
@@ -44,26 +50,32 @@ export class EventScheduler extends FaultScheduler<Stage> {
 
   override onOperation(now: Instant, { event }: CompletedOperation, effects: ScheduleEffects): void {
     if (event === undefined || this.isStopped || this.until !== null) return;
-    effects.pauseClients(
-      plus(now, nanoseconds(this.context.inspectTimeout + 2 * this.context.resultTimeout + this.context.interval)),
-    );
+    this.#holdClients(now, effects);
     this.stage = { kind: 'inspecting', event, until: plus(now, this.context.inspectTimeout) };
     this.round.open(effects);
   }
 
   protected endStage(now: Instant, stage: Stage, effects: ScheduleEffects): void {
     this.stage = null;
+    if (stage.kind === 'loading') return this.#holdClients(now, effects);
     const fault = stage.kind === 'inspecting' ? this.#plan(stage.event, this.closeRound()) : undefined;
     if (stage.kind === 'inspecting' && fault !== undefined) {
       const duration = this.#drawDuration(stage.event, fault.selection);
       this.tracker.start(now, fault.planned, (startedAt) => plus(startedAt, nanoseconds(Math.ceil(duration))), effects);
       if (stage.event === 'quiet') return;
+      this.stage = { kind: 'loading', until: plus(now, nanoseconds(Math.ceil(loadShare * stage.event))) };
     }
     effects.pauseClients(now);
   }
 
   protected override onEnded(now: Instant): void {
     if (!this.isStopped) this.stage = { kind: 'resuming', until: now };
+  }
+
+  /** Pauses the clients for as long as a fault can take. They resume as soon as it has ended. */
+  #holdClients(now: Instant, effects: ScheduleEffects): void {
+    const { inspectTimeout, resultTimeout, interval } = this.context;
+    effects.pauseClients(plus(now, nanoseconds(inspectTimeout + 2 * resultTimeout + interval)));
   }
 
   #plan(event: Event, view: NemesisView) {
