@@ -10,9 +10,14 @@ export function kindOfCommand(syntax: CommandSyntax, command: Json): string {
   return typeof first === 'string' ? (/\S+/.exec(first)?.[0] ?? 'command') : 'command';
 }
 
-/** Returns the kind of a command, and the kinds of its parts, such as the commands in a transaction. */
+/** Returns a command and its parts, such as the commands in a transaction. */
+export const listPartsOf = (syntax: CommandSyntax, command: Json): readonly Json[] => [
+  command,
+  ...(syntax.simplify?.(command) ?? []),
+];
+
 export const listKindsIn = (syntax: CommandSyntax, command: Json): readonly string[] =>
-  [command, ...(syntax.simplify?.(command) ?? [])].map((part) => kindOfCommand(syntax, part));
+  listPartsOf(syntax, command).map((part) => kindOfCommand(syntax, part));
 
 export const formatCommand = (syntax: CommandSyntax, command: Json): string =>
   syntax.format?.(command) ?? (typeof command === 'string' ? command : JSON.stringify(command));

@@ -108,10 +108,12 @@ export const runLonger = (...alternatives: readonly string[]): Advice => ({
   text: `${['Run longer', ...alternatives.map((one, index) => (index === alternatives.length - 1 ? `or ${one}` : one))].join(', ')}.`,
 });
 
+export const moreRounds: Advice = { text: 'Raise --set rounds.' };
+
 /** Replaces the advice to run longer. The length of a run with rounds does not depend on its time limit. */
 export const withRoundAdvice = <One extends Statement>(statement: One): One =>
   statement.advice?.some(({ flag }) => flag === 'time-limit') === true
-    ? { ...statement, advice: [{ text: 'Raise --set rounds.' }] }
+    ? { ...statement, advice: [moreRounds] }
     : statement;
 
 /** Converts a hint from a system's definition into advice. An empty hint gives no advice. */

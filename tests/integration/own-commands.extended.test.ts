@@ -9,7 +9,7 @@ beforeEach(({ skip }) => skip(whyNoServers !== null, whyNoServers ?? ''));
 
 it.each([
   ['local-sort', 'replicas differ (list items)'],
-  ['early-delete --node-count 1', 'rejected command took effect (missing list)'],
+  ['early-delete,rounds=60,burst=10 --node-count 1 --nemesis none', 'rejected command took effect (missing list)'],
   ['wrong-count', 'failed integrity check'],
   ['stuck-pop', 'unanswered command (pop)'],
 ])('the bug %s is found, also when its run is checked again', async (bug, name) => {
@@ -19,6 +19,16 @@ it.each([
   expect(await project.harness('check', 'store/latest')).toMatchObject({ code: 1, out: expect.stringContaining(name) });
 });
 
+it.each([
+  ['crash-at-stop', 'n2 crashed after its stop signal: AssertionError'],
+  ['unreadable-log', 'Lists did not start again on n1'],
+])('the bug %s is found', async (bug, text) => {
+  using project = new TempProject();
+  const { code, out } = await testCommands(project, lists, `--env sim --seed 1 --set mistake=${bug},rounds=3`);
+  expect([code, out]).toEqual([1, expect.stringContaining(text)]);
+  expect(out).not.toContain('Raise --set rounds');
+});
+
 it('a search shrinks a lost sort to a few commands, which fail again in a replay', async () => {
   using project = new TempProject();
   const { code, out } = await project.harness(
@@ -26,15 +36,17 @@ it('a search shrinks a lost sort to a few commands, which fail again in a replay
     '--system',
     lists,
     '--set',
-    'mistake=unlogged-sort',
+    'mistake=unlogged-sort,burst=20',
+    '--node-count',
+    '1',
     '--seed',
     '1',
   );
   expect([code, out]).toEqual([1, expect.stringContaining('data changed (list items)')]);
   const report = readFileSync(project.path('store/latest/bug-report.md'), 'utf8');
-  const commands = report.match(/^n\d> \w+/gm) ?? [];
+  const commands = report.match(/^(?:push|pop|sort|drop|rename)\b/gm) ?? [];
   expect(commands.length).toBeLessThanOrEqual(5);
-  expect(commands).toContain('n1> sort');
+  expect(commands).toContain('sort');
   expect((await project.harness('replay', 'store/latest')).code).toBe(1);
 });
 

@@ -157,14 +157,14 @@ test('a short script lists its commands, its faults and its quiet points', () =>
   ]);
 });
 
-test('the tally counts the accepted commands, and suspects those of the burst before the failure', () => {
-  const pop = command('accepted', { input: 'pop a' });
+test('the tally counts the accepted commands, and suspects those before the failure that name its object', () => {
+  const pop = command('accepted', { input: 'pop b' });
   const sort = command({ rejected: 'no', isAtomic: false }, { input: 'sort a' });
   const later = command('accepted', { input: 'rename a b' });
   const { tally } = judge([...start, command(), pop, sort, dump('[1]'), stop(), changed, later, changed]);
   expect(tally).toMatchObject({
     counts: { commands: 5, accepted: { push: 2, pop: 1, rename: 1 } },
     bursts: { push: 2, pop: 1, sort: 1 },
-    suspects: ['push', 'pop', 'sort'],
+    suspects: ['push', 'sort'],
   });
 });

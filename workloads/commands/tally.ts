@@ -1,6 +1,6 @@
 /** Counts the commands of a run by kind, and notes which kinds came just before its failure. */
 import type { Operation } from 'knossos-ts';
-import { kindOfCommand, listKindsIn } from '../../src/core/command-syntax.ts';
+import { kindOfCommand, listKindsIn, listPartsOf } from '../../src/core/command-syntax.ts';
 import type { CommandTally } from '../../src/core/command-tally.ts';
 import type { Json } from '../../src/core/json.ts';
 import { type CommandSyntax, readDump, runCommand } from '../../src/core/store-commands.ts';
@@ -21,6 +21,13 @@ function listBursts(operations: readonly Operation[]): readonly (readonly Operat
   return bursts.filter(({ length }) => length > 0);
 }
 
+/** Returns the kinds of the commands that name an object. Of a batch, only the parts that name it count. */
+function listKindsNaming(syntax: CommandSyntax, burst: readonly Operation[], object: string): readonly string[] {
+  const parts = burst.flatMap(({ input }) => listPartsOf(syntax, input as Json));
+  const naming = parts.filter((part) => JSON.stringify(part).includes(object));
+  return [...new Set(naming.map((part) => kindOfCommand(syntax, part)))];
+}
+
 export function tallyCommands(syntax: CommandSyntax, operations: readonly Operation[], ruling: Ruling): CommandTally {
   const commands = operations.filter(({ f }) => f === runCommand);
   const accepted = commands.filter((one) => one.type === 'ok' && resultOf(one) === 'accepted');
@@ -28,10 +35,13 @@ export function tallyCommands(syntax: CommandSyntax, operations: readonly Operat
     ...new Set(burst.flatMap(({ input }) => listKindsIn(syntax, input as Json))),
   ];
   // A crash is no breach of the rules, but it ends the run.
-  const end = ruling.breaches[0]?.offending.called ?? Infinity;
+  const [breach] = ruling.breaches;
+  const end = breach?.offending.called ?? Infinity;
   const bursts = listBursts(operations.filter(({ called }) => called <= end));
   const last = bursts.at(-1) ?? [];
   const unanswered = last.find(({ type }) => type === 'info');
+  const naming =
+    breach !== undefined && 'difference' in breach ? listKindsNaming(syntax, last, breach.difference.object) : [];
   return {
     counts: {
       commands: commands.length,
@@ -39,6 +49,6 @@ export function tallyCommands(syntax: CommandSyntax, operations: readonly Operat
       comparisons: ruling.counts,
     },
     bursts: countEach(bursts.flatMap(kindsOf)),
-    suspects: kindsOf(unanswered === undefined ? last : [unanswered]),
+    suspects: naming.length > 0 ? naming : kindsOf(unanswered === undefined ? last : [unanswered]),
   };
 }

@@ -34,7 +34,7 @@ const awaited: { readonly [phase in Phase]: string } = {
  * past its time limit, and the time left is then unknown.
  */
 export const describeTimeLeft = (left: number): string =>
-  left > 0 ? `${Math.ceil(left)} s left` : 'extended to test more';
+  left === Infinity ? 'running' : left > 0 ? `${Math.ceil(left)} s left` : 'extended to test more';
 
 /**
  * Describes the progress as a phrase that completes "waiting for", such as "the final reads (9 ok, 0 fail, 1 info)".

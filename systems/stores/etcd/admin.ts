@@ -10,7 +10,10 @@ interface Client {
 /** Discards all old revisions. With `physical`, the call returns once they have left the node's database. */
 export async function compact(connection: Etcd3): Promise<void> {
   const { header } = await connection.maintenance.status();
-  await connection.kv.compact({ revision: header.revision, physical: true });
+  await connection.kv.compact({ revision: header.revision, physical: true }).catch((error: Error) => {
+    // A client has compacted this revision already.
+    if (!error.message.includes('has been compacted')) throw error;
+  });
 }
 
 /** Streams a backup of the node's database, and discards it. */

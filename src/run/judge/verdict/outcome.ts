@@ -15,6 +15,7 @@ import {
   describeUnserving,
   listModels,
   midSentence,
+  moreRounds,
 } from '../../../report/reasons.ts';
 import type { FindingReport, ModelReport, Outage, RunOutcome } from '../../../report/run-report.ts';
 import { type Coverage, finalReadsItem, memoryItem } from '../coverage/coverage-item.ts';
@@ -141,8 +142,10 @@ function decide(input: OutcomeInput): Verdict | Omit<Verdict, 'headline'> {
   );
   const notes = input.notes.map(toReason);
   const reasons = [...groupFindings(findings).map(toFindingReason), ...unmet, ...notes];
-  if (listViolated(models).length > 0) return { kind: 'violated', exitCode: 1, reasons };
-  if (findings.length > 0) return { kind: 'finding', exitCode: 1, reasons };
+  // A failure ends a run with rounds, so more rounds would not have tested more.
+  const ofFailure = reasons.filter((reason) => !('advice' in reason && reason.advice?.includes(moreRounds)));
+  if (listViolated(models).length > 0) return { kind: 'violated', exitCode: 1, reasons: ofFailure };
+  if (findings.length > 0) return { kind: 'finding', exitCode: 1, reasons: ofFailure };
   // Report this as undecided, not as inconclusive. A batch tolerates some inconclusive seeds, but names every undecided
   // seed.
   if (coverage.some(({ name }) => name === memoryItem)) {

@@ -5,7 +5,7 @@ import { capitalize } from '../../../core/format.ts';
 import { ofKind } from '../../../core/observed/observations.ts';
 import { inSeconds, nanoseconds } from '../../../core/time.ts';
 import { noticeKinds } from '../../../report/notices.ts';
-import { runLonger, withRoundAdvice } from '../../../report/reasons.ts';
+import { type Statement, runLonger, withRoundAdvice } from '../../../report/reasons.ts';
 import { optionsWithByzantine } from '../../plan/byzantine.ts';
 import { estimatePace } from '../../plan/fault-pattern.ts';
 import {
@@ -50,10 +50,14 @@ const noFailover = 'Failover was not tested, because no node takes over from the
 const adminVariants = ({ plan, selections }: Test): readonly string[] =>
   hasFixedFaults(plan) ? [] : (selections.find(callsAdmin)?.variants.map(({ name }) => name) ?? []);
 
-function listAdminRemarks(test: Test, faults: FaultCoverageInput['faults']): readonly Note[] {
-  const remarks = adminRemarks(faults, adminVariants(test), namedTargets(test));
-  return test.workload.hasRounds === true ? remarks.map(withRoundAdvice) : remarks;
+function describeMissingVariants(test: Test, faults: FaultCoverageInput['faults']): readonly Statement[] {
+  const missing = findMissingVariants(test.plan, faults).filter((name) => !namedTargets(test).includes(name));
+  const text = `No ${missing.join(' or ')} fault was injected.`;
+  return missing.length === 0 ? [] : [{ text, advice: [runLonger('select fewer nemeses')] }];
 }
+
+const adaptAdvice = ({ workload }: Test, remarks: readonly Statement[]): readonly Note[] =>
+  workload.hasRounds === true ? remarks.map(withRoundAdvice) : remarks;
 
 /** Version 1.0 recorded some notices as remarks. They are left out, because the table of notices shows them. */
 const readRemark = ({ mark }: MarkEvent): readonly string[] =>
@@ -74,7 +78,6 @@ export function collectNotes(
     ? faults.filter(({ begin }) => begin.fault.kind !== 'kill')
     : faults;
   const failover = system.hasFixedLeader === true ? null : failoverRemark(lasting, marks, plan.nodes, timing);
-  const missing = findMissingVariants(plan, faults).filter((name) => !namedTargets(test).includes(name));
   const isInjected = (name: string): boolean =>
     faults.some(({ begin }) => `${begin.nemesis}:${begin.variant}` === name);
   // Infer from the history whether the system is leaderless, because a user's protocol or store may not declare it.
@@ -95,7 +98,7 @@ export function collectNotes(
           },
         ]
       : []),
-    ...listAdminRemarks(test, faults),
+    ...adaptAdvice(test, adminRemarks(faults, adminVariants(test), namedTargets(test))),
     ...idleGroupRemarks(injected, servingNodes(test)),
     ...unreachedRemarks(injected, plan.nodes),
     ...(refusal === null ? [] : [`${capitalize(refusal)}.`]),
@@ -107,9 +110,7 @@ export function collectNotes(
       ? finalReadRemarks({ operations, finalFrom, clients: plan, mayFailOften: workload.mayFailOften === true })
       : []),
     ...(isLeaderless ? randomPrimaryRemarks(system.name, random) : []),
-    ...(missing.length === 0
-      ? []
-      : [{ text: `No ${missing.join(' or ')} fault was injected.`, advice: [runLonger('select fewer nemeses')] }]),
+    ...adaptAdvice(test, describeMissingVariants(test, faults)),
     ...(imported?.hasFinalFlags === false && finalFrom !== Infinity
       ? ['No operation is marked as final, so the final phase was inferred from the pause before it.']
       : []),
