@@ -9,7 +9,11 @@ function observed(dataType: DataTypeName, script: Script): boolean | undefined {
   return seen.summary().observed;
 }
 
+const long = (end: string): string => `${'x'.repeat(200)}${end}`;
+
 test.each([
+  ['register', new Script().does(1, 'write', long('a'), null).does(2, 'read', null, long('a')), true],
+  ['register', new Script().does(1, 'write', long('a'), null).does(2, 'read', null, long('b')), false],
   ['register', new Script().does(1, 'write', 4, null).does(2, 'read', null, 4), true],
   ['register', new Script().does(1, 'write', 4, null).does(1, 'read', null, 4).does(2, 'read', null, null), false],
   ['cas-register', new Script().does(1, 'write', 4, null).does(2, 'cas', [4, 5], { swapped: true }), true],

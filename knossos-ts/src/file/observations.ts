@@ -130,7 +130,25 @@ const addProcess = (byValue: Map<ValueKey, number>, name: ValueKey, process: num
 /** Placeholder positions for `createOperation`. The tracker never reads them. */
 const noPositions = { called: 0, returned: 0 };
 
-const writeKey = (key: Value, value: Value): ValueKey => valueKey([key, value]);
+/** A longer write is tracked by its hash. Otherwise the tracker could hold all values of a file that exceeds the heap. */
+const maxKeyLength = 100;
+
+function writeKey(key: Value, value: Value): ValueKey {
+  const name = valueKey([key, value]);
+  return typeof name === 'string' && name.length > maxKeyLength ? hashText(name) : name;
+}
+
+/** Returns 53 bits, from two FNV-1a hashes with different multipliers. */
+function hashText(text: string): number {
+  let low = 0x81_1c_9d_c5;
+  let high = low;
+  for (let at = 0; at < text.length; at++) {
+    const code = text.charCodeAt(at);
+    low = Math.imul(low ^ code, 0x01_00_01_93);
+    high = Math.imul(high ^ code, 0x5b_d1_e9_95);
+  }
+  return (high >>> 11) * 2 ** 32 + (low >>> 0);
+}
 
 // The predicates below compare names directly, because they run for every event and a set lookup is slower.
 
