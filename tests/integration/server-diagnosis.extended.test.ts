@@ -36,7 +36,9 @@ it('a server that hangs at startup is shown with its wait, and the definition is
   expect(err).not.toContain('Check');
 });
 
-const hangsAfterRestart = 'if os.path.exists("/tmp/kv-started"): os.read(0, 1)\nopen("/tmp/kv-started", "w")';
+// The marker is in the node's own folder, because /tmp is shared with the machine while anything is mounted below it.
+const hangsAfterRestart = `if os.path.exists("started"): os.read(0, 1)
+for path, flags in ("started", os.O_CREAT), (".", os.O_RDONLY): os.fsync(os.open(path, flags))`;
 
 it('doctor names the wait of a server that hangs after a restart, and keeps the logs', async () => {
   using project = await projectThatRuns(hangsAfterRestart);
