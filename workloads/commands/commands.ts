@@ -9,6 +9,7 @@ import {
   type CommandSupport,
   type DumpRequest,
   commandFunctions,
+  describeCommands,
   readDump,
   runCommand,
 } from '../../src/core/store-commands.ts';
@@ -46,6 +47,7 @@ const create = (support: CommandSupport): Workload => ({
   ],
   forSystem: (system) => create((system.kind === 'service' ? system.commands : undefined) ?? support),
   functions: () => [runCommand, readDump],
+  needs: () => [describeCommands],
   accepts: ({ f, value }) => (f === readDump ? isDumpRequest(value) : commandFunctions.includes(f)),
   updates: [runCommand],
   hasRounds: true,
