@@ -5,7 +5,8 @@ type Counts = { readonly [kind: string]: number };
 
 /**
  * The number of comparisons that each rule has made. Rule 1 has `stable` across a fault, and `idle` without one.
- * `skipped` counts those of the rules 1 and 3 that were unsafe.
+ * `skipped` counts those that were left out after an indeterminate command, or a fault that the claims do not cover. The
+ * rules are listed in workloads/commands/rules.ts.
  */
 export type Comparisons = Readonly<Record<'stable' | 'idle' | 'replicas' | 'rejected' | 'verify' | 'skipped', number>>;
 

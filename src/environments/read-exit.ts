@@ -43,7 +43,7 @@ const stoppedEndings: ReadonlySet<NodeExit['status']> = new Set(['SIGTERM', 143]
 export function readShutdownCrash(ending: NodeExit['status'], output: string): NodeExit | null {
   const exit = readExit(ending, output);
   if (exit.kind !== 'memory-error' && exit.kind !== 'assertion') return null;
-  // A shell's ending says nothing about the server below it. Only a crash report does, and not an error that was logged.
+  // A wrapper shell hides the server's exit status, so require a crash report. A logged error is not enough.
   const { format } = findCrash(output, quotedLogLines);
   if (stoppedEndings.has(ending) && (format === undefined || format.isSurvivable === true)) return null;
   return withCircumstances(exit, 'shutdown');

@@ -26,7 +26,7 @@ export const describeAvoided = (kinds: readonly string[]): readonly string[] =>
   kinds.length === 0
     ? []
     : [
-        `Repeated failures followed the commands ${joinNames(kinds)}, so most later seeds left those out. To send every command in every seed, add --set avoid=none.`,
+        `Some seeds left out ${joinNames(kinds)}, which had preceded repeated failures. To leave out nothing, pass --workload commands --set avoid=none.`,
       ];
 
 /**

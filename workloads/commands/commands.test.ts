@@ -158,7 +158,7 @@ test('a short script lists its commands, its faults and its quiet points', () =>
 });
 
 test('the tally counts the accepted commands, and suspects those before the failure that name its object', () => {
-  const pop = command('accepted', { input: 'pop b' });
+  const pop = command('accepted', { input: 'pop ab' });
   const sort = command({ rejected: 'no', isAtomic: false }, { input: 'sort a' });
   const later = command('accepted', { input: 'rename a b' });
   const { tally } = judge([...start, command(), pop, sort, dump('[1]'), stop(), changed, later, changed]);

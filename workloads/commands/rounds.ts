@@ -39,7 +39,7 @@ const probabilities = { load: 0.35, verify: 0.25, singleCommands: 0.15 };
 const singleCommands = 6;
 /**
  * The commands during a fault are spread over a time between `minTime` and `maxTime`, in seconds. Each pause is `growth`
- * times as long as the one before, so that the commands meet a sync of a few milliseconds as well as a slow failover.
+ * times as long as the one before, so that the commands overlap both a short resync and a slow failover.
  */
 const load = { commands: 60, minTime: 0.1, maxTime: 3, growth: 1.08 };
 /** An empty store needs no time to catch up, so a hook that never settles is reported early. */

@@ -21,10 +21,13 @@ function listBursts(operations: readonly Operation[]): readonly (readonly Operat
   return bursts.filter(({ length }) => length > 0);
 }
 
+/** Puts a space around every word, so that a search for one text in another finds only whole words. */
+const joinWords = (text: string): string => ` ${text.match(/\w+/g)?.join(' ')} `;
+
 /** Returns the kinds of the commands that name an object. Of a batch, only the parts that name it count. */
 function listKindsNaming(syntax: CommandSyntax, burst: readonly Operation[], object: string): readonly string[] {
   const parts = burst.flatMap(({ input }) => listPartsOf(syntax, input as Json));
-  const naming = parts.filter((part) => JSON.stringify(part).includes(object));
+  const naming = parts.filter((part) => joinWords(JSON.stringify(part)).includes(joinWords(object)));
   return [...new Set(naming.map((part) => kindOfCommand(syntax, part)))];
 }
 
@@ -34,7 +37,7 @@ export function tallyCommands(syntax: CommandSyntax, operations: readonly Operat
   const kindsOf = (burst: readonly Operation[]): readonly string[] => [
     ...new Set(burst.flatMap(({ input }) => listKindsIn(syntax, input as Json))),
   ];
-  // A crash is no breach of the rules, but it ends the run.
+  // A crash is not among the breaches. It ends the run, so the last burst is suspected.
   const [breach] = ruling.breaches;
   const end = breach?.offending.called ?? Infinity;
   const bursts = listBursts(operations.filter(({ called }) => called <= end));

@@ -5,11 +5,11 @@ import { AvoidedCommands } from './avoided-commands.ts';
 const comparisons = { stable: 0, idle: 0, replicas: 0, rejected: 0, verify: 0, skipped: 0 };
 
 /** A seed with one burst of these kinds. It has failed if it has a symptom. */
-const seed = (kinds: string, symptom?: string) =>
+const seed = (kinds: string, symptom?: string, accepted = {}) =>
   fakeSeedResult(1, {
     ...(symptom !== undefined && { kind: 'violated', identity: symptom }),
     commandTally: {
-      counts: { commands: 0, accepted: {}, comparisons },
+      counts: { commands: 0, accepted, comparisons },
       bursts: Object.fromEntries(kinds.split(' ').map((kind) => [kind, 1])),
       suspects: kinds.split(' '),
     },
@@ -29,6 +29,11 @@ test('the command that precedes repeated failures is blamed, and not one that pa
 
 test('one failure blames nothing, and neither do two with different symptoms', () => {
   expect(after(seed('sort', 'order'), seed('sort', 'hang')).kinds).toEqual([]);
+});
+
+test('the kind that makes up most commands is not blamed', () => {
+  const failure = seed('push', 'order', { push: 9, pop: 1 });
+  expect(after(failure, failure).kinds).toEqual([]);
 });
 
 test('a symptom with two causes blames both', () => {
@@ -52,7 +57,9 @@ test('most seeds leave the command out, and a seed keeps the request with which 
   expect(count(0)).toBe(0);
   for (const result of repeated) avoided.add(result);
   expect(count(0)).toBe(0);
+  expect(avoided.omitted).toEqual([]);
   expect(count(100)).toBeGreaterThan(60);
+  expect(avoided.omitted).toEqual(['sort']);
   expect(count(100)).toBeLessThan(90);
 });
 

@@ -16,12 +16,21 @@ const minFailures = 2;
 /** The other seeds send every command, because a blamed command may be innocent, or have a second bug. */
 const avoidProbability = 0.75;
 
+/** A kind that makes up more of the accepted commands is never blamed, because a seed would test little without it. */
+const maxShare = 0.5;
+
 /** The kinds of command that were sent just before one failure. */
 type Suspects = readonly string[];
+
+function addCounts(totals: Map<string, number>, counts: Readonly<Record<string, number>>): void {
+  for (const [kind, count] of Object.entries(counts)) totals.set(kind, (totals.get(kind) ?? 0) + count);
+}
 
 export class AvoidedCommands {
   /** For each kind of command, the number of bursts of all seeds that had it. */
   readonly #bursts = new Map<string, number>();
+  /** The number of accepted commands of all seeds, by kind. */
+  readonly #accepted = new Map<string, number>();
   readonly #failuresBySymptom = new Map<string | undefined, Suspects[]>();
   /** The kinds that are blamed now, by symptom. */
   readonly #blamed = new Map<string | undefined, readonly string[]>();
@@ -33,11 +42,16 @@ export class AvoidedCommands {
     return [...new Set([...this.#blamed.values()].flat())].toSorted();
   }
 
+  /** The kinds of command that any seed has left out. */
+  get omitted(): readonly string[] {
+    return [...new Set([...this.#bySeed.values()].flat())].toSorted();
+  }
+
   add(result: SeedResult): void {
     const { commandTally: tally, identity } = result;
     if (tally === undefined) return;
-    for (const [kind, count] of Object.entries(tally.bursts))
-      this.#bursts.set(kind, (this.#bursts.get(kind) ?? 0) + count);
+    addCounts(this.#bursts, tally.bursts);
+    addCounts(this.#accepted, tally.counts.accepted);
     if (!isFailing(result)) return;
     const failures = [...(this.#failuresBySymptom.get(identity) ?? []), tally.suspects];
     this.#failuresBySymptom.set(identity, failures);
@@ -55,7 +69,9 @@ export class AvoidedCommands {
 
   /** One symptom may have several causes, so this goes on with the failures that the best kind does not explain. */
   #blame(failures: readonly Suspects[]): readonly string[] {
+    const total = [...this.#accepted.values()].reduce((sum, count) => sum + count, 0);
     const [best] = [...new Set(failures.flat())]
+      .filter((kind) => (this.#accepted.get(kind) ?? 0) <= maxShare * total)
       .map((kind) => ({ kind, count: failures.filter((suspects) => suspects.includes(kind)).length }))
       .filter(({ count }) => count >= minFailures)
       .map(({ kind, count }) => ({ kind, score: count ** 2 / (this.#bursts.get(kind) ?? count) }))

@@ -83,7 +83,7 @@ export interface ExploreResult extends CampaignResult<Exploration> {
   readonly replacesLeader: boolean;
   /** The kinds of seed of a node program or a store. */
   readonly rotation: SeedRotation | undefined;
-  /** The kinds of command that most of the last seeds have left out, because they came before repeated failures. */
+  /** The kinds of command that some seeds have left out, because they came before repeated failures. */
   readonly avoidedCommands: readonly string[];
   /** The run that decided the outcome in place of the seeds. */
   readonly neverWorked: FinishedRun | undefined;
@@ -116,7 +116,7 @@ export async function explore(
     testFor: planSeed(search),
     shrunk,
     rotation: search.rotation,
-    avoidedCommands: search.avoided.kinds,
+    avoidedCommands: search.avoided.omitted,
     replacesLeader: preparation?.measured.replacesLeader === true,
     neverWorked: preparation?.neverWorked,
   };
@@ -187,7 +187,10 @@ async function calibrate(search: Search, { emit }: Observer<ExploreEvent>, signa
   const swarm = createSwarm(request, setup.chosen, setup.catalogue, options.search, measured);
   emit({ type: 'calibrated', preparation, omitted, workloads: swarm.workloads ?? [] });
   if (swarm.omitsCommands === true)
-    note(setup.observer, 'The flags rule out the workload commands. To see why, add --workload commands.');
+    note(
+      setup.observer,
+      'This search skips the workload “commands”, which conflicts with your flags. To see why, add --workload commands.',
+    );
   const draw = (seed: number): PlanRequest => avoided.apply(swarm(seed));
   const seeds = new FollowUps(draw, measured.failsOver && request.liveness === true);
   return { ...search, preparation, seeds, rotation: swarm.rotation };

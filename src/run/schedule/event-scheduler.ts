@@ -26,8 +26,8 @@ type Stage = { readonly until: Instant } & (
 const longProbability = 0.2;
 
 /**
- * If a fault is still active after this share of its round's load, the rest of the load waits for its end. Otherwise the
- * next rounds could pass without a fault of their own.
+ * After this fraction of a round's load time, the clients pause until the fault has healed. Otherwise the next rounds
+ * could pass without a fault of their own.
  */
 const loadShare = 0.9;
 

@@ -46,3 +46,9 @@ test('a long run deletes the keys that its recent phases no longer use', async (
   const sent = Array.from({ length: 1000 }, () => draw(['string0', 'hash0'])).flatMap(toWire);
   expect(new Set(sent.filter(([name]) => name === 'DEL').map(String))).toEqual(new Set(['DEL,hash0']));
 });
+
+test('no key is deleted before a newer dump has seen it', async () => {
+  const draw = generator(seeded(1), await describeWith());
+  const names = ['hash0'];
+  expect(Array.from({ length: 1000 }, () => draw(names)).flatMap(toWire)).not.toContainEqual(['DEL', 'hash0']);
+});

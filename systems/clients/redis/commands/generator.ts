@@ -102,10 +102,11 @@ export function generator(
     const recent = phase?.groups ?? [];
     phase = drawPhase(commands, random);
     drawsLeft = logUniform(phaseLength.min, phaseLength.max, random);
-    // The keys of older phases have been compared by now, and would make every later dump slower.
+    // The keys of older phases would make every later dump slower. They may go once a newer dump has compared them.
+    const isCompared = names !== earlierNames;
     const used = [...recent, ...phase.groups];
     const unused = earlierNames.filter((name) => !used.some((group) => name.startsWith(group)));
     earlierNames = names;
-    return unused.length > 0 ? ['DEL', ...unused] : phase.draw();
+    return isCompared && unused.length > 0 ? ['DEL', ...unused] : phase.draw();
   };
 }
