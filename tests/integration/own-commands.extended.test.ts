@@ -50,6 +50,12 @@ it('a search shrinks a lost sort to a few commands, which fail again in a replay
   expect((await project.harness('replay', 'store/latest')).code).toBe(1);
 });
 
+it("a compaction of etcd's history is no change of its data", async () => {
+  using project = new TempProject();
+  const flags = '--env sim --seed 1 --node-count 1 --nemesis admin:compact --set burst=30,avoid=kv/txn+kv/compaction';
+  expect((await testCommands(project, 'etcd', flags)).report.outcome).toMatchObject({ kind: 'valid' });
+});
+
 it.each(['redis', 'etcd'])('%s keeps its data across restarts and admin calls', async (system) => {
   using project = new TempProject();
   const flags = '--env sim --seed 1 --node-count 3 --set rounds=6 --set burst=50 --set avoid=kv/txn';

@@ -1,13 +1,12 @@
 /** Reads all data of one member of etcd: its keys, a part of their history, its leases, its users and its roles. */
 import type { Etcd3, IRangeResponse } from 'etcd3';
-import type { Json } from '../../../../src/core/json.ts';
 import type { Dump } from '../../../../src/store-api/commands/command-fields.ts';
 
 type Entry = readonly [name: string, facets: Dump[string]];
 
 const zero = Buffer.of(0);
 const allKeys = { key: zero, range_end: zero, serializable: true };
-/** The dump also has the keys as they were this many revisions ago, which shows what has been compacted. */
+/** The dump also has the keys as they were this many revisions ago. */
 const pastRevisions = 3;
 
 const textOf = (bytes: Buffer | undefined): string => bytes?.toString('latin1') ?? '';
@@ -26,16 +25,20 @@ export async function dumpMember(connection: Etcd3): Promise<Dump> {
     readUsers(connection),
     readRoles(connection),
   ]);
-  const history: Entry = ['of all keys', { type: 'history', revision: header.revision, past }];
-  return Object.fromEntries([...keys, ...others.flat(), history]);
+  const revision: Entry = ['of all keys', { type: 'history', revision: header.revision }];
+  return Object.fromEntries([...keys, ...others.flat(), revision, ['of earlier keys', past]]);
 }
 
-const listVersions = ({ kvs }: IRangeResponse): Json => kvs.map(({ key, version }) => [textOf(key), version]);
+const listVersions = ({ kvs }: IRangeResponse): Dump[string] => ({
+  type: 'history',
+  versions: kvs.map(({ key, version }) => [textOf(key), version]),
+});
 
-const readPast = ({ kv }: Etcd3, revision: number): Promise<Json> =>
+/** A compaction rightly discards a revision, so the result is then null, which is not compared. */
+const readPast = ({ kv }: Etcd3, revision: number): Promise<Dump[string]> =>
   kv
     .range({ ...allKeys, keys_only: true, revision })
-    .then(listVersions, (error: Error) => (error.message.includes('compacted') ? 'compacted' : Promise.reject(error)));
+    .then(listVersions, (error: Error) => (error.message.includes('compacted') ? null : Promise.reject(error)));
 
 async function readLeases({ leaseClient }: Etcd3): Promise<readonly Entry[]> {
   const { leases } = await leaseClient.leaseLeases();
