@@ -22,7 +22,7 @@ const maxScaledWidth = 1400;
 const margin = 28;
 
 const legend =
-  'Arrows mean “must come before”, and the red ones form a cycle. Reversing a dashed one would change a read.';
+  'Arrows mean “must come before”, and the red ones form a cycle. A dashed one follows from what was read.';
 
 interface Box extends Cell {
   readonly operation: Operation;
