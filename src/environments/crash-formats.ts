@@ -23,6 +23,8 @@ const inFirstLine = /([\w+-]+\.(?:c|cc|cpp|cxx|h|hh|hpp|go):\d+)/;
 const goModule = /^\t.*@v\d.*\/([^/]+\.go:\d+)/;
 const sanitizerFrame =
   /^ +#\d+ 0x\w+ in (?!.*(?:libsanitizer|compiler-rt|\/usr\/include|\/sysdeps)\/).*[ /]([^ /:]+:\d+)/;
+/** A frame that cpptrace prints, other than the signal handler's or a library's. */
+const cpptraceFrame = /^#\d+ +0x\w+ in (?!\w*Handler at|.*\/(?:_deps|include)\/).* at \S*\/([^\s/:]+:\d+)/;
 /** Redis logs its registers and its stack memory line by line. */
 const redis = { maxLogLines: 80 };
 
@@ -86,6 +88,13 @@ export const crashFormats: readonly CrashFormat[] = [
   { start: /\b(?:mysqld|mariadbd) got signal (?:4|7|8|11) ?;/, kind: 'memory-error', isGeneric: true },
   // PostgreSQL
   { start: /^(?<message>TRAP: (?:failed Assert|FailedAssertion)\(.*, Line: \d+)/, kind: 'assertion' },
+  // Kvrocks
+  {
+    start: /\b(?<message>got signal: (?:Segmentation fault|Bus error|Illegal instruction|Floating point exception))/,
+    kind: 'memory-error',
+    isGeneric: true,
+    position: cpptraceFrame,
+  },
   // Redis and Valkey
   {
     start: / # (?:==> \S+:\d+ '.*' is not true|Guru Meditation: )/,

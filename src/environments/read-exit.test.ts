@@ -148,3 +148,19 @@ it.each([
   expect(crash?.kind).toBe(kind);
   expect(crash?.circumstances).toEqual(kind && ['shutdown']);
 });
+
+it("the position of a crash of Kvrocks is the first frame in the server's own code", () => {
+  const output = `[2025-01-01T00:00:05.330519+00:00][E][signal_util.h:34] Ooops! Apache Kvrocks version 2.14.0 got signal: Segmentation fault (11)
+[2025-01-01T00:00:05.330544+00:00][E][signal_util.h:41] Stack trace (most recent call first):
+#0  0x00005555557c1166 in SegvHandler at /src/cli/signal_util.h:35
+#1  0x00007ffff757a04f in __GI___sigaction at /lib/x86_64-linux-gnu/libc.so.6
+#2  0x000055555586f96a in int parse<char>(char const*) at /build/_deps/parser-src/parser.hpp:70
+#3  0x000055555586aa5d in Value::Update(std::basic_string_view<char>) at /src/types/value.h:212
+#4  0x00005555559c20df in Connection::Execute() at /src/server/connection.cc:352
+[2025-01-01T00:00:05.330545+00:00][E][signal_util.h:42] Please report this crash with the stacktrace above.`;
+  expect(readExit('SIGSEGV', output)).toMatchObject({
+    kind: 'memory-error',
+    message: 'got signal: Segmentation fault',
+    position: 'value.h:212',
+  });
+});

@@ -182,6 +182,8 @@ export interface RunContext {
   readonly faults: readonly PastFault[];
   /** Whether the faults allow this node not to start again. */
   readonly mayStayDown: (node: string) => boolean;
+  /** The time of the first exit that fails the run, or Infinity. */
+  readonly crashedAt: number;
   /** The values of the system's options. */
   readonly options: OptionValues;
   readonly isScript: boolean;

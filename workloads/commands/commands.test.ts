@@ -71,6 +71,7 @@ function judge(steps: readonly Step[], context = {}) {
     faults,
     options: {},
     mayStayDown: () => false,
+    crashedAt: Infinity,
     isScript: true,
     timeout: 15 * second,
   };
@@ -167,4 +168,12 @@ test('the tally counts the accepted commands, and suspects those before the fail
     bursts: { push: 2, pop: 1, sort: 1 },
     suspects: ['push', 'sort'],
   });
+});
+
+test.each([
+  ['a command that a crash has left unanswered', { ...timedOut, seconds: 15 }, 301 * second],
+  ['a node that is down after its crash', dump('[1]', down), 250 * second],
+  ['a command that was open when the run was cut off', { ...timedOut, seconds: Infinity }, Infinity],
+])('%s breaks no rule', (_, step, crashedAt) => {
+  expect(judge([...start, step], { crashedAt }).valid).not.toBe(false);
 });

@@ -86,7 +86,8 @@ class Rounds {
   *#playRound(random: Random): Steps<boolean> {
     const { support, maxBurst } = this.#plan;
     const burst = Math.ceil(logUniform(Math.min(5, maxBurst), maxBurst, random));
-    for (let sent = 0; sent < burst; sent++) yield* this.#send();
+    // A store that has stopped answering would make every further command wait for its timeout.
+    for (let sent = 0; sent < burst; sent++) if (!(yield* this.#send())) break;
     if (support.hasAtomicCommands && random.chance(probabilities.singleCommands))
       for (let sent = 0; sent < singleCommands; sent++) {
         if (!(yield* this.#dump({}))) return false;
@@ -104,14 +105,16 @@ class Rounds {
     return yield* this.#dump(support.hasVerify && random.chance(probabilities.verify) ? { verifies: true } : {});
   }
 
-  *#send(): Steps {
+  /** Returns whether the store has answered. */
+  *#send(): Steps<boolean> {
     const { avoided, support } = this.#plan;
     for (let draws = 0; draws < maxDraws; draws++) {
       const value = blameDefinition(() => JSON.parse(JSON.stringify(this.#draw(this.#names))) as Json);
       if (avoided.length > 0 && listKindsIn(support.syntax, value).some((kind) => avoided.includes(kind))) continue;
-      yield { f: runCommand, key: noKey, value };
-      return;
+      const outcome = yield { f: runCommand, key: noKey, value };
+      return outcome.type === 'ok';
     }
+    return false;
   }
 
   *#dump(request: Partial<DumpRequest>): Steps<boolean> {

@@ -150,8 +150,13 @@ class Judge implements Ruling {
     return hasWritten && !haveSameDigests(pointOf(previous).digests, pointOf(dump).digests);
   }
 
-  /** Whether the store must have been responsive during an operation. Some faults may slow down even a correct store. */
+  /**
+   * Whether the store must have been responsive during an operation. Some faults may slow down even a correct store. A
+   * crash is reported by itself, so that different crashes stay different symptoms. An operation that was still open when
+   * the run ended proves nothing.
+   */
   #mustServe({ completedAt }: Operation): boolean {
+    if (completedAt >= this.#run.crashedAt) return false;
     return this.#faultsIn(0, completedAt).every(({ isCovered, mayDelay }) => isCovered && !mayDelay);
   }
 

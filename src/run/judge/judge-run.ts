@@ -78,7 +78,7 @@ export async function judgeRun(
     operations,
     judgedFrom,
     end?.fellBehind === true,
-    describeRun(test, faults),
+    describeRun(test, faults, recorded),
   );
   // Drop the convergence result if the script stops after its last call, because the replicas had no time to converge.
   const checked = (await modelReports({ test, events, ...facts, limits, property, ...eventual })).filter(

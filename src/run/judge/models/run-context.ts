@@ -1,17 +1,23 @@
 /** Tells a workload's property which faults a run had, and what the system's claims say about them. */
 import { failsDiskCalls } from '../../../environments/faults.ts';
 import type { PastFault, RunContext } from '../../../generators/workload.ts';
+import type { FindingReport } from '../../../report/run-report.ts';
 import type { LoggedFault } from '../../facts/fault-log.ts';
 import { type Test, scriptIn } from '../../plan/plan.ts';
 import { exceedsSurvival, whyMayStayDown } from '../../plan/survival.ts';
 
-export function describeRun(test: Test, faults: readonly LoggedFault[]): RunContext {
+export function describeRun(
+  test: Test,
+  faults: readonly LoggedFault[],
+  findings: readonly FindingReport[],
+): RunContext {
   const { plan } = test;
   const injected = faults.map(({ begin }) => begin.fault);
   return {
     nodes: plan.nodes,
     faults: faults.map((fault) => toPastFault(test, fault)),
     mayStayDown: (node) => whyMayStayDown(test, injected, node) !== null,
+    crashedAt: findings.find(({ kind }) => kind === 'exit')?.at ?? Infinity,
     options: plan.systemOptions,
     isScript: scriptIn(plan) !== undefined,
     timeout: plan.attemptTimeout,
