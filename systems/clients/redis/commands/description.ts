@@ -39,6 +39,12 @@ export type ServerDescription = {
 const unsafeCommands =
   /^(?:_|migrate|module|function|fcall|eval|script|replicaof|slaveof|failover|cluster|trimslots|restore-asking|pfdebug|applybatch|rdb|sst|movex|ft\.|search\.|flushmem|flushblock|timeseries\.)/;
 
+/**
+ * Redis documents that a range by name is unspecified in a sorted set whose scores differ, and each replica may then select
+ * other members. This matches such a command, and the token of such an option.
+ */
+const unspecified = /bylex$/i;
+
 /** Without a description of its arguments, such a command could get a timeout with which it rightly never returns. */
 const blockingCommands = /^(?:b[lrz]|xread)/;
 
@@ -55,7 +61,9 @@ function toArgument(reply: Json): Argument {
     type: textOf(type),
     ...(typeof token === 'string' && { token }),
     flags: itemsOf(flags).map(textOf),
-    parts: itemsOf(parts).map(toArgument),
+    parts: itemsOf(parts)
+      .map(toArgument)
+      .filter((part) => !unspecified.test(part.token ?? '')),
   };
 }
 
@@ -97,7 +105,8 @@ export async function describeServer(ask: Ask, docsFile: string): Promise<Server
       const name = textOf(listed).toLowerCase();
       const subcommands = [...docs.keys()].filter((other) => other.startsWith(`${name}|`) && !other.endsWith('|help'));
       const mayHang = blockingCommands.test(name) && docs.get(name)?.['arguments'] === undefined;
-      const isSafe = !unsafeCommands.test(name) && !mayHang && !itemsOf(flags).includes('admin');
+      const isSafe =
+        !unsafeCommands.test(name) && !unspecified.test(name) && !mayHang && !itemsOf(flags).includes('admin');
       return (subcommands.length > 0 ? subcommands : [name]).map((one) => ({
         isSafe,
         command: describeCommand(one, Number(arity), docs),

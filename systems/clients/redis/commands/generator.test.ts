@@ -11,6 +11,7 @@ const replies = {
     ['newset', 3, ['write']],
     ['migrate', -6, ['write']],
     ['newadmin', 1, ['write', 'admin']],
+    ['zremrangebylex', 4, ['write']],
   ],
   'COMMAND DOCS': ['newset', ['group', 'string', 'arguments', [key, ['name', 'count', 'type', 'integer']]]],
   'CONFIG REWRITE': 'OK',
@@ -32,7 +33,7 @@ test('a command that harness does not know is drawn, but no unsafe command or se
   expect(new Set(sent.flatMap(([name, , setting]) => (name === 'CONFIG' ? setting : [])))).toEqual(
     new Set(['hash-max-listpack-entries']),
   );
-  expect(description.omitted).toEqual(['MIGRATE', 'NEWADMIN']);
+  expect(description.omitted).toEqual(['MIGRATE', 'NEWADMIN', 'ZREMRANGEBYLEX']);
 });
 
 test('no setting is changed if a restart would undo it', async () => {
