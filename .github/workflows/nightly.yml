@@ -220,6 +220,11 @@ jobs:
       - run: >-
           ./bin/harness explore --system etcd --nemesis all --for "$SEARCH_TIME" --seed "$FIRST_SEARCH_SEED" --keep-going
           --failures .ci/failures/etcd-3.4.23
+      # The known bug in transactions has most symptoms that the workload commands can show, so also search without them.
+      - if: ${{ !cancelled() }}
+        run: >-
+          ./bin/harness explore --system etcd --workload commands --set avoid=kv/txn --for 10m --seed "$FIRST_SEARCH_SEED"
+          --keep-going
       # The known stale read hides every other one, so also search a version that does not have it.
       - if: ${{ !cancelled() }}
         run: |

@@ -49,9 +49,9 @@ export const publishedBugs: readonly PublishedBug[] = [
     name: 'redis-clock',
     source: 'https://github.com/valkey-io/valkey/issues/5406',
     server: { debian: ['redis-server', 'redis-sentinel'] },
-    command: 'explore --system redis --fail-on clock',
+    command: 'explore --system redis --claim eventual --fail-on clock',
     symptom: { anomaly: 'diverged replicas' },
-    control: { command: 'explore --system redis --fail-on clock --set tuning=fast' },
+    control: { command: 'explore --system redis --claim eventual --fail-on clock --set tuning=fast' },
   },
   {
     name: 'etcd-stale-read',

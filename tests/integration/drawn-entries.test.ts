@@ -46,5 +46,8 @@ it.each<[string, boolean, FailureSymptom, string, string, Partial<PlanRequest>]>
 it("the project's own entries are valid, and the older etcd tolerates no stale read", () => {
   const names = (version: string) =>
     readEntries(join(import.meta.dirname, `../../.ci/failures/etcd-${version}`)).map(({ name }) => name);
-  expect([names('3.4.23'), names('3.4.16')]).toEqual([['stale-read', 'watches'], ['watches']]);
+  expect([names('3.4.23'), names('3.4.16')]).toEqual([
+    ['stale-read', 'transactions', 'watches'],
+    ['largest-lease', 'transactions', 'watches'],
+  ]);
 });

@@ -83,12 +83,13 @@ test('MongoDB has a job of its own', () => {
 
 test('the job that explores etcd allows user namespaces first', () => {
   const commands = workflow.jobs.etcd.steps.flatMap(({ run }) => run ?? []);
-  expect(commands.slice(-4)).toEqual([
+  expect(commands.slice(-5)).toEqual([
     'sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0',
     './bin/harness doctor --system etcd',
     expect.stringMatching(
       /^\.\/bin\/harness explore --system etcd --nemesis all .* --failures \.ci\/failures\/etcd-3\.4\.23$/,
     ),
+    expect.stringContaining('explore --system etcd --workload commands --set avoid=kv/txn'),
     expect.stringMatching(/etcd=3\.4\.16\n.* explore --system etcd .* --failures \.ci\/failures\/etcd-3\.4\.16\n$/s),
   ]);
 });
