@@ -177,3 +177,9 @@ test.each([
 ])('%s breaks no rule', (_, step, crashedAt) => {
   expect(judge([...start, step], { crashedAt }).valid).not.toBe(false);
 });
+
+test('a pass names a kind of command that the store has always rejected', () => {
+  const trims = Array.from({ length: 10 }, () => ({ ...rejected(false), input: 'trim a' }));
+  const { figures } = judge([...start, ...trims, rejected(false), dump('[1]')]);
+  expect(figures?.lines).toContain('Commands that were always rejected: trim (no).');
+});

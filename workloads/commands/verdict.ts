@@ -2,6 +2,7 @@
 import type { Operation } from 'knossos-ts';
 import { UsageError } from '../../src/core/errors.ts';
 import { joinNames, pluralize } from '../../src/core/format.ts';
+import { groupBy } from '../../src/core/group-by.ts';
 import type { Json } from '../../src/core/json.ts';
 import { formatElapsed } from '../../src/core/time-format.ts';
 import type { PropertyResult, PropertyViolation, RunContext } from '../../src/generators/workload.ts';
@@ -17,7 +18,7 @@ import { formatCommand, kindOfCommand } from '../../src/core/command-syntax.ts';
 import { describeCommandCounts } from '../../src/core/command-tally.ts';
 import { listSteps } from './steps.ts';
 import { tallyCommands } from './tally.ts';
-import { type Breach, type Ruling, applyRules, haveSameDigests, pointOf } from './rules.ts';
+import { type Breach, type Ruling, applyRules, haveSameDigests, pointOf, resultOf } from './rules.ts';
 
 /** A run with fewer accepted commands is inconclusive, unless it follows a script. */
 const minAccepted = 20;
@@ -74,8 +75,20 @@ function rejectBadHooks(dumps: readonly Operation[], commands: readonly Operatio
   }
 }
 
+/** With fewer calls, a kind of command may have been rejected by chance. */
+const minRejections = 10;
+
+/** Returns the kinds of command that the store has never accepted, each with its last reason. */
+function listAlwaysRejected(syntax: CommandSupport['syntax'], operations: readonly Operation[]): readonly string[] {
+  const answered = operations.filter(({ f, type }) => f === runCommand && type === 'ok');
+  return [...groupBy(answered, ({ input }) => kindOfCommand(syntax, input as Json))].flatMap(([kind, calls]) => {
+    const reasons = calls.map(resultOf).flatMap((result) => (result === 'accepted' ? [] : result.rejected));
+    return reasons.length === calls.length && calls.length >= minRejections ? `${kind} (${reasons.at(-1)})` : [];
+  });
+}
+
 function describeOmissions(
-  { mayDiffer }: CommandSupport,
+  { syntax, mayDiffer }: CommandSupport,
   operations: readonly Operation[],
   dumps: readonly Operation[],
 ): string[] {
@@ -83,6 +96,7 @@ function describeOmissions(
   const objects = dumps.flatMap((dump) => Object.values(pointOf(dump).digests));
   const lists = {
     'Commands that are never sent': (description?.output as { readonly omitted?: string[] } | undefined)?.omitted ?? [],
+    'Commands that were always rejected': listAlwaysRejected(syntax, operations),
     'Types whose contents the dump does not read': objects.flatMap((facets) =>
       facets?.['type']?.startsWith('"') === true && Object.keys(facets).length === 1 ? facets['type'].slice(1, -1) : [],
     ),
@@ -116,7 +130,9 @@ function findGap(
   if (dumps.every((dump) => haveSameDigests(pointOf(first).digests, pointOf(dump).digests)))
     return "no command changed the dump. Check that the store's dump returns the data that its commands write";
   if (run.faults.length > 0 && counts.stable === 0)
-    return 'no dump could be compared with one from before a fault. Raise --set rounds';
+    return counts.skipped > 0
+      ? 'every comparison across a fault was skipped, after a command with an unknown outcome or a fault that the claims do not cover. Throw Refused for a rejected command, or raise --set rounds'
+      : 'no dump could be compared with one from before a fault. Raise --set rounds';
   if (run.faults.length + counts.replicas + counts.rejected === 0)
     return 'the dumps of a single node without faults have nothing to be compared with. Add --nemesis stop';
   return undefined;

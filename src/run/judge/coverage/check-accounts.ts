@@ -55,6 +55,9 @@ export function accountForChecks(
   const finalReads = { ...run, finalFrom, clients: plan, servers: servingNodes(test), corrupted: run.damaged };
   const members = plan.nodes.filter((node) => !listUnreturned(run.faults).includes(node));
   const hasLiveness = run.marks.some(({ mark }) => mark.mark === 'phase' && mark.phase === 'liveness');
+  // A workload with rounds checks at each quiet point that the nodes serve and agree.
+  if (test.workload.hasRounds === true && plan.recoveryTime === undefined)
+    return accountForFinalReads(finalReads, observations);
   const accounts: readonly CheckAccount[] = [
     ...(plan.recoveryTime !== undefined && !hasLiveness ? [{ name: 'progress', skipped: 'progress' } as const] : []),
     ...(declares(test, 'anyMajorityServes') ? [accountForTour(observations)] : []),
