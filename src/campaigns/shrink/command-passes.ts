@@ -4,8 +4,17 @@
  */
 import type { Json } from '../../core/json.ts';
 import { type CommandSyntax, readDump, runCommand } from '../../core/store-commands.ts';
+import { milliseconds } from '../../core/time.ts';
 import type { CallAction } from '../../run/plan/script.ts';
-import { type Candidate, removeNode, replaceActions } from '../trials/edits.ts';
+import {
+  type Candidate,
+  cutTime,
+  insertTime,
+  removeCalls,
+  removeFaults,
+  removeNode,
+  replaceActions,
+} from '../trials/edits.ts';
 import { type Parts, type PassPlan, calls, faults, removeChunks, removeEach, trimEnd, tryEach } from './passes.ts';
 import type { Search } from './search.ts';
 
@@ -19,12 +28,64 @@ const commands = callsOf(runCommand);
 /** The first quiet point shows that the store has started, so it is never removed. */
 const laterDumps: Parts<CallAction> = { ...calls, list: (candidate) => callsOf(readDump).list(candidate).slice(1) };
 
+/**
+ * Also removes the time that the removed parts took, which is the time until the next action. A simulated store uses CPU
+ * time while it is idle, so every later trial would pay for those gaps.
+ */
+const withTheirTime = <Part>(
+  list: Parts<Part>['list'],
+  remove: (candidate: Candidate, parts: readonly Part[]) => Candidate,
+) => ({
+  list,
+  remove(candidate: Candidate, parts: readonly Part[]): Candidate {
+    const { actions } = candidate.script;
+    let smaller = remove(candidate, parts);
+    const kept = new Set(smaller.script.actions);
+    let until: number | undefined;
+    for (const [index, action] of [...actions.entries()].toReversed()) {
+      const previous = actions[index - 1];
+      if (kept.has(action)) until = action.at;
+      else if (until !== undefined && (previous === undefined || kept.has(previous)))
+        smaller = cutTime(smaller, action.at, until);
+    }
+    return smaller;
+  },
+});
+
+const timedCommands = withTheirTime(commands.list, removeCalls);
+const timedDumps = withTheirTime(laterDumps.list, removeCalls);
+const timedFaults = withTheirTime(faults.list, removeFaults);
+
+/**
+ * A fault follows its quiet point at once. After an edit, that quiet point may end later, and it would then overlap the
+ * fault and be ignored. This is the pause that keeps them apart.
+ */
+const faultDelay = milliseconds(500);
+
+function delayLastFault(candidate: Candidate): Candidate {
+  const last = faults.list(candidate).at(-1);
+  return last === undefined ? candidate : insertTime(candidate, last.at - 1, faultDelay);
+}
+
+/** Most failures need no fault or only the last one, and only the quiet points before and after it. */
+async function keepLastRound(search: Search): Promise<void> {
+  const { best } = search;
+  const all = faults.list(best);
+  const keepFaults = (count: number): Candidate | null => {
+    const rest = timedFaults.remove(best, all.slice(0, all.length - count));
+    const dumps = laterDumps.list(rest).slice(0, -2);
+    const isSmaller = count < all.length || (count === all.length && dumps.length > 0);
+    return isSmaller ? delayLastFault(timedDumps.remove(rest, dumps)) : null;
+  };
+  await search.tryInOrder([0, 1].map(keepFaults));
+}
+
 /** Keeps only the last commands. Many failures need one command, and at most a few that prepare its object. */
 async function keepLastCommands(search: Search): Promise<void> {
   const { best } = search;
   const all = commands.list(best);
   const counts = [1, 8, 64].filter((count) => 2 * count <= all.length);
-  await search.tryInOrder(counts.map((count) => commands.remove(best, all.slice(0, -count))));
+  await search.tryInOrder(counts.map((count) => timedCommands.remove(best, all.slice(0, -count))));
 }
 
 /** Removes the last node, because the first one often has a fixed role. The single client stays. */
@@ -52,11 +113,13 @@ const simplifyCommands = (search: Search, syntax: CommandSyntax): Promise<void> 
 export const commandPasses = (syntax: CommandSyntax): PassPlan => ({
   coarse: [
     trimEnd,
-    (search) => removeChunks(search, faults, 2),
+    keepLastRound,
+    (search) => removeChunks(search, timedFaults, 2),
     removeLastNodes,
     keepLastCommands,
-    (search) => removeChunks(search, commands, 4),
-    (search) => removeChunks(search, faults),
+    (search) => removeChunks(search, timedCommands, 4),
+    (search) => removeChunks(search, timedFaults),
+    (search) => removeChunks(search, timedDumps, 4),
   ],
   fine: [
     (search) => removeChunks(search, commands),
