@@ -17,7 +17,9 @@ const totals = [
 
 function describe(fields: Partial<StoreDefinition>, nodeCount = 3): string {
   const system = toDefinedStore({ name: 'kv', claim: 'linearizable', client: () => ({}), ...fields }).standalone;
-  return describeReach({ system, plan: { nodes: nodeNames(nodeCount) } } as Test, totals, true).join('\n');
+  return describeReach({ system, workload: {}, plan: { nodes: nodeNames(nodeCount) } } as Test, totals, true).join(
+    '\n',
+  );
 }
 
 test('counts seeds rather than faults, and names the fields that the definition lacks', () => {

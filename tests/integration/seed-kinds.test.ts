@@ -129,9 +129,10 @@ it.each<[Omit<PlanRequest, 'seed'>, string, string]>([
   [{ system: 'postgres', workload: 'register' }, 'register', ''],
   [{ system: 'postgres', set: { cas: 0 } }, 'register', ''],
   [{ system: 'postgres', set: { 'max-txn-length': 2 } }, 'append,wr', ''],
-  [{ system: 'redis' }, 'register', 'set'],
-  [{ system: 'redis', nemesis: ['partition'] }, 'register', ''],
-  [{ system: 'etcd' }, 'append,insert,register,set,watch,wr', 'lock'],
+  [{ system: 'redis' }, 'commands,register', 'set'],
+  [{ system: 'redis', claim: 'eventual' }, 'register', 'set'],
+  [{ system: 'redis', nemesis: ['partition'] }, 'commands,register', ''],
+  [{ system: 'etcd' }, 'append,commands,insert,register,set,watch,wr', 'lock'],
   [{ system: 'etcd', claim: 'linearizable' }, 'insert,register,set,watch', 'lock'],
 ])('a search of %j draws %s with faults, and "%s" only without', (request, faulty, others) => {
   expect(drawWorkloads(request)).toEqual([faulty, others]);

@@ -119,7 +119,8 @@ describe('the swarm of a node program', () => {
 });
 
 describe('the swarm of a store', () => {
-  const withStores = { ...own, systems: stores };
+  // The seeds of the workload commands follow other rules. See tests/integration/seed-kinds.test.ts.
+  const withStores = { ...own, systems: { ...stores, etcd: { ...stores.etcd, commands: undefined } as never } };
 
   /** `timeout` is in milliseconds. */
   function drawPlans(

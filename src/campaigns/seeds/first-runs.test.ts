@@ -9,7 +9,7 @@ import { FirstRuns } from './first-runs.ts';
 it.each([
   [0, 'passes', () => ({})],
   [1, 'equal failures', () => ({ kind: 'violated', identity: 'same' }) as const],
-  [8, 'different failures', (seed: number) => ({ kind: 'violated', identity: String(seed) }) as const],
+  [20, 'different failures', (seed: number) => ({ kind: 'violated', identity: String(seed) }) as const],
 ])('keeps %i of 50 %s on disk, and none after the search', (kept, _, outcome) => {
   const store = mkdtempSync(join(tmpdir(), 'harness-'));
   onTestFinished(() => rmSync(store, { recursive: true }));

@@ -12,7 +12,7 @@ export async function compact(connection: Etcd3): Promise<void> {
   const { header } = await connection.maintenance.status();
   await connection.kv.compact({ revision: header.revision, physical: true }).catch((error: Error) => {
     // A client has compacted this revision already.
-    if (!error.message.includes('has been compacted')) throw error;
+    if (!/has been compacted/i.test(error.message)) throw error;
   });
 }
 

@@ -35,6 +35,9 @@ export function findCommandTest(
 /** A single node shows what a replica would repair, and two nodes are the cheapest cluster that replicates. */
 const nodeCounts = [1, 2, 2, 2, 3];
 
+/** These nemeses work on any number of nodes. With another one, the seeds keep the count that the plan has validated. */
+const fitAnyCount: ReadonlySet<string> = new Set([everything, 'none', 'stop', 'admin', 'kill', 'power', 'pause']);
+
 /** The probability that a seed adds each nemesis to its graceful stops. Restarts find the most for their cost. */
 const odds = { kill: 0.3, power: 0.15, pause: 0.1, partition: 0.1 };
 
@@ -59,7 +62,8 @@ function drawNemeses(
 
 function draw({ base, commands }: SearchContext, random: Random): Partial<PlanRequest> {
   const test = commands as Test;
-  const nodeCount = base.nodeCount ?? random.fork('nodes').pick(nodeCounts);
+  const counts = (base.nemesis ?? []).every((name) => fitAnyCount.has(name)) ? nodeCounts : [test.plan.nodes.length];
+  const nodeCount = base.nodeCount ?? random.fork('nodes').pick(counts);
   const options = drawSystem(userSettings(base, test).system, test, random.fork('store options'), 0.3);
   return {
     workload: test.plan.workload,
