@@ -90,10 +90,11 @@ export type DumpRequest = {
   readonly within: number;
   readonly verifies?: true;
   /**
-   * Asks for a fault after this quiet point. With `quiet`, the clients wait until it has healed. A number is the time for
-   * which they keep sending commands.
+   * Asks for a fault after this quiet point. A number is the time for which the clients keep sending commands during the
+   * fault. Otherwise they wait until it has healed. `quiet` accepts any fault, `failover` prefers an admin function that
+   * moves the leadership, and `restart` prefers a restart of all nodes.
    */
-  readonly event?: 'quiet' | number;
+  readonly event?: 'quiet' | 'failover' | 'restart' | number;
 };
 
 /** How long a node may take to answer one poll for its dump, or to verify its data. */

@@ -1,7 +1,7 @@
 /**
  * Generates the rounds of the workload `commands`. A round has a burst of commands, a quiet point, one fault, and
- * another quiet point. In some rounds the commands continue during the fault. One client makes all calls, so no command
- * is in flight during a quiet point.
+ * another quiet point. In some rounds the commands continue during the fault, and a failover and a restart follow. One
+ * client makes all calls, so no command is in flight during a quiet point.
  */
 import { listKindsIn } from '../../src/core/command-syntax.ts';
 import { UsageError, messageOf } from '../../src/core/errors.ts';
@@ -35,7 +35,7 @@ export interface RoundsPlan {
 type Steps<Result = void> = Generator<Call | Duration, Result, Outcome>;
 
 /** The probabilities that a round sends commands during its fault, verifies the data, or dumps after each command. */
-const probabilities = { load: 0.35, verify: 0.25, singleCommands: 0.15 };
+const probabilities = { load: 0.3, verify: 0.25, singleCommands: 0.15 };
 const singleCommands = 6;
 /**
  * The commands during a fault are spread over a time between `minTime` and `maxTime`, in seconds. Each pause is `growth`
@@ -61,6 +61,7 @@ class Rounds {
   readonly #random: Random;
   #draw: (names: readonly string[]) => Json = () => null;
   #names: readonly string[] = [];
+  #hasReplicas = false;
 
   constructor(plan: RoundsPlan, random: Random) {
     this.#plan = plan;
@@ -97,12 +98,26 @@ class Rounds {
       ? seconds(logUniform(load.minTime, load.maxTime, random))
       : undefined;
     if (!(yield* this.#dump({ event: loadTime ?? 'quiet' }))) return false;
-    if (loadTime !== undefined)
-      for (let sent = 0; sent < load.commands; sent++) {
-        yield nanoseconds(Math.ceil(loadTime * (load.growth - 1) * load.growth ** (sent - load.commands)));
-        yield* this.#send();
-      }
+    if (loadTime !== undefined) {
+      yield* this.#sendDuring(loadTime);
+      if (this.#hasReplicas && !(yield* this.#restartFromReplica())) return false;
+    }
     return yield* this.#dump(support.hasVerify && random.chance(probabilities.verify) ? { verifies: true } : {});
+  }
+
+  *#sendDuring(time: Duration): Steps {
+    for (let sent = 0; sent < load.commands; sent++) {
+      yield nanoseconds(Math.ceil(time * (load.growth - 1) * load.growth ** (sent - load.commands)));
+      yield* this.#send();
+    }
+  }
+
+  /**
+   * A replica that caught up while commands were arriving may have them in memory, but not on its disk. Restarting it does
+   * not show that, because it then copies the data from its leader again. It must become the leader first.
+   */
+  *#restartFromReplica(): Steps<boolean> {
+    return (yield* this.#dump({ event: 'failover' })) && (yield* this.#dump({ event: 'restart' }));
   }
 
   /** Returns whether the store has answered. */
@@ -119,7 +134,11 @@ class Rounds {
 
   *#dump(request: Partial<DumpRequest>): Steps<boolean> {
     const outcome = yield dumpCall({ ...this.#plan.dump, ...request });
-    if (outcome.type === 'ok') this.#names = Object.keys((outcome.value as QuietPoint).digests);
+    if (outcome.type === 'ok') {
+      const { digests, groups } = outcome.value as QuietPoint;
+      this.#names = Object.keys(digests);
+      this.#hasReplicas = groups > 0;
+    }
     return isUsable(outcome);
   }
 }

@@ -2,9 +2,11 @@
  * Injects one fault in each round of a workload that has rounds. The workload asks for the fault with a quiet point. The
  * clients then wait until the fault has healed, unless the round is one that keeps sending commands.
  */
+import type { NodeId } from '../../core/ids.ts';
 import type { Random } from '../../core/random.ts';
 import { type Instant, nanoseconds, plus } from '../../core/time.ts';
-import type { NemesisView, PlannedFault } from '../../nemesis/nemesis.ts';
+import type { NemesisVariant, NemesisView, PlannedFault } from '../../nemesis/nemesis.ts';
+import { primary } from '../../nemesis/targets.ts';
 import type { DumpRequest } from '../../core/store-commands.ts';
 import type { ScheduleEffects } from './fault-record.ts';
 import { VariantBag, fitsActiveFaults } from './periodic-scheduler.ts';
@@ -19,6 +21,13 @@ type Stage = { readonly until: Instant } & (
   | { readonly kind: 'loading' | 'resuming' }
 );
 
+interface Choice {
+  readonly selection: NemesisSelection;
+  readonly variant: NemesisVariant;
+}
+
+type Planned = Choice & { readonly planned: PlannedFault };
+
 /**
  * The probability that a fault between two quiet points lasts long enough for a failover. The others end at once, because
  * waiting costs time and finds little.
@@ -31,6 +40,8 @@ const longProbability = 0.2;
  */
 const loadShare = 0.9;
 
+const hasLoad = (event: Event): event is number => typeof event === 'number';
+
 /** A fault of the disk or of packets has an effect only while commands are sent. */
 const needsLoad = ({ nemesis }: NemesisSelection): boolean =>
   nemesis.needs.some((kind) => kind === 'disk' || kind === 'packets');
@@ -39,6 +50,10 @@ export class EventScheduler extends FaultScheduler<Stage> {
   protected override readonly endsAtLastResponse = true;
   /** The nemeses, each with its variants. The one that has waited longest for its turn comes first. */
   #queue: readonly { readonly selection: NemesisSelection; readonly bag: VariantBag }[];
+  /** The previous fault if it was an admin call, and the leader before that call. */
+  #lastCall: { readonly choice: Choice; readonly leader: NodeId } | undefined;
+  /** The admin function after which the leader was last seen to have changed. */
+  #failover: Choice | undefined;
 
   constructor(selections: readonly NemesisSelection[], context: SchedulerContext, random: Random) {
     super(context, random);
@@ -61,8 +76,9 @@ export class EventScheduler extends FaultScheduler<Stage> {
     const fault = stage.kind === 'inspecting' ? this.#plan(stage.event, this.closeRound()) : undefined;
     if (stage.kind === 'inspecting' && fault !== undefined) {
       const duration = this.#drawDuration(stage.event, fault.selection);
-      this.tracker.start(now, fault.planned, (startedAt) => plus(startedAt, nanoseconds(Math.ceil(duration))), effects);
-      if (stage.event === 'quiet') return;
+      const named = { nemesis: fault.selection.nemesis.name, variant: fault.variant.name, ...fault.planned };
+      this.tracker.start(now, named, (startedAt) => plus(startedAt, nanoseconds(Math.ceil(duration))), effects);
+      if (!hasLoad(stage.event)) return;
       this.stage = { kind: 'loading', until: plus(now, nanoseconds(Math.ceil(loadShare * stage.event))) };
     }
     effects.pauseClients(now);
@@ -78,30 +94,58 @@ export class EventScheduler extends FaultScheduler<Stage> {
     effects.pauseClients(plus(now, nanoseconds(inspectTimeout + 2 * resultTimeout + interval)));
   }
 
-  #plan(event: Event, view: NemesisView) {
-    const candidates = this.#queue.filter(({ selection }) => event !== 'quiet' || !needsLoad(selection));
-    // Rounds with commands are rarer, so the nemeses that need them go first.
+  #plan(event: Event, view: NemesisView): Planned | undefined {
+    const leader = primary(view);
+    const call = this.#lastCall;
+    if (call !== undefined && leader !== null && leader !== call.leader) this.#failover = call.choice;
+    const next = this.#planPreferred(event, view) ?? this.#planInTurn(event, view);
+    this.#lastCall =
+      next !== undefined && callsAdmin(next.selection) && leader !== null ? { choice: next, leader } : undefined;
+    return next;
+  }
+
+  /** Plans the fault that the event asks for. Returns undefined if the run has no such fault. */
+  #planPreferred(event: Event, view: NemesisView): Planned | undefined {
+    const choice = event === 'failover' ? this.#failover : event === 'restart' ? this.#findRestart() : undefined;
+    const planned = choice === undefined ? null : this.#planVariant(choice, view);
+    return choice === undefined || planned === null ? undefined : { ...choice, planned };
+  }
+
+  #findRestart(): Choice | undefined {
+    return this.#queue
+      .filter(({ selection }) => selection.nemesis.needs.includes('kill'))
+      .flatMap(({ selection }) => selection.variants.map((variant) => ({ selection, variant })))
+      .find(({ variant }) => variant.name === 'all');
+  }
+
+  #planInTurn(event: Event, view: NemesisView): Planned | undefined {
+    const candidates = this.#queue.filter(({ selection }) => hasLoad(event) || !needsLoad(selection));
+    // Rounds with commands are rarer, so the nemeses that need them go first. Until an admin function has moved the
+    // leadership, a request for a failover tries the next one.
+    const goesFirst = event === 'failover' ? callsAdmin : needsLoad;
     for (const entry of candidates.toSorted(
-      (one, other) => Number(needsLoad(other.selection)) - Number(needsLoad(one.selection)),
+      (one, other) => Number(goesFirst(other.selection)) - Number(goesFirst(one.selection)),
     )) {
       const { selection, bag } = entry;
-      const dealt = bag.deal((variant): PlannedFault | null => {
-        const planned = variant.plan(view);
-        return planned !== null && fitsActiveFaults(planned.fault, this.context, selection.exceedsAssumptions !== true)
-          ? planned
-          : null;
-      });
+      const dealt = bag.deal((variant) => this.#planVariant({ selection, variant }, view));
       if (dealt === null) continue;
       this.#queue = [...this.#queue.filter((other) => other !== entry), entry];
-      return { selection, planned: { nemesis: selection.nemesis.name, variant: dealt.variant.name, ...dealt.planned } };
+      return { selection, ...dealt };
     }
     return undefined;
+  }
+
+  #planVariant({ selection, variant }: Choice, view: NemesisView): PlannedFault | null {
+    const planned = variant.plan(view);
+    return planned !== null && fitsActiveFaults(planned.fault, this.context, selection.exceedsAssumptions !== true)
+      ? planned
+      : null;
   }
 
   /** A fault under load heals in the first half of that load, so that the recovery meets commands too. */
   #drawDuration(event: Event, selection: NemesisSelection): number {
     if (callsAdmin(selection)) return 0;
-    if (event !== 'quiet') return (this.random.unit() * event) / 2;
+    if (hasLoad(event)) return (this.random.unit() * event) / 2;
     // A fault that does not stop a node needs some time to have any effect.
     const isLong = this.random.chance(longProbability) || !selection.nemesis.needs.includes('kill');
     return isLong ? this.context.interval : 0;

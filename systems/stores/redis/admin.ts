@@ -59,6 +59,7 @@ async function syncFully({ server }: Connection): Promise<boolean> {
 
 /** Asks this node's Sentinel for a failover, and then makes the old primary follow the new one. */
 async function promote(own: RedisClient, { node, nodes = [] }: StoreAddress): Promise<void> {
+  if (nodes.length < 2) throw new Error('the cluster has no replica');
   const [host, port] = nodes.find(({ name }) => name === node)?.peer.split(':') ?? [];
   const options = {
     password,
@@ -73,7 +74,13 @@ async function promote(own: RedisClient, { node, nodes = [] }: StoreAddress): Pr
     const askPrimary = async (): Promise<string> =>
       ((await sentinel.call('sentinel', 'get-master-addr-by-name', 'main')) as string[]).join(':');
     const old = await askPrimary();
-    await sentinel.call('sentinel', 'failover', 'main');
+    const startFailover = (): Promise<boolean> =>
+      sentinel.call('sentinel', 'failover', 'main').then(
+        () => true,
+        // Sentinel needs a moment to trust a replica that has just restarted, or to finish the previous failover.
+        (error: unknown) => (/NOGOODSLAVE|INPROG/i.test(String(error)) ? false : Promise.reject(error as Error)),
+      );
+    await waitUntil("Sentinel's search for a replica to promote", startFailover);
     await waitUntil('the failover', async () => (await askPrimary()) !== old);
     const primary = (await askPrimary()).split(':');
     // Sentinel would demote the old primary only after about ten seconds, and the writes of that time would be lost.

@@ -64,7 +64,7 @@ function draw({ base, commands }: SearchContext, random: Random): Partial<PlanRe
   const test = commands as Test;
   const counts = (base.nemesis ?? []).every((name) => fitAnyCount.has(name)) ? nodeCounts : [test.plan.nodes.length];
   const nodeCount = base.nodeCount ?? random.fork('nodes').pick(counts);
-  const options = drawSystem(userSettings(base, test).system, test, random.fork('store options'), 0.3);
+  const options = drawSystem(userSettings(base, test).system, test, random.fork('store options'));
   return {
     workload: test.plan.workload,
     nodeCount,

@@ -33,7 +33,14 @@ interface Run
     Environment,
     Pick<
       SchedulePlan,
-      'shortFaults' | 'script' | 'matchesRoles' | 'assumes' | 'stopsRemoved' | 'hasQuietPeriods' | 'anyVariant'
+      | 'hasRounds'
+      | 'shortFaults'
+      | 'script'
+      | 'matchesRoles'
+      | 'assumes'
+      | 'stopsRemoved'
+      | 'hasQuietPeriods'
+      | 'anyVariant'
     > {
   readonly nemeses: readonly Nemesis[];
   readonly seed?: number;

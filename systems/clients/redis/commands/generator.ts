@@ -40,7 +40,7 @@ function pickSome(
 const phaseLength = { min: 20, max: 200 };
 
 interface Phase {
-  /** The families of commands. The name of each key begins with that of a family. */
+  /** The families of commands. The name of each key starts with that of a family. */
   readonly groups: readonly string[];
   readonly draw: () => RedisCommand;
 }
@@ -78,7 +78,7 @@ function drawPhase(commands: readonly CommandDescription[], random: Random): Pha
   const draw = (): RedisCommand => {
     if (random.chance(shares.transactions)) return drawBatch('MULTI', 4);
     if (random.chance(shares.scripts)) return drawBatch('EVAL', 4);
-    return random.chance(shares.pipelines) ? drawBatch('pipeline', 16) : drawWords();
+    return random.chance(shares.pipelines) ? drawBatch('pipeline', 24) : drawWords();
   };
   return { groups, draw };
 }

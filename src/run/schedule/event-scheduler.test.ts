@@ -1,0 +1,55 @@
+import { expect, it } from 'vitest';
+import { admin } from '../../../nemeses/admin.ts';
+import { stop } from '../../../nemeses/stop.ts';
+import type { DumpRequest } from '../../core/store-commands.ts';
+import { seconds } from '../../core/time.ts';
+import { success } from '../../environments/faults.ts';
+import { follower, leader } from '../../nemesis/testing/view.ts';
+import { nodes, run } from './testing/schedule-run.ts';
+
+const adminCalls = { ...admin, variants: ['compact', 'promote', 'snapshot'].map(admin.ofAdmin!) };
+
+/** Asks for one event a minute. Each call of `promote` moves the leadership to the next node. */
+function play(events: readonly DumpRequest['event'][], seed: number, nemeses = [stop, adminCalls]) {
+  const { faults } = run({
+    nemeses,
+    seed,
+    hasRounds: true,
+    stopAt: seconds(60 * (events.length + 1)),
+    completed: events.map((event, index) => ({
+      at: seconds(60 * (index + 1)),
+      f: 'readDump',
+      key: '',
+      result: 'read-ok',
+      event,
+    })),
+    respond(node, _now, past) {
+      const moves = past.filter(({ variant }) => variant === 'promote').length;
+      return success(node === nodes[moves % nodes.length] ? leader(moves + 1) : follower);
+    },
+  });
+  return faults.map(({ nemesis, variant }) => `${nemesis}:${variant}`);
+}
+
+const seeds = [1, 2, 3, 4, 5];
+
+it.each(seeds)('the nemeses take turns, with seed %i', (seed) => {
+  const names = play(['quiet', 'quiet', 'quiet', 'quiet'], seed).map((name) => name.split(':')[0]);
+  expect(['stop,admin,stop,admin', 'admin,stop,admin,stop']).toContain(names.join());
+});
+
+it.each(seeds)('a failover tries the admin functions until one moves the leader, with seed %i', (seed) => {
+  const names = play(['failover', 'failover', 'failover', 'failover', 'failover'], seed);
+  const tried = names.slice(0, names.indexOf('admin:promote'));
+  expect(new Set(tried).size).toBe(tried.length);
+  expect(names.slice(tried.length)).toEqual(Array.from({ length: 5 - tried.length }, () => 'admin:promote'));
+});
+
+it.each(seeds)('a restart stops all nodes, with seed %i', (seed) => {
+  expect(play(['restart', 'restart'], seed)).toEqual(['stop:all', 'stop:all']);
+});
+
+it('an event that the selected nemeses cannot provide gets another fault', () => {
+  expect(play(['restart'], 1, [adminCalls])).toEqual([expect.stringMatching(/^admin:/)]);
+  expect(play(['failover'], 1, [stop])).toEqual([expect.stringMatching(/^stop:/)]);
+});
