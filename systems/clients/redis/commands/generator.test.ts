@@ -36,6 +36,14 @@ test('a command that harness does not know is drawn, but no unsafe command or se
   expect(description.omitted).toEqual(['MIGRATE', 'NEWADMIN', 'ZREMRANGEBYLEX']);
 });
 
+test('an option whose result Redis leaves unspecified is not drawn', async () => {
+  const option = (token: string) => ['name', token, 'type', 'pure-token', 'token', token];
+  const order = ['name', 'sortby', 'type', 'oneof', 'arguments', [option('BYSCORE'), option('BYLEX')]];
+  const description = await describeWith({ 'COMMAND DOCS': ['newset', ['group', 'string', 'arguments', [order]]] });
+  const words = new Set(drawAll(description).flat());
+  expect([words.has('BYSCORE'), words.has('BYLEX')]).toEqual([true, false]);
+});
+
 test('no setting is changed if a restart would undo it', async () => {
   const description = await describeWith({ 'CONFIG REWRITE': { error: 'no config file' } });
   expect(drawAll(description).filter(([name]) => name === 'CONFIG')).toEqual([]);
