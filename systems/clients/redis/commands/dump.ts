@@ -114,6 +114,7 @@ export async function dumpKeys(ask: Ask): Promise<Dump> {
 
 const relativeTime = 'It is a time relative to the present.';
 const layout = 'It describes the layout in memory, which depends on how the data was loaded.';
+const expiring = 'It counts the ids with which a stream detects duplicates, and those expire within minutes.';
 const statistic = 'It counts calls since the key was loaded.';
 
 export const mayDiffer: { readonly [facet: string]: string } = {
@@ -124,6 +125,8 @@ export const mayDiffer: { readonly [facet: string]: string } = {
   'stream.radix-tree-nodes': layout,
   'stream.iids-added': statistic,
   'stream.iids-duplicates': statistic,
+  'stream.iids-tracked': expiring,
+  'stream.pids-tracked': expiring,
   'vectorset.vset-uid': layout,
   'vectorset.max-level': layout,
   'vectorset.hnsw-max-node-uid': layout,
