@@ -8,13 +8,18 @@ url() { echo "http://127.0.0.1:$((PORT + ${'${1#n}'} + ${'${2:-0}'}))"; }
 post() { printf %s "$3" | curl -s "$(url "$1")/v3/$2" -d @-; echo; }
 revision() { echo $(($(post "$1" kv/range '{"key":"AA=="}' | sed 's/.*"revision":"\([0-9]*\)".*/\1/') + $2)); }
 start() {
+  if curl -s "$(url "$1")" >/dev/null; then echo "$(url "$1") is in use. Set PORT." >&2; exit 2; fi
   cluster=$(for member in $nodes; do echo "$member=$(url "$member" 100)"; done | paste -s -d , -)
   "$ETCD" --name "$1" --data-dir "$dir/$1" --initial-cluster "$cluster" $flags \
     --listen-client-urls "$(url "$1")" --advertise-client-urls "$(url "$1")" \
     --listen-peer-urls "$(url "$1" 100)" --initial-advertise-peer-urls "$(url "$1" 100)" >>"$dir/$1.log" 2>&1 &
   echo $! >"$dir/$1.pid"
 }
-signal() { kill "-$1" "$(cat "$dir/$2.pid")"; sleep 2; }
+signal() {
+  pid=$(cat "$dir/$2.pid")
+  kill "-$1" "$pid"
+  case $1 in TERM | KILL) wait "$pid" ;; *) sleep 2 ;; esac
+}
 # Prints the data of every member. Keys and values are in Base64.
 show() {
   sleep 3

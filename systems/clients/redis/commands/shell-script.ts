@@ -1,4 +1,4 @@
-/** Writes a shell script that repeats a failure with only a server and its command-line client. */
+/** Writes a shell script that repeats a failure with only a server, its command-line client and the usual tools. */
 import type { CommandFailure, CommandStep } from '../../../../src/core/store-commands.ts';
 import { type RedisCommand, type Words, isWords, largeValue, quoteWord, serializedValue, toWire } from './syntax.ts';
 
@@ -8,13 +8,18 @@ port() { echo $((PORT + ${'${1#n}'})); }
 # send NODE COMMAND... sends the commands on one connection.
 send() { to=$1; shift; printf '%s\n' "$@" | "$CLI" --no-raw -p "$(port "$to")"; }
 start() {
+  if "$CLI" -p "$(port "$1")" PING >/dev/null 2>&1; then echo "The port $(port "$1") is in use. Set PORT." >&2; exit 2; fi
   mkdir -p "$dir/$1"
-  [ -e "$dir/$1/conf" ] || printf 'bind 127.0.0.1\nappendonly yes\nappendfsync always\nrepl-diskless-sync-delay 0\n' >"$dir/$1/conf"
+  [ -e "$dir/$1/conf" ] || printf "bind 127.0.0.1\nappendonly yes\nrepl-diskless-sync-delay 0\n$settings" >"$dir/$1/conf"
   "$SERVER" "$dir/$1/conf" --port "$(port "$1")" --dir "$dir/$1" >>"$dir/$1/log" 2>&1 &
   echo $! >"$dir/$1/pid"
   sleep 1
 }
-signal() { kill "-$1" "$(cat "$dir/$2/pid")"; sleep 1; }
+signal() {
+  pid=$(cat "$dir/$2/pid")
+  kill "-$1" "$pid"
+  case $1 in TERM | KILL) wait "$pid" ;; *) sleep 1 ;; esac
+}
 follow() { send "$1" "REPLICAOF $2" 'CONFIG REWRITE' >/dev/null; }
 promote() {
   follow "$1" 'NO ONE'
@@ -27,7 +32,23 @@ queue() {
   printf '*%d\r\n' $#
   for word; do printf '$%d\r\n%b\r\n' "$(printf %b "$word" | wc -c)" "$word"; done
 } >>"$dir/pipeline"
-flush() { "$CLI" -p "$(port "$1")" --pipe --pipe-timeout 15 <"$dir/pipeline"; rm "$dir/pipeline"; }
+# flush needs bash for /dev/tcp. The CLI's --pipe would send one more command, which can wake a server that has stalled.
+flush() {
+  echo "Replies received within 3 s (expect one per command):"
+  bash -c 'exec 3<>"/dev/tcp/127.0.0.1/$0"; cat >&3; timeout 3 cat <&3' "$(port "$1")" <"$dir/pipeline" | cut -c 1-300
+  rm "$dir/pipeline"
+}
+# These Lua scripts list each field of a hash with its value and expiry, and each vector with its attributes.
+fields="local all = redis.call('HKEYS', KEYS[1]) table.sort(all) for i, name in ipairs(all) do \
+  all[i] = {name, redis.call('HGET', KEYS[1], name), redis.pcall('HPEXPIRETIME', KEYS[1], 'FIELDS', 1, name)[1]} end return all"
+vectors="local all = redis.call('VRANDMEMBER', KEYS[1], 1000) table.sort(all) for i, name in ipairs(all) do \
+  all[i] = {name, redis.call('VEMB', KEYS[1], name), redis.call('VGETATTR', KEYS[1], name)} end return all"
+# shorten replaces the end of each long line with its checksum and length.
+shorten() {
+  while IFS= read -r line; do
+    if [ ${'${#line}'} -le 100 ]; then printf '%s\n' "$line"; else printf '%.60s... (%s)\n' "$line" "$(printf %s "$line" | cksum)"; fi
+  done
+}
 # show KEY prints the key on every node.
 show() {
   sleep 2
@@ -35,13 +56,14 @@ show() {
     case $(send "$node" "TYPE $1") in
       string) reads="GET $1" ;;
       list) reads="LRANGE $1 0 -1" ;;
-      set) reads="SMEMBERS $1" ;;
+      set) reads="SORT_RO $1 ALPHA" ;;
       zset) reads="ZRANGE $1 0 -1 WITHSCORES" ;;
-      hash) reads="HGETALL $1" ;;
+      hash) reads="EVAL \"$fields\" 1 $1" ;;
+      vectorset) reads="EVAL \"$vectors\" 1 $1" ;;
       stream) reads="XINFO STREAM $1 FULL" ;;
       *) reads="DUMP $1" ;;
     esac
-    printf '%s\n' "$node: $(send "$node" "$reads" "PEXPIRETIME $1" "DUMP $1" | cut -c 1-300 | tr -s ' \n' ' ')"
+    printf '%s\n' "$node: $(send "$node" "$reads" "PEXPIRETIME $1" | shorten | tr -s ' \n' ' ')"
   done
 }
 trap 'kill -9 $(cat "$dir"/*/pid) 2>/dev/null; echo "The logs are in $dir."' EXIT`;
@@ -64,6 +86,12 @@ function formatQueued(word: string): string {
   return `'${word.replaceAll(/[^ -&(-[\]-~]/g, (byte) => `\\0${byte.charCodeAt(0).toString(8).padStart(3, '0')}`)}'`;
 }
 
+/** Formats the options of the built-in store that affect its files, as lines of redis.conf for `printf`. */
+function formatSettings({ fsync, 'rewrite-bytes': rewriteBytes }: CommandFailure['options']): string {
+  const rewrites = Number(rewriteBytes) > 0 ? String.raw`auto-aof-rewrite-min-size ${Number(rewriteBytes)}\n` : '';
+  return String.raw`appendfsync ${fsync === 'everysec' ? fsync : 'always'}\n${rewrites}`;
+}
+
 const signals: Readonly<Record<string, string>> = { stop: 'TERM', kill: 'KILL', power: 'KILL' };
 
 class Script {
@@ -76,12 +104,13 @@ class Script {
   }
 
   write(): string {
-    const { nodes, steps } = this.#failure;
+    const { nodes, steps, options } = this.#failure;
     return [
       '#!/bin/sh',
       '# Set SERVER and CLI to other programs, such as valkey-server. The steps run one after another, without their timing.',
       functions,
       `nodes='${nodes.join(' ')}'`,
+      `settings='${formatSettings(options)}'`,
       'for node in $nodes; do start "$node"; done',
       `promote ${this.#primary}`,
       '',
