@@ -1,6 +1,7 @@
 /** Measures the progress of a running test, including how long an ongoing outage has lasted. */
 import { type Instant, inSeconds, instant, seconds, since } from '../../core/time.ts';
 import { renamePrimary } from '../../nemesis/target-label.ts';
+import { maxQuietPointTime } from '../plan/convergence-wait.ts';
 import type { EndedOperation } from './operations.ts';
 import type { RunState } from './run-state.ts';
 import { readyLimit } from './time-limits.ts';
@@ -10,6 +11,8 @@ export class ProgressMeter {
   /** When the last successful operation completed. Before any success, it is the time of the first completion. */
   #lastOk = Infinity;
   #lastCompletion = 0;
+  /** When the cluster was last seen to be starting, or to have a fault. */
+  #lastFault = 0;
 
   ended(now: Instant, { outcome }: EndedOperation): void {
     this.#lastCompletion = now;
@@ -27,7 +30,7 @@ export class ProgressMeter {
     // phase does not mean that the cluster is down.
     const isRetrying = phase === 'final' && this.#lastOk > run.enteredAt;
     const isDown = !isRetrying && this.#lastCompletion - this.#lastOk >= seconds(3);
-    const outage = isDown ? this.#describeOutage(run, world.now()) : undefined;
+    const outage = isDown ? this.#describeOutage(run, world.now()) : this.#describeLongCall(run, world.now());
     const convergenceLeft =
       phase === 'end' ? 0 : (run.enteredAt + (run.convergenceWait ?? 0) - world.now()) / seconds(1);
     return {
@@ -37,6 +40,20 @@ export class ProgressMeter {
       left,
       outage,
       ...(convergenceLeft > 0 && { convergenceLeft }),
+    };
+  }
+
+  /**
+   * Describes a call that has been open for at least 10 s. A workload with rounds makes one call at a time, so the run would
+   * otherwise appear to hang.
+   */
+  #describeLongCall({ test, phase, injector }: RunState, now: Instant): Progress['outage'] {
+    const waited = now - Math.max(this.#lastCompletion, this.#lastFault);
+    if (injector.active.length > 0 || phase === 'setup') this.#lastFault = now;
+    if (test.workload.hasRounds !== true || phase === 'end' || waited < seconds(10)) return undefined;
+    return {
+      text: `waiting for a reply or for equal dumps for ${Math.floor(waited / seconds(1))} s`,
+      maxWait: Math.max(0, maxQuietPointTime(test) - waited) / seconds(1),
     };
   }
 

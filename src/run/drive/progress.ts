@@ -12,8 +12,8 @@ export interface Progress {
   /** The number of seconds that the replicas still have to converge. Set only while the run waits for that. */
   readonly convergenceLeft?: number | undefined;
   /**
-   * Set once operations have failed for 3 s without a success, except while final reads are retried. `maxWait` is the
-   * number of seconds left for a recovery, and may be Infinity.
+   * Set once operations have failed for 3 s without a success, except while final reads are retried, or once a call of a
+   * workload with rounds has been open for 10 s. `maxWait` is the number of seconds left for a recovery, and may be Infinity.
    */
   readonly outage?: { readonly text: string; readonly maxWait: number } | undefined;
 }

@@ -31,7 +31,10 @@ export class HealPhase extends RunPhase {
   }
 
   advance(): void {
-    if (this.run.isLate) this.go.end({ kind: 'late-healing' });
+    const { isLate, interrupted, test, injector } = this.run;
+    if (isLate) this.go.end({ kind: 'late-healing' });
+    // A quiet point can take minutes, so an interrupted run ends without waiting for it.
+    else if (interrupted && test.workload.hasRounds === true && injector.active.length === 0) this.go.end();
   }
 
   /** Called twice: when the operations of the main phase have completed, and when its faults have ended. */
