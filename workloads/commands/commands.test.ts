@@ -97,6 +97,13 @@ describe('the rules', () => {
   });
 
   test.each([
+    ['between the dumps before and after “stop n1”, but', [stop(), changed]],
+    ['between two dumps, but', [changed]],
+  ])('say that no command was accepted %s', (text, steps) => {
+    expect(judge([...start, ...steps])).toMatchObject({ violation: { sentence: expect.stringContaining(text) } });
+  });
+
+  test.each([
     ['a restart that keeps the data', [stop(), dump('[1]')]],
     ['a change after an accepted command', [command(), stop(), changed]],
     ['a change after a rejected command that is not atomic', [rejected(false), changed]],

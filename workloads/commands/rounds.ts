@@ -42,6 +42,8 @@ const singleCommands = 6;
  * times as long as the one before, so that the commands overlap both a short resync and a slow failover.
  */
 const load = { commands: 60, minTime: 0.1, maxTime: 3, growth: 1.08 };
+/** The load ends after this many commands without a reply, because each may have waited for its timeout. */
+const maxUnanswered = 5;
 /** An empty store needs no time to catch up, so a hook that never settles is reported early. */
 const maxFirstWait = seconds(15);
 const describeAttempts = 20;
@@ -88,7 +90,7 @@ class Rounds {
     const { support, maxBurst } = this.#plan;
     const burst = Math.ceil(logUniform(Math.min(5, maxBurst), maxBurst, random));
     // A store that has stopped answering would make every further command wait for its timeout.
-    for (let sent = 0; sent < burst; sent++) if (!(yield* this.#send())) break;
+    for (let sent = 0; sent < burst; sent++) if ((yield* this.#send()) !== 'ok') break;
     if (support.hasAtomicCommands && random.chance(probabilities.singleCommands))
       for (let sent = 0; sent < singleCommands; sent++) {
         if (!(yield* this.#dump({}))) return false;
@@ -106,9 +108,10 @@ class Rounds {
   }
 
   *#sendDuring(time: Duration): Steps {
-    for (let sent = 0; sent < load.commands; sent++) {
+    let unanswered = 0;
+    for (let sent = 0; sent < load.commands && unanswered < maxUnanswered; sent++) {
       yield nanoseconds(Math.ceil(time * (load.growth - 1) * load.growth ** (sent - load.commands)));
-      yield* this.#send();
+      if ((yield* this.#send()) === 'info') unanswered++;
     }
   }
 
@@ -120,16 +123,16 @@ class Rounds {
     return (yield* this.#dump({ event: 'failover' })) && (yield* this.#dump({ event: 'restart' }));
   }
 
-  /** Returns whether the store has answered. */
-  *#send(): Steps<boolean> {
+  /** Returns `ok` if the store has answered, and `fail` if no command has reached it. */
+  *#send(): Steps<Outcome['type']> {
     const { avoided, support } = this.#plan;
     for (let draws = 0; draws < maxDraws; draws++) {
       const value = blameDefinition(() => JSON.parse(JSON.stringify(this.#draw(this.#names))) as Json);
       if (avoided.length > 0 && listKindsIn(support.syntax, value).some((kind) => avoided.includes(kind))) continue;
       const outcome = yield { f: runCommand, key: noKey, value };
-      return outcome.type === 'ok';
+      return outcome.type;
     }
-    return false;
+    return 'fail';
   }
 
   *#dump(request: Partial<DumpRequest>): Steps<boolean> {

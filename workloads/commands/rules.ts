@@ -123,7 +123,7 @@ class Judge implements Ruling {
     if (previous === undefined || !commands.every(isAtomicRejection)) return;
     const faults = this.#faultsIn(previous.completedAt, dump.completedAt);
     const { changes, digests } = pointOf(dump);
-    // If the client had no earlier dump to expect, it has not waited for that data to return, so a difference may be brief.
+    // If the client had no previous dump to compare with, it did not wait for that data, so the difference may be transient.
     const isUnconfirmed = changes.length === 0 && !haveSameDigests(pointOf(previous).digests, digests);
     if (this.#lingering.length > 0 || isUnconfirmed) return void this.counts.skipped++;
     const rule = faults.length === 0 && commands.length > 0 ? 'rejected' : 'stable';
@@ -133,9 +133,9 @@ class Judge implements Ruling {
   }
 
   /**
-   * Whether a command with an unknown outcome can no longer take effect after this quiet point. Either every node has
-   * restarted since, or the node that got it has, and a later write is visible on all nodes. A node may have forwarded
-   * the command, and that write shows that the others are past it.
+   * Whether a command with an unknown outcome can no longer take effect after this quiet point. This holds if every node
+   * has restarted since. It also holds if the receiving node has restarted and a later write has reached all nodes, which
+   * shows that no forwarded copy is pending.
    */
   #hasEnded(command: Operation, dump: Operation): boolean {
     const crashes = this.#faultsIn(command.invokedAt, dump.completedAt).filter(
@@ -153,7 +153,7 @@ class Judge implements Ruling {
   /**
    * Whether the store must have been responsive during an operation. Some faults may slow down even a correct store. A
    * crash is reported by itself, so that different crashes stay different symptoms. An operation that was still open when
-   * the run ended proves nothing.
+   * the run ended proves nothing, and its `completedAt` is Infinity.
    */
   #mustServe({ completedAt }: Operation): boolean {
     if (completedAt >= this.#run.crashedAt) return false;

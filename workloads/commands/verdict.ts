@@ -50,7 +50,7 @@ export function judgeCommands(
     );
     return { valid: false, summary: violation.name, violation: { ...violation, otherNames }, figures, steps, tally };
   }
-  const gap = findGap(ruling, accepted, dumps, run);
+  const gap = findFailedDescribe(operations) ?? findGap(ruling, accepted, dumps, run);
   const summary = gap ?? `no difference in the dumps after ${pluralize(accepted, 'accepted command')}`;
   return { valid: gap === undefined ? true : 'unknown', summary, figures, steps, tally };
 }
@@ -106,6 +106,12 @@ function describeOmissions(
   return Object.entries(lists).flatMap(([title, items]) =>
     items.length === 0 ? [] : `${title}: ${[...new Set(items)].join(', ')}.`,
   );
+}
+
+/** Without a description, the run sends no command. The report lists the error of the calls. */
+function findFailedDescribe(operations: readonly Operation[]): string | undefined {
+  const last = operations.findLast(({ f }) => f === describeCommands);
+  return last === undefined || last.type === 'ok' ? undefined : 'the store could not be asked which commands it has';
 }
 
 /** Returns a clause that says why the run has tested too little, if it has. */
@@ -176,8 +182,8 @@ function describeBreach(breach: Breach, { syntax }: CommandSupport): PropertyVio
   const base = { offending, others: [] };
   switch (breach.rule) {
     case 'stable': {
-      const faults = joinNames([...new Set(breach.faults.map(({ label }) => `“${label}”`))]);
-      const sentence = `No command was accepted ${faults === '' ? 'between two dumps' : `between the dumps before and after ${faults}`}, but ${describeChange(breach.difference)}.`;
+      const faults = [...new Set(breach.faults.map(({ label }) => `“${label}”`))];
+      const sentence = `No command was accepted ${faults.length === 0 ? 'between two dumps' : `between the dumps before and after ${joinNames(faults)}`}, but ${describeChange(breach.difference)}.`;
       return { ...base, name: `data changed (${nameFacet(breach.difference)})`, sentence, others: [breach.previous] };
     }
     case 'rejected': {

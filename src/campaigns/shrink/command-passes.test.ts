@@ -26,7 +26,7 @@ const listSteps = ({ actions }: Script) =>
   actions.map((one) => (one.type !== 'call' ? one.type : one.f === 'readDump' ? 'dump' : one.value));
 
 /** The command `sort` must be followed by a dump, a kill and another dump. */
-const fails = (script: Script): boolean => /sort.*dump.*inject.*dump/.test(listSteps(script).join());
+const fails = (script: Script): boolean => /sort.*dump.*inject.*dump/.test(JSON.stringify(listSteps(script)));
 
 const toFailure = (script: Script): FailedTrial => ({
   script,

@@ -29,7 +29,7 @@ const commands = callsOf(runCommand);
 const laterDumps: Parts<CallAction> = { ...calls, list: (candidate) => callsOf(readDump).list(candidate).slice(1) };
 
 /**
- * Also removes the time that the removed parts took, which is the time until the next action. A simulated store uses CPU
+ * Returns parts whose removal also closes the gap up to the next remaining action. A simulated store uses CPU
  * time while it is idle, so every later trial would pay for those gaps.
  */
 const withTheirTime = <Part>(
@@ -57,8 +57,8 @@ const timedDumps = withTheirTime(laterDumps.list, removeCalls);
 const timedFaults = withTheirTime(faults.list, removeFaults);
 
 /**
- * A fault follows its quiet point at once. After an edit, that quiet point may end later, and it would then overlap the
- * fault and be ignored. This is the pause that keeps them apart.
+ * The pause that is inserted before the last fault. After an edit, the preceding quiet point may end later, and a quiet
+ * point that overlaps a fault is ignored.
  */
 const faultDelay = milliseconds(500);
 
@@ -88,7 +88,7 @@ async function keepLastCommands(search: Search): Promise<void> {
   await search.tryInOrder(counts.map((count) => timedCommands.remove(best, all.slice(0, -count))));
 }
 
-/** Removes the last node, because the first one often has a fixed role. The single client stays. */
+/** Removes the last node, because the first one often has a fixed role. The workload requires that the concurrency stays 1. */
 function withoutLastNode(candidate: Candidate): Candidate | null {
   const smaller = removeNode(candidate, candidate.nodes.length - 1);
   return smaller && { ...smaller, concurrency: 1 };

@@ -1,6 +1,6 @@
 /**
- * Injects one fault in each round of a workload that has rounds. The workload asks for the fault with a quiet point. The
- * clients then wait until the fault has healed, unless the round is one that keeps sending commands.
+ * Injects one fault after each quiet point that requests one. The clients then wait until the fault has healed, unless
+ * the round is one that keeps sending commands.
  */
 import type { NodeId } from '../../core/ids.ts';
 import type { Random } from '../../core/random.ts';
@@ -29,8 +29,8 @@ interface Choice {
 type Planned = Choice & { readonly planned: PlannedFault };
 
 /**
- * The probability that a fault between two quiet points lasts long enough for a failover. The others end at once, because
- * waiting costs time and finds little.
+ * The probability that nodes stopped between two quiet points stay down long enough for a failover. Otherwise they
+ * restart at once, because waiting rarely finds a bug.
  */
 const longProbability = 0.2;
 
@@ -38,7 +38,7 @@ const longProbability = 0.2;
  * After this fraction of a round's load time, the clients pause until the fault has healed. Otherwise the next rounds
  * could pass without a fault of their own.
  */
-const loadShare = 0.9;
+const loadFraction = 0.9;
 
 const hasLoad = (event: Event): event is number => typeof event === 'number';
 
@@ -79,7 +79,7 @@ export class EventScheduler extends FaultScheduler<Stage> {
       const named = { nemesis: fault.selection.nemesis.name, variant: fault.variant.name, ...fault.planned };
       this.tracker.start(now, named, (startedAt) => plus(startedAt, nanoseconds(Math.ceil(duration))), effects);
       if (!hasLoad(stage.event)) return;
-      this.stage = { kind: 'loading', until: plus(now, nanoseconds(Math.ceil(loadShare * stage.event))) };
+      this.stage = { kind: 'loading', until: plus(now, nanoseconds(Math.ceil(loadFraction * stage.event))) };
     }
     effects.pauseClients(now);
   }
@@ -142,7 +142,10 @@ export class EventScheduler extends FaultScheduler<Stage> {
       : null;
   }
 
-  /** A fault under load heals in the first half of that load, so that the recovery meets commands too. */
+  /**
+   * Returns how long to hold a fault. Under load, this is at most half of the load time, so that commands also arrive during
+   * the recovery.
+   */
   #drawDuration(event: Event, selection: NemesisSelection): number {
     if (callsAdmin(selection)) return 0;
     if (hasLoad(event)) return (this.random.unit() * event) / 2;

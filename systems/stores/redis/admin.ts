@@ -11,8 +11,9 @@ import { redisClient } from './client.ts';
 const maxWaitMs = 8000;
 const pollIntervalMs = 25;
 
-async function waitUntil(what: string, isDone: () => Promise<boolean>): Promise<void> {
-  const deadline = Date.now() + maxWaitMs;
+/** `since` is when the admin function started, if it has waited before. */
+async function waitUntil(what: string, isDone: () => Promise<boolean>, since = Date.now()): Promise<void> {
+  const deadline = since + maxWaitMs;
   while (!(await isDone())) {
     if (Date.now() > deadline) throw new Error(`${what} did not finish within ${maxWaitMs / 1000} s`);
     await setTimeout(pollIntervalMs);
@@ -73,6 +74,7 @@ async function promote(own: RedisClient, { node, nodes = [] }: StoreAddress): Pr
   try {
     const askPrimary = async (): Promise<string> =>
       ((await sentinel.call('sentinel', 'get-master-addr-by-name', 'main')) as string[]).join(':');
+    const since = Date.now();
     const old = await askPrimary();
     const startFailover = (): Promise<boolean> =>
       sentinel.call('sentinel', 'failover', 'main').then(
@@ -81,7 +83,7 @@ async function promote(own: RedisClient, { node, nodes = [] }: StoreAddress): Pr
         (error: unknown) => (/NOGOODSLAVE|INPROG/i.test(String(error)) ? false : Promise.reject(error as Error)),
       );
     await waitUntil("Sentinel's search for a replica to promote", startFailover);
-    await waitUntil('the failover', async () => (await askPrimary()) !== old);
+    await waitUntil('the failover', async () => (await askPrimary()) !== old, since);
     const primary = (await askPrimary()).split(':');
     // Sentinel would demote the old primary only after about ten seconds, and the writes of that time would be lost.
     await own.forEachNode(async ({ server }, name) => {

@@ -1,6 +1,7 @@
 /** Tells a workload's property which faults a run had, and what the system's claims say about them. */
 import { failsDiskCalls } from '../../../environments/faults.ts';
 import type { PastFault, RunContext } from '../../../generators/workload.ts';
+import { renamePrimary } from '../../../nemesis/target-label.ts';
 import type { FindingReport } from '../../../report/run-report.ts';
 import type { LoggedFault } from '../../facts/fault-log.ts';
 import { type Test, scriptIn } from '../../plan/plan.ts';
@@ -27,7 +28,7 @@ export function describeRun(
 function toPastFault(test: Test, { begin, begunAt, endedAt, active, proof, healed }: LoggedFault): PastFault {
   const { fault, nemesis, variant, nodes, targets } = begin;
   return {
-    label: `${nemesis} ${targets}`,
+    label: `${nemesis} ${renamePrimary(targets, test.system.vocabulary)}`,
     nemesis,
     variant,
     nodes,

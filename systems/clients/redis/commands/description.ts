@@ -45,7 +45,7 @@ const unsafeCommands =
  */
 const unspecified = /bylex$/i;
 
-/** Without a description of its arguments, such a command could get a timeout with which it rightly never returns. */
+/** These are skipped if their arguments are not described, because a guessed timeout of 0 would block forever. */
 const blockingCommands = /^(?:b[lrz]|xread)/;
 
 /** The settings that change only how data is encoded, freed, persisted or transferred, and never what is kept. */
@@ -94,7 +94,10 @@ function describeCommand(name: string, arity: number, docs: Docs): CommandDescri
   return { name, group: family, arity, arguments: all === undefined ? null : itemsOf(all).map(toArgument) };
 }
 
-/** `docsFile` has another server's reply to `COMMAND DOCS`, for a server that lacks that command. */
+/**
+ * Returns the server's safe write commands and settings. It runs `CONFIG REWRITE` to test whether settings survive a
+ * restart. `docsFile` is empty, or names a file with another server's reply to `COMMAND DOCS`.
+ */
 export async function describeServer(ask: Ask, docsFile: string): Promise<ServerDescription> {
   const docs: Docs = new Map(listDocs(docsFile === '' ? await ask('COMMAND', 'DOCS') : await readDocs(docsFile)));
   const writes = itemsOf(await ask('COMMAND'))
