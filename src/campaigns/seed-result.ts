@@ -144,8 +144,11 @@ export function seedResult(
     provenVariants[name] = (provenVariants[name] ?? 0) + 1;
   }
   const { ok, fail, info } = counts;
+  // The workload commands can always decide its claim, unless the run has tested too little.
   const undecided =
-    outcome.kind === 'inconclusive' ? models.filter(({ judged, valid }) => judged && valid === 'unknown') : [];
+    outcome.kind === 'inconclusive' && report.commandTally === undefined
+      ? models.filter(({ judged, valid }) => judged && valid === 'unknown')
+      : [];
   const atCall = faults.findLast(({ affectsCall }) => affectsCall);
   const { reasonData = [] } = report;
   const excused = reasonData.find((reason) => reason.kind === 'excused-finding');
