@@ -125,6 +125,9 @@ export const tablesStyle: string = css`
     font-size: 12px;
     white-space: pre-wrap;
   }
+  #commands pre {
+    padding: 12px 18px;
+  }
   .request {
     padding: 8px 0;
     font: 12.5px/1.5 var(--mono);

@@ -148,7 +148,7 @@ function describeMessage({ from, type, body, segment }: TracedMessage): string {
 
 const maxFields = 6;
 
-/** Formats the first numbers, flags and short strings of a body, which may be truncated. Omits nested data and digests. */
+/** Formats the first numbers, flags and short strings of a body, which may be truncated. Omits nested data, digests and an empty key. */
 export function formatFields(body: string): string {
   const fields: string[] = [];
   let depth = 0;
@@ -161,6 +161,7 @@ export function formatFields(body: string): string {
       depth === 1 &&
       name !== undefined &&
       value !== 'null' &&
+      token !== '"key":""' &&
       !/^(?:type|msg_id|in_reply_to|client|(?:leader|candidate)_?id)$|digest|hash|signature/i.test(name)
     )
       fields.push(`${name}: ${value}`);
