@@ -65,9 +65,12 @@ export async function showReplay(options: ReplayArguments, terminal: Terminal, {
   return runResult({ ...summary, reasons: shown?.report.outcome.reasons ?? [] }, shown, store);
 }
 
-const describePlan = (saved: SavedRun, { schedule, failure }: ReplayEvent & { type: 'planned' }): readonly string[] => [
+const describePlan = (
+  saved: SavedRun,
+  { schedule, failure, repeatsSeed }: ReplayEvent & { type: 'planned' },
+): readonly string[] => [
   `Replaying ${displayPath(saved)} on real nodes (${saved.plan.environment}): ${pluralize(schedule.faults.length, 'fault')}, seed ${saved.plan.seed}.`,
-  ...describeTargets(schedule),
+  ...(repeatsSeed ? ['The seed draws the commands and the faults again.'] : describeTargets(schedule)),
   ...(failure === null ? [] : [`Looking for ${describeFailure(failure)}.`]),
 ];
 

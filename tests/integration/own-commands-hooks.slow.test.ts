@@ -90,3 +90,21 @@ it('a description of the commands that cannot be read is the reason for an incon
   const { code, out } = await project.harness(...'test --system ./store.mjs --workload commands --env sim'.split(' '));
   expect([code, out]).toEqual([2, expect.stringMatching(/which commands it has.*Cannot read the option commandDocs/s)]);
 });
+
+it('a search whose seeds accept too few commands says so, and does not blame the checker', async () => {
+  using project = new ApiProject(serviceFiles);
+  const flags = '--workload commands --seeds 2 --seed 1 --set rounds=1,burst=2,deadline=1,avoid=push';
+  const { code, out } = await project.harness('explore', '--system', service, ...flags.split(' '));
+  expect([code, out]).toEqual([2, expect.stringContaining('the store accepted only 0 commands')]);
+  expect(out).not.toContain('No checker');
+});
+
+it('a failure on local processes recurs in a replay, and is shrunk in simulation', async () => {
+  using project = new TempProject();
+  const flags = '--env local --node-count 1 --seed 1 --nemesis none --set mistake=wrong-count,rounds=1,burst=40';
+  expect((await testCommands(project, lists, flags)).anomaly).toBe('failed integrity check');
+  expect((await project.harness('replay', 'store/latest')).out).toContain('The failure recurred in 1 of 1 run.');
+  const { out, err } = await project.harness('shrink', 'store/latest');
+  expect(err).toContain(' in simulation: ');
+  expect(out).toMatch(/commands +push [^\n]+\n +drop /);
+});

@@ -8,7 +8,7 @@ import type { ReplayOptions } from '../options.ts';
 import { type Failure, findFailure, showsFailure } from '../trials/failure.ts';
 import { type RecordedSchedule, withSchedule } from '../saved-runs/fault-schedule.ts';
 import { readFaultSchedule, rerun, scheduleFile, reopenEnvironment } from '../saved-runs/real-runs.ts';
-import type { SavedRun } from '../saved-runs/saved-run.ts';
+import { type SavedRun, hasTimedOwnFaults } from '../saved-runs/saved-run.ts';
 
 export interface ReplayedRun {
   /** Null if the run could not be saved. */
@@ -30,7 +30,13 @@ export interface ReplaySummary {
 }
 
 export type RealReplayEvent =
-  | { readonly type: 'planned'; readonly schedule: RecordedSchedule; readonly failure: Failure | null }
+  | {
+      readonly type: 'planned';
+      readonly schedule: RecordedSchedule;
+      readonly failure: Failure | null;
+      /** Whether the faults are drawn from the seed again, instead of following the schedule. */
+      readonly repeatsSeed: boolean;
+    }
   /** `number` counts from 1. */
   | { readonly type: 'replayed'; readonly number: number; readonly run: ReplayedRun; readonly failure: Failure | null };
 
@@ -49,9 +55,10 @@ export async function replayOnRealNodes(
 ): Promise<RealReplay> {
   const { repeat = 1 } = options;
   const schedule = readFaultSchedule(saved);
-  const plan = withSchedule(saved.plan, schedule, scheduleFile(saved));
+  const repeatsSeed = hasTimedOwnFaults(saved);
+  const plan = repeatsSeed ? saved.plan : withSchedule(saved.plan, schedule, scheduleFile(saved));
   const failure = saved.report && findFailure(saved.report);
-  observer.emit({ type: 'planned', schedule, failure });
+  observer.emit({ type: 'planned', schedule, failure, repeatsSeed });
   const chosen = await reopenEnvironment(saved, options, observer, signal);
   const runs: ReplayedRun[] = [];
   const firstByExitCode = new Map<number, RealReplay['shown']>();

@@ -15,8 +15,8 @@ import { labName } from '../../protocol/maelstrom/lab-system.ts';
 import type { Reporter } from '../../report/reporter.ts';
 import type { RunReport } from '../../report/run-report.ts';
 import type { Catalogue } from '../../run/plan/catalogue.ts';
-import { resolveToRun } from '../../run/plan/expand.ts';
-import type { RunPlan, Test } from '../../run/plan/plan.ts';
+import { resolve, resolveToRun } from '../../run/plan/expand.ts';
+import { type RunPlan, type Test, hasFixedFaults } from '../../run/plan/plan.ts';
 import { resolveScript } from '../../run/plan/script-plan.ts';
 import { latestRun } from '../../run/results/run-folders.ts';
 import { type StoredPlan, readScriptFile, readStoredPlan, scriptFile } from '../../run/results/stored-plan.ts';
@@ -140,6 +140,13 @@ export function resolveSimulated({ plan, catalogue, path }: SavedRun): Test {
     return resolveToRun(plan, { ...simulation(), reason: plan.environmentReason }, catalogue);
   return resolveScript(plan, plan.pattern.script, catalogue, isScriptFile(path) ? path : join(path, scriptFile));
 }
+
+/**
+ * Whether the run's workload asked for each fault at one of its quiet points. The times of those faults mean nothing in
+ * another run, but its seed draws the same commands and faults again, in any environment.
+ */
+export const hasTimedOwnFaults = ({ plan, catalogue }: SavedRun): boolean =>
+  !hasFixedFaults(plan) && resolve(plan, catalogue).workload.hasRounds === true;
 
 /** Returns the name of the run if it is in `store`, the folder where new runs are saved. Otherwise returns null. */
 export function nameInStore({ store, name, folder }: SavedRun): string | null {

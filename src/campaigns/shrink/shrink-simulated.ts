@@ -1,10 +1,13 @@
-/** `shrink` for a simulated run or a script file. */
+/** `shrink` for a simulated run, a script file, or a real run whose seed can be repeated in simulation. */
 import { availableParallelism } from 'node:os';
+import { traitsOf } from '../../core/environment-traits.ts';
 import { formatDuration } from '../../core/time-format.ts';
 import { seconds } from '../../core/time.ts';
+import type { RunPlan } from '../../run/plan/plan.ts';
 import { run } from '../../run/run.ts';
 import { type Observer, note } from '../events.ts';
 import { GracePeriod } from '../grace-period.ts';
+import { programName } from '../installation.ts';
 import { kindOf } from '../kinds/kind-of.ts';
 import type { ShrinkOptions } from '../options.ts';
 import { displayPath } from '../saved-runs/real-runs.ts';
@@ -14,6 +17,13 @@ import { SeedPool } from '../seeds/seed-pool.ts';
 import { type Failure, describeFailure, findFailure } from '../trials/failure.ts';
 import { type ShrinkResult, giveUp } from './shrink-result.ts';
 import { describeScript, shrinkRun } from './shrink-run.ts';
+
+const inSimulation = (plan: RunPlan): RunPlan => ({
+  ...plan,
+  environment: 'sim',
+  environmentReason: 'only the simulation can shrink commands',
+  pollsSparingly: true,
+});
 
 /** `known` is the failure in the run's results, or null if it has no results. */
 export async function shrinkSimulatedRun(
@@ -25,7 +35,8 @@ export async function shrinkSimulatedRun(
 ): Promise<ShrinkResult> {
   const { catalogue, store } = saved;
   const path = displayPath(saved);
-  const test = resolveSimulated(saved);
+  const isReal = !traitsOf(saved.plan.environment).isDeterministic;
+  const test = resolveSimulated(isReal ? { ...saved, plan: inSimulation(saved.plan) } : saved);
   const { plan } = test;
   const start = performance.now();
   const deadline = timeLimit === undefined ? undefined : AbortSignal.timeout(Math.ceil(1000 * timeLimit));
@@ -39,7 +50,7 @@ export async function shrinkSimulatedRun(
   if (grace.isOver) return giveUp(tooSlow);
   if (failure === null) return giveUp(`${path} does not fail, so there is nothing to shrink. ${replay}`);
   const limit = timeLimit === undefined ? '' : ` for up to ${formatDuration(seconds(timeLimit))}`;
-  note(observer, `Shrinking ${path}${limit}: ${describeFailure(failure)}.`);
+  note(observer, `Shrinking ${path}${isReal ? ' in simulation' : ''}${limit}: ${describeFailure(failure)}.`);
   await using pool = new SeedPool(plan.environmentReason, jobs);
   // If this run is itself a shrunk run, keep its link to the original run, and the original's size.
   const from = plan.shrunk === undefined ? nameInStore(saved) : findOriginal(saved);
@@ -48,6 +59,10 @@ export async function shrinkSimulatedRun(
     { plan, failure, from, original: saved.report, catalogue, store, pool, budget, observer },
     signal,
   );
+  if (result.kind === 'gone' && isReal)
+    return giveUp(
+      `The seed of ${path} does not show ${describeFailure(failure)} in simulation, and commands cannot be removed on real nodes. To look for it with other seeds, use ${programName()} explore.`,
+    );
   if (result.kind === 'gone')
     return giveUp(
       `${path} no longer shows ${describeFailure(failure)}, so there is nothing to shrink. The ${kindOf(test.system).changeable} may have changed since that run. ${replay}`,

@@ -5,7 +5,7 @@ import { quote } from '../../run/plan/command.ts';
 import type { Observer } from '../events.ts';
 import { programName } from '../installation.ts';
 import type { ShrinkOptions } from '../options.ts';
-import type { FailedRun, SavedRun } from '../saved-runs/saved-run.ts';
+import { type FailedRun, type SavedRun, hasTimedOwnFaults } from '../saved-runs/saved-run.ts';
 import { findFailure, requireShrinkable } from '../trials/failure.ts';
 import type { ShrinkResult } from './shrink-result.ts';
 
@@ -16,10 +16,12 @@ export async function shrink(
   observer: Observer,
   signal: AbortSignal,
 ): Promise<ShrinkResult> {
-  if (!traitsOf(saved.plan.environment).isDeterministic)
+  const isReal = !traitsOf(saved.plan.environment).isDeterministic;
+  // Only a simulated run has a script, from which single commands can be removed.
+  if (isReal && !hasTimedOwnFaults(saved))
     return await (await import('./shrink-real.ts')).shrinkOnRealNodes(requireFailure(saved), options, observer, signal);
   // A script file has no results, so its failure is found by running it.
-  const failure = saved.report === null ? null : requireFailure(saved).failure;
+  const failure = saved.report === null && !isReal ? null : requireFailure(saved).failure;
   const { shrinkSimulatedRun } = await import('./shrink-simulated.ts');
   return await shrinkSimulatedRun(saved, failure, options, observer, signal);
 }
