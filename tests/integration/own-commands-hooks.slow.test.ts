@@ -49,7 +49,7 @@ it.each([
 it('a matrix finds the lost sort only with a nemesis that restarts the store', async () => {
   using project = new TempProject();
   const flags =
-    '--workload commands --nemesis none,stop --env sim --seed 1 --seeds 1 --no-shrink --set mistake=unlogged-sort,rounds=3,burst=40';
+    '--workload commands --nemesis none,stop --env sim --seed 1 --seeds 1 --no-shrink --set mistake=unlogged-sort,rounds=4';
   const { code, out } = await project.harness('matrix', '--system', lists, ...flags.split(' '));
   expect([code, out]).toEqual([1, expect.stringMatching(/✓.*× no faults.*✗.*× stop/s)]);
 });
