@@ -1,13 +1,25 @@
 import { expect, it } from 'vitest';
-import { admin } from '../../../nemeses/admin.ts';
-import { stop } from '../../../nemeses/stop.ts';
 import type { DumpRequest } from '../../core/store-commands.ts';
 import { seconds } from '../../core/time.ts';
 import { success } from '../../environments/faults.ts';
+import type { Nemesis } from '../../nemesis/nemesis.ts';
 import { follower, leader } from '../../nemesis/testing/view.ts';
-import { nodes, run } from './testing/schedule-run.ts';
+import { nemesis, nodes, run } from './testing/schedule-run.ts';
 
-const adminCalls = { ...admin, variants: ['compact', 'promote', 'snapshot'].map(admin.ofAdmin!) };
+const target = { nodes: nodes.slice(0, 1), targets: 'n1' };
+const stop: Nemesis = {
+  ...nemesis('stop', ['one', 'majority', 'all'], {
+    plan: () => ({ ...target, fault: { kind: 'kill', nodes: target.nodes } }),
+  }),
+  needs: ['kill'],
+};
+const adminCalls: Nemesis = {
+  ...nemesis('admin', ['compact', 'promote', 'snapshot'], {
+    plan: (name) => ({ ...target, fault: { kind: 'admin', nodes: target.nodes, name } }),
+  }),
+  needs: ['admin'],
+  ofAdmin: (name) => adminCalls.variants.find((variant) => variant.name === name)!,
+};
 
 /** Asks for one event a minute. Each call of `promote` moves the leadership to the next node. */
 function play(events: readonly DumpRequest['event'][], seed: number, nemeses = [stop, adminCalls]) {
@@ -28,7 +40,7 @@ function play(events: readonly DumpRequest['event'][], seed: number, nemeses = [
       return success(node === nodes[moves % nodes.length] ? leader(moves + 1) : follower);
     },
   });
-  return faults.map(({ nemesis, variant }) => `${nemesis}:${variant}`);
+  return faults.map((fault) => `${fault.nemesis}:${fault.variant}`);
 }
 
 const seeds = [1, 2, 3, 4, 5];
