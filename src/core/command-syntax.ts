@@ -13,7 +13,7 @@ export function kindOfCommand(syntax: CommandSyntax, command: Json): string {
 /** Returns a command and its parts, such as the commands in a transaction. */
 export const listPartsOf = (syntax: CommandSyntax, command: Json): readonly Json[] => [
   command,
-  ...(syntax.simplify?.(command) ?? []),
+  ...(syntax.parts?.(command) ?? syntax.simplify?.(command) ?? []),
 ];
 
 export const listKindsIn = (syntax: CommandSyntax, command: Json): readonly string[] =>

@@ -41,7 +41,7 @@ export function describeCommandCounts({ commands, accepted, comparisons }: Comma
 }
 
 function describeComparisons({ stable, replicas, rejected, verify, skipped }: Comparisons): string {
-  const made = `Comparisons: ${formatCount(stable)} of the data before and after a fault, ${formatCount(replicas)} between replicas, and ${formatCount(rejected)} after a rejected command. Integrity checks: ${formatCount(verify)}.`;
+  const made = `Comparisons: ${formatCount(stable)} of the data before and after a fault, ${formatCount(replicas)} between replicas, and ${formatCount(rejected)} after a command that must change nothing. Integrity checks: ${formatCount(verify)}.`;
   return skipped === 0
     ? made
     : `${made} Skipped: ${formatCount(skipped)}, after a command with an unknown outcome or a fault that the claims do not cover.`;

@@ -17,9 +17,10 @@ export const commandFunctions: readonly string[] = [describeCommands, runCommand
 export interface CommandSyntax<Command = Json, Description = Json> {
   /**
    * Called once per run. It picks the features of that run, and returns a function that draws one command. That function
-   * receives the names of the objects in the latest dump. Use only `random`, so that a seed repeats the run.
+   * receives the names of the objects in the latest dump, and the latest result of the hook `inspect`, or null. Use only
+   * `random`, so that a seed repeats the run.
    */
-  generator(random: Random, description: Description): (names: readonly string[]) => Command;
+  generator(random: Random, description: Description): (names: readonly string[], inspected: Json) => Command;
   /**
    * Returns the kind of a command, such as `HSET`. A pass counts the commands by kind. Default: the command's first word
    * or element, or its field `type`.
@@ -29,6 +30,10 @@ export interface CommandSyntax<Command = Json, Description = Json> {
   format?(command: Command): string;
   /** Returns simpler forms of a command, such as the parts of a transaction, which shrinking tries in its place. */
   simplify?(command: Command): readonly Command[];
+  /** Returns the commands inside a command, such as those of a transaction. Default: the result of `simplify`. */
+  parts?(command: Command): readonly Command[];
+  /** Whether to take dumps just before and after this command, because it will probably change nothing. Default: false. */
+  dumpsAround?(command: Command): boolean;
   /** Returns a shell script that repeats a failure without harness, for `bug-report.md`. */
   script?(failure: CommandFailure<Command>): string;
   /** Set if `harness explore` must use these commands only with `--workload commands`. Default: false. */
@@ -74,13 +79,39 @@ export interface CommandSupport {
   readonly hasVerify: boolean;
   /** The facets that are not compared, each with its reason. */
   readonly mayDiffer: { readonly [facet: string]: string };
+  /** Reads the commands of a user's file or folder. @throws UsageError */
+  readonly readFile: (path: string) => CommandFile;
 }
+
+/** A command of a user's file, as the history records it. `fileLine` is the file's name and the line, as in `a.sql:12`. */
+export type FileCommand = { readonly fileLine: string; readonly command: Json };
+
+export const isFileCommand = (value: unknown): value is FileCommand =>
+  typeof value === 'object' && value !== null && Object.keys(value).toSorted().join() === 'command,fileLine';
+
+export interface CommandFile {
+  /** `session` is set if the command changes only its connection. It names the setting or object that it changes. */
+  readonly commands: readonly { readonly value: FileCommand; readonly session?: string }[];
+  /** The lines and files that are not sent, each with its position. */
+  readonly skipped: readonly string[];
+}
+
+/** The input of `describeCommands` in a run that sends a user's file. `commands` is their number. */
+export type FileSummary = { readonly commands: number; readonly skipped: readonly string[] };
 
 /**
  * The result of `runCommand`. A rejected command is an `ok` operation too, because the store has answered it, and it may
- * have had an effect unless it is atomic.
+ * have had an effect unless it is atomic. `neutral` is an accepted command that must not change the dump, such as a
+ * transaction that is rolled back. `isInternal` marks an error with which the store reports a bug or a corruption.
  */
-export type CommandResult = 'accepted' | { readonly rejected: string; readonly isAtomic: boolean };
+export type CommandResult = 'accepted' | 'neutral' | Rejection;
+
+export type Rejection = { readonly rejected: string; readonly isAtomic: boolean; readonly isInternal?: true };
+
+export const isRejected = (result: CommandResult): result is Rejection => typeof result === 'object';
+
+/** Whether the dump must be the same as before the command. */
+export const keepsDump = (result: CommandResult): boolean => (isRejected(result) ? result.isAtomic : result === 'neutral');
 
 /** The input of `readDump`. Times are in nanoseconds. */
 export type DumpRequest = {
@@ -153,6 +184,8 @@ export type QuietPoint = {
   readonly verified?: { readonly [node: string]: string | null };
   /** The error of a `verify` that has not returned. */
   readonly verifyError?: string;
+  /** The internal error with which a node has answered the request for its dump. It ends the polling. */
+  readonly internal?: { readonly node: string; readonly error: string };
   /** A clause that says what is wrong with a hook of the definition. */
   readonly mistake?: string;
 };

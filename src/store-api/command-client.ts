@@ -8,13 +8,15 @@ import type { Now } from '../core/time.ts';
 import { Attempts } from '../protocol/attempts.ts';
 import type { Call, ClientContext, ClientEffects, ClientInput, ClientMachine } from '../protocol/client.ts';
 import {
-  type CommandResult,
   type DumpRequest,
   describeCommands,
+  isFileCommand,
+  keepsDump,
   readDump,
   runCommand,
 } from '../core/store-commands.ts';
 import type { Outcome } from '../protocol/outcomes.ts';
+import type { CommandReply } from './commands/command-calls.ts';
 import type { CanonicalDump } from './commands/dumps.ts';
 import { QuietPointCall } from './commands/quiet-point.ts';
 import type { StoreDefinition } from './definition.ts';
@@ -48,7 +50,8 @@ export class CommandClient implements ClientMachine {
     const complete: ClientEffects['complete'] = (outcome, node) => {
       if (f === runCommand && mayHaveChanged(outcome)) this.#expected = undefined;
       this.#lastServer = outcome.type === 'ok' ? node : undefined;
-      effects.complete(f === describeCommands && outcome.type === 'ok' ? summarize(outcome.value) : outcome, node);
+      const record = f === describeCommands ? summarize : withoutInspection;
+      effects.complete(outcome.type === 'ok' ? record(outcome.value) : outcome, node);
     };
     this.#routing.step(now, input, { ...effects, complete });
   }
@@ -58,9 +61,10 @@ export class CommandClient implements ClientMachine {
     if (this.#quietPoint !== undefined) this.#expected = this.#quietPoint.agreed;
     this.#call = call;
     this.#quietPoint = undefined;
+    // The commands of a user's file stay on one node, because they may depend on the state of their connection.
     if (call.f === runCommand || call.f === describeCommands)
       this.#routing.home =
-        this.#lastServer === undefined || random.chance(moveProbability)
+        this.#lastServer === undefined || (!isFileCommand(call.value) && random.chance(moveProbability))
           ? random.pick(this.#servers)
           : this.#lastServer;
     if (call.f !== readDump) return;
@@ -72,8 +76,12 @@ export class CommandClient implements ClientMachine {
 
 function mayHaveChanged(outcome: Outcome): boolean {
   if (outcome.type !== 'ok') return outcome.type === 'info';
-  const result = outcome.value as CommandResult;
-  return result === 'accepted' || !result.isAtomic;
+  return !keepsDump((outcome.value as CommandReply).result);
+}
+
+function withoutInspection(reply: Json): Outcome {
+  const { result, inspected } = reply as CommandReply;
+  return { type: 'ok', value: result, ...(inspected !== undefined && { unrecorded: inspected }) };
 }
 
 /** Keeps a description out of the history, because it can be large, and only the generator needs it. */

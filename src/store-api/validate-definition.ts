@@ -283,6 +283,13 @@ const commandKinds: { readonly [field in keyof Required<NonNullable<StoreDefinit
   kindOf: 'function',
   format: 'function',
   simplify: 'function',
+  parts: 'function',
+  isNeutral: 'function',
+  dumpsAround: 'function',
+  isInternalError: 'function',
+  inspect: 'function',
+  parse: 'function',
+  fileSuffix: 'string',
   script: 'function',
   onlyIfNamed: 'boolean',
 };

@@ -231,6 +231,7 @@ export const layers: readonly Layer[] = [
       'src/api',
       'src/frontend/result.ts',
       'systems/shared',
+      'systems/clients/sql-commands',
       builtInClients,
     ],
     external: false,

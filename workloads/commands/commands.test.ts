@@ -10,6 +10,7 @@ const support = {
   hasAtomicCommands: true,
   hasVerify: true,
   mayDiffer: {},
+  readFile: () => ({ commands: [], skipped: [] }),
 };
 const difference = { object: 'a', type: 'list', facet: 'items', values: ['[1]', '[2]'] };
 

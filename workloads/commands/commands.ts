@@ -14,7 +14,8 @@ import {
   runCommand,
 } from '../../src/core/store-commands.ts';
 import { deadlineOf } from '../deadline.ts';
-import { dumpCall, isUsable, playRounds } from './rounds.ts';
+import { dumpCall, isUsable } from './calls.ts';
+import { playRounds } from './rounds.ts';
 import { judgeCommands } from './verdict.ts';
 
 /** The default of the option `deadline`, in seconds. A service may finish its work long after it has replied. */
@@ -44,6 +45,11 @@ const create = (support: CommandSupport): Workload => ({
       fractions: true,
     },
     { name: 'avoid', summary: 'The kinds of command that are not sent, separated by +.', fallback: '' },
+    {
+      name: 'file',
+      summary: 'A file or a folder with your own commands, which are sent in order instead of random ones.',
+      fallback: '',
+    },
   ],
   forSystem: (system) => create((system.kind === 'service' ? system.commands : undefined) ?? support),
   functions: () => [runCommand, readDump],
@@ -67,6 +73,7 @@ const create = (support: CommandSupport): Workload => ({
       rounds: Number(plan.values['rounds']),
       maxBurst: Number(plan.values['burst']),
       avoided: String(plan.values['avoid']).split('+').filter(Boolean),
+      file: plan.values['file'] ? support.readFile(String(plan.values['file'])) : undefined,
       dump: dumpRequest(plan),
     }),
   final: (plan) => lastQuietPoint({ ...dumpRequest(plan), ...(support.hasVerify && { verifies: true }) }),
@@ -98,4 +105,5 @@ export const commands: Workload = create({
   hasAtomicCommands: false,
   hasVerify: false,
   mayDiffer: {},
+  readFile: () => ({ commands: [], skipped: [] }),
 });

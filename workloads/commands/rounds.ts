@@ -5,21 +5,21 @@
  */
 import { listKindsIn } from '../../src/core/command-syntax.ts';
 import { UsageError, messageOf } from '../../src/core/errors.ts';
-import { noKey } from '../../src/core/ids.ts';
 import type { Json } from '../../src/core/json.ts';
 import { type Random, logUniform } from '../../src/core/random.ts';
 import { type Duration, type Instant, nanoseconds, plus, seconds } from '../../src/core/time.ts';
 import type { Generator as CallGenerator, GeneratorStep } from '../../src/generators/generator.ts';
-import type { Call } from '../../src/protocol/client.ts';
 import {
+  type CommandFile,
+  type CommandResult,
   type CommandSupport,
+  type CommandSyntax,
   type DumpRequest,
-  type QuietPoint,
-  describeCommands,
-  readDump,
-  runCommand,
+  keepsDump,
 } from '../../src/core/store-commands.ts';
 import type { Outcome } from '../../src/protocol/outcomes.ts';
+import { Calls, type Steps, hasInternalError } from './calls.ts';
+import { playFile } from './file-rounds.ts';
 
 export interface RoundsPlan {
   readonly support: CommandSupport;
@@ -28,11 +28,10 @@ export interface RoundsPlan {
   readonly maxBurst: number;
   /** The kinds of command that are not sent. */
   readonly avoided: readonly string[];
+  /** The user's own commands, which replace the generator's. */
+  readonly file: CommandFile | undefined;
   readonly dump: DumpRequest;
 }
-
-/** A sequence of calls and pauses. Each `yield` of a call returns its outcome. */
-type Steps<Result = void> = Generator<Call | Duration, Result, Outcome>;
 
 /** The probabilities that a round sends commands during its fault, verifies the data, or dumps after each command. */
 const probabilities = { load: 0.3, verify: 0.25, singleCommands: 0.15 };
@@ -44,44 +43,26 @@ const singleCommands = 6;
 const load = { commands: 60, minTime: 0.1, maxTime: 3, growth: 1.08 };
 /** The load ends after this many commands without a reply, because each may have waited for its timeout. */
 const maxUnanswered = 5;
-/** An empty store needs no time to catch up, so a hook that never settles is reported early. */
-const maxFirstWait = seconds(15);
-const describeAttempts = 20;
 const maxDraws = 100;
-
-export const dumpCall = (value: DumpRequest): Call => ({ f: readDump, key: noKey, value });
-
-/** Whether the run can go on after a quiet point. Otherwise every later one would only wait for its deadline. */
-export function isUsable(outcome: Outcome): boolean {
-  if (outcome.type !== 'ok') return false;
-  const { end, absent, differences, mistake } = outcome.value as QuietPoint;
-  return end !== 'unsettled' && absent.length + differences.length === 0 && mistake === undefined;
-}
 
 class Rounds {
   readonly #plan: RoundsPlan;
   readonly #random: Random;
-  #draw: (names: readonly string[]) => Json = () => null;
-  #names: readonly string[] = [];
-  #hasReplicas = false;
+  readonly #calls: Calls;
+  #draw: ReturnType<CommandSyntax['generator']> = () => null;
 
   constructor(plan: RoundsPlan, random: Random) {
     this.#plan = plan;
     this.#random = random;
+    this.#calls = new Calls(plan.dump);
   }
 
   *play(): Steps {
-    const { support, rounds, dump } = this.#plan;
-    const description = yield* describe();
+    const { support, rounds } = this.#plan;
+    const description = yield* this.#calls.describe(null);
     if (description === undefined) return;
     this.#draw = blameDefinition(() => support.syntax.generator(this.#random.fork('commands'), description));
-    if (
-      !(yield* this.#dump({
-        settlesFor: Math.min(dump.settlesFor, seconds(1)),
-        within: Math.min(dump.within, maxFirstWait),
-      }))
-    )
-      return;
+    if (!(yield* this.#calls.dumpEmptyStore())) return;
     for (let round = 0; round < rounds; round++)
       if (!(yield* this.#playRound(this.#random.fork(`round ${round}`)))) return;
   }
@@ -89,22 +70,38 @@ class Rounds {
   *#playRound(random: Random): Steps<boolean> {
     const { support, maxBurst } = this.#plan;
     const burst = Math.ceil(logUniform(Math.min(5, maxBurst), maxBurst, random));
-    // A store that has stopped answering would make every further command wait for its timeout.
-    for (let sent = 0; sent < burst; sent++) if ((yield* this.#send()) !== 'ok') break;
+    if (!(yield* this.#sendBurst(burst))) return false;
     if (support.hasAtomicCommands && random.chance(probabilities.singleCommands))
       for (let sent = 0; sent < singleCommands; sent++) {
-        if (!(yield* this.#dump({}))) return false;
+        if (!(yield* this.#calls.dump({}))) return false;
         yield* this.#send();
       }
     const loadTime = random.chance(probabilities.load)
       ? seconds(logUniform(load.minTime, load.maxTime, random))
       : undefined;
-    if (!(yield* this.#dump({ event: loadTime ?? 'quiet' }))) return false;
+    if (!(yield* this.#calls.dump({ event: loadTime ?? 'quiet' }))) return false;
     if (loadTime !== undefined) {
       yield* this.#sendDuring(loadTime);
-      if (this.#hasReplicas && !(yield* this.#restartFromReplica())) return false;
+      if (this.#calls.hasReplicas && !(yield* this.#restartFromReplica())) return false;
     }
-    return yield* this.#dump(support.hasVerify && random.chance(probabilities.verify) ? { verifies: true } : {});
+    return yield* this.#calls.dump(support.hasVerify && random.chance(probabilities.verify) ? { verifies: true } : {});
+  }
+
+  /** Returns false if the run cannot go on. */
+  *#sendBurst(count: number): Steps<boolean> {
+    const calls = this.#calls;
+    for (let sent = 0; sent < count; sent++) {
+      const command = this.#drawCommand();
+      if (command === undefined) break;
+      const dumpsAround = this.#plan.support.syntax.dumpsAround?.(command) === true;
+      if (dumpsAround && !calls.isAfterDump && !(yield* calls.dump({}))) return false;
+      const outcome = yield* calls.send(command);
+      // A store that has stopped answering would make every further command wait for its timeout.
+      if (outcome.type !== 'ok') break;
+      if (hasInternalError(outcome)) return false;
+      if (dumpsAround && keepsDump(outcome.value as CommandResult) && !(yield* calls.dump({}))) return false;
+    }
+    return true;
   }
 
   *#sendDuring(time: Duration): Steps {
@@ -120,39 +117,26 @@ class Rounds {
    * not show that, because it then copies the data from its leader again. It must become the leader first.
    */
   *#restartFromReplica(): Steps<boolean> {
-    return (yield* this.#dump({ event: 'failover' })) && (yield* this.#dump({ event: 'restart' }));
+    return (yield* this.#calls.dump({ event: 'failover' })) && (yield* this.#calls.dump({ event: 'restart' }));
   }
 
   /** Returns `ok` if the store has answered, and `fail` if no command has reached it. */
   *#send(): Steps<Outcome['type']> {
+    const command = this.#drawCommand();
+    return command === undefined ? 'fail' : (yield* this.#calls.send(command)).type;
+  }
+
+  /** Returns undefined if the generator draws only commands that are avoided. */
+  #drawCommand(): Json | undefined {
     const { avoided, support } = this.#plan;
+    const { names, inspected } = this.#calls;
     for (let draws = 0; draws < maxDraws; draws++) {
-      const value = blameDefinition(() => JSON.parse(JSON.stringify(this.#draw(this.#names))) as Json);
-      if (avoided.length > 0 && listKindsIn(support.syntax, value).some((kind) => avoided.includes(kind))) continue;
-      const outcome = yield { f: runCommand, key: noKey, value };
-      return outcome.type;
+      const value = blameDefinition(() => JSON.parse(JSON.stringify(this.#draw(names, inspected))) as Json);
+      if (avoided.length === 0 || !listKindsIn(support.syntax, value).some((kind) => avoided.includes(kind)))
+        return value;
     }
-    return 'fail';
+    return undefined;
   }
-
-  *#dump(request: Partial<DumpRequest>): Steps<boolean> {
-    const outcome = yield dumpCall({ ...this.#plan.dump, ...request });
-    if (outcome.type === 'ok') {
-      const { digests, groups } = outcome.value as QuietPoint;
-      this.#names = Object.keys(digests);
-      this.#hasReplicas = groups > 0;
-    }
-    return isUsable(outcome);
-  }
-}
-
-function* describe(): Steps<Json | undefined> {
-  for (let attempt = 0; attempt < describeAttempts; attempt++) {
-    const outcome = yield { f: describeCommands, key: noKey, value: null };
-    if (outcome.type === 'ok') return outcome.unrecorded ?? null;
-    yield seconds(0.5);
-  }
-  return undefined;
 }
 
 function blameDefinition<T>(draw: () => T): T {
@@ -177,7 +161,7 @@ export function playRounds(plan: RoundsPlan): CallGenerator {
     next({ now, free, random, isUrgent }): GeneratorStep {
       if (isBusy || isUrgent === true) return { kind: 'wait', until: 'event', rest: generator };
       if (resumesAt !== undefined && now < resumesAt) return { kind: 'wait', until: resumesAt, rest: generator };
-      steps ??= new Rounds(plan, random).play();
+      steps ??= plan.file === undefined ? new Rounds(plan, random).play() : playFile(plan.file, plan, random);
       const { done, value } = steps.next(outcome);
       if (done === true) return { kind: 'done' };
       if (typeof value === 'number') {

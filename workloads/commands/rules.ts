@@ -2,11 +2,11 @@
  * Judges a history of commands and quiet points. The rules refer only to the order of the operations and the faults, and
  * never to the plan of rounds, so any subsequence of a run is a valid test.
  *
- * 1. The data stays the same while no command is sent.
+ * 1. The data stays the same while no command is sent, or only commands that the definition calls neutral.
  * 2. The replicas agree at a quiet point.
  * 3. A rejected command changes nothing, if the definition calls it atomic.
  * 4. The store's own integrity check passes.
- * 5. The store keeps serving.
+ * 5. The store keeps serving, and reports no internal error.
  */
 import type { Operation } from 'knossos-ts';
 import type { Comparisons } from '../../src/core/command-tally.ts';
@@ -15,6 +15,9 @@ import {
   type CommandResult,
   type Difference,
   type QuietPoint,
+  isFileCommand,
+  isRejected,
+  keepsDump,
   readDump,
   runCommand,
 } from '../../src/core/store-commands.ts';
@@ -24,12 +27,12 @@ export type Breach = { readonly offending: Operation } & (
       readonly rule: 'stable' | 'rejected';
       readonly difference: Difference;
       readonly previous: Operation;
-      /** The faults and the rejected commands between the two quiet points. */
+      /** The faults, and the rejected or neutral commands, between the two quiet points. */
       readonly faults: readonly PastFault[];
       readonly commands: readonly Operation[];
     }
   | { readonly rule: 'replicas'; readonly difference: QuietPoint['differences'][number] }
-  | { readonly rule: 'verify' | 'absent'; readonly node: string; readonly text: string }
+  | { readonly rule: 'verify' | 'absent' | 'internal'; readonly node: string; readonly text: string }
   | { readonly rule: 'unanswered' }
 );
 
@@ -44,6 +47,8 @@ export interface Ruling {
 export const pointOf = (dump: Operation): QuietPoint => dump.output as unknown as QuietPoint;
 
 export const resultOf = (command: Operation): CommandResult => command.output as unknown as CommandResult;
+
+export const isAccepted = (command: Operation): boolean => command.type === 'ok' && !isRejected(resultOf(command));
 
 export function applyRules(operations: readonly Operation[], run: RunContext): Ruling {
   const judge = new Judge(run);
@@ -76,8 +81,15 @@ class Judge implements Ruling {
   addCommand(command: Operation): void {
     if (command.type === 'fail') return;
     this.#commands.push(command);
-    if (command.type === 'ok') return;
+    if (command.type === 'ok') {
+      const result = resultOf(command);
+      if (isRejected(result) && result.isInternal === true)
+        this.#judgeInternalError(command, command.node ?? 'The store', result.rejected);
+      return;
+    }
     this.#lingering.push(command);
+    // A user's command may rightly take any time.
+    if (isFileCommand(command.input)) return;
     // A store may still be recovering after a fault has healed, so only a quiet point shows that it is healthy again.
     const healthySince = this.#previous && pointOf(this.#previous).since;
     const isHealthy = healthySince !== undefined && this.#faultsIn(healthySince, command.completedAt).length === 0;
@@ -87,6 +99,8 @@ class Judge implements Ruling {
 
   addDump(dump: Operation): void {
     const point = pointOf(dump);
+    if (point.internal !== undefined && this.#judgeInternalError(dump, point.internal.node, point.internal.error))
+      return;
     // A result at the deadline counts only if the cluster had all of that time without a fault.
     const quietSince = point.end === 'agreed' || point.end === 'caught-up' ? point.since : dump.invokedAt;
     if (this.#faultsIn(quietSince, dump.completedAt).length > 0) return;
@@ -107,6 +121,13 @@ class Judge implements Ruling {
     this.#commands = [];
   }
 
+  /** Returns whether the error counts. It does not during a fault, or after one that may have damaged the store. */
+  #judgeInternalError(offending: Operation, node: string, text: string): boolean {
+    const counts = this.#mustServe(offending) && this.#faultsIn(offending.invokedAt, offending.completedAt).length === 0;
+    if (counts) this.breaches.push({ rule: 'internal', offending, node, text });
+    return counts;
+  }
+
   /** Blames a node that gave the previous dump but refuses this one, unless some absent node may stay down. */
   #judgeAbsence(dump: Operation): void {
     const { absent } = pointOf(dump);
@@ -120,7 +141,7 @@ class Judge implements Ruling {
   #compareWithPrevious(dump: Operation): void {
     const previous = this.#previous;
     const commands = this.#commands;
-    if (previous === undefined || !commands.every(isAtomicRejection)) return;
+    if (previous === undefined || !commands.every((one) => one.type === 'ok' && keepsDump(resultOf(one)))) return;
     const faults = this.#faultsIn(previous.completedAt, dump.completedAt);
     const { changes, digests } = pointOf(dump);
     // If the client had no previous dump to compare with, it did not wait for that data, so the difference may be transient.
@@ -163,11 +184,6 @@ class Judge implements Ruling {
   #faultsIn(from: number, to: number): readonly PastFault[] {
     return this.#run.faults.filter(({ begunAt, endedAt }) => begunAt < to && endedAt > from);
   }
-}
-
-function isAtomicRejection(command: Operation): boolean {
-  const result = command.type === 'ok' ? resultOf(command) : 'accepted';
-  return result !== 'accepted' && result.isAtomic;
 }
 
 /** Ignores the objects that may expire. */

@@ -7,6 +7,7 @@ import {
   type CommandStep,
   type CommandSteps,
   type CommandSyntax,
+  isRejected,
   readDump,
   runCommand,
 } from '../../src/core/store-commands.ts';
@@ -47,7 +48,7 @@ function fromCommand(syntax: CommandSyntax, operation: Operation, namesNode: boo
   const { node, invokedAt, type } = operation;
   const command = operation.input as Json;
   const result = type === 'ok' ? resultOf(operation) : undefined;
-  const remark = result === undefined ? ' (no reply)' : result === 'accepted' ? '' : ` (rejected: ${result.rejected})`;
+  const remark = result === undefined ? ' (no reply)' : isRejected(result) ? ` (rejected: ${result.rejected})` : '';
   const prompt = namesNode && node !== undefined ? `${node}> ` : '';
   const line = `${prompt}${formatCommand(syntax, command)}${remark}`;
   return { at: invokedAt, step: { type: 'command', command, node }, line };

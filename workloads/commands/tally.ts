@@ -4,7 +4,7 @@ import { kindOfCommand, listKindsIn, listPartsOf } from '../../src/core/command-
 import type { CommandTally } from '../../src/core/command-tally.ts';
 import type { Json } from '../../src/core/json.ts';
 import { type CommandSyntax, readDump, runCommand } from '../../src/core/store-commands.ts';
-import { type Ruling, resultOf } from './rules.ts';
+import { type Ruling, isAccepted } from './rules.ts';
 
 function countEach(kinds: readonly string[]): Record<string, number> {
   const counts = new Map<string, number>();
@@ -33,7 +33,7 @@ function listKindsNaming(syntax: CommandSyntax, burst: readonly Operation[], obj
 
 export function tallyCommands(syntax: CommandSyntax, operations: readonly Operation[], ruling: Ruling): CommandTally {
   const commands = operations.filter(({ f }) => f === runCommand);
-  const accepted = commands.filter((one) => one.type === 'ok' && resultOf(one) === 'accepted');
+  const accepted = commands.filter(isAccepted);
   const kindsOf = (burst: readonly Operation[]): readonly string[] => [
     ...new Set(burst.flatMap(({ input }) => listKindsIn(syntax, input as Json))),
   ];

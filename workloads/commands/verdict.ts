@@ -11,18 +11,22 @@ import {
   type Difference,
   type QuietPoint,
   describeCommands,
+  isRejected,
   readDump,
   runCommand,
 } from '../../src/core/store-commands.ts';
 import { formatCommand, kindOfCommand } from '../../src/core/command-syntax.ts';
 import { describeCommandCounts } from '../../src/core/command-tally.ts';
+import { generalizeLine } from '../../src/core/observed/thread-stalls.ts';
+import { accountForFile } from './file-account.ts';
 import { listSteps } from './steps.ts';
 import { tallyCommands } from './tally.ts';
-import { type Breach, type Ruling, applyRules, haveSameDigests, pointOf, resultOf } from './rules.ts';
+import { type Breach, type Ruling, applyRules, haveSameDigests, isAccepted, pointOf, resultOf } from './rules.ts';
 
 /** A run with fewer accepted commands is inconclusive, unless it follows a script. */
 const minAccepted = 20;
 const maxTextLength = 200;
+const maxErrorWords = 12;
 
 /** @throws UsageError if a hook of the definition has a bug. */
 export function judgeCommands(
@@ -36,9 +40,10 @@ export function judgeCommands(
   const ruling = applyRules(operations, run);
   const tally = tallyCommands(support.syntax, operations, ruling);
   const accepted = Object.values(tally.counts.accepted).reduce((sum, count) => sum + count, 0);
+  const file = run.isScript ? undefined : accountForFile(support.syntax, operations);
   const figures = {
     values: tally.counts,
-    lines: [...describeCommandCounts(tally.counts), ...describeOmissions(support, operations, dumps)],
+    lines: [...describeCommandCounts(tally.counts), ...(file?.lines ?? []), ...describeOmissions(support, operations, dumps)],
   };
   const [breach, ...others] = ruling.breaches;
   const object = breach !== undefined && 'difference' in breach ? breach.difference.object : undefined;
@@ -50,7 +55,7 @@ export function judgeCommands(
     );
     return { valid: false, summary: violation.name, violation: { ...violation, otherNames }, figures, steps, tally };
   }
-  const gap = findFailedDescribe(operations) ?? findGap(ruling, accepted, dumps, run);
+  const gap = findFailedDescribe(operations) ?? findGap(ruling, file === undefined ? findLowCount(accepted) : file.gap, dumps, run);
   const summary = gap ?? `no difference in the dumps after ${pluralize(accepted, 'accepted command')}`;
   return { valid: gap === undefined ? true : 'unknown', summary, figures, steps, tally };
 }
@@ -82,7 +87,7 @@ const minRejections = 10;
 function listAlwaysRejected(syntax: CommandSupport['syntax'], operations: readonly Operation[]): readonly string[] {
   const answered = operations.filter(({ f, type }) => f === runCommand && type === 'ok');
   return [...groupBy(answered, ({ input }) => kindOfCommand(syntax, input as Json))].flatMap(([kind, calls]) => {
-    const reasons = calls.map(resultOf).flatMap((result) => (result === 'accepted' ? [] : result.rejected));
+    const reasons = calls.map(resultOf).flatMap((result) => (isRejected(result) ? result.rejected : []));
     return reasons.length === calls.length && calls.length >= minRejections ? `${kind} (${reasons.at(-1)})` : [];
   });
 }
@@ -114,10 +119,15 @@ function findFailedDescribe(operations: readonly Operation[]): string | undefine
   return last === undefined || last.type === 'ok' ? undefined : 'the store could not be asked which commands it has';
 }
 
-/** Returns a clause that says why the run has tested too little, if it has. */
+const findLowCount = (accepted: number): string | undefined =>
+  accepted < minAccepted
+    ? `the store accepted only ${pluralize(accepted, 'command')}, and ${minAccepted} are needed`
+    : undefined;
+
+/** Returns a clause that says why the run has tested too little, if it has. `commandGap` is such a clause about its commands. */
 function findGap(
   { counts, unsettled }: Ruling,
-  accepted: number,
+  commandGap: string | undefined,
   dumps: readonly Operation[],
   run: RunContext,
 ): string | undefined {
@@ -131,8 +141,7 @@ function findGap(
     return counts.stable + counts.idle + counts.replicas + counts.rejected + counts.verify > 0
       ? undefined
       : 'no dumps were compared';
-  if (accepted < minAccepted)
-    return `the store accepted only ${pluralize(accepted, 'command')}, and ${minAccepted} are needed`;
+  if (commandGap !== undefined) return commandGap;
   if (dumps.every((dump) => haveSameDigests(pointOf(first).digests, pointOf(dump).digests)))
     return "no command changed the dump. Check that the store's dump returns the data that its commands write";
   if (run.faults.length > 0 && counts.stable === 0)
@@ -145,8 +154,9 @@ function findGap(
 }
 
 function describeUnsettled(dump: Operation): string {
-  const { absent, changing, differences } = pointOf(dump);
+  const { absent, changing, differences, internal } = pointOf(dump);
   const time = formatElapsed(dump.completedAt - dump.invokedAt);
+  if (internal !== undefined) return `${internal.node} gave no dump after a fault: ${shorten(internal.error)}`;
   if (absent[0] !== undefined) return `${absent[0].node} gave no dump for ${time}: ${shorten(absent[0].error)}`;
   if (changing !== undefined) return `the data was still changing after ${time}: ${describeChange(changing)}`;
   if (differences[0] !== undefined)
@@ -175,6 +185,10 @@ function describeDivergence(difference: QuietPoint['differences'][number]): stri
 const nameFacet = ({ type = 'object', facet, values }: Difference): string =>
   facet === undefined ? `${values[1] === null ? 'missing' : 'extra'} ${type}` : `${type} ${facet}`;
 
+/** Names an error by its first words. Quoted names are left out, because they differ between runs with the same bug. */
+const nameError = (text: string): string =>
+  generalizeLine(text.replaceAll(/"[^"]*"|'[^']*'/g, '')).split(' ').slice(0, maxErrorWords).join(' ');
+
 function describeBreach(breach: Breach, { syntax }: CommandSupport): PropertyViolation {
   const { offending } = breach;
   const time = formatElapsed(offending.completedAt - offending.invokedAt);
@@ -183,13 +197,22 @@ function describeBreach(breach: Breach, { syntax }: CommandSupport): PropertyVio
   switch (breach.rule) {
     case 'stable': {
       const faults = [...new Set(breach.faults.map(({ label }) => `“${label}”`))];
-      const sentence = `No command was accepted ${faults.length === 0 ? 'between two dumps' : `between the dumps before and after ${joinNames(faults)}`}, but ${describeChange(breach.difference)}.`;
+      const sentence = `No command ${breach.commands.some(isAccepted) ? 'that may change the data ' : ''}was accepted ${faults.length === 0 ? 'between two dumps' : `between the dumps before and after ${joinNames(faults)}`}, but ${describeChange(breach.difference)}.`;
       return { ...base, name: `data changed (${nameFacet(breach.difference)})`, sentence, others: [breach.previous] };
     }
     case 'rejected': {
-      const sentence = `The store rejected ${joinNames(breach.commands.slice(-3).map(quote))}, but ${describeChange(breach.difference)}.`;
-      const others = [breach.previous, ...breach.commands.slice(-3)];
-      return { ...base, name: `rejected command took effect (${nameFacet(breach.difference)})`, sentence, others };
+      const commands = breach.commands.slice(-3);
+      const quoted = joinNames(commands.map((one) => `“${quote(one)}”`));
+      const [name, clause] = breach.commands.some(isAccepted)
+        ? ['data changed without a write', `${quoted} must not change the data`]
+        : ['rejected command took effect', `The store rejected ${quoted}`];
+      const sentence = `${clause}, but ${describeChange(breach.difference)}.`;
+      return { ...base, name: `${name} (${nameFacet(breach.difference)})`, sentence, others: [breach.previous, ...commands] };
+    }
+    case 'internal': {
+      const request = offending.f === runCommand ? `“${quote(offending)}”` : 'the request for its dump';
+      const sentence = `${breach.node} answered ${request} with an internal error: ${shorten(breach.text.split('\n', 1).join())}`;
+      return { ...base, name: `internal error (${nameError(breach.text)})`, sentence };
     }
     case 'replicas': {
       const when =

@@ -1,10 +1,12 @@
 // The definition that the embedded engines share. Each runs in a small HTTP server, `PROGRAM FOLDER HOST PORT`,
 // which answers GET /KEY, PUT /KEY and POST /compact. After an error it answers 500 and keeps the database open.
-import { defineStore } from 'harness-ts';
+// A SQL engine also answers POST /sql and POST /read with rows, or with 400 and its error, and POST /reopen.
+import { Refused, defineStore, sqlCommands } from 'harness-ts';
 
 async function request(url, method, body = null) {
   const response = await fetch(url, { method, body });
   const text = await response.text();
+  if (response.status === 400) throw new Refused(text);
   if (!response.ok) throw new Error(text);
   return JSON.parse(text);
 }
@@ -18,10 +20,37 @@ export const defineEngine = ({ program, ...fields }) =>
     client: ({ url }) => ({
       read: (key) => request(`${url}/${key}`, 'GET'),
       write: (key, value) => request(`${url}/${key}`, 'PUT', JSON.stringify(value)),
+      post: (path, body) => request(`${url}/${path}`, 'POST', body),
     }),
-    admin: { compact: (_client, { url }) => request(`${url}/compact`, 'POST') },
+    admin: { compact: (client) => client.post('compact') },
     ...fields,
   });
+
+/** For the script of a bug report: the servers crash when they are stopped, and close the database when they reopen it. */
+function asShellStep(step) {
+  if (step.nemesis === 'stop') return { ...step, nemesis: 'kill' };
+  return step.variant === 'reopen' ? { ...step, nemesis: 'stop' } : step;
+}
+
+export function defineSqlEngine({ dialect, ordinaryErrors, ...fields }) {
+  const { commands, ...hooks } = sqlCommands({
+    dialect,
+    ordinaryErrors,
+    query: (client, sql) => client.post('sql', sql),
+    read: (client, sql) => client.post('read', sql),
+  });
+  return defineEngine({
+    ...hooks,
+    commands: {
+      ...commands,
+      script: (failure) => commands.script({ ...failure, steps: failure.steps.map(asShellStep) }),
+    },
+    // A single node never lags behind another, so harness need not wait before it reports a difference.
+    position: async () => 0,
+    admin: { compact: (client) => client.post('compact'), reopen: (client) => client.post('reopen') },
+    ...fields,
+  });
+}
 
 /** The program for an engine in `server.mjs`. */
 export const npmServer = (name) => [process.execPath, `${import.meta.dirname}/server.mjs`, name];

@@ -1,49 +1,121 @@
 // The server for engines from npm: node server.mjs ENGINE FOLDER HOST PORT
+// It has no handler for SIGTERM, so to the engine every stop is a crash. POST /reopen closes the database cleanly.
+import { createHash } from 'node:crypto';
 import { createServer } from 'node:http';
 import { text } from 'node:stream/consumers';
 
 const engines = {
   async turso(file) {
-    const { connect } = await import('@tursodatabase/database');
-    const db = await connect(file);
-    await db.exec('pragma synchronous = full; create table if not exists kv (k text primary key, v text)');
-    return {
-      GET: async (key) => (await db.get('select v from kv where k = ?', key))?.v,
-      PUT: (key, value) => db.run('insert or replace into kv values (?, ?)', key, value),
-      async POST() {
-        const [{ busy }] = await db.all('pragma wal_checkpoint(truncate)');
-        if (busy) throw new Error('the checkpoint returned busy');
-      },
-    };
+    const { Database } = await import('@tursodatabase/database/compat');
+    const db = new Database(file, { experimental: (process.env.EXPERIMENTAL ?? '').split(' ').filter(Boolean) });
+    db.exec('pragma synchronous = full');
+    function sql(source, ...values) {
+      const statement = db.prepare(source).raw(true).safeIntegers(true);
+      try {
+        return statement.all(...values);
+      } finally {
+        statement.close();
+      }
+    }
+    return { sql, checkpoint: 'pragma wal_checkpoint(truncate)', close: () => db.close() };
+  },
+  async duckdb(file) {
+    const { DuckDBInstance } = await import('@duckdb/node-api');
+    // The engine must not download extensions, or let a statement use a file.
+    const options = { threads: '1', autoinstall_known_extensions: 'false', enable_external_access: 'false' };
+    const instance = await DuckDBInstance.create(file, options);
+    // Dumps have their own connection, so that a setting of the commands cannot change them.
+    const connections = [await instance.connect(), await instance.connect()];
+    const [sql, read] = connections.map(
+      (connection) =>
+        async (source, ...values) =>
+          (await connection.runAndReadAll(source, values.length > 0 ? values : undefined)).getRowsJson(),
+    );
+    const close = () => [...connections, instance].forEach((one) => one.closeSync());
+    return { sql, read, checkpoint: 'checkpoint', close };
   },
   async nedb(filename) {
     const { default: Datastore } = await import('@seald-io/nedb');
     const db = new Datastore({ filename });
     await db.loadDatabaseAsync();
     return {
-      GET: async (key) => (await db.findOneAsync({ _id: key }))?.value,
-      PUT: (key, value) => db.updateAsync({ _id: key }, { _id: key, value }, { upsert: true }),
-      POST: () => db.compactDatafileAsync(),
+      get: async (key) => (await db.findOneAsync({ _id: key }))?.value,
+      put: (key, value) => db.updateAsync({ _id: key }, { _id: key, value }, { upsert: true }),
+      compact: () => db.compactDatafileAsync(),
     };
   },
 };
 
+/** Keeps the keys of a SQL engine in a table. The first call creates it, so that commands start with an empty file. */
+function withKeys(engine) {
+  let hasTable = false;
+  async function sql(...args) {
+    hasTable ||= Boolean(await engine.sql('create table if not exists kv (k text primary key, v text)'));
+    return await engine.sql(...args);
+  }
+  return {
+    ...engine,
+    get: async (key) => (await sql('select v from kv where k = ?', key))[0]?.[0],
+    put: (key, value) => sql('insert or replace into kv values (?, ?)', key, value),
+    async compact() {
+      const [[busy] = []] = await engine.sql(engine.checkpoint);
+      if (Number(busy) === 1) throw new Error('the checkpoint returned busy');
+    },
+  };
+}
+
+/** Turns a value into JSON, and replaces a long one by its start and its hash. */
+function toCell(value) {
+  if (typeof value === 'bigint') return Number.isSafeInteger(Number(value)) ? Number(value) : String(value);
+  if (typeof value === 'number' && !Number.isFinite(value)) return String(value);
+  if (value instanceof Uint8Array) return toCell(`x'${Buffer.from(value).toString('hex')}'`);
+  if (typeof value !== 'string' || value.length <= 1000) return value;
+  return `${value.slice(0, 20)}... ${createHash('md5').update(value).digest('hex')}`;
+}
+
 const [name, folder, host, port] = process.argv.slice(2);
-const engine = await engines[name](`${folder}/db`);
+
+async function open() {
+  const opened = await engines[name](`${folder}/db`);
+  return 'sql' in opened ? withKeys(opened) : opened;
+}
+
+let engine = await open();
+
+async function call(method, path, body) {
+  if (method === 'GET') return (await engine.get(path)) ?? 'null';
+  if (path === 'sql' || path === 'read')
+    return JSON.stringify((await (engine[path] ?? engine.sql)(body)).map((row) => row.map(toCell)));
+  if (method === 'PUT') await engine.put(path, body);
+  else if (path === 'compact') await engine.compact();
+  else await reopen();
+  return 'null';
+}
+
+/** Exits if the database does not open again, as the server does when it starts. */
+async function reopen() {
+  try {
+    engine.close();
+    engine = await open();
+  } catch (error) {
+    console.error(error);
+    process.exit(1);
+  }
+}
 
 // The calls share one connection, so they run one at a time.
 let previous = Promise.resolve();
 
 async function answer(request, response) {
   try {
-    const value = await text(request);
-    const call = previous.then(() => engine[request.method](request.url.slice(1), value));
-    previous = call.catch(() => {});
-    const result = await call;
-    response.end(request.method === 'GET' ? (result ?? 'null') : 'null');
+    const body = await text(request);
+    const result = previous.then(() => call(request.method, request.url.slice(1), body));
+    previous = result.catch(() => {});
+    response.end(await result);
   } catch (error) {
-    console.error(request.method, request.url, error.message);
-    response.writeHead(500).end(error.message);
+    const isRejection = ['/sql', '/read'].includes(request.url);
+    if (!isRejection) console.error(request.method, request.url, error.message);
+    response.writeHead(isRejection ? 400 : 500).end(error.message);
   }
 }
 

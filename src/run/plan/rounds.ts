@@ -46,4 +46,7 @@ export function validateRounds({ plan, system, workload }: Test): void {
     );
   if (plan.pattern.kind !== 'long' && !hasFixedFaults(plan))
     throw new UsageError(`${subject} times its own faults. Remove --fault-pattern.`);
+  // Report a mistake in the user's file before the nodes start. A script has its own copy of the commands.
+  const file = String(plan.workloadOptions['file'] ?? '');
+  if (file !== '' && !hasFixedFaults(plan)) system.commands.readFile(file);
 }

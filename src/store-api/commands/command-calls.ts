@@ -6,6 +6,7 @@ import { formatUuid } from '../../core/uuid.ts';
 import { type CommandResult, type CommandSupport, describeCommands, runCommand } from '../../core/store-commands.ts';
 import type { RequestBody, ResponseBody } from '../../protocol/wire.ts';
 import type { CommandFields, CommandHooks } from './command-fields.ts';
+import { createFileReader, withFileCommands } from './command-file.ts';
 import { type CanonicalDump, InvalidDump, canonicalize } from './dumps.ts';
 
 /** The fields of a definition that the workload uses. */
@@ -23,7 +24,11 @@ export interface CommandDefinition<C, Address> extends CommandFields<C, Address>
 export type NodeDump =
   | { readonly objects: CanonicalDump; readonly position?: Json; readonly group: string; readonly leads: boolean }
   | { readonly abstains: true }
+  | { readonly internal: string }
   | { readonly mistake: string };
+
+/** A node's reply to a command. Only `result` goes into the history. */
+export type CommandReply = { readonly result: CommandResult; readonly inspected?: Json };
 
 type ServiceCommand = { readonly type: string; readonly input: Json; readonly id: string };
 
@@ -41,7 +46,8 @@ export function hasOwnCommands<C, Address>(store: CommandDefinition<C, Address>)
 export function findCommands<C, Address>(store: CommandDefinition<C, Address>): CommandHooks<C, Address> | undefined {
   const { commands, operations } = store;
   if (store.dump === undefined) return undefined;
-  if (operations === undefined || !usesOperations(store)) return commands as CommandHooks<C, Address> | undefined;
+  if (operations === undefined || !usesOperations(store))
+    return commands && withFileCommands(commands as CommandHooks<C, Address>);
   const hooks: CommandHooks<C, Address, ServiceCommand> = {
     generator: (random) => () => {
       const type = random.pick(Object.keys(operations));
@@ -67,6 +73,7 @@ export function describeSupport<C, Address>(store: CommandDefinition<C, Address>
       hasAtomicCommands: syntax.isAtomic !== undefined,
       hasVerify: store.verify !== undefined,
       mayDiffer: store.mayDiffer ?? {},
+      readFile: createFileReader(syntax),
     }
   );
 }
@@ -83,6 +90,7 @@ export interface CommandConnection<C, Address> {
 }
 
 const maxErrorLength = 120;
+const maxInternalErrorLength = 400;
 
 /** Answers a request of one of the `commandFunctions`. */
 export async function callCommandHook<C, Address>(
@@ -94,12 +102,37 @@ export async function callCommandHook<C, Address>(
   const hooks = findCommands(store) as CommandHooks<C, Address>;
   const reply = (result: Json): ResponseBody => ({ type: `${type}_ok`, result });
   if (type === describeCommands) return reply((await hooks.describe?.(client, address)) ?? null);
-  if (type === runCommand) return reply(await run(hooks, connection, value));
-  if (value !== 'verify') return reply(await dump(store, connection));
+  try {
+    if (type === runCommand) return reply(await runAndInspect(hooks, connection, value));
+    return reply(value === 'verify' ? await verify(store, connection) : await dump(store, connection));
+  } catch (error) {
+    if (hooks.isInternalError?.(error) !== true) throw error;
+    const text = messageOf(error).slice(0, maxInternalErrorLength);
+    if (type === runCommand) return reply({ result: { rejected: text, isAtomic: false, isInternal: true } });
+    return reply(value === 'verify' ? { problem: text } : { internal: text });
+  }
+}
+
+async function verify<C, Address>(
+  store: CommandDefinition<C, Address>,
+  { client, address }: CommandConnection<C, Address>,
+): Promise<Json> {
   const problem: unknown = await store.verify?.(client, address);
-  if (problem === undefined || problem === null || typeof problem === 'string')
-    return reply({ problem: problem || null });
-  return reply({ mistake: 'verify must return a string that describes the problem, or nothing' });
+  if (problem === undefined || problem === null || typeof problem === 'string') return { problem: problem || null };
+  return { mistake: 'verify must return a string that describes the problem, or nothing' };
+}
+
+async function runAndInspect<C, Address>(
+  hooks: CommandHooks<C, Address>,
+  connection: CommandConnection<C, Address>,
+  command: Json,
+): Promise<CommandReply> {
+  const result = await run(hooks, connection, command);
+  // The outcome of the command is known, and an ordinary error of the inspection must not replace it.
+  const inspected = await hooks.inspect?.(connection.client, command).catch((error: unknown) => {
+    if (hooks.isInternalError?.(error) === true) throw error;
+  });
+  return inspected === undefined ? { result } : { result, inspected };
 }
 
 async function run<C, Address>(
@@ -107,12 +140,14 @@ async function run<C, Address>(
   { client, address, checkResult, isRejection }: CommandConnection<C, Address>,
   command: Json,
 ): Promise<CommandResult> {
+  const isNeutral = hooks.isNeutral?.(command) === true;
   try {
     checkResult(await hooks.run(client, command, address));
-    return 'accepted';
+    return isNeutral ? 'neutral' : 'accepted';
   } catch (error) {
-    if (!isRejection(error)) throw error;
-    return { rejected: messageOf(error).slice(0, maxErrorLength), isAtomic: hooks.isAtomic?.(command) === true };
+    if (!isRejection(error) || hooks.isInternalError?.(error) === true) throw error;
+    const isAtomic = isNeutral || hooks.isAtomic?.(command) === true;
+    return { rejected: messageOf(error).slice(0, maxErrorLength), isAtomic };
   }
 }
 

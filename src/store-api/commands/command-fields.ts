@@ -25,17 +25,51 @@ export interface CommandHooks<C, Address, Command = Json, Description = Json> ex
   run(client: C, command: Command, address: Address): Promise<unknown>;
   /** Whether the store guarantees that this command changes nothing if it is rejected. Default: false. */
   isAtomic?(command: Command): boolean;
+  /** Whether this command must leave the dump unchanged even if it is accepted, as VACUUM must. Default: false. */
+  isNeutral?(command: Command): boolean;
+  /**
+   * Whether an error of `run`, `inspect`, `dump` or `verify` is one with which the store reports a bug or a corruption.
+   * Such an error fails the run. Default: false.
+   */
+  isInternalError?(error: unknown): boolean;
+  /**
+   * Called after each command that the store has answered. Returns what the generator must know about the store now, such
+   * as the columns of its tables, or nothing if the command cannot have changed that.
+   */
+  inspect?(client: C, command: Command): Promise<Json | undefined>;
+  /** Splits the text of a user's file into commands, for `--set file=PATH`. Every line ends with `\n`. */
+  parse?(text: string): Iterable<FileEntry<Command>>;
+  /** The suffix of the files that are read from a folder, such as `.sql`. Default: all files are read. */
+  readonly fileSuffix?: string;
 }
+
+/** A part of a user's file. `line` is its first line, counted from 1. */
+export type FileEntry<Command = Json> = { readonly line: number } & (
+  | {
+      readonly command: Command;
+      /**
+       * Set if the command changes only its connection, to the name of the setting or object that it changes. The last
+       * command for each name is sent again after a fault, because the connection may be a new one.
+       */
+      readonly session?: string;
+    }
+  /** A short form of a line that is not sent. A pass lists it. */
+  | { readonly skipped: string }
+  /** Why the file cannot be used, and what to do, without a final period. */
+  | { readonly problem: string }
+);
 
 export interface CommandFields<C, Address> {
   /** The store's own commands, for `--workload commands`. Requires `dump`. */
-  readonly commands?: Omit<CommandHooks<C, Address, never, never>, 'generator' | 'describe' | 'simplify'> & {
+  readonly commands?: Omit<CommandHooks<C, Address, never, never>, 'generator' | 'describe' | 'simplify' | 'parts' | 'parse'> & {
     generator(
       random: Parameters<CommandSyntax['generator']>[0],
       description: never,
-    ): (names: readonly string[]) => unknown;
+    ): (names: readonly string[], inspected: never) => unknown;
     describe?(client: C, address: Address): Promise<unknown>;
     simplify?(command: never): readonly unknown[];
+    parts?(command: never): readonly unknown[];
+    parse?(text: string): Iterable<FileEntry<unknown>>;
   };
   /**
    * Returns this node's own data. Throw `Refused` while the node is loading or syncing. Return null for a node that gives
@@ -47,9 +81,9 @@ export interface CommandFields<C, Address> {
   /**
    * Returns how far this node has replicated and applied the writes, such as a log index. Nodes with equal positions have
    * nothing left to catch up on, so a difference between their dumps is final. Without this hook, harness waits for
-   * `convergesWithin` before it reports a difference.
+   * `convergesWithin` before it reports a difference. It does the same if the hook returns nothing.
    */
-  position?(client: C, address: Address): Promise<Json>;
+  position?(client: C, address: Address): Promise<Json | undefined>;
   /** The facets that may differ between replicas or after a restart, as `facet` or `type.facet`, each with its reason. */
   readonly mayDiffer?: { readonly [facet: string]: string };
 }

@@ -103,8 +103,8 @@ export class QuietPointCall {
     const isAgreed = poll.absent.length === 0 && poll.differences.length === 0;
     const changes = isAgreed && expected !== undefined ? compareDumps(expected, poll.objects, maxDifferences) : [];
     const isExpected = isAgreed && changes.length === 0;
-    const mistake = this.#findMistake();
-    const end = 'mistake' in mistake ? 'unsettled' : this.#findEnd(now, poll, isExpected, isRepeated);
+    const error = { ...this.#findMistake(), ...this.#findInternalError() };
+    const end = Object.keys(error).length > 0 ? 'unsettled' : this.#findEnd(now, poll, isExpected, isRepeated);
     if (end === undefined) {
       const backoff = Math.min(pauses.max, Math.max(pauses.min, (now - this.#startedAt) / 4));
       const settling = isExpected && this.#isInStep(poll) ? this.#since + request.settlesFor - now : undefined;
@@ -119,7 +119,7 @@ export class QuietPointCall {
       digests: toDigests(objects),
       changes,
       ...changing,
-      ...mistake,
+      ...error,
     };
     if (isAgreed && end !== 'unsettled') this.agreed = objects;
     if (request.verifies !== true || end !== 'agreed' || dumps.length === 0) return this.#end(result, effects);
@@ -167,6 +167,12 @@ export class QuietPointCall {
 
   #findMistake(): Pick<QuietPoint, 'mistake'> {
     return [...this.#answers.values()].find((answer) => 'mistake' in answer) ?? {};
+  }
+
+  #findInternalError(): Pick<QuietPoint, 'internal'> {
+    for (const [node, answer] of this.#answers)
+      if ('internal' in answer) return { internal: { node, error: answer.internal } };
+    return {};
   }
 
   #readVerification(): Pick<QuietPoint, 'verified' | 'verifyError' | 'mistake'> {

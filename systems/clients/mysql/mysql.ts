@@ -21,16 +21,16 @@ import {
   unreplicatedTable,
 } from '../sql.ts';
 import { tlsOptions } from '../tls.ts';
+import { type CommandClient, createConnections, mysqlCommands } from './commands.ts';
 import { type Session, classify, connect, errnoOf, isDeclined, loadMariadb } from './connection.ts';
 import { createStatements } from './statements.ts';
 import { messageOf } from '../../../src/core/errors.ts';
 
 const functions = ['read', 'write', 'cas', 'delete', 'insert', 'add', 'elements', 'increment', 'count', 'txn'] as const;
 
-export interface MysqlClient extends Session, Required<Pick<StoreClient, (typeof functions)[number]>> {
+export interface MysqlClient extends Session, CommandClient, Required<Pick<StoreClient, (typeof functions)[number]>> {
   readonly table: string;
   readonly isGalera: boolean;
-  isReplica(): Promise<boolean>;
   /** The statements of which `txn` consists. */
   readonly statements: Statements;
   /** Runs a statement on the primary. Throws `Redirect` on a replica. */
@@ -184,6 +184,7 @@ async function client(address: StoreAddress): Promise<MysqlClient> {
     address.options['reads'] === 'replica' ? peek(key) : atOwnPrimary(() => statements.read(key));
   return {
     ...session,
+    ...createConnections(session, address),
     table,
     isGalera,
     isReplica,
@@ -252,6 +253,7 @@ export const mysql: ClientDefinition<MysqlClient> = {
   }),
   functions,
   transactions: ['list-append', 'key-value'],
+  ...mysqlCommands,
   load: loadMariadb,
   client,
   ready: async (own) =>

@@ -5,7 +5,7 @@ import { Redirect, Refused } from '../../../src/store-api/failures.ts';
 import { library } from '../library.ts';
 import { authenticate, connectTimeoutMs, fromVariables } from '../login.ts';
 
-export const loadPg: () => Promise<Pick<typeof import('pg'), 'Client'>> = library('pg', () => import('pg'));
+export const loadPg: () => Promise<Pick<typeof import('pg'), 'Client' | 'Query'>> = library('pg', () => import('pg'));
 
 export const codeOf = (error: unknown): string => String((error as Partial<DatabaseError>).code);
 

@@ -15,6 +15,7 @@ import { firstAnswer, optional } from '../optional.ts';
 import { atPrimary } from '../primary.ts';
 import { levelOption, requireLevel, sqlSettings, tableOf, transactionOptions, unreplicatedTable } from '../sql.ts';
 import { tlsOptions } from '../tls.ts';
+import { type CommandClient, createConnections, postgresCommands } from './commands.ts';
 import { codeOf, connect, execute, isDeclined, loadPg } from './connection.ts';
 import { createTransactions } from './transactions.ts';
 
@@ -23,8 +24,7 @@ const functions = ['read', 'write', 'cas', 'delete', 'insert', 'add', 'elements'
 /** A node's role. `worker` is a worker node of the Citus extension, which does not have the run's table. */
 type Role = 'primary' | 'standby' | 'worker';
 
-export interface PostgresClient extends Required<Pick<StoreClient, (typeof functions)[number] | 'close'>> {
-  readonly connection: Client;
+export interface PostgresClient extends CommandClient, Required<Pick<StoreClient, (typeof functions)[number]>> {
   readonly address: StoreAddress;
   readonly table: string;
   role(): Promise<Role>;
@@ -130,13 +130,13 @@ async function client(address: StoreAddress): Promise<PostgresClient> {
   const append = (key: string, element: Json) =>
     upsert('update set value = old.value || excluded.value')(key, [element]);
   const session = { connection, address, query, isStandby, read: readPrimary, readAll, write, append };
-  const { begin, txn } = createTransactions(session);
   return {
-    connection,
+    ...createTransactions(session),
+    ...createConnections(connection, address),
     address,
     table,
     role,
-    begin,
+    requirePrimary,
     query,
     peek,
     read,
@@ -151,8 +151,6 @@ async function client(address: StoreAddress): Promise<PostgresClient> {
     elements: async (key) => ((await read(key)) ?? []) as Json[],
     increment: upsert('update set value = to_jsonb(old.value::text::bigint + excluded.value::text::bigint)'),
     count: async (key) => Number(await read(key)),
-    txn,
-    close: () => connection.end(),
   };
 }
 
@@ -181,6 +179,7 @@ export const postgres: ClientDefinition<PostgresClient> = {
   },
   functions,
   transactions: ['list-append', 'key-value'],
+  ...postgresCommands,
   load: loadPg,
   client,
   ready: async ({ connection }) => (await execute(connection, 'select 1')).rowCount === 1,

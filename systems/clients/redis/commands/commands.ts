@@ -6,6 +6,7 @@ import { Redirect, Refused } from '../../../../src/store-api/failures.ts';
 import { type Connection, askInfo, classify } from '../connection.ts';
 import { describeServer } from './description.ts';
 import { dumpKeys, mayDiffer } from './dump.ts';
+import { parse } from './file.ts';
 import { generator } from './generator.ts';
 import { askerOf, encode } from './replies.ts';
 import { writeScript } from './shell-script.ts';
@@ -93,6 +94,8 @@ export const redisCommands: Required<CommandFields<CommandClient, StoreAddress>>
     format,
     simplify,
     script: writeScript,
+    parse,
+    fileSuffix: '.redis',
     onlyIfNamed: true,
   },
   dump: ({ server }) => dumpKeys(askerOf(server)).catch(classify),

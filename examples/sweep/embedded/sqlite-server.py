@@ -1,0 +1,87 @@
+"""The server for SQLite: python3 sqlite-server.py FOLDER HOST PORT
+
+It answers as server.mjs does, and it too has no handler for SIGTERM.
+"""
+import hashlib
+import json
+import math
+import os
+import sqlite3
+import sys
+import threading
+from http.server import BaseHTTPRequestHandler
+from socketserver import ThreadingTCPServer
+
+folder, host, port = sys.argv[1:]
+
+
+def connect():
+    opened = sqlite3.connect(f'{folder}/db', isolation_level=None, check_same_thread=False, cached_statements=0)
+    opened.text_factory = lambda data: data.decode(errors='backslashreplace')
+    opened.execute('pragma synchronous = extra')
+    return opened
+
+
+db = connect()
+# The calls share one connection, so they run one at a time.
+lock = threading.Lock()
+
+
+def to_cell(value):
+    """Turns a value into JSON, and replaces a long one by its start and its hash."""
+    if isinstance(value, bytes):
+        value = f"x'{value.hex()}'"
+    if isinstance(value, (int, float)) and (abs(value) > 2**53 or not math.isfinite(value)):
+        return repr(value)
+    if isinstance(value, str) and len(value) > 1000:
+        return f'{value[:20]}... {hashlib.md5(value.encode()).hexdigest()}'
+    return value
+
+
+def reopen():
+    """Exits if the database does not open again, as the server does when it starts."""
+    global db
+    try:
+        db.close()
+        db = connect()
+    except sqlite3.Error as error:
+        print(f'Error: {error}', file=sys.stderr, flush=True)
+        os._exit(1)
+
+
+def call(method, path, body):
+    if method == 'POST' and path in ('sql', 'read'):
+        return json.dumps([[to_cell(value) for value in row] for row in db.execute(body).fetchall()])
+    if method == 'POST':
+        reopen() if path == 'reopen' else db.execute('vacuum')
+        return 'null'
+    db.execute('create table if not exists kv (k text primary key, v text)')
+    if method == 'PUT':
+        db.execute('insert or replace into kv values (?, ?)', (path, body))
+        return 'null'
+    return (db.execute('select v from kv where k = ?', (path,)).fetchall() or [['null']])[0][0]
+
+
+class Handler(BaseHTTPRequestHandler):
+    protocol_version = 'HTTP/1.1'
+    disable_nagle_algorithm = True
+    wbufsize = -1
+
+    def answer(self):
+        body = self.rfile.read(int(self.headers.get('Content-Length', 0))).decode()
+        try:
+            with lock:
+                status, text = 200, call(self.command, self.path[1:], body)
+        except sqlite3.Error as error:
+            status, text = 400 if self.path in ('/sql', '/read') else 500, str(error)
+        data = text.encode()
+        self.send_response_only(status)
+        self.send_header('Content-Length', str(len(data)))
+        self.end_headers()
+        self.wfile.write(data)
+
+    do_GET = do_PUT = do_POST = answer
+
+
+ThreadingTCPServer.allow_reuse_address = True
+ThreadingTCPServer((host, int(port)), Handler).serve_forever()

@@ -1,0 +1,99 @@
+/** The hooks of the workload `commands` for MySQL and MariaDB. */
+import type { SqlError } from 'mariadb';
+import { messageOf } from '../../../src/core/errors.ts';
+import type { Json } from '../../../src/core/json.ts';
+import type { StoreAddress } from '../../../src/store-api/definition.ts';
+import { Redirect, Refused } from '../../../src/store-api/failures.ts';
+import { tableOf } from '../sql.ts';
+import { mysql as dialect } from '../sql-commands/dialects/mysql.ts';
+import { type SqlFields, sqlCommands } from '../sql-commands/hooks.ts';
+import { LazyConnection } from '../sql-commands/lazy-connection.ts';
+import { type Session, connect } from './connection.ts';
+
+export interface CommandClient {
+  /** The commands have their own connection, so that their settings and temporary tables cannot affect a dump. */
+  readonly session: LazyConnection<Session>;
+  readonly reader: LazyConnection<Session>;
+  isReplica(): Promise<boolean>;
+  close(): void;
+}
+
+export function createConnections(main: Session, address: StoreAddress): Omit<CommandClient, 'isReplica'> {
+  const open = (settings: readonly string[]) => async (): Promise<Session> => {
+    const session = await connect(address);
+    try {
+      if (session.database === undefined) await session.connection.query(`use ${tableOf(address)}`);
+      for (const setting of settings) await session.connection.query(setting);
+      return session;
+    } catch (error) {
+      session.close();
+      throw error;
+    }
+  };
+  const end = (one: Session): void => one.close();
+  const session = new LazyConnection(open([]), end);
+  const reader = new LazyConnection(open(["set time_zone = '+00:00', sql_mode = ''"]), end);
+  function close(): void {
+    session.close();
+    reader.close();
+    main.close();
+  }
+  return { session, reader, close };
+}
+
+/**
+ * The errors that leave the outcome unknown: a shutdown (1053), a failed commit (1180, 1181), an interrupted statement
+ * (1317, 1927), a deadlock, which Galera also reports for an interrupted commit (1213), and Group Replication's failed
+ * commit (3100).
+ */
+const indeterminate = new Set([1053, 1180, 1181, 1213, 1317, 1927, 3100]);
+
+/** Any other error of the server is a rejection. The library's own errors have no `sqlMessage`, or the numbers from 45,000. */
+function reject(error: SqlError): never {
+  const { errno, sqlMessage, fatal } = error;
+  if (fatal || !sqlMessage || errno >= 45_000 || indeterminate.has(errno)) throw error;
+  // A Galera node that is outside the primary component (1047) has not looked at the statement.
+  throw errno === 1047 ? new Redirect(sqlMessage) : new Refused(sqlMessage, { cause: error });
+}
+
+async function query(own: CommandClient, sql: string): Promise<readonly never[]> {
+  if (await own.isReplica()) throw new Redirect('the node is a replica');
+  const { connection } = await own.session.get().catch((error: unknown) => {
+    throw new Redirect(messageOf(error));
+  });
+  await connection.query(sql).catch(reject);
+  return [];
+}
+
+/** Returns each value as the text that the server has sent. Bytes that are not UTF-8 become hexadecimal. */
+function toText(bytes: Buffer | null): string | null {
+  const text = bytes?.toString() ?? null;
+  return text?.includes('\uFFFD') === true ? `0x${bytes?.toString('hex')}` : text;
+}
+
+async function read(own: CommandClient, sql: string): Promise<readonly Json[][]> {
+  const { connection } = await own.reader.get();
+  return await connection
+    .query<Json[][]>({ sql, rowsAsArray: true, typeCast: (column) => toText(column.buffer()) })
+    .catch(reject);
+}
+
+/** The variables with the last transaction of Galera, of MariaDB, and of MySQL if it uses GTIDs. */
+const positionQueries = [
+  "show status where variable_name = 'wsrep_last_committed' and value > 0",
+  "show global variables where variable_name in ('gtid_current_pos', 'gtid_executed') and value <> ''",
+];
+
+const fields = sqlCommands<CommandClient>({ dialect, query, read });
+
+export const mysqlCommands: SqlFields<CommandClient> = {
+  ...fields,
+  commands: { ...fields.commands, onlyIfNamed: true },
+  async position(own) {
+    for (const sql of positionQueries) {
+      const [row] = await read(own, sql);
+      if (row !== undefined) return row[1];
+    }
+    return undefined;
+  },
+};

@@ -1,0 +1,72 @@
+/** The dialect of DuckDB. It has no savepoints, and no integrity check. */
+import type { Dump } from '../../../../src/store-api/commands/command-fields.ts';
+import { type Reader, type SqlDialect, extendGrammar } from '../dialect.ts';
+import { collectFacets, readRows } from '../dumps.ts';
+import { commonGrammar, postgresLikeGrammar, richTypeGrammar } from './common-grammar.ts';
+
+const grammar = extendGrammar(commonGrammar, postgresLikeGrammar, richTypeGrammar, {
+  setting: [
+    "SET checkpoint_threshold = '{1KB|100KB|1GB}'",
+    "SET force_compression = '{auto|rle|bitpacking|dictionary|fsst|alp|zstd|roaring|uncompressed}'",
+    'SET preserve_insertion_order = {TRUE|FALSE}',
+    'PRAGMA disable_checkpoint_on_shutdown',
+  ],
+  createTable: ['CREATE OR REPLACE TABLE {newTable} (i0 {keyType}{primaryKey?}, {definition,})'],
+  columnOption: ['USING COMPRESSION {rle|bitpacking|dictionary|fsst|zstd|uncompressed}'],
+  onError: ['OR REPLACE', 'OR IGNORE'],
+  // The kind m is a struct.
+  kind: ['m'],
+  'type.m': ['STRUCT(x INTEGER, y TEXT)'],
+  'literal.m': ["struct_pack(x := {0..9}, y := 's')", 'struct_pack(x := NULL, y := NULL)'],
+  'ofN.m': ["struct_pack(x := n, y := 's' || (n % 5))"],
+  'type.i': ['HUGEINT', 'UBIGINT'],
+  'type.t': ['TEXT COLLATE NOCASE'],
+  'type.r': ['DECIMAL(38,10)'],
+  'type.b': ['BLOB'],
+  'type.a': ['INTEGER[2]'],
+  'type.e': ["ENUM('a', 'b', 'c')"],
+});
+
+/** The name of an object as a statement would write it. */
+const nameOf = (column: string): string =>
+  `if(schema_name = 'main', '', '"' || replace(schema_name, '"', '""') || '".') ||
+   if(regexp_full_match(${column}, '[a-z]\\d+'), ${column}, '"' || replace(${column}, '"', '""') || '"')`;
+
+const select = (source: string, name: string, facet: string, value: string): string =>
+  `SELECT ${nameOf(name)}, '${facet}', concat_ws(' ', ${value}) FROM duckdb_${source}() WHERE database_name = current_database()`;
+
+/** The text of a sequence is left out, because it has the current value. */
+const schemaQuery = [
+  select('tables', 'table_name', 'type', "'table'"),
+  select('tables', 'table_name', 'schema', 'sql, comment'),
+  select('indexes', 'table_name', 'indexes', 'sql, comment'),
+  select('views', 'view_name', 'type', "'view'"),
+  select('views', 'view_name', 'schema', 'sql, comment'),
+  select('sequences', 'sequence_name', 'sequence', 'min_value, max_value, increment_by, cycle'),
+].join(' UNION ALL ');
+
+async function dump(reader: Reader): Promise<Dump> {
+  const objects = collectFacets(await reader.read(schemaQuery));
+  for (const [name, facets] of Object.entries(objects).filter(([, { type }]) => type === 'table')) {
+    const from = `FROM ${name} whole_row`;
+    const checksum = `SELECT count(*), sum(hash(whole_row::VARCHAR)) ${from}`;
+    facets['rows'] = await readRows(reader, `SELECT whole_row::VARCHAR ${from}`, checksum);
+  }
+  return objects;
+}
+
+export const duckdb: SqlDialect = {
+  grammar,
+  lexicon: { family: 'postgres', metaPrefix: '.' },
+  unsafe:
+    /^(?:attach|(?:force )?install|load|copy|(?:export|import) database)\b|\b(?:read_\w+|\w+_scan|glob) ?\(|\b(?:from|join) '|\bcreate [a-z ]{0,30}secret\b/i,
+  skipped: /^(?:set|pragma) (?:global )?(?:time ?zone|calendar)\b/i,
+  listColumns: ({ read }) =>
+    read(
+      `SELECT ${nameOf('table_name')}, column_name FROM duckdb_columns() WHERE table_oid IN (SELECT table_oid FROM duckdb_tables())
+       ORDER BY 1, column_index`,
+    ),
+  dump,
+  isInternalError: ({ message }) => /\b(?:INTERNAL|FATAL|Serialization) Error|been invalidated|corrupt/i.test(message),
+  shell: { command: 'duckdb', isEmbedded: true },
+};

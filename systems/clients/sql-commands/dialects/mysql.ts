@@ -1,0 +1,132 @@
+/** The dialect of MySQL and MariaDB. Each of them rejects the few templates that are meant for the other. */
+import type { Dump } from '../../../../src/store-api/commands/command-fields.ts';
+import { isRefused } from '../../../../src/store-api/failures.ts';
+import { type Reader, type SqlDialect, extendGrammar } from '../dialect.ts';
+import { collectFacets, readRows } from '../dumps.ts';
+import { commonGrammar, savepointGrammar } from './common-grammar.ts';
+
+/** A schema change commits the open transaction, so it is never a `step`. Galera needs a primary key in every table. */
+const grammar = extendGrammar(commonGrammar, savepointGrammar, {
+  setting: [
+    'SET SESSION transaction_isolation = \'{READ-COMMITTED|REPEATABLE-READ|SERIALIZABLE}\'',
+    'SET SESSION sort_buffer_size = {32768|262144}',
+  ],
+  maintenance: ['OPTIMIZE TABLE {table}', 'ANALYZE TABLE {table}', 'ALTER TABLE {table} FORCE'],
+  tableName: ['t{0..3}', 't{0..3}', '`T {0..1}`'],
+  primaryKey: ['PRIMARY KEY AUTO_INCREMENT'],
+  generated: ['STORED'],
+  tableOption: [
+    'ROW_FORMAT = {DYNAMIC|COMPACT|REDUNDANT|COMPRESSED}',
+    'PARTITION BY HASH (i0) PARTITIONS {2..3}',
+    'CHARACTER SET {utf8mb4|latin1}',
+  ],
+  constraint: [', FOREIGN KEY (i0) REFERENCES {other} (i0) ON DELETE {CASCADE|RESTRICT}'],
+  indexPart: ['{column}', '{column}({1..5})'],
+  createIndex: ['CREATE FULLTEXT INDEX x{0..7} ON {table} ({column})'],
+  alterTable: [
+    'ALTER TABLE {table} ADD COLUMN {definition} FIRST{algorithm?}',
+    'ALTER TABLE {table} MODIFY COLUMN {writable} {type}{columnOption?}{algorithm?}',
+    'ALTER TABLE {table} DROP COLUMN {column}{algorithm?}',
+    'ALTER TABLE {table} {tableOption}',
+  ],
+  algorithm: [', ALGORITHM = {INSTANT|INPLACE|COPY}'],
+  schemaChange: ['{trigger}', 'TRUNCATE TABLE {table}', 'CREATE TABLE {tableName} LIKE {table}'],
+  trigger: [
+    'CREATE TRIGGER g{0..3} BEFORE {INSERT|UPDATE} ON {table} FOR EACH ROW SET NEW.{writable} = {literal}',
+    'CREATE TRIGGER g{0..3} AFTER {INSERT|UPDATE|DELETE} ON {table} FOR EACH ROW DELETE FROM {switch} WHERE i0 = {0..9}',
+    'DROP TRIGGER g{0..3}',
+  ],
+  drop: ['DROP INDEX x{0..7} ON {table}'],
+  onError: ['IGNORE'],
+  upsert: ['ON DUPLICATE KEY UPDATE {writable} = {literal}'],
+  insert: ['REPLACE INTO {table} ({targets}) VALUES {row,}'],
+  // Both servers end a recursion after 1,000 steps.
+  count: ['900'],
+  series: ['(WITH RECURSIVE s(n) AS (SELECT {key} UNION ALL SELECT n + 1 FROM s WHERE n < {endKey}) SELECT n FROM s) s'],
+  'type.t': ['MEDIUMTEXT', 'VARCHAR(300)'],
+  'type.b': ['MEDIUMBLOB', 'VARBINARY(300)'],
+  'type.d': ['DATETIME(3)'],
+  'literal.b': ["x'{|00|ff00|6162}'"],
+  'expression.t': ["concat({it}, 'x')"],
+  'ofN.t': ["concat('k', n)", "concat('v', n % 7)", 'md5(n)'],
+  largeText: ["repeat('{x|ab|é}', {length})"],
+  largeBytes: ["repeat('z', {length})"],
+});
+
+const quote = (column: string): string => `concat('\`', replace(${column}, '\`', '\`\`'), '\`')`;
+
+/** The name of an object as a statement would write it. The result is converted, because the catalogs' collations differ. */
+const nameOf = (schema: string, name: string): string =>
+  `convert(concat(if(${schema} = database(), '', concat(${quote(schema)}, '.')),
+    if(${name} REGEXP '^[a-z][0-9]+$', ${name}, ${quote(name)})) USING utf8mb4)`;
+
+const isOwn = (schema: string, name: string): string =>
+  `${schema} NOT IN ('mysql', 'sys', 'information_schema', 'performance_schema') AND ${name} NOT LIKE 'harness\\_%'`;
+
+const select = (source: string, schema: string, name: string, facet: string, value: string): string =>
+  `SELECT ${nameOf(schema, name)}, '${facet}', ${value} FROM information_schema.${source} WHERE ${isOwn(schema, name)}`;
+
+const typeOfTable = `CASE WHEN table_type NOT IN ('BASE TABLE', 'SYSTEM VERSIONED') THEN lower(table_type)
+  WHEN engine IN ('MEMORY', 'MyISAM', 'MRG_MyISAM', 'Aria', 'CSV', 'ARCHIVE', 'BLACKHOLE') THEN 'non-transactional table'
+  ELSE 'table' END`;
+
+const tablesQuery = select('tables', 'table_schema', 'table_name', 'type', typeOfTable);
+
+const schemaQueries = [
+  tablesQuery,
+  select('views', 'table_schema', 'table_name', 'schema', 'view_definition'),
+  select('triggers', 'trigger_schema', 'event_object_table', 'triggers', "concat(trigger_name, ' ', action_statement)"),
+  select('routines', 'routine_schema', 'routine_name', 'routine', 'routine_definition'),
+];
+
+async function dump(reader: Reader): Promise<Dump> {
+  const rows = [];
+  for (const query of schemaQueries) rows.push(...(await reader.read(query)));
+  const objects = collectFacets(rows);
+  // After a crash, a correct server may report a table without transactions as corrupt.
+  const tryRead = (sql: string) => reader.read(sql).catch((error: Error) => (isRefused(error) ? undefined : Promise.reject(error)));
+  for (const [name, facets] of Object.entries(objects)) {
+    const query = `SELECT * FROM ${name}`;
+    if (facets['type'] === 'non-transactional table') facets['rows'] = await readRows({ ...reader, tryRead }, query);
+    if (facets['type'] !== 'table') continue;
+    const schema = (await reader.tryRead(`SHOW CREATE TABLE ${name}`))?.[0]?.[1] as string | undefined;
+    // No rollback restores the counter of a table, and it differs between replicas.
+    facets['schema'] = schema?.replace(/ AUTO_INCREMENT=\d+/, '').split('\n') ?? 'unreadable';
+    facets['rows'] = await readRows(reader, query);
+  }
+  return objects;
+}
+
+async function verify({ read }: Reader): Promise<string | undefined> {
+  const names = (await read(tablesQuery)).flatMap(([name, , type]) => (type === 'table' ? (name as string) : []));
+  // A row has the table, the operation, the type of the message, and the message.
+  const rows = names.length === 0 ? [] : await read(`CHECK TABLE ${names.join(', ')}`);
+  const problem = rows.find(([, , type]) => /^error$/i.test(type as string));
+  return problem && rows.flatMap(([table, , , text]) => (table === problem[0] ? `${table as string}: ${text as string}` : [])).join('; ');
+}
+
+/**
+ * The errors for a broken table definition (1033), a row that an index has but its table lacks (1032), a corrupt table or
+ * index (1034, 1194, 1712, 1877), a table that the storage engine has lost (1932), and an internal error (1815).
+ */
+const internalErrors = new Set<unknown>([1032, 1033, 1034, 1194, 1712, 1815, 1877, 1932]);
+
+export const mysql: SqlDialect = {
+  grammar,
+  lexicon: { family: 'mysql', metaPrefix: '\\' },
+  unsafe:
+    /\binto (?:outfile|dumpfile)\b|\bload (?:data|xml)\b|\bload_file\b|\bsoname\b|\binstall (?:plugin|component)\b|\bchange (?:master|replication)\b|\b(?:start|stop|reset) (?:slave|replica|master|group_replication)\b|\bcreate server\b|\bengine\W{1,3}(?:federated|connect|spider|s3|sphinx)|\b(?:data|index) directory\W{1,3}'|^(?:shutdown|restart|clone|system|kill)\b|\bset (?:@@)?(?:global|persist)/i,
+  // An event writes in the background. Without autocommit, a transaction would still be open when the dump is taken.
+  skipped:
+    /^set (?:session |@@(?:session\.|global\.)?)?(?:sql_log_bin|wsrep_on|autocommit|gtid_purged)\b|^create (?:or replace )?(?:definer ?= ?\S+ )?event\b/i,
+  listColumns: ({ read }) =>
+    read(`SELECT ${nameOf('table_schema', 'table_name')}, column_name FROM information_schema.columns
+      WHERE table_schema = database() AND table_name NOT REGEXP '^v[0-9]$' ORDER BY table_name, ordinal_position`),
+  dump,
+  verify,
+  isInternalError: ({ cause }) => internalErrors.has((cause as { readonly errno?: unknown } | undefined)?.errno),
+  mayDiffer: {
+    'non-transactional table.rows': 'A crash may empty or damage a table of an engine such as MEMORY or MyISAM.',
+  },
+  shell: { command: 'mysql --force test' },
+};

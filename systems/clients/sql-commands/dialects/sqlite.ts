@@ -1,0 +1,156 @@
+/** The dialects of SQLite and of Turso, which reimplements it. */
+import type { Dump } from '../../../../src/store-api/commands/command-fields.ts';
+import { type Grammar, type Reader, type SqlDialect, extendGrammar } from '../dialect.ts';
+import { collectFacets, quoteName, readRows } from '../dumps.ts';
+import { commonGrammar, postgresLikeGrammar, savepointGrammar } from './common-grammar.ts';
+
+/** The conflict clause FAIL is missing, because it keeps the rows that a rejected statement has already changed. */
+const shared: Grammar = extendGrammar(commonGrammar, postgresLikeGrammar, savepointGrammar, {
+  // These settings have an effect only before the first table is created.
+  setup: ['{pageSize?}', '{autoVacuum?}', '{journalMode?}'],
+  pageSize: ['PRAGMA page_size = {512|1024|65536}'],
+  autoVacuum: ['PRAGMA auto_vacuum = {1|2}'],
+  journalMode: ['PRAGMA journal_mode = WAL'],
+  setting: [
+    '{journalMode}',
+    '{pageSize}',
+    'PRAGMA cache_size = {2|10|2000}',
+    'PRAGMA {foreign_keys|secure_delete|recursive_triggers|cache_spill} = {0|1}',
+    'PRAGMA wal_autocheckpoint = {0|1|20}',
+    'PRAGMA max_page_count = {100|1000000|1000000}',
+  ],
+  maintenance: [
+    'VACUUM',
+    'ANALYZE',
+    'REINDEX',
+    'PRAGMA incremental_vacuum',
+    'PRAGMA wal_checkpoint({PASSIVE|FULL|RESTART|TRUNCATE})',
+  ],
+  begin: ['BEGIN IMMEDIATE'],
+  primaryKey: ['PRIMARY KEY {DESC|AUTOINCREMENT}', 'PRIMARY KEY {conflict}'],
+  conflict: ['ON CONFLICT {REPLACE|IGNORE|ROLLBACK|ABORT}'],
+  columnOption: ['UNIQUE {conflict}', 'NOT NULL {conflict}', 'COLLATE {NOCASE|RTRIM}'],
+  onReference: ['ON {DELETE|UPDATE} {CASCADE|SET NULL|SET DEFAULT|RESTRICT}', 'DEFERRABLE INITIALLY DEFERRED'],
+  generated: ['STORED', 'VIRTUAL {UNIQUE|NOT NULL}'],
+  tableOption: ['WITHOUT ROWID'],
+  createTable: ['CREATE TABLE {newTable} (i0 INTEGER{primaryKey?}, {strictDefinition,}) STRICT'],
+  strictDefinition: ['{newColumn} {strictType}{columnOption?}'],
+  strictType: ['TEXT', 'ANY'],
+  'strictType.i': ['INTEGER'],
+  'strictType.o': ['INT'],
+  'strictType.r': ['REAL'],
+  'strictType.b': ['BLOB'],
+  indexPart: ['{column} COLLATE NOCASE'],
+  indexOption: ['WHERE {condition}'],
+  schemaChange: ['{trigger}'],
+  trigger: [
+    'CREATE TRIGGER g{0..3} {BEFORE|AFTER} {INSERT|UPDATE|DELETE} ON {table} BEGIN {triggerBody}; END',
+    'DROP TRIGGER g{0..3}',
+  ],
+  triggerBody: [
+    'UPDATE {switch} SET {assignment} WHERE i0 = {0..9}',
+    'DELETE FROM {switch} WHERE i0 = {101..120}',
+    'INSERT OR REPLACE INTO {switch} (i0) VALUES ({0..9})',
+    "SELECT RAISE({IGNORE|ABORT, 'no'})",
+  ],
+  onError: ['OR REPLACE', 'OR IGNORE', 'OR ROLLBACK'],
+  update: ['UPDATE OR {REPLACE|IGNORE} {table} SET {assignment,}{where?}'],
+  'type.b': ['BLOB'],
+  'literal.b': ["x'{|00|ff00|6162}'"],
+  // SQLite lets a column hold a value of any type.
+  value: ["{7|1.5|'a'|x'00'}"],
+  largeText: ["substr(replace(hex(zeroblob(35000)), '0', '{x|y}'), 1, {length})"],
+  largeBytes: ['zeroblob({length})'],
+});
+
+const sqliteGrammar = extendGrammar(shared, {
+  series: ['(WITH RECURSIVE s(n) AS (SELECT {key} UNION ALL SELECT n + 1 FROM s WHERE n < {endKey}) SELECT n FROM s)'],
+  setting: [
+    'PRAGMA journal_mode = {DELETE|TRUNCATE|PERSIST}',
+    'PRAGMA mmap_size = {0|10000000}',
+    'PRAGMA locking_mode = {NORMAL|EXCLUSIVE}',
+  ],
+  createTable: ['{virtualTable}'],
+  virtualTable: [
+    "CREATE VIRTUAL TABLE {tableName} USING fts5(i0, t11, t12{|, prefix='2'|, detail=none|, tokenize='trigram'})",
+    'CREATE VIRTUAL TABLE {tableName} USING fts4(i0, t11, t12)',
+    'CREATE VIRTUAL TABLE {tableName} USING rtree(i0, r1, r2)',
+  ],
+});
+
+const tursoGrammar = extendGrammar(shared, {
+  series: ['(SELECT value AS n FROM generate_series({key}, {endKey}))'],
+  journalMode: ["PRAGMA journal_mode = 'mvcc'"],
+  begin: ['BEGIN CONCURRENT'],
+  createIndex: ['CREATE INDEX x{0..7} ON {table} USING fts ({column})'],
+  alterTable: ['ALTER TABLE {table} ALTER COLUMN {column} TO {it} {type}'],
+  view: [
+    'CREATE MATERIALIZED VIEW w{0..1} AS SELECT {columns} FROM {table}{where?}',
+    'CREATE MATERIALIZED VIEW w{0..1} AS SELECT {column}, count(*) AS total FROM {table} GROUP BY {it}',
+  ],
+});
+
+interface SchemaEntry {
+  readonly type: string;
+  readonly name: string;
+  readonly table: string;
+  readonly sql: string;
+}
+
+/** Leaves out the engine's own tables, and those in which a virtual table keeps its data. Maintenance rewrites them. */
+async function listSchema({ read }: Reader): Promise<readonly SchemaEntry[]> {
+  const rows = await read("SELECT type, name, tbl_name, coalesce(sql, '') FROM main.sqlite_master");
+  const entries = (rows as readonly (readonly string[])[]).map(([type = '', name = '', table = '', sql = '']) => ({
+    type: /^CREATE (VIRTUAL TABLE|MATERIALIZED VIEW)/i.exec(sql)?.[1]?.toLowerCase() ?? type,
+    name,
+    table,
+    sql,
+  }));
+  const prefixes = entries.flatMap(({ type, name }) => (type === 'virtual table' ? `${name}_` : []));
+  return entries.filter(({ table }) => !['sqlite_', '__turso_', ...prefixes].some((prefix) => table.startsWith(prefix)));
+}
+
+const hasRows = ({ type }: SchemaEntry): boolean => type.endsWith('table') || type === 'materialized view';
+
+async function dump(reader: Reader): Promise<Dump> {
+  const entries = await listSchema(reader);
+  const objects = collectFacets(
+    entries.flatMap(({ type, name, table, sql }) => {
+      // Turso's VACUUM changes the spaces in the text of the schema.
+      const text = sql.replaceAll(/\s+/g, ' ').replaceAll(/ ?(\W) ?/g, '$1') || name;
+      const object = quoteName(table);
+      if (type === 'index' || type === 'trigger') return [[object, type === 'index' ? 'indexes' : 'triggers', text]];
+      return [
+        [object, 'type', type],
+        [object, 'schema', text],
+      ];
+    }),
+  );
+  for (const name of entries.filter(hasRows).map(({ table }) => quoteName(table)))
+    objects[name]!['rows'] = await readRows(reader, `SELECT * FROM main.${name}`);
+  return objects;
+}
+
+export const sqlite: SqlDialect = {
+  grammar: sqliteGrammar,
+  lexicon: { family: 'sqlite', metaPrefix: '.' },
+  unsafe: /^attach\b|^vacuum\b.{0,200}\binto\b|\bload_extension\b|\b(?:writable_schema|\w+_store_directory)\b/i,
+  skipped: /^pragma (?:\w+\.)?(?:synchronous|ignore_check_constraints|journal_mode\W+(?:off|memory))\b/i,
+  async listColumns(reader) {
+    const rows: string[][] = [];
+    for (const { name } of (await listSchema(reader)).filter(({ type }) => type.endsWith('table')))
+      for (const [, column] of (await reader.tryRead(`PRAGMA table_xinfo(${quoteName(name)})`)) ?? [])
+        // A full-text table has a hidden column with its own name.
+        if (column !== name) rows.push([quoteName(name), column as string]);
+    return rows;
+  },
+  dump,
+  async verify({ read }) {
+    const problems = (await read('PRAGMA integrity_check')).flat().join('; ');
+    return problems === 'ok' ? undefined : problems;
+  },
+  isInternalError: ({ message }) => /malformed(?! JSON| MATCH)|corrupt|internal error|panic|short read|not a database/i.test(message),
+  shell: { command: 'sqlite3', isEmbedded: true, check: 'PRAGMA integrity_check' },
+};
+
+export const turso: SqlDialect = { ...sqlite, grammar: tursoGrammar, shell: { ...sqlite.shell, command: 'tursodb' } };

@@ -1,0 +1,42 @@
+/** The parts of a dump that the dialects share. */
+import { createHash } from 'node:crypto';
+import { groupBy } from '../../../src/core/group-by.ts';
+import type { Json } from '../../../src/core/json.ts';
+import type { Reader } from './dialect.ts';
+
+export type Objects = Record<string, Record<string, Json | undefined>>;
+
+/** Collects rows of an object, a facet and a value. Several values of one facet become a sorted list. */
+export function collectFacets(rows: readonly (readonly Json[])[]): Objects {
+  const objects = groupBy(rows as readonly (readonly string[])[], ([object = '']) => object);
+  return Object.fromEntries(
+    [...objects].map(([object, own]) => {
+      const facets = [...groupBy(own, ([, facet = '']) => facet)].map(([facet, found]) => {
+        const values = found.map(([, , value = '']) => value).toSorted();
+        return [facet, values.length === 1 ? values[0] : values];
+      });
+      return [object, Object.fromEntries(facets)];
+    }),
+  );
+}
+
+/** A larger table is compared by its number of rows and a checksum. */
+const maxListedRows = 30;
+
+/**
+ * Returns the facet `rows`. `select` reads a table. `checksum` returns its number of rows and a sum of their hashes, which
+ * saves their transfer. A correct engine may refuse to read a table, for example if a generated column overflows.
+ */
+export async function readRows({ tryRead }: Reader, select: string, checksum?: string): Promise<Json> {
+  const rows = await tryRead(checksum === undefined ? select : `${select} LIMIT ${maxListedRows + 1}`);
+  if (rows === undefined) return 'unreadable';
+  const texts = rows.map((row) => JSON.stringify(row.length === 1 ? row[0] : row)).toSorted();
+  if (texts.length <= maxListedRows) return texts.map((text) => JSON.parse(text) as Json);
+  const hash = (): string => createHash('sha1').update(texts.join('\n')).digest('base64url').slice(0, 10);
+  const [summary] = checksum === undefined ? [[texts.length, hash()]] : ((await tryRead(checksum)) ?? []);
+  return summary === undefined ? 'unreadable' : `${summary.join(' rows with the checksum ')}`;
+}
+
+/** Quotes a name, unless it is a letter and a number, as the generator's names are. Any other may be a keyword. */
+export const quoteName = (name: string, quote: string = '"'): string =>
+  /^[a-z]\d+$/.test(name) ? name : `${quote}${name.replaceAll(quote, quote + quote)}${quote}`;

@@ -1,0 +1,75 @@
+/** The hooks of the workload `commands` for any SQL engine. */
+import type { Json } from '../../../src/core/json.ts';
+import type { CommandFields, CommandHooks } from '../../../src/store-api/commands/command-fields.ts';
+import type { StoreAddress } from '../../../src/store-api/definition.ts';
+import { isRedirect, isRefused } from '../../../src/store-api/failures.ts';
+import { type SqlCommand, format, kindOf, listParts, runSql } from './command.ts';
+import type { Query, Reader, SqlDialect } from './dialect.ts';
+import { parseSql } from './file.ts';
+import { type Table, createGenerator, toTables } from './generator.ts';
+import { writeScript } from './shell-script.ts';
+import { simplify } from './simplify.ts';
+
+export interface SqlEngine<C> {
+  readonly dialect: SqlDialect;
+  /**
+   * Runs one statement, always on the same connection, and returns its rows as lists. Throw `Refused` with the engine's
+   * message if it answers with an error, and `Redirect` if another node must run the statement.
+   */
+  query(client: C, sql: string): ReturnType<Query>;
+  /**
+   * Like `query`, for the statements of a dump. Use another connection if a setting can change how the engine prints a
+   * value. Default: `query`.
+   */
+  read?(client: C, sql: string): ReturnType<Query>;
+  /** Matches the errors that the dialect takes for internal ones, but with which this engine only refuses a statement. */
+  readonly ordinaryErrors?: RegExp;
+}
+
+export type SqlFields<C> = CommandFields<C, StoreAddress> & Required<Pick<CommandFields<C, StoreAddress>, 'commands' | 'dump'>>;
+
+const changesSchema = /^(?:CREATE|ALTER|DROP|RENAME)\b/;
+
+/** Returns the fields `commands`, `dump`, `verify` and `mayDiffer` of a store's definition. */
+export function sqlCommands<C>(engine: SqlEngine<C>): SqlFields<C> {
+  const { dialect, ordinaryErrors } = engine;
+  const isInternalError = (error: unknown): boolean =>
+    isRefused(error) && dialect.isInternalError(error) && ordinaryErrors?.test(error.message) !== true;
+  const ignoreRejection = (error: unknown): undefined => {
+    if (!isRefused(error) || isRedirect(error) || isInternalError(error)) throw error;
+  };
+  function readerOf(client: C): Reader {
+    const read: Query = (sql) => (engine.read === undefined ? engine.query(client, sql) : engine.read(client, sql));
+    return { read, tryRead: (sql) => read(sql).catch(ignoreRejection) };
+  }
+  const commands: CommandHooks<C, StoreAddress, SqlCommand> = {
+    async describe(client) {
+      for (const sql of dialect.preparation ?? []) await engine.query(client, sql).catch(ignoreRejection);
+      return null;
+    },
+    generator(random) {
+      const draw = createGenerator(dialect.grammar, random);
+      return (_names, tables: Json) => draw(tables as readonly Table[] | null);
+    },
+    inspect: async (client, { statements }) =>
+      statements.some((sql) => changesSchema.test(sql)) ? toTables(await dialect.listColumns(readerOf(client))) : undefined,
+    run: (client, command) => runSql(command, (sql) => engine.query(client, sql), isInternalError),
+    isAtomic: ({ statements }) => statements.length === 1,
+    isNeutral: ({ isNeutral }) => isNeutral === true,
+    dumpsAround: ({ isChecked }) => isChecked === true,
+    isInternalError,
+    kindOf,
+    format,
+    parts: listParts,
+    simplify: (command) => simplify(command, dialect.lexicon),
+    script: (failure) => writeScript(failure, dialect),
+    parse: (text) => parseSql(text, dialect),
+    fileSuffix: '.sql',
+  };
+  return {
+    commands,
+    dump: (client) => dialect.dump(readerOf(client)),
+    ...(dialect.verify && { verify: async (client) => await dialect.verify?.(readerOf(client)) }),
+    mayDiffer: dialect.mayDiffer ?? {},
+  };
+}

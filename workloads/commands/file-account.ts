@@ -1,0 +1,67 @@
+/** Says what became of the commands of a user's file, and whether enough of them have run. */
+import type { Operation } from 'knossos-ts';
+import { kindOfCommand } from '../../src/core/command-syntax.ts';
+import { formatCount, pluralize } from '../../src/core/format.ts';
+import { groupBy } from '../../src/core/group-by.ts';
+import {
+  type CommandSyntax,
+  type FileCommand,
+  type FileSummary,
+  describeCommands,
+  isRejected,
+  runCommand,
+} from '../../src/core/store-commands.ts';
+import { formatElapsed } from '../../src/core/time-format.ts';
+import { resultOf } from './rules.ts';
+
+export interface FileAccount {
+  readonly lines: readonly string[];
+  /** A clause that says why the run is inconclusive. */
+  readonly gap: string | undefined;
+}
+
+const maxListed = 5;
+
+const commandOf = ({ input }: Operation): FileCommand => input as unknown as FileCommand;
+
+/** Returns undefined if the run has sent random commands. */
+export function accountForFile(syntax: CommandSyntax, operations: readonly Operation[]): FileAccount | undefined {
+  const summary = operations.find(({ f }) => f === describeCommands)?.input as FileSummary | null | undefined;
+  if (summary === undefined || summary === null) return undefined;
+  const sent = operations.filter(({ f }) => f === runCommand);
+  // A command that sets up the connection is repeated after each fault, and only its first result counts.
+  const answered = groupBy(
+    sent.filter(({ type }) => type === 'ok'),
+    (one) => commandOf(one).fileLine,
+  );
+  const rejections = [...answered].flatMap(([fileLine, [first]]) => {
+    const result = resultOf(first);
+    return isRejected(result) ? `${fileLine} (${kindOfCommand(syntax, commandOf(first))}): ${result.rejected}` : [];
+  });
+  const share = `${formatCount(rejections.length)} of the ${pluralize(summary.commands, 'command')} in the file`;
+  const unlisted = rejections.length - maxListed;
+  const lines = [
+    ...(rejections.length === 0 ? [] : [`The store rejected ${share}.`]),
+    ...rejections.slice(0, maxListed).map((text) => `Rejected at ${text}`),
+    ...(unlisted > 0 ? [`The history has the other ${pluralize(unlisted, 'rejection')}.`] : []),
+    ...describeSkipped(summary.skipped),
+  ];
+  const isMostlyRejected = 2 * rejections.length > summary.commands;
+  const gap = isMostlyRejected ? `the store rejected ${share}, first at ${rejections[0]}` : undefined;
+  return { lines, gap: findUnsent(sent.at(-1), answered.size, summary) ?? gap };
+}
+
+function describeSkipped(skipped: readonly string[]): readonly string[] {
+  const more = skipped.length > maxListed ? `, and ${formatCount(skipped.length - maxListed)} more` : '';
+  return skipped.length === 0 ? [] : [`Not sent: ${skipped.slice(0, maxListed).join(', ')}${more}.`];
+}
+
+function findUnsent(last: Operation | undefined, answered: number, { commands }: FileSummary): string | undefined {
+  if (answered === commands) return undefined;
+  const progress = `only ${formatCount(answered)} of the ${pluralize(commands, 'command')} in the file ran`;
+  if (last === undefined || last.type === 'ok') return `${progress} before the run ended. Raise --time-limit`;
+  const { fileLine } = commandOf(last);
+  if (last.type === 'fail') return `${progress}, because no node took the one at ${fileLine}`;
+  const wait = Number.isFinite(last.completedAt) ? ` after ${formatElapsed(last.completedAt - last.invokedAt)}` : '';
+  return `${progress}, because the one at ${fileLine} had no reply${wait}. If it is slow, raise --attempt-timeout and --operation-timeout`;
+}

@@ -1,0 +1,55 @@
+/**
+ * Generates the rounds that send a user's own commands. The seed decides where the file is cut into bursts. No command is
+ * sent during a fault, because one with an unknown outcome could leave the later ones without their tables.
+ */
+import type { Random } from '../../src/core/random.ts';
+import type { CommandFile, CommandSupport, DumpRequest, FileCommand } from '../../src/core/store-commands.ts';
+import { Calls, type Steps, hasInternalError, retries } from './calls.ts';
+
+interface FilePlan {
+  readonly support: CommandSupport;
+  readonly rounds: number;
+  readonly dump: DumpRequest;
+}
+
+export function* playFile({ commands, skipped }: CommandFile, plan: FilePlan, random: Random): Steps {
+  const calls = new Calls(plan.dump);
+  if ((yield* calls.describe({ commands: commands.length, skipped })) === undefined) return;
+  if (!(yield* calls.dumpEmptyStore())) return;
+  const session = new Map<string, FileCommand>();
+  let start = 0;
+  for (const end of drawEnds(commands.length, plan.rounds, random.fork('cuts'))) {
+    // The fault of the previous round may have replaced the connection.
+    if (end > start) for (const value of session.values()) if (!(yield* deliver(calls, value))) return;
+    for (const { value, session: name } of commands.slice(start, end)) {
+      if (!(yield* deliver(calls, value))) return;
+      if (name === undefined) continue;
+      // A map keeps the order of first insertion, but the commands must be repeated in the order of their last use.
+      session.delete(name);
+      session.set(name, value);
+    }
+    start = end;
+    if (!(yield* calls.dump({ event: 'quiet' }))) return;
+    if (!(yield* calls.dump(plan.support.hasVerify ? { verifies: true } : {}))) return;
+  }
+}
+
+/**
+ * Returns for each round how many commands have been sent at its end. If the file has fewer commands than the run has
+ * rounds, the remaining rounds only inject their faults.
+ */
+function drawEnds(count: number, rounds: number, random: Random): readonly number[] {
+  const cuts = random.shuffle(Array.from({ length: count - 1 }, (_, index) => index + 1)).slice(0, rounds - 1);
+  const ends = cuts.toSorted((one, other) => one - other);
+  return Array.from({ length: rounds }, (_, round) => ends[round] ?? count);
+}
+
+/** Repeats a command until it has reached the store. Returns whether the next command may follow. */
+function* deliver(calls: Calls, command: FileCommand): Steps<boolean> {
+  for (let attempt = 0; attempt < retries.attempts; attempt++) {
+    const outcome = yield* calls.send(command);
+    if (outcome.type !== 'fail') return outcome.type === 'ok' && !hasInternalError(outcome);
+    yield retries.pause;
+  }
+  return false;
+}
