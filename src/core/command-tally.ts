@@ -19,7 +19,7 @@ export type CommandCounts = {
 
 export interface CommandTally {
   readonly counts: CommandCounts;
-  /** For each kind of command, the number of bursts that had it. A burst is the commands between two quiet points. */
+  /** For each kind of command, the number of bursts that had it. A burst is the commands of one round. */
   readonly bursts: Counts;
   /** If the run has failed, these kinds of command were sent just before the failure. */
   readonly suspects: readonly string[];

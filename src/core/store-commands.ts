@@ -184,7 +184,7 @@ export type QuietPoint = {
   readonly verified?: { readonly [node: string]: string | null };
   /** The error of a `verify` that has not returned. */
   readonly verifyError?: string;
-  /** The internal error with which a node has answered the request for its dump. It ends the polling. */
+  /** The internal error with which a node has kept answering the request for its dump. It ends the polling. */
   readonly internal?: { readonly node: string; readonly error: string };
   /** A clause that says what is wrong with a hook of the definition. */
   readonly mistake?: string;

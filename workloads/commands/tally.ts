@@ -3,8 +3,8 @@ import type { Operation } from 'knossos-ts';
 import { kindOfCommand, listKindsIn, listPartsOf } from '../../src/core/command-syntax.ts';
 import type { CommandTally } from '../../src/core/command-tally.ts';
 import type { Json } from '../../src/core/json.ts';
-import { type CommandSyntax, readDump, runCommand } from '../../src/core/store-commands.ts';
-import { type Ruling, isAccepted } from './rules.ts';
+import { type CommandSyntax, type DumpRequest, readDump, runCommand } from '../../src/core/store-commands.ts';
+import { type Breach, type Ruling, isAccepted } from './rules.ts';
 
 function countEach(kinds: readonly string[]): Record<string, number> {
   const counts = new Map<string, number>();
@@ -12,13 +12,23 @@ function countEach(kinds: readonly string[]): Record<string, number> {
   return Object.fromEntries(counts);
 }
 
-/** Splits the commands that reached a node at the quiet points. */
+/** Splits the commands that reached a node at the first quiet point after each fault. */
 function listBursts(operations: readonly Operation[]): readonly (readonly Operation[])[] {
   const bursts: Operation[][] = [[]];
+  let followsFault = false;
   for (const operation of operations)
-    if (operation.f === readDump) bursts.push([]);
-    else if (operation.f === runCommand && operation.type !== 'fail') bursts.at(-1)?.push(operation);
+    if (operation.f === readDump) {
+      if (followsFault) bursts.push([]);
+      followsFault = (operation.input as unknown as DumpRequest | null)?.event !== undefined;
+    } else if (operation.f === runCommand && operation.type !== 'fail') bursts.at(-1)?.push(operation);
   return bursts.filter(({ length }) => length > 0);
+}
+
+/** Returns the commands that a failure points to by itself. A crash is not a breach, and leaves a command unanswered. */
+function listEvident(breach: Breach | undefined, burst: readonly Operation[]): readonly Operation[] {
+  if (breach === undefined) return burst.filter(({ type }) => type === 'info').slice(-1);
+  if (breach.rule === 'rejected') return breach.commands;
+  return breach.offending.f === runCommand ? [breach.offending] : [];
 }
 
 /** Puts a space around every word, so that a search for one text in another finds only whole words. */
@@ -37,12 +47,11 @@ export function tallyCommands(syntax: CommandSyntax, operations: readonly Operat
   const kindsOf = (burst: readonly Operation[]): readonly string[] => [
     ...new Set(burst.flatMap(({ input }) => listKindsIn(syntax, input as Json))),
   ];
-  // A crash is not among the breaches. It ends the run, so the last burst is suspected.
   const [breach] = ruling.breaches;
   const end = breach?.offending.called ?? Infinity;
   const bursts = listBursts(operations.filter(({ called }) => called <= end));
   const last = bursts.at(-1) ?? [];
-  const unanswered = last.find(({ type }) => type === 'info');
+  const evident = listEvident(breach, last);
   const naming =
     breach !== undefined && 'difference' in breach ? listKindsNaming(syntax, last, breach.difference.object) : [];
   return {
@@ -52,6 +61,6 @@ export function tallyCommands(syntax: CommandSyntax, operations: readonly Operat
       comparisons: ruling.counts,
     },
     bursts: countEach(bursts.flatMap(kindsOf)),
-    suspects: naming.length > 0 ? naming : kindsOf(unanswered === undefined ? last : [unanswered]),
+    suspects: evident.length === 0 && naming.length > 0 ? naming : kindsOf(evident.length > 0 ? evident : last),
   };
 }

@@ -212,7 +212,8 @@ function describeBreach(breach: Breach, { syntax }: CommandSupport): PropertyVio
     case 'internal': {
       const request = offending.f === runCommand ? `“${quote(offending)}”` : 'the request for its dump';
       const sentence = `${breach.node} answered ${request} with an internal error: ${shorten(breach.text.split('\n', 1).join())}`;
-      return { ...base, name: `internal error (${nameError(breach.text)})`, sentence };
+      const hint = "If the store uses this error for an ordinary refusal, exclude it in the definition's commands.isInternalError.";
+      return { ...base, name: `internal error (${nameError(breach.text)})`, sentence, hint };
     }
     case 'replicas': {
       const when =

@@ -20,17 +20,18 @@ const engines = {
     return { sql, checkpoint: 'pragma wal_checkpoint(truncate)', close: () => db.close() };
   },
   async duckdb(file) {
-    const { DuckDBInstance } = await import('@duckdb/node-api');
+    const { DuckDBInstance, JsonDuckDBValueConverter } = await import('@duckdb/node-api');
     // The engine must not download extensions, or let a statement use a file.
     const options = { threads: '1', autoinstall_known_extensions: 'false', enable_external_access: 'false' };
     const instance = await DuckDBInstance.create(file, options);
     // Dumps have their own connection, so that a setting of the commands cannot change them.
     const connections = [await instance.connect(), await instance.connect()];
-    const [sql, read] = connections.map(
-      (connection) =>
-        async (source, ...values) =>
-          (await connection.runAndReadAll(source, values.length > 0 ? values : undefined)).getRowsJson(),
-    );
+    const [sql, read] = connections.map((connection) => async (source, ...values) => {
+      const result = await connection.run(source, values.length > 0 ? values : undefined);
+      // Reading the chunks synchronously saves switches between threads, which are slow in a simulation.
+      const chunks = Array.from({ length: result.chunkCount }, (_, index) => result.getChunk(index));
+      return chunks.flatMap((chunk) => chunk.convertRows(JsonDuckDBValueConverter));
+    });
     const close = () => [...connections, instance].forEach((one) => one.closeSync());
     return { sql, read, checkpoint: 'checkpoint', close };
   },
@@ -75,9 +76,16 @@ function toCell(value) {
 
 const [name, folder, host, port] = process.argv.slice(2);
 
-async function open() {
-  const opened = await engines[name](`${folder}/db`);
-  return 'sql' in opened ? withKeys(opened) : opened;
+/** Exits with the first line of the error if the database does not open. harness tells failures apart by that line. */
+async function open(earlier) {
+  try {
+    earlier?.close();
+    const opened = await engines[name](`${folder}/db`);
+    return 'sql' in opened ? withKeys(opened) : opened;
+  } catch (error) {
+    console.error(`Error: ${error.message.split('\n', 1)[0]}`);
+    return process.exit(1);
+  }
 }
 
 let engine = await open();
@@ -88,19 +96,8 @@ async function call(method, path, body) {
     return JSON.stringify((await (engine[path] ?? engine.sql)(body)).map((row) => row.map(toCell)));
   if (method === 'PUT') await engine.put(path, body);
   else if (path === 'compact') await engine.compact();
-  else await reopen();
+  else engine = await open(engine);
   return 'null';
-}
-
-/** Exits if the database does not open again, as the server does when it starts. */
-async function reopen() {
-  try {
-    engine.close();
-    engine = await open();
-  } catch (error) {
-    console.error(error);
-    process.exit(1);
-  }
 }
 
 // The calls share one connection, so they run one at a time.

@@ -15,5 +15,5 @@ export default defineSqlEngine({
   options: Object.fromEntries(
     flags.map((flag) => [flag, { value: false, explored: [true], summary: `Enables the experimental feature ${flag}.` }]),
   ),
-  environment: ({ options }) => ({ EXPERIMENTAL: flags.filter((flag) => options[flag]).join(' ') }),
+  environment: ({ options, folder }) => ({ TMPDIR: folder, EXPERIMENTAL: flags.filter((flag) => options[flag]).join(' ') }),
 });

@@ -68,13 +68,17 @@ export const isSameWhenShrunk = (one: FindingIdentity, other: FindingIdentity): 
   one.finding === other.finding &&
   (one.message === other.message || (one.location !== null && one.location === other.location));
 
-/** Returns a key that is equal for failed runs with the same worst violation, or else with the same first finding. */
+/**
+ * Returns a key that is equal for failed runs with the same worst violation, or else with the same first finding. The error
+ * of a node that did not start again also tells violations apart, because every such error makes the node stop serving.
+ */
 export function identifyInBuild({ models, findings, incidents = [] }: Failures): string {
   const claims = models.flatMap(({ model, judged, valid }) => (judged && valid === false ? model : []));
   const worst = incidents.find((one) => one.promised && one.models.length > 0);
   const [first] = findings.toSorted((one, other) => one.at - other.at);
   const kinds = [...new Set(findings.map(({ kind }) => kind))].toSorted();
-  return JSON.stringify(claims.length > 0 ? [claims[0], worst?.anomaly] : [kinds, first && toIdentity(first)]);
+  const startError = findings.filter(({ kind }) => kind === 'no-restart').slice(0, 1).map(toIdentity);
+  return JSON.stringify(claims.length > 0 ? [claims[0], worst?.anomaly, ...startError] : [kinds, first && toIdentity(first)]);
 }
 
 /** Returns the symptoms of the violations, worst first, and then those of the findings. */

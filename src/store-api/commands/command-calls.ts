@@ -24,7 +24,7 @@ export interface CommandDefinition<C, Address> extends CommandFields<C, Address>
 export type NodeDump =
   | { readonly objects: CanonicalDump; readonly position?: Json; readonly group: string; readonly leads: boolean }
   | { readonly abstains: true }
-  | { readonly internal: string }
+  | { readonly error: string; readonly isRefused: false; readonly isInternal: true }
   | { readonly mistake: string };
 
 /** A node's reply to a command. Only `result` goes into the history. */
@@ -109,7 +109,7 @@ export async function callCommandHook<C, Address>(
     if (hooks.isInternalError?.(error) !== true) throw error;
     const text = messageOf(error).slice(0, maxInternalErrorLength);
     if (type === runCommand) return reply({ result: { rejected: text, isAtomic: false, isInternal: true } });
-    return reply(value === 'verify' ? { problem: text } : { internal: text });
+    return reply(value === 'verify' ? { problem: text } : { error: text, isRefused: false, isInternal: true });
   }
 }
 

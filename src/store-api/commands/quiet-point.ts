@@ -19,7 +19,7 @@ import { classifyCode } from '../../protocol/outcomes.ts';
 import type { NodeDump } from './command-calls.ts';
 import { type CanonicalDump, compareDumps, toDigests } from './dumps.ts';
 
-/** How long unexpected dumps must persist although the replicas report the same position. */
+/** How long unexpected dumps must persist although the replicas report the same position, and how long an internal error must. */
 const confirmationTime = seconds(1);
 /** The pause between two polls is a quarter of the time that has passed, within these bounds. */
 const pauses = { min: milliseconds(20), max: seconds(5) };
@@ -60,6 +60,8 @@ export class QuietPointCall {
   /** When the replicas were first seen to have caught up since their dumps last changed. */
   #caughtUpAt: Instant | undefined;
   #changing: Difference | undefined;
+  /** The internal error of the last poll, and when it was first seen. */
+  #internal: (NonNullable<QuietPoint['internal']> & { readonly since: Instant }) | undefined;
   /** Set while the nodes verify their data. */
   #result: QuietPoint | undefined;
   #isDone = false;
@@ -103,7 +105,7 @@ export class QuietPointCall {
     const isAgreed = poll.absent.length === 0 && poll.differences.length === 0;
     const changes = isAgreed && expected !== undefined ? compareDumps(expected, poll.objects, maxDifferences) : [];
     const isExpected = isAgreed && changes.length === 0;
-    const error = { ...this.#findMistake(), ...this.#findInternalError() };
+    const error = { ...this.#findMistake(), ...this.#followInternalError(now) };
     const end = Object.keys(error).length > 0 ? 'unsettled' : this.#findEnd(now, poll, isExpected, isRepeated);
     if (end === undefined) {
       const backoff = Math.min(pauses.max, Math.max(pauses.min, (now - this.#startedAt) / 4));
@@ -169,10 +171,16 @@ export class QuietPointCall {
     return [...this.#answers.values()].find((answer) => 'mistake' in answer) ?? {};
   }
 
-  #findInternalError(): Pick<QuietPoint, 'internal'> {
-    for (const [node, answer] of this.#answers)
-      if ('internal' in answer) return { internal: { node, error: answer.internal } };
-    return {};
+  /**
+   * Returns an internal error that has persisted. A single one proves nothing: a replica that is still applying a schema
+   * change may fail to read its catalog.
+   */
+  #followInternalError(now: Instant): Pick<QuietPoint, 'internal'> {
+    const [internal] = [...this.#answers].flatMap(([node, answer]) =>
+      'isInternal' in answer ? { node, error: answer.error } : [],
+    );
+    if (internal?.error !== this.#internal?.error) this.#internal = internal && { ...internal, since: now };
+    return internal !== undefined && now - (this.#internal?.since ?? now) >= confirmationTime ? { internal } : {};
   }
 
   #readVerification(): Pick<QuietPoint, 'verified' | 'verifyError' | 'mistake'> {

@@ -8,7 +8,7 @@ type Statement = Extract<Piece, { readonly type: 'statement' }>;
 
 /** The commands of psql and of the SQLite and DuckDB shells that affect only what the shell prints, or when it stops. */
 const displayCommand =
-  /^(?:\\(?:d\w*\+?|l\+?|s[fv]\+?|[atxz]|q?echo|pset|timing|(?:un)?restrict|(?:un)?set (?:ON_ERROR_STOP|VERBOSITY|SHOW_CONTEXT|QUIET|ECHO))|\.(?:headers?|mode|print|echo|bail|timer|width|nullvalue|tables|schema))(?:\s[^\\`]*)?$/;
+  /^(?:\\(?:d\w*\+?|l\+?|s[fv]\+?|[atxz]|q?echo|pset|timing|(?:un)?restrict|(?:un)?set (?:ON_ERROR_STOP|VERBOSITY|SHOW_CONTEXT|QUIET|ECHO))|\.(?:headers?|mode|print|echo|bail|timer|width|nullvalue|tables|schema))(?:\s(?:'[^']*'|[^\\`'])*)?$/;
 
 /** The comment with which goose, sql-migrate and dbmate start the part of a file that undoes its migration. */
 const undoSection = /^--\s*(?:\+goose\s+down|\+migrate\s+down|migrate:down)\b/i;

@@ -85,9 +85,15 @@ keep=wal_keep_size=1GB
 set -- $as env LD_PRELOAD="$clock" postgres -D data -p ${clientEndpoint(me).port} -c cluster_name=${me.name} \\
   -c listen_addresses=${clientEndpoint(me).host} -c unix_socket_directories= -c dynamic_shared_memory_type=mmap \\
   -c $keep ${ifFast(me, '-c wal_receiver_timeout=3s -c wal_retrieve_retry_interval=200ms').join()}
-"$@"
+# After SIGTERM, the server would wait for its clients to disconnect. SIGINT asks it for a fast shutdown.
+trap 'kill -INT $! 2>/dev/null; wait $!; exit' TERM
+"$@" &
+wait $!
 # A primary that was stopped for a failover restarts as a standby. Any other exit stops the node.
-if [ -e data/demoted ]; then exec "$@"; fi
+if [ -e data/demoted ]; then
+  "$@" &
+  wait $!
+fi
 `;
 
 const role = `select pg_is_in_recovery() as follows, sender_host as host, sender_port as port

@@ -109,7 +109,7 @@ const valueRules: Grammar = {
 };
 
 export const commonGrammar: Grammar = {
-  statement: ['{write}', '{write}', '{write}', '{write}', '{write}', '{schemaChange}', '{schemaChange}', '{setting}'],
+  statement: ['{write}', '{write}', '{write}', '{write}', '{write}', '{createIndex}', '{alterTable}', '{schemaChange}', '{schemaChange}', '{setting}'],
   begin: ['BEGIN'],
   step: ['{write}', '{write}', '{write}'],
   ...schemaRules,

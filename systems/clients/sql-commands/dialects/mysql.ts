@@ -8,7 +8,7 @@ import { commonGrammar, savepointGrammar } from './common-grammar.ts';
 /** A schema change commits the open transaction, so it is never a `step`. Galera needs a primary key in every table. */
 const grammar = extendGrammar(commonGrammar, savepointGrammar, {
   setting: [
-    'SET SESSION transaction_isolation = \'{READ-COMMITTED|REPEATABLE-READ|SERIALIZABLE}\'',
+    'SET SESSION TRANSACTION ISOLATION LEVEL {READ COMMITTED|REPEATABLE READ|SERIALIZABLE}',
     'SET SESSION sort_buffer_size = {32768|262144}',
   ],
   maintenance: ['OPTIMIZE TABLE {table}', 'ANALYZE TABLE {table}', 'ALTER TABLE {table} FORCE'],

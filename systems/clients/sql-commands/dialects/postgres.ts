@@ -121,11 +121,17 @@ async function verify({ read, tryRead }: Reader): Promise<string | undefined> {
   return problems?.[0]?.join();
 }
 
+/**
+ * The SQLSTATE class XX has the internal errors, except for these. The first means that autovacuum has changed the same row
+ * of a catalog. PostgreSQL's own tests expect the second, for a statement that it does not support.
+ */
+const ordinaryErrors = /tuple concurrently|could not find suitable unique index/i;
+
 export const postgres: SqlDialect = {
   grammar,
   lexicon: { family: 'postgres', metaPrefix: '\\' },
   unsafe:
-    /\bcopy\b[^;]{0,2000}?\b(?:from|to) (?:program\b|e?'|\$)|\b(?:dblink\w*|\w+_fdw|lo_(?:im|ex)port|pg_(?:read_\w*file|file_\w+|promote|terminate_backend))\b|\b(?:create|alter) (?:server|subscription|tablespace)\b|\balter system\b|^load\b|\blanguage ['"]?(?:c|pl\w*u|plsh)\b/i,
+    /\bcopy\b[^;]{0,2000}?\b(?:from|to) (?:program\b|e?'|\$)|\b(?:dblink\w*|\w+_fdw|lo_(?:im|ex)port|pg_(?:read_\w*file|file_(?:write|rename|unlink)|promote|terminate_backend))\b|\b(?:create|alter) (?:server|subscription|tablespace)\b|\balter system\b|^load\b|\blanguage ['"]?(?:c|pl\w*u|plsh)\b/i,
   skipped: /^(?:set|alter (?:database|role|user) \S+ set) (?:session |local )?synchronous_commit\b/i,
   listColumns: ({ read }) =>
     read(`WITH ${relations} SELECT name, attname FROM relations JOIN pg_attribute ON attrelid = id
@@ -133,9 +139,8 @@ export const postgres: SqlDialect = {
   dump,
   preparation: ['CREATE SCHEMA harness_checks', 'CREATE EXTENSION amcheck SCHEMA harness_checks'],
   verify,
-  // The class XX has the internal errors. One of them only means that autovacuum has changed the same row of a catalog.
   isInternalError: ({ message, cause }) =>
-    String((cause as { readonly code?: unknown } | undefined)?.code).startsWith('XX') && !/tuple concurrently/i.test(message),
+    String((cause as { readonly code?: unknown } | undefined)?.code).startsWith('XX') && !ordinaryErrors.test(message),
   mayDiffer: { 'unlogged table.rows': 'An unlogged table is not replicated, and a crash empties it.' },
   shell: { command: 'psql' },
 };

@@ -77,10 +77,12 @@ Step arch_plan_step(Registers *registers, uint32_t code);
 // Clears the flags that may differ between two rounds of a busy-wait loop.
 void arch_clear_volatile_flags(Registers *registers);
 
-// The code of the vDSO, which has three functions. The first is clock_gettime, which does the same as clock_read.
+// The code of the vDSO, which has four functions. The first is clock_gettime, which does the same as clock_read. The
+// last is getcpu, which some programs call for every allocation.
 
 #define VDSO_GETTIMEOFDAY_OFFSET 128
 #define VDSO_THIRD_OFFSET 192
+#define VDSO_GETCPU_OFFSET 256
 #define VDSO_CLOCKS_OFFSET 2048
 
 #define QUOTE(text) #text

@@ -180,6 +180,12 @@ __asm__(".pushsection .rodata\n"
         "  mov x8, #" EXPAND(SYS_clock_getres) "\n"
         "  svc #0\n"
         "  ret\n"
+
+        // int getcpu(unsigned *cpu, unsigned *node)
+        ".org 0b + " EXPAND(VDSO_GETCPU_OFFSET) "\n"
+        "  mov x8, #" EXPAND(SYS_getcpu) "\n"
+        "  svc #0\n"
+        "  ret\n"
         "vdso_code_end:\n"
         ".popsection\n");
 // clang-format on

@@ -57,6 +57,8 @@ enum {
 #define VDSO_CLOCK_GETTIME "__kernel_clock_gettime"
 #define VDSO_GETTIMEOFDAY "__kernel_gettimeofday"
 #define VDSO_THIRD "__kernel_clock_getres"
+// Linux has no such function on arm64, so programs still make the system call.
+#define VDSO_GETCPU "__kernel_getcpu"
 #define VDSO_VERSION "LINUX_2.6.39"
 #define VDSO_VERSION_HASH 0x75fcb89
 

@@ -200,6 +200,17 @@ __asm__(".pushsection .rodata\n"
         "  jz 5f\n"
         "  mov %rax, (%rdi)\n"
         "5:ret\n"
+
+        // int getcpu(unsigned *cpu, unsigned *node), with the same result as on_getcpu
+        ".org 0b + " EXPAND(VDSO_GETCPU_OFFSET) "\n"
+        "  xor %eax, %eax\n"
+        "  test %rdi, %rdi\n"
+        "  jz 6f\n"
+        "  mov %eax, (%rdi)\n"
+        "6:test %rsi, %rsi\n"
+        "  jz 7f\n"
+        "  mov %eax, (%rsi)\n"
+        "7:ret\n"
         "vdso_code_end:\n"
         ".popsection\n");
 // clang-format on

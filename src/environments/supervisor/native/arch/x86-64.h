@@ -44,6 +44,7 @@ enum {
 #define VDSO_CLOCK_GETTIME "__vdso_clock_gettime"
 #define VDSO_GETTIMEOFDAY "__vdso_gettimeofday"
 #define VDSO_THIRD "__vdso_time"
+#define VDSO_GETCPU "__vdso_getcpu"
 #define VDSO_VERSION "LINUX_2.6"
 #define VDSO_VERSION_HASH 0x3ae75f6
 

@@ -1,6 +1,6 @@
 // A replacement for the kernel's vDSO, through which programs read the virtual clocks without a stop.
 //
-// It has two parts, which the supervisor and all processes share: a minimal ELF library that exports three functions,
+// It has two parts, which the supervisor and all processes share: a minimal ELF library that exports a few functions,
 // and the data. Programs make system calls for the functions that it lacks.
 #include "base.h"
 
@@ -14,13 +14,14 @@
 #define VERSION_INDEX 2
 
 // Includes the null symbol.
-enum { SYMBOL_COUNT = 4 };
+enum { SYMBOL_COUNT = 5 };
 
 typedef struct {
   char empty[1];
   char clock_gettime[sizeof VDSO_CLOCK_GETTIME];
   char gettimeofday[sizeof VDSO_GETTIMEOFDAY];
   char third[sizeof VDSO_THIRD];
+  char getcpu[sizeof VDSO_GETCPU];
   char library[sizeof LIBRARY];
   char version[sizeof VDSO_VERSION];
 } Strings;
@@ -84,17 +85,18 @@ static const Library library = {
     .symbols = {{0},
                 FUNCTION(clock_gettime, 0),
                 FUNCTION(gettimeofday, VDSO_GETTIMEOFDAY_OFFSET),
-                FUNCTION(third, VDSO_THIRD_OFFSET)},
-    // One bucket, whose chain links the symbols 1, 2 and 3.
-    .hash = {1, SYMBOL_COUNT, 1, STN_UNDEF, 2, 3, STN_UNDEF},
+                FUNCTION(third, VDSO_THIRD_OFFSET),
+                FUNCTION(getcpu, VDSO_GETCPU_OFFSET)},
+    // One bucket, whose chain links the symbols 1 to 4.
+    .hash = {1, SYMBOL_COUNT, 1, STN_UNDEF, 2, 3, 4, STN_UNDEF},
     .version = {.vd_version = VER_DEF_CURRENT,
                 .vd_ndx = VERSION_INDEX,
                 .vd_cnt = 1,
                 .vd_hash = VDSO_VERSION_HASH,
                 .vd_aux = sizeof(Elf64_Verdef)},
     .version_name = {.vda_name = offsetof(Strings, version)},
-    .symbol_versions = {VER_NDX_LOCAL, VERSION_INDEX, VERSION_INDEX, VERSION_INDEX},
-    .strings = {"", VDSO_CLOCK_GETTIME, VDSO_GETTIMEOFDAY, VDSO_THIRD, LIBRARY, VDSO_VERSION},
+    .symbol_versions = {VER_NDX_LOCAL, VERSION_INDEX, VERSION_INDEX, VERSION_INDEX, VERSION_INDEX},
+    .strings = {"", VDSO_CLOCK_GETTIME, VDSO_GETTIMEOFDAY, VDSO_THIRD, VDSO_GETCPU, LIBRARY, VDSO_VERSION},
 };
 
 static int file;
