@@ -22,7 +22,7 @@ install_tools() {
   # These are the tools that go into images, the stores under test, and the programs that those need.
   local wanted=(iptables iproute2 iputils-ping libfaketime)
   wanted+=(etcd-server redis-server redis-sentinel nats-server postgresql zookeeper default-jre-headless)
-  wanted+=(mariadb-server galera-4 rsync pgbouncer openssl python3)
+  wanted+=(mariadb-server galera-4 rsync pgbouncer openssl python3 sqlite3)
   wanted+=(golang-github-hashicorp-raft-dev golang-github-hashicorp-raft-boltdb-dev)
   # Minimal systems lack ps and mkfs.ext4.
   wanted+=(procps e2fsprogs)

@@ -6,7 +6,11 @@ const password = randomBytes(16).toString('hex');
 const environment = { MARIADB_ROOT_USER: 'harness', MARIADB_ROOT_PASSWORD: password, MARIADB_DATABASE: 'test' };
 
 /** The client takes its login from the variables of a node. */
-const logIn = (address) => ({ ...address, environment, nodes: address.nodes.map((node) => ({ ...node, environment })) });
+const logIn = (address) => ({
+  ...address,
+  environment,
+  nodes: address.nodes.map((node) => ({ ...node, environment })),
+});
 
 function settings({ name, folder, client }, [primary]) {
   const [host, port] = client.split(':');

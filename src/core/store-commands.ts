@@ -111,7 +111,8 @@ export type Rejection = { readonly rejected: string; readonly isAtomic: boolean;
 export const isRejected = (result: CommandResult): result is Rejection => typeof result === 'object';
 
 /** Whether the dump must be the same as before the command. */
-export const keepsDump = (result: CommandResult): boolean => (isRejected(result) ? result.isAtomic : result === 'neutral');
+export const keepsDump = (result: CommandResult): boolean =>
+  isRejected(result) ? result.isAtomic : result === 'neutral';
 
 /** The input of `readDump`. Times are in nanoseconds. */
 export type DumpRequest = {

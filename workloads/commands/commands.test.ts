@@ -16,6 +16,7 @@ const difference = { object: 'a', type: 'list', facet: 'items', values: ['[1]', 
 
 const command = (output: unknown = 'accepted', more = {}) => ({ f: 'runCommand', input: 'push a 1', output, ...more });
 const rejected = (isAtomic: boolean) => command({ rejected: 'no', isAtomic });
+const internal = command({ rejected: 'page 7 of "t" is corrupt', isAtomic: false, isInternal: true });
 const timedOut = command(null, { type: 'info' });
 const stop = (more = {}) => ({ fault: { label: 'stop n1', nemesis: 'stop', restarted: ['n1'], ...more } });
 const stopAll = stop({ restarted: ['n1', 'n2'] });
@@ -90,6 +91,9 @@ describe('the rules', () => {
     ['data changed (list items)', [timedOut, stopAll, dump('[1]'), stop(), changed]],
     ['rejected command took effect (list items)', [rejected(true), changed]],
     ['replicas differ (list items)', [command(), dump('[1]', { end: 'caught-up', ...diverged })]],
+    ['data changed without a write (list items)', [command('neutral'), changed]],
+    ['internal error (page of is corrupt)', [internal]],
+    ['internal error (corrupt)', [dump('[1]', { end: 'unsettled', internal: { node: 'n2', error: 'corrupt' } })]],
     ['failed integrity check', [dump('[1]', { verified: { n1: null, n2: 'a wrong count' } })]],
     ['node stopped serving', [stop(), dump('[1]', down)]],
     ['unanswered command (push)', [{ ...timedOut, seconds: 15 }]],
@@ -111,6 +115,7 @@ describe('the rules', () => {
     ['a command that takes effect two quiet points after its timeout', [timedOut, dump('[1]'), dump('[1]'), changed]],
     ['a forwarded command that outlives its node', [timedOut, stop(), dump('[1]'), changed]],
     ['a loss in a fault that the claims do not cover', [stop({ isCovered: false }), changed]],
+    ['an internal error after a disk fault', [dump('[1]'), stop({ mayDelay: true }), internal]],
     ['a timeout before the store has recovered', [stop(), { ...timedOut, seconds: 15 }]],
   ])('allow %s', (_, steps) => {
     expect(judge([...start, ...steps]).valid).toBe(true);
@@ -169,8 +174,9 @@ test('a short script lists its commands, its faults and its quiet points', () =>
 test('the tally counts the accepted commands, and suspects those before the failure that name its object', () => {
   const pop = command('accepted', { input: 'pop ab' });
   const sort = command({ rejected: 'no', isAtomic: false }, { input: 'sort a' });
+  const firstRound = [dump('[]'), command(), { ...dump('[1]'), input: { event: 'quiet' } }, dump('[1]')];
   const later = command('accepted', { input: 'rename a b' });
-  const { tally } = judge([...start, command(), pop, sort, dump('[1]'), stop(), changed, later, changed]);
+  const { tally } = judge([...firstRound, command(), pop, sort, dump('[1]'), stop(), changed, later, changed]);
   expect(tally).toMatchObject({
     counts: { commands: 5, accepted: { push: 2, pop: 1, rename: 1 } },
     bursts: { push: 2, pop: 1, sort: 1 },
@@ -190,4 +196,37 @@ test('a pass names a kind of command that the store has always rejected', () => 
   const trims = Array.from({ length: 10 }, () => ({ ...rejected(false), input: 'trim a' }));
   const { figures } = judge([...start, ...trims, rejected(false), dump('[1]')]);
   expect(figures?.lines).toContain('Commands that were always rejected: trim (no).');
+});
+
+describe("a user's file", () => {
+  const summary = { f: 'describeCommands', input: { commands: 3, skipped: ['\\d (a.sql:9)'] }, output: {} };
+  const line = (number: number, step: object = command()) => ({
+    ...step,
+    input: { fileLine: `a.sql:${number}`, command: 'push' },
+  });
+  const judgeFile = (...steps: object[]) =>
+    judge([summary, dump('[]'), ...steps, dump('[1]'), stop(), dump('[1]')], { isScript: false });
+
+  test('passes with few commands, and lists those that were rejected the first time or not sent', () => {
+    const { valid, figures } = judgeFile(line(1), line(2, rejected(false)), line(1, rejected(false)), line(3));
+    expect([valid, figures?.lines.slice(2)]).toEqual([
+      true,
+      [
+        'The store rejected 1 of the 3 commands in the file.',
+        expect.stringMatching(/^Rejected at a.sql:2 .*: no$/),
+        'Not sent: \\d (a.sql:9).',
+      ],
+    ]);
+  });
+
+  test.each([
+    [
+      'rejected 2 of the 3 commands in the file, first at a.sql:1',
+      [line(1, rejected(false)), line(2, rejected(false)), line(3)],
+    ],
+    ['only 2 of the 3 commands in the file ran', [line(1), line(2)]],
+    ['the one at a.sql:2 had no reply', [line(1), line(2, { ...timedOut, seconds: 15 })]],
+  ])('is inconclusive with "%s"', (text, steps) => {
+    expect(judgeFile(...steps)).toMatchObject({ valid: 'unknown', summary: expect.stringContaining(text) });
+  });
 });

@@ -123,7 +123,8 @@ class Judge implements Ruling {
 
   /** Returns whether the error counts. It does not during a fault, or after one that may have damaged the store. */
   #judgeInternalError(offending: Operation, node: string, text: string): boolean {
-    const counts = this.#mustServe(offending) && this.#faultsIn(offending.invokedAt, offending.completedAt).length === 0;
+    const counts =
+      this.#mustServe(offending) && this.#faultsIn(offending.invokedAt, offending.completedAt).length === 0;
     if (counts) this.breaches.push({ rule: 'internal', offending, node, text });
     return counts;
   }

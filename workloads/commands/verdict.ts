@@ -11,6 +11,7 @@ import {
   type Difference,
   type QuietPoint,
   describeCommands,
+  isFileCommand,
   isRejected,
   readDump,
   runCommand,
@@ -43,7 +44,11 @@ export function judgeCommands(
   const file = run.isScript ? undefined : accountForFile(support.syntax, operations);
   const figures = {
     values: tally.counts,
-    lines: [...describeCommandCounts(tally.counts), ...(file?.lines ?? []), ...describeOmissions(support, operations, dumps)],
+    lines: [
+      ...describeCommandCounts(tally.counts),
+      ...(file?.lines ?? []),
+      ...describeOmissions(support, operations, dumps),
+    ],
   };
   const [breach, ...others] = ruling.breaches;
   const object = breach !== undefined && 'difference' in breach ? breach.difference.object : undefined;
@@ -55,7 +60,9 @@ export function judgeCommands(
     );
     return { valid: false, summary: violation.name, violation: { ...violation, otherNames }, figures, steps, tally };
   }
-  const gap = findFailedDescribe(operations) ?? findGap(ruling, file === undefined ? findLowCount(accepted) : file.gap, dumps, run);
+  const gap =
+    findFailedDescribe(operations) ??
+    findGap(ruling, file === undefined ? findLowCount(accepted) : file.gap, dumps, run);
   const summary = gap ?? `no difference in the dumps after ${pluralize(accepted, 'accepted command')}`;
   return { valid: gap === undefined ? true : 'unknown', summary, figures, steps, tally };
 }
@@ -92,6 +99,14 @@ function listAlwaysRejected(syntax: CommandSupport['syntax'], operations: readon
   });
 }
 
+/** Adds the objects of the last dump to a name of the form `type.facet`. A user will want to know which of their own those are. */
+function withObjects(name: string, dumps: readonly Operation[]): string {
+  const type = JSON.stringify(name.split('.', 1)[0]);
+  const objects = dumps.slice(-1).flatMap((dump) => Object.entries(pointOf(dump).digests));
+  const names = objects.flatMap(([object, facets]) => (facets?.['type'] === type ? object : []));
+  return names.length === 0 ? name : `${name} (of ${shorten(joinNames(names))})`;
+}
+
 function describeOmissions(
   { syntax, mayDiffer }: CommandSupport,
   operations: readonly Operation[],
@@ -99,13 +114,14 @@ function describeOmissions(
 ): string[] {
   const description = operations.find(({ f, type }) => f === describeCommands && type === 'ok');
   const objects = dumps.flatMap((dump) => Object.values(pointOf(dump).digests));
+  const isFile = operations.some(({ input }) => isFileCommand(input));
   const lists = {
     'Commands that are never sent': (description?.output as { readonly omitted?: string[] } | undefined)?.omitted ?? [],
     'Commands that were always rejected': listAlwaysRejected(syntax, operations),
     'Types whose contents the dump does not read': objects.flatMap((facets) =>
       facets?.['type']?.startsWith('"') === true && Object.keys(facets).length === 1 ? facets['type'].slice(1, -1) : [],
     ),
-    'Facets that are not compared': Object.keys(mayDiffer),
+    'Facets that are not compared': Object.keys(mayDiffer).map((name) => (isFile ? withObjects(name, dumps) : name)),
     'Nodes that give no dump': dumps.flatMap((dump) => pointOf(dump).abstained),
   };
   return Object.entries(lists).flatMap(([title, items]) =>
@@ -187,7 +203,10 @@ const nameFacet = ({ type = 'object', facet, values }: Difference): string =>
 
 /** Names an error by its first words. Quoted names are left out, because they differ between runs with the same bug. */
 const nameError = (text: string): string =>
-  generalizeLine(text.replaceAll(/"[^"]*"|'[^']*'/g, '')).split(' ').slice(0, maxErrorWords).join(' ');
+  generalizeLine(text.replaceAll(/"[^"]*"|'[^']*'/g, ''))
+    .split(' ')
+    .slice(0, maxErrorWords)
+    .join(' ');
 
 function describeBreach(breach: Breach, { syntax }: CommandSupport): PropertyViolation {
   const { offending } = breach;
@@ -207,12 +226,18 @@ function describeBreach(breach: Breach, { syntax }: CommandSupport): PropertyVio
         ? ['data changed without a write', `${quoted} must not change the data`]
         : ['rejected command took effect', `The store rejected ${quoted}`];
       const sentence = `${clause}, but ${describeChange(breach.difference)}.`;
-      return { ...base, name: `${name} (${nameFacet(breach.difference)})`, sentence, others: [breach.previous, ...commands] };
+      return {
+        ...base,
+        name: `${name} (${nameFacet(breach.difference)})`,
+        sentence,
+        others: [breach.previous, ...commands],
+      };
     }
     case 'internal': {
       const request = offending.f === runCommand ? `“${quote(offending)}”` : 'the request for its dump';
       const sentence = `${breach.node} answered ${request} with an internal error: ${shorten(breach.text.split('\n', 1).join())}`;
-      const hint = "If the store uses this error for an ordinary refusal, exclude it in the definition's commands.isInternalError.";
+      const hint =
+        "If the store uses this error for an ordinary refusal, exclude it in the definition's commands.isInternalError.";
       return { ...base, name: `internal error (${nameError(breach.text)})`, sentence, hint };
     }
     case 'replicas': {

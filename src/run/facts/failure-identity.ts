@@ -77,8 +77,13 @@ export function identifyInBuild({ models, findings, incidents = [] }: Failures):
   const worst = incidents.find((one) => one.promised && one.models.length > 0);
   const [first] = findings.toSorted((one, other) => one.at - other.at);
   const kinds = [...new Set(findings.map(({ kind }) => kind))].toSorted();
-  const startError = findings.filter(({ kind }) => kind === 'no-restart').slice(0, 1).map(toIdentity);
-  return JSON.stringify(claims.length > 0 ? [claims[0], worst?.anomaly, ...startError] : [kinds, first && toIdentity(first)]);
+  const startError = findings
+    .filter(({ kind }) => kind === 'no-restart')
+    .slice(0, 1)
+    .map(toIdentity);
+  return JSON.stringify(
+    claims.length > 0 ? [claims[0], worst?.anomaly, ...startError] : [kinds, first && toIdentity(first)],
+  );
 }
 
 /** Returns the symptoms of the violations, worst first, and then those of the findings. */

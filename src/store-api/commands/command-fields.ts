@@ -61,7 +61,10 @@ export type FileEntry<Command = Json> = { readonly line: number } & (
 
 export interface CommandFields<C, Address> {
   /** The store's own commands, for `--workload commands`. Requires `dump`. */
-  readonly commands?: Omit<CommandHooks<C, Address, never, never>, 'generator' | 'describe' | 'simplify' | 'parts' | 'parse'> & {
+  readonly commands?: Omit<
+    CommandHooks<C, Address, never, never>,
+    'generator' | 'describe' | 'simplify' | 'parts' | 'parse'
+  > & {
     generator(
       random: Parameters<CommandSyntax['generator']>[0],
       description: never,

@@ -57,15 +57,19 @@ function readCommands(parser: Parser, path: string): CommandFile {
 /** Lists a folder and its subfolders in the order of their names, in which 2 comes before 10. */
 function listFiles(path: string, suffix: string) {
   const stats = statSync(path, { throwIfNoEntry: false });
-  if (stats === undefined) throw new UsageError(`${path} does not exist. Give a file or a folder with --set file=PATH.`);
+  if (stats === undefined)
+    throw new UsageError(`${path} does not exist. Give a file or a folder with --set file=PATH.`);
   if (stats.isFile()) return { files: [{ path, name: basename(path) }], undoing: 0 };
-  if (!stats.isDirectory()) throw new UsageError(`${path} is neither a file nor a folder. Save the commands in a file.`);
+  if (!stats.isDirectory())
+    throw new UsageError(`${path} is neither a file nor a folder. Save the commands in a file.`);
   const names = readdirSync(path, { recursive: true, encoding: 'utf8' })
     .filter((name) => name.toLowerCase().endsWith(suffix) && !/(?:^|\/)\./.test(name))
     .filter((name) => statSync(join(path, name)).isFile())
     .toSorted(new Intl.Collator('en', { numeric: true }).compare);
   if (names.length === 0) throw new UsageError(`${path} has no ${suffix === '' ? '' : `${suffix} `}file.`);
-  const files = names.filter((name) => !undoFile.test(basename(name))).map((name) => ({ path: join(path, name), name }));
+  const files = names
+    .filter((name) => !undoFile.test(basename(name)))
+    .map((name) => ({ path: join(path, name), name }));
   return { files, undoing: names.length - files.length };
 }
 
@@ -75,7 +79,9 @@ function readText(path: string): string {
   const [first, second] = bytes;
   const encoding = first === 0xfe || first === 0 ? 'utf-16be' : first === 0xff || second === 0 ? 'utf-16le' : 'utf-8';
   const decode = (fatal: boolean): string =>
-    new TextDecoder(encoding, { fatal }).decode(bytes).replaceAll(/\r+\n?/g, (ends) => '\n'.repeat(ends.endsWith('\n') ? 1 : ends.length));
+    new TextDecoder(encoding, { fatal })
+      .decode(bytes)
+      .replaceAll(/\r+\n?/g, (ends) => '\n'.repeat(ends.endsWith('\n') ? 1 : ends.length));
   const fail = (text: string, mark: string): never => {
     const line = text.slice(0, text.indexOf(mark)).split('\n').length;
     throw new UsageError(`${path}, line ${line}: this is not text in UTF-8 or UTF-16. Save the commands as UTF-8.`);
@@ -107,10 +113,14 @@ export function withFileCommands<C, Address>(hooks: CommandHooks<C, Address>): C
     format: (value) => `${formatCommand(hooks, unwrap(value))}${isFileCommand(value) ? ` (${value.fileLine})` : ''}`,
     parts: (value) => listPartsOf(hooks, unwrap(value)).slice(1),
     simplify: (value) =>
-      (hooks.simplify?.(unwrap(value)) ?? []).map((command) => (isFileCommand(value) ? { ...value, command } : command)),
+      (hooks.simplify?.(unwrap(value)) ?? []).map((command) =>
+        isFileCommand(value) ? { ...value, command } : command,
+      ),
     ...(hooks.script && {
       script(failure) {
-        const steps = failure.steps.map((step) => ('command' in step ? { ...step, command: unwrap(step.command) } : step));
+        const steps = failure.steps.map((step) =>
+          'command' in step ? { ...step, command: unwrap(step.command) } : step,
+        );
         return hooks.script?.({ ...failure, steps }) ?? '';
       },
     }),

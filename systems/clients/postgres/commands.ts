@@ -69,7 +69,10 @@ async function copyRows(session: Client, sql: string, rows: string): Promise<voi
       connection.sendCopyFromChunk(Buffer.from(rows));
       connection.endCopyFrom();
     };
-    session.query(Object.assign(new Query(sql), { handleCopyInResponse })).on('end', resolve).on('error', fail);
+    session
+      .query(Object.assign(new Query(sql), { handleCopyInResponse }))
+      .on('end', resolve)
+      .on('error', fail);
   });
 }
 

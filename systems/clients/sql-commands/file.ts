@@ -93,5 +93,8 @@ export function* parseSql(text: string, dialect: SqlDialect): Generator<FileEntr
     } else open.statements.push(piece.text);
   }
   if (open !== undefined)
-    yield { line: open.first.line, problem: `“${shorten(open.first.code)}” is never ended. Add ${open.bracket.advice}` };
+    yield {
+      line: open.first.line,
+      problem: `“${shorten(open.first.code)}” is never ended. Add ${open.bracket.advice}`,
+    };
 }

@@ -133,7 +133,10 @@ class Expansion {
   draw(template: string, table: Table = this.#pickTable()): readonly string[] {
     this.#table = table;
     this.#column = this.#random.pick(table.columns);
-    return this.expand(template).split('\n').map((sql) => sql.trim()).filter(Boolean);
+    return this.expand(template)
+      .split('\n')
+      .map((sql) => sql.trim())
+      .filter(Boolean);
   }
 
   expand(template: string): string {
@@ -168,7 +171,9 @@ class Expansion {
   #findTemplates(rule: string): readonly string[] | undefined {
     const { phase } = this;
     const column = this.#column;
-    return phase.templatesOf(`${rule}.${column}`) ?? phase.templatesOf(`${rule}.${column[0]}`) ?? phase.templatesOf(rule);
+    return (
+      phase.templatesOf(`${rule}.${column}`) ?? phase.templatesOf(`${rule}.${column[0]}`) ?? phase.templatesOf(rule)
+    );
   }
 
   #pickTable(): Table {

@@ -26,7 +26,8 @@ export interface SqlEngine<C> {
   readonly ordinaryErrors?: RegExp;
 }
 
-export type SqlFields<C> = CommandFields<C, StoreAddress> & Required<Pick<CommandFields<C, StoreAddress>, 'commands' | 'dump'>>;
+export type SqlFields<C> = CommandFields<C, StoreAddress> &
+  Required<Pick<CommandFields<C, StoreAddress>, 'commands' | 'dump'>>;
 
 const changesSchema = /^(?:CREATE|ALTER|DROP|RENAME)\b/;
 
@@ -52,7 +53,9 @@ export function sqlCommands<C>(engine: SqlEngine<C>): SqlFields<C> {
       return (_names, tables: Json) => draw(tables as readonly Table[] | null);
     },
     inspect: async (client, { statements }) =>
-      statements.some((sql) => changesSchema.test(sql)) ? toTables(await dialect.listColumns(readerOf(client))) : undefined,
+      statements.some((sql) => changesSchema.test(sql))
+        ? toTables(await dialect.listColumns(readerOf(client)))
+        : undefined,
     run: (client, command) => runSql(command, (sql) => engine.query(client, sql), isInternalError),
     isAtomic: ({ statements }) => statements.length === 1,
     isNeutral: ({ isNeutral }) => isNeutral === true,

@@ -60,7 +60,8 @@ export function writeScript(failure: CommandFailure<SqlCommand>, dialect: SqlDia
     else if (!isEmbedded) {
       endBlock('run');
       script.push(`ask '${describeFault(step).replaceAll("'", '')}'`);
-    } else if (!Object.hasOwn(actions, step.nemesis)) lines.push(`-- The script cannot do this: ${describeFault(step)}.`);
+    } else if (!Object.hasOwn(actions, step.nemesis))
+      lines.push(`-- The script cannot do this: ${describeFault(step)}.`);
     else if (step.type === 'inject') endBlock(step.nemesis === 'stop' ? 'run' : 'run_and_kill');
   endBlock('run');
   return script.join('\n');

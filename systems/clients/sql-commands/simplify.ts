@@ -76,7 +76,9 @@ function findRun(top: readonly Item[], keyword: RegExp, until: RegExp): readonly
   const first = terms.find(({ text }) => keyword.test(text));
   if (first === undefined) return [];
   const end = terms.find(({ start, text }) => start > first.start && until.test(text))?.start ?? Infinity;
-  return top.map((item) => item.filter(({ start }) => start > first.start && start < end)).filter(({ length }) => length);
+  return top
+    .map((item) => item.filter(({ start }) => start > first.start && start < end))
+    .filter(({ length }) => length);
 }
 
 /** Returns the ways to shorten a list: each half of a long one, and each item. */
@@ -107,7 +109,10 @@ function simplifyStatement(sql: string, lexicon: Lexicon): readonly string[] {
   const top = readItems(sql, 0, lexicon, 0).items;
   const lists = listLists(top);
   const columnLists = findColumnLists(top);
-  const runs = [findRun(top, /^VALUES$/i, /^(?:ON|RETURNING)$/i), findRun(top, /^SET$/i, /^(?:FROM|WHERE|RETURNING)$/i)];
+  const runs = [
+    findRun(top, /^VALUES$/i, /^(?:ON|RETURNING)$/i),
+    findRun(top, /^SET$/i, /^(?:FROM|WHERE|RETURNING)$/i),
+  ];
   // The other parentheses of a statement that writes are those of functions, which need all their arguments.
   const definitions = /^(?:CREATE|ALTER)\b/i.test(sql) ? lists.slice(1) : [];
   const removals = [

@@ -36,7 +36,8 @@ function splitWords(line: string): Words | undefined {
 
 function findProblem(words: Words): string | undefined {
   const [name = ''] = words;
-  if (/^\*\d+$/.test(name)) return 'this looks like the wire protocol. Write one command on each line, as for redis-cli';
+  if (/^\*\d+$/.test(name))
+    return 'this looks like the wire protocol. Write one command on each line, as for redis-cli';
   const reason = refusals.find(([names]) => names.test(name.toLowerCase()))?.[1];
   if (reason !== undefined) return `${name} ${reason}. Remove the line`;
   const placeholder = words.find((word) => largeValue.test(word) || serializedValue.test(word));
@@ -58,7 +59,8 @@ export function* parse(text: string): Generator<FileEntry<RedisCommand>, void> {
     else if (name !== 'EXEC' && name !== 'DISCARD') transaction.commands.push([name, ...rest]);
     else {
       const { commands } = transaction;
-      const entry = name === 'EXEC' ? { command: { batch: 'MULTI', commands } as const } : { skipped: 'MULTI ... DISCARD' };
+      const entry =
+        name === 'EXEC' ? { command: { batch: 'MULTI', commands } as const } : { skipped: 'MULTI ... DISCARD' };
       yield { line: transaction.line, ...entry };
       transaction = undefined;
     }

@@ -74,7 +74,12 @@ const writeRules: Grammar = {
   wrongValue: ['{literal}', '{literal}', 'NULL', "'x'"],
   'wrongValue.i0': ['{lastKey}', '{key}', "'x'", 'NULL'],
   where: ['WHERE {condition}', 'WHERE {condition} {AND|OR} {condition}'],
-  condition: ['{column} {=|<|>|>=|<>} {literal}', '{column} IS {NOT |}NULL', '{column} IN ({literal,})', 'i0 % {2..5} = 0'],
+  condition: [
+    '{column} {=|<|>|>=|<>} {literal}',
+    '{column} IS {NOT |}NULL',
+    '{column} IN ({literal,})',
+    'i0 % {2..5} = 0',
+  ],
 };
 
 const valueRules: Grammar = {
@@ -109,7 +114,18 @@ const valueRules: Grammar = {
 };
 
 export const commonGrammar: Grammar = {
-  statement: ['{write}', '{write}', '{write}', '{write}', '{write}', '{createIndex}', '{alterTable}', '{schemaChange}', '{schemaChange}', '{setting}'],
+  statement: [
+    '{write}',
+    '{write}',
+    '{write}',
+    '{write}',
+    '{write}',
+    '{createIndex}',
+    '{alterTable}',
+    '{schemaChange}',
+    '{schemaChange}',
+    '{setting}',
+  ],
   begin: ['BEGIN'],
   step: ['{write}', '{write}', '{write}'],
   ...schemaRules,

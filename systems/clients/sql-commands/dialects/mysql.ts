@@ -42,7 +42,9 @@ const grammar = extendGrammar(commonGrammar, savepointGrammar, {
   insert: ['REPLACE INTO {table} ({targets}) VALUES {row,}'],
   // Both servers end a recursion after 1,000 steps.
   count: ['900'],
-  series: ['(WITH RECURSIVE s(n) AS (SELECT {key} UNION ALL SELECT n + 1 FROM s WHERE n < {endKey}) SELECT n FROM s) s'],
+  series: [
+    '(WITH RECURSIVE s(n) AS (SELECT {key} UNION ALL SELECT n + 1 FROM s WHERE n < {endKey}) SELECT n FROM s) s',
+  ],
   'type.t': ['MEDIUMTEXT', 'VARCHAR(300)'],
   'type.b': ['MEDIUMBLOB', 'VARBINARY(300)'],
   'type.d': ['DATETIME(3)'],
@@ -67,7 +69,7 @@ const select = (source: string, schema: string, name: string, facet: string, val
   `SELECT ${nameOf(schema, name)}, '${facet}', ${value} FROM information_schema.${source} WHERE ${isOwn(schema, name)}`;
 
 const typeOfTable = `CASE WHEN table_type NOT IN ('BASE TABLE', 'SYSTEM VERSIONED') THEN lower(table_type)
-  WHEN engine IN ('MEMORY', 'MyISAM', 'MRG_MyISAM', 'Aria', 'CSV', 'ARCHIVE', 'BLACKHOLE') THEN 'non-transactional table'
+  WHEN engine IN ('MEMORY', 'MyISAM', 'MRG_MyISAM', 'Aria', 'CSV', 'ARCHIVE', 'BLACKHOLE') THEN 'nontransactional table'
   ELSE 'table' END`;
 
 const tablesQuery = select('tables', 'table_schema', 'table_name', 'type', typeOfTable);
@@ -84,10 +86,11 @@ async function dump(reader: Reader): Promise<Dump> {
   for (const query of schemaQueries) rows.push(...(await reader.read(query)));
   const objects = collectFacets(rows);
   // After a crash, a correct server may report a table without transactions as corrupt.
-  const tryRead = (sql: string) => reader.read(sql).catch((error: Error) => (isRefused(error) ? undefined : Promise.reject(error)));
+  const tryRead = (sql: string) =>
+    reader.read(sql).catch((error: Error) => (isRefused(error) ? undefined : Promise.reject(error)));
   for (const [name, facets] of Object.entries(objects)) {
     const query = `SELECT * FROM ${name}`;
-    if (facets['type'] === 'non-transactional table') facets['rows'] = await readRows({ ...reader, tryRead }, query);
+    if (facets['type'] === 'nontransactional table') facets['rows'] = await readRows({ ...reader, tryRead }, query);
     if (facets['type'] !== 'table') continue;
     const schema = (await reader.tryRead(`SHOW CREATE TABLE ${name}`))?.[0]?.[1] as string | undefined;
     // No rollback restores the counter of a table, and it differs between replicas.
@@ -102,7 +105,12 @@ async function verify({ read }: Reader): Promise<string | undefined> {
   // A row has the table, the operation, the type of the message, and the message.
   const rows = names.length === 0 ? [] : await read(`CHECK TABLE ${names.join(', ')}`);
   const problem = rows.find(([, , type]) => /^error$/i.test(type as string));
-  return problem && rows.flatMap(([table, , , text]) => (table === problem[0] ? `${table as string}: ${text as string}` : [])).join('; ');
+  return (
+    problem &&
+    rows
+      .flatMap(([table, , , text]) => (table === problem[0] ? `${table as string}: ${text as string}` : []))
+      .join('; ')
+  );
 }
 
 /**
@@ -126,7 +134,7 @@ export const mysql: SqlDialect = {
   verify,
   isInternalError: ({ cause }) => internalErrors.has((cause as { readonly errno?: unknown } | undefined)?.errno),
   mayDiffer: {
-    'non-transactional table.rows': 'A crash may empty or damage a table of an engine such as MEMORY or MyISAM.',
+    'nontransactional table.rows': 'A crash may empty or damage a table of an engine such as MEMORY or MyISAM.',
   },
   shell: { command: 'mysql --force test' },
 };

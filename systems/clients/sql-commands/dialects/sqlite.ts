@@ -107,7 +107,9 @@ async function listSchema({ read }: Reader): Promise<readonly SchemaEntry[]> {
     sql,
   }));
   const prefixes = entries.flatMap(({ type, name }) => (type === 'virtual table' ? `${name}_` : []));
-  return entries.filter(({ table }) => !['sqlite_', '__turso_', ...prefixes].some((prefix) => table.startsWith(prefix)));
+  return entries.filter(
+    ({ table }) => !['sqlite_', '__turso_', ...prefixes].some((prefix) => table.startsWith(prefix)),
+  );
 }
 
 const hasRows = ({ type }: SchemaEntry): boolean => type.endsWith('table') || type === 'materialized view';
@@ -149,7 +151,8 @@ export const sqlite: SqlDialect = {
     const problems = (await read('PRAGMA integrity_check')).flat().join('; ');
     return problems === 'ok' ? undefined : problems;
   },
-  isInternalError: ({ message }) => /malformed(?! JSON| MATCH)|corrupt|internal error|panic|short read|not a database/i.test(message),
+  isInternalError: ({ message }) =>
+    /malformed(?! JSON| MATCH)|corrupt|internal error|panic|short read|not a database/i.test(message),
   shell: { command: 'sqlite3', isEmbedded: true, check: 'PRAGMA integrity_check' },
 };
 

@@ -1,0 +1,62 @@
+import { mkdirSync, mkdtempSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+import { createFileReader } from './command-file.ts';
+
+const parse = (text: string) =>
+  text.split('\n').flatMap((content, index) => {
+    const line = index + 1;
+    return content
+      .split(';')
+      .filter(Boolean)
+      .map((word) => (word === 'bad' ? { line, problem: 'it is bad' } : { line, command: word }));
+  });
+
+function save(files: Record<string, string | Buffer>): string {
+  const folder = mkdtempSync(join(tmpdir(), 'harness-commands-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  for (const [name, content] of Object.entries(files)) {
+    mkdirSync(dirname(join(folder, name)), { recursive: true });
+    writeFileSync(join(folder, name), content);
+  }
+  return folder;
+}
+
+const read = (path: string) => createFileReader({ parse, fileSuffix: '.sql' })(path);
+const list = (path: string) => read(path).commands.map(({ value }) => `${value.fileLine} ${value.command as string}`);
+const text = 'one\n\né;two';
+
+test.each([
+  ['UTF-8', text],
+  ['a byte order mark', `\uFEFF${text}`],
+  ['CRLF', text.replaceAll('\n', '\r\n')],
+  ['CR', text.replaceAll('\n', '\r')],
+  ['UTF-16', Buffer.from(`\uFEFF${text}`, 'utf16le')],
+  ['big-endian UTF-16 without a mark', Buffer.from(text, 'utf16le').swap16()],
+])('a file with %s gives the same commands and lines', (_, content) => {
+  expect(list(save({ 'a.sql': content }))).toEqual(['a.sql:1 one', 'a.sql:3 é', 'a.sql:3 #2 two']);
+});
+
+test('a folder is read in the order of its versions, without the files that undo them', () => {
+  const names = ['10/up.sql', '10/down.sql', '2_b.SQL', '2_b.down.sql', '1_countdown.sql', 'notes.md', '.git/a.sql'];
+  const folder = save(Object.fromEntries(names.map((name) => [name, 'x'])));
+  expect(list(folder)).toEqual(['1_countdown.sql:1 x', '2_b.SQL:1 x', '10/up.sql:1 x']);
+  expect(read(folder).skipped).toEqual(['the files that undo a migration (2)']);
+});
+
+test.each([
+  ['a.sql, line 3: this is not text in UTF-8', { 'a.sql': Buffer.from(text, 'latin1') }],
+  ['a.sql, line 2: it is bad.', { 'a.sql': 'one\nbad' }],
+  ['has no command', { 'a.sql': '' }],
+  ['has no .sql file', { 'a.txt': 'one' }],
+])('reports "%s"', (message, files) => {
+  expect(() => read(save(files))).toThrow(message);
+});
+
+test('a missing file and a huge one are refused', () => {
+  const folder = save({ 'a.sql': '' });
+  truncateSync(join(folder, 'a.sql'), 2 ** 30);
+  expect(() => read(folder)).toThrow('more than 16 MiB');
+  expect(() => read(join(folder, 'b.sql'))).toThrow('does not exist');
+});

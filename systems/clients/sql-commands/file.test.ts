@@ -1,0 +1,92 @@
+import { describe, expect, test } from 'vitest';
+import { listStatements } from './command.ts';
+import { parseSql } from './file.ts';
+import { sqlDialects } from './registry.ts';
+
+type Name = keyof typeof sqlDialects;
+
+const parse = (name: Name, text: string) => [...parseSql(`${text}\n`, sqlDialects[name])];
+const split = (name: Name, text: string) =>
+  parse(name, text).map((entry) => ('command' in entry ? listStatements(entry.command).join(' | ') : entry));
+
+describe('a semicolon does not end a statement', () => {
+  test.each<[Name, string]>([
+    ['postgres', `SELECT 'a;''b', "c;d", 'e\\'`],
+    ['postgres', `SELECT E'a\\';b'`],
+    ['postgres', 'SELECT /* a; /* b; */ c; */ 1 -- d;\n, 2'],
+    ['postgres', 'DO $body$ BEGIN PERFORM $$;$$; END $body$'],
+    ['postgres', 'CREATE RULE r AS ON INSERT TO t DO (DELETE FROM a; DELETE FROM b)'],
+    ['postgres', 'CREATE FUNCTION f() RETURNS int BEGIN ATOMIC SELECT CASE WHEN true THEN 1 END; END'],
+    ['mysql', `SELECT 'a\\';', "b\\";", \`c;\` # d;\n, 1`],
+    ['mysql', '/*!40101 SET NAMES utf8 */'],
+    ['mysql', 'CREATE PROCEDURE p() BEGIN IF a THEN SELECT 1; END IF; CASE a WHEN 1 THEN SELECT 2; END CASE; END'],
+    ['sqlite', 'CREATE TRIGGER g AFTER INSERT ON t BEGIN UPDATE [a;] SET append = new.end; END'],
+  ])('in %s: %s', (name, statement) => {
+    expect(split(name, `${statement};\nSELECT 2`)).toEqual([statement, 'SELECT 2']);
+  });
+});
+
+test('a word of a routine in another statement opens no block', () => {
+  const statements = ['CREATE TABLE t (event int, begin int)', 'CREATE VIEW event AS SELECT a$1$ FROM t', 'SELECT 1'];
+  expect(split('postgres', statements.join(';'))).toEqual(statements);
+});
+
+test('DELIMITER changes the end of a statement', () => {
+  const text = 'delimiter $$\nCREATE PROCEDURE p() BEGIN SELECT 1; END$$\nDELIMITER ;\nCALL p();';
+  expect(split('mysql', text)).toEqual(['CREATE PROCEDURE p() BEGIN SELECT 1; END', 'CALL p()']);
+});
+
+test('the rows of COPY stay with their statement', () => {
+  const text = "COPY t (a)\nFROM stdin; -- rows\nit's;\n\\N\n\\.\nCOPY t FROM STDIN;\n\\.\nSELECT 1";
+  expect(split('postgres', text)).toEqual([
+    "COPY t (a) FROM stdin;\nit's;\n\\N\n\\.",
+    'COPY t FROM STDIN;\n\\.',
+    'SELECT 1',
+  ]);
+});
+
+test.each<[Name, string]>([
+  ['postgres', 'BEGIN | SAVEPOINT a | ROLLBACK TO a | COMMIT AND CHAIN | SELECT 1 | END'],
+  ['mysql', 'LOCK TABLES t WRITE | INSERT INTO t VALUES (1) | COMMIT | UNLOCK TABLES'],
+  ['sqlite', 'begin immediate | DELETE FROM t | rollback'],
+])('a transaction of %s is one command: %s', (name, transaction) => {
+  expect(split(name, `${transaction.replaceAll(' | ', ';\n')};\nSELECT 2;`)).toEqual([transaction, 'SELECT 2']);
+});
+
+test('each entry has its line, and a statement that sets up the connection has a name', () => {
+  const text =
+    '-- A title\n\nSET search_path = a;\n\\d t\nSET synchronous_commit = off;\nCREATE TEMP TABLE T (a int); SET LOCAL a = 1;';
+  expect(parse('postgres', `${text}\n-- +goose Down\nDROP TABLE t;`)).toEqual([
+    { line: 3, command: { statements: ['SET search_path = a'] }, session: 'search_path' },
+    { line: 4, skipped: '\\d' },
+    { line: 5, skipped: 'SET synchronous_commit = off' },
+    { line: 6, command: { statements: ['CREATE TEMP TABLE T (a int)'] }, session: 't' },
+    { line: 6, command: { statements: ['SET LOCAL a = 1'] } },
+    { line: 7, skipped: 'the part that undoes a migration' },
+  ]);
+});
+
+test.each<[Name, string, string]>([
+  ['postgres', '\\i other.sql', "a command for the database's shell"],
+  ['postgres', '\\! date', "a command for the database's shell"],
+  ['postgres', '\\echo `date`', "a command for the database's shell"],
+  ['postgres', 'SELECT 1 \\gset', "a command for the database's shell"],
+  ['sqlite', '.read other.sql', "a command for the database's shell"],
+  ['mysql', 'source other.sql;', "a command for the database's shell"],
+  ['postgres', "COPY t TO PROGRAM 'date';", 'can run a program'],
+  ['postgres', "copy t /* a */ from\n'rows.csv';", 'can run a program'],
+  ['postgres', "DO $$ BEGIN EXECUTE 'COPY t TO PROGRAM ''date'''; END $$;", 'can run a program'],
+  ['postgres', 'CREATE EXTENSION dblink;', 'reach another host'],
+  ['mysql', "/*!50000 SELECT 1 INTO OUTFILE 'a' */;", 'use a file'],
+  ['sqlite', "ATTACH 'other.db' AS other;", 'use a file'],
+  ['duckdb', "CREATE TABLE t AS FROM 'rows.csv';", 'use a file'],
+  ['postgres', "SELECT 'a;\nSELECT 2;", 'never ends'],
+  ['postgres', 'BEGIN;\nSELECT 2;', 'Add COMMIT'],
+])('%s refuses %j with its line', (name, text, phrase) => {
+  expect(parse(name, `SELECT 1;\n${text}`).at(-1)).toEqual({ line: 2, problem: expect.stringContaining(phrase) });
+});
+
+test('data that only looks like a forbidden statement is sent', () => {
+  const insert = "INSERT INTO t VALUES ('copy it to program x', 'dblink')";
+  expect(split('postgres', `-- ALTER SYSTEM\n${insert}`)).toEqual([insert]);
+});

@@ -1,0 +1,86 @@
+/** The workload `commands` with SQL, on real engines. */
+import { readFileSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
+import { beforeEach, expect, it } from 'vitest';
+import { whyNoServers } from '../../src/environments/supervisor/testing/facilities.ts';
+import { ApiProject } from './api-project.ts';
+import { testCommands } from './own-commands.ts';
+import { TempProject } from './temp-project.ts';
+
+beforeEach(({ skip }) => skip(whyNoServers !== null, whyNoServers ?? ''));
+
+const example = (path: string): string => fileURLToPath(new URL(`../../examples/${path}`, import.meta.url));
+const migrations = example('commands/migrations');
+
+it.each([
+  ['postgres', '--env local --node-count 2'],
+  [example('commands/mariadb.mjs'), '--env local --node-count 2'],
+  [example('sweep/embedded/sqlite.mjs'), '--env sim'],
+])('%s passes with random SQL, and accepts much of it', async (system, flags) => {
+  using project = new TempProject();
+  const { code, out } = await testCommands(
+    project,
+    system,
+    `${flags} --seed 1 --nemesis-interval 1 --set rounds=4,burst=100`,
+  );
+  expect(Number(/The store accepted (\d+) of/.exec(out)?.[1])).toBeGreaterThan(70);
+  expect(out).toMatch(/Integrity checks: [1-9]/);
+  expect(code).toBe(0);
+});
+
+it("PostgreSQL passes with a user's settings, temporary table and unlogged table", async () => {
+  using project = new TempProject();
+  const flags = `--env sim --node-count 2 --seed 1 --nemesis stop,kill --set file=${migrations}`;
+  const { code, out } = await testCommands(project, 'postgres', flags);
+  expect(out).toContain('rejected 1 of the 9 commands');
+  expect(out).toContain('unlogged table.rows (of bank.sessions)');
+  expect(code).toBe(0);
+});
+
+it('an unlogged table fails the run if the definition does not declare it', async () => {
+  using project = new TempProject();
+  const flags = `--env sim --seed 1 --nemesis kill --set file=${migrations},rounds=1`;
+  const { code, anomaly } = await testCommands(project, example('commands/durable-postgres.mjs'), flags);
+  expect([code, anomaly]).toEqual([1, 'data changed (unlogged table rows)']);
+});
+
+it("MariaDB passes with a user's procedure, variables and MEMORY table", async () => {
+  const sql = `/*!40103 SET TIME_ZONE = '+05:00' */;
+SET @answer = 42;
+CREATE TABLE t (id INT PRIMARY KEY, at TIMESTAMP NOT NULL, note TEXT); # a comment
+CREATE TABLE cache (id INT) ENGINE = MEMORY;
+DELIMITER //
+CREATE PROCEDURE fill() BEGIN INSERT INTO t VALUES (@answer, now(), 'why?'); INSERT INTO cache VALUES (1); END//
+DELIMITER ;
+CALL fill();`;
+  using project = new TempProject({ 'a.sql': sql });
+  const flags = '--env local --node-count 2 --seed 1 --nemesis-interval 1 --set file=a.sql,rounds=7';
+  const { code, out } = await testCommands(project, example('commands/mariadb.mjs'), flags);
+  expect([code, out]).toEqual([0, expect.not.stringContaining('rejected')]);
+});
+
+it("Redis passes with a user's file", async () => {
+  using project = new TempProject({ 'a.redis': 'HSET user:1 name "Ada L."\nMULTI\nLPUSH jobs 1\nEXEC\nINCR jobs\n' });
+  const flags = '--env sim --node-count 2 --seed 1 --nemesis stop --set file=a.redis,rounds=3';
+  const { code, out } = await testCommands(project, 'redis', flags);
+  expect([code, out]).toEqual([0, expect.stringContaining('a.redis:5 (INCR): WRONGTYPE')]);
+});
+
+it('a rejected statement that keeps its first rows is found, and shrinks inside its statements', async () => {
+  // With OR FAIL, SQLite keeps those rows by design.
+  const server = readFileSync(example('sweep/embedded/sqlite-server.py'), 'utf8');
+  using project = new ApiProject({
+    'engine.mjs': readFileSync(example('sweep/embedded/engine.mjs'), 'utf8'),
+    'sqlite.mjs': readFileSync(example('sweep/embedded/sqlite.mjs'), 'utf8'),
+    'sqlite-server.py': server.replace(
+      'db.execute(body)',
+      "db.execute(body.replace('INSERT INTO', 'INSERT OR FAIL INTO'))",
+    ),
+  });
+  const flags = '--system ./sqlite.mjs --workload commands --nemesis none --set burst=40 --seed 1';
+  const { code, out } = await project.harness('explore', ...flags.split(' '));
+  expect([code, out]).toEqual([1, expect.stringContaining('rejected command took effect (table rows)')]);
+  const report = readFileSync(project.path('store/latest/bug-report.md'), 'utf8');
+  expect(report).toMatch(/^CREATE TABLE [^(]*\([^,]*(?:,[^,]*)?\)[ A-Z]*;$/m);
+  expect(report).toContain('CLIENT=${CLIENT:-sqlite3}');
+});

@@ -1,0 +1,36 @@
+/** End-to-end tests of the workload `commands` with SQL, on SQLite. */
+import { fileURLToPath } from 'node:url';
+import { expect, it } from 'vitest';
+import { testCommands } from './own-commands.ts';
+import { TempProject } from './temp-project.ts';
+
+const sqlite = fileURLToPath(new URL('../../examples/sweep/embedded/sqlite.mjs', import.meta.url));
+const local = '--env local --seed 1 --nemesis-interval 0.5';
+
+it("a user's file passes although a restart ends its connection, and its rejection is shown", async () => {
+  const sql = `PRAGMA foreign_keys = on;
+CREATE TABLE parent (id INTEGER PRIMARY KEY);
+CREATE TEMP TABLE scratch AS SELECT 1 AS id;
+CREATE TABLE child (id REFERENCES parent);
+INSERT INTO parent SELECT id FROM scratch;
+INSERT INTO child VALUES (2);`;
+  using project = new TempProject({ 'a.sql': sql.replaceAll('\n', '\r\n') });
+  const { code, out } = await testCommands(project, sqlite, `${local} --nemesis stop --set file=a.sql,rounds=6`);
+  expect(out).toContain('rejected 1 of the 6 commands');
+  expect(out).toContain('a.sql:6 (INSERT): FOREIGN KEY');
+  expect(code).toBe(0);
+});
+
+it('a command of the shell is refused with its line', async () => {
+  using project = new TempProject({ 'a.sql': 'SELECT 1;\n.shell date\n' });
+  const { code, err } = await project.harness(
+    'test',
+    '--system',
+    sqlite,
+    '--workload',
+    'commands',
+    '--set',
+    'file=a.sql',
+  );
+  expect([code, err]).toEqual([254, expect.stringContaining('a.sql, line 2: “.shell date”')]);
+});
