@@ -53,34 +53,47 @@ DELIMITER //
 CREATE PROCEDURE fill() BEGIN INSERT INTO t VALUES (@answer, now(), 'why?'); INSERT INTO cache VALUES (1); END//
 DELIMITER ;
 CALL fill();`;
-  using project = new TempProject({ 'a.sql': sql });
+  using project = new ApiProject({ 'a.sql': sql });
   const flags = '--env local --node-count 2 --seed 1 --nemesis-interval 1 --set file=a.sql,rounds=7';
   const { code, out } = await testCommands(project, example('commands/mariadb.mjs'), flags);
   expect([code, out]).toEqual([0, expect.not.stringContaining('rejected')]);
 });
 
 it("Redis passes with a user's file", async () => {
-  using project = new TempProject({ 'a.redis': 'HSET user:1 name "Ada L."\nMULTI\nLPUSH jobs 1\nEXEC\nINCR jobs\n' });
+  using project = new ApiProject({ 'a.redis': 'HSET user:1 name "Ada L."\nMULTI\nLPUSH jobs 1\nEXEC\nINCR jobs\n' });
   const flags = '--env sim --node-count 2 --seed 1 --nemesis stop --set file=a.redis,rounds=3';
   const { code, out } = await testCommands(project, 'redis', flags);
   expect([code, out]).toEqual([0, expect.stringContaining('a.redis:5 (INCR): WRONGTYPE')]);
 });
 
-it('a rejected statement that keeps its first rows is found, and shrinks inside its statements', async () => {
-  // With OR FAIL, SQLite keeps those rows by design.
-  const server = readFileSync(example('sweep/embedded/sqlite-server.py'), 'utf8');
-  using project = new ApiProject({
-    'engine.mjs': readFileSync(example('sweep/embedded/engine.mjs'), 'utf8'),
-    'sqlite.mjs': readFileSync(example('sweep/embedded/sqlite.mjs'), 'utf8'),
-    'sqlite-server.py': server.replace(
-      'db.execute(body)',
-      "db.execute(body.replace('INSERT INTO', 'INSERT OR FAIL INTO'))",
-    ),
+/** Returns a project with the example for SQLite, whose server has a planted bug. */
+function plant(code: string, replacement: string, files = {}): ApiProject {
+  const read = (name: string): string => readFileSync(example(`sweep/embedded/${name}`), 'utf8');
+  const server = read('sqlite-server.py').replace(code, replacement);
+  return new ApiProject({
+    'engine.mjs': read('engine.mjs'),
+    'sqlite.mjs': read('sqlite.mjs'),
+    'sqlite-server.py': server,
+    ...files,
   });
-  const flags = '--system ./sqlite.mjs --workload commands --nemesis none --set burst=40 --seed 1';
-  const { code, out } = await project.harness('explore', ...flags.split(' '));
-  expect([code, out]).toEqual([1, expect.stringContaining('rejected command took effect (table rows)')]);
+}
+
+const explore = (project: ApiProject, flags: string) =>
+  project.harness('explore', ...`--system ./sqlite.mjs --workload commands --seed 1 ${flags}`.split(' '));
+
+it('a search finds a rejected statement that keeps its first rows', async () => {
+  using project = plant('db.execute(body)', "db.execute(body.replace('INSERT INTO', 'INSERT OR FAIL INTO'))");
+  const { code, out } = await explore(project, '--nemesis none --no-shrink');
+  expect([code, out]).toEqual([1, expect.stringContaining('rejected command took effect')]);
+});
+
+it('a failure shrinks inside its statements, and its report has a script for the shell', async () => {
+  const sql = "CREATE TABLE t (a, b UNIQUE);\nINSERT INTO t (a, b) VALUES (1, 'x'), (7, 'y'), (3, 'z');";
+  const loseRow =
+    "db = connect()\nif db.execute('pragma table_info(t)').fetchall(): db.execute('delete from t where a = 7')\n#";
+  using project = plant('db = connect()\n#', loseRow, { 'a.sql': sql });
+  const { code } = await explore(project, '--nemesis stop --set file=a.sql,rounds=1');
+  expect(code).toBe(1);
   const report = readFileSync(project.path('store/latest/bug-report.md'), 'utf8');
-  expect(report).toMatch(/^CREATE TABLE [^(]*\([^,]*(?:,[^,]*)?\)[ A-Z]*;$/m);
-  expect(report).toContain('CLIENT=${CLIENT:-sqlite3}');
+  expect(report).toContain("run_and_kill <<'SQL'\nCREATE TABLE t (a);\nINSERT INTO t (a) VALUES (7);\n");
 });

@@ -1,8 +1,8 @@
 /** End-to-end tests of the workload `commands` with SQL, on SQLite. */
 import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
+import { ApiProject } from './api-project.ts';
 import { testCommands } from './own-commands.ts';
-import { TempProject } from './temp-project.ts';
 
 const sqlite = fileURLToPath(new URL('../../examples/sweep/embedded/sqlite.mjs', import.meta.url));
 const local = '--env local --seed 1 --nemesis-interval 0.5';
@@ -14,7 +14,7 @@ CREATE TEMP TABLE scratch AS SELECT 1 AS id;
 CREATE TABLE child (id REFERENCES parent);
 INSERT INTO parent SELECT id FROM scratch;
 INSERT INTO child VALUES (2);`;
-  using project = new TempProject({ 'a.sql': sql.replaceAll('\n', '\r\n') });
+  using project = new ApiProject({ 'a.sql': sql.replaceAll('\n', '\r\n') });
   const { code, out } = await testCommands(project, sqlite, `${local} --nemesis stop --set file=a.sql,rounds=6`);
   expect(out).toContain('rejected 1 of the 6 commands');
   expect(out).toContain('a.sql:6 (INSERT): FOREIGN KEY');
@@ -22,7 +22,7 @@ INSERT INTO child VALUES (2);`;
 });
 
 it('a command of the shell is refused with its line', async () => {
-  using project = new TempProject({ 'a.sql': 'SELECT 1;\n.shell date\n' });
+  using project = new ApiProject({ 'a.sql': 'SELECT 1;\n.shell date\n' });
   const { code, err } = await project.harness(
     'test',
     '--system',

@@ -2,8 +2,15 @@
 import type { Operation } from 'knossos-ts';
 import { kindOfCommand, listKindsIn, listPartsOf } from '../../src/core/command-syntax.ts';
 import type { CommandTally } from '../../src/core/command-tally.ts';
+import { groupBy } from '../../src/core/group-by.ts';
 import type { Json } from '../../src/core/json.ts';
-import { type CommandSyntax, type DumpRequest, readDump, runCommand } from '../../src/core/store-commands.ts';
+import {
+  type CommandSyntax,
+  type DumpRequest,
+  isFileCommand,
+  readDump,
+  runCommand,
+} from '../../src/core/store-commands.ts';
 import { type Breach, type Ruling, isAccepted } from './rules.ts';
 
 function countEach(kinds: readonly string[]): Record<string, number> {
@@ -41,8 +48,14 @@ function listKindsNaming(syntax: CommandSyntax, burst: readonly Operation[], obj
   return [...new Set(naming.map((part) => kindOfCommand(syntax, part)))];
 }
 
+/** A command of a user's file counts once, although it may be sent again to set up a new connection. */
+function withoutRepeats(commands: readonly Operation[]): readonly Operation[] {
+  const groups = groupBy(commands, (one) => (isFileCommand(one.input) ? one.input.fileLine : one));
+  return [...groups.values()].map((sent) => sent.find(({ type }) => type === 'ok') ?? sent[0]);
+}
+
 export function tallyCommands(syntax: CommandSyntax, operations: readonly Operation[], ruling: Ruling): CommandTally {
-  const commands = operations.filter(({ f }) => f === runCommand);
+  const commands = withoutRepeats(operations.filter(({ f }) => f === runCommand));
   const accepted = commands.filter(isAccepted);
   const kindsOf = (burst: readonly Operation[]): readonly string[] => [
     ...new Set(burst.flatMap(({ input }) => listKindsIn(syntax, input as Json))),

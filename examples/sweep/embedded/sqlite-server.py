@@ -9,8 +9,7 @@ import os
 import sqlite3
 import sys
 import threading
-from http.server import BaseHTTPRequestHandler
-from socketserver import ThreadingTCPServer
+from socketserver import StreamRequestHandler, ThreadingTCPServer
 
 folder, host, port = sys.argv[1:]
 
@@ -62,25 +61,26 @@ def call(method, path, body):
     return (db.execute('select v from kv where k = ?', (path,)).fetchall() or [['null']])[0][0]
 
 
-class Handler(BaseHTTPRequestHandler):
-    protocol_version = 'HTTP/1.1'
-    disable_nagle_algorithm = True
-    wbufsize = -1
+class Handler(StreamRequestHandler):
+    """Speaks just enough HTTP. Importing http.server would make every restart in a simulation much slower."""
 
-    def answer(self):
-        body = self.rfile.read(int(self.headers.get('Content-Length', 0))).decode()
+    def handle(self):
+        for request in self.rfile:
+            method, path, _ = request.decode().split()
+            length = 0
+            while header := self.rfile.readline().strip().lower():
+                if header.startswith(b'content-length:'):
+                    length = int(header.split(b':')[1])
+            self.answer(method, path[1:], self.rfile.read(length).decode())
+
+    def answer(self, method, path, body):
         try:
             with lock:
-                status, text = 200, call(self.command, self.path[1:], body)
+                status, text = '200 OK', call(method, path, body)
         except sqlite3.Error as error:
-            status, text = 400 if self.path in ('/sql', '/read') else 500, str(error)
+            status, text = '400 Rejected' if path in ('sql', 'read') else '500 Failed', str(error)
         data = text.encode()
-        self.send_response_only(status)
-        self.send_header('Content-Length', str(len(data)))
-        self.end_headers()
-        self.wfile.write(data)
-
-    do_GET = do_PUT = do_POST = answer
+        self.wfile.write(f'HTTP/1.1 {status}\r\nContent-Length: {len(data)}\r\n\r\n'.encode() + data)
 
 
 ThreadingTCPServer.allow_reuse_address = True

@@ -5,11 +5,11 @@ import { AvoidedCommands } from './avoided-commands.ts';
 const comparisons = { stable: 0, idle: 0, replicas: 0, rejected: 0, verify: 0, skipped: 0 };
 
 /** A seed with one burst of these kinds. It has failed if it has a symptom. */
-const seed = (kinds: string, symptom?: string, accepted = {}) =>
+const seed = (kinds: string, symptom?: string, accepted = {}, commands = 100) =>
   fakeSeedResult(1, {
     ...(symptom !== undefined && { kind: 'violated', identity: symptom }),
     commandTally: {
-      counts: { commands: 0, accepted, comparisons },
+      counts: { commands, accepted, comparisons },
       bursts: Object.fromEntries(kinds.split(' ').map((kind) => [kind, 1])),
       suspects: kinds.split(' '),
     },
@@ -34,6 +34,14 @@ test('one failure blames nothing, and neither do two with different symptoms', (
 test('the kind that makes up most commands is not blamed', () => {
   const failure = seed('push', 'order', { push: 9, pop: 1 });
   expect(after(failure, failure).kinds).toEqual([]);
+});
+
+test('a kind is sent again once a seed had nothing to send without it', () => {
+  const failure = seed('create', 'order', { create: 1, push: 9 });
+  const avoided = after(failure, failure);
+  expect(avoided.apply({ seed: 1, workload: 'commands' } as never).set).toEqual({ 'workload.avoid': 'create' });
+  avoided.add(seed('setting', undefined, {}, 2));
+  expect(avoided.kinds).toEqual([]);
 });
 
 test('a symptom with two causes blames both', () => {

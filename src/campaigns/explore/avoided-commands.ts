@@ -7,6 +7,7 @@
  * command, another kind explains it better.
  */
 import type { PlanRequest } from '../../run/plan/expand.ts';
+import type { CommandTally } from '../../core/command-tally.ts';
 import { seeded } from '../../core/random.ts';
 import { type SeedResult, isFailing } from '../seed-result.ts';
 
@@ -17,7 +18,10 @@ const minFailures = 2;
 const avoidProbability = 0.75;
 
 /** A kind that makes up more of the accepted commands is never blamed, because a seed would test little without it. */
-const maxShare = 0.5;
+const maxShare = 0.25;
+
+/** A seed that has not failed sends more commands than this, unless its generator is stuck. */
+const minCommands = 20;
 
 /** The kinds of command that were sent just before one failure. */
 type Suspects = readonly string[];
@@ -34,12 +38,16 @@ export class AvoidedCommands {
   readonly #failuresBySymptom = new Map<string | undefined, Suspects[]>();
   /** The kinds that are blamed now, by symptom. */
   readonly #blamed = new Map<string | undefined, readonly string[]>();
+  /** The kinds that the store has accepted in every seed that could send commands. */
+  #universal: readonly string[] | undefined;
+  /** The kinds without which the generator has nothing to draw, as CREATE TABLE is for SQL. They are never left out. */
+  readonly #needed = new Set<string>();
   /** What each seed leaves out. It is fixed when the seed starts, because saving and shrinking must repeat that run. */
   readonly #bySeed = new Map<number, readonly string[]>();
 
   /** The kinds of command that most seeds leave out from now on. */
   get kinds(): readonly string[] {
-    return [...new Set([...this.#blamed.values()].flat())].toSorted();
+    return [...new Set([...this.#blamed.values()].flat())].filter((kind) => !this.#needed.has(kind)).toSorted();
   }
 
   /** The kinds of command that any seed has left out. */
@@ -52,6 +60,7 @@ export class AvoidedCommands {
     if (tally === undefined) return;
     addCounts(this.#bursts, tally.bursts);
     addCounts(this.#accepted, tally.counts.accepted);
+    this.#findNeeded(result, tally);
     if (!isFailing(result)) return;
     const failures = [...(this.#failuresBySymptom.get(identity) ?? []), tally.suspects];
     this.#failuresBySymptom.set(identity, failures);
@@ -65,6 +74,15 @@ export class AvoidedCommands {
     const kinds = this.#bySeed.get(seed) ?? (seeded(seed).fork('avoid').chance(avoidProbability) ? this.kinds : []);
     this.#bySeed.set(seed, kinds);
     return kinds.length === 0 ? request : { ...request, set: { ...set, 'workload.avoid': kinds.join('+') } };
+  }
+
+  /** If a seed had almost no command to send, it needed one of its omitted kinds that all other seeds have used. */
+  #findNeeded(result: SeedResult, { counts }: CommandTally): void {
+    if (counts.commands >= minCommands)
+      this.#universal = (this.#universal ?? Object.keys(counts.accepted)).filter((kind) => kind in counts.accepted);
+    else if (!isFailing(result))
+      for (const kind of this.#bySeed.get(result.seed) ?? [])
+        if (this.#universal?.includes(kind)) this.#needed.add(kind);
   }
 
   /** One symptom may have several causes, so this goes on with the failures that the best kind does not explain. */

@@ -104,7 +104,7 @@ export function collectNotes(
     ...(refusal === null ? [] : [`${capitalize(refusal)}.`]),
     ...(plan.pattern.kind !== 'script' ? upgradeRemarks(injected, plan.nodes) : []),
     ...leaderlessRemarks(injected).concat(membershipRemarks(injected)),
-    ...(failover === null ? [] : [neverFailsOver(test) ? noFailover : failover]),
+    ...(failover === null || workload.hasRounds === true ? [] : [neverFailsOver(test) ? noFailover : failover]),
     ...(plan.pattern.kind !== 'script' && workload.hasRounds !== true ? unservedRemarks(injected) : []),
     ...(plan.pattern.kind !== 'script'
       ? finalReadRemarks({ operations, finalFrom, clients: plan, mayFailOften: workload.mayFailOften === true })

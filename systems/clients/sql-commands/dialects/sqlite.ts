@@ -112,6 +112,9 @@ async function listSchema({ read }: Reader): Promise<readonly SchemaEntry[]> {
   );
 }
 
+/** Names ignore the case of ASCII letters, and the schema may spell one table in several ways. */
+const nameObject = (name: string): string => quoteName(name.replaceAll(/[A-Z]/g, (letter) => letter.toLowerCase()));
+
 const hasRows = ({ type }: SchemaEntry): boolean => type.endsWith('table') || type === 'materialized view';
 
 async function dump(reader: Reader): Promise<Dump> {
@@ -120,7 +123,7 @@ async function dump(reader: Reader): Promise<Dump> {
     entries.flatMap(({ type, name, table, sql }) => {
       // Turso's VACUUM changes the spaces in the text of the schema.
       const text = sql.replaceAll(/\s+/g, ' ').replaceAll(/ ?(\W) ?/g, '$1') || name;
-      const object = quoteName(table);
+      const object = nameObject(table);
       if (type === 'index' || type === 'trigger') return [[object, type === 'index' ? 'indexes' : 'triggers', text]];
       return [
         [object, 'type', type],
@@ -128,7 +131,7 @@ async function dump(reader: Reader): Promise<Dump> {
       ];
     }),
   );
-  for (const name of entries.filter(hasRows).map(({ table }) => quoteName(table)))
+  for (const name of entries.filter(hasRows).map(({ table }) => nameObject(table)))
     objects[name]!['rows'] = await readRows(reader, `SELECT * FROM main.${name}`);
   return objects;
 }
