@@ -90,8 +90,12 @@ export const isFileCommand = (value: unknown): value is FileCommand =>
   typeof value === 'object' && value !== null && Object.keys(value).toSorted().join() === 'command,fileLine';
 
 export interface CommandFile {
-  /** `session` is set if the command changes only its connection. It names the setting or object that it changes. */
-  readonly commands: readonly { readonly value: FileCommand; readonly session?: string }[];
+  /** `session` is set if the command changes only its connection. It names the setting or object that it changes. `ends` names those that the command removes. */
+  readonly commands: readonly {
+    readonly value: FileCommand;
+    readonly session?: string;
+    readonly ends?: readonly string[];
+  }[];
   /** The lines and files that are not sent, each with its position. */
   readonly skipped: readonly string[];
 }

@@ -52,9 +52,13 @@ CREATE TABLE cache (id INT) ENGINE = MEMORY;
 DELIMITER //
 CREATE PROCEDURE fill() BEGIN INSERT INTO t VALUES (@answer, now(), 'why?'); INSERT INTO cache VALUES (1); END//
 DELIMITER ;
-CALL fill();`;
+CALL fill();
+SET autocommit = 0; CREATE TEMPORARY TABLE scratch SELECT 1 AS id; COMMIT;
+CREATE TEMPORARY TABLE ids SELECT 1 AS id;
+INSERT INTO t (id, at) SELECT id, now() FROM ids;
+INSERT INTO t (id, at) SELECT id + 1, now() FROM ids;`;
   using project = new ApiProject({ 'a.sql': sql });
-  const flags = '--env local --node-count 2 --seed 1 --nemesis-interval 1 --set file=a.sql,rounds=7';
+  const flags = '--env local --node-count 2 --seed 1 --nemesis-interval 1 --set file=a.sql,rounds=11';
   const { code, out } = await testCommands(project, example('commands/mariadb.mjs'), flags);
   expect([code, out]).toEqual([0, expect.not.stringContaining('rejected')]);
 });

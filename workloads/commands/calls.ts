@@ -1,4 +1,4 @@
-/** Makes the calls of the workload `commands`, and remembers what their results tell the next round. */
+/** Makes the calls of the workload `commands`, and keeps the state that the next round needs. */
 import { noKey } from '../../src/core/ids.ts';
 import type { Json } from '../../src/core/json.ts';
 import {
@@ -70,7 +70,7 @@ export class Calls {
     return outcome;
   }
 
-  /** Takes a quiet point, and returns whether the run can go on. */
+  /** Waits until the dumps agree, and returns whether the run can go on. */
   *dump(request: Partial<DumpRequest>): Steps<boolean> {
     const outcome = yield dumpCall({ ...this.#request, ...request });
     this.isAfterDump = true;

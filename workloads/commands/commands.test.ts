@@ -125,6 +125,11 @@ describe('the rules', () => {
     ['replicas that are still catching up', [stop(), dump('[1]', { end: 'unsettled', ...diverged })], {}],
     ['a node that may stay down', [stop(), dump('[1]', down)], { mayStayDown: () => true }],
     ['an integrity check that only throws', [dump('[1]', { verified: {}, verifyError: 'no such call' })], {}],
+    [
+      'a last integrity check that throws',
+      [dump('[1]', { verified: { n1: null } }), dump('[1]', { verified: {}, verifyError: 'no' })],
+      {},
+    ],
     ['too few accepted commands', [stop(), dump('[1]')], { isScript: false }],
   ])('are undecided about %s', (_, steps, context) => {
     expect(judge([...start, ...steps], context).valid).toBe('unknown');

@@ -1,4 +1,4 @@
-/** Says what became of the commands of a user's file, and whether enough of them have run. */
+/** Summarizes the rejected, skipped and unsent commands of a user's file, and decides whether enough of them have run. */
 import type { Operation } from 'knossos-ts';
 import { kindOfCommand } from '../../src/core/command-syntax.ts';
 import { formatCount, pluralize } from '../../src/core/format.ts';
@@ -25,7 +25,11 @@ const maxListed = 5;
 const commandOf = ({ input }: Operation): FileCommand => input as unknown as FileCommand;
 
 /** Returns undefined if the run has sent random commands. */
-export function accountForFile(syntax: CommandSyntax, operations: readonly Operation[]): FileAccount | undefined {
+export function accountForFile(
+  syntax: CommandSyntax,
+  operations: readonly Operation[],
+  hasChangedDump: boolean,
+): FileAccount | undefined {
   const summary = operations.find(({ f }) => f === describeCommands)?.input as FileSummary | null | undefined;
   if (summary === undefined || summary === null) return undefined;
   const sent = operations.filter(({ f }) => f === runCommand);
@@ -46,8 +50,9 @@ export function accountForFile(syntax: CommandSyntax, operations: readonly Opera
     ...(unlisted > 0 ? [`The history has the other ${pluralize(unlisted, 'rejection')}.`] : []),
     ...describeSkipped(summary.skipped),
   ];
-  const isMostlyRejected = 2 * rejections.length > summary.commands;
-  const gap = isMostlyRejected ? `the store rejected ${share}, first at ${rejections[0]}` : undefined;
+  const isTooMany = 2 * rejections.length > summary.commands || (rejections.length > 0 && !hasChangedDump);
+  const idle = hasChangedDump ? undefined : 'no command in the file changed the data that is compared';
+  const gap = isTooMany ? `the store rejected ${share}, first at ${rejections[0]}` : idle;
   return { lines, gap: findUnsent(sent.at(-1), answered.size, summary) ?? gap };
 }
 
@@ -59,7 +64,8 @@ function describeSkipped(skipped: readonly string[]): readonly string[] {
 function findUnsent(last: Operation | undefined, answered: number, { commands }: FileSummary): string | undefined {
   if (answered === commands) return undefined;
   const progress = `only ${formatCount(answered)} of the ${pluralize(commands, 'command')} in the file ran`;
-  if (last === undefined || last.type === 'ok') return `${progress} before the run ended. Raise --time-limit`;
+  if (last === undefined || last.type === 'ok')
+    return `${progress} before the run ended. If it reached its time limit, raise --time-limit`;
   const { fileLine } = commandOf(last);
   if (last.type === 'fail') return `${progress}, because no node took the one at ${fileLine}`;
   const wait = Number.isFinite(last.completedAt) ? ` after ${formatElapsed(last.completedAt - last.invokedAt)}` : '';

@@ -12,6 +12,7 @@ function play(texts: readonly string[], rounds: number, outcomes: Outcome[] = []
   const commands = texts.map((command) => ({
     value: { fileLine: 'a:1', command },
     ...(command.includes('=') && { session: command.charAt(0) }),
+    ...(command.startsWith('-') && { ends: [command.slice(1)] }),
   }));
   const plan = { support: {} as CommandSupport, rounds, dump: { settlesFor: 0, within: 0 } };
   const steps = playFile({ commands, skipped: [] }, plan, seeded(1));
@@ -29,6 +30,10 @@ function play(texts: readonly string[], rounds: number, outcomes: Outcome[] = []
 
 test('the last setting of each name is sent again after a fault', () => {
   expect(play(['a=1', 'b=1', 'a=2', 'x'], 5)).toBe('a=1 | a=1 b=1 | a=1 b=1 a=2 | b=1 a=2 x | |');
+});
+
+test('a temporary object that was dropped is not created again', () => {
+  expect(play(['a=1', '-a', 'x'], 3)).toBe('a=1 | a=1 -a | x |');
 });
 
 test('a command that has reached no node is repeated, and one without a reply ends the run', () => {

@@ -21,8 +21,9 @@ export function* playFile({ commands, skipped }: CommandFile, plan: FilePlan, ra
   for (const end of drawEnds(commands.length, plan.rounds, random.fork('cuts'))) {
     // The fault of the previous round may have replaced the connection.
     if (end > start) for (const value of session.values()) if (!(yield* deliver(calls, value))) return;
-    for (const { value, session: name } of commands.slice(start, end)) {
+    for (const { value, session: name, ends = [] } of commands.slice(start, end)) {
       if (!(yield* deliver(calls, value))) return;
+      for (const ended of ends) session.delete(ended);
       if (name === undefined) continue;
       // A map keeps the order of first insertion, but the commands must be repeated in the order of their last use.
       session.delete(name);

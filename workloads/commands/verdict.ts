@@ -41,7 +41,7 @@ export function judgeCommands(
   const ruling = applyRules(operations, run);
   const tally = tallyCommands(support.syntax, operations, ruling);
   const accepted = Object.values(tally.counts.accepted).reduce((sum, count) => sum + count, 0);
-  const file = run.isScript ? undefined : accountForFile(support.syntax, operations);
+  const file = run.isScript ? undefined : accountForFile(support.syntax, operations, hasChanged(dumps));
   const figures = {
     values: tally.counts,
     lines: [
@@ -135,6 +135,9 @@ function findFailedDescribe(operations: readonly Operation[]): string | undefine
   return last === undefined || last.type === 'ok' ? undefined : 'the store could not be asked which commands it has';
 }
 
+const hasChanged = (dumps: readonly Operation[]): boolean =>
+  dumps.some((dump) => !haveSameDigests(pointOf(dumps[0]!).digests, pointOf(dump).digests));
+
 const findLowCount = (accepted: number): string | undefined =>
   accepted < minAccepted
     ? `the store accepted only ${pluralize(accepted, 'command')}, and ${minAccepted} are needed`
@@ -148,17 +151,15 @@ function findGap(
   run: RunContext,
 ): string | undefined {
   if (unsettled !== undefined) return describeUnsettled(unsettled);
-  const [first] = dumps;
-  if (first === undefined) return 'the run took no dump';
-  const verifyError = dumps.map((dump) => pointOf(dump).verifyError).find((error) => error !== undefined);
-  if (counts.verify === 0 && verifyError !== undefined)
-    return `the store's verify always threw: ${shorten(verifyError)}`;
+  if (dumps.length === 0) return 'the run took no dump';
+  const verifyError = dumps.map(pointOf).findLast(({ verified }) => verified !== undefined)?.verifyError;
+  if (verifyError !== undefined) return `the last integrity check could not run: ${shorten(verifyError)}`;
   if (run.isScript)
     return counts.stable + counts.idle + counts.replicas + counts.rejected + counts.verify > 0
       ? undefined
       : 'no dumps were compared';
   if (commandGap !== undefined) return commandGap;
-  if (dumps.every((dump) => haveSameDigests(pointOf(first).digests, pointOf(dump).digests)))
+  if (!hasChanged(dumps))
     return "no command changed the dump. Check that the store's dump returns the data that its commands write";
   if (run.faults.length > 0 && counts.stable === 0)
     return counts.skipped > 0

@@ -52,6 +52,8 @@ export type FileEntry<Command = Json> = { readonly line: number } & (
        * command for each name is sent again after a fault, because the connection may be a new one.
        */
       readonly session?: string;
+      /** The names in `session` whose objects this command removes, so that they are not created again. */
+      readonly ends?: readonly string[];
     }
   /** A short form of a line that is not sent. A pass lists it. */
   | { readonly skipped: string }

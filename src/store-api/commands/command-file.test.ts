@@ -42,7 +42,7 @@ test('a folder is read in the order of its versions, without the files that undo
   const names = ['10/up.sql', '10/down.sql', '2_b.SQL', '2_b.down.sql', '1_countdown.sql', 'notes.md', '.git/a.sql'];
   const folder = save(Object.fromEntries(names.map((name) => [name, 'x'])));
   expect(list(folder)).toEqual(['1_countdown.sql:1 x', '2_b.SQL:1 x', '10/up.sql:1 x']);
-  expect(read(folder).skipped).toEqual(['the files that undo a migration (2)']);
+  expect(read(folder).skipped).toEqual(['2 down migrations']);
 });
 
 test.each([

@@ -3,6 +3,7 @@ import { readFileSync, readdirSync, statSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { formatCommand, kindOfCommand, listPartsOf } from '../../core/command-syntax.ts';
 import { UsageError, isUsageError, messageOf } from '../../core/errors.ts';
+import { pluralize } from '../../core/format.ts';
 import type { Json } from '../../core/json.ts';
 import { type CommandFile, isFileCommand } from '../../core/store-commands.ts';
 import type { CommandHooks } from './command-fields.ts';
@@ -35,7 +36,7 @@ function readCommands(parser: Parser, path: string): CommandFile {
   if (files.reduce((sum, file) => sum + statSync(file.path).size, 0) > maxBytes)
     throw new UsageError(`${path} has more than 16 MiB of commands. Leave out some of the data.`);
   const commands: CommandFile['commands'][number][] = [];
-  const skipped = undoing === 0 ? [] : [`the files that undo a migration (${undoing})`];
+  const skipped = undoing === 0 ? [] : [pluralize(undoing, 'down migration')];
   for (const file of files) {
     const commandsByLine = new Map<number, number>();
     for (const { line, ...entry } of parser.parse(readText(file.path))) {

@@ -3,8 +3,9 @@ import type { SqlError } from 'mariadb';
 import { messageOf } from '../../../src/core/errors.ts';
 import type { Json } from '../../../src/core/json.ts';
 import type { StoreAddress } from '../../../src/store-api/definition.ts';
-import { Redirect, Refused } from '../../../src/store-api/failures.ts';
+import { Redirect, Refused, isRedirect, isRefused } from '../../../src/store-api/failures.ts';
 import { tableOf } from '../sql.ts';
+import type { SqlCommand } from '../sql-commands/command.ts';
 import { mysql as dialect } from '../sql-commands/dialects/mysql.ts';
 import { type SqlFields, sqlCommands } from '../sql-commands/hooks.ts';
 import { LazyConnection } from '../sql-commands/lazy-connection.ts';
@@ -84,11 +85,33 @@ const positionQueries = [
   "show global variables where variable_name in ('gtid_current_pos', 'gtid_executed') and value <> ''",
 ];
 
+/** The bit SERVER_STATUS_IN_TRANS of the status that the server sends with each reply. */
+const inTransaction = 1;
+
 const fields = sqlCommands<CommandClient>({ dialect, query, read });
+
+const ignoreRejection = (error: unknown): void => {
+  if (!isRefused(error)) throw error;
+};
+
+async function run(own: CommandClient, command: SqlCommand, address: StoreAddress): Promise<void> {
+  // A replica that gets statements instead of rows loses a temporary table when it restarts, and then stops replicating.
+  if (command.statements.some((sql) => /^create\s+(?:or\s+replace\s+)?temporary\b/i.test(sql)))
+    await query(own, 'set session binlog_format = row').catch(ignoreRejection);
+  // A transaction is still open if a user's file has turned off autocommit, or if a procedure has started one.
+  const commit = async (): Promise<void> => {
+    const session = await own.session.get();
+    if (((session.connection.info?.status ?? 0) & inTransaction) !== 0) await session.connection.query('commit');
+  };
+  await fields.commands.run(own, command as never, address).then(commit, async (error: unknown) => {
+    if (isRefused(error) && !isRedirect(error)) await commit();
+    throw error;
+  });
+}
 
 export const mysqlCommands: SqlFields<CommandClient> = {
   ...fields,
-  commands: { ...fields.commands, onlyIfNamed: true },
+  commands: { ...fields.commands, run, onlyIfNamed: true },
   async position(own) {
     for (const sql of positionQueries) {
       const [row] = await read(own, sql);

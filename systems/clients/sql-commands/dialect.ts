@@ -35,7 +35,7 @@ export interface SqlDialect {
   /** Matches a user's statement that can run a program, load code, use a file, reach a host or reconfigure the server. */
   readonly unsafe: RegExp;
   /** Matches a user's statement that is skipped, because a correct engine may lose or change data after it. */
-  readonly skipped: RegExp;
+  readonly skipped?: RegExp;
   /** Returns a row for each column of each table. It has the table's name as a statement would write it, and the column's. */
   listColumns(reader: Reader): ReturnType<Query>;
   /** Returns the schema and the rows. A table is named as a statement would write it. */

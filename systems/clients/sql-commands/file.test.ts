@@ -20,6 +20,7 @@ describe('a semicolon does not end a statement', () => {
     ['mysql', `SELECT 'a\\';', "b\\";", \`c;\` # d;\n, 1`],
     ['mysql', '/*!40101 SET NAMES utf8 */'],
     ['mysql', 'CREATE PROCEDURE p() BEGIN IF a THEN SELECT 1; END IF; CASE a WHEN 1 THEN SELECT 2; END CASE; END'],
+    ['sqlite', 'CREATE TRIGGER g AFTER UPDATE OF begin ON t BEGIN UPDATE t SET end = CASE WHEN a THEN 1 END; END'],
     ['sqlite', 'CREATE TRIGGER g AFTER INSERT ON t BEGIN UPDATE [a;] SET append = new.end; END'],
   ])('in %s: %s', (name, statement) => {
     expect(split(name, `${statement};\nSELECT 2`)).toEqual([statement, 'SELECT 2']);
@@ -48,6 +49,8 @@ test('the rows of COPY stay with their statement', () => {
 test.each<[Name, string]>([
   ['postgres', 'BEGIN | SAVEPOINT a | ROLLBACK TO a | COMMIT AND CHAIN | SELECT 1 | END'],
   ['mysql', 'LOCK TABLES t WRITE | INSERT INTO t VALUES (1) | COMMIT | UNLOCK TABLES'],
+  ['mysql', 'SET @old = @@autocommit, @@AUTOCOMMIT=0 | DELETE FROM t | COMMIT'],
+  ['sqlite', 'SAVEPOINT a | SAVEPOINT b | RELEASE b | ROLLBACK TO a | RELEASE "A"'],
   ['sqlite', 'begin immediate | DELETE FROM t | rollback'],
 ])('a transaction of %s is one command: %s', (name, transaction) => {
   expect(split(name, `${transaction.replaceAll(' | ', ';\n')};\nSELECT 2;`)).toEqual([transaction, 'SELECT 2']);
@@ -55,14 +58,15 @@ test.each<[Name, string]>([
 
 test('each entry has its line, and a statement that sets up the connection has a name', () => {
   const text =
-    '-- A title\n\nSET search_path = a;\n\\d t\nSET synchronous_commit = off;\nCREATE TEMP TABLE T (a int); SET LOCAL a = 1;';
+    '-- A title\n\nSET search_path = a;\n\\d t\nSET synchronous_commit = off;\nCREATE TEMP TABLE T (a int); SET LOCAL a = 1; DROP TABLE u, pg_temp.t';
   expect(parse('postgres', `${text}\n-- +goose Down\nDROP TABLE t;`)).toEqual([
-    { line: 3, command: { statements: ['SET search_path = a'] }, session: 'search_path' },
+    { line: 3, command: { statements: ['SET search_path = a'] }, session: 'setting search_path' },
     { line: 4, skipped: '\\d' },
     { line: 5, skipped: 'SET synchronous_commit = off' },
-    { line: 6, command: { statements: ['CREATE TEMP TABLE T (a int)'] }, session: 't' },
+    { line: 6, command: { statements: ['CREATE TEMP TABLE T (a int)'] }, session: 'table t' },
     { line: 6, command: { statements: ['SET LOCAL a = 1'] } },
-    { line: 7, skipped: 'the part that undoes a migration' },
+    { line: 6, command: { statements: ['DROP TABLE u, pg_temp.t'] }, ends: ['table u', 'table t'] },
+    { line: 7, skipped: 'the down migration' },
   ]);
 });
 
@@ -81,6 +85,8 @@ test.each<[Name, string, string]>([
   ['sqlite', "ATTACH 'other.db' AS other;", 'use a file'],
   ['duckdb', "CREATE TABLE t AS FROM 'rows.csv';", 'use a file'],
   ['postgres', "SELECT 'a;\nSELECT 2;", 'never ends'],
+  ['postgres', 'SELECT (1;\nSELECT 2;', 'never ends'],
+  ['mysql', 'SET @a = 1, GLOBAL max_connections = 10;', 'reconfigure'],
   ['postgres', 'BEGIN;\nSELECT 2;', 'Add COMMIT'],
 ])('%s refuses %j with its line', (name, text, phrase) => {
   expect(parse(name, `SELECT 1;\n${text}`).at(-1)).toEqual({ line: 2, problem: expect.stringContaining(phrase) });
@@ -89,4 +95,12 @@ test.each<[Name, string, string]>([
 test('data that only looks like a forbidden statement is sent', () => {
   const insert = "INSERT INTO t VALUES ('copy it to program x', 'dblink')";
   expect(split('postgres', `-- ALTER SYSTEM\n${insert}`)).toEqual([insert]);
+});
+
+test.each<[Name, string]>([
+  ['mysql', 'UPDATE t SET global_id = 1'],
+  ['mysql', "CREATE TABLE t (a int COMMENT 'time to load data')"],
+  ['postgres', 'CREATE TABLE t (dblink_id int)'],
+])('%s sends %s', (name, statement) => {
+  expect(split(name, statement)).toEqual([statement]);
 });

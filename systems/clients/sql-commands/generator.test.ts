@@ -22,7 +22,7 @@ describe.each(Object.entries(sqlDialects))('the grammar of %s', (_, dialect) => 
   });
 
   test("draws single statements that a user's file could have too", () => {
-    const statements = commands.flatMap((command) => command.statements);
+    const statements = commands.flatMap((command) => command.statements).filter((sql) => !sql.startsWith('SAVEPOINT'));
     expect([...parseSql(`${statements.join(';\n')};\n`, dialect)]).toMatchObject(
       statements.map((sql) => ({ command: { statements: [sql] } })),
     );

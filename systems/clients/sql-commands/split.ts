@@ -10,7 +10,7 @@ export type Piece = { readonly line: number; readonly text: string } & (
       /** Like `code`, but every string is empty. */
       readonly outline: string;
     }
-  | { readonly type: 'meta' | 'comment' | 'unclosed' }
+  | { readonly type: 'meta' | 'unclosed' }
 );
 
 const restOfLine = /[^\n]*/y;
@@ -21,12 +21,27 @@ const sendCommand = /\\[gG](?=[ \t]*\n)/y;
 const copyRows = /[^\n]*\n(?:.*?\n)??\\\.(?=\n)/sy;
 const routineTypes = new Set(['TRIGGER', 'FUNCTION', 'PROCEDURE', 'EVENT']);
 
+/** After these tokens, BEGIN is the name of a column or a variable. */
+const beforeName = new Set(['.', ',', '@', '=', 'OF', 'SET', 'SELECT', 'WHERE', 'AND', 'OR', 'BY']);
+/** The END of a block follows one of these. Any other END closes a CASE expression, or is a name. */
+const beforeEnd = new Set([';', 'BEGIN', 'ATOMIC']);
+const otherBlocks = new Set(['IF', 'CASE', 'LOOP', 'WHILE', 'REPEAT']);
+
+/** Returns by how much a token changes the number of open BEGIN blocks. */
+function countBlocks(text: string, [beforeLast, last]: readonly [string, string]): number {
+  if (text === 'BEGIN') return beforeName.has(last) ? 0 : 1;
+  if (text === 'END') return beforeEnd.has(last) ? -1 : 0;
+  // IF and its like do not increase the number, so END IF must not have decreased it.
+  return last === 'END' && beforeEnd.has(beforeLast) && otherBlocks.has(text) ? 1 : 0;
+}
+
 /** The tokens of one statement so far. */
 class Statement {
   readonly line: number;
   readonly #tokens: Token[] = [];
   #firstWord: string | undefined;
-  #lastWord = '';
+  /** The last two tokens that are not blank, in uppercase. */
+  #previous: readonly [string, string] = ['', ''];
   #parentheses = 0;
   /** The number of open blocks. Undefined outside the definition of a routine, where BEGIN starts a transaction. */
   #blocks: number | undefined;
@@ -42,27 +57,15 @@ class Statement {
   }
 
   add(token: Token): void {
-    const previous = this.#tokens.at(-1)?.text;
     this.#tokens.push(token);
-    if (token.type === 'word' && previous !== '.') this.#addWord(token.text.toUpperCase());
-    if (token.type !== 'symbol') return;
-    this.#lastWord = '';
-    this.#hasParenthesis ||= token.text === '(';
-    this.#parentheses += Number(token.text === '(') - Number(token.text === ')');
-  }
-
-  #addWord(word: string): void {
-    const followsEnd = this.#lastWord === 'END';
-    this.#lastWord = word;
-    this.#firstWord ??= word;
-    if (this.#blocks === undefined) {
-      if (this.#firstWord === 'CREATE' && !this.#hasParenthesis && routineTypes.has(word)) this.#blocks = 0;
-      return;
-    }
-    if (this.#parentheses > 0) return;
-    // The blocks that END IF and its like close are not counted, so such a word undoes the effect of its END.
-    const opens = followsEnd ? /^(?:IF|LOOP|WHILE|REPEAT)$/.test(word) : word === 'BEGIN' || word === 'CASE';
-    this.#blocks += Number(opens) - Number(word === 'END');
+    if (isBlank(token.type)) return;
+    const text = token.type === 'word' || token.type === 'symbol' ? token.text.toUpperCase() : '';
+    this.#firstWord ??= text;
+    this.#hasParenthesis ||= text === '(';
+    this.#parentheses += Number(text === '(') - Number(text === ')');
+    if (this.#blocks !== undefined) this.#blocks += this.#parentheses > 0 ? 0 : countBlocks(text, this.#previous);
+    else if (this.#firstWord === 'CREATE' && !this.#hasParenthesis && routineTypes.has(text)) this.#blocks = 0;
+    this.#previous = [this.#previous[1], text];
   }
 
   toPiece(): Extract<Piece, { readonly type: 'statement' }> {
@@ -105,7 +108,8 @@ class Splitter {
       const piece = this.#step();
       if (piece !== undefined) yield piece;
     }
-    if (this.#statement !== undefined) yield this.#statement.toPiece();
+    const last = this.#statement?.toPiece();
+    if (last !== undefined) yield this.#statement?.isNested === true ? { ...last, type: 'unclosed' } : last;
   }
 
   #step(): Piece | undefined {
@@ -126,9 +130,8 @@ class Splitter {
       return { type: 'meta', line, text: this.#take(this.#match(restOfLine) ?? '').trim() };
     const token = readToken(this.#text, this.#at, this.#lexicon);
     this.#take(token.text);
-    if (token.type === 'unclosed' || (token.type === 'comment' && isBetween))
-      return { type: token.type, line, text: token.text };
-    if (token.type !== 'space' || !isBetween) (this.#statement ??= new Statement(line)).add(token);
+    if (token.type === 'unclosed') return { type: 'unclosed', line, text: token.text };
+    if (!isBlank(token.type) || !isBetween) (this.#statement ??= new Statement(line)).add(token);
     return undefined;
   }
 

@@ -3,7 +3,8 @@
  *
  * The generator itself uses the rules `setup`, `statement`, `createTable`, `dropTable`, `begin`, `step`, `savepoint`,
  * `doomed`, `maintenance`, `tableName`, `kind` and `count`. A `step` must be something that a rollback undoes, and
- * `maintenance` must leave the dump as it is. No template may weaken durability, or name a file.
+ * `maintenance` must leave the dump as it is. `doomed` is a statement that will probably be rejected.
+ * No template may weaken durability, or name a file.
  *
  * The kinds of column are i (integer), t (text), r (real), b (bytes), d (date), o (boolean) and j (JSON).
  */

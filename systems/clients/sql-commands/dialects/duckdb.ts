@@ -60,13 +60,14 @@ export const duckdb: SqlDialect = {
   lexicon: { family: 'postgres', metaPrefix: '.' },
   unsafe:
     /^(?:attach|(?:force )?install|load|copy|(?:export|import) database)\b|\b(?:read_\w+|\w+_scan|glob) ?\(|\b(?:from|join) '|\bcreate [a-z ]{0,30}secret\b/i,
-  skipped: /^(?:set|pragma) (?:global )?(?:time ?zone|calendar)\b/i,
   listColumns: ({ read }) =>
     read(
       `SELECT ${nameOf('table_name')}, column_name FROM duckdb_columns() WHERE table_oid IN (SELECT table_oid FROM duckdb_tables())
        ORDER BY 1, column_index`,
     ),
   dump,
-  isInternalError: ({ message }) => /\b(?:INTERNAL|FATAL|Serialization) Error|been invalidated|corrupt/i.test(message),
+  // Only the start of a message counts, because the rest may be a user's text.
+  isInternalError: ({ message }) =>
+    /^(?:\w+ Error: Failed to commit: )?(?:(?:INTERNAL|FATAL|Serialization) Error|IO Error: Corrupt)/i.test(message),
   shell: { command: 'duckdb', isEmbedded: true },
 };

@@ -123,10 +123,10 @@ export const mysql: SqlDialect = {
   grammar,
   lexicon: { family: 'mysql', metaPrefix: '\\' },
   unsafe:
-    /\binto (?:outfile|dumpfile)\b|\bload (?:data|xml)\b|\bload_file\b|\bsoname\b|\binstall (?:plugin|component)\b|\bchange (?:master|replication)\b|\b(?:start|stop|reset) (?:slave|replica|master|group_replication)\b|\bcreate server\b|\bengine\W{1,3}(?:federated|connect|spider|s3|sphinx)|\b(?:data|index) directory\W{1,3}'|^(?:shutdown|restart|clone|system|kill)\b|\bset (?:@@)?(?:global|persist)/i,
-  // An event writes in the background. Without autocommit, a transaction would still be open when the dump is taken.
+    /\binto (?:outfile|dumpfile)\b|\bload (?:data|xml) (?:\w+ ){0,2}infile\b|\bload_file\b|\bsoname\b|\binstall (?:plugin|component)\b|\bchange (?:master|replication)\b|\b(?:start|stop|reset) (?:slave|replica|master|group_replication)\b|\bcreate server\b|\bengine\W{1,3}(?:federated|connect|spider|s3|sphinx)|\b(?:data|index) directory\W{1,3}'|^(?:shutdown|restart|clone|system|kill)\b|^set (?:.{0,500}, ?)?(?:@@)?(?:global|persist(?:_only)?)\b/i,
+  // These settings keep writes from the replicas, and an event writes in the background.
   skipped:
-    /^set (?:session |@@(?:session\.|global\.)?)?(?:sql_log_bin|wsrep_on|autocommit|gtid_purged)\b|^create (?:or replace )?(?:definer ?= ?\S+ )?event\b/i,
+    /^set .{0,500}\b(?:sql_log_bin|wsrep_on|gtid_purged) ?:?=|^create (?:or replace )?(?:definer ?= ?\S+ )?event\b/i,
   listColumns: ({ read }) =>
     read(`SELECT ${nameOf('table_schema', 'table_name')}, column_name FROM information_schema.columns
       WHERE table_schema = database() AND table_name NOT REGEXP '^v[0-9]$' ORDER BY table_name, ordinal_position`),

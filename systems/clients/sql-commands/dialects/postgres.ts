@@ -131,8 +131,9 @@ export const postgres: SqlDialect = {
   grammar,
   lexicon: { family: 'postgres', metaPrefix: '\\' },
   unsafe:
-    /\bcopy\b[^;]{0,2000}?\b(?:from|to) (?:program\b|e?'|\$)|\b(?:dblink\w*|\w+_fdw|lo_(?:im|ex)port|pg_(?:read_\w*file|file_(?:write|rename|unlink)|promote|terminate_backend))\b|\b(?:create|alter) (?:server|subscription|tablespace)\b|\balter system\b|^load\b|\blanguage ['"]?(?:c|pl\w*u|plsh)\b/i,
-  skipped: /^(?:set|alter (?:database|role|user) \S+ set) (?:session |local )?synchronous_commit\b/i,
+    /\bcopy\b[^;]{0,2000}?\b(?:from|to) (?:program\b|e?'|\$)|\bextension (?:if not exists )?"?(?:dblink|\w+_fdw)\b|\b(?:dblink\w*|lo_(?:im|ex)port|pg_(?:read_\w*file|file_(?:write|rename|unlink)|promote|terminate_backend)) ?\(|\b(?:create|alter) (?:server|subscription|tablespace)\b|\balter system\b|^load\b|\blanguage ['"]?(?:c|pl\w*u|plsh)\b/i,
+  skipped:
+    /^(?:set|alter (?:database|role|user) \S+ set) (?:session |local )?synchronous_commit\b|^select \S*set_config ?\('synchronous_commit'/i,
   listColumns: ({ read }) =>
     read(`WITH ${relations} SELECT name, attname FROM relations JOIN pg_attribute ON attrelid = id
       WHERE relkind IN ('r', 'p') AND attnum > 0 AND NOT attisdropped ORDER BY name, attnum`),

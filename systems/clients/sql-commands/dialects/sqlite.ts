@@ -97,6 +97,9 @@ interface SchemaEntry {
   readonly sql: string;
 }
 
+/** The suffixes of the tables of FTS5, FTS4 and R*Tree. */
+const innerTable = /_(?:data|idx|content|docsize|config|segments|segdir|stat|node|parent|rowid)$/;
+
 /** Leaves out the engine's own tables, and those in which a virtual table keeps its data. Maintenance rewrites them. */
 async function listSchema({ read }: Reader): Promise<readonly SchemaEntry[]> {
   const rows = await read("SELECT type, name, tbl_name, coalesce(sql, '') FROM main.sqlite_master");
@@ -106,10 +109,9 @@ async function listSchema({ read }: Reader): Promise<readonly SchemaEntry[]> {
     table,
     sql,
   }));
-  const prefixes = entries.flatMap(({ type, name }) => (type === 'virtual table' ? `${name}_` : []));
-  return entries.filter(
-    ({ table }) => !['sqlite_', '__turso_', ...prefixes].some((prefix) => table.startsWith(prefix)),
-  );
+  const virtual = new Set(entries.flatMap(({ type, name }) => (type === 'virtual table' ? name : [])));
+  const isInner = (table: string): boolean => innerTable.test(table) && virtual.has(table.replace(innerTable, ''));
+  return entries.filter(({ table }) => !/^(?:sqlite_|__turso_)/.test(table) && !isInner(table));
 }
 
 /** Names ignore the case of ASCII letters, and the schema may spell one table in several ways. */
@@ -136,11 +138,17 @@ async function dump(reader: Reader): Promise<Dump> {
   return objects;
 }
 
+/** Only the start of a message counts, because the rest may be a user's text. Turso first names the call that failed. */
+const internalError =
+  /^(?:\w+ failed: )?(?:database disk image is malformed|malformed database schema|file is not a database|fts5: corrupt|corrupt database:|internal error:|i\/o error: short read)/i;
+
 export const sqlite: SqlDialect = {
   grammar: sqliteGrammar,
   lexicon: { family: 'sqlite', metaPrefix: '.' },
   unsafe: /^attach\b|^vacuum\b.{0,200}\binto\b|\bload_extension\b|\b(?:writable_schema|\w+_store_directory)\b/i,
-  skipped: /^pragma (?:\w+\.)?(?:synchronous|ignore_check_constraints|journal_mode\W+(?:off|memory))\b/i,
+  // The integrity check depends on the last two, so it could fail once a restart has reset them.
+  skipped:
+    /^pragma (?:\w+\.)?\W?(?:synchronous|journal_mode\W+(?:off|memory)|ignore_check_constraints|case_sensitive_like)\b/i,
   async listColumns(reader) {
     const rows: string[][] = [];
     for (const { name } of (await listSchema(reader)).filter(({ type }) => type.endsWith('table')))
@@ -154,8 +162,7 @@ export const sqlite: SqlDialect = {
     const problems = (await read('PRAGMA integrity_check')).flat().join('; ');
     return problems === 'ok' ? undefined : problems;
   },
-  isInternalError: ({ message }) =>
-    /malformed(?! JSON| MATCH)|corrupt|internal error|panic|short read|not a database/i.test(message),
+  isInternalError: ({ message }) => internalError.test(message),
   shell: { command: 'sqlite3', isEmbedded: true, check: 'PRAGMA integrity_check' },
 };
 
