@@ -1,7 +1,7 @@
 /** Bugs that others have published, each with a packaged version that has it and the command that finds it. */
 
-/** Where a server comes from: a package of conda-forge, or Debian 12's packages. */
-export type Server = { readonly conda: string } | { readonly debian: readonly string[] };
+/** Where a server comes from: packages of conda-forge with spaces between them, Debian 12's packages, or an embedded engine from npm. */
+export type Server = { readonly conda: string } | { readonly debian: readonly string[] } | { readonly npm: string };
 
 export interface PublishedBug {
   readonly name: string;

@@ -36,10 +36,15 @@ async function install(server: Server): Promise<string> {
     await execa(join(root, '.ci/install-packages'), server.debian, { stderr: 'inherit' });
     return path;
   }
-  const prefix = join(flags.cache, server.conda.replace('=', '-'));
+  if ('npm' in server) {
+    const folder = join(root, 'examples/sweep/embedded');
+    await execa('npm', ['install', '--no-save', '--prefix', folder, server.npm], { stderr: 'inherit' });
+    return path;
+  }
+  const prefix = join(flags.cache, server.conda.replaceAll(/[= ]/g, '-'));
   const options = ['--quiet', '--yes', '--override-channels', '--channel', 'conda-forge', '--prefix', prefix];
   if (!existsSync(join(prefix, 'bin')))
-    await execa('micromamba', ['create', ...options, server.conda], { stderr: 'inherit' });
+    await execa('micromamba', ['create', ...options, ...server.conda.split(' ')], { stderr: 'inherit' });
   return join(prefix, 'bin') + delimiter + path;
 }
 
@@ -76,7 +81,8 @@ async function runHarness(server: Server, command: string, seed: number, seeds: 
   }
 }
 
-const nameServer = (server: Server): string => ('conda' in server ? server.conda : `Debian's ${server.debian[0]}`);
+const nameServer = (server: Server): string =>
+  'debian' in server ? `Debian's ${server.debian[0]}` : 'npm' in server ? server.npm : server.conda;
 
 async function runControl({ server, command, control }: PublishedBug, seed: number): Promise<string> {
   if (control === undefined) return 'none';

@@ -111,7 +111,7 @@ export function withFileCommands<C, Address>(hooks: CommandHooks<C, Address>): C
     isNeutral: (value) => !isFileCommand(value) && hooks.isNeutral?.(value) === true,
     ...(hooks.isAtomic && { isAtomic: (value) => !isFileCommand(value) && hooks.isAtomic?.(value) === true }),
     kindOf: (value) => kindOfCommand(hooks, unwrap(value)),
-    format: (value) => `${formatCommand(hooks, unwrap(value))}${isFileCommand(value) ? ` (${value.fileLine})` : ''}`,
+    format: (value) => `${isFileCommand(value) ? `${value.fileLine}: ` : ''}${formatCommand(hooks, unwrap(value))}`,
     parts: (value) => listPartsOf(hooks, unwrap(value)).slice(1),
     simplify: (value) =>
       (hooks.simplify?.(unwrap(value)) ?? []).map((command) =>

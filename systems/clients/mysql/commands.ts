@@ -19,6 +19,8 @@ export interface CommandClient {
   close(): void;
 }
 
+const end = (session: Session): void => session.close();
+
 export function createConnections(main: Session, address: StoreAddress): Omit<CommandClient, 'isReplica'> {
   const open = (settings: readonly string[]) => async (): Promise<Session> => {
     const session = await connect(address);
@@ -31,7 +33,6 @@ export function createConnections(main: Session, address: StoreAddress): Omit<Co
       throw error;
     }
   };
-  const end = (one: Session): void => one.close();
   const session = new LazyConnection(open([]), end);
   const reader = new LazyConnection(open(["set time_zone = '+00:00', sql_mode = ''"]), end);
   function close(): void {
@@ -79,10 +80,13 @@ async function read(own: CommandClient, sql: string): Promise<readonly Json[][]>
     .catch(reject);
 }
 
-/** The variables with the last transaction of Galera, of MariaDB, and of MySQL if it uses GTIDs. */
-const positionQueries = [
+/**
+ * Returns the queries for the last transaction of Galera, of MariaDB, and of MySQL if it uses GTIDs. A MariaDB replica
+ * has transactions of its own, for example when it has emptied a MEMORY table, and gtid_slave_pos leaves those out.
+ */
+const listPositionQueries = (isReplica: boolean): readonly string[] => [
   "show status where variable_name = 'wsrep_last_committed' and value > 0",
-  "show global variables where variable_name in ('gtid_current_pos', 'gtid_executed') and value <> ''",
+  `show global variables where variable_name in ('gtid_${isReplica ? 'slave' : 'current'}_pos', 'gtid_executed') and value <> ''`,
 ];
 
 /** The bit SERVER_STATUS_IN_TRANS of the status that the server sends with each reply. */
@@ -113,7 +117,7 @@ export const mysqlCommands: SqlFields<CommandClient> = {
   ...fields,
   commands: { ...fields.commands, run, onlyIfNamed: true },
   async position(own) {
-    for (const sql of positionQueries) {
+    for (const sql of listPositionQueries(await own.isReplica())) {
       const [row] = await read(own, sql);
       if (row !== undefined) return row[1];
     }

@@ -1,4 +1,5 @@
 /** The hooks of the workload `commands` for PostgreSQL. */
+import { once } from 'node:events';
 import type { Client, DatabaseError } from 'pg';
 import { messageOf } from '../../../src/core/errors.ts';
 import type { Json } from '../../../src/core/json.ts';
@@ -25,6 +26,8 @@ const readerSettings = `SET search_path = public; SET datestyle = ISO; SET inter
   SET extra_float_digits = 3; SET bytea_output = hex; SET lc_monetary = 'C'; SET quote_all_identifiers = off;
   SET statement_timeout = 0`;
 
+const end = (connection: Client): Promise<void> => connection.end();
+
 export function createConnections(connection: Client, address: StoreAddress): Omit<CommandClient, 'requirePrimary'> {
   async function openReader(): Promise<Client> {
     const reader = await connect(address);
@@ -34,7 +37,6 @@ export function createConnections(connection: Client, address: StoreAddress): Om
     });
     return reader;
   }
-  const end = (one: Client): Promise<void> => one.end();
   const session = new LazyConnection(() => connect(address), end);
   const reader = new LazyConnection(openReader, end);
   function close(): Promise<void> {
@@ -64,16 +66,13 @@ interface CopyConnection {
 
 async function copyRows(session: Client, sql: string, rows: string): Promise<void> {
   const { Query } = await loadPg();
-  await new Promise((resolve, fail) => {
-    const handleCopyInResponse = (connection: CopyConnection): void => {
+  const copy = Object.assign(new Query(sql), {
+    handleCopyInResponse(connection: CopyConnection): void {
       connection.sendCopyFromChunk(Buffer.from(rows));
       connection.endCopyFrom();
-    };
-    session
-      .query(Object.assign(new Query(sql), { handleCopyInResponse }))
-      .on('end', resolve)
-      .on('error', fail);
+    },
   });
+  await once(session.query(copy), 'end');
 }
 
 async function query(own: CommandClient, sql: string): Promise<readonly never[]> {

@@ -34,7 +34,9 @@ export async function readRows({ tryRead }: Reader, select: string, checksum?: s
   if (texts.length <= maxListedRows) return texts.map((text) => JSON.parse(text) as Json);
   const hash = (): string => createHash('sha1').update(texts.join('\n')).digest('base64url').slice(0, 10);
   const [summary] = checksum === undefined ? [[texts.length, hash()]] : ((await tryRead(checksum)) ?? []);
-  return summary === undefined ? 'unreadable' : `${summary.join(' rows with the checksum ')}`;
+  return summary === undefined
+    ? 'unreadable'
+    : `${summary[0] as string} rows with the checksum ${summary[1] as string}`;
 }
 
 /** Quotes a name, unless it is a letter and a number, as the generator's names are. Any other may be a keyword. */

@@ -94,7 +94,7 @@ function findProblem(piece: Piece, { unsafe }: SqlDialect): string | undefined {
   );
 }
 
-/** Yields the statements that are sent, and entries for the other lines. A problem ends the file. */
+/** Yields the statements that are sent, and entries for the other lines. */
 function* screen(text: string, dialect: SqlDialect): Generator<Statement | FileEntry<never>, void> {
   const forward = text.slice(0, undoSection.exec(text)?.index);
   for (const piece of splitSql(forward, dialect.lexicon)) {
@@ -104,8 +104,8 @@ function* screen(text: string, dialect: SqlDialect): Generator<Statement | FileE
       continue;
     }
     const problem = findProblem(piece, dialect);
-    if (problem !== undefined) return yield { line, problem };
-    if (piece.type === 'meta') yield { line, skipped: piece.text.split(/\s/, 1).join() };
+    if (problem !== undefined) yield { line, problem };
+    else if (piece.type === 'meta') yield { line, skipped: piece.text.split(/\s/, 1).join() };
     // An executable comment may have nothing but a command for the shell, as the first line of mariadb-dump has.
     else if (piece.type === 'statement' && !/^(?:\\- enable the sandbox mode)?$/.test(piece.code)) yield piece;
   }

@@ -76,8 +76,6 @@ class Statement {
         .join('')
         .replaceAll(/\s+/g, ' ')
         .trim();
-    const codeOf = ({ type, text }: Token): string =>
-      type === 'body' && text.startsWith('/*') ? text.slice(0, -2).replace(/^\/\*M?!\d*/, ' ') : text;
     return {
       type: 'statement',
       line: this.line,
@@ -87,6 +85,10 @@ class Statement {
     };
   }
 }
+
+/** Returns the text of a token, or the contents of an executable comment. */
+const codeOf = ({ type, text }: Token): string =>
+  type === 'body' && text.startsWith('/*') ? text.slice(0, -2).replace(/^\/\*M?!\d*/, ' ') : text;
 
 const isBlank = (type: Token['type']): boolean => type === 'space' || type === 'comment';
 

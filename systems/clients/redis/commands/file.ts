@@ -51,7 +51,10 @@ export function* parse(text: string): Generator<FileEntry<RedisCommand>, void> {
     if (/^\s*(?:#|$|select\s+0\s*$)/i.test(content)) continue;
     const words = splitWords(content.trim());
     const problem = words === undefined ? 'the quotes are unbalanced. Close them on the same line' : findProblem(words);
-    if (problem !== undefined) return yield { line, problem };
+    if (problem !== undefined) {
+      yield { line, problem };
+      return;
+    }
     const [first = '', ...rest] = words ?? [];
     const name = first.toUpperCase();
     if (transaction === undefined && name === 'MULTI') transaction = { line, commands: [] };

@@ -118,7 +118,7 @@ async function verify({ read, tryRead }: Reader): Promise<string | undefined> {
   const problems = await tryRead(
     `WITH ${relations} SELECT name || ': ' || msg FROM (${tables}) AS t, harness_checks.verify_heapam(id) LIMIT 1`,
   );
-  return problems?.[0]?.join();
+  return problems?.[0]?.[0] as string | undefined;
 }
 
 /**

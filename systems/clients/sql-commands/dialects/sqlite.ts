@@ -159,7 +159,7 @@ export const sqlite: SqlDialect = {
   },
   dump,
   async verify({ read }) {
-    const problems = (await read('PRAGMA integrity_check')).flat().join('; ');
+    const problems = ((await read('PRAGMA integrity_check')).flat() as string[]).join('; ');
     return problems === 'ok' ? undefined : problems;
   },
   isInternalError: ({ message }) => internalError.test(message),
