@@ -38,7 +38,7 @@ test('DELIMITER changes the end of a statement', () => {
 });
 
 test('the rows of COPY stay with their statement', () => {
-  const text = "COPY t (a)\nFROM stdin; -- rows\nit's;\n\\N\n\\.\nCOPY t FROM STDIN;\n\\.\nSELECT 1";
+  const text = "COPY t (a)\nFROM stdin; -- rows\nit's;\n\\N\n\\.\nCOPY t FROM STDIN;\n\\. \nSELECT\u00A01";
   expect(split('postgres', text)).toEqual([
     "COPY t (a) FROM stdin;\nit's;\n\\N\n\\.",
     'COPY t FROM STDIN;\n\\.',

@@ -18,7 +18,7 @@ const delimiterCommand = /delimiter[ \t]+\S+[^\n]*/iy;
 /** A backslash and a g send the statement, as a semicolon does. */
 const sendCommand = /\\[gG](?=[ \t]*\n)/y;
 /** The rows of `COPY ... FROM STDIN` start on the next line. */
-const copyRows = /[^\n]*\n(?:.*?\n)??\\\.(?=\n)/sy;
+const copyRows = /[^\n]*\n(?:.*?\n)??\\\.[ \t]*(?=\n)/sy;
 const routineTypes = new Set(['TRIGGER', 'FUNCTION', 'PROCEDURE', 'EVENT']);
 
 /** After these tokens, BEGIN is the name of a column or a variable. */
@@ -79,7 +79,8 @@ class Statement {
     return {
       type: 'statement',
       line: this.line,
-      text: tokens.map(({ text }) => text).join(''),
+      // SQL that was copied from a web page often has non-breaking spaces, which no engine takes for spaces.
+      text: tokens.map(({ type, text }) => (type === 'space' ? text.replaceAll(/[^\t\n]/g, ' ') : text)).join(''),
       code: join(codeOf),
       outline: join((token) => (token.text.endsWith("'") ? "''" : codeOf(token))),
     };
@@ -144,7 +145,7 @@ class Splitter {
     if (piece === undefined || !/^copy\b.*\bfrom stdin\b/i.test(piece.outline)) return piece;
     const rows = this.#match(copyRows);
     if (rows === undefined) return { type: 'unclosed', line: piece.line, text: piece.text };
-    return { ...piece, text: `${piece.code};${this.#take(rows).slice(rows.indexOf('\n'))}` };
+    return { ...piece, text: `${piece.code};${this.#take(rows).slice(rows.indexOf('\n')).trimEnd()}` };
   }
 
   #match(pattern: RegExp): string | undefined {
