@@ -26,6 +26,7 @@ const longFork =
 const watches = 'test --system etcd --workload watch --node-count 1 --env local --time-limit 10 --set';
 const watchControl = { command: `${watches} compact=puts,progress-fraction=0` };
 const sweep = 'sweep disk --stages 1 --no-shrink --system';
+const commands = 'explore --workload commands --system';
 const natsRace = 'test --system nats --node-count 3 --env local --rate 1000 --time-limit 20';
 
 export const publishedBugs: readonly PublishedBug[] = [
@@ -137,5 +138,41 @@ export const publishedBugs: readonly PublishedBug[] = [
     server: seaweedfs,
     command: `${sweep} examples/sweep/seaweedfs.mjs --site 'sync *.dat'`,
     symptom: { kind: 'case' },
+  },
+  {
+    name: 'valkey-pipeline',
+    source: 'https://github.com/valkey-io/valkey/issues/4531',
+    server: { conda: 'valkey-server=9.1.0' },
+    command: `${commands} redis --keep-going`,
+    symptom: { anomaly: 'unanswered command (pipeline)' },
+  },
+  {
+    name: 'redis-consumer',
+    source: 'https://github.com/redis/redis/issues/6744',
+    server: { conda: 'redis-server=8.8.0' },
+    command: `${commands} redis --keep-going`,
+    symptom: { anomaly: 'replicas differ (stream consumer-name)' },
+  },
+  {
+    name: 'sqlite-savepoint',
+    source: 'https://www.sqlite.org/changes.html',
+    server: { conda: 'python=3.12 libsqlite=3.49.2' },
+    command: `${commands} examples/sweep/embedded/sqlite.mjs --keep-going`,
+    symptom: { anomaly: 'data changed (table indexes)' },
+  },
+  {
+    name: 'duckdb-default',
+    source: 'https://github.com/duckdb/duckdb/issues/18259',
+    server: { npm: '@duckdb/node-api@1.4.0-r.2' },
+    command: `${commands} examples/sweep/embedded/duckdb.mjs`,
+    symptom: { finding: 'no-restart' },
+    control: { server: { npm: '@duckdb/node-api@2.0.0-r.1' } },
+  },
+  {
+    name: 'turso-upsert',
+    source: 'https://github.com/tursodatabase/turso/issues/8718',
+    server: { npm: '@tursodatabase/database@0.8.4' },
+    command: `${commands} examples/sweep/embedded/turso.mjs --keep-going`,
+    symptom: { file: 'insert.rs' },
   },
 ];

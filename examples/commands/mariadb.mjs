@@ -25,6 +25,8 @@ server-id=${name.slice(1)}
 log-bin=binlog
 sync-binlog=1
 relay-log=relay
+# Without this, a replica that is killed while it removes a relay log may not replicate again.
+relay-log-recovery=1
 read-only=${name === primary.name ? 0 : 1}
 character-set-server=utf8mb4
 innodb-log-file-size=8M
