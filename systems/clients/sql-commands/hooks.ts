@@ -43,11 +43,18 @@ export function sqlCommands<C>(engine: SqlEngine<C>): SqlFields<C> {
     const read: Query = (sql) => (engine.read === undefined ? engine.query(client, sql) : engine.read(client, sql));
     return { read, tryRead: (sql) => read(sql).catch(ignoreRejection) };
   }
+  async function prepare(client: C): Promise<void> {
+    for (const sql of dialect.preparation ?? []) await engine.query(client, sql).catch(ignoreRejection);
+  }
+  /** A definition that has replaced the commands with its own has not prepared the check, so that is done after an error. */
+  const verify = async (client: C): Promise<string | undefined> =>
+    await dialect.verify?.(readerOf(client)).catch(async (error: unknown) => {
+      if (dialect.preparation === undefined || isInternalError(error)) throw error;
+      await prepare(client).catch(() => null);
+      return await dialect.verify?.(readerOf(client));
+    });
   const commands: CommandHooks<C, StoreAddress, SqlCommand> = {
-    async describe(client) {
-      for (const sql of dialect.preparation ?? []) await engine.query(client, sql).catch(ignoreRejection);
-      return null;
-    },
+    describe: (client) => prepare(client).then(() => null),
     generator(random) {
       const draw = createGenerator(dialect.grammar, random);
       return (_names, tables: Json) => draw(tables as readonly Table[] | null);
@@ -72,7 +79,7 @@ export function sqlCommands<C>(engine: SqlEngine<C>): SqlFields<C> {
   return {
     commands,
     dump: (client) => dialect.dump(readerOf(client)),
-    ...(dialect.verify && { verify: async (client) => await dialect.verify?.(readerOf(client)) }),
+    ...(dialect.verify && { verify }),
     mayDiffer: dialect.mayDiffer ?? {},
   };
 }
