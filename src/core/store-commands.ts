@@ -34,6 +34,8 @@ export interface CommandSyntax<Command = Json, Description = Json> {
   parts?(command: Command): readonly Command[];
   /** Whether to take dumps just before and after this command, because it will probably change nothing. Default: false. */
   dumpsAround?(command: Command): boolean;
+  /** Set if a correct store may take any time for a command, so that a missing reply is no failure. Default: false. */
+  readonly mayBeSlow?: boolean;
   /** Returns a shell script that repeats a failure without harness, for `bug-report.md`. */
   script?(failure: CommandFailure<Command>): string;
   /** Set if `harness explore` must use these commands only with `--workload commands`. Default: false. */

@@ -291,6 +291,7 @@ const commandKinds: { readonly [field in keyof Required<NonNullable<StoreDefinit
   parse: 'function',
   fileSuffix: 'string',
   script: 'function',
+  mayBeSlow: 'boolean',
   onlyIfNamed: 'boolean',
 };
 

@@ -39,7 +39,7 @@ const changed = dump('[2]', { changes: [difference] });
 type Step = Partial<Record<'output' | 'fault', unknown> & { f: string; type: string; seconds: number }>;
 
 /** Starts a step every 100 seconds. */
-function judge(steps: readonly Step[], context = {}) {
+function judge(steps: readonly Step[], context = {}, mayBeSlow = false) {
   const timed = steps.map((step, index) => ({ ...step, index, at: 100 * index * second }));
   const operations = timed
     .filter(({ fault }) => fault === undefined)
@@ -77,7 +77,11 @@ function judge(steps: readonly Step[], context = {}) {
     isScript: true,
     timeout: 15 * second,
   };
-  return judgeCommands(support, operations as Operation[], { ...run, ...context } as never);
+  return judgeCommands(
+    { ...support, syntax: { ...support.syntax, mayBeSlow } },
+    operations as Operation[],
+    { ...run, ...context } as never,
+  );
 }
 
 const start = [dump('[]'), command(), dump('[1]')];
@@ -139,6 +143,10 @@ describe('the rules', () => {
     const result = judge([...start, stop(), changed, dump('[2]', { verified: { n1: 'a wrong count' } })]);
     expect(result).toMatchObject({ violation: { otherNames: ['failed integrity check'] } });
   });
+});
+
+test('a missing reply is no failure if the commands may be slow', () => {
+  expect(judge([...start, { ...timedOut, seconds: 15 }, dump('[1]')], {}, true).valid).toBe(true);
 });
 
 test('a run is inconclusive if commands were sent during its only fault', () => {

@@ -50,8 +50,8 @@ export const resultOf = (command: Operation): CommandResult => command.output as
 
 export const isAccepted = (command: Operation): boolean => command.type === 'ok' && !isRejected(resultOf(command));
 
-export function applyRules(operations: readonly Operation[], run: RunContext): Ruling {
-  const judge = new Judge(run);
+export function applyRules(operations: readonly Operation[], run: RunContext, mayBeSlow: boolean): Ruling {
+  const judge = new Judge(run, mayBeSlow);
   let busyUntil = -1;
   for (const [index, operation] of operations.entries()) {
     const isAlone = busyUntil < operation.called && (operations[index + 1]?.called ?? Infinity) > operation.returned;
@@ -67,6 +67,7 @@ class Judge implements Ruling {
   readonly counts = { stable: 0, idle: 0, replicas: 0, rejected: 0, verify: 0, skipped: 0 };
   unsettled: Operation | undefined;
   readonly #run: RunContext;
+  readonly #mayBeSlow: boolean;
   /** The last quiet point at which all nodes agreed. */
   #previous: Operation | undefined;
   /** The commands since then that reached a node. */
@@ -74,8 +75,9 @@ class Judge implements Ruling {
   /** The commands with an unknown outcome that may still take effect. */
   #lingering: Operation[] = [];
 
-  constructor(run: RunContext) {
+  constructor(run: RunContext, mayBeSlow: boolean) {
     this.#run = run;
+    this.#mayBeSlow = mayBeSlow;
   }
 
   addCommand(command: Operation): void {
@@ -89,7 +91,7 @@ class Judge implements Ruling {
     }
     this.#lingering.push(command);
     // A user's command may rightly take any time.
-    if (isFileCommand(command.input)) return;
+    if (this.#mayBeSlow || isFileCommand(command.input)) return;
     // A store may still be recovering after a fault has healed, so only a quiet point shows that it is healthy again.
     const healthySince = this.#previous && pointOf(this.#previous).since;
     const isHealthy = healthySince !== undefined && this.#faultsIn(healthySince, command.completedAt).length === 0;

@@ -38,7 +38,7 @@ export function judgeCommands(
   const dumps = operations.filter(({ f, type }) => f === readDump && type === 'ok');
   const commands = operations.filter(({ f }) => f === runCommand);
   rejectBadHooks(dumps, commands, run);
-  const ruling = applyRules(operations, run);
+  const ruling = applyRules(operations, run, support.syntax.mayBeSlow === true);
   const tally = tallyCommands(support.syntax, operations, ruling);
   const accepted = Object.values(tally.counts.accepted).reduce((sum, count) => sum + count, 0);
   const file = run.isScript ? undefined : accountForFile(support.syntax, operations, hasChanged(dumps));

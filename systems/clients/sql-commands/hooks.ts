@@ -68,6 +68,8 @@ export function sqlCommands<C>(engine: SqlEngine<C>): SqlFields<C> {
     isNeutral: ({ isNeutral }) => isNeutral === true,
     dumpsAround: ({ isChecked }) => isChecked === true,
     isInternalError,
+    // The time of a statement depends on the size of its tables, on triggers, and on settings such as a tiny cache.
+    mayBeSlow: true,
     kindOf,
     format,
     parts: listParts,
