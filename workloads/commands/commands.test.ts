@@ -145,8 +145,22 @@ describe('the rules', () => {
   });
 });
 
-test('a missing reply is no failure if the commands may be slow', () => {
-  expect(judge([...start, { ...timedOut, seconds: 15 }, dump('[1]')], {}, true).valid).toBe(true);
+describe('a missing reply to a command that may be slow', () => {
+  const unanswered = [...start, { ...timedOut, seconds: 15 }];
+
+  test('is listed by the pass if the node gives a dump afterwards', () => {
+    const { valid, figures } = judge([...unanswered, dump('[1]')], {}, true);
+    expect(valid).toBe(true);
+    expect(figures.lines).toContainEqual(expect.stringMatching(/^No reply within 15.* s, .*push/));
+  });
+
+  test('is named as a possible hang if the node gives no dump either', () => {
+    const silent = { end: 'deadline', nodes: ['n2'], absent: [{ node: 'n1', error: 'no reply', isRefused: false }] };
+    expect(judge([...unanswered, dump('[1]', silent)], {}, true)).toMatchObject({
+      valid: 'unknown',
+      summary: expect.stringMatching(/^n1 may hang: for 101 s, .*push/),
+    });
+  });
 });
 
 test('a run is inconclusive if commands were sent during its only fault', () => {

@@ -13,6 +13,7 @@ import type { Comparisons } from '../../src/core/command-tally.ts';
 import type { PastFault, RunContext } from '../../src/generators/workload.ts';
 import {
   type CommandResult,
+  type CommandSyntax,
   type Difference,
   type QuietPoint,
   isFileCommand,
@@ -42,6 +43,8 @@ export interface Ruling {
   readonly counts: Comparisons;
   /** The first quiet point at which the cluster did not settle, although no rule blames the store for that. */
   readonly unsettled: Operation | undefined;
+  /** The commands that a healthy store did not answer in time, but that may rightly take that long. */
+  readonly slow: readonly Operation[];
 }
 
 export const pointOf = (dump: Operation): QuietPoint => dump.output as unknown as QuietPoint;
@@ -50,8 +53,12 @@ export const resultOf = (command: Operation): CommandResult => command.output as
 
 export const isAccepted = (command: Operation): boolean => command.type === 'ok' && !isRejected(resultOf(command));
 
-export function applyRules(operations: readonly Operation[], run: RunContext, mayBeSlow: boolean): Ruling {
-  const judge = new Judge(run, mayBeSlow);
+/** Only a generator's author knows how long its commands can take, and nobody knows that for a user's file. */
+const mayBeSlow = (syntax: CommandSyntax, { input }: Operation): boolean =>
+  syntax.mayBeSlow === true || isFileCommand(input);
+
+export function applyRules(operations: readonly Operation[], run: RunContext, syntax: CommandSyntax): Ruling {
+  const judge = new Judge(run, syntax);
   let busyUntil = -1;
   for (const [index, operation] of operations.entries()) {
     const isAlone = busyUntil < operation.called && (operations[index + 1]?.called ?? Infinity) > operation.returned;
@@ -66,8 +73,9 @@ class Judge implements Ruling {
   readonly breaches: Breach[] = [];
   readonly counts = { stable: 0, idle: 0, replicas: 0, rejected: 0, verify: 0, skipped: 0 };
   unsettled: Operation | undefined;
+  readonly slow: Operation[] = [];
   readonly #run: RunContext;
-  readonly #mayBeSlow: boolean;
+  readonly #syntax: CommandSyntax;
   /** The last quiet point at which all nodes agreed. */
   #previous: Operation | undefined;
   /** The commands since then that reached a node. */
@@ -75,9 +83,9 @@ class Judge implements Ruling {
   /** The commands with an unknown outcome that may still take effect. */
   #lingering: Operation[] = [];
 
-  constructor(run: RunContext, mayBeSlow: boolean) {
+  constructor(run: RunContext, syntax: CommandSyntax) {
     this.#run = run;
-    this.#mayBeSlow = mayBeSlow;
+    this.#syntax = syntax;
   }
 
   addCommand(command: Operation): void {
@@ -90,13 +98,12 @@ class Judge implements Ruling {
       return;
     }
     this.#lingering.push(command);
-    // A user's command may rightly take any time.
-    if (this.#mayBeSlow || isFileCommand(command.input)) return;
     // A store may still be recovering after a fault has healed, so only a quiet point shows that it is healthy again.
     const healthySince = this.#previous && pointOf(this.#previous).since;
     const isHealthy = healthySince !== undefined && this.#faultsIn(healthySince, command.completedAt).length === 0;
-    if (isHealthy && command.completedAt - command.invokedAt >= this.#run.timeout && this.#mustServe(command))
-      this.breaches.push({ rule: 'unanswered', offending: command });
+    if (!isHealthy || command.completedAt - command.invokedAt < this.#run.timeout || !this.#mustServe(command)) return;
+    if (mayBeSlow(this.#syntax, command)) this.slow.push(command);
+    else this.breaches.push({ rule: 'unanswered', offending: command });
   }
 
   addDump(dump: Operation): void {

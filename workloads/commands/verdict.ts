@@ -28,6 +28,7 @@ import { type Breach, type Ruling, applyRules, haveSameDigests, isAccepted, poin
 const minAccepted = 20;
 const maxTextLength = 200;
 const maxErrorWords = 12;
+const maxSlowListed = 3;
 
 /** @throws UsageError if a hook of the definition has a bug. */
 export function judgeCommands(
@@ -38,7 +39,7 @@ export function judgeCommands(
   const dumps = operations.filter(({ f, type }) => f === readDump && type === 'ok');
   const commands = operations.filter(({ f }) => f === runCommand);
   rejectBadHooks(dumps, commands, run);
-  const ruling = applyRules(operations, run, support.syntax.mayBeSlow === true);
+  const ruling = applyRules(operations, run, support.syntax);
   const tally = tallyCommands(support.syntax, operations, ruling);
   const accepted = Object.values(tally.counts.accepted).reduce((sum, count) => sum + count, 0);
   const file = run.isScript ? undefined : accountForFile(support.syntax, operations, hasChanged(dumps));
@@ -47,6 +48,7 @@ export function judgeCommands(
     lines: [
       ...describeCommandCounts(tally.counts),
       ...(file?.lines ?? []),
+      ...ruling.slow.slice(0, maxSlowListed).map((command) => describeSlow(support.syntax, command)),
       ...describeOmissions(support, operations, dumps),
     ],
   };
@@ -62,6 +64,7 @@ export function judgeCommands(
   }
   const gap =
     findFailedDescribe(operations) ??
+    findPossibleHang(support.syntax, ruling) ??
     findGap(ruling, file === undefined ? findLowCount(accepted) : file.gap, dumps, run);
   const summary = gap ?? `no difference in the dumps after ${pluralize(accepted, 'accepted command')}`;
   return { valid: gap === undefined ? true : 'unknown', summary, figures, steps, tally };
@@ -127,6 +130,18 @@ function describeOmissions(
   return Object.entries(lists).flatMap(([title, items]) =>
     items.length === 0 ? [] : `${title}: ${[...new Set(items)].join(', ')}.`,
   );
+}
+
+const describeSlow = (syntax: CommandSupport['syntax'], command: Operation): string =>
+  `No reply within ${formatElapsed(command.completedAt - command.invokedAt)}, which is allowed for this command: “${shorten(formatCommand(syntax, command.input as Json))}”.`;
+
+/** Names the command after which its node gave neither a reply nor a dump. Only more time can tell a hang from slow work. */
+function findPossibleHang(syntax: CommandSupport['syntax'], { slow, unsettled }: Ruling): string | undefined {
+  if (unsettled === undefined) return undefined;
+  const command = slow.findLast(({ called }) => called < unsettled.called);
+  if (command === undefined || !pointOf(unsettled).absent.some(({ node }) => node === command.node)) return undefined;
+  const time = formatElapsed(unsettled.completedAt - command.invokedAt);
+  return `${command.node} may hang: for ${time}, it gave neither a dump nor a reply to “${shorten(formatCommand(syntax, command.input as Json))}”. To see whether that command is only slow, raise --attempt-timeout and --operation-timeout`;
 }
 
 /** Without a description, the run sends no command. The report lists the error of the calls. */
