@@ -2,15 +2,9 @@
 // the rows of unlogged tables, and this definition takes that exception away. It needs Debian's package postgresql.
 import { randomBytes } from 'node:crypto';
 import { clients, defineStore } from 'harness-ts';
+import { withLogin } from './login.mjs';
 
 const environment = { PGUSER: 'postgres', PGPASSWORD: randomBytes(16).toString('hex') };
-
-/** The client takes its login from the variables of a node. */
-const logIn = (address) => ({
-  ...address,
-  environment,
-  nodes: address.nodes.map((node) => ({ ...node, environment })),
-});
 
 // PostgreSQL refuses to run as root.
 const startScript = ([host, port]) => `set -e
@@ -30,14 +24,11 @@ exec postgres -D data -h ${host} -p ${port} -c unix_socket_directories= -c dynam
 `;
 
 export default defineStore({
-  ...clients.postgres,
+  ...withLogin(clients.postgres, environment),
   name: 'durable-postgres',
   title: 'PostgreSQL',
   mayDiffer: {},
   commands: { ...clients.postgres.commands, onlyIfNamed: false },
-  client: (address) => clients.postgres.client(logIn(address)),
-  setup: (client, address) => clients.postgres.setup(client, logIn(address)),
-  teardown: (client, address) => clients.postgres.teardown(client, logIn(address)),
   nodeCount: 1,
   ports: { client: 5432 },
   files: ({ client }) => ({ 'start.sh': startScript(client.split(':')) }),

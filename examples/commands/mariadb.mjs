@@ -1,16 +1,10 @@
 // A MariaDB primary with asynchronous replicas, for the workload commands. It needs the package mariadb-server.
 import { randomBytes } from 'node:crypto';
 import { clients, defineStore } from 'harness-ts';
+import { withLogin } from './login.mjs';
 
 const password = randomBytes(16).toString('hex');
 const environment = { MARIADB_ROOT_USER: 'harness', MARIADB_ROOT_PASSWORD: password, MARIADB_DATABASE: 'test' };
-
-/** The client takes its login from the variables of a node. */
-const logIn = (address) => ({
-  ...address,
-  environment,
-  nodes: address.nodes.map((node) => ({ ...node, environment })),
-});
 
 function settings({ name, folder, client }, [primary]) {
   const [host, port] = client.split(':');
@@ -57,14 +51,11 @@ exec mariadbd "$@"
 }
 
 export default defineStore({
-  ...clients.mysql,
+  ...withLogin(clients.mysql, environment),
   name: 'mariadb',
   title: 'MariaDB',
   // This makes commands the default workload, so the definition needs no claim.
   commands: { ...clients.mysql.commands, onlyIfNamed: false },
-  client: (address) => clients.mysql.client(logIn(address)),
-  setup: (client, address) => clients.mysql.setup(client, logIn(address)),
-  teardown: (client, address) => clients.mysql.teardown(client, logIn(address)),
   ports: { client: 3306 },
   startWithin: 90,
   files: (me, all) => ({ 'my.cnf': settings(me, all), 'start.sh': startScript(me, all) }),
