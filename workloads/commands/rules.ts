@@ -182,9 +182,9 @@ class Judge implements Ruling {
   }
 
   /**
-   * Whether the store must have been responsive during an operation. Some faults may slow down even a correct store. A
-   * crash is reported by itself, so that different crashes stay different symptoms. An operation that was still open when
-   * the run ended proves nothing, and its `completedAt` is Infinity.
+   * Whether the store must have been responsive during an operation. Some faults may slow down even a correct store. It
+   * returns false after a node has crashed, because the crash is reported separately with its own symptom. An operation
+   * that was still open when the run ended proves nothing, and its `completedAt` is Infinity.
    */
   #mustServe({ completedAt }: Operation): boolean {
     if (completedAt >= this.#run.crashedAt) return false;

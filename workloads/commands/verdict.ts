@@ -24,7 +24,7 @@ import { listSteps } from './steps.ts';
 import { tallyCommands } from './tally.ts';
 import { type Breach, type Ruling, applyRules, haveSameDigests, isAccepted, pointOf, resultOf } from './rules.ts';
 
-/** A run with fewer accepted commands is inconclusive, unless it follows a script. */
+/** A run with fewer accepted commands is inconclusive, unless it follows a script or sends a user's file. */
 const minAccepted = 20;
 const maxTextLength = 200;
 const maxErrorWords = 12;
@@ -72,7 +72,10 @@ export function judgeCommands(
 
 const shorten = (text: string): string => (text.length > maxTextLength ? `${text.slice(0, maxTextLength)}...` : text);
 
-/** A dump that is unstable or differs between nodes before any command or fault cannot be the store's failure. */
+/**
+ * Reports a mistake in the definition if a dump keeps changing before the first fault, or if the nodes' dumps differ
+ * before any command or fault.
+ */
 function rejectBadHooks(dumps: readonly Operation[], commands: readonly Operation[], { faults }: RunContext): void {
   const mistake = dumps.map(pointOf).find((point) => point.mistake !== undefined)?.mistake;
   if (mistake !== undefined) throw new UsageError(`The store's ${mistake}.`);
@@ -133,7 +136,7 @@ function describeOmissions(
 }
 
 const describeSlow = (syntax: CommandSupport['syntax'], command: Operation): string =>
-  `No reply within ${formatElapsed(command.completedAt - command.invokedAt)}, which is allowed for this command: “${shorten(formatCommand(syntax, command.input as Json))}”.`;
+  `The command “${shorten(formatCommand(syntax, command.input as Json))}” had no reply within ${formatElapsed(command.completedAt - command.invokedAt)}. This is not a violation, because it may only be slow.`;
 
 /** Names the command after which its node gave neither a reply nor a dump. Only more time can tell a hang from slow work. */
 function findPossibleHang(syntax: CommandSupport['syntax'], { slow, unsettled }: Ruling): string | undefined {

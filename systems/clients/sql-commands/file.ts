@@ -84,13 +84,13 @@ function findProblem(piece: Piece, { unsafe }: SqlDialect): string | undefined {
     return `“${shorten(piece.text)}” is a command for the database's shell, and not SQL. Remove it, or write out the SQL that it stands for`;
   if (piece.type !== 'statement') return undefined;
   if (/^source /i.test(piece.code))
-    return `“${shorten(piece.code)}” is a command for the database's shell, and not SQL. Put both files in one folder`;
+    return `“${shorten(piece.code)}” is a command for the database's shell, and not SQL. Remove this line, put both files in one folder, and pass that folder with --set file=PATH`;
   // A string is only data in these statements. In the others, it may be the body of a function or a prepared statement.
   const isData = /^(?:insert|replace|update|delete|comment|copy)\b/i.test(piece.code);
   const found = unsafe.exec(isData ? piece.outline : piece.code)?.[0];
   return (
     found &&
-    `“${shorten(found)}” can run a program, use a file, reach another host or reconfigure the database. Remove the statement`
+    `“${shorten(found)}” can run a program, load code, use a file, reach another host or reconfigure the database. Remove the statement`
   );
 }
 

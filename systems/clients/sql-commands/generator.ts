@@ -90,7 +90,7 @@ class Expansion {
   #depth = 0;
 
   readonly #pickers: Readonly<Record<string, () => string>> = {
-    /** The current table, another one, and another one that becomes the current table. */
+    /** `table` is the current table, and `other` a random one. `switch` picks a random table and makes it the current one. */
     table: () => this.#table.name,
     other: () => this.#pickTable().name,
     switch: () => (this.#table = this.#pickTable()).name,

@@ -46,7 +46,10 @@ export function sqlCommands<C>(engine: SqlEngine<C>): SqlFields<C> {
   async function prepare(client: C): Promise<void> {
     for (const sql of dialect.preparation ?? []) await engine.query(client, sql).catch(ignoreRejection);
   }
-  /** A definition that has replaced the commands with its own has not prepared the check, so that is done after an error. */
+  /**
+   * A definition that replaces `commands` never runs the dialect's `preparation`. If the integrity check throws an
+   * ordinary error, this function therefore runs the preparation, and tries once more.
+   */
   const verify = async (client: C): Promise<string | undefined> =>
     await dialect.verify?.(readerOf(client)).catch(async (error: unknown) => {
       if (dialect.preparation === undefined || isInternalError(error)) throw error;
