@@ -51,46 +51,32 @@ async function install(server: Server): Promise<string> {
 const splitWords = (command: string): readonly string[] =>
   Array.from(command.matchAll(/'([^']*)'|\S+/g), ([word, quoted]) => quoted ?? word);
 
-const listFailures = (store: string, firstSeed: number) =>
-  runFolders(store).flatMap(({ name }) =>
-    (ignoreErrors(() => readSymptoms(join(store, name)).symptoms) ?? []).map((symptom) => ({
-      symptom,
-      seed: peekPlan(join(store, name))?.seed ?? firstSeed,
-    })),
-  );
-
-const hasSymptom = (bug: PublishedBug, symptom: object): boolean =>
-  Object.entries(bug.symptom).every(([field, value]) => Reflect.get(symptom, field) === value);
-
-const pollMs = 2000;
-
-/**
- * Runs harness until it ends, has used the budget, or has found the bug despite `--keep-going`. Races between real
- * processes need more than one CPU.
- */
-async function runHarness(bug: PublishedBug, seed: number, seeds: number) {
-  const { server, command } = bug;
-  const PATH = await install(server);
-  const store = mkdtempSync(join(tmpdir(), 'harness-published-'));
-  let poll: NodeJS.Timeout | undefined;
+/** Runs harness until it ends or has used the budget. Races between real processes need more than one CPU. */
+async function runHarness(server: Server, command: string, seed: number, seeds: number) {
+  const [PATH, store] = [await install(server), mkdtempSync(join(tmpdir(), 'harness-published-'))];
   try {
     const search = command.startsWith('explore') ? ['--no-shrink', '--jobs', '1', '--seeds', String(seeds)] : [];
     const args = [...splitWords(command), ...search, '--seed', String(seed), '--store', store];
-    const running = execa('python3', ['bench/cpu-budget.py', '--all-cpus', flags.seconds, 'bin/harness', ...args], {
-      cwd: root,
-      env: { PATH },
-      stdio: ['ignore', 'pipe', 'pipe', 'pipe'],
-    });
-    if (command.includes('--keep-going'))
-      poll = setInterval(() => {
-        if (listFailures(store, seed).some(({ symptom }) => hasSymptom(bug, symptom))) running.kill('SIGINT');
-      }, pollMs);
-    const { stdio, stderr } = await running;
+    const { stdio, stderr } = await execa(
+      'python3',
+      ['bench/cpu-budget.py', '--all-cpus', flags.seconds, 'bin/harness', ...args],
+      {
+        cwd: root,
+        env: { PATH },
+        stdio: ['ignore', 'pipe', 'pipe', 'pipe'],
+      },
+    );
     const [cpuSeconds, exitCode] = stdio[3].split(' ').map(Number);
     if (Number(exitCode) > 2) throw new Error(`harness ${command} could not run:\n${stderr}`);
-    return { cpuSeconds, exitCode, failures: exitCode === 1 ? listFailures(store, seed) : [] };
+    const runs = exitCode === 1 ? runFolders(store).map(({ name }) => join(store, name)) : [];
+    const failures = runs.flatMap((run) =>
+      (ignoreErrors(() => readSymptoms(run).symptoms) ?? []).map((symptom) => ({
+        symptom,
+        seed: peekPlan(run)?.seed ?? seed,
+      })),
+    );
+    return { cpuSeconds, exitCode, failures };
   } finally {
-    clearInterval(poll);
     rmSync(store, { recursive: true, force: true });
   }
 }
@@ -98,10 +84,9 @@ async function runHarness(bug: PublishedBug, seed: number, seeds: number) {
 const nameServer = (server: Server): string =>
   'debian' in server ? `Debian's ${server.debian[0]}` : 'npm' in server ? server.npm : server.conda;
 
-async function runControl(bug: PublishedBug, seed: number): Promise<string> {
-  const { command, control } = bug;
+async function runControl({ server, command, control }: PublishedBug, seed: number): Promise<string> {
   if (control === undefined) return 'none';
-  const { exitCode } = await runHarness({ ...bug, ...control }, seed, 1);
+  const { exitCode } = await runHarness(control.server ?? server, control.command ?? command, seed, 1);
   if (exitCode !== 0) process.exitCode = 1;
   const added = control.command?.split(' ').filter((word) => !command.split(' ').includes(word)) ?? [];
   const name = control.server === undefined ? `\`${added.join(' ')}\`` : nameServer(control.server);
@@ -109,14 +94,18 @@ async function runControl(bug: PublishedBug, seed: number): Promise<string> {
 }
 
 async function measure(bug: PublishedBug, first: number): Promise<readonly string[]> {
-  const { cpuSeconds = 0, failures } = await runHarness(bug, first, 100_000);
-  const found = failures.find(({ symptom }) => hasSymptom(bug, symptom));
+  const { cpuSeconds = 0, failures } = await runHarness(bug.server, bug.command, first, 100_000);
+  const found = failures.find(({ symptom }) =>
+    Object.entries(bug.symptom).every(([field, value]) => Reflect.get(symptom, field) === value),
+  );
+  // With --keep-going, a search uses its whole budget, so the time is only an upper bound.
+  const bound = found === undefined ? 'missed in ' : bug.command.includes('--keep-going') ? 'within ' : '';
   const other = failures[0] === undefined ? '' : `, but found ${describeSymptom(failures[0].symptom)}`;
   return [
     `[${bug.name}](${bug.source})`,
     nameServer(bug.server),
     `\`${bug.command} --seed ${first}\``,
-    `${found === undefined ? 'missed in ' : ''}${cpuSeconds.toFixed(0)} s${found === undefined ? other : ''}`,
+    `${bound}${cpuSeconds.toFixed(0)} s${found === undefined ? other : ''}`,
     found === undefined ? 'not run' : await runControl(bug, found.seed),
   ];
 }
