@@ -66,5 +66,6 @@ export const converge: Workload = {
       Array.from({ length: keyCount(values) }, () => 0),
       Number(values['write-fraction']),
     ),
+  hasRepeatableFinal: true,
   final: ({ values }) => finalReads({ newest: keyCount(values), sample: 0, repeats: 10 }),
 };

@@ -60,6 +60,7 @@ export const counter: Workload = {
       change: { f: 'increment', input: (_count, random) => 1 + random.below(Number(values['max-increment'])) },
     });
   },
+  hasRepeatableFinal: true,
   final: ({ values, convergesWithin }) =>
     settledReads({
       ...recentKeys(values),

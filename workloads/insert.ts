@@ -65,5 +65,6 @@ export const insert: Workload = {
       change: { f: 'insert', input: (count) => count },
     });
   },
+  hasRepeatableFinal: true,
   final: ({ values }) => finalReads(recentKeys(values)),
 };

@@ -55,6 +55,13 @@ const options: readonly OptionDefinition[] = [
     fallback: 0,
     range: [0, 1_000_000],
   },
+  {
+    name: 'large-value-bytes',
+    summary:
+      "Size of every third value of a key, so that it overflows a store's buffers. With 0, it has value-bytes too.",
+    fallback: 0,
+    range: [0, 1_000_000],
+  },
 ];
 
 interface Weights {
@@ -200,6 +207,8 @@ export const register: Workload = {
     const { read, write, cas, delete: deletes } = parseWeights(values);
     if (deletes > 0 && write === 0)
       throw new UsageError('delete needs a written value to remove. Set the weight of write above 0.');
+    if (Number(values['large-value-bytes'] ?? 0) > 0 && number(values, 'value-bytes') === 0)
+      throw new UsageError('large-value-bytes needs padded values. Set value-bytes above 0.');
     if (read === 0 && usesScans(values))
       throw new UsageError('Scans replace the reads, so there would be none. Set the weight of read above 0.');
     if (read + write + cas === 0)
@@ -230,5 +239,6 @@ export const register: Workload = {
     usesScans(values)
       ? ['Before the final phase, each read is one key of a scan. A read of null means that the key was not listed.']
       : [],
+  hasRepeatableFinal: true,
   final: ({ values }) => finalReads(recentKeys(values)),
 };

@@ -54,6 +54,7 @@ export const set: Workload = {
       change: { f: 'add', input: (count) => count },
     });
   },
+  hasRepeatableFinal: true,
   final: ({ values, convergesWithin }) =>
     settledReads({
       ...recentKeys(values),

@@ -128,5 +128,6 @@ export const transactionsOver = (kind: Kind): Omit<Workload, 'name' | 'summary'>
     };
     return new Transactions(settings, KeyRotation.of(number('keys'), number(kind.limit ?? 'operations-per-key'), 0));
   },
+  hasRepeatableFinal: true,
   final: ({ values }) => finalReads({ ...recentKeys(values), f: 'txn' }),
 });

@@ -211,6 +211,7 @@ export const txnBank: Workload = {
     };
     return new BankCalls(settings, { known: new Map(), opener: null, issued: 0 });
   },
+  hasRepeatableFinal: true,
   final({ values }) {
     const accounts = accountsOf(values);
     return readEverywhere([...accounts.map(read), readAll(accounts)], 10);

@@ -14,7 +14,13 @@ export default defineStore({
   survives: ({ appendfsync }) => (appendfsync === 'always' ? 'power' : 'kill'),
   nodeCount: 1,
   ports: { client: 6379, peer: 16_379 },
-  options: { ...clients.redis.options, server: 'valkey-server', appendfsync: 'always', preamble: 'yes' },
+  options: {
+    ...clients.redis.options,
+    server: 'valkey-server',
+    appendfsync: 'always',
+    preamble: 'yes',
+    writes: { ...clients.redis.options.writes, explored: ['multi'] },
+  },
   command: ({ folder, options }) =>
     `${options.server} --dir ${folder} --protected-mode no --appendonly yes --appendfsync ${options.appendfsync}
       --aof-use-rdb-preamble ${options.preamble}`.split(/\s+/),

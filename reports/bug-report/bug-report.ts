@@ -50,6 +50,8 @@ const faultNames: { readonly [Effect in CallEffect]: string } = {
   kill: 'a kill right after',
   power: 'a power loss (all unsynced changes are lost) right after',
   'power-data': 'a power loss (unsynced data is lost, but names and sizes are kept) right after',
+  'power-torn': 'a power loss that keeps only a part of',
+  'power-hung': 'a power loss during a hanging',
   enospc: 'ENOSPC from',
   eio: 'EIO from',
   short: 'a short',
@@ -257,10 +259,12 @@ function describeWorkload({ operations, hit, report: { plan }, sources }: CaseFa
   const before = operations.filter(({ invokedAt }) => invokedAt <= hit.at);
   const keys = new Set(before.flatMap(({ key }) => (key === null ? [] : JSON.stringify(key)))).size;
   const bytes = Number(plan.workloadOptions['value-bytes'] ?? 0);
+  const large = Number(plan.workloadOptions['large-value-bytes'] ?? 0);
   return [
     `${pluralize(plan.concurrency, 'client', 'concurrent clients')} called ${countCalls(before)}${keys === 0 ? '' : ` on ${pluralize(keys, 'key')}`} before the fault,`,
     `and ${countCalls(operations.slice(before.length))} after it.`,
     ...(bytes > 0 ? [`Each written number was padded to a string of ${formatCount(bytes)} digits.`] : []),
+    ...(large > 0 ? [`The multiples of three had ${formatCount(large)} digits instead.`] : []),
     ...(Object.keys(sources).length > 0 ? ['The code of the test is at the end.'] : []),
     hasFewWrites(operations) ? 'These are all writes, and the other main events:' : 'These are the main events:',
   ].join(' ');

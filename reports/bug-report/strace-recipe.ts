@@ -9,7 +9,7 @@ type Input = Pick<DiskBugFacts, 'problem' | 'hit' | 'calls' | 'trigger' | 'start
 function whyImpossible({ problem: { effect }, hit: { systemCall, site } }: Input): string | null {
   if (effect === 'short')
     return 'it can report a short write, but then writes nothing. A nearly full file system cuts writes like this';
-  if (effect === 'power' || effect === 'power-data')
+  if (effect.startsWith('power'))
     return 'it cannot discard unsynced data. That needs a tool such as dm-log-writes or a virtual machine';
   if (systemCall === '') return 'it cannot select this system call, such as `msync` or `io_submit`, by its file';
   const isSyncWrite = site.call === 'sync' && !systemCall.endsWith('sync');

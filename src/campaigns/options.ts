@@ -86,6 +86,8 @@ export type RunOptions = StoreOption &
     nodeCount: number;
     /** The simulated network conditions, such as `{ delay: '1-20', loss: 0.01 }`. */
     network: Settings;
+    /** What a simulated power loss keeps. With `posix`, a change to a name needs a sync of its directory. Default: `ext4`. */
+    fileSystem: 'ext4' | 'posix';
     /** The neighbors that the broadcast workload suggests to a node program. */
     topology: string;
     /** The number of runs, with consecutive seeds. */
@@ -136,6 +138,11 @@ export type TestOptions = RunOptions &
   Optional<{
     /** A file with the exact faults to inject, such as a run's `schedule.json`. */
     schedule: Path;
+    /**
+     * After the first recovery, `restart` writes and restarts the nodes. `all` then writes, deletes old keys, calls the
+     * admin functions and restarts the nodes again.
+     */
+    secondRecovery: 'all' | 'restart';
     /** Swaps nodes so that each fault of the schedule hits the same roles. */
     matchRoles: boolean;
     /** The names of a node program's nodes. */
@@ -210,7 +217,7 @@ export type DiskSweepOptions = CommonSweepOptions &
     extraLoadTime: Seconds;
   }>;
 
-export type NetworkSweepOptions = Omit<CommonSweepOptions, 'topology' | 'failOn'> &
+export type NetworkSweepOptions = Omit<CommonSweepOptions, 'topology' | 'failOn' | 'fileSystem'> &
   Optional<{
     /** How long to wait for rare messages, such as those of a periodic task, in virtual time. */
     rareMessageWait: Seconds;

@@ -81,6 +81,8 @@ export function buildSharedRequest(options: TestOptions, source: Source | undefi
     seed: options.seed ?? randomInt(2 ** 32),
     nodeLimits: { memory: options.nodeMemory ?? null, cpus: options.nodeCpus ?? null },
     liveness: options.liveness === true,
+    secondRecovery: options.secondRecovery,
+    fileSystem: options.fileSystem,
     upgradeFrom: options.upgradeFrom?.replace(/^\..*/, (folder) => resolve(folder)),
     stopsEarly: options.stopEarly === true,
     availability: availability === 'total' ? 1 : availability,

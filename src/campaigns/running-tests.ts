@@ -44,6 +44,7 @@ const phases = {
   quiesce: 'waiting for the cluster to recover',
   final: 'final reads',
   converge: 'waiting for the replicas to converge',
+  resume: 'second recovery',
   end: 'finished',
 } as const;
 

@@ -17,7 +17,7 @@ export interface SearchPolicy {
   /** The probability that a seed's clock faults exceed the system's clock error bound. Ignored without a bound. */
   readonly beyondClockBound: number;
   /**
-   * Whether the search of a protocol has these additions:
+   * Whether the search of a store has crash cases (explore/crash-cases.ts), and that of a protocol has these additions:
    * - Some seeds use the `alternatives` of a system's options.
    * - Some seeds drop a protocol's repair messages (draw-repair-loss.ts).
    */

@@ -25,7 +25,10 @@ const cases: readonly (readonly [line: string, offers: readonly string[]])[] = [
   ['harness tets --sys', []],
   ['harness test --node-c', ['--node-count', '--node-cpus']],
   ['harness test --node-cpus 1 --node-c', ['--node-count']],
-  ['harness test --set keys=3 --se', ['--set', '--services', '--selector', '--secret', '--seeds', '--seed']],
+  [
+    'harness test --set keys=3 --se',
+    ['--set', '--services', '--second-recovery', '--selector', '--secret', '--seeds', '--seed'],
+  ],
   ['harness test --ne', ['--nemesis', '--nemesis-interval', '--network']],
   ['harness test --wea', []],
   ['harness explore --no-l', ['--no-liveness']],

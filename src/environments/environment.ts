@@ -144,6 +144,10 @@ export interface Deployment {
   readonly quickChecks?: boolean;
   /** See `RunPlan.pollsSparingly`. */
   readonly pollsSparingly?: true | undefined;
+  /** See `RunPlan.revision`. */
+  readonly revision?: 2 | undefined;
+  /** Decides what a simulated power loss keeps. Default: `ext4`. */
+  readonly fileSystem?: 'posix' | undefined;
   /** Overrides the default network conditions. Only for the simulation and for node programs. */
   readonly networkProfile?: Partial<NetworkProfile>;
   /**
@@ -318,6 +322,13 @@ export interface Simulation {
   readonly hasFailedStart: boolean;
   /** Stops the message loss and the extra delays of the network profile for the rest of the run. */
   stabilizeNetwork(): void;
+  /** Returns when a store's node last started, and when it last wrote to its disk. Undefined for other systems. */
+  diskTimes(node: NodeId): { readonly startedAt: number; readonly wroteAt: number } | undefined;
+  /**
+   * Lets the nodes of a store that keep exiting in the same way pause longer between their starts. The pauses end at
+   * `deadline`, when each of these nodes starts once more.
+   */
+  spaceStarts(deadline: Instant): void;
   /** Lists the TCP connections between running nodes that only one end still knows. */
   listHalfOpen(): readonly ObservationOf<'half-open'>[];
   /**

@@ -1,6 +1,7 @@
 /** Runs `explore`, prints its events and its result, and records the result. */
 import type { Observer } from '../campaigns/events.ts';
 import { type ExploreEvent, type ExploreResult, explore, willShrink } from '../campaigns/explore/explore.ts';
+import { type CrashCases, noCrashCases } from '../campaigns/explore/crash-cases.ts';
 import { programName } from '../campaigns/installation.ts';
 import { requireClaim } from '../campaigns/request.ts';
 import { kindOf } from '../campaigns/kinds/kind-of.ts';
@@ -27,13 +28,19 @@ import {
 import { withDefaults } from './options/defaults.ts';
 import type { FlagValues } from './options/flag.ts';
 import type { ExploreArguments } from './options/run-flags.ts';
-import { type Invocation, requireSharedSeed, selectWorkFlags, singleSeedCommand } from './options/work-flags.ts';
+import {
+  type Invocation,
+  requireSharedSeed,
+  selectWorkFlags,
+  singleSeedCommand,
+  singleSiteCommand,
+} from './options/work-flags.ts';
 import { type ExploreRecording, fullCommandOf, recordExploration } from './records/record-exploration.ts';
 import { withNodes } from './nodes.ts';
 import { placeProgram, placeSystems } from './placement.ts';
 import { createCommandRows } from './records/row-reporters.ts';
 import { Summaries, showSeed } from './run-reports.ts';
-import { describeAvoided, describeReach, describeSeedKinds } from './search-reach.ts';
+import { describeAvoided, describeCrashCases, describeReach, describeSeedKinds } from './search-reach.ts';
 import { campaignRemarks, showEvents } from './show-events.ts';
 import { type Terminal, interruptible } from './terminal.ts';
 import type { Result } from './result.ts';
@@ -116,14 +123,12 @@ async function observe(view: View, signal: AbortSignal): Promise<Observer<Explor
     definitions,
     terminal,
     rows,
-    workFlags,
     summaries,
   } = view;
   const announce = json === true ? terminal.note : (text: string) => rows.print(text);
+  let cases = noCrashCases;
   const repeat = (test: Test): string =>
-    test.workload.hasRounds === true
-      ? repeatCommand(test, programName())
-      : singleSeedCommand(workFlags, test.plan.seed, view.options);
+    test.workload.hasRounds === true ? repeatCommand(test, programName()) : shortCommandOf(view, cases, test.plan.seed);
   const show = await showEvents(terminal, { progressEvery: rows.progressEvery, repeat });
   return {
     emit(event) {
@@ -131,7 +136,12 @@ async function observe(view: View, signal: AbortSignal): Promise<Observer<Explor
       if (event.type === 'planned') for (const line of describePlan(view, event)) announce(line);
       else if (event.type === 'calibrated')
         for (const line of describeCalibration(event, terminal.verbose, signal.aborted)) announce(line);
-      else if (event.type === 'judged') printVerdict(view, event);
+      else if (event.type === 'cases-listed') {
+        ({ cases } = event);
+        announce(
+          `Some seeds run one of ${pluralize(cases.total, 'crash case')}, each of which crashes a single node at one disk call.`,
+        );
+      } else if (event.type === 'judged') printVerdict(view, event);
       else show(event);
     },
     writeReports(run, role) {
@@ -140,6 +150,14 @@ async function observe(view: View, signal: AbortSignal): Promise<Observer<Explor
       return showSeed({ terminal, json, reports: definitions.config.reports }, isQuiet ? null : print, run, role);
     },
   };
+}
+
+/** Returns the command that repeats one seed. A crash case depends on the first seed, so its command is a sweep. */
+function shortCommandOf({ workFlags, options }: View, { bySeed }: CrashCases, seed: number): string {
+  const own = bySeed.get(seed);
+  return own === undefined
+    ? singleSeedCommand(workFlags, seed, options)
+    : singleSiteCommand(workFlags, own.request.seed, own.siteId);
 }
 
 function describePlan(
@@ -185,7 +203,8 @@ function printVerdict({ options, terminal, rows }: View, event: ExploreEvent & {
   else if (!willShrink(options, report)) terminal.print(formatJson(report, seconds, fullCommandOf(event)));
 }
 
-function printResult({ options, terminal, rows, workFlags, summaries }: View, result: ExploreResult): void {
+function printResult(view: View, result: ExploreResult): void {
+  const { options, terminal, rows, summaries } = view;
   const { report, totals, seconds, setup, shrunk } = result;
   const fullCommand = fullCommandOf(result);
   const shrunkRun = locateShrunkRun(setup.store, shrunk?.summary);
@@ -209,12 +228,13 @@ function printResult({ options, terminal, rows, workFlags, summaries }: View, re
         runCommand: (name, path) => formatRunCommand(name, path, setup),
         keepCommand: rows.keepCommand,
         fullCommand,
-        shortCommand: (seed) => singleSeedCommand(workFlags, seed, options),
+        shortCommand: (seed) => shortCommandOf(view, result.cases, seed),
       }),
     );
   for (const warning of result.saved.flatMap(formatSaveWarnings)) terminal.note(warning);
   if (terminal.verbose && result.rotation !== undefined && totals.count > 0)
-    for (const line of describeSeedKinds(result.rotation, totals)) terminal.note(line);
+    for (const line of describeSeedKinds(result.rotation, totals, result.cases)) terminal.note(line);
+  for (const line of describeCrashCases(result.cases, result.coveredCases)) terminal.note(line);
   for (const line of describeAvoided(result.avoidedCommands)) terminal.note(line);
   if (report.outcome.exitCode !== 0) return;
   for (const line of totals.commandCounts === undefined ? [] : describeCommandCounts(totals.commandCounts))

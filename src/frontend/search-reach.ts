@@ -1,4 +1,5 @@
 /** Says what a search has reached, and what its flags or the store's definition lack for it to reach more. */
+import type { CrashCases } from '../campaigns/explore/crash-cases.ts';
 import type { SeedRotation } from '../campaigns/explore/tables/seed-kind.ts';
 import type { SeedTotals } from '../campaigns/seeds/seed-totals.ts';
 import { formatCount, joinNames, pluralize } from '../core/format.ts';
@@ -8,9 +9,13 @@ import type { StoreSystem } from '../protocol/system.ts';
 import type { Test } from '../run/plan/plan.ts';
 
 /** Counts the seeds of each kind, and says what the other kinds would need. */
-export function describeSeedKinds({ rows, kindOf }: SeedRotation, { first, count }: SeedTotals): readonly string[] {
+export function describeSeedKinds(
+  { rows, kindOf }: SeedRotation,
+  { first, count }: SeedTotals,
+  cases?: CrashCases,
+): readonly string[] {
   const drawn = groupBy(
-    Array.from({ length: count }, (_, index) => first + index),
+    Array.from({ length: count }, (_, index) => first + index).filter((seed) => cases?.bySeed.has(seed) !== true),
     (seed) => kindOf(seed).name,
   );
   const counts = rows.flatMap(({ name, lacks }) =>
@@ -20,6 +25,11 @@ export function describeSeedKinds({ rows, kindOf }: SeedRotation, { first, count
     lacks === undefined ? [] : `  ${joinNames(own.map(({ name }) => name))} would need ${lacks}.`,
   );
   return [`Seeds of each kind: ${counts.join(', ')}.`, ...omitted];
+}
+
+export function describeCrashCases({ total }: CrashCases, covered: number): readonly string[] {
+  if (total === 0) return [];
+  return [`The seeds covered ${formatCount(covered)} of ${pluralize(total, 'crash case')} on one node.`];
 }
 
 export const describeAvoided = (kinds: readonly string[]): readonly string[] =>

@@ -1,7 +1,7 @@
 /** Formats the plan and the result of a sweep: its findings, and a table of the sites and their outcomes. */
 import { printable } from 'knossos-ts';
 import { statusMark } from '../../reports/index.ts';
-import type { Scope } from '../campaigns/sweep/disk/cases.ts';
+import type { Scope } from '../campaigns/cases/disk-cases.ts';
 import type { CaseEffect } from '../campaigns/sweep/network/message-target.ts';
 import {
   type CaseIdentity,
@@ -31,6 +31,8 @@ const columnOf: { readonly [Effect in CaseResult['effect']]: (typeof diskColumns
   kill: 'kill',
   power: 'power',
   'power-data': 'power',
+  'power-torn': 'power',
+  'power-hung': 'power',
   enospc: 'ENOSPC',
   eio: 'EIO',
   short: 'short',
@@ -77,8 +79,14 @@ const maxSitesOfFinding = 4;
 
 const nameCase = (one: CaseResult): string => (isMessageResult(one) ? one.effect : nameDiskCase(one));
 
+const powerNames: { readonly [Effect in DiskResult['effect']]?: string } = {
+  'power-data': 'power (names kept)',
+  'power-torn': 'power (write torn)',
+  'power-hung': 'power (after a hang)',
+};
+
 const nameDiskCase = ({ effect, persists, failsRetry, atStart, scope }: DiskResult): string =>
-  `${persists === true ? 'persistent ' : ''}${effect === 'power-data' ? 'power (names kept)' : columnOf[effect]}${failsRetry === true ? ' followed by ENOSPC' : ''}${atStart === true ? ' at the first start' : ''} ${scopeNames[scope]}`;
+  `${persists === true ? 'persistent ' : ''}${powerNames[effect] ?? columnOf[effect]}${failsRetry === true ? ' followed by ENOSPC' : ''}${atStart === true ? ' at the first start' : ''} ${scopeNames[scope]}`;
 
 const reactionNames: { readonly [Outcome in CaseOutcome]?: string } = {
   crashed: 'Crash: ',

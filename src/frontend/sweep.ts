@@ -1,4 +1,5 @@
 /** Runs `harness sweep`, prints its events and its result, and records the result. */
+import { formatSettings } from '../core/options/settings.ts';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import {
@@ -176,9 +177,11 @@ async function observe({ options, definitions, terminal, rows }: View): Promise<
       if (event.type === 'planned') {
         const { plan, system } = event.test;
         if (options.list !== true) rows.removeOldFiles();
+        const drawn = formatSettings(event.explored).join(', ').replaceAll('system.', '');
         const first = `Sweeping ${plan.system} in simulation, with seed ${plan.seed}.`;
         for (const line of [
           first,
+          ...(drawn === '' ? [] : [`The seed has drawn ${drawn}. To choose other values, use --set.`]),
           ...(definitions.notes ?? []),
           ...describeMembers(system),
           ...campaignRemarks(event.test),

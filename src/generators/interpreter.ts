@@ -16,8 +16,8 @@ import type { Generator, GeneratorEvent, GeneratorStep, Thread } from './generat
 export interface InterpreterPlan {
   readonly main: Generator;
   /**
-   * The generator of the final phase. It sees every event of the main phase, but generates calls only after the `final`
-   * input arrives.
+   * The generator of the final phase. It sees every event outside that phase, but generates calls only after the `final`
+   * input arrives. Each such input starts it afresh.
    */
   readonly final: Generator;
   readonly nodes: readonly NodeId[];
@@ -48,7 +48,9 @@ export type InterpreterInput =
   | { readonly kind: 'stop' }
   /** Starts the final phase. Only allowed after `done`. */
   | { readonly kind: 'final' }
-  /** Starts another phase after the final one. Only allowed after `done`. */
+  /** Continues the main generator. Only allowed after `done`. */
+  | { readonly kind: 'resume' }
+  /** Runs another generator, as a further part of the current phase. Only allowed after `done`. */
   | { readonly kind: 'more'; readonly generator: Generator };
 
 /** The host may respond to an effect synchronously, from within the step that requested it. */
@@ -76,6 +78,7 @@ export class Interpreter {
   keyEpoch = 0;
   readonly #nodes: readonly NodeId[];
   #random: Random;
+  readonly #mainRandom: Random;
   readonly #finalRandom: Random;
   readonly #threads: Thread[];
   /** The highest process number of each thread. */
@@ -87,7 +90,10 @@ export class Interpreter {
   readonly #calls: (Call | null)[];
   readonly #serial: Serial<InterpreterInput, InterpreterEffects>;
   #generator: Generator;
-  #final: Generator | null;
+  /** The main generator while another one runs. */
+  #suspended: Generator | null = null;
+  #final: Generator;
+  #isFinal = false;
   #phase: 'running' | 'ending' | 'done' = 'running';
   #armed: Instant | null = null;
   #pausedUntil: Instant | null = null;
@@ -97,6 +103,7 @@ export class Interpreter {
     invariant(nodes.length > 0 && concurrency > 0, () => `${nodes.length} nodes, concurrency ${concurrency}`);
     this.#nodes = nodes;
     this.#random = random;
+    this.#mainRandom = random;
     this.#finalRandom = plan.finalRandom ?? random;
     this.#generator = main;
     this.#final = final;
@@ -149,22 +156,24 @@ export class Interpreter {
         if (this.#phase === 'running') this.#phase = 'ending';
         break;
       case 'final':
-        invariant(this.#phase === 'done' && this.#final !== null, () => 'received final before done, or twice');
+        invariant(this.#phase === 'done' && !this.#isFinal, () => 'received final before done, or twice');
         this.#startPhase(this.#final);
-        this.#final = null;
-        this.#random = this.#finalRandom;
+        [this.#isFinal, this.#random] = [true, this.#finalRandom];
+        break;
+      case 'resume':
+        invariant(this.#phase === 'done', () => 'received resume before done');
+        this.#startPhase(this.#suspended ?? this.#generator);
+        [this.#isFinal, this.#random, this.#suspended] = [false, this.#mainRandom, null];
         break;
       case 'more':
-        invariant(
-          this.#phase === 'done' && this.#final === null,
-          () => 'received more before the final phase was done',
-        );
+        invariant(this.#phase === 'done', () => 'received more before done');
         this.#startPhase(input.generator);
         break;
     }
   }
 
   #startPhase(generator: Generator): void {
+    this.#suspended ??= this.#generator;
     this.#generator = generator;
     this.#phase = 'running';
     this.#armed = null;
@@ -188,7 +197,7 @@ export class Interpreter {
 
   #notify(event: GeneratorEvent): void {
     this.#generator = this.#generator.update?.(event) ?? this.#generator;
-    if (this.#final !== null) this.#final = this.#final.update?.(event) ?? this.#final;
+    if (!this.#isFinal) this.#final = this.#final.update?.(event) ?? this.#final;
   }
 
   #proceed(now: Instant, effects: InterpreterEffects): void {

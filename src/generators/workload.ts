@@ -74,6 +74,11 @@ export interface Workload {
    */
   final(plan: WorkloadPlan): Generator;
   /**
+   * Set if the final phase changes nothing, so that the workload can go on after it. A run with a second recovery then
+   * checks the first recovery too.
+   */
+  readonly hasRepeatableFinal?: true;
+  /**
    * Returns the time that the generator returned by `final` spends waiting on purpose. The time limit of the final
    * phase is extended by this amount.
    */

@@ -9,7 +9,7 @@ export interface OptionDefinition {
   /** The allowed range of a number. */
   readonly range?: readonly [min: number, max: number];
   /**
-   * Values that `explore` chooses from if the user has not set the option. They should reach code that the default
+   * Values that `explore` and `sweep disk` choose from if the user has not set the option. They should reach code that the default
    * rarely reaches, for example a snapshot every few entries. They may change what a claim assumes, but not which model
    * is claimed.
    */

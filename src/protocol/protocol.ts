@@ -58,6 +58,8 @@ export interface SystemOptions {
   readonly claim?: string;
   /** The size to which the client of a store pads its values (`--set value-bytes`). Default: no padding. */
   readonly valueBytes?: number;
+  /** The size of the values that are multiples of three (`--set large-value-bytes`). Default: `valueBytes`. */
+  readonly largeValueBytes?: number;
 }
 
 export interface Protocol<D extends ProtocolTypes> {

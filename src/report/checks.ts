@@ -27,6 +27,8 @@ export const exemptions = {
   'slow-operations': 'an operation may take longer than the clients wait (--operation-timeout)',
   'lossy-script': 'the script loses or delays too many messages after its main phase',
   finding: 'a node had already failed',
+  'earlier-problem': 'an earlier check had not passed',
+  'unclaimed-restart': 'the claims do not cover a crash of all nodes',
   'disk-error': 'a node may need an operator after a disk error',
   clock: 'a clock fault may have set a timer far ahead',
   corruption: 'a node may need an operator after its data was corrupted',

@@ -57,6 +57,8 @@ function toDeployment(planned: Test, directory: string | null, choices: Choices 
     upgradeFrom: plan.upgradeFrom,
     prepared: plan.prepared,
     pollsSparingly: plan.pollsSparingly,
+    revision: plan.revision,
+    fileSystem: plan.fileSystem,
     clockOffsets: boundedClocks(planned)?.offsets,
     watchesSuspicions: assumesNoFalseSuspicion(planned),
     directory,

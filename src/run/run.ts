@@ -14,6 +14,7 @@ import { toMark } from './drive/event-recorder.ts';
 import { type RecordedMessage, recordMessages } from './explain/request/sent-messages.ts';
 import { captureMessages, observeOpening } from './explain/trace/capture.ts';
 import type { MessageSource } from './explain/trace/message-trace.ts';
+import type { Observation } from '../core/observed/observations.ts';
 import type { Recording } from './facts/recording.ts';
 import { type FinishedRun, finish } from './finish.ts';
 import { markEvent, marksOf } from './history/marks.ts';
@@ -45,7 +46,8 @@ export async function run(settings: RunSettings): Promise<FinishedRun> {
       if (!settings.screening.accepts(screened)) return screened;
     }
     const folder = saveError === null ? files.folder : null;
-    const finished = await finish(recording, settings.limits, folder, messageSource(recorded.events), sent);
+    const controlled = await addFileSystemControl(settings, recording, folder);
+    const finished = await finish(controlled, settings.limits, folder, messageSource(recorded.events), sent);
 
     // Clean up.
     const undeleted = files.applyKeepData(isCleanPass(finished.report));
@@ -78,8 +80,32 @@ async function addClockControl(
     limits: { ...settings.limits, onlyClaims: true },
     omitsClockFaults: true,
   });
-  const mark = toMark(observeControl(control));
-  const event = { index: events.length, ...markEvent(instant(events.at(-1)?.time ?? 0), mark) };
+  return appendObservation(events, observeControl(control), folder);
+}
+
+/** If the run has failed with `--file-system posix`, repeats it on ext4, to say whether the failure needs that option. */
+async function addFileSystemControl(
+  settings: RunSettings,
+  recording: Recording,
+  folder: RunFolder | null,
+): Promise<Recording> {
+  const { test, events } = recording;
+  if (test.plan.fileSystem === undefined || settings.limits.onlyClaims === true) return recording;
+  const limits = { ...settings.limits, onlyClaims: true } as const;
+  if ((await finish(recording, limits, null)).report.outcome.exitCode !== 1) return recording;
+  const onExt4 = { ...test, plan: { ...test.plan, fileSystem: undefined } };
+  const control = await run({ ...withoutSaving(settings), test: onExt4, completed: undefined, limits });
+  const { exitCode, headline } = control.report.outcome;
+  const outcome = exitCode === 0 ? 'passed' : exitCode === 1 ? 'failed' : 'other';
+  return { ...recording, events: appendObservation(events, { kind: 'ext4-control', outcome, headline }, folder) };
+}
+
+function appendObservation(
+  events: readonly HistoryEvent[],
+  observation: Observation,
+  folder: RunFolder | null,
+): readonly HistoryEvent[] {
+  const event = { index: events.length, ...markEvent(instant(events.at(-1)?.time ?? 0), toMark(observation)) };
   if (folder !== null) appendFileSync(join(folder.path, 'history.jsonl'), `${formatJsonLine(event)}\n`);
   return [...events, event];
 }

@@ -1,4 +1,5 @@
 /** Builds the system that the engine tests. The inputs are a store's definition and its resolved origin. */
+import type { SystemOptions } from '../protocol/protocol.ts';
 import { UsageError, messageOf } from '../core/errors.ts';
 import type { NodeId } from '../core/ids.ts';
 import type { Inspection } from '../core/inspection.ts';
@@ -54,7 +55,7 @@ export function createStore<C extends StoreClient>(
   let operations = listOperations(store, () => store.functions ?? functionNames);
   const detect = (client: StoreClient): void =>
     void (operations = listOperations(store, () => requireFunctions(store.name, store.functions, client)));
-  const numbersBySize: Record<number, WrittenNumbers> = {};
+  const numbersBySize: Record<string, WrittenNumbers> = {};
   const roles = adaptRoles(store);
   const servesClients = (node: NodeId): boolean => roles.servesClients?.(node) ?? true;
   const asConnection = (connection: unknown): StoreConnection<C> => connection as StoreConnection<C>;
@@ -80,8 +81,7 @@ export function createStore<C extends StoreClient>(
     async connect(host, port, place) {
       const address = toStoreAddress(store, { host, port }, place);
       const scope = memberNodes && clientScope(place);
-      const { valueBytes = 0 } = place.options;
-      const numbers = (numbersBySize[valueBytes] ??= new WrittenNumbers(valueBytes));
+      const numbers = numbersFor(numbersBySize, place.options);
       const opened = StoreConnection.open((given) => store.client(given), address, `${place.run}-`, numbers, scope);
       const connection = await explainMissingPackage(store.name, opened);
       connection.own = store;
@@ -303,6 +303,14 @@ function explainSetupArguments(error: unknown): never {
 
 /** Whether an error from `runHook` was caused by a `Redirect`. */
 const wasRedirected = (error: unknown): boolean => error instanceof Error && isRedirect(error.cause);
+
+/** Connections with the same sizes of values share what they know about the written numbers. */
+function numbersFor(
+  known: Record<string, WrittenNumbers>,
+  { valueBytes = 0, largeValueBytes = valueBytes }: SystemOptions,
+): WrittenNumbers {
+  return (known[`${valueBytes} ${largeValueBytes}`] ??= new WrittenNumbers(valueBytes, largeValueBytes));
+}
 
 function adaptPeek<C extends StoreClient>(store: StoreDefinition<C>): Pick<StoreSystem, 'peek' | 'isAbstention'> {
   if (store.peek === undefined) return {};

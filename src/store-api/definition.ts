@@ -24,7 +24,7 @@ export interface DescribedOption {
   /** The allowed range of a numeric option, inclusive. */
   readonly range?: readonly [min: number, max: number];
   /**
-   * The values from which `harness explore` draws for each seed, unless the user sets the option. List values that reach
+   * The values from which `harness explore` and `sweep disk` draw for each seed, unless the user sets the option. List values that reach
    * code which a short run would miss, such as small batches or a low snapshot threshold. The claims must hold for all.
    */
   readonly explored?: readonly (string | number | boolean)[];

@@ -18,13 +18,13 @@ export function pad(value: number, bytes: number): string {
 }
 
 /** Returns the number of a padded value, or else a description of the damage, which no client has written. */
-export function unpad(returned: string, bytes: number): string {
+export function unpad(returned: string, sizeOf: (value: number) => number): string {
   // A client that handles only numbers may write JSON, and read it without parsing.
   const text = returned.replace(/^"(.*)"\s*$/s, '$1').trim();
   if (text.length < minPaddedLength) return text;
   const value = Number.parseInt(text, 10);
   if (!(value > 0)) return `damaged value of ${text.length} bytes`;
-  const expected = pad(value, bytes);
+  const expected = pad(value, sizeOf(value));
   if (text === expected) return String(value);
   let offset = 0;
   while (text[offset] === expected[offset]) offset++;

@@ -431,14 +431,16 @@ export class WrittenNumbers {
   /** Whether numeric comparison is known to work: the store returned a number, or a cas from a number succeeded. */
   areComparable: boolean = false;
   readonly #valueBytes: number;
+  readonly #sizeOf: (value: number) => number;
 
-  constructor(valueBytes = 0) {
+  constructor(valueBytes = 0, largeValueBytes: number = valueBytes) {
     this.#valueBytes = valueBytes;
+    this.#sizeOf = (value) => (value % 3 === 0 ? largeValueBytes : valueBytes);
   }
 
   /** Returns the value to store for a register's value. */
   pad(value: Json = null): Json {
-    return this.#valueBytes > 0 && typeof value === 'number' && value > 0 ? pad(value, this.#valueBytes) : value;
+    return this.#valueBytes > 0 && typeof value === 'number' && value > 0 ? pad(value, this.#sizeOf(value)) : value;
   }
 
   /** Remembers a value that is about to be written if it is a numeric string, so that `restore` leaves it a string. */
@@ -453,7 +455,7 @@ export class WrittenNumbers {
     if (typeof returned === 'number' && this.#valueBytes === 0) this.areComparable = true;
     if (typeof returned === 'bigint') return this.restore(String(returned));
     if (typeof returned !== 'string') return returned ?? null;
-    const text = this.#valueBytes === 0 ? returned : unpad(returned, this.#valueBytes);
+    const text = this.#valueBytes === 0 ? returned : unpad(returned, this.#sizeOf);
     return isNumber(text) && !this.#texts.has(text) ? Number(text) : text;
   }
 }

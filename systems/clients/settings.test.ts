@@ -31,7 +31,7 @@ test('MySQL reports the isolation level and the session variables that follow fr
 });
 
 test('by default, the settings are the options with choices', () => {
-  expect(settingsOf(redis, 'linearizable', 'read')).toEqual({ reads: 'primary' });
+  expect(settingsOf(redis, 'linearizable', 'read')).toEqual({ reads: 'primary', writes: 'plain' });
 });
 
 test('a faulty function does not prevent the report', () => {

@@ -136,7 +136,7 @@ describe('bad arguments', () => {
     ],
     [
       test('--system raft --set keyz=3'),
-      'Unknown option "keyz". Did you mean keys? Known: cas, delete, electionMax, electionMin, heartbeat, hot-key-fraction, keys, ' +
+      'Unknown option "keyz". Did you mean keys? Known: cas, delete, electionMax, electionMin, heartbeat, hot-key-fraction, keys, large-value-bytes, ' +
         'maxDrift, maxEntriesPerAppend, maxInFlight, maxSessions, operations-per-key, read, reads, retry, scan, snapshotChunk, snapshotEvery, value-bytes, write.',
     ],
     [

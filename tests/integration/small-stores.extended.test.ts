@@ -12,7 +12,7 @@ const stores = [
   ['retried-fsync', 'commit', 'eio', '1/1'],
   ['ignored-enospc', 'write log.new', 'enospc', '1/5'],
   ['rename-without-sync', 'rename', 'power-data', '1/1'],
-  ['torn-record', 'write log', 'kill', '1/5'],
+  ['torn-record', 'write log', 'kill', '3/5'],
 ] as const;
 
 it.each(stores)('finds the mistake of %s at its %s, and passes its control', async (name, site, effect, shard) => {

@@ -107,6 +107,11 @@ it('a crash after a failed sync is shown, and fails the run with --fail-on crash
   });
 });
 
+it('a node that keeps exiting is started less often, and for the last time at the deadline', async () => {
+  const { findings } = await run({ behavior: 'exit' });
+  expect(findings[0]?.text).toMatch(/within (?:120|2 min)\b.*, in [4-8] attempts/);
+});
+
 const ownReady = "ready: (_, address) => call(address, 'get k').then(() => true)";
 
 it('a store passes if the other nodes serve while one refuses to start', async () => {
@@ -127,6 +132,7 @@ const stuckClient = `client(address) {
 
 it.each<[string, Case]>([
   ['exits for a minute', { behavior: 'exit', seconds: 60 }],
+  ['exits until just before the deadline', { behavior: 'exit', seconds: 115 }],
   ['hangs for a minute', { behavior: 'hang', seconds: 60 }],
   ['cannot read a key for 100 s', { behavior: 'error', seconds: 100 }],
   ['cannot read a key after a clock fault', { behavior: 'error', faults: ['kill', 'clock'] }],

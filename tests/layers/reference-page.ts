@@ -89,6 +89,7 @@ const checkNames: Record<RecoveryCheck, string> = {
   'final-reads': 'final reads',
   durability: 'durability',
   convergence: 'convergence',
+  'second-recovery': 'second recovery',
 };
 
 /** Formats a row for each reason that exempts a run from some check. `impossible` lists the reasons that cannot apply. */

@@ -151,7 +151,7 @@ describe('a missing reply to a command that may be slow', () => {
   test('is listed by the pass if the node gives a dump afterwards', () => {
     const { valid, figures } = judge([...unanswered, dump('[1]')], {}, true);
     expect(valid).toBe(true);
-    expect(figures.lines).toContainEqual(expect.stringMatching(/push.* had no reply within 15/));
+    expect(figures?.lines).toContainEqual(expect.stringMatching(/push.* had no reply within 15/));
   });
 
   test('is named as a possible hang if the node gives no dump either', () => {

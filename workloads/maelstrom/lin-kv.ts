@@ -65,7 +65,7 @@ export const linKv: ProgramWorkload = {
   name: 'lin-kv',
   summary: 'Reads, writes and compare-and-sets of integer keys, which must be linearizable.',
   options: register.options
-    .filter(({ name }) => name !== 'value-bytes' && name !== 'scan')
+    .filter(({ name }) => !name.endsWith('value-bytes') && name !== 'scan')
     .map((option) => ({ ...option, fallback: weights[option.name] ?? option.fallback })),
   mayFailOften: true,
   api,

@@ -99,6 +99,8 @@ export class FinalPhaseFinder {
     if (value === undefined) return;
     this.#run ??= { finalFrom: null, isComplete: false };
     if (value['phase'] === 'final') this.#run.finalFrom = position;
+    // A run that resumes its writes makes its final reads again.
+    if (value['phase'] === 'resume') this.#run.finalFrom = null;
     if (value['phase'] === 'end') this.#run.isComplete = value['interrupted'] !== true && value['fellBehind'] !== true;
   }
 

@@ -9,6 +9,7 @@ import type { PlanRequest } from '../../run/plan/expand.ts';
 import { durationOptions } from '../../run/plan/options.ts';
 import { type Test, claimsOf, defaultNodeCount, systemOptionsOf } from '../../run/plan/plan.ts';
 import { rounded } from '../calibration/calibration.ts';
+import { isPinned } from '../explored-options.ts';
 import { userSettings } from '../request.ts';
 import { listDrawnOptions } from '../searches.ts';
 import { type Settings, ownedBy } from '../../core/options/settings.ts';
@@ -60,29 +61,6 @@ export function countSpared(test: Test, nodeCount: number = test.plan.nodes.leng
  */
 export const needsAccurateTimeouts = (test: Test): boolean =>
   claimsOf(test).some(({ assumes }) => assumes.noFalseSuspicion === true);
-
-/** Whether a system option must keep its value, because the user set it or a planted bug needs it. */
-export const isPinned = (set: Test['plan']['systemOptions'], { bug }: Pick<Test, 'bug'>, name: string): boolean =>
-  Object.hasOwn(set, name) || Object.hasOwn(bug?.options ?? {}, name);
-
-/**
- * Draws system options. Only the values that an option lists in `explored` are drawn, because options determine what a
- * system claims. Options that a planted bug needs are not drawn, since other values may hide the bug. Each option keeps its
- * default with the probability `keepsDefault`.
- */
-export const drawSystem = (
-  set: Test['plan']['systemOptions'],
-  test: Pick<Test, 'system' | 'bug'>,
-  random: Random,
-  keepsDefault = 0.5,
-): Settings =>
-  Object.fromEntries(
-    test.system.options.flatMap(({ name, explored }) => {
-      const own = random.fork(originalOptionName('system', test.system, name));
-      if (explored === undefined || isPinned(set, test, name) || own.chance(keepsDefault)) return [];
-      return [[`system.${name}`, own.pick(explored)]];
-    }),
-  );
 
 /** Returns one setting for each of the `alternatives` of the system's options. */
 export function listAlternatives(base: PlanRequest, widest: Test): readonly Settings[] {

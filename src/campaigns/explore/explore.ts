@@ -31,6 +31,7 @@ import { requireFolder } from '../writable.ts';
 import type { DeterminismCheck } from '../seeds/determinism.ts';
 import { listAddedNemeses } from './tables/store-seeds.ts';
 import { AvoidedCommands } from './avoided-commands.ts';
+import { type CrashCases, isCoveredCase, listCrashCases, noCrashCases, requestOfCase } from './crash-cases.ts';
 import { Examples } from './examples.ts';
 import { type Exploration, judgeExploration, judgeWithinBudget, seedsPerMachine } from './exploration.ts';
 import { FollowUps } from './follow-ups.ts';
@@ -65,6 +66,8 @@ export type ExploreEvent =
       readonly omitted: string | null;
       readonly workloads: readonly string[];
     }
+  /** Emitted only if some seeds run crash cases. */
+  | { readonly type: 'cases-listed'; readonly cases: CrashCases }
   /** The verdict is known. Saving the failures and shrinking the first one come next. */
   | {
       readonly type: 'judged';
@@ -83,6 +86,9 @@ export interface ExploreResult extends CampaignResult<Exploration> {
   readonly replacesLeader: boolean;
   /** The kinds of seed of a node program or a store. */
   readonly rotation: SeedRotation | undefined;
+  readonly cases: CrashCases;
+  /** The number of crash cases whose fault hit its disk call, and that had a verdict. */
+  readonly coveredCases: number;
   /** The kinds of command that some seeds have left out, because they came before repeated failures. */
   readonly avoidedCommands: readonly string[];
   /** The run that decided the outcome in place of the seeds. */
@@ -116,6 +122,7 @@ export async function explore(
     testFor: planSeed(search),
     shrunk,
     rotation: search.rotation,
+    cases: search.cases,
     avoidedCommands: search.avoided.omitted,
     replacesLeader: preparation?.measured.replacesLeader === true,
     neverWorked: preparation?.neverWorked,
@@ -131,6 +138,7 @@ interface Search {
   readonly isOutOfTime?: Seeds['isOutOfTime'];
   readonly seeds: FollowUps;
   readonly avoided: AvoidedCommands;
+  readonly cases: CrashCases;
   readonly preparation?: Preparation;
   readonly rotation?: SeedRotation | undefined;
 }
@@ -158,7 +166,7 @@ function planSearch(options: Search['options'], definitions: Definitions, observ
   const kind = kindOf(find('system', request.system, catalogue.systems));
   const range = chooseSeeds(options, request.seed, kind);
   const seeds = new FollowUps(createSwarm(request, setup.chosen, catalogue, options.search));
-  const search = { options, setup, kind, range, seeds, avoided: new AvoidedCommands() };
+  const search = { options, setup, kind, range, seeds, avoided: new AvoidedCommands(), cases: noCrashCases };
   const requested = (): Test => planTest(setup, range.first);
   const added =
     searches[options.search ?? defaultSearch].churn === 'focused'
@@ -191,9 +199,15 @@ async function calibrate(search: Search, { emit }: Observer<ExploreEvent>, signa
       setup.observer,
       'This search skips the workload “commands”, which conflicts with your flags. To see why, add --workload commands.',
     );
-  const draw = (seed: number): PlanRequest => avoided.apply(swarm(seed));
+  const isWorking = preparation.neverWorked === undefined && !signal.aborted;
+  const cases = isWorking ? await listCrashCases(setup, options, search.range, signal) : noCrashCases;
+  const draw = (seed: number): PlanRequest => {
+    const own = cases.bySeed.get(seed);
+    return own === undefined ? avoided.apply(swarm(seed)) : requestOfCase(own, seed);
+  };
+  if (cases.total > 0) emit({ type: 'cases-listed', cases });
   const seeds = new FollowUps(draw, measured.failsOver && request.liveness === true);
-  return { ...search, preparation, seeds, rotation: swarm.rotation };
+  return { ...search, preparation, seeds, cases, rotation: swarm.rotation };
 }
 
 async function runSearch(search: Search, pool: SeedPool, { emit }: Observer<ExploreEvent>, signal: AbortSignal) {
@@ -211,7 +225,7 @@ async function runSearch(search: Search, pool: SeedPool, { emit }: Observer<Expl
   const examples = new Examples(search.kind.savesUndecidedSeed);
   const explainExit = explainFirstExit(seeds, setup.observer);
   let { cpuSeconds } = pool;
-  let stoppedSeeds = 0;
+  let [stoppedSeeds, coveredCases] = [0, 0];
   const campaign: Campaign<Exploration> = {
     seeds,
     requestFor: search.seeds.requestFor,
@@ -222,6 +236,7 @@ async function runSearch(search: Search, pool: SeedPool, { emit }: Observer<Expl
     onResult: (result) => {
       examples.add(result);
       search.avoided.add(result);
+      if (isCoveredCase(search.cases, result)) coveredCases++;
       if (isStopped(result) && stoppedSeeds++ === 0) note(setup.observer, `Seed ${result.seed}: ${result.reasons[0]}`);
       explainExit(result);
     },
@@ -237,7 +252,7 @@ async function runSearch(search: Search, pool: SeedPool, { emit }: Observer<Expl
       failures.length === 0 && !signal.aborted ? examples.all : selectExamples(failures, maxSavedRuns(failures)),
   };
   const result = await runCampaign(setup, campaign, pool, signal);
-  return { ...result, cpuSeconds, isOutOfTime: isOutOfTime?.() === true && !isCutShort(result.totals) };
+  return { ...result, cpuSeconds, coveredCases, isOutOfTime: isOutOfTime?.() === true && !isCutShort(result.totals) };
 }
 
 /** One failure per symptom is saved, up to this many. A store's own commands often show many unrelated bugs. */

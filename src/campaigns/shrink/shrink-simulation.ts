@@ -11,7 +11,15 @@ import { membersOf } from '../../protocol/store-accessors.ts';
 import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
 import type { RunSize, Shrinkage } from '../../report/shrinkage.ts';
 import { isUnfoundedRead, lostWrite, staleRead } from '../../run/facts/anomalies.ts';
-import { type RunPlan, type Test, claimsOf, ownClaims, hasFixedFaults, paceIn } from '../../run/plan/plan.ts';
+import {
+  type RunPlan,
+  type Test,
+  claimsOf,
+  ownClaims,
+  hasFixedFaults,
+  paceIn,
+  scheduleIn,
+} from '../../run/plan/plan.ts';
 import { markFailed } from '../../run/script/recorded-failure.ts';
 import { callsIn, faultsIn } from '../../run/plan/script.ts';
 import { kindOf } from '../kinds/kind-of.ts';
@@ -408,7 +416,7 @@ function describePlan(
     ...known,
     // A run with the whole recovery time has another trace.
     ...(plan.fullRecoveryTime === undefined && { trace }),
-    ...(script.seed === plan.seed ? {} : { seed: script.seed }),
+    ...(script.seed === (scheduleIn(plan)?.seed ?? plan.seed) ? {} : { seed: script.seed }),
     after: measure(candidate),
     ...(before === undefined || after === undefined || before === after ? {} : { anomaly: { before, after } }),
     neededFaults: areNeeded ? faultsIn(script).map((_, index) => index + 1) : [],

@@ -21,9 +21,10 @@ import { formatShard } from '../../run/plan/shard.ts';
 import { type Tested, withKnown } from '../known-verdict.ts';
 import { minConclusiveFraction } from '../seeds/batch.ts';
 import { type SeedResult, isConclusive, isFailing } from '../seed-result.ts';
-import type { Scope } from './disk/cases.ts';
+import type { Scope } from '../cases/disk-cases.ts';
 import { type CaseEffect, concurrentCalls, placeOf, wholeBoot } from './network/message-target.ts';
-import { type PlannedCase, type Stage, isMessageCase } from './stages.ts';
+import type { Stage } from '../cases/case-order.ts';
+import { type PlannedCase, isMessageCase } from './stages.ts';
 import {
   type UnreadConnections,
   explainOpaqueSites,
@@ -147,7 +148,9 @@ export function toCaseResult(one: PlannedCase, result: SeedResult): CaseResult {
     if (isFailing(result)) return ['failed', headline];
     if (result.refusedToStart === true) return ['refused', result.excusedError ?? headline];
     if (fault === null) return ['missed', reasons[0] ?? ''];
-    if (!(isMessageCase(one) && one.siteId !== concurrentCalls.id ? hasCheckedClaims(result) : isConclusive(result)))
+    if (
+      !(isMessageCase(one) && one.siteId !== concurrentCalls.id ? hasCheckedClaims(result) : lacksOnlyDeletes(result))
+    )
       return ['undecided', reasons[0] ?? headline];
     const crash = effects.find((found): found is Reaction => found.kind === 'crashed');
     // The text of a healed disk fault does not mention a crash during the recovery.
@@ -215,6 +218,10 @@ export function identifyCase(one: PlannedCase): CaseIdentity {
 export const hasCheckedClaims = ({ kind, undecidable, coverage, cause }: SeedResult): boolean =>
   kind === 'valid' ||
   (cause?.kind === 'coverage' && undecidable.length === 0 && coverage.every(({ met, f }) => met || f !== undefined));
+
+/** Whether a case is conclusive, except that it may be too short for one of the rare deletes to succeed. */
+const lacksOnlyDeletes = (result: SeedResult): boolean =>
+  isConclusive(result) || (hasCheckedClaims(result) && result.coverage.every(({ met, f }) => met || f === 'delete'));
 
 /**
  * Whether the node refused to start after a fault in its very first start. It then has no data to check, so the case

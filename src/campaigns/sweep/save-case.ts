@@ -18,7 +18,7 @@ import { type Observer, note } from '../events.ts';
 import { GracePeriod } from '../grace-period.ts';
 import { type Setup, planTest, runTest, savingSettings, unsavedRun } from '../run-test.ts';
 import { collectDiskFacts, collectNetworkFacts } from './bug-facts.ts';
-import { listening } from './listing.ts';
+import { listening } from '../cases/listing.ts';
 
 /** Asks the observer to write the report for the store's maintainers into the folder of a saved case. */
 export interface BugFactsEvent {

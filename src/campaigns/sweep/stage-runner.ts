@@ -9,7 +9,8 @@ import type { SavedFindings } from './findings.ts';
 import { isPackedCase } from './network/packed-cases.ts';
 import { type PackedEvent, PackedStage, type PackedStageOptions } from './shared-boots/stage.ts';
 import { type CaseResult, type StageResult, type SweepResults, countSites, hasSite, toCaseResult } from './results.ts';
-import { type PlannedCase, type SeparateCase, type Stage, type StagePlan } from './stages.ts';
+import type { Stage } from '../cases/case-order.ts';
+import type { PlannedCase, SeparateCase, StagePlan } from './stages.ts';
 
 /** The progress of the stages. The `seconds` and `secondsLeft` are estimates of wall-clock time. */
 export type StageEvent =

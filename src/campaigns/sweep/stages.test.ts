@@ -1,9 +1,10 @@
 import { expect, test } from 'vitest';
 import { isCrashEffect } from '../../core/observed/disk-calls.ts';
 import { milliseconds } from '../../core/time.ts';
-import type { ListedCall } from './listing.ts';
-import { type PlannedCase, type StagedCase, assignStages, planStages } from './stages.ts';
-import { call, name, plan } from './testing/listed-calls.ts';
+import type { ListedCall } from '../cases/listing.ts';
+import { type StagedCase, assignStages } from '../cases/case-order.ts';
+import { type PlannedCase, planStages } from './stages.ts';
+import { call, name, plan } from '../cases/testing/listed-calls.ts';
 
 const named = (one: ListedCall, stack = one.site.stack): ListedCall => ({
   ...one,
@@ -50,13 +51,14 @@ test('the first stage has one crash per state of the disk and of the acknowledge
       .map(name)
       .toSorted();
   // The states are: no file, an empty file, and a file with its data.
-  expect(crashes([])).toEqual(['kill create', 'kill write', 'power write']);
+  expect(crashes([])).toEqual(['kill create', 'kill write', 'power write', 'power-torn write']);
   expect(crashes([milliseconds(150)])).toEqual([
     'kill create',
     'kill write',
     'power create',
     'power write',
     'power-data write',
+    'power-torn write',
   ]);
 });
 

@@ -1,25 +1,13 @@
-/** Divides the cases of a sweep into stages, orders them, and selects those that a command asks for. */
+/** Selects the cases of a sweep that a command asks for, stage by stage. */
 import { createHash } from 'node:crypto';
 import { matchesFormerSite } from '../../core/options/aliases.ts';
 import { UsageError } from '../../core/errors.ts';
 import { describeSite } from '../../core/observed/messages.ts';
 import type { SweepOptions } from '../options.ts';
-import type { SweepCase } from './disk/cases.ts';
+import { type Stage, type StagedCase, assignStages, stageNumbers } from '../cases/case-order.ts';
+import type { SweepCase } from '../cases/disk-cases.ts';
 import { type MessageCase, concurrentCalls } from './network/message-target.ts';
 import { type PackedCase, isPackedCase } from './network/packed-cases.ts';
-
-/**
- * The stages of a disk sweep. Stage 1 covers every call site that is reached after the nodes' first start. Stage 2 has
- * the remaining variants of those cases. Stage 3 injects faults into the first start. If stages 1 and 2 started from
- * prepared data folders, stage 3 also repeats their cases from empty folders.
- */
-export const stageNumbers = [1, 2, 3] as const;
-
-export type Stage = (typeof stageNumbers)[number];
-
-export interface StagedCase extends SweepCase {
-  readonly stage: Stage;
-}
 
 export type SeparateCase = StagedCase | MessageCase;
 
@@ -28,58 +16,6 @@ export type PlannedCase = SeparateCase | PackedCase;
 type AnyCase = SweepCase | MessageCase | PackedCase;
 
 export const isMessageCase = (one: AnyCase): one is MessageCase | PackedCase => one.problem.type === 'message';
-
-/** A case's rank grows by this much for each earlier case that has the same kind of call and the same file or stack. */
-const repetitionPenalty = 0.25;
-
-const isLast = ({ problem, hasPreparedCopy }: SweepCase): boolean =>
-  problem.atStart === true || hasPreparedCopy === true;
-
-const byRank = (one: SweepCase, other: SweepCase): number => one.rank - other.rank;
-
-/** Returns all cases in the order in which they run. */
-export function assignStages(cases: readonly SweepCase[]): readonly StagedCase[] {
-  const ranked = cases.toSorted(byRank);
-  const running = ranked.filter((one) => !isLast(one));
-  const sitesOfOneNode = new Set(running.flatMap(({ scope, siteId }) => (scope === 'alone' ? siteId : [])));
-  const crashStates = new Set<string>();
-  const stageOf = (one: SweepCase): Stage => {
-    const { problem, scope, siteId, isOtherContext, crashState } = one;
-    if (isLast(one)) return 3;
-    if (
-      problem.failsRetry === true ||
-      isOtherContext ||
-      (scope !== 'alone' && (scope !== 'all' || sitesOfOneNode.has(siteId)))
-    )
-      return 2;
-    if (crashState === null) return 1;
-    const isNew = !crashStates.has(crashState);
-    crashStates.add(crashState);
-    return isNew ? 1 : 2;
-  };
-  const staged = ranked.map((one) => ({ ...one, stage: stageOf(one) }));
-  return stageNumbers.flatMap((stage) => interleave(staged.filter((one) => one.stage === stage)));
-}
-
-/**
- * Reorders the cases so that different files and kinds of call take turns. Cases with the same stack are spread out
- * too, because one place in the code may write many temporary files with different names.
- */
-function interleave(ranked: readonly StagedCase[]): readonly StagedCase[] {
-  const counts = new Map<string, number>();
-  const countEarlier = (key: string): number => {
-    const count = counts.get(key) ?? 0;
-    counts.set(key, count + 1);
-    return count;
-  };
-  const delayed = ranked.map((one) => {
-    const { call, file, stack, functions } = one.problem.site;
-    // Ignore a stack without function names, because all calls of an interpreter have the same one.
-    const keys = [`${call} file ${file}`, ...(functions.length === 0 ? [] : [`${call} stack ${stack}`])];
-    return { ...one, rank: one.rank + repetitionPenalty * Math.max(...keys.map(countEarlier)) };
-  });
-  return delayed.toSorted(byRank);
-}
 
 /** Returns the texts that `--site` is matched against. The first text is also part of the hash of the planned cases. */
 const listNames = ({ problem }: AnyCase): readonly string[] =>

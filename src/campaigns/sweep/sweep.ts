@@ -9,6 +9,8 @@ import { Interruption, StartupError, UsageError } from '../../core/errors.ts';
 import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
 import { type Test, survivalOf } from '../../run/plan/plan.ts';
 import type { FinishedRun } from '../../run/finish.ts';
+import type { Settings } from '../../core/options/settings.ts';
+import { drawExplored } from '../cases/baseline.ts';
 import { simulated } from '../environments.ts';
 import type { Observer } from '../events.ts';
 import { OpenEntries } from '../known-failures/open-entries.ts';
@@ -25,9 +27,14 @@ import { type FirstRun, runFirst } from './first-run.ts';
 import { type SweepResults, failOnInRuns, findUnread } from './results.ts';
 import { type BugFactsEvent, type SweepSetup, reportShrunkCase, saveCase, saveOnlyPlan } from './save-case.ts';
 import { type StageEvent, StageRunner, secondsSince } from './stage-runner.ts';
-import { type PlannedCase, stageNumbers } from './stages.ts';
+import { stageNumbers } from '../cases/case-order.ts';
+import type { PlannedCase } from './stages.ts';
 
-export type SweepEvent = BugFactsEvent | StageEvent | { readonly type: 'planned'; readonly test: Test };
+export type SweepEvent =
+  | BugFactsEvent
+  | StageEvent
+  /** `explored` has the options of the system that the seed has drawn. */
+  | { readonly type: 'planned'; readonly test: Test; readonly explored: Settings };
 
 export interface SweepResult {
   readonly setup: Setup;
@@ -56,8 +63,8 @@ export async function sweep(
 ): Promise<SweepResult> {
   const start = performance.now();
   const entries = new OpenEntries(options.failures);
-  const { setup: requested, test } = planSweep(options, definitions, observer);
-  observer.emit({ type: 'planned', test });
+  const { setup: requested, test, explored } = planSweep(options, definitions, observer);
+  observer.emit({ type: 'planned', test, explored });
   const setup = await entries.addTo(requested, signal);
   const isOutOfTime = options.for && startClock(options.for);
   const first = await runFirst(setup, options, signal).catch(async (error: unknown) => {
@@ -147,8 +154,10 @@ function planSweep(options: SweepRequest, definitions: Definitions, observer: Ob
   const given = buildRequest({ ...options, failOn, timeLimit }, definitions, listReadySystems(catalogue));
   const system = catalogue.systems[given.system];
   const request = { ...given, nodeCount: given.nodeCount ?? system?.nodeCount ?? 3 };
-  const setup: SweepSetup = { request, chosen: simulated(), catalogue, store, keepData, observer, standIn };
+  const requested: SweepSetup = { request, chosen: simulated(), catalogue, store, keepData, observer, standIn };
   requireFolder(store, '--store');
+  const explored = options.kind === 'disk' ? drawExplored(requested) : {};
+  const setup = { ...requested, request: { ...request, set: { ...request.set, ...explored } } };
   const test = planTest(setup, request.seed);
   if (options.kind === 'network' && test.system.kind !== 'store')
     throw new UsageError(
@@ -158,9 +167,13 @@ function planSweep(options: SweepRequest, definitions: Definitions, observer: Ob
     throw new UsageError(
       `A disk sweep needs a store or a node program, because ${given.system} has no real files. Use harness explore with --nemesis disk instead.`,
     );
+  if (test.workload.hasRounds === true && options.kind === 'disk')
+    throw new UsageError(
+      `The workload ${test.workload.name} times its own faults, so it cannot be swept. Choose another --workload, or use harness explore.`,
+    );
   if (survivalOf(test) === 'nothing' && options.kind === 'disk')
     throw new UsageError(
       `With these options, the data of ${given.system} need not survive a kill, so a sweep has nothing to check. Turn persistence on, or correct survives in its definition.`,
     );
-  return { setup, test };
+  return { setup, test, explored };
 }

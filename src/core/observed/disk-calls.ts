@@ -2,6 +2,7 @@
  * The system calls with which a supervised node changes its disk, and the faults at such a call. The effects follow
  * SQLite's I/O error tests and ALICE (Pillai et al., "All File Systems Are Not Created Equal", OSDI 2014).
  */
+import { type Duration, seconds } from '../time.ts';
 
 /** `create` also stands for new directories and links, and `truncate` for opening a file with O_TRUNC. */
 export const diskCallKinds = ['write', 'sync', 'create', 'truncate', 'allocate', 'rename', 'remove'] as const;
@@ -57,12 +58,31 @@ export interface ObservedCall extends DiskCall {
 /**
  * - `kill`, `power` and `power-data` crash the node right after the call. A kill keeps all unsynced changes, `power`
  *   loses them all, and `power-data` loses the data but keeps the changes to names and sizes.
+ * - `power-torn` is a power loss that keeps only a part of the write.
+ * - `power-hung` lets a sync hang for `hangTime` while the node's other threads go on, and then cuts the power.
  * - `enospc` and `eio` fail the call, which then has no effect.
  * - `short` cuts a write at a block boundary, as a disk does when it fills up.
  */
-export const callEffects = ['kill', 'power', 'power-data', 'enospc', 'eio', 'short'] as const;
+export const callEffects = [
+  'kill',
+  'power',
+  'power-data',
+  'power-torn',
+  'power-hung',
+  'enospc',
+  'eio',
+  'short',
+] as const;
 
 export type CallEffect = (typeof callEffects)[number];
+
+/** Long enough for the node to replicate what it has written, but not synced. */
+export const hangTime: Duration = seconds(2);
+
+/** The models of a simulated disk. See environments/simulation/disk/unsynced-changes.ts. */
+export const fileSystems = ['ext4', 'posix'] as const;
+
+export type FileSystem = (typeof fileSystems)[number];
 
 export interface CallProblem {
   readonly type: 'call';
@@ -112,6 +132,8 @@ export function canAffect(effect: CallEffect, call: DiskCall): boolean {
   const kind = call.site.call;
   // A sync changes nothing that a kill could expose.
   if (effect === 'kill') return kind !== 'sync';
+  if (effect === 'power-hung') return kind === 'sync';
+  if (effect === 'power-torn') return kind === 'write' && firstCut({ ...call, size: 0 }) < call.end;
   if (effect === 'short') return kind === 'write' && firstCut(call) < call.end;
   if (effect !== 'enospc') return true;
   return kind === 'create' || ((kind === 'write' || kind === 'allocate') && call.end > call.size);
@@ -141,6 +163,8 @@ const effectNames: { readonly [Effect in CallEffect]: string } = {
   kill: 'kill after',
   power: 'power loss after',
   'power-data': 'power loss that keeps only the names, after',
+  'power-torn': 'power loss that tears',
+  'power-hung': 'power loss after a hang of',
   enospc: 'ENOSPC on',
   eio: 'EIO on',
   short: 'partial completion of',

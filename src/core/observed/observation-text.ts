@@ -68,6 +68,16 @@ const texts: { readonly [Kind in Observation['kind']]: (observation: Observation
   'not-ready': ({ phase, limit, why, hint }) =>
     `The cluster ${phase === 'setup' ? 'was not ready when the run started' : 'did not recover in time'}${describeLimit(limit)}: ${why}.${hint}`,
   'late-healing': () => 'The faults were not healed in time.',
+  'no-more-writes': ({ waited }) =>
+    `No write succeeded for ${formatElapsed(waited)} after the recovery, so the second recovery is incomplete. The errors of the last operations show why.`,
+  'skipped-second-recovery': ({ why }) => `The run did not complete its second recovery, because ${why}.`,
+  'ext4-control': ({ outcome, headline }) =>
+    outcome === 'passed'
+      ? 'The same run passes on ext4, so this failure seems to need --file-system posix. Look for a file that is created, renamed or removed without a sync of its directory.'
+      : outcome === 'failed'
+        ? `The same run fails on ext4 too, without --file-system posix: ${withPeriod(headline)}`
+        : `It is unknown whether this failure needs --file-system posix, because the same run on ext4 had no verdict: ${withPeriod(headline)}`,
+  'recovered-disk': ({ node }) => `${node} has restarted after a disk error, and has stored a write since.`,
   'late-final-reads': ({ limit }) => `The final reads did not finish in time${describeLimit(limit)}.`,
   'unowned-keys': ({ count, example }) =>
     `peek threw Redirect on every node for ${pluralize(count, 'key')}, such as ${example}, so convergence is undecided. On the nodes that own a key, return its value, or null if it is absent.`,

@@ -66,6 +66,8 @@ type NodeObservation =
       readonly exits: number;
       /** The last of those exits. */
       readonly exit?: NodeExit;
+      /** Set while the start that `Simulation.spaceStarts` has postponed to its deadline has not failed. */
+      readonly hasStartPending?: true;
       /** Whether the node is listening but has received no data from any client. If so, the client may be stuck. */
       readonly isClientStuck: boolean;
       /** A text that describes the node's last exit or, if it has not exited, why it is not ready. */
@@ -191,6 +193,10 @@ type DriverObservation =
       readonly silent?: readonly NodeId[];
     }
   | { readonly kind: 'late-healing' }
+  /** No write was acknowledged for the time `waited` after a recovery. */
+  | { readonly kind: 'no-more-writes'; readonly waited: number }
+  /** The run has left out its second recovery, or a part of it. `why` is a clause. */
+  | { readonly kind: 'skipped-second-recovery'; readonly why: string }
   | { readonly kind: 'late-final-reads'; readonly limit?: number }
   /**
    * No node claims to hold `count` of the keys: every node redirected the read of its local value. `example` is one of
@@ -220,6 +226,10 @@ type DriverObservation =
     }
   /** A run with clock faults missed a deadline, and was repeated without them. The fields describe that control run. */
   | { readonly kind: 'clock-control'; readonly outcome: ControlOutcome; readonly headline: string }
+  /** A run with `--file-system posix` failed, and was repeated on ext4. The fields describe that control run. */
+  | { readonly kind: 'ext4-control'; readonly outcome: Exclude<ControlOutcome, 'late'>; readonly headline: string }
+  /** The node has restarted after the disk error with the id `fault`, and has stored an acknowledged write since. */
+  | { readonly kind: 'recovered-disk'; readonly node: NodeId; readonly fault: number }
   /** The check of `anyMajorityServes` has cut off every leader that it had to. */
   | { readonly kind: 'finished-tour'; readonly cuts: number }
   /** The check of `anyMajorityServes` ended without a verdict, after this many leaders had been cut off. */

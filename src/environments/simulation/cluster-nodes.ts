@@ -146,7 +146,7 @@ export class ClusterNodes {
     { launcher }: LoopOptions,
     { random, profile }: Pick<NetworkParts, 'random' | 'profile'>,
   ): Programs | undefined {
-    const { system, directory, choices, onProgramLine, onDiskCall, hasDiskFaults } = deployment;
+    const { system, directory, choices, onProgramLine, onDiskCall, hasDiskFaults, fileSystem } = deployment;
     if (system.kind !== 'program') return undefined;
     const { timeline, realTime } = this.loop;
     const fire = (node: NodeId): void => this.#nodes.get(node)?.fire(wakeTimer);
@@ -154,6 +154,7 @@ export class ClusterNodes {
       timeline,
       random: chosenStream(choices, `${node} files`, random.fork(`files ${node}`)),
       onCall: onDiskCall && ((call) => onDiskCall(node, timeline.now(), call)),
+      fileSystem,
     });
     return new Programs({
       directory,

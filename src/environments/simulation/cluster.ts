@@ -1,5 +1,6 @@
 import { StartupError } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
+import type { Instant } from '../../core/time.ts';
 import type { RoleChange } from '../../core/inspection.ts';
 import { type Observation, type ObservationOf, ofKind } from '../../core/observed/observations.ts';
 import type { MessageCounters } from '../../protocol/wire.ts';
@@ -135,6 +136,14 @@ export class SimulatedCluster implements Cluster, Diagnostics, Simulation {
 
   listHalfOpen(): readonly ObservationOf<'half-open'>[] {
     return this.#nodes.servers?.listHalfOpen() ?? [];
+  }
+
+  diskTimes(node: NodeId): ReturnType<Simulation['diskTimes']> {
+    return this.#nodes.servers?.diskTimes(node);
+  }
+
+  spaceStarts(deadline: Instant): void {
+    this.#nodes.servers?.recoveries.spaceStarts(deadline);
   }
 
   stabilizeNetwork(): void {

@@ -7,23 +7,31 @@ import { Control } from './control.ts';
 
 export class AdminCalls {
   readonly #world: World;
-  /** A separate connection, because a status poll replaces a connection on which a request has waited for long. */
-  readonly #control: Control;
+  /** The connections of the calls in progress. Each call has its own, because a restart of the node closes an older one. */
+  readonly #open = new Set<Control>();
+  readonly #shared: Control | null;
+  #calls = 0;
 
-  constructor(world: World) {
+  /** The plans of version 1.0 need `sharesConnection`, which gives all calls one connection, to replay exactly. */
+  constructor(world: World, sharesConnection = false) {
     this.#world = world;
-    this.#control = new Control(world, { purpose: 'admin' });
+    this.#shared = sharesConnection ? new Control(world, { purpose: 'admin' }) : null;
   }
 
   inject({ nodes, name }: Extract<Fault, { kind: 'admin' }>, done: Done<string>): void {
     const start = this.#world.now();
+    const control = this.#shared ?? new Control(this.#world, { purpose: `admin-${++this.#calls}` });
+    if (control !== this.#shared) this.#open.add(control);
     const calls = nodes.map((node) =>
-      this.#control.admin(node, name).then(
+      control.admin(node, name).then(
         () => success(`${name} succeeded on ${node} after ${formatElapsed(this.#world.now() - start)}`),
         (error: unknown) => failure(clauseOf(error)),
       ),
     );
-    void Promise.all(calls).then((results) => done(combineResults(results)));
+    void Promise.all(calls).then((results) => {
+      if (this.#open.delete(control)) control.close();
+      done(combineResults(results));
+    });
   }
 
   heal(done: Done<string>): void {
@@ -31,6 +39,8 @@ export class AdminCalls {
   }
 
   close(): void {
-    this.#control.close();
+    for (const control of this.#open) control.close();
+    this.#open.clear();
+    this.#shared?.close();
   }
 }

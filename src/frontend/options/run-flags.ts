@@ -9,10 +9,12 @@ import {
   type TestOptions,
   maxSeeds,
 } from '../../campaigns/options.ts';
-import { stageNumbers } from '../../campaigns/sweep/stages.ts';
+import { stageNumbers } from '../../campaigns/cases/case-order.ts';
 import type { Selection, StoreSelection } from '../../catalogue/selection.ts';
 import { environmentNames } from '../../core/environment-traits.ts';
 import { topologyNames } from '../../protocol/maelstrom/topologies.ts';
+import { fileSystems } from '../../core/observed/disk-calls.ts';
+import { secondRecoveries } from '../../run/plan/plan.ts';
 import { failOnChoices, listFailOn, noticeKinds } from '../../report/notices.ts';
 import { splitNetwork } from '../../run/plan/network.ts';
 import { parseShard } from '../../run/plan/shard.ts';
@@ -172,6 +174,14 @@ const upgradeFrom = withValue(
   'with --nemesis upgrade: the old version, as a folder with its programs, such as ./old/bin, or an image',
 );
 
+const fileSystem = {
+  'file-system': withReader(
+    asOneOf('file system', fileSystems),
+    'NAME',
+    'what a simulated power loss keeps; with posix, a change to a name is durable only after its directory is synced (default ext4)',
+  ),
+};
+
 const faultTiming = {
   'nemesis-interval': withTime(
     'average length of a fault, and of the pause between faults (default 5s; in simulation 2s)',
@@ -206,6 +216,7 @@ const environment = inGroup('Environment', {
     'docker: containers; local: processes on this machine; sim: deterministic simulation; attached: a running cluster, see --nodes; kubernetes: running pods, see --namespace (default docker if available, otherwise local)',
   ),
   'node-count': withNumber('number of nodes (default 5 for most systems)'),
+  ...fileSystem,
   ...networkFlags,
   nodes: withReader(asNames, 'HOST:PORT,...', 'test a running cluster at these client addresses'),
   'fault-script': withPath(
@@ -256,6 +267,11 @@ export const testFlags = ({ systems, stores, workloads, nemeses }: Choices): Fla
   ...inGroup('Faults', {
     nemesis: nemesisList(`faults to inject, as in partition:ring,kill: ${nemeses.join(', ')}, or all (default none)`),
     ...faultTiming,
+    'second-recovery': withReader(
+      asOneOf('kind of second recovery', secondRecoveries),
+      'STEPS',
+      'more steps after the recovery; restart: write, and then restart all nodes; all: also delete keys, call the admin functions and restart again (default: no more steps)',
+    ),
     schedule,
     'match-roles': toggle(
       'with --schedule: if another node leads, swap the nodes so that each fault hits the same roles',
@@ -376,6 +392,7 @@ const sweepTime = (description: string) =>
   formerlyTimeLimit(withReader((given, flag) => asPlanTime(given, flag, 'time-limit'), 'TIME', description));
 
 const ownDiskFlags = {
+  ...inGroup('Cases', fileSystem),
   ...inGroup('Node programs', { ...program, ...lab, topology }),
   ...inGroup('Load', {
     'extra-load-time': sweepTime('additional workload before the first admin call, in virtual time (default: none)'),
@@ -452,6 +469,7 @@ export const exploreFlags = ({ systems, stores, workloads, nemeses }: Choices): 
   ...inGroup('Environment', {
     env: simulationOnly,
     'node-count': withNumber(`number of nodes ${perSeed}`),
+    ...fileSystem,
     ...networkFlags,
   }),
   ...inGroup('Node programs', { ...program, ...lab, topology }),

@@ -69,6 +69,32 @@ export const singleSeedCommand = (
   formatCommand('explore', flags, { seed, seeds: 1, for: undefined, 'keep-going': undefined }) +
   (shrink === false ? ' --no-shrink' : '');
 
+/** The flags of `explore` that `sweep disk` does not have. */
+const searchFlags = [
+  'nemesis',
+  'nemesis-interval',
+  'fault-pattern',
+  'search',
+  'liveness',
+  'recovery-time',
+  'stall-time',
+  'upgrade-from',
+  'time-limit',
+  'seeds',
+  'for',
+  'keep-going',
+  'check-determinism',
+];
+
+/** Returns the command that sweeps one site on one node, given the flags of `explore`. */
+export const singleSiteCommand = (flags: FlagValues, seed: number, site?: string): string =>
+  formatCommand('sweep disk', flags, {
+    ...Object.fromEntries(searchFlags.map((flag) => [flag, undefined])),
+    'node-count': 1,
+    seed,
+    site,
+  });
+
 /** Returns the command line of a sweep. The value of `sweep` in the flags is the kind of sweep: `disk` or `network`. */
 export const sweepCommandLine = ({ sweep, ...workFlags }: FlagValues, overrides: FlagValues): string =>
   formatCommand(`sweep ${String(sweep)}`, workFlags, overrides);

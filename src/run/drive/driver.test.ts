@@ -42,7 +42,18 @@ describe('a run', () => {
     // A leftover timer would keep a real process alive and fire after the run.
     expect(cluster.waiting).toBe(0);
     expect(phases(marks)).toEqual(['main', 'heal', 'quiesce', 'final', 'converge', 'end']);
-    expect(marks.at(-1)).toEqual({ mark: 'phase', phase: 'end', interrupted: false, trace: null });
+    expect(marks.at(-1)).toEqual({
+      mark: 'phase',
+      phase: 'end',
+      interrupted: false,
+      trace: null,
+      rulings: [
+        { check: 'readiness', mode: 'noted', why: 'real-time' },
+        { check: 'stabilization', mode: 'noted', why: 'undeclared' },
+        { check: 'final-reads', mode: 'noted', why: 'real-time' },
+        { check: 'convergence', mode: 'noted', why: 'undeclared' },
+      ],
+    });
     const main = during(events, 'main').filter(({ type }) => type === 'invoke').length;
     expect(main).toBeGreaterThan(200);
     expect(main).toBeLessThan(300);

@@ -12,7 +12,7 @@ import type { NodeId } from '../../core/ids.ts';
 import { seeded } from '../../core/random.ts';
 import { since, type Cancel, type Instant, nanoseconds } from '../../core/time.ts';
 import type { World } from '../../environments/environment.ts';
-import type { Result, FaultKind, Faults, MembershipFault } from '../../environments/faults.ts';
+import type { Result, Faults, MembershipFault } from '../../environments/faults.ts';
 import type { ChurnOptions } from '../schedule/churn/scheduler.ts';
 import { type FailoverOptions, lastScenarioPaces } from '../schedule/failovers/plan.ts';
 import type { FaultChange, FaultRecord, ScheduleEffects } from '../schedule/fault-record.ts';
@@ -68,7 +68,7 @@ export class FaultInjector {
   readonly #options: FaultInjectorOptions;
   readonly #effects: ScheduleEffects;
   readonly #active = new Map<number, FaultRecord>();
-  readonly #unhealed: FaultKind[] = [];
+  #unhealed = 0;
   #cancelWake: Cancel = () => {};
   #closed = false;
   #isDone = false;
@@ -116,20 +116,12 @@ export class FaultInjector {
 
   /** The number of faults that have ended but are not confirmed to be healed. */
   get unhealed(): number {
-    return this.#unhealed.length;
+    return this.#unhealed;
   }
 
   /** Whether every fault has ended and is confirmed to be healed. */
   get isHealed(): boolean {
-    return this.#active.size === 0 && this.#unhealed.length === 0;
-  }
-
-  /**
-   * Like `isHealed`, but ignores membership faults. If one of those stays unhealed, the system itself may have failed
-   * to add the node back.
-   */
-  get isHealedExceptMembership(): boolean {
-    return this.#active.size === 0 && this.#unhealed.every((kind) => kind === 'membership');
+    return this.#active.size === 0 && this.#unhealed === 0;
   }
 
   /** Whether a disk fault is still waiting for a node to write. */
@@ -193,7 +185,7 @@ export class FaultInjector {
       if (kind === 'membership' && this.#options.stopsRemoved) {
         this.removals.push(fault);
         this.corrupted.add(fault.node);
-      } else this.#unhealed.push(kind);
+      } else this.#unhealed++;
     }
     this.#options.mark({
       mark: change,

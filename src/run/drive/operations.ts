@@ -131,7 +131,8 @@ export class Operations {
   readonly #repeats: Repeats;
   readonly #keys = new Set<string>();
   #cancelWake: Cancel = () => {};
-  #done: () => void = () => {};
+  /** The callback for the end of the current generator. Null once that has ended, and no operation is in flight. */
+  #done: (() => void) | null = () => {};
 
   constructor(options: OperationsOptions) {
     this.#options = options;
@@ -140,8 +141,10 @@ export class Operations {
       invoke: (process, call) => this.#invoke(process, call),
       wakeAt: (at) => this.#wakeAt(at),
       done: () => {
+        const done = this.#done;
+        this.#done = null;
         this.#cancelWake();
-        this.#done();
+        done?.();
       },
     };
   }
@@ -155,6 +158,12 @@ export class Operations {
   start(done: () => void): void {
     this.#done = done;
     this.poll();
+  }
+
+  /** Calls `done` once the current generator has ended and no operation is in flight. Replaces the earlier callback. */
+  whenIdle(done: () => void): void {
+    if (this.#done === null) done();
+    else this.#done = done;
   }
 
   /** Asks the generator for calls. */
@@ -198,7 +207,13 @@ export class Operations {
     this.#step('final');
   }
 
-  /** Runs another generator after the final one. */
+  /** Continues the workload of the main phase after a recovery. Calls `done` after `stop`, as `start` does. */
+  resume(done: () => void): void {
+    this.#done = done;
+    this.#step('resume');
+  }
+
+  /** Runs another generator, after `final` or `resume` has called its `done`. */
   runGenerator(generator: Generator, done: () => void): void {
     this.#done = done;
     this.#options.interpreter.step(this.#options.world.now(), { kind: 'more', generator }, this.#effects);
@@ -225,7 +240,7 @@ export class Operations {
     this.#clients.clear();
   }
 
-  #step(kind: 'tick' | 'stop' | 'final'): void {
+  #step(kind: 'tick' | 'stop' | 'final' | 'resume'): void {
     this.#options.interpreter.step(this.#options.world.now(), { kind }, this.#effects);
   }
 

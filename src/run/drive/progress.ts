@@ -26,6 +26,7 @@ const awaited: { readonly [phase in Phase]: string } = {
   quiesce: 'the cluster to recover',
   final: 'the final reads',
   converge: 'the replicas to agree',
+  resume: 'the writes and restarts of the second recovery',
   end: 'the nodes to stop',
 };
 

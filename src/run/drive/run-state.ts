@@ -1,12 +1,11 @@
 /** The state that all phases of a run share: the clients, the fault injector, the watches and the current deadline. */
 import type { Observation } from '../../core/observed/observations.ts';
 import type { Choices } from '../../core/choices.ts';
-import { assertSimulation } from '../../core/errors.ts';
 import type { NodeExit } from '../../core/observed/exits.ts';
 import { type Duration, type Instant, plus } from '../../core/time.ts';
 import type { Cluster, World } from '../../environments/environment.ts';
-import type { Fault, Faults } from '../../environments/faults.ts';
-import { type Phase, phases } from '../history/phase.ts';
+import type { Faults } from '../../environments/faults.ts';
+import type { Phase } from '../history/phase.ts';
 import { type Test, scriptIn } from '../plan/plan.ts';
 import type { Journal } from '../history/journal.ts';
 import { type Mark, type MarkOf, markEvent } from '../history/marks.ts';
@@ -17,13 +16,16 @@ import type { Director } from './director.ts';
 import { EventRecorder } from './event-recorder.ts';
 import { readDump } from '../../core/store-commands.ts';
 import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
-import { type Aftermath, type RecoveryCheck, type Ruling, ruleOn } from '../plan/recovery-policy.ts';
+import type { ClusterState } from '../facts/aftermath.ts';
+import type { DurabilityCheck } from './checks/durability.ts';
+import type { Liveness } from './checks/liveness.ts';
 import { FaultInjector, createSchedule } from './fault-injector.ts';
 import { type Guard, guardedFaults, guardedWorld } from './guard.ts';
 import { type EndedOperation, type Operations, createOperations } from './operations.ts';
 import { withoutClockFaults } from './omitted-clock-faults.ts';
 import { readyLimit, roundTimeouts } from './time-limits.ts';
 import type { Progress } from './progress.ts';
+import { Rulings } from './rulings.ts';
 import { type PlayerTargets, ScriptPlayer } from './script-player.ts';
 import { Watches } from './watches/watches.ts';
 
@@ -50,6 +52,20 @@ interface RunHooks extends Pick<PlayerTargets, 'startMain' | 'endMain'> {
   readonly operationEnded: (operation: EndedOperation) => void;
 }
 
+/** What a quiesce phase has found out about the cluster's recovery. */
+export interface Recovery {
+  hasRecovered: boolean;
+  /**
+   * How long a store that runs in real time had already been recovering when the phase started. The final phase
+   * subtracts this from the recovery time that it allows.
+   */
+  downFor: number;
+  /** Null unless the system is a store. */
+  durability: DurabilityCheck | null;
+  /** Whether the store's `afterRestart` function missed the deadline. */
+  hasLateRestart: boolean;
+}
+
 export class RunState {
   readonly test: Test;
   readonly cluster: Cluster;
@@ -64,14 +80,23 @@ export class RunState {
   readonly player: ScriptPlayer | null;
   readonly operations: Operations;
   readonly injector: FaultInjector;
-  /** The faults that have been injected so far. */
-  readonly pastFaults: Fault[] = [];
+  readonly rulings: Rulings;
+  /** The latest round of the liveness phase. Only a tour has several. Null if the run has had no liveness phase. */
+  round: Liveness | null = null;
+  /** The result of the latest quiesce phase. */
+  recovery: Recovery | null = null;
+  /** The keys that the clients had used when the second recovery started. Null before that. */
+  oldKeys: readonly string[] | null = null;
+  /** An id that no fault of the run has had so far. */
+  nextFaultId = 1;
   phase: Phase = 'setup';
   enteredAt: Instant;
   deadline: Instant;
   /** The longest time for which the current phase waits for the replicas to converge. Null if it does not wait for that. */
   convergenceWait: Duration | null = null;
   interrupted = false;
+  /** Whether a violation has ended the main phase early. */
+  isViolated = false;
   readonly #findingKinds = new Set<string>();
 
   constructor(options: DriveOptions, safe: Guard, hooks: RunHooks) {
@@ -85,6 +110,7 @@ export class RunState {
     this.journal = journal;
     this.recorder = recorder;
     this.director = director;
+    this.rulings = new Rulings(test, () => this.#readClusterState());
     this.events = new EventRecorder(cluster, mark);
     this.watches = new Watches(this);
     this.enteredAt = world.now();
@@ -111,18 +137,6 @@ export class RunState {
     return this.watches.timing === undefined ? {} : { limit: this.deadline - this.enteredAt };
   }
 
-  /** Asks the recovery policy about a check that follows the healing. `more` has the facts that only its phase knows. */
-  ruleOn(check: RecoveryCheck, more: Partial<Aftermath> = {}): Ruling {
-    const { test, cluster, injector } = this;
-    return ruleOn(check, test, {
-      faults: this.pastFaults,
-      isRealTime: cluster.virtualTime === undefined,
-      hasFindings: cluster.findings().length > 0,
-      unhealed: injector.isHealed ? undefined : injector.isHealedExceptMembership ? 'membership' : 'other',
-      ...more,
-    });
-  }
-
   /** Whether the run has a finding of this kind that the judge will not excuse. Only then may it skip a check. */
   hasFailedWith(kind: 'liveness' | 'no-restart' | 'unreadable'): boolean {
     return this.#findingKinds.has(kind) && hasUnexcusedFinding({ test: this.test, events: this.journal.events }, kind);
@@ -132,7 +146,8 @@ export class RunState {
   readonly mark = (mark: Mark): Instant => {
     const now = this.world.now();
     if (mark.mark === 'finding') this.#findingKinds.add(mark.kind);
-    if (mark.mark === 'begin') this.pastFaults.push(mark.fault);
+    if (mark.mark === 'begin') this.nextFaultId = Math.max(this.nextFaultId, mark.id + 1);
+    this.rulings.marked({ index: this.journal.events.length, at: now, mark });
     this.watches.marked(now, mark);
     this.recorder?.mark(this.#position(), mark);
     this.journal.append(markEvent(now, mark));
@@ -145,10 +160,6 @@ export class RunState {
     limit: Duration,
     more: Pick<MarkOf<'phase'>, 'violated' | 'bound'> = {},
   ): void {
-    assertSimulation(
-      phases.indexOf(phase) > phases.indexOf(this.phase),
-      () => `the phase ${phase} follows ${this.phase}`,
-    );
     // Stop dropping repair messages after the main phase, because the system cannot recover without them.
     if (this.phase === 'main' && this.test.plan.network.repairLoss !== undefined)
       this.cluster.simulation?.stabilizeNetwork();
@@ -178,6 +189,19 @@ export class RunState {
     this.events.record([...new Map(relevant.map((one) => [`${one.node} ${one.peer}`, one])).values()]);
   }
 
+  #readClusterState(): ClusterState {
+    const { cluster, injector } = this;
+    const recovering = cluster.store?.recoveringNodes() ?? [];
+    return {
+      isRealTime: cluster.virtualTime === undefined,
+      hasFindings: cluster.findings().length > 0,
+      hasNodeDown: recovering.some(({ node }) => !injector.corrupted.has(node)),
+      hasPendingRestart: recovering.some(({ kind }) => kind === 'pending-restart'),
+      keys: this.operations.keys.length,
+      usualRecovery: this.recoveryLimit,
+    };
+  }
+
   #createPlayer(safe: Guard, { startMain, endMain }: RunHooks): ScriptPlayer | null {
     const script = scriptIn(this.test.plan);
     if (script === undefined) return null;
@@ -191,7 +215,7 @@ export class RunState {
   }
 
   #createOperations(choices: Choices | undefined, { operationEnded }: RunHooks): Operations {
-    const [{ world }, { timing, violations }] = [this, this.watches];
+    const [{ world }, { timing, violations, disks }] = [this, this.watches];
     const hooks: Parameters<typeof createOperations>[2] = {
       world,
       choices,
@@ -203,6 +227,7 @@ export class RunState {
       ended: (operation) => {
         // A quiet point consists of many requests and pauses, so it says nothing about the store's latency.
         if (operation.call.f !== readDump) timing?.ended(world.now(), operation);
+        disks?.ended(operation);
         this.injector.ended(operation);
         operationEnded(operation);
       },

@@ -1,4 +1,6 @@
 /** The time limits of a run's phases, and the interval at which the driver polls. */
+import { traitsOf } from '../../core/environment-traits.ts';
+import { maxPodRestart } from '../../protocol/store-timing.ts';
 import { type Duration, milliseconds, seconds } from '../../core/time.ts';
 import type { Call } from '../../protocol/client.ts';
 import { type DumpRequest, maxDumpTime, readDump } from '../../core/store-commands.ts';
@@ -18,6 +20,10 @@ export const shouldInspect = (phase: Phase, count: number): boolean => phase ===
 export const readyLimit: Duration = seconds(15);
 export const healLimit: Duration = seconds(60);
 export const finalLimit: Duration = seconds(30);
+
+/** How long it may take to kill the nodes and to start their processes again. */
+export const restartLimit = ({ plan }: Test): Duration =>
+  traitsOf(plan.environment).restartsKilledNodes ? maxPodRestart : healLimit;
 
 /** Returns the timeouts of a call in a workload with rounds. They do not follow the store's measured latency. */
 export function roundTimeouts(

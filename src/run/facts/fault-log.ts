@@ -1,5 +1,6 @@
 /** Reconstructs the faults of a run from its history: when each was requested, confirmed and healed. */
 import type { Operation } from 'knossos-ts';
+import { type Fault, renameFault } from '../../environments/faults.ts';
 import type { Interval } from '../../report/incident.ts';
 import { type MarkEvent, type MarkOf, observationsIn } from '../history/marks.ts';
 import { isStartFault } from '../plan/scheduled-faults.ts';
@@ -31,13 +32,19 @@ export interface LoggedFault {
   readonly healed: { readonly held: boolean; readonly text: string };
   /** The fault's effects on the nodes, such as a crash or lost data. `proof` and `healed` describe them as text. */
   readonly effects: readonly FaultEffect[];
+  /** Set for the restarts and admin calls of a second recovery, which no nemesis or schedule has chosen. */
+  readonly isOfSecondRecovery?: true;
+  /** For a disk error, the nodes that have recovered from it, and when. */
+  readonly recoveries?: readonly { readonly node: string; readonly at: number }[];
 }
 
 const missing = (text: string): { readonly held: boolean; readonly text: string } => ({ held: false, text });
 
 export function faultLog(marks: readonly MarkEvent[]): readonly LoggedFault[] {
   const faults = new Map<number, LoggedFault>();
+  let hasResumed = false;
   for (const { index, at, mark } of marks) {
+    hasResumed ||= mark.mark === 'phase' && mark.phase === 'resume';
     if (mark.mark === 'begin') {
       faults.set(mark.id, {
         begin: mark,
@@ -51,8 +58,14 @@ export function faultLog(marks: readonly MarkEvent[]): readonly LoggedFault[] {
         proof: missing('The run ended before the fault was confirmed.'),
         healed: missing('The run ended before the fault was healed.'),
         effects: [],
+        ...(hasResumed && { isOfSecondRecovery: true }),
       });
       continue;
+    }
+    if (mark.mark === 'observation' && mark.observation.kind === 'recovered-disk') {
+      const { node, fault: id } = mark.observation;
+      const error = faults.get(id);
+      if (error !== undefined) faults.set(id, { ...error, recoveries: [...(error.recoveries ?? []), { node, at }] });
     }
     if (mark.mark !== 'begun' && mark.mark !== 'end' && mark.mark !== 'ended') continue;
     const fault = faults.get(mark.id);
@@ -123,6 +136,14 @@ export function overlapsAnyFault(faults: readonly LoggedFault[]): (operation: Op
   const spans = new Spans(faults.map((fault) => ({ from: fault.requested, to: fault.healConfirmed })));
   return ({ called, returned }) => spans.has(returned, called);
 }
+
+/** Returns the faults that may explain an event at the time `at`. Nodes that had recovered by then are removed from each disk error. */
+export const listLastingFaults = (faults: readonly LoggedFault[], at: number = Infinity): readonly Fault[] =>
+  faults.flatMap(({ begin: { fault }, recoveries }) => {
+    if (recoveries === undefined) return fault;
+    const hasRecovered = (node: string): boolean => recoveries.some((one) => one.node === node && one.at < at);
+    return renameFault(fault, (node) => (hasRecovered(node) ? null : node)) ?? [];
+  });
 
 /** Returns the nodes whose data these faults have corrupted. */
 export const corruptedIn = (faults: readonly LoggedFault[]): readonly string[] => [

@@ -9,7 +9,7 @@ import { crashOf } from '../../environments/faults.ts';
 import type { LoggedFault } from './fault-log.ts';
 import { hasWritten } from './fault-reports.ts';
 import { valueId } from './value-id.ts';
-import type { MarkEvent } from '../history/marks.ts';
+import { type MarkEvent, findFinalPhase, sinceLastResume } from '../history/marks.ts';
 import { type KeyHistory, findLostWrites } from './anomalies.ts';
 import type { LostWrite } from './losses.ts';
 import {
@@ -216,8 +216,10 @@ export function keyHistories(
   marks: readonly MarkEvent[],
   operationsOn: (key: Value) => readonly Operation[],
 ): (key: Value) => KeyHistory {
-  const finalFrom = marks.find(({ mark }) => mark.mark === 'phase' && mark.phase === 'final')?.index ?? Infinity;
-  const peeks = marks.flatMap(({ mark }) => (mark.mark === 'peek' ? [[mark.node, mark.values] as const] : []));
+  const finalFrom = findFinalPhase(marks)?.index ?? Infinity;
+  const peeks = sinceLastResume(marks).flatMap(({ mark }) =>
+    mark.mark === 'peek' ? [[mark.node, mark.values] as const] : [],
+  );
   const [lastPeeks, diverged] = [[...new Map(peeks)], findDivergedFollowers(marks)];
   return (key) => {
     const operations = operationsOn(key);

@@ -8,7 +8,7 @@ import { findFirstIndex } from '../../core/binary-search.ts';
 import type { Interval } from '../../report/incident.ts';
 import { isSameOutage, lengthOf, weightOf } from '../../report/outages.ts';
 import type { LongestOutages, Outage, RunOutages } from '../../report/run-report.ts';
-import type { MarkEvent } from '../history/marks.ts';
+import { type MarkEvent, findFinalPhase } from '../history/marks.ts';
 import { isUpdate } from './fault-reports.ts';
 import { findCommonError } from './operation-errors.ts';
 
@@ -127,7 +127,7 @@ export function measureServices(
   marks: readonly MarkEvent[],
   end: number,
 ): readonly Service[] {
-  const finalAt = marks.find(({ mark }) => mark.mark === 'phase' && mark.phase === 'final')?.at ?? Infinity;
+  const finalAt = findFinalPhase(marks)?.at ?? Infinity;
   return [[undefined, operations] as const, ...groups].flatMap(([group, own]) =>
     [own, own.filter(isUpdate)].map((some) => ({
       group,

@@ -3,7 +3,7 @@ import { type Operation, operationsIn } from 'knossos-ts';
 import type { NodeId } from '../../core/ids.ts';
 import type { FalseSuspicion } from '../../report/incident.ts';
 import type { ClockErrorReport } from '../../report/run-report.ts';
-import { type MarkEvent, type MarkOf, marksOf } from '../history/marks.ts';
+import { type MarkEvent, type MarkOf, marksOf, findFinalPhase } from '../history/marks.ts';
 import type { ReadLogs } from '../history/node-logs.ts';
 import { readClocks } from './clock-error.ts';
 import { findFalseSuspicions } from './false-suspicions.ts';
@@ -62,7 +62,7 @@ export async function establishFacts(recording: Recording, readLogs: ReadLogs): 
     timeline: await buildTimeline({ ...recording.test.plan, operations, marks, faults, readLogs }),
     end,
     isComplete: end !== undefined && end.interrupted !== true && findMemoryStop(marks) === undefined,
-    finalFrom: marks.find(({ mark }) => mark.mark === 'phase' && mark.phase === 'final')?.index ?? Infinity,
+    finalFrom: findFinalPhase(marks)?.index ?? Infinity,
   };
 }
 

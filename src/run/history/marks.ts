@@ -43,6 +43,8 @@ import type { Timing } from '../../protocol/store-timing.ts';
 import { callEffects, diskCallKinds } from '../../core/observed/disk-calls.ts';
 import { type NodeExit, exitKinds } from '../../core/observed/exits.ts';
 import type { FaultEffect } from '../../core/observed/fault-effects.ts';
+import { type Exemption, exemptions } from '../../report/checks.ts';
+import { type Phase, phases } from './phase.ts';
 import { withOldEffects, withOldExit } from './old-wording.ts';
 
 export type Mark =
@@ -68,7 +70,7 @@ export type Mark =
     }
   | {
       readonly mark: 'phase';
-      readonly phase: 'main' | 'liveness' | 'heal' | 'quiesce' | 'final' | 'converge' | 'end';
+      readonly phase: Exclude<Phase, 'setup'>;
       /** For `heal`: whether a violation ended the main phase early. */
       readonly violated?: boolean | undefined;
       /** For `final`: how long the replicas may take to converge. Reads that miss an update are repeated that long. */
@@ -83,6 +85,8 @@ export type Mark =
       readonly hadFailover?: boolean | undefined;
       /** Set if the first fault of a script did not hit its `firstTarget`. */
       readonly missedTarget?: true | undefined;
+      /** For `end`: the latest ruling of the recovery policy on each check that the run has reached. */
+      readonly rulings?: readonly RecordedRuling[];
       /** For `end`, in simulation: the number of simulated events and their hash. */
       readonly trace?: { readonly events: number; readonly hash: string } | null | undefined;
     }
@@ -138,6 +142,13 @@ export type Mark =
       readonly node: string;
       readonly values: { readonly [key: string]: Json };
     };
+
+/** See `Ruling` in plan/recovery-policy.ts. */
+export interface RecordedRuling {
+  readonly check: string;
+  readonly mode: 'enforced' | 'noted' | 'skipped';
+  readonly why?: Exemption;
+}
 
 /** Observations together with their description in `text`. Runs of older versions have only the text. */
 interface Worded {
@@ -282,6 +293,11 @@ const effect = v.variant('kind', [
 const nodeExit = v.custom<NodeExit>((value) =>
   v.is(v.object({ kind: v.picklist(exitKinds), circumstances: v.array(text) }), value),
 );
+const ruling = v.object({
+  check: text,
+  mode: v.picklist(['enforced', 'noted', 'skipped']),
+  why: v.exactOptional(v.picklist(Object.keys(exemptions) as Exemption[])),
+});
 const answer = { id: number, kind: text, held: v.boolean(), text, effects: details(effect) };
 const description = { nemesis: text, variant: text, targets: text, nodes: nodeNames };
 
@@ -291,7 +307,7 @@ const markSchema: v.GenericSchema<unknown, Mark> = v.variant('mark', [
   v.object({ mark: v.picklist(['begun', 'ended']), ...answer }),
   v.object({
     mark: v.literal('phase'),
-    phase: v.picklist(['main', 'liveness', 'heal', 'quiesce', 'final', 'converge', 'end']),
+    phase: v.picklist(phases.filter((phase) => phase !== 'setup')),
     violated: v.optional(v.boolean()),
     bound: v.exactOptional(duration),
     interrupted: v.optional(v.boolean()),
@@ -299,6 +315,7 @@ const markSchema: v.GenericSchema<unknown, Mark> = v.variant('mark', [
     coverageGaps: v.optional(v.array(text)),
     missedTarget: v.optional(v.literal(true)),
     hadFailover: v.optional(v.boolean()),
+    rulings: details(ruling),
     trace: v.nullish(v.object({ events: number, hash: text })),
   }),
   v.object({ mark: v.literal('leader'), node: text, term: v.nullable(number), group: v.exactOptional(text) }),
@@ -394,6 +411,11 @@ export function marksOf(events: readonly HistoryEvent[]): readonly MarkEvent[] {
         mark: parsed.output.mark === 'begun' ? withOldEffects(parsed.output) : parsed.output,
       });
   }
+  return withoutFalseLeaders(marks);
+}
+
+/** Removes the `leader` marks of the groups that turned out to be leaderless. */
+export function withoutFalseLeaders(marks: readonly MarkEvent[]): readonly MarkEvent[] {
   const leaderless = new Set(marks.flatMap(({ mark }) => (mark.mark === 'leaderless' ? [mark.group] : [])));
   return marks.filter(({ mark }) => mark.mark !== 'leader' || !leaderless.has(mark.group));
 }
@@ -401,6 +423,14 @@ export function marksOf(events: readonly HistoryEvent[]): readonly MarkEvent[] {
 /** The start of the main phase, or null if the run ended during setup. */
 export const mainPhaseStart = (marks: readonly MarkEvent[]): Instant | null =>
   (marks.find(({ mark }) => mark.mark === 'phase' && mark.phase === 'main')?.at ?? null) as Instant | null;
+
+/** Returns the marks since the last round of a second recovery started, or all marks if the run has none. */
+export const sinceLastResume = (marks: readonly MarkEvent[]): readonly MarkEvent[] =>
+  marks.slice(marks.findLastIndex(({ mark }) => mark.mark === 'phase' && mark.phase === 'resume') + 1);
+
+/** The mark that starts the final reads. Reads before a second recovery are not final, because writes follow them. */
+export const findFinalPhase = (marks: readonly MarkEvent[]): MarkEvent | undefined =>
+  sinceLastResume(marks).find(({ mark }) => mark.mark === 'phase' && mark.phase === 'final');
 
 /** Returns the observations that have no dedicated type of mark. Older runs have some of them only as text. */
 export const observationsIn = (marks: readonly MarkEvent[]): readonly Observation[] =>

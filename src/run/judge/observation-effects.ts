@@ -28,6 +28,7 @@ const effects: { readonly [Kind in Observation['kind']]: Effect } = {
   'unsaved-history': 'incomplete',
   'not-ready': 'incomplete',
   'late-healing': 'incomplete',
+  'no-more-writes': 'incomplete',
   'late-final-reads': 'incomplete',
   'unowned-keys': 'incomplete',
   'step-budget': 'incomplete',
@@ -41,6 +42,8 @@ const effects: { readonly [Kind in Observation['kind']]: Effect } = {
   'pod-restarts': 'remark',
   'relay-outages': 'remark',
   'abandoned-tour': 'remark',
+  'ext4-control': 'remark',
+  'skipped-second-recovery': 'remark',
   'uncompared-replicas': 'remark',
 
   'ignored-requests': 'console-only',
@@ -68,6 +71,7 @@ const effects: { readonly [Kind in Observation['kind']]: Effect } = {
   'unserving-group': 'evidence',
   'clock-control': 'evidence',
   'finished-tour': 'evidence',
+  'recovered-disk': 'evidence',
   exit: 'evidence',
   'assertion-after-stall': 'evidence',
 };

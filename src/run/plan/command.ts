@@ -34,7 +34,7 @@ import { usualWorkload } from './workload-support.ts';
 /** `program` is how the user invokes the harness, such as `./bin/harness`. */
 export function repeatCommand(test: Test, program: string, resultsFolder?: string): string {
   const store = resultsFolder === undefined ? [] : ['--store', quote(resultsFolder)];
-  const { timing, seed } = test.plan;
+  const [{ timing }, seed] = [test.plan, scheduleIn(test.plan)?.seed ?? test.plan.seed];
   const times = timing === undefined ? [] : ['--timing', formatTiming(timing)];
   return [program, 'test', ...planFlags(test), ...times, '--seed', seed, ...store].join(' ');
 }
@@ -95,6 +95,8 @@ function planFlags(test: Test): readonly string[] {
   if (cpus !== null) args.push(`--node-cpus ${cpus}`);
   if (plan.assertions === false) args.push('--no-assertions');
   if (plan.liveness) args.push('--liveness');
+  if (plan.secondRecovery !== undefined) args.push(`--second-recovery ${plan.secondRecovery}`);
+  if (plan.fileSystem !== undefined) args.push(`--file-system ${plan.fileSystem}`);
   args.push(...recoveryFlags(test));
   if (typeof plan.upgradeFrom === 'string') args.push(`--upgrade-from ${quote(plan.upgradeFrom)}`);
   if (plan.stopsEarly === true) args.push('--stop-early');

@@ -19,6 +19,7 @@ import { type Catalogue, find, findSystem, systemFor } from './catalogue.ts';
 import { usesConvergenceTime } from './convergence-wait.ts';
 import { type PatternRequest, choosePattern } from './fault-pattern.ts';
 import { readUpgrade } from './upgrade.ts';
+import type { FileSystem } from '../../core/observed/disk-calls.ts';
 import { type EnvironmentFaults, faultSupport, optInFaults } from './fault-support.ts';
 import { parseNetwork } from './network.ts';
 import { checkNodeNames, defaultNodes } from './nodes.ts';
@@ -89,6 +90,8 @@ export interface PlanRequest {
   readonly network?: Settings | undefined;
   readonly nodeLimits?: Partial<RunPlan['nodeLimits']> | undefined;
   readonly liveness?: boolean | undefined;
+  readonly secondRecovery?: RunPlan['secondRecovery'];
+  readonly fileSystem?: FileSystem | undefined;
   /** In seconds. */
   readonly recoveryTime?: number | undefined;
   /** In seconds. */
@@ -172,11 +175,11 @@ export function expand(request: PlanRequest, environment: EnvironmentChoice, cat
     ...readTiming(request, system),
     // Rounds check after every fault that the store serves, so they need no liveness phase.
     liveness: request.liveness === true && workload.hasRounds !== true,
+    ...readSecondRecovery(request, { system, workload }, environment),
     ...readUpgrade(request, selections),
     ...readSimulation(request, system.kind === 'store' && traitsOf(environment.name).simulatesHardware),
     ...readSearchSettings(request),
-    ...(claim === undefined ? {} : { claim }),
-    ...readRequirements(request),
+    ...readRequirements(request, claim),
   };
   const parts = { plan, system: restricted, bug, workload, selections };
   const pattern = choosePattern(parts, checkPattern(request), includesAll(nemesis));
@@ -185,8 +188,12 @@ export function expand(request: PlanRequest, environment: EnvironmentChoice, cat
   return test;
 }
 
-/** Returns what the run must satisfy besides the claims. */
-const readRequirements = ({ failOn = [], availability }: PlanRequest): Pick<RunPlan, 'failOn' | 'availability'> => ({
+/** Returns what the run must satisfy besides the system's own claims, or in their place. */
+const readRequirements = (
+  { failOn = [], availability }: PlanRequest,
+  claim: RunPlan['claim'],
+): Pick<RunPlan, 'claim' | 'failOn' | 'availability'> => ({
+  ...(claim !== undefined && { claim }),
   ...(failOn.length > 0 && { failOn }),
   ...(availability !== undefined && { availability }),
 });
@@ -225,13 +232,28 @@ function readTiming(request: PlanRequest, system: System): Pick<RunPlan, 'timing
   return {};
 }
 
+function readSecondRecovery(
+  { secondRecovery, script }: PlanRequest,
+  { system, workload }: Pick<Test, 'system' | 'workload'>,
+  environment: EnvironmentChoice,
+): Pick<RunPlan, 'secondRecovery'> {
+  if (secondRecovery === undefined || script !== undefined) return {};
+  if (workload.hasRounds === true)
+    throw new UsageError(`The workload ${workload.name} restarts the nodes in its rounds. Remove --second-recovery.`);
+  if (!faultSupport(system, environment).faults.has('kill'))
+    throw new UsageError('--second-recovery restarts the nodes, but harness cannot kill them here. Remove the flag.');
+  return { secondRecovery };
+}
+
 function readSimulation(
-  { prepared, schedule }: PlanRequest,
+  { prepared, schedule, fileSystem }: PlanRequest,
   isSimulatedStore: boolean,
-): Pick<RunPlan, 'prepared' | 'pollsSparingly'> {
+): Pick<RunPlan, 'prepared' | 'pollsSparingly' | 'revision' | 'fileSystem'> {
   if (prepared && !isSimulatedStore)
     throw new UsageError('Only a store in simulation can start from prepared folders.');
-  return isSimulatedStore ? { pollsSparingly: true, ...((prepared ?? schedule?.prepared) && { prepared: true }) } : {};
+  const files = fileSystem === 'posix' && { fileSystem };
+  if (!isSimulatedStore) return { ...files };
+  return { ...files, pollsSparingly: true, revision: 2, ...((prepared ?? schedule?.prepared) && { prepared: true }) };
 }
 
 function workloadDefaults(

@@ -118,6 +118,16 @@ export interface RunPlan {
    * the plans of version 1.0, which lack this field, keep the original polling and replay exactly.
    */
   readonly pollsSparingly?: true | undefined;
+  /** `--second-recovery`: the steps that follow the first recovery (see drive/steps.ts). */
+  readonly secondRecovery?: SecondRecovery | undefined;
+  /**
+   * 2 for a simulated store, unless the plan is from version 1.0. In revision 2, the excuse for a disk error can end, each
+   * admin call has its own connection, and the restarts of a node that keeps exiting slow down. Older plans keep their
+   * steps and their verdicts.
+   */
+  readonly revision?: 2 | undefined;
+  /** `--file-system`, unless it is the default, ext4. */
+  readonly fileSystem?: 'posix' | undefined;
   /** Set if the nodes of a store start on an old version. */
   readonly upgradeFrom?: UpgradeSource | undefined;
   /** Set if the nodes of a simulated store start from prepared data folders, as after a restart. */
@@ -140,6 +150,11 @@ export interface RunPlan {
   /** Set if this run is the result of shrinking another run. */
   readonly shrunk?: Shrinkage | undefined;
 }
+
+/** `restart` writes and restarts the nodes. `all` then writes, deletes, calls the admin functions and restarts again. */
+export const secondRecoveries = ['all', 'restart'] as const;
+
+export type SecondRecovery = (typeof secondRecoveries)[number];
 
 export const derivableTimes = ['timeLimit', 'nemesisInterval', 'attemptTimeout', 'operationTimeout'] as const;
 
@@ -208,6 +223,8 @@ export interface PlannedSchedule {
    * starts from prepared folders again, so that the run repeats.
    */
   readonly prepared?: true | undefined;
+  /** The seed of the run that the faults are aimed at. Set in a crash case of a search, whose own seed only numbers it. */
+  readonly seed?: number | undefined;
   readonly faults: readonly ScriptedFault[];
 }
 
@@ -260,17 +277,21 @@ export const defaultsOf = (environment: EnvironmentName): Defaults => ({
 export const defaultNodeCount = ({ nodeCount = 5 }: Pick<System, 'nodeCount'>): number => nodeCount;
 
 /** The seed of the run's random streams. A shrunk script may have a different seed than the original run. */
-export const simulationSeed = (plan: RunPlan): number => scriptIn(plan)?.seed ?? plan.seed;
+export const simulationSeed = (plan: RunPlan): number => (scriptIn(plan) ?? scheduleIn(plan))?.seed ?? plan.seed;
 
 export const systemOptionsOf = (plan: RunPlan): SystemOptions => ({
   bug: plan.bug,
   values: plan.systemOptions,
   ...(plan.claim === undefined ? {} : { claim: plan.claim }),
   ...(valueBytesOf(plan) > 0 && { valueBytes: valueBytesOf(plan) }),
+  ...(largeValueBytesOf(plan) > 0 && { largeValueBytes: largeValueBytesOf(plan) }),
 });
 
 export const valueBytesOf = ({ workload, workloadOptions }: RunPlan): number =>
   workload === 'register' ? Number(workloadOptions['value-bytes'] ?? 0) : 0;
+
+export const largeValueBytesOf = (plan: RunPlan): number =>
+  valueBytesOf(plan) > 0 ? Number(plan.workloadOptions['large-value-bytes'] ?? 0) : 0;
 
 /** Whether the test accepts `--set value-bytes`. */
 export const supportsLargeValues = ({ system, workload }: Pick<Test, 'system' | 'workload'>): boolean =>

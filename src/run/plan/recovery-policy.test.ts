@@ -1,6 +1,8 @@
 import { expect, it } from 'vitest';
 import { milliseconds, seconds } from '../../core/time.ts';
 import type { Fault } from '../../environments/faults.ts';
+import { readAftermath } from '../facts/aftermath.ts';
+import { calmCluster } from '../testing/calm-cluster.ts';
 import { fakeTest } from '../testing/fake-test.ts';
 import type { Test } from './plan.ts';
 import { type Aftermath, type RecoveryCheck, ruleOn } from './recovery-policy.ts';
@@ -22,7 +24,11 @@ const store = (fields = {}, plan = {}) =>
 
 /** Returns the deadline of an enforced check in seconds, or else the mode and its reason. */
 function rule(check: RecoveryCheck, test: Test, run: Partial<Aftermath>) {
-  const { mode, why, within = 0 } = ruleOn(check, test, { faults: [], ...run });
+  const {
+    mode,
+    why,
+    within = 0,
+  } = ruleOn(check, test, { ...readAftermath(test, [], calmCluster), isLossy: false, ...run });
   return mode === 'enforced' ? within / 1e9 : `${mode}: ${why}`;
 }
 

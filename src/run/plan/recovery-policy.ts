@@ -1,14 +1,16 @@
 /**
  * The recovery policy: which checks at the end of a run count against the system, by which deadline, and why the others
- * do not. The driver asks as it reaches each check, and the judge asks again with the facts of the history.
+ * do not. The driver asks as it reaches each check, and records the rulings for the judge.
  *
  * A protocol claims its own recovery time, and the claim's assumptions say which faults it tolerates. A node program or a
  * store gets its time from `plan.recoveryTime`. It states no assumptions, so this file lists the faults that exempt it.
  */
 import { type Duration, milliseconds, nanoseconds, seconds } from '../../core/time.ts';
 import { type Fault, failsDiskCalls } from '../../environments/faults.ts';
+import { explainExcess } from '../../nemesis/bounds.ts';
 import type { Exemption } from '../../report/checks.ts';
 import type { NemesisSelection } from '../schedule/selection.ts';
+import { strictestAssumptions } from './assumptions.ts';
 import { agreementLimit, agreesWithin, convergenceBound } from './convergence-wait.ts';
 import { type Test, canPeek, claimsOf, paceIn } from './plan.ts';
 import { findObstruction, obstructions, recoveryGuarantee } from './recovery.ts';
@@ -31,7 +33,9 @@ export type RecoveryCheck =
   /** The acknowledged data of a store is readable. */
   | 'durability'
   /** The replicas agree. A claim of eventual consistency is judged separately, as a consistency model. */
-  | 'convergence';
+  | 'convergence'
+  /** The cluster accepts more writes after its recovery, and survives more restarts. */
+  | 'second-recovery';
 
 /**
  * A miss of an `enforced` check fails the run. A `noted` check runs, but a miss is only reported. `within` is the
@@ -42,25 +46,30 @@ export type Ruling = { readonly within: Duration | undefined } & (
   | { readonly mode: 'noted' | 'skipped'; readonly why: Exemption }
 );
 
-/** What has happened in a run before a check. An omitted flag counts as false. */
+/** What has happened in a run before a check. facts/aftermath.ts builds it. */
 export interface Aftermath {
+  /** The faults so far, without the disk errors from which their nodes have recovered. */
   readonly faults: readonly Fault[];
-  readonly isRealTime?: boolean;
+  readonly isRealTime: boolean;
   /** Whether a node has failed by itself, for example with a crash. */
-  readonly hasFindings?: boolean;
-  /** Set if a fault did not heal. `membership` means that all such faults are membership changes. */
-  readonly unhealed?: 'membership' | 'other' | undefined;
-  /** Whether a node that the check needs is down, or still restarting. */
-  readonly hasNodeDown?: boolean;
-  /** Whether the network still loses random packets. A liveness phase stops that. */
-  readonly isLossy?: boolean;
-  readonly hasChangedLeader?: boolean;
+  readonly hasFindings: boolean;
+  /** Whether the run has had any finding or violation, or has missed a deadline. */
+  readonly hasProblem: boolean;
+  /** Null if every fault has healed. `membership` means that all unhealed faults are membership changes. */
+  readonly unhealed: 'membership' | 'other' | null;
+  /** Whether a node that must recover is down, or still restarting. */
+  readonly hasNodeDown: boolean;
+  /** Whether the `afterRestart` function of a store has yet to succeed on some node. */
+  readonly hasPendingRestart: boolean;
+  /** Whether the network still loses random packets. A liveness phase stops that, and a script lists its losses. */
+  readonly isLossy: boolean;
+  readonly hasChangedLeader: boolean;
   /** The ending of the script, if the run follows one. */
-  readonly ending?: Ending | undefined;
+  readonly ending: Ending | undefined;
   /** The number of keys that the clients have used. */
-  readonly keys?: number;
+  readonly keys: number;
   /** How long a recovery of the store may take, according to its measured timing. */
-  readonly usualRecovery?: number;
+  readonly usualRecovery: number;
 }
 
 interface Condition {
@@ -94,11 +103,12 @@ const maxMembershipRecovery = seconds(10);
 const tourGaps = ['undeclared', 'no-recovery-time', 'few-nodes', 'no-leader', 'unscripted', 'no-partition'] as const;
 
 /** A real machine may simply be slow. */
-const realTime = when('real-time', (_, run) => run.isRealTime === true);
-const finding = when('finding', (_, run) => run.hasFindings === true);
-const unhealed = when('unhealed', (_, run) => run.unhealed !== undefined);
-const nodeDown = when('node-down', (_, run) => run.hasNodeDown === true);
-const lossy = when('unreliable-network', (_, run) => run.isLossy === true);
+const realTime = when('real-time', (_, run) => run.isRealTime);
+const finding = when('finding', (_, run) => run.hasFindings);
+const unhealed = when('unhealed', (_, run) => run.unhealed !== null);
+const nodeDown = when('node-down', (_, run) => run.hasNodeDown);
+const pendingRestart = when('node-down', (_, run) => run.hasPendingRestart);
+const lossy = when('unreliable-network', (_, run) => run.isLossy);
 /** A slow disk, and a crash at a disk call, do not count, because no call fails. */
 const diskError = when('disk-error', (_, { faults }) => faults.some(failsDiskCalls));
 const clock = when(
@@ -129,8 +139,7 @@ function claimedTime(test: Test, { isRealTime = false }: Partial<Aftermath>, min
 }
 
 /** A store states no time for its restart, so it gets much longer than its measured timing suggests. */
-const generousTime: Rule['within'] = (_, { usualRecovery = 0 }) =>
-  nanoseconds(Math.max(seconds(120), 4 * usualRecovery));
+const generousTime: Rule['within'] = (_, { usualRecovery }) => nanoseconds(Math.max(seconds(120), 4 * usualRecovery));
 
 const listSettlingTimes = (test: Test): readonly Duration[] => claimsOf(test).flatMap((one) => one.settlesWithin ?? []);
 
@@ -140,13 +149,29 @@ export const declares = ({ system }: Test, field: 'converges' | 'anyMajorityServ
 const convergence = (...conditions: readonly Condition[]): Rule => ({
   skippedIf: [noPeek],
   notedIf: [
-    when('undeclared', (test, { keys = 0 }) => !declares(test, 'converges') && agreesWithin(test, keys) === null),
+    when('undeclared', (test, { keys }) => !declares(test, 'converges') && agreesWithin(test, keys) === null),
     ...conditions,
     unhealed,
   ],
-  within: (test, { keys = 0 }, isEnforced) =>
+  within: (test, { keys }, isEnforced) =>
     (isEnforced && declares(test, 'converges') ? convergenceBound : agreementLimit)(test, keys),
 });
+
+/** A second recovery must not hide the state of a failed run, and must not inject a crash that the claims exclude. */
+const secondRecovery: Rule = {
+  skippedIf: [
+    when('earlier-problem', (_, run) => run.hasProblem),
+    unhealed,
+    nodeDown,
+    corruption,
+    when('unclaimed-restart', (test, { faults }) => {
+      const all = [...faults, { kind: 'kill', nodes: test.plan.nodes } as const];
+      const assumes = strictestAssumptions(claimsOf(test));
+      return exceedsSurvival(test, all) || explainExcess(assumes, all.slice(-1), test.plan.nodes) !== null;
+    }),
+  ],
+  within: () => undefined,
+};
 
 /** The rules of a run without `plan.recoveryTime`. In each list, the first condition that applies gives the reason. */
 export const claimedRules: Record<RecoveryCheck, Rule> = {
@@ -165,18 +190,17 @@ export const claimedRules: Record<RecoveryCheck, Rule> = {
       unguaranteed,
       // Only the system itself can undo a membership change, so it must serve even if it has failed to do so.
       when('unhealed', (test, run) =>
-        run.unhealed === 'membership'
-          ? (claimedTime(test, run) ?? 0) > maxMembershipRecovery
-          : run.unhealed !== undefined,
+        run.unhealed === 'membership' ? (claimedTime(test, run) ?? 0) > maxMembershipRecovery : run.unhealed !== null,
       ),
     ],
     within: (test, run, isEnforced) => (isEnforced ? claimedTime(test, run) : undefined),
   },
   durability: {
-    skippedIf: [realTime, unhealed, finding, obstructed, clock, corruption, dataLoss, nodeDown],
+    skippedIf: [realTime, unhealed, finding, obstructed, clock, corruption, dataLoss, pendingRestart],
     within: generousTime,
   },
   convergence: convergence(realTime, when('no-recovery-time', isUnguaranteed)),
+  'second-recovery': secondRecovery,
 };
 
 /**
@@ -196,7 +220,7 @@ export const givenRules: Record<RecoveryCheck, Rule> = {
     within: (test) => claimedTime(test, {}, seconds(0)),
   },
   tour: {
-    skippedIf: [noTour, ...lastingHarm, crash, finding, lossyScript, unhealed, nodeDown],
+    skippedIf: [noTour, ...lastingHarm, crash, finding, lossyScript],
     notedIf: [when('undeclared', (test) => !declares(test, 'anyMajorityServes'))],
     within: givenTime,
   },
@@ -205,10 +229,11 @@ export const givenRules: Record<RecoveryCheck, Rule> = {
   stabilization: claimedRules.stabilization,
   'final-reads': onlyNoted,
   durability: {
-    skippedIf: [realTime, unhealed, finding, lossyScript, clock, corruption, dataLoss, nodeDown],
+    skippedIf: [realTime, unhealed, finding, lossyScript, clock, corruption, dataLoss, pendingRestart],
     within: generousTime,
   },
   convergence: convergence(...lastingHarm, crash, finding, lossyScript, nodeDown, lossy),
+  'second-recovery': secondRecovery,
 };
 
 export function ruleOn(check: RecoveryCheck, test: Test, run: Aftermath): Ruling {
@@ -226,10 +251,7 @@ export function ruleOn(check: RecoveryCheck, test: Test, run: Aftermath): Ruling
 }
 
 /** Returns why the run has no tour, whatever its faults have done, or null if it has one. */
-export function whyNoTour(
-  test: Test,
-  { ending, hasChangedLeader = false }: Aftermath,
-): (typeof tourGaps)[number] | null {
+export function whyNoTour(test: Test, { ending, hasChangedLeader }: Aftermath): (typeof tourGaps)[number] | null {
   const { system, plan } = test;
   if (system.kind !== 'store') return 'undeclared';
   if (plan.recoveryTime === undefined) return 'no-recovery-time';

@@ -26,6 +26,8 @@ export function validate(test: Test): void {
   const { simulatesHardware, hasNodeAccess } = traitsOf(plan.environment);
   if (plan.assertions === false && (!simulatesHardware || isSupervised))
     throw new UsageError('--no-assertions works only for protocols in simulation. Remove it.');
+  if (plan.fileSystem !== undefined && (!simulatesHardware || !isSupervised))
+    throw new UsageError('--file-system works only for stores and node programs, with --env sim.');
   validateUpgrade(test);
   validateRounds(test);
   if (plan.attemptTimeout > plan.operationTimeout)

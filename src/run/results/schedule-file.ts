@@ -23,6 +23,7 @@ export const plannedSchedule: v.GenericSchema<unknown, PlannedSchedule> = v.obje
   file: v.string(),
   timesFrom,
   matchesRoles: v.optional(v.boolean()),
+  seed: v.optional(v.number()),
   faults: v.array(
     v.object({
       nemesis: v.string(),
@@ -60,13 +61,15 @@ const example =
 
 /**
  * Formats the faults of a run, sorted by start time. Times are nanoseconds since the start of the main phase. `begunAt`
- * and `endAt` are when injection and healing were requested. `primary` is the last known leader at `begunAt`.
+ * and `endAt` are when injection and healing were requested. `primary` is the last known leader at `begunAt`. The faults of a
+ * second recovery are left out, because `--second-recovery` repeats them.
  */
 export function formatSchedule(marks: readonly MarkEvent[], prepared?: true): string {
   const origin = mainPhaseStart(marks) ?? 0;
   const sinceMain = (time: number | null): number | null => (time === null || time === Infinity ? null : time - origin);
   const leaders = marks.flatMap(({ index, mark }) => (mark.mark === 'leader' ? [{ index, node: mark.node }] : []));
-  const faults = faultLog(marks).map(({ begin, requested, begunAt, active, endedAt, proof, healed }) => {
+  const chosen = faultLog(marks).filter(({ isOfSecondRecovery }) => isOfSecondRecovery !== true);
+  const faults = chosen.map(({ begin, requested, begunAt, active, endedAt, proof, healed }) => {
     const { mark: _mark, ...planned } = begin;
     const times = { begunAt: begunAt - origin, endAt: sinceMain(active.to), endedAt: sinceMain(endedAt) };
     const primary = readPrimary(begin.targets) ?? leaders.findLast(({ index }) => index < requested)?.node;

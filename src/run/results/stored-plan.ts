@@ -24,6 +24,7 @@ import {
   type RunPlan,
   type Source,
   derivableTimes,
+  secondRecoveries,
   nameScenarios,
   scriptIn,
 } from '../plan/plan.ts';
@@ -205,6 +206,9 @@ const schema: v.GenericSchema<unknown, PlanFile> = v.object({
     convergenceTime: v.optional(duration),
     upgradeFrom: v.optional(v.union([v.string(), v.literal(true)])),
     pollsSparingly: v.optional(v.literal(true)),
+    secondRecovery: v.optional(v.picklist(secondRecoveries)),
+    fileSystem: v.optional(v.literal('posix')),
+    revision: v.optional(v.literal(2)),
     prepared: v.optional(v.literal(true)),
     optionalNemeses: v.optional(v.array(v.string())),
     stopsEarly: v.optional(v.boolean()),

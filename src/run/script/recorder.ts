@@ -50,6 +50,8 @@ export class ScriptRecorder implements Choices {
   readonly #aliases = new Map<string, RecordedStream>();
   #phase: Phase = 'setup';
   #mainEnd: Position | null = null;
+  /** The number of actions before the last round of a second recovery. Null if the run has had none. */
+  #resumedAt: number | null = null;
   #liveness: LivenessPlan | null = null;
   #now = (): Instant => instant(0);
 
@@ -60,8 +62,12 @@ export class ScriptRecorder implements Choices {
       plan.pattern.kind !== 'script' ? null : (adapter ?? new ScriptedChoices(plan.pattern.script, plan));
   }
 
-  /** Returns the script that repeats the run with all its phases. */
+  /**
+   * Returns the script that repeats the run with all its phases. The steps of a second recovery become ordinary actions,
+   * so that shrinking can drop each of them.
+   */
   script(): Script {
+    if (this.#resumedAt !== null) return this.flatScript('recover');
     const end = this.#mainEnd ?? { at: this.#now() };
     const actions = this.#actions.flatMap(({ action, phase }): readonly Action[] => {
       // The only actions of the setup are the faults of a failed start.
@@ -83,7 +89,9 @@ export class ScriptRecorder implements Choices {
    * reads are included only if `kind` is `stop`.
    */
   flatScript(kind: 'stop' | 'recover'): Script {
-    const recorded = this.#actions.filter(({ phase }) => kind === 'stop' || phase !== 'final');
+    const recorded = this.#actions.filter(
+      ({ phase }, index) => kind === 'stop' || phase !== 'final' || index < (this.#resumedAt ?? 0),
+    );
     const actions = recorded.map(({ action }) => action);
     const last = kind === 'stop' ? this.#now() : (actions.at(-1)?.at ?? 0);
     return this.#build(actions, { at: instant(last + 1) }, { kind });
@@ -104,6 +112,7 @@ export class ScriptRecorder implements Choices {
     if (mark.mark === 'end') this.#add({ ...position, type: 'heal', id: mark.id });
     if (mark.mark !== 'phase') return;
     if (this.#phase === 'main') this.#mainEnd = position;
+    if (mark.phase === 'resume') this.#resumedAt = this.#actions.length;
     this.#phase = mark.phase;
   }
 

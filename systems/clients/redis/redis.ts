@@ -109,17 +109,28 @@ async function client(address: StoreAddress): Promise<RedisClient> {
   const { server, isCluster } = connection;
   const wait = Number(address.options['wait'] ?? 0);
   const role = roleQuestion(connection, address);
-  const call: RedisClient['call'] = async (command, ...args) => {
+  const requirePrimary = async (): Promise<void> => {
     // Ask before each command, because a primary becomes a replica without a restart. A cluster redirects by itself.
     const found = isCluster ? null : await role();
     if (found?.isReplica) throw new Redirect('the node is a replica', found.primary);
+  };
+  const call: RedisClient['call'] = async (command, ...args) => {
+    await requirePrimary();
     return await server.call(command, ...args).catch(classify);
   };
-  const update: RedisClient['call'] = async (...command) => {
-    const result = await call(...command);
+  const awaitReplicas = async (result: unknown): Promise<unknown> => {
     if (wait === 0 || (await server.wait(wait, 1000)) >= wait) return result;
     throw new Error(`fewer than ${wait} replicas have the write`);
   };
+  const update: RedisClient['call'] = async (...command) => await awaitReplicas(await call(...command));
+  /** Writes 0 and then the value in one transaction. No workload writes 0, so a read of it shows half a transaction. */
+  const writeInMulti = async (key: string, text: string): Promise<unknown> => {
+    await requirePrimary();
+    const results = await server.multi().set(key, 0).set(key, text).exec().catch(classify);
+    for (const [error] of results ?? [[new Error('the transaction was aborted')]]) if (error) throw error;
+    return await awaitReplicas(results);
+  };
+  const usesMulti = address.options['writes'] === 'multi';
   const readLocal: RedisClient['call'] = async (command, ...args) => {
     // READONLY lets a replica serve reads for its shard. Turn it on, read and turn it off in one pipeline, so that it
     // affects no other read.
@@ -140,7 +151,7 @@ async function client(address: StoreAddress): Promise<RedisClient> {
     call,
     peek: async (key) => decode(await readLocal('get', key)),
     read: async (key) => decode(await query('get', key)),
-    write: (key, value) => update('set', key, encode(value)),
+    write: (key, value) => (usesMulti ? writeInMulti(key, encode(value)) : update('set', key, encode(value))),
     cas: async (key, from, to) => (await update('eval', swap, 1, key, encode(from), encode(to))) === 1,
     delete: (key) => update('del', key),
     insert: async (key, value) => (await update('setnx', key, encode(value))) === 1,
@@ -186,6 +197,13 @@ export const waitOption: DescribedOption = {
   summary: 'Number of replicas that must acknowledge each write (WAIT).',
 };
 
+/** It has no `explored` value, because not every server that speaks the protocol of Redis has transactions. */
+export const writesOption: DescribedOption = {
+  value: 'plain',
+  choices: ['plain', 'multi'],
+  summary: 'With multi, each write is a transaction of two commands.',
+};
+
 export const redis: ClientDefinition<RedisClient> = {
   vocabulary: { leader: 'primary', follower: 'replica', term: 'epoch' },
   usualPorts: [6379, 6380, 7000],
@@ -199,6 +217,7 @@ export const redis: ClientDefinition<RedisClient> = {
       summary: 'Which nodes serve reads. With replica, every node does.',
     },
     wait: waitOption,
+    writes: writesOption,
   },
   functions,
   load: loadRedis,

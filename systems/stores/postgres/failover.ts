@@ -42,23 +42,26 @@ interface Standby {
   readonly wal: string;
   /** The name of the standby's oldest WAL file, without the timeline. */
   readonly oldest: string;
+  /** The size of a WAL file. */
+  readonly bytes: string;
   /** Whether the standby has read all of its local WAL and is not receiving more. */
   readonly waits: boolean;
 }
 
 const standby = `select greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn()) - '0/0' as wal,
   (select min(substr(name, 9)) from pg_ls_waldir() where length(name) = 24) as oldest,
+  (select setting from pg_settings where name = 'wal_segment_size') as bytes,
   pg_is_in_recovery() and pg_last_wal_receive_lsn() is not null
     and not exists (select from pg_stat_wal_receiver where status = 'streaming') as waits`;
 
-const walFileStart = (file: string): number =>
-  parseInt(file.slice(0, 8), 16) * 2 ** 32 + parseInt(file.slice(8), 16) * 2 ** 24;
+const walFileStart = ({ oldest, bytes }: Standby): number =>
+  parseInt(oldest.slice(0, 8), 16) * 2 ** 32 + parseInt(oldest.slice(8), 16) * Number(bytes);
 
 async function demote(connect: Connect, primary: StoreNode, wanted: readonly StoreNode[]): Promise<never> {
   const standbys = await Promise.all(wanted.map((node) => queryNode<Standby>(connect, node, standby)));
   // Refuse the failover while a standby still needs WAL files that another standby lacks. A node that joined later does
   // not have the older files, so it could not supply them as the new primary.
-  if (standbys.some(({ wal }) => standbys.some(({ oldest }) => Number(wal) < walFileStart(oldest))))
+  if (standbys.some(({ wal }) => standbys.some((other) => Number(wal) < walFileStart(other))))
     throw new Error('a standby is too far behind to replicate from another standby');
   const command = 'touch standby.signal demoted && sync standby.signal . && kill -QUIT $(head -n 1 postmaster.pid)';
   await queryNode(connect, primary, `copy (select where false) to program '${command}'`);

@@ -38,6 +38,13 @@ export const postgres: ServiceSystem = defineStore({
       summary: 'Isolation level of transactions.',
     },
     ...transactionOptions,
+    'wal-segment-mb': { value: 16, range: [1, 1024], explored: [1], summary: 'Size of a WAL file, a power of 2.' },
+    'wal-buffers-kb': {
+      value: 0,
+      range: [0, 1_000_000],
+      explored: [32],
+      summary: 'Size of the WAL buffers. With 0, PostgreSQL uses its default.',
+    },
     tuning: tuningOption('wal_receiver_timeout and wal_retrieve_retry_interval'),
   },
   claim: ({ reads }) => (reads === 'standby' ? 'monotonic-writes' : 'linearizable'),
@@ -54,7 +61,15 @@ export const postgres: ServiceSystem = defineStore({
     if (reads !== 'standby' || !isStaleRead(violation)) return undefined;
     return 'A standby acknowledges a commit once it is stored, but readers see it only after it is replayed. Use --set reads=primary.';
   },
-  functions: ['read', 'write', 'cas', 'txn'],
+  functions: ['read', 'write', 'cas', 'delete', 'txn'],
+  admin: {
+    checkpoint: ({ connection }) => execute(connection, 'checkpoint'),
+    // Rewrites each table into new files. A standby refuses that.
+    async vacuum({ connection }) {
+      const { rows } = await execute(connection, 'select relid::regclass::text as name from pg_stat_user_tables');
+      await execute(connection, `vacuum full ${rows.map(({ name }) => name).join(', ')}`);
+    },
+  },
   clock: async ({ connection }) =>
     Number((await execute(connection, 'select extract(epoch from clock_timestamp()) * 1000 as now')).rows[0].now),
   async members({ connection, address }) {

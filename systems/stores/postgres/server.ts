@@ -35,11 +35,14 @@ export function standbyNames(primary: string, members: readonly StoreNode[]): st
   return others.length === 0 ? '' : `ANY 1 (${others.join()})`;
 }
 
+const segmentMegabytes = ({ options }: StartedNode): number => Number(options['wal-segment-mb'] ?? 16);
+
 /** Returns the commands that create the data folder. A standby copies it from whichever node is the primary. */
 function initDataCommands(me: StartedNode, all: readonly StoreNode[]): string {
   if (me.name === all[0]?.name && !me.joins)
     return `$as sh -c 'umask 077 && echo "$PGPASSWORD" >password'
-  $as initdb --pgdata data --auth scram-sha-256 --username harness --pwfile password --no-sync
+  $as initdb --pgdata data --auth scram-sha-256 --username harness --pwfile password --no-sync \\
+    --wal-segsize ${segmentMegabytes(me)}
   rm password
   echo 'host all,replication harness samenet scram-sha-256' >data/pg_hba.conf
   echo "synchronous_standby_names = '${standbyNames(me.name, all)}'" >>data/postgresql.conf`;
@@ -81,9 +84,10 @@ fi
 # A server that was killed may not have been reaped yet, and would then count as running.
 rm -f data/postmaster.pid data/demoted
 keep=wal_keep_size=1GB
-[ "$(cat data/PG_VERSION)" != 12 ] || keep=wal_keep_segments=64
+[ "$(cat data/PG_VERSION)" != 12 ] || keep=wal_keep_segments=${1024 / segmentMegabytes(me)}
 set -- $as env LD_PRELOAD="$clock" postgres -D data -p ${clientEndpoint(me).port} -c cluster_name=${me.name} \\
   -c listen_addresses=${clientEndpoint(me).host} -c unix_socket_directories= -c dynamic_shared_memory_type=mmap \\
+  ${me.options['wal-buffers-kb'] ? `-c wal_buffers=${me.options['wal-buffers-kb']}kB` : ''} \\
   -c $keep ${ifFast(me, '-c wal_receiver_timeout=3s -c wal_retrieve_retry_interval=200ms').join()}
 # After SIGTERM, the server would wait for its clients to disconnect. SIGINT asks it for a fast shutdown.
 trap 'kill -INT $! 2>/dev/null; wait $!; exit' TERM

@@ -1,11 +1,9 @@
 /** The maintenance tasks of Redis with Sentinel, for `--nemesis admin`. */
 import { setTimeout } from 'node:timers/promises';
-import type { StoreAddress } from '../../../src/store-api/definition.ts';
-import { withClient } from '../../clients/primary.ts';
+import type { StoreAddress, StoreDefinition } from '../../../src/store-api/definition.ts';
 import { type Connection, askInfo, loadRedis } from '../../clients/redis/connection.ts';
 import type { RedisClient } from '../../clients/redis/redis.ts';
 import { password } from '../password.ts';
-import { redisClient } from './client.ts';
 
 /** Shorter than the time that an admin function has, so that the reason is reported instead of a timeout. */
 const maxWaitMs = 8000;
@@ -19,12 +17,6 @@ async function waitUntil(what: string, isDone: () => Promise<boolean>, since = D
     await setTimeout(pollIntervalMs);
   }
 }
-
-/** Gives a task a new connection, because the one that harness keeps for admin calls may be older than a restart. */
-const connected =
-  (task: (own: RedisClient, address: StoreAddress) => Promise<void>) =>
-  (_own: RedisClient, address: StoreAddress): Promise<void> =>
-    withClient(Promise.resolve(redisClient.client(address)), (own) => task(own, address));
 
 /** Rewrites the node's append-only file. */
 async function rewrite({ server }: Connection): Promise<void> {
@@ -96,8 +88,4 @@ async function promote(own: RedisClient, { node, nodes = [] }: StoreAddress): Pr
   }
 }
 
-export const admin: Readonly<Record<string, ReturnType<typeof connected>>> = {
-  rewrite: connected(rewrite),
-  resync: connected(resync),
-  promote: connected(promote),
-};
+export const admin: NonNullable<StoreDefinition<RedisClient>['admin']> = { rewrite, resync, promote };

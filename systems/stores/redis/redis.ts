@@ -3,6 +3,7 @@ import type { ServiceSystem } from '../../../src/protocol/system.ts';
 import { defineStore } from '../../../src/store-api/define-store.ts';
 import { redisCommands } from '../../clients/redis/commands/commands.ts';
 import { isStartedByHarness } from '../password.ts';
+import { writesOption } from '../../clients/redis/redis.ts';
 import { admin } from './admin.ts';
 import { redisClient } from './client.ts';
 import { explainPowerLoss } from './durability.ts';
@@ -22,6 +23,7 @@ export const redis: ServiceSystem = defineStore({
   order: ['n1'],
   environment: configuration,
   command: ({ folder }) => serverAndSentinelCommand(folder),
+  options: { ...redisClient.options, writes: { ...writesOption, explored: ['multi'] } },
   claim: 'eventual',
   admin,
   commands: { ...redisCommands.commands, onlyIfNamed: false },

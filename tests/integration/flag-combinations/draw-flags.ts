@@ -128,6 +128,7 @@ export const drawnFlags: { readonly [Name in FlagName]?: string | ((flags: Combi
   'fail-on': ({ nemesis = '' }) =>
     /^(disk|all)/.test(nemesis) ? '- status' : '- - crash down status crash,down,status',
   'stop-early': '- on',
+  'second-recovery': '- - - all restart',
   seeds: '- - - - - - - - 2',
   'keep-data': '- always never',
   failures: '- known',
@@ -149,7 +150,16 @@ export const undrawnFlags: { readonly [reason: string]: readonly FlagName[] } = 
     'quorum-churn',
     'churn-profile',
   ],
-  'They need a store.': ['compose', 'client', 'services', 'timing', 'upgrade-from', 'nodes', 'fault-script'],
+  'They need a store.': [
+    'compose',
+    'client',
+    'services',
+    'timing',
+    'upgrade-from',
+    'file-system',
+    'nodes',
+    'fault-script',
+  ],
   'They need a node program.': [
     'bin',
     'bin-arg',

@@ -27,7 +27,9 @@ export const describeShortWait = (waited: number): string =>
 
 /** Returns undefined if the history has no peeks. With `areFinal`, the replicas are known to have had enough time. */
 export function findPeekedValues(events: readonly HistoryEvent[], areFinal: boolean): FinalValues | undefined {
-  const marks = events.filter(({ process }) => process === 'nemesis');
+  const all = events.filter(({ process }) => process === 'nemesis');
+  // A run that resumes its writes compares the replicas again.
+  const marks = all.slice(all.findLastIndex((event) => readMark(event, 'phase')?.['phase'] === 'resume') + 1);
   const rounds = marks.flatMap((event) => {
     const { round, node, values = null } = readMark(event, 'peek') ?? {};
     const isPeek = typeof round === 'number' && typeof node === 'string' && isRecord(values);

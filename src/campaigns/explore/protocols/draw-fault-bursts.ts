@@ -12,7 +12,8 @@ import { type Test, canFollowBroadcasts } from '../../../run/plan/plan.ts';
 import { maxDelay } from '../../../run/plan/network.ts';
 import { rounded } from '../../calibration/calibration.ts';
 import { userSettings } from '../../request.ts';
-import { drawSystem, drawTimes, drawWorkload, needsAccurateTimeouts, nodeCountsFor } from '../draw-options.ts';
+import { drawSystem } from '../../explored-options.ts';
+import { drawTimes, drawWorkload, needsAccurateTimeouts, nodeCountsFor } from '../draw-options.ts';
 import { type Settings, ownedBy } from '../../../core/options/settings.ts';
 
 /**

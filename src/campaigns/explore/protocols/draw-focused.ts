@@ -17,7 +17,8 @@ import { maxDelay, parseNetwork } from '../../../run/plan/network.ts';
 import { type Test, claimsOf } from '../../../run/plan/plan.ts';
 import { rounded } from '../../calibration/calibration.ts';
 import { userSettings } from '../../request.ts';
-import { drawSystem, needsAccurateTimeouts, nodeCountsFor } from '../draw-options.ts';
+import { drawSystem } from '../../explored-options.ts';
+import { needsAccurateTimeouts, nodeCountsFor } from '../draw-options.ts';
 import {
   type ChurnTuning,
   drawQuorumChurn,

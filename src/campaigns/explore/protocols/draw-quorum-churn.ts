@@ -9,7 +9,8 @@ import { longestTimeout, durationOptions } from '../../../run/plan/options.ts';
 import { type Test, claimsOf } from '../../../run/plan/plan.ts';
 import { rounded } from '../../calibration/calibration.ts';
 import { userSettings } from '../../request.ts';
-import { type Scaling, drawSystem, drawTimes, drawWorkload, nodeCountsFor } from '../draw-options.ts';
+import { drawSystem } from '../../explored-options.ts';
+import { type Scaling, drawTimes, drawWorkload, nodeCountsFor } from '../draw-options.ts';
 import { type Settings, ownedBy } from '../../../core/options/settings.ts';
 
 /** The probability that a run uses each nemesis. */

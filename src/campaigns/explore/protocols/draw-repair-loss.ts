@@ -8,7 +8,7 @@ import type { Test } from '../../../run/plan/plan.ts';
 import { rounded } from '../../calibration/calibration.ts';
 import { userSettings } from '../../request.ts';
 import { drawFocusedChurn } from './draw-focused.ts';
-import { isPinned } from '../draw-options.ts';
+import { isPinned } from '../../explored-options.ts';
 import type { Turn } from './focused-turns.ts';
 import { ownedBy } from '../../../core/options/settings.ts';
 

@@ -6,7 +6,7 @@ import { adminFunctions } from '../../../protocol/store-accessors.ts';
 import type { PlanRequest } from '../../../run/plan/expand.ts';
 import { type Test, claimsOf, survivalOf } from '../../../run/plan/plan.ts';
 import { userSettings } from '../../request.ts';
-import { drawSystem } from '../draw-options.ts';
+import { drawSystem } from '../../explored-options.ts';
 import type { SearchContext, SeedKind } from './seed-kind.ts';
 
 /** Whether the store has commands that a search may use although the user has not named their workload. */

@@ -5,7 +5,7 @@
  */
 import { type NemesisList, includesAll, namesVariant, withoutVariant } from '../../../core/options/nemesis-list.ts';
 import { type Random, logUniform } from '../../../core/random.ts';
-import type { Settings } from '../../../core/options/settings.ts';
+import { type Settings, ownedBy } from '../../../core/options/settings.ts';
 import { adminFunctions, isStateless } from '../../../protocol/store-accessors.ts';
 import type { PlanRequest } from '../../../run/plan/expand.ts';
 import { type Test, survivalOf } from '../../../run/plan/plan.ts';
@@ -13,7 +13,8 @@ import { groupSelections } from '../../../run/plan/selection-groups.ts';
 import { lastScenarioPaces } from '../../../run/schedule/failovers/plan.ts';
 import { rounded } from '../../calibration/calibration.ts';
 import { userSettings } from '../../request.ts';
-import { drawSystem, drawWorkload } from '../draw-options.ts';
+import { addDeletes, drawSystem } from '../../explored-options.ts';
+import { drawWorkload } from '../draw-options.ts';
 import { drawChurnKeys } from '../protocols/draw-quorum-churn.ts';
 import type { Need, SearchContext, SeedKind } from './seed-kind.ts';
 import {
@@ -169,8 +170,25 @@ function withWorkload(
   return (context, random) => {
     const widest = pick(context.workloads, random.fork('workload'));
     const { workload } = widest.plan;
-    return { workload, ...draw({ ...context, base: { ...context.base, workload }, widest }, random) };
+    const own = { ...context, base: { ...context.base, workload }, widest };
+    return { workload, ...withSecondRecovery(draw(own, random), own, random.fork('second recovery')) };
   };
+}
+
+/** The probability that a seed with crashes or disk errors gets a second recovery. */
+const secondRecoveryProbability = 0.3;
+
+function withSecondRecovery(drawn: Partial<PlanRequest>, context: SearchContext, random: Random): Partial<PlanRequest> {
+  const { base, widest } = context;
+  const harmsFiles = drawn.nemesis?.some((name) => ['kill', 'power', 'disk'].includes(withoutVariant(name))) === true;
+  // A variant such as `kill:one` does not allow a kill of all nodes.
+  const mayKillAll = widest.plan.nemeses.some((name) => name === 'kill' || name === 'kill:all');
+  const isPossible = mayKillAll && ownData.isMet(context) && survivalOf(widest) !== 'nothing';
+  if (!harmsFiles || !isPossible || base.availability !== undefined || !random.chance(secondRecoveryProbability))
+    return drawn;
+  const mayCallAdmin = adminFunctions(widest.system).length === 0 || anyNemesis('admin').isMet(context);
+  const deletes = ownedBy('workload', addDeletes(userSettings(base, widest).workload, widest));
+  return { ...drawn, secondRecovery: mayCallAdmin ? 'all' : 'restart', set: { ...drawn.set, ...deletes } };
 }
 
 /** Keeps the store's usual workload with this probability. Otherwise draws one whose claim covers faults. */

@@ -20,8 +20,8 @@ import type { ScriptedFault } from '../../../run/schedule/scripted-scheduler.ts'
 import { note } from '../../events.ts';
 import type { NetworkSweepOptions } from '../../options.ts';
 import { type Setup, planTest } from '../../run-test.ts';
-import { pause, withFaults, withLoad } from '../baseline.ts';
-import { type Listing, canPrepare, runListing, tryBaseline } from '../listing.ts';
+import { pause, withFaults, withLoad } from '../../cases/baseline.ts';
+import { type Listing, canPrepare, runListing, tryBaseline } from '../../cases/listing.ts';
 import { defaultHold, lead, toMessageFault, withTimeouts } from './message-fault.ts';
 import { type MessageCase, concurrentCalls, toTarget } from './message-target.ts';
 import { assignUnreadSites } from './assign-unread-sites.ts';

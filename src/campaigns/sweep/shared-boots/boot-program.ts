@@ -9,7 +9,7 @@ import { type Duration, milliseconds, nanoseconds, seconds } from '../../../core
 import type { SentMessage } from '../../../environments/environment.ts';
 import type { RunControls } from '../../../run/drive/director.ts';
 import { claimedProperty } from '../../../run/judge/models/model-reports.ts';
-import { pause } from '../baseline.ts';
+import { pause } from '../../cases/baseline.ts';
 import { CaseFaults } from './case-faults.ts';
 import type { Moment, PackedCase, Occurrence } from '../network/packed-cases.ts';
 import { type Steps, until } from './pacing.ts';

@@ -83,6 +83,7 @@ const schema = v.pipe(
       byzantine: v.exactOptional(v.array(node)),
       claim: v.exactOptional(v.string()),
       valueBytes: v.exactOptional(integer),
+      largeValueBytes: v.exactOptional(integer),
     } satisfies SchemasFor<SystemOptions>),
     sync: v.picklist(['always', 'every-second']),
     self: node,

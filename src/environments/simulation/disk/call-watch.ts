@@ -1,6 +1,6 @@
 /**
- * Decides the outcome of each call that changes a node's disk. The call may proceed, fail, be shortened or halt the
- * node. The supervisor asks for this decision before the call (`disk-watch.c`).
+ * Decides the outcome of each call that changes a node's disk. The call may proceed, fail, hang, be shortened or halt
+ * the node. The supervisor asks for this decision before the call (`disk-watch.c`).
  */
 import { constants } from 'node:os';
 import type { Cancel } from '../../../core/time.ts';
@@ -11,6 +11,8 @@ import { listFrames, readStack } from './call-stack.ts';
 export type Intervention =
   | { readonly kind: 'fail'; readonly error: 'ENOSPC' | 'EIO' }
   | { readonly kind: 'shorten'; readonly length: number }
+  /** Never completes the sync. The node must be killed later. */
+  | { readonly kind: 'hang' }
   /** Lets the call complete, and then stops all threads. `onHalt` must kill the node. */
   | { readonly kind: 'halt'; readonly onHalt: () => void };
 
@@ -23,6 +25,7 @@ export class CallWatch {
   readonly #onCall: ((call: ObservedCall) => void) | undefined;
   /** The threads and asynchronous requests whose next sync fails. */
   readonly #failingSyncs = new Set<number>();
+  readonly #hangingSyncs = new Set<number>();
   #onHalt: (() => void)[] = [];
   #previous = '';
 
@@ -50,6 +53,11 @@ export class CallWatch {
     return this.#failingSyncs.delete(requester);
   }
 
+  /** Like `failsSync`, for a sync that must never complete. */
+  hangsSync(requester: number): boolean {
+    return this.#hangingSyncs.delete(requester);
+  }
+
   /** Must be called when the supervisor reports that it has halted the node. */
   halted(): void {
     for (const onHalt of this.#onHalt.splice(0)) onHalt();
@@ -58,6 +66,7 @@ export class CallWatch {
   /** Must be called when the node starts. */
   restart(): void {
     this.#failingSyncs.clear();
+    this.#hangingSyncs.clear();
     this.#onHalt = [];
     this.#previous = '';
   }
@@ -83,6 +92,10 @@ export class CallWatch {
       this.#onHalt.push(intervention.onHalt);
       return { result: 0, halts: true };
     }
+    if (intervention.kind === 'hang') {
+      if (syncRequester !== null) this.#hangingSyncs.add(syncRequester);
+      return { result: 0, halts: false };
+    }
     this.#onFailure();
     if (syncRequester !== null) this.#failingSyncs.add(syncRequester);
     const result = intervention.kind === 'shorten' ? intervention.length : -constants.errno[intervention.error];
@@ -91,7 +104,7 @@ export class CallWatch {
 }
 
 const resultOf = (intervention: Intervention): NonNullable<ObservedCall['injected']>['result'] =>
-  intervention.kind === 'halt' ? 'crash' : intervention.kind === 'fail' ? intervention.error : intervention.length;
+  intervention.kind === 'fail' ? intervention.error : intervention.kind === 'shorten' ? intervention.length : 'crash';
 
 /** Replaces sequence numbers, hashes and the random parts of temporary names by `*`. */
 export const generalizePath = (path: string): string =>

@@ -48,6 +48,8 @@ export interface ServerDiskOptions {
   /** Called when a write has left unsynced data, and when a sync has started. */
   readonly onActivity: (kind: 'write' | 'sync') => void;
   readonly onCall?: ((call: ObservedCall) => void) | undefined;
+  /** Default: ext4. */
+  readonly fileSystem?: 'posix' | undefined;
 }
 
 export interface SavedDisk {
@@ -96,9 +98,11 @@ export class ServerDisk {
     sharedPath: null,
     workload: { wasWritten: false, outsidePath: null },
   };
+  /** When the latest incarnation started, and when the server last wrote to a file. */
+  readonly times: { startedAt: number; wroteAt: number } = { startedAt: -Infinity, wroteAt: -Infinity };
   readonly #written: WrittenBytes;
   readonly #options: ServerDiskOptions;
-  readonly #changes = new UnsyncedChanges();
+  readonly #changes: UnsyncedChanges;
   readonly #calls: CallWatch;
   readonly #maxQuickWrites: number;
   readonly #quickWriteTime: Duration;
@@ -125,6 +129,7 @@ export class ServerDisk {
 
   constructor(options: ServerDiskOptions) {
     this.#options = options;
+    this.#changes = new UnsyncedChanges(options.fileSystem === 'posix' ? options.folder : undefined);
     this.#written = new WrittenBytes(options.folder);
     this.#maxQuickWrites = options.random.pick(quickRuns);
     this.#quickWriteTime = this.#draw(quickWriteTime);
@@ -152,6 +157,7 @@ export class ServerDisk {
   attach(): readonly RequestEvent[] {
     this.#assertDown('starting an incarnation');
     this.#incarnation = 'launched';
+    this.times.startedAt = this.#options.timeline.now();
     // Drop the blocks that a failed sync left unwritten. Exiting is the correct reaction to a failed sync, so the new
     // incarnation must not read those blocks from the cache and mistake them for durable data.
     this.#dropCache();
@@ -183,6 +189,7 @@ export class ServerDisk {
     if (event.kind !== 'close') timeline.trace(node, 'file', describeFileEvent(event), () => this.#written.read(event));
     if (event.kind === 'write' || event.kind === 'map') this.use.wasWritten = true;
     if ((event.kind === 'write' && this.#isServing) || event.kind === 'map') this.use.workload.wasWritten = true;
+    if (event.kind === 'write') this.times.wroteAt = timeline.now();
     if (event.kind === 'map') this.#hasMappings = true;
     if (event.kind === 'map' && !event.isTracked) this.#untrackedPath ??= event.path;
     if (!this.#changes.record(event, timeline.now()) || 'age' in event) return;
@@ -363,6 +370,7 @@ export class ServerDisk {
     const { send, onActivity } = this.#options;
     const call = kind === 'write-request' ? 'write' : 'sync';
     if (call === 'sync' && inode !== 0n) this.use.wasSynced = true;
+    if (call === 'sync' && this.#calls.hangsSync(thread)) return;
     const finishSync = call === 'sync' ? this.#changes.startSync(inode, descriptor) : null;
     const mustFail = call === 'sync' && this.#calls.failsSync(thread);
     const cancel = this.#perform(call, this.#changes.isClean(inode), (isFailing) => {

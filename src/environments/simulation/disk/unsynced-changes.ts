@@ -23,6 +23,9 @@
  *   once the page cache is dropped. The file keeps its size.
  * - The blocks stay dirty instead if the file is mapped, if the failed sync covered all files, or if it used AIO.
  * - A write with O_DIRECT leaves no dirty block (see open(2)), so it just stays unsynced after a failed sync.
+ *
+ * With `--file-system posix`, a change to a name is committed only by a sync of its directory, by the commit of a
+ * later change to a name, or by a sync of all files. The other entries are committed by a sync of their own file, or after 5 s.
  */
 import { assertSimulation } from '../../../core/errors.ts';
 import { type Instant, instant, seconds } from '../../../core/time.ts';
@@ -34,6 +37,7 @@ import {
   type Write,
   groupByBlock,
 } from './disk-events.ts';
+import { findLastChangeIn } from './directory-syncs.ts';
 
 interface Stamp {
   /** The sequence number of the change. It increases with each change. */
@@ -88,6 +92,14 @@ export class UnsyncedChanges {
   readonly journal: JournalEntry[] = [];
   #position = 0;
   #bytes = 0;
+  /** The position up to which ext4 would have committed the journal. */
+  #syncedUpTo = 0;
+  readonly #posixFolder: string | undefined;
+
+  /** If `posixFolder` is given, names follow the rules of POSIX. It is the real path of the server's folder. */
+  constructor(posixFolder?: string) {
+    this.#posixFolder = posixFolder;
+  }
 
   /** Records an event. Returns true if it is a write that a power loss can undo. */
   record(event: FileEvent, at: Instant): boolean {
@@ -144,7 +156,7 @@ export class UnsyncedChanges {
   /** Whether a sync of this file is known to have nothing to write. */
   isClean(inode: bigint): boolean {
     const file = this.files.get(inode);
-    if (inode === 0n || this.journal.length > 0) return false;
+    if (inode === 0n || (this.journal.at(-1)?.position ?? 0) > this.#syncedUpTo) return false;
     return file === undefined || (!file.isUntracked && file.writes.length === 0);
   }
 
@@ -154,7 +166,7 @@ export class UnsyncedChanges {
     const files = inode === 0n ? [...this.files.values()] : [this.files.get(inode)];
     return (hasFailed) => {
       if (hasFailed && (inode === 0n || descriptor === 0 || !canDropBlocks(files[0]))) return;
-      this.#commitWhile((entry) => entry.position <= position);
+      this.#commitSynced(inode, position);
       for (const file of files.filter((one) => one !== undefined)) {
         // Forget an earlier failed sync if this sync uses a different descriptor. On Linux, this sync would report the
         // earlier error too. A server may therefore assume that the blocks were written if this sync succeeds.
@@ -167,11 +179,6 @@ export class UnsyncedChanges {
           () => `change ${oldest?.position} is unsynced after a sync up to ${position}`,
         );
       }
-      const [entry] = this.journal;
-      assertSimulation(
-        (entry?.position ?? Infinity) > position,
-        () => `journal entry ${entry?.position} is uncommitted after a sync up to ${position}`,
-      );
       assertSimulation(this.#bytes >= 0, () => `the unsynced changes take ${this.#bytes} bytes`);
     };
   }
@@ -182,7 +189,9 @@ export class UnsyncedChanges {
 
   /** Makes changes durable once they are old enough for the kernel to have written them back. */
   age(now: Instant): void {
-    this.#commitWhile(({ at }) => now - at >= commitInterval);
+    const isOld = ({ at }: JournalEntry): boolean => now - at >= commitInterval;
+    if (this.#posixFolder === undefined) this.#commitWhile(isOld);
+    else this.#commitSizes(isOld);
     for (const file of new Set([...this.files.values(), ...this.journal.map((entry) => entry.file)]))
       this.#writeBack(file, file.writes.findLast(({ at }) => now - at >= writebackAge)?.position ?? 0);
   }
@@ -222,6 +231,28 @@ export class UnsyncedChanges {
 
   #commitWhile(isDurable: (entry: JournalEntry) => boolean): void {
     this.commit(this.journal.findLastIndex(isDurable) + 1);
+  }
+
+  /** Commits what a sync of this inode covers, among the entries up to `end`. */
+  #commitSynced(inode: bigint, end: number): void {
+    this.#syncedUpTo = Math.max(this.#syncedUpTo, end);
+    if (this.#posixFolder === undefined || inode === 0n) return this.#commitWhile(({ position }) => position <= end);
+    this.commit(findLastChangeIn(this.#posixFolder, inode, this.journal, end) + 1);
+    this.#commitSizes(({ file, position }) => file.inode === inode && position <= end);
+  }
+
+  /** Commits the selected entries that change no name, ahead of the changes to names that precede them. */
+  #commitSizes(isSelected: (entry: JournalEntry) => boolean): void {
+    for (const entry of this.journal.splice(0)) {
+      if ('path' in entry.change || !isSelected(entry)) {
+        this.journal.push(entry);
+        continue;
+      }
+      this.#bytes -= memoryOf(entry.change);
+      this.#writeBack(entry.file, entry.position);
+      const earlier = this.journal.at(-1)?.oldStatuses;
+      for (const [file, status] of entry.oldStatuses) if (earlier?.has(file) === false) earlier.set(file, status);
+    }
   }
 
   #markClean(file: TrackedFile, position: number, descriptor: number): void {

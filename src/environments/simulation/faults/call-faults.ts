@@ -6,14 +6,14 @@ import { assertSimulation } from '../../../core/errors.ts';
 import type { NodeId } from '../../../core/ids.ts';
 import { formatElapsed } from '../../../core/time-format.ts';
 import { type Cancel, nanoseconds, seconds } from '../../../core/time.ts';
-import { type CallEffect, isCrashEffect } from '../../../core/observed/disk-calls.ts';
+import { type CallEffect, hangTime, isCrashEffect } from '../../../core/observed/disk-calls.ts';
 import { type NodeExit, summarizeExit } from '../../../core/observed/exits.ts';
 import { type DiskProblem, type Done, type Fault, type FaultId, failure, success } from '../../faults.ts';
 import type { NodeDisks } from '../disk/server-disk.ts';
 import type { NodeFaults } from './node-faults.ts';
 import { type SimulatedParts, getNode } from './parts.ts';
 import { interveneAtCall, limitSpace } from './call-interventions.ts';
-import { describePowerLosses, listDataLosses } from '../disk/power-loss.ts';
+import { type PowerLossStyle, describePowerLosses, listDataLosses } from '../disk/power-loss.ts';
 import type { FaultEffect } from '../../../core/observed/fault-effects.ts';
 
 export type CallFault = Extract<Fault, { kind: 'disk' }> & {
@@ -26,6 +26,8 @@ export const isCallFault = (fault: Fault): fault is CallFault =>
 /** How long a fault waits for a call: `site` if it targets one call site, and otherwise `any`. */
 const timeouts = { site: seconds(5), any: seconds(1) };
 
+const lossStyles: { readonly [Effect in CallEffect]?: PowerLossStyle } = { 'power-data': 'data', 'power-torn': 'tear' };
+
 /** The provisional id of a fault that is armed for the first start. The schedule assigns the real id later. */
 const startId: FaultId = -1;
 
@@ -37,6 +39,8 @@ interface ArmedFault {
   readonly exits: Map<NodeId, NodeExit>;
   readonly losses: FaultEffect[];
   readonly cancels: Cancel[];
+  /** For each node whose sync hangs, the function that cuts its power. */
+  readonly hangs: Set<() => void>;
   onFired: () => void;
 }
 
@@ -77,7 +81,8 @@ export class CallFaults {
     for (const stop of early?.cancels ?? []) stop();
     this.#armed.set(id, armed);
     const hasSite = trouble.type === 'call' && trouble.site !== undefined;
-    const timeout = hasSite ? timeouts.site : timeouts.any;
+    const hang = trouble.type === 'call' && trouble.effect === 'power-hung' ? hangTime : 0;
+    const timeout = nanoseconds((hasSite ? timeouts.site : timeouts.any) + hang);
     let cancel: Cancel | undefined;
     const report = (): void => {
       armed.onFired = () => {};
@@ -101,6 +106,7 @@ export class CallFaults {
     const armed = this.#armed.get(id);
     assertSimulation(armed !== undefined, () => `fault ${id} is healed, but is not active`);
     const { evidence, exits, cancels } = armed;
+    for (const losePower of armed.hangs) losePower();
     this.#armed.delete(id);
     for (const cancel of cancels) cancel();
     const nodes = [...evidence.keys()];
@@ -127,7 +133,15 @@ export class CallFaults {
 
   #arm(id: FaultId, { nodes, trouble }: CallFault): ArmedFault {
     const { timeline } = this.#parts;
-    const armed: ArmedFault = { id, evidence: new Map(), exits: new Map(), losses: [], cancels: [], onFired: () => {} };
+    const armed: ArmedFault = {
+      id,
+      evidence: new Map(),
+      exits: new Map(),
+      losses: [],
+      cancels: [],
+      hangs: new Set(),
+      onFired: () => {},
+    };
     const overdueAt = timeline.now() + timeouts.any / 2;
     const effect = trouble.type === 'call' ? trouble.effect : 'enospc';
     for (const node of nodes) {
@@ -138,10 +152,13 @@ export class CallFaults {
         }
         // This callback runs in the middle of the node's step, so crash the node and confirm the fault in a separate
         // event.
-        timeline.after(nanoseconds(0), () => {
+        const finish = (): void => {
+          if (effect === 'power-hung' && !armed.hangs.delete(finish)) return;
           if (isCrashEffect(effect)) armed.evidence.set(node, this.#crash(armed, node, effect, evidence));
           armed.onFired();
-        });
+        };
+        if (effect === 'power-hung') armed.hangs.add(finish);
+        timeline.after(effect === 'power-hung' ? hangTime : nanoseconds(0), finish);
       };
       const watcher =
         trouble.type === 'call'
@@ -155,7 +172,7 @@ export class CallFaults {
   #crash({ id, losses }: ArmedFault, node: NodeId, effect: CallEffect, when: string): string {
     if (effect !== 'kill') this.#disks.powerOff?.(node);
     this.#nodes.kill(id, node);
-    const loss = effect === 'kill' ? null : this.#disks.disk(node).losePower(effect === 'power' ? 'all' : 'data');
+    const loss = effect === 'kill' ? null : this.#disks.disk(node).losePower(lossStyles[effect] ?? 'all');
     // Healing normally restarts the node. If the fault is not active, restart the node here instead. That happens if
     // the fault hit the node's first start, or was healed during the call.
     if (!this.#armed.has(id)) this.#nodes.release(id, [node], () => {});

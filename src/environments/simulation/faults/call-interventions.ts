@@ -22,6 +22,7 @@ const noSpace: Intervention = { kind: 'fail', error: 'ENOSPC' };
 function describe(node: string, { site, path, target, start, end }: DiskCall, intervention: Intervention): string {
   const call = `${node}'s ${nameCall(site, path, target)}`;
   if (intervention.kind === 'halt') return `right after ${call}${nameFunctions(site)}`;
+  if (intervention.kind === 'hang') return `during a hang of ${call}${nameFunctions(site)}`;
   const outcome =
     intervention.kind === 'fail'
       ? `failed with ${intervention.error}`
@@ -30,7 +31,7 @@ function describe(node: string, { site, path, target, start, end }: DiskCall, in
 }
 
 /**
- * Returns a watcher that injects a fault at one disk call. For a crash, the evidence starts with `right after`.
+ * Returns a watcher that injects a fault at one disk call. For a crash, the evidence says when it happens.
  *
  * A fault without a `site` waits until the node has reached `occurrence` distinct call sites. The node may never reach
  * that many, so the wait also ends when `isOverdue` returns true. The fault then hits the next eligible call.
@@ -55,6 +56,10 @@ export function interveneAtCall(
     seen.add(site === undefined ? identifySite(call.site) : seen.size);
     if (seen.size < occurrence && !(site === undefined && isOverdue())) return null;
     hit = call;
+    if (effect === 'power-hung') {
+      onFired(describe(node, call, { kind: 'hang' }));
+      return { kind: 'hang' };
+    }
     if (isCrashEffect(effect)) {
       const halt: Intervention = { kind: 'halt', onHalt: () => onFired(describe(node, call, halt)) };
       return halt;

@@ -54,7 +54,9 @@ export interface ProgramsOptions {
   readonly onRefusal: (node: NodeId, call: string) => void;
   readonly onLine: ((line: Omit<ProgramLine, 'at'>) => void) | undefined;
   /** Set if the nodes have simulated disks. Otherwise their disk calls take no time, and cannot fail. */
-  readonly diskOptions: ((node: NodeId) => Pick<ServerDiskOptions, 'timeline' | 'random' | 'onCall'>) | undefined;
+  readonly diskOptions:
+    | ((node: NodeId) => Pick<ServerDiskOptions, 'timeline' | 'random' | 'onCall' | 'fileSystem'>)
+    | undefined;
 }
 
 export class Programs implements NodeDisks {

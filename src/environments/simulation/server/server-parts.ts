@@ -81,9 +81,9 @@ export interface Server {
   isRestarted: boolean;
   /**
    * Set after a crash or a disk error, and reset to null once the node is ready again. `isReached` is true if a client
-   * has sent data to the node during this recovery.
+   * has sent data to the node during this recovery. `repeats` counts the consecutive exits that were like `exit`.
    */
-  recovery: { exits: number; exit?: NodeExit; isReached: boolean } | null;
+  recovery: { exits: number; exit?: NodeExit; repeats?: number; isReached: boolean } | null;
 }
 
 export interface ServerParts extends ServersOptions {

@@ -2,15 +2,26 @@
 import type { Circumstance, NodeExit } from '../../../core/observed/exits.ts';
 import type { Observation, ObservationOf } from '../../../core/observed/observations.ts';
 import type { NodeId } from '../../../core/ids.ts';
-import { type Duration, seconds } from '../../../core/time.ts';
+import { type Duration, type Instant, nanoseconds, seconds } from '../../../core/time.ts';
 import { portsOf } from '../../../protocol/store-accessors.ts';
 import { withOutput } from '../../program-error.ts';
 import { policyCircumstances } from '../../stores/compose-restarts.ts';
 import type { ServerParts } from './server-parts.ts';
 import { describeSilence } from './server-start.ts';
 
+/** After this many identical exits in a row, `spaceStarts` applies. */
+const minRepeats = 3;
+
+/** Ignores numbers, because a message may contain a time or a process id. */
+const identifyExit = (exit: NodeExit | undefined): string =>
+  [exit?.kind, exit?.status, (exit?.message ?? exit?.lastLine)?.replaceAll(/\d+/g, '')].join();
+
 export class ServerRecoveries {
   readonly #parts: ServerParts;
+  /** The deadline of `spaceStarts`. */
+  #spacedUntil = -Infinity;
+  /** The nodes whose next or current start has been postponed. */
+  readonly #postponed = new Set<NodeId>();
 
   constructor(parts: ServerParts) {
     this.#parts = parts;
@@ -27,6 +38,7 @@ export class ServerRecoveries {
     const server = this.#parts.server(node);
     server.recovery ??= { exits: 0, isReached: false };
     server.isRestarted = true;
+    this.#spacedUntil = -Infinity;
   }
 
   /**
@@ -40,13 +52,26 @@ export class ServerRecoveries {
   ): { readonly delay: Duration; readonly circumstances: readonly Circumstance[] } | null {
     const [server, { project }] = [this.#parts.server(node), this.#parts];
     const { recovery } = server;
+    this.#postponed.delete(node);
+    if (recovery !== null)
+      recovery.repeats = identifyExit(exit) === identifyExit(recovery.exit) ? (recovery.repeats ?? 0) + 1 : 1;
     if (recovery !== null) [recovery.exits, recovery.exit] = [hasFaults ? 1 : recovery.exits + 1, exit];
     if (server.failure !== null) project?.onExit(node, server.failure);
     const delay = project?.restartDelay(node, exit.status === 0, hasFaults || recovery !== null) ?? null;
     server.isRestarted = delay !== null || recovery !== null;
     if (project !== undefined && delay !== null)
       return { delay, circumstances: policyCircumstances(true, project.isReady) };
-    return recovery && { delay: seconds(Math.min(20, 1.5 ** (recovery.exits - 1))), circumstances: [] };
+    if (recovery === null) return null;
+    const usual = seconds(Math.min(20, 1.5 ** (recovery.exits - 1)));
+    const [{ repeats = 0 }, timeLeft] = [recovery, this.#spacedUntil - this.#parts.timeline.now()];
+    if (hasFaults || repeats < minRepeats || timeLeft <= 0) return { delay: usual, circumstances: [] };
+    this.#postponed.add(node);
+    return { delay: nanoseconds(Math.min(timeLeft, seconds(4 ** (repeats - 1)))), circumstances: [] };
+  }
+
+  /** See `Simulation.spaceStarts`. */
+  spaceStarts(deadline: Instant): void {
+    this.#spacedUntil = deadline;
   }
 
   /** Whether the node has not been ready since a fault took it down. */
@@ -56,20 +81,23 @@ export class ServerRecoveries {
 
   /** Must be called after each status poll. A successful poll ends the node's recovery. */
   onStatus(node: NodeId): void {
-    if (this.#parts.poller.status(node).ok) this.#parts.server(node).recovery = null;
+    if (!this.#parts.poller.status(node).ok) return;
+    this.#parts.server(node).recovery = null;
+    this.#postponed.delete(node);
   }
 
   unstartedNodes(): readonly ObservationOf<'unstarted'>[] {
     return [...this.#parts.servers].flatMap(([node, { recovery, exit, log }]) => {
       const status = this.#parts.poller.status(node);
       if (recovery === null || status.ok) return [];
-      const { exits, isReached, ...last } = recovery;
+      const { exits, isReached, exit: last } = recovery;
       const state = exits > 0 ? (exit ?? '') : withOutput(`It is not ready (${status.error})`, log.tail, true);
       return {
         kind: 'unstarted',
         node,
         exits,
-        ...last,
+        ...(last && { exit: last }),
+        ...(this.#postponed.has(node) && exits > 0 && { hasStartPending: true }),
         state,
         isClientStuck: !isReached && this.#listensForClients(node),
       };

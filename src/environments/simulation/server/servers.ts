@@ -53,6 +53,7 @@ export class Servers {
   readonly stalls: ThreadStalls;
   readonly launcher: ServerLauncher;
   readonly recoveries: ServerRecoveries;
+  readonly revision: ServersOptions['deployment']['revision'];
   readonly faults: ServerFaults;
   readonly #parts: ServerParts;
   readonly #options: ServersOptions;
@@ -130,6 +131,7 @@ export class Servers {
     this.protocol = { name: system.name, start: (_now, context) => this.#startIncarnation(context) };
     this.#parts = this.#collectParts(streams, clientHost);
     this.launcher = new ServerLauncher(this.#parts);
+    this.revision = this.#parts.deployment.revision;
     this.recoveries = new ServerRecoveries(this.#parts);
     this.faults = new ServerFaults(this.#parts);
   }
@@ -240,6 +242,10 @@ export class Servers {
     ];
   }
 
+  diskTimes(node: NodeId): ServerDisk['times'] {
+    return this.#server(node).disk.times;
+  }
+
   listHalfOpen(): readonly ObservationOf<'half-open'>[] {
     return this.#parts.streams.listHalfOpen();
   }
@@ -310,6 +316,7 @@ export class Servers {
         if (kind === 'sync') this.#parts.streams.causes.startSync(host);
         this.#announce(node, kind);
       },
+      fileSystem: deployment.fileSystem,
       onCall: deployment.onDiskCall && ((call) => deployment.onDiskCall?.(node, timeline.now(), call)),
     });
     this.#disks.push(disk);

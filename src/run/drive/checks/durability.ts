@@ -7,35 +7,59 @@ import { type Operation, effectsOf, operationsIn } from 'knossos-ts';
 import { groupBy } from '../../../core/group-by.ts';
 import { pluralize } from '../../../core/format.ts';
 import { formatElapsed } from '../../../core/time-format.ts';
-import { type Cancel, type Instant, nanoseconds, seconds } from '../../../core/time.ts';
+import { type Cancel, type Instant, nanoseconds, plus, seconds } from '../../../core/time.ts';
 import { readAt } from '../../../generators/final-reads.ts';
 import type { Call } from '../../../protocol/client.ts';
 import { noKey } from '../../../core/ids.ts';
 import { failsOnDown } from '../../judge/excuses/refused-starts.ts';
 import { findKeptKeys } from '../../judge/models/replicas.ts';
 import { whyMayStayDown } from '../../plan/survival.ts';
-import type { RunState } from '../run-state.ts';
+import type { Cluster, World } from '../../../environments/environment.ts';
+import type { NodeExit } from '../../../core/observed/exits.ts';
+import type { Journal } from '../../history/journal.ts';
+import type { Test } from '../../plan/plan.ts';
+import type { FaultInjector } from '../fault-injector.ts';
+import type { Operations } from '../operations.ts';
+import type { Rulings } from '../rulings.ts';
+
+/** The parts of `RunState` that the check uses. */
+interface CheckedRun {
+  readonly test: Test;
+  readonly cluster: Cluster;
+  readonly world: World;
+  readonly journal: Journal;
+  readonly operations: Operations;
+  readonly injector: FaultInjector;
+  readonly rulings: Rulings;
+  addFinding(kind: string, node: string, text: string, exit?: NodeExit): void;
+  hasFailedWith(kind: 'no-restart'): boolean;
+}
 
 /** When to stop waiting for a node that is allowed to stay down. Both thresholds must be reached. */
 const refusal = { exits: 3, time: seconds(2) };
+/** The longest usual pause between two starts of a node. */
+const timeAfterPeer = seconds(20);
 /** The maximum number of keys that one retry reads. It is small, because each read may block until its timeout. */
 const maxRetriedKeys = 3;
 
 export class DurabilityCheck {
-  readonly #run: RunState;
+  readonly #run: CheckedRun;
   readonly #startWithin: number;
   readonly #healedAt: Instant;
   readonly #limit: number;
   #hasReportedStarts = false;
+  /** The number of nodes that had not started at the previous poll, and the time waited when it last went down. */
+  #failedCount = 0;
+  #peerStartedAfter = -Infinity;
   /** Cancels the next retry. */
   close: Cancel = () => {};
 
   /** Must be created when the faults have healed. `startWithin` is the store's deadline for its first start. */
-  constructor(run: RunState, startWithin = 0) {
+  constructor(run: CheckedRun, startWithin = 0) {
     this.#run = run;
     this.#startWithin = startWithin;
     this.#healedAt = run.world.now();
-    this.#limit = run.ruleOn('durability', { usualRecovery: run.recoveryLimit }).within ?? 0;
+    this.#limit = run.rulings.on('durability').within ?? 0;
   }
 
   /**
@@ -56,13 +80,13 @@ export class DurabilityCheck {
     // Fail if no node is left to serve the final reads.
     if (this.#run.test.plan.nodes.every((node) => injector.corrupted.has(node)) && allowed.length > 0) return 'failed';
     // Skip the check if a node is allowed to stay down, because the other nodes may be unable to start without it.
-    if (allowed.length > 0 || this.#run.ruleOn('restart').mode !== 'enforced') return 'proceed';
+    if (allowed.length > 0 || this.#run.rulings.on('restart').mode !== 'enforced') return 'proceed';
     if (this.#hasReportedStarts) return 'proceed';
     const exited = unstarted.filter(({ exits }) => exits > 0);
     const failed =
       exited.length > 0 || !this.#mustServe ? exited : unstarted.filter(({ isClientStuck }) => !isClientStuck);
     if (failed.length === 0) return 'proceed';
-    if (waited < Math.max(this.#limit, this.#startWithin)) return 'wait';
+    if (this.#awaitsStarts(failed, waited)) return 'wait';
     for (const one of failed) this.#reportStart(one);
     this.#hasReportedStarts = true;
     if (this.#run.hasFailedWith('no-restart')) return 'failed';
@@ -109,11 +133,21 @@ export class DurabilityCheck {
     });
   }
 
+  #awaitsStarts(failed: readonly ObservationOf<'unstarted'>[], waited: number): boolean {
+    const { test, cluster } = this.#run;
+    const usual = Math.max(this.#limit, this.#startWithin);
+    if (test.plan.revision === undefined) return waited < usual;
+    // A node may exit until its peer is up, so it gets another start after each peer has come back.
+    if (failed.length < this.#failedCount) this.#peerStartedAfter = waited;
+    this.#failedCount = failed.length;
+    const limit = nanoseconds(Math.max(usual, this.#peerStartedAfter + timeAfterPeer));
+    cluster.simulation?.spaceStarts(plus(this.#healedAt, limit));
+    // The verdict waits for a start that was postponed to the deadline, unless that start hangs.
+    return waited < (failed.some(({ hasStartPending }) => hasStartPending) ? limit + usual : limit);
+  }
+
   get #mustServe(): boolean {
-    return (
-      this.#run.ruleOn('durability', { hasNodeDown: this.#recovering('pending-restart').length > 0 }).mode ===
-      'enforced'
-    );
+    return this.#run.rulings.on('durability').mode === 'enforced';
   }
 
   #recovering<Kind extends 'unstarted' | 'pending-restart'>(kind: Kind): readonly ObservationOf<Kind>[] {
@@ -122,7 +156,7 @@ export class DurabilityCheck {
 
   #mayStayDown(node: string): boolean {
     const { test } = this.#run;
-    const why = whyMayStayDown(test, this.#run.pastFaults, node);
+    const why = whyMayStayDown(test, this.#run.rulings.aftermath.faults, node);
     return why !== null && !failsOnDown(test, why);
   }
 

@@ -8,14 +8,17 @@ import { keyName } from '../../../generators/key-rotation.ts';
 import type { Claim } from '../../../protocol/claim.ts';
 import type { Outcome } from '../../../protocol/outcomes.ts';
 import type { PlanRequest } from '../../plan/expand.ts';
-import type { Test } from '../../plan/plan.ts';
+import { type Test, scriptIn } from '../../plan/plan.ts';
 import { Journal } from '../../history/journal.ts';
 import { type Mark, type MarkEvent, marksOf } from '../../history/marks.ts';
 import { type FakeBehaviour, FakeCluster, serve } from '../../testing/fake-cluster.ts';
 import { fakeTest } from '../../testing/fake-test.ts';
 import { kill, scriptOf } from '../../testing/scripts.ts';
 import { drive } from '../driver.ts';
-import { type Candidates, pickFaults, pickHealthySet, Liveness } from './liveness.ts';
+import { Rulings } from '../rulings.ts';
+import { calmCluster } from '../../testing/calm-cluster.ts';
+import { createLiveness } from './create-liveness.ts';
+import { type Candidates, pickFaults, pickHealthySet } from './healthy-nodes.ts';
 
 const functions = ['read', 'write', 'cas'];
 const majority: Claim = {
@@ -111,17 +114,21 @@ function startPhase(test: Test) {
   };
   const breaking = { active: [], unhealed: 0, removals: [], stop: (done: () => void) => done() };
   const names = nodeNames(3);
-  const phase = Liveness.create({
-    test,
-    nodes: names,
-    faults,
-    injector: breaking,
-    cluster: { findings: () => [] },
-    clients: { pauseClients: () => {}, sendCall: () => {} },
-    events: [],
-    world,
-    mark: (mark) => void marks.push(mark),
-  });
+  const phase = createLiveness(
+    {
+      test,
+      nodes: names,
+      faults,
+      injector: breaking,
+      cluster: { findings: () => [] },
+      clients: { pauseClients: () => {}, sendCall: () => {} },
+      rulings: new Rulings(test, () => calmCluster),
+      events: [],
+      world,
+      mark: (mark) => void marks.push(mark),
+    },
+    scriptIn(test.plan)?.ending,
+  );
   if (phase === null) throw new Error('no phase');
   phase.start();
   const [lost] = marks.flatMap((mark) => (mark.mark === 'begin' ? mark.nodes : []));

@@ -7,12 +7,15 @@ import { failure, success } from '../../../environments/faults.ts';
 import type { Outcome } from '../../../protocol/outcomes.ts';
 import type { StoreSystem } from '../../../protocol/system.ts';
 import type { RunPlan, Test } from '../../plan/plan.ts';
-import type { Mark, MarkOf } from '../../history/marks.ts';
+import { type Mark, type MarkOf, marksOf } from '../../history/marks.ts';
 import type { Ending } from '../../plan/script.ts';
 import { fakeTest } from '../../testing/fake-test.ts';
-import { kill, partition } from '../../testing/scripts.ts';
+import { kill, partition, scriptOf } from '../../testing/scripts.ts';
 import { type TimedEvent, fault, mark, timedHistory } from '../../testing/timed-history.ts';
-import { Liveness, type LivenessState } from './liveness.ts';
+import { calmCluster } from '../../testing/calm-cluster.ts';
+import { Rulings } from '../rulings.ts';
+import { GivenLiveness } from './given-liveness.ts';
+import type { Liveness, LivenessState } from './liveness.ts';
 import { Tour, type TourOptions } from './tour.ts';
 
 interface Given {
@@ -84,11 +87,20 @@ class FakeStore {
       this.marks.push(one);
       if (one.mark === 'begin') this.requests.push(`cut ${one.nodes.join()}`);
     };
+    const { events } = timedHistory(...before);
+    const pattern =
+      ending === undefined ? test.plan.pattern : ({ kind: 'script', script: scriptOf({ ending }) } as const);
+    const rulings = new Rulings({ ...test, plan: { ...test.plan, pattern } }, () => ({
+      ...calmCluster,
+      hasFindings: this.findings.length > 0,
+    }));
+    for (const one of marksOf(events)) rulings.marked(one);
     const currentKeys = () => [...this.keys];
     const options: TourOptions = {
       test,
       nodes,
-      events: timedHistory(...before).events,
+      events,
+      rulings,
       world: { now: () => this.#now, after: (_delay, fire) => (fire(), () => {}) },
       cluster: { findings: () => this.findings },
       injector: { active: [], unhealed: 0, removals, stop: (done) => done() },
@@ -115,14 +127,14 @@ class FakeStore {
       },
       watch: this.watch,
       failover: failover === undefined ? undefined : seconds(failover),
-      script: ending === undefined ? null : { ending, player: this.player },
+      player: ending === undefined ? null : this.player,
       mark: record,
       onStall: (finding) => this.tour?.reportStall(finding),
       onRound: (round) => (this.round = round),
     };
     const healthy = nodes.filter((node) => !down.includes(node));
     this.keys = [...keys];
-    this.round = new Liveness(options, { healthy, required: [{ node: null, f: 'write' }], faults: [] });
+    this.round = new GivenLiveness(options, { healthy, required: [{ node: null, f: 'write' }], faults: [] });
     this.tour = Tour.create(options, this.round);
     this.round.start();
   }

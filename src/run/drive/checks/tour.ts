@@ -23,15 +23,15 @@ import type { Faults } from '../../../environments/faults.ts';
 import { keepsMajorities } from '../../../nemesis/bounds.ts';
 import { others } from '../../../nemesis/grudge.ts';
 import { joinNames } from '../../../core/format.ts';
-import { countLeaderChanges } from '../../facts/recording.ts';
 import { canPeek, paceIn } from '../../plan/plan.ts';
-import { type MarkOf, marksOf } from '../../history/marks.ts';
-import { type Aftermath, type Ruling, declares, ruleOn, whyNoTour } from '../../plan/recovery-policy.ts';
-import type { Ending } from '../../plan/script.ts';
+import type { MarkOf } from '../../history/marks.ts';
+import { declares, whyNoTour } from '../../plan/recovery-policy.ts';
 import { type Difference, findDifferences, listDissenters, readReplicas } from './convergence.ts';
 import { toMark } from '../event-recorder.ts';
 import type { LeaderWatch } from '../watches/leader-watch.ts';
-import { type LivenessOptions, type LivenessState, Liveness, cutOff, pastFaults } from './liveness.ts';
+import { GivenLiveness } from './given-liveness.ts';
+import { cutOff } from './healthy-nodes.ts';
+import type { Liveness, LivenessOptions, LivenessState } from './liveness.ts';
 import type { Operations } from '../operations.ts';
 import type { ScriptPlayer } from '../script-player.ts';
 
@@ -42,7 +42,7 @@ export interface TourOptions extends LivenessOptions {
   /** The failover time of the store, if the run has measured it. */
   readonly failover: Duration | undefined;
   /** Null unless the run follows a script. */
-  readonly script: { readonly ending: Ending; readonly player: Pick<ScriptPlayer, 'isExhausted'> } | null;
+  readonly player: Pick<ScriptPlayer, 'isExhausted'> | null;
   /** Called before each round starts. The new round heals the faults of the previous one. */
   readonly onRound: (round: Liveness) => void;
 }
@@ -61,13 +61,6 @@ const minLeaderTimeout = seconds(2);
 const recentKeys = 8;
 /** The number of differing keys that are read from each leader. Every read needs an idle client. */
 const maxRereads = 3;
-
-const aftermathOf = ({ events, cluster, script }: TourOptions): Aftermath => ({
-  faults: pastFaults({ events }),
-  hasFindings: cluster.findings().length > 0,
-  hasChangedLeader: (countLeaderChanges(marksOf(events)) ?? 0) > 0,
-  ending: script?.ending,
-});
 
 export class Tour {
   readonly #options: TourOptions;
@@ -96,7 +89,7 @@ export class Tour {
 
   /** `first` is the ordinary round of the liveness phase. Returns null if the run has no tour. */
   static create(options: TourOptions, first: Liveness): Tour | null {
-    return whyNoTour(options.test, aftermathOf(options)) === null ? new Tour(options, first) : null;
+    return whyNoTour(options.test, options.rulings.aftermath) === null ? new Tour(options, first) : null;
   }
 
   private constructor(options: TourOptions, first: Liveness) {
@@ -104,7 +97,7 @@ export class Tour {
     this.#round = first;
     this.#roundStart = options.world.now();
     this.#isDeclared = declares(options.test, 'anyMajorityServes');
-    this.#recoveryTime = this.#ruling.within ?? seconds(0);
+    this.#recoveryTime = options.rulings.on('tour').within ?? seconds(0);
     this.#suspectKeys = options.clients.keys;
     options.clients.replaceKeys();
   }
@@ -120,19 +113,15 @@ export class Tour {
 
   /** Whether to end the round early. A round ends early once further waiting cannot produce a finding. */
   #givesUp(): boolean {
-    const { test, world, cluster, script, failover = 0, mark } = this.#options;
+    const { test, world, cluster, player, failover = 0, mark } = this.#options;
     if (cluster.findings().length > 0) return true;
-    if (script?.player.isExhausted === true) this.#scriptEnd ??= plus(world.now(), test.plan.operationTimeout);
+    if (player?.isExhausted === true) this.#scriptEnd ??= plus(world.now(), test.plan.operationTimeout);
     if (world.now() > (this.#scriptEnd ?? Infinity) && !this.#round.hasFailed) return true;
     const { failovers, minTime } = undeclaredRound;
     const waited = Math.max(minTime, failovers * Math.max(failover, paceIn(test.plan) ?? 0));
     if (this.#isDeclared || world.now() - this.#roundStart < Math.min(waited, this.#recoveryTime)) return false;
     mark(toMark({ kind: 'unserving-majority', leader: this.#cut.at(-1) as NodeId, waited: this.#elapsed }));
     return true;
-  }
-
-  get #ruling(): Ruling {
-    return ruleOn('tour', this.#options.test, aftermathOf(this.#options));
   }
 
   get #elapsed(): number {
@@ -146,7 +135,7 @@ export class Tour {
   }
 
   #advance(): LivenessState {
-    const { test, nodes, world, watch, script, injector } = this.#options;
+    const { test, nodes, world, watch, player, injector, rulings } = this.#options;
     const leaderTimeout = Math.max(minLeaderTimeout, paceIn(test.plan) ?? 0);
     this.#servedAt ??= world.now();
     const leader = watch.leaderAmong(this.#round.plan.healthy);
@@ -156,7 +145,7 @@ export class Tour {
     if (world.now() < (this.#readsEnd ?? Infinity)) return 'running';
     const isComplete = this.#cut.length > nodes.length || others(this.#members, [...this.#cut, leader]).length === 0;
     if (isComplete && this.#isDeclared) this.#options.mark(toMark({ kind: 'finished-tour', cuts: this.#cut.length }));
-    if (isComplete || script?.player.isExhausted === true || this.#ruling.mode === 'skipped') return 'done';
+    if (isComplete || player?.isExhausted === true || rulings.on('tour').mode === 'skipped') return 'done';
     if (!keepsMajorities([...injector.removals, { kind: 'kill', nodes: [leader] }], nodes, [])) return 'done';
     // Abandon the tour after a slow round. Nodes reconnect with exponential backoff, so a node that was cut off for
     // long might not rejoin within the next round's recovery time.
@@ -171,14 +160,14 @@ export class Tour {
   }
 
   #readSuspectKeys(leader: NodeId): void {
-    const { test, world, clients, script } = this.#options;
+    const { test, world, clients, player } = this.#options;
     this.#readsEnd = Infinity;
     this.#compare(this.#suspectKeys, (differences, haveAllAnswered) => {
       const differing = differences.map(({ key }) => key);
       if (haveAllAnswered) this.#suspectKeys = differing;
       this.#readsEnd = world.now() + (differences.length === 0 ? 0 : test.plan.attemptTimeout);
       // Skip the reads in a scripted run, because the script already contains them.
-      if (script === null) for (const key of differing.slice(0, maxRereads)) clients.sendCall(leader, () => true, key);
+      if (player === null) for (const key of differing.slice(0, maxRereads)) clients.sendCall(leader, () => true, key);
     });
   }
 
@@ -187,7 +176,7 @@ export class Tour {
     const previous = this.#round;
     this.#cut.push(leader);
     [this.#roundStart, this.#servedAt, this.#readsEnd] = [world.now(), null, null];
-    this.#round = new Liveness(
+    this.#round = new GivenLiveness(
       {
         ...this.#options,
         injector: {

@@ -7,12 +7,9 @@ import { checkFailovers, nameTarget } from '../../script/recorded-failure.ts';
 import type { DriveOptions, RunState } from '../run-state.ts';
 
 /** Writes the last findings and the end mark. Call it after the cluster has stopped, when all node exits are known. */
-export function recordEnd(
-  run: RunState,
-  restarts: readonly Observation[],
-  { signal, remarks = [] }: DriveOptions,
-): void {
+export function recordEnd(run: RunState, { signal, remarks = [] }: DriveOptions): void {
   const { test, cluster, events, watches, journal, recorder, mark } = run;
+  const restarts = listAbandonedRestarts(run);
   // An interrupted simulation may stop before its next tick, so check for an interruption here too.
   if (run.phase !== 'end') run.interrupted ||= events.reportInterruption(signal);
   events.report();
@@ -39,6 +36,7 @@ export function recordEnd(
     phase: 'end',
     interrupted: run.interrupted,
     trace,
+    rulings: run.rulings.recorded,
     ...failover,
     ...checkTarget(run, roles),
     ...events.summarize(),
@@ -46,6 +44,12 @@ export function recordEnd(
   journal.flush();
   if (journal.failure !== null) run.observe({ kind: 'unsaved-history', error: journal.failure });
 }
+
+/** Lists the calls of `afterRestart` that the run gave up on: they missed the deadline, or their node is corrupted. */
+const listAbandonedRestarts = ({ cluster, injector, recovery }: RunState): readonly Observation[] =>
+  ofKind(cluster.store?.recoveringNodes() ?? [], 'pending-restart').filter(
+    ({ node }) => recovery?.hasLateRestart === true || injector.corrupted.has(node),
+  );
 
 function checkTarget({ test, journal }: RunState, roles: readonly RoleChange[]): { readonly missedTarget?: true } {
   const target = scriptIn(test.plan)?.firstTarget;

@@ -3,33 +3,33 @@ import { type Duration, instant, plus } from '../../../core/time.ts';
 import { finalReadsBound } from '../../plan/convergence-wait.ts';
 import { scriptIn } from '../../plan/plan.ts';
 import { FinalReads } from '../checks/final-reads.ts';
+import type { EndedOperation } from '../operations.ts';
 import { finalLimit } from '../time-limits.ts';
 import { RunPhase } from './phase.ts';
-import type { QuiescePhase } from './quiesce.ts';
-
-type RecoveryResult = Pick<QuiescePhase, 'hasRecovered' | 'downFor' | 'durability'>;
 
 export class FinalPhase extends RunPhase {
-  /** The final reads in progress. Null before this phase starts, and after the durability check starts. */
-  reads: FinalReads | null = null;
+  /** The final reads in progress. Null once the durability check has started. */
+  #reads: FinalReads | null = null;
 
-  start(recovery: RecoveryResult): void {
-    const { test, world, operations, injector, player, recoveryLimit } = this.run;
+  start(): void {
+    const { test, world, operations, injector, player, recoveryLimit, recovery } = this.run;
     // Skip the final reads if a scripted run has failed with a stall. They would take long and add nothing to a shrunk run.
     if (player !== null && test.plan.stopsEarly === true && this.run.hasFailedWith('liveness')) return this.go.end();
     if (scriptIn(test.plan)?.ending.kind === 'stop') return this.go.end();
-    const ruling = this.run.ruleOn('final-reads');
-    const done = (): void => this.#checkDurability(recovery);
-    this.reads = new FinalReads({ test, world, operations, ruling, corrupted: injector.corrupted, done });
-    const timeLeft = recovery.hasRecovered ? recoveryLimit - recovery.downFor : 0;
+    const ruling = this.run.rulings.on('final-reads');
+    const done = (): void => this.#checkDurability();
+    this.#reads = new FinalReads({ test, world, operations, ruling, corrupted: injector.corrupted, done });
+    const timeLeft = recovery?.hasRecovered === true ? recoveryLimit - recovery.downFor : 0;
     const bound = finalReadsBound(test);
-    this.run.enter('final', Math.max(this.reads.limit, timeLeft) as Duration, bound === undefined ? {} : { bound });
+    this.run.enter('final', Math.max(this.#reads.limit, timeLeft) as Duration, bound === undefined ? {} : { bound });
     this.run.convergenceWait = bound ?? null;
-    this.reads.start();
+    this.#reads.start();
   }
 
   advance(): void {
-    const [{ run, reads }, { isLate }] = [this, this.run];
+    const { run } = this;
+    const { isLate } = run;
+    const reads = this.#reads;
     if (!run.interrupted && !isLate) return;
     if (reads === null) return this.go.end();
     const violation = isLate ? reads.describeViolation(run.injector.isHealed) : null;
@@ -43,9 +43,19 @@ export class FinalPhase extends RunPhase {
     reads.stop();
   }
 
-  #checkDurability({ durability, hasRecovered }: RecoveryResult): void {
+  override ended(operation: EndedOperation): void {
+    this.#reads?.ended(operation);
+  }
+
+  override close(): void {
+    this.#reads?.close();
+  }
+
+  #checkDurability(): void {
+    const { durability = null, hasRecovered = false } = this.run.recovery ?? {};
     if (durability === null || this.run.interrupted) return this.go.next();
-    [this.reads, this.run.deadline] = [null, instant(Infinity)];
+    this.#reads = null;
+    this.run.deadline = instant(Infinity);
     durability.checkReads(this.run.enteredAt, hasRecovered, () =>
       this.run.hasFailedWith('unreadable') ? this.go.end() : this.go.next(),
     );

@@ -5,29 +5,24 @@ import { nanoseconds } from '../../../core/time.ts';
 import { maxPodRestart } from '../../../protocol/store-timing.ts';
 import { maxQuietPointTime } from '../../plan/convergence-wait.ts';
 import { scriptIn } from '../../plan/plan.ts';
-import { Liveness } from '../checks/liveness.ts';
 import { healLimit } from '../time-limits.ts';
 import { RunPhase } from './phase.ts';
 
 export class HealPhase extends RunPhase {
   #pending = 2;
 
-  /** `round` is the last round of the liveness phase. `violated` is set if a violation ended the main phase early. */
-  start(round: Liveness | null, violated?: true): void {
-    const {
-      test: { plan },
-      player,
-      operations,
-      injector,
-    } = this.run;
+  start(): void {
+    const { test, player, operations, injector, round, isViolated } = this.run;
+    const { plan } = test;
     const limit = traitsOf(plan.environment).restartsKilledNodes
       ? maxPodRestart
-      : nanoseconds(Math.max(healLimit, 1.5 * plan.operationTimeout, maxQuietPointTime(this.run.test)));
-    this.run.enter('heal', limit, violated === undefined ? {} : { violated });
+      : nanoseconds(Math.max(healLimit, 1.5 * plan.operationTimeout, maxQuietPointTime(test)));
+    this.run.enter('heal', limit, isViolated ? { violated: true } : {});
+    operations.whenIdle(() => this.#settle());
     const stop = (): void => (player ?? operations).stop();
-    if (round !== null) return round.heal(() => (stop(), this.settle()));
+    if (round !== null) return round.heal(() => (stop(), this.#settle()));
     stop();
-    injector.stop(() => this.settle());
+    injector.stop(() => this.#settle());
   }
 
   advance(): void {
@@ -38,7 +33,7 @@ export class HealPhase extends RunPhase {
   }
 
   /** Called twice: when the operations of the main phase have completed, and when its faults have ended. */
-  settle(): void {
+  #settle(): void {
     const { test, cluster, phase } = this.run;
     if (--this.#pending > 0 || phase !== 'heal') return;
     // End the run if a program or a store has failed with a stall, because waiting again for its recovery would waste CPU time.

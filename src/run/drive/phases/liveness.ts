@@ -1,37 +1,44 @@
 /** The optional liveness phase. The clients keep running, because the phase waits for their operations to succeed. */
-import { seconds } from '../../../core/time.ts';
+import { type Duration, seconds } from '../../../core/time.ts';
 import { scriptIn } from '../../plan/plan.ts';
 import type { MarkOf } from '../../history/marks.ts';
-import { Liveness } from '../checks/liveness.ts';
+import { createLiveness } from '../checks/create-liveness.ts';
+import type { Liveness } from '../checks/liveness.ts';
 import { Tour } from '../checks/tour.ts';
+import type { EndedOperation } from '../operations.ts';
 import { RunPhase } from './phase.ts';
 
 export class LivenessPhase extends RunPhase {
-  /** The current round. Only a tour has several. Null if the run has had no liveness phase. */
-  round: Liveness | null = null;
   #tour: Tour | null = null;
 
   start(): void {
     const { test, faults, injector, world, cluster, operations, journal, watches, recorder, player, mark } = this.run;
     const onStall = (one: MarkOf<'finding'>): void =>
       this.#tour === null ? void mark(one) : this.#tour.reportStall(one);
-    const parts = { test, nodes: cluster.nodes, faults, injector, world, cluster, mark };
+    const parts = { test, nodes: cluster.nodes, faults, injector, world, cluster, mark, rulings: this.run.rulings };
     const options = { ...parts, clients: operations, events: journal.events, onStall };
-    const ending = recorder?.adapter?.ending ?? scriptIn(test.plan)?.ending;
-    const first = (this.round = Liveness.create(options, ending));
+    const first = createLiveness(options, recorder?.adapter?.ending ?? scriptIn(test.plan)?.ending);
     if (first === null) return this.go.next();
-    const onRound = (round: Liveness): void => void (this.round = round);
-    const script = ending === undefined || player === null ? null : { ending, player };
+    this.run.round = first;
+    const onRound = (round: Liveness): void => void (this.run.round = round);
     const failover = watches.timing?.failover;
-    this.#tour = Tour.create({ ...options, watch: watches.leaders, failover, script, onRound }, first);
+    this.#tour = Tour.create({ ...options, watch: watches.leaders, failover, player, onRound }, first);
     recorder?.liveness({ ...first.plan, ...(this.#tour !== null && { tour: true }) });
     this.run.enter('liveness', seconds(0));
     first.start();
   }
 
   advance(): void {
-    const state = (this.#tour ?? this.round)?.state(this.run.interrupted);
+    const state = (this.#tour ?? this.run.round)?.state(this.run.interrupted);
     if (state === 'done') this.go.next();
     if (state === 'stuck') this.go.end({ kind: 'late-healing' });
+  }
+
+  override ended(operation: EndedOperation): void {
+    this.run.round?.ended(operation);
+  }
+
+  override extend(by: Duration): void {
+    this.run.round?.extend(by);
   }
 }

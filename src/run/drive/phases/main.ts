@@ -6,16 +6,7 @@ import { checkGroupTargets } from '../../schedule/named-targets.ts';
 import { MainExtension } from './main-extension.ts';
 import { RunPhase } from './phase.ts';
 
-interface MainTransitions {
-  /** Skips the liveness phase, after an interruption or an early violation. */
-  readonly heal: (violated?: true) => void;
-  /** Advances the run at once, instead of on the next tick. */
-  readonly advance: () => void;
-  /** Called when the clients have stopped, and their last operation has completed. */
-  readonly drained: () => void;
-}
-
-export class MainPhase extends RunPhase<MainTransitions> {
+export class MainPhase extends RunPhase {
   readonly #extension = new MainExtension(this.run.test, this.run.injector);
   #cancelLimit: Cancel = () => {};
   #isStalled = false;
@@ -32,7 +23,6 @@ export class MainPhase extends RunPhase<MainTransitions> {
     const length = mainPhaseLength(test.plan, world.now());
     this.run.enter('main', length);
     operations.start(() => {
-      this.go.drained();
       // The workload has played its last round. The faults of a schedule still get their time.
       if (test.workload.hasRounds === true && this.run.phase === 'main' && !hasFixedFaults(test.plan))
         this.endAfter(seconds(0), true);
@@ -49,9 +39,8 @@ export class MainPhase extends RunPhase<MainTransitions> {
     // A store that has turned out to be slow gets a longer phase. The length is 0 if the phase must end at once.
     const length = watches.timing?.mainLength(world.now()) ?? timeLimit;
     if (length === 0 || length > timeLimit) run.deadline = plus(run.enteredAt, length);
-    if (run.interrupted) return this.go.heal();
-    if (watches.violations.isViolated(world.now())) return this.go.heal(true);
-    if (this.#isStalled) return this.go.next();
+    run.isViolated = !run.interrupted && watches.violations.isViolated(world.now());
+    if (run.interrupted || run.isViolated || this.#isStalled) return this.go.next();
     if (!run.isLate || run.player !== null) return;
     if (!this.#extension.continues(world.now(), run.journal.events, watches.timing)) this.go.next();
   }
@@ -65,8 +54,7 @@ export class MainPhase extends RunPhase<MainTransitions> {
     this.#cancelLimit = run.world.after(time, this.go.advance);
   }
 
-  /** Cancels the timer of the time limit, because a pending timer would keep a real process alive. */
-  close(): void {
+  override close(): void {
     this.#cancelLimit();
   }
 }

@@ -1,39 +1,33 @@
 /** The quiesce phase waits until the healed cluster has recovered: its nodes have started, and it is ready again. */
-import { type Observation, type ObservationOf, ofKind } from '../../../core/observed/observations.ts';
+import { ofKind } from '../../../core/observed/observations.ts';
 import { formatElapsed } from '../../../core/time-format.ts';
 import { type Duration, instant, plus } from '../../../core/time.ts';
 import { DurabilityCheck } from '../checks/durability.ts';
 import { readyLimit } from '../time-limits.ts';
 import type { Readiness } from '../watches/leader-watch.ts';
+import type { Recovery } from '../run-state.ts';
 import { RunPhase } from './phase.ts';
 import { observeUnready } from './setup.ts';
 
 export class QuiescePhase extends RunPhase {
-  hasRecovered = false;
-  /**
-   * How long a store that runs in real time had already been recovering when this phase started. The final phase
-   * subtracts this from the recovery time that it allows.
-   */
-  downFor = 0;
-  /** Set when this phase starts, if the system is a store. */
-  durability: DurabilityCheck | null = null;
+  readonly #recovery: Recovery = { hasRecovered: false, downFor: 0, durability: null, hasLateRestart: false };
   /** The recovery limit from which the deadline was last computed. */
   #limit = Infinity;
-  /** Whether the store's `afterRestart` function missed the deadline. */
-  #hasLateRestart = false;
 
   start(): void {
     const { run } = this;
     const { test, cluster, world, watches } = run;
-    const [{ within }, { within: settlesWithin = 0 }] = [run.ruleOn('readiness'), run.ruleOn('stabilization')];
+    const { within } = run.rulings.on('readiness');
+    const { within: settlesWithin = 0 } = run.rulings.on('stabilization');
+    run.recovery = this.#recovery;
     // Count the time that a store has already spent recovering, because its last fault may have healed long ago.
     const spent = Math.min(watches.timing?.recoveringFor(world.now()) ?? 0, run.recoveryLimit - readyLimit);
-    if (!cluster.virtualTime && watches.timing?.recoveryLeft(world.now()) !== Infinity) this.downFor = spent;
+    if (!cluster.virtualTime && watches.timing?.recoveryLeft(world.now()) !== Infinity) this.#recovery.downFor = spent;
     this.#limit = run.recoveryLimit;
     run.enter('quiesce', Math.max(within ?? run.recoveryLimit - spent, settlesWithin) as Duration);
     run.enteredAt = instant(run.enteredAt - spent);
     watches.leaders.reset();
-    if (test.system.kind === 'store') this.durability = new DurabilityCheck(run, test.system.startWithin);
+    if (test.system.kind === 'store') this.#recovery.durability = new DurabilityCheck(run, test.system.startWithin);
   }
 
   advance(): void {
@@ -42,15 +36,14 @@ export class QuiescePhase extends RunPhase {
     if (interrupted) return this.go.end();
     if (this.#awaitsStart(isLate) || this.#awaitsRestart(isLate)) return;
     const state = watches.leaders.atRest(test, injector.corrupted);
-    this.hasRecovered = state.ready;
+    this.#recovery.hasRecovered = state.ready;
     if (!state.ready && !isLate) return;
     if (!state.ready) this.#reportUnready(state);
     this.go.next();
   }
 
-  /** Lists the calls of `afterRestart` that the run gave up on: they missed the deadline, or their node is corrupted. */
-  listAbandonedRestarts(): readonly Observation[] {
-    return this.#pendingRestarts().filter(({ node }) => this.#hasLateRestart || this.run.injector.corrupted.has(node));
+  override close(): void {
+    this.#recovery.durability?.close();
   }
 
   /** Shortens the wait once a node has exited by itself, because more time would not bring it back. */
@@ -61,12 +54,8 @@ export class QuiescePhase extends RunPhase {
     this.run.deadline = instant(Math.min(deadline, Math.max(enteredAt + recoveryLimit, world.now() + readyLimit)));
   }
 
-  #pendingRestarts(): readonly ObservationOf<'pending-restart'>[] {
-    return ofKind(this.run.cluster.store?.recoveringNodes() ?? [], 'pending-restart');
-  }
-
   #awaitsStart(isLate: boolean): boolean {
-    const state = this.durability?.checkStarts(isLate) ?? 'proceed';
+    const state = this.#recovery.durability?.checkStarts(isLate) ?? 'proceed';
     if (state === 'failed') this.go.end();
     // Extend the deadline while a node is still starting, so that the cluster has time to recover afterwards.
     if (state === 'wait' && isLate) this.run.deadline = plus(this.run.world.now(), this.run.recoveryLimit);
@@ -74,8 +63,9 @@ export class QuiescePhase extends RunPhase {
   }
 
   #awaitsRestart(isLate: boolean): boolean {
-    const isPending = this.#pendingRestarts().some(({ node }) => !this.run.injector.corrupted.has(node));
-    this.#hasLateRestart = isPending && isLate;
+    const pending = ofKind(this.run.cluster.store?.recoveringNodes() ?? [], 'pending-restart');
+    const isPending = pending.some(({ node }) => !this.run.injector.corrupted.has(node));
+    this.#recovery.hasLateRestart = isPending && isLate;
     return isPending && !isLate;
   }
 
@@ -88,11 +78,11 @@ export class QuiescePhase extends RunPhase {
     }
     if (unsettled?.ring !== undefined)
       run.mark({ mark: 'broken-ring', summary: unsettled.summary, nodes: unsettled.ring });
-    const { mode, within = 0 } = run.ruleOn('stabilization');
+    const { mode, within = 0 } = run.rulings.on('stabilization');
     if (unsettled !== undefined && mode === 'enforced') {
       const text = `The cluster did not stabilize within ${formatElapsed(within)} in the final phase: ${why}.`;
       run.addFinding('unsettled', '', text);
-    } else if (run.ruleOn('readiness').mode === 'enforced')
+    } else if (run.rulings.on('readiness').mode === 'enforced')
       run.addStall(`The cluster did not recover in time: ${why}.`, state.nodes);
     else observeUnready(run, 'quiesce', state);
   }

@@ -8,6 +8,10 @@ import type { Readiness } from '../watches/leader-watch.ts';
 import { RunPhase } from './phase.ts';
 
 export class SetupPhase extends RunPhase {
+  start(): void {
+    this.run.player?.start();
+  }
+
   advance(): void {
     const { test, watches, injector, interrupted, isLate } = this.run;
     if (interrupted) return this.go.end();
@@ -21,15 +25,15 @@ export class SetupPhase extends RunPhase {
     }
     this.go.next();
   }
+}
 
-  /** Records the faults that kept the cluster from starting. No other phase follows. */
-  recordFailedStart(): void {
-    const [{ injector }, script] = [this.run, scriptIn(this.run.test.plan)];
-    // Starting the injector records the scheduled faults that target a node's first start, which are due immediately.
-    injector.start();
-    for (const { id, nemesis, variant, targets, nodes, fault } of script === undefined ? [] : faultsIn(script))
-      if (isStartFault(fault)) injector.order({ id, inject: { nemesis, variant, targets, nodes, fault } });
-  }
+/** Records the faults that kept the cluster from starting. Such a run has no phases. */
+export function recordFailedStart({ test, injector }: RunState): void {
+  const script = scriptIn(test.plan);
+  // Starting the injector records the scheduled faults that target a node's first start, which are due immediately.
+  injector.start();
+  for (const { id, nemesis, variant, targets, nodes, fault } of script === undefined ? [] : faultsIn(script))
+    if (isStartFault(fault)) injector.order({ id, inject: { nemesis, variant, targets, nodes, fault } });
 }
 
 /** Records that the cluster was not ready in time. That makes the run inconclusive, and is not a finding. */

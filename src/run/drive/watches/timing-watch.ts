@@ -261,6 +261,7 @@ export class TimingWatch implements Pacing {
       this.#timing.record('start', (this.#timing.current.start ?? 0) + now - this.#createdAt);
     }
     if (mark.mark === 'phase' && mark.phase === 'final') this.#finalAt = now;
+    if (mark.mark === 'phase' && mark.phase === 'resume') this.#finalAt = null;
     if (mark.mark === 'begin') this.#waitingNemeses.delete(mark.nemesis);
     if (mark.mark === 'begin' && mark.fault.kind !== 'admin' && !isThreadStall(mark.fault)) {
       [this.#hasFaults, this.#healed] = [true, null];

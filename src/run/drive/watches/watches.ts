@@ -13,6 +13,7 @@ import { type Test, primaryTargets } from '../../plan/plan.ts';
 import type { Journal } from '../../history/journal.ts';
 import type { Mark } from '../../history/marks.ts';
 import { FaultInjector } from '../fault-injector.ts';
+import { DiskRecoveryWatch, mayEndDiskExcuses } from './disk-recovery-watch.ts';
 import { GroupWatch } from './group-watch.ts';
 import { LeaderWatch, MajorityWatch } from './leader-watch.ts';
 import { isRealStore } from '../../plan/recovery.ts';
@@ -44,6 +45,8 @@ export class Watches {
   readonly timing: TimingWatch | undefined;
   /** Detects whether the store has several writers and no leader. Undefined unless the system is a store. */
   readonly writers: WriterWatch | undefined;
+  /** Undefined unless the excuse for a disk error can end. */
+  readonly disks: DiskRecoveryWatch | undefined;
   /** One mark for each member id that a node of a store has reported. */
   readonly members: Map<string, Mark> = new Map();
 
@@ -58,6 +61,10 @@ export class Watches {
     this.versions = new VersionWatch(versioned, faults, (one) => run.phase === 'end' || mark(one));
     if (test.system.kind === 'store')
       this.writers = new WriterWatch(test.system, world, (writers, group) => this.#declareLeaderless(writers, group));
+    if (cluster.simulation !== undefined && mayEndDiskExcuses(test))
+      this.disks = new DiskRecoveryWatch(test, cluster.simulation, (observation) =>
+        mark({ mark: 'observation', observation }),
+      );
     this.leaders = this.#watchLeaders(run);
   }
 
@@ -66,6 +73,7 @@ export class Watches {
     this.versions.marked(mark);
     this.writers?.marked(mark);
     this.timing?.marked(now, mark);
+    this.disks?.marked(now, mark);
   }
 
   #watchLeaders({ test, cluster: { nodes }, world, faults, mark }: WatchedRun): LeaderWatch {

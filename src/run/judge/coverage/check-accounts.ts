@@ -2,12 +2,13 @@
 import { traitsOf } from '../../../core/environment-traits.ts';
 import { formatCount, pluralize } from '../../../core/format.ts';
 import { type Observation, ofKind } from '../../../core/observed/observations.ts';
-import type { CheckAccount } from '../../../report/checks.ts';
-import { type Test, scriptIn } from '../../plan/plan.ts';
-import { type MarkEvent, observationsIn } from '../../history/marks.ts';
+import type { CheckAccount, CheckName, Exemption } from '../../../report/checks.ts';
+import type { Test } from '../../plan/plan.ts';
+import { type MarkEvent, observationsIn, sinceLastResume } from '../../history/marks.ts';
 import { type FinalReadsInput, tallyFinalReads } from './coverage.ts';
+import { readAftermath } from '../../facts/aftermath.ts';
 import { servingNodes } from '../../facts/recording.ts';
-import { type Aftermath, declares, ruleOn } from '../../plan/recovery-policy.ts';
+import { type Ruling, declares, ruleOn } from '../../plan/recovery-policy.ts';
 import { type InjectedRun, listUnreturned } from './fault-coverage.ts';
 
 function accountForFinalReads(input: FinalReadsInput, observations: readonly Observation[]): readonly CheckAccount[] {
@@ -40,7 +41,7 @@ function accountForConvergence(
   if (unowned !== undefined) return { name, gap: `no node answered for ${pluralize(unowned.count, 'key')}` };
   // Report the comparison as skipped if a node is missing or the replicas differ. At this point, either problem must
   // have been excused by the run's faults.
-  const compared = new Set(marks.flatMap(({ mark }) => (mark.mark === 'peek' ? mark.node : [])));
+  const compared = new Set(sinceLastResume(marks).flatMap(({ mark }) => (mark.mark === 'peek' ? mark.node : [])));
   const hasAgreed =
     nodes.every((node) => compared.has(node)) && ofKind(observations, 'differing-replicas').length === 0;
   return hasAgreed ? { name } : { name, skipped: 'comparison' };
@@ -64,23 +65,28 @@ export function accountForChecks(
     ...(declares(test, 'converges') ? [accountForConvergence(members, run.marks, observations)] : []),
   ];
   const explain = ({ name, skipped, ...rest }: CheckAccount): CheckAccount => {
-    const because = ruleOn(name, test, aftermathOf(test, run)).why ?? 'unreached';
+    const because = explainChecks(test, run)(name);
     if (plan.recoveryTime === undefined) return { name, skipped: 'options', because };
     return skipped === undefined ? { name, ...rest } : { name, skipped, because };
   };
   return [...accountForFinalReads(finalReads, observations), ...accounts.map(explain)];
 }
 
-const aftermathOf = (
-  { plan }: Test,
-  { faults, marks, damaged }: Pick<InjectedRun, 'faults' | 'marks' | 'damaged'>,
-): Aftermath => ({
-  faults: faults.map(({ begin }) => begin.fault),
-  isRealTime: !traitsOf(plan.environment).hasVirtualTime,
-  hasFindings: marks.some(({ mark }) => mark.mark === 'finding' && mark.node !== ''),
-  // A store's node that has not rejoined is among the `damaged` nodes instead.
-  unhealed: faults.some(({ begin, healed }) => !healed.held && begin.fault.kind !== 'membership') ? 'other' : undefined,
-  hasNodeDown:
-    damaged.length > 0 || observationsIn(marks).some((one) => one.kind === 'not-ready' && one.silent !== undefined),
-  ending: scriptIn(plan)?.ending,
-});
+/** Returns a function that says why a check was not complete. */
+function explainChecks(
+  test: Test,
+  { marks, damaged }: Pick<InjectedRun, 'marks' | 'damaged'>,
+): (check: CheckName) => Exemption {
+  const recorded = marks.flatMap(({ mark }) => (mark.mark === 'phase' ? (mark.rulings ?? []) : []));
+  const hasNodeDown =
+    damaged.length > 0 || ofKind(observationsIn(marks), 'not-ready').some(({ silent }) => silent !== undefined);
+  // A run has no ruling on a check that it did not reach, and the runs of version 1.0 have none at all.
+  const ruleNow = (check: CheckName): Ruling => {
+    const isRealTime = !traitsOf(test.plan.environment).hasVirtualTime;
+    const hasFindings = marks.some(({ mark }) => mark.mark === 'finding' && mark.node !== '');
+    const state = { isRealTime, hasFindings, hasNodeDown, hasPendingRestart: false, keys: 0, usualRecovery: 0 };
+    return ruleOn(check, test, readAftermath(test, marks, state));
+  };
+  return (check) =>
+    (recorded.find((one) => one.check === check) ?? ruleNow(check)).why ?? (hasNodeDown ? 'node-down' : 'unreached');
+}

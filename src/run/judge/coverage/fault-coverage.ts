@@ -47,14 +47,15 @@ export function checkFaultCoverage(input: FaultCoverageInput): readonly Coverage
     .map((text) => ({ name: 'environment', met: false, text }));
   if (input.nemeses.length === 0) return gaps;
   const required = input.faults.filter((fault) => input.mayRefuseMembership !== true || !isMembershipChange(fault));
+  const chosen = { ...input, faults: input.faults.filter(({ isOfSecondRecovery }) => isOfSecondRecovery !== true) };
   return [
     ...gaps,
-    ...(input.schedule === undefined ? [] : [scheduleFollowed(input, input.schedule)]),
-    ...checkAdminCoverage(input.faults, input.namedTargets ?? []).filter(
+    ...(input.schedule === undefined ? [] : [scheduleFollowed(chosen, input.schedule)]),
+    ...checkAdminCoverage(chosen.faults, input.namedTargets ?? []).filter(
       ({ met }) => met || input.mayFailAdminCalls !== true,
     ),
-    faultsInjected(input),
-    ...targetsHit(input),
+    faultsInjected(chosen),
+    ...targetsHit(chosen),
     ...checkUpgradeCoverage(input),
     faultsConfirmed(required.filter((fault) => !isAdminCall(fault))),
     faultsHealed(required),

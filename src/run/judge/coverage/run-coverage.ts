@@ -63,6 +63,7 @@ export function findCoverage(
     const served = mayPass && hasStalled ? [finalReadsServed(finalReads)] : [];
     return [...checkScriptCoverage(script, operations, required, end, events), ...served, ...fix];
   }
+  const probing = ['final', 'resume', ...(plan.recoveryTime === undefined ? [] : ['liveness'])];
   const common = checkCoverage({
     ...injected,
     ...finalReads,
@@ -75,10 +76,7 @@ export function findCoverage(
     ended,
     interrupted,
     missedDeadlines: missedDeadlines(marks),
-    recoveryFrom:
-      plan.recoveryTime === undefined
-        ? undefined
-        : marks.find(({ mark }) => mark.mark === 'phase' && mark.phase === 'liveness')?.index,
+    recoveryFrom: marks.find(({ mark }) => mark.mark === 'phase' && probing.includes(mark.phase))?.index,
     reachedTimeLimit: reachedTimeLimit(plan, marks),
     churnEnd: plan.pattern.kind !== 'churn' ? undefined : (mainPhase(marks)?.to ?? Infinity),
   });

@@ -7,7 +7,7 @@ import { type ObservationOf, ofKind } from '../../../core/observed/observations.
 import { adviseOn } from '../../../report/notices.ts';
 import type { FindingReport } from '../../../report/run-report.ts';
 import { toIdentity, isSameWhenShrunk } from '../../facts/failure-identity.ts';
-import { corruptedIn } from '../../facts/fault-log.ts';
+import { corruptedIn, listLastingFaults } from '../../facts/fault-log.ts';
 import { observationsIn } from '../../history/marks.ts';
 import type { Test } from '../../plan/plan.ts';
 import { listStartFaults } from '../../plan/scheduled-faults.ts';
@@ -88,8 +88,9 @@ function withLostData(test: Test, { faults, operations }: Run, one: ExitEvent): 
   const served = operations.findLast((call) => call.type === 'ok' && call.node === node && call.completedAt <= at);
   // A restarting node reads its files again, so any earlier fault may have damaged them.
   const since = exit.circumstances.includes('restart') ? 0 : (served?.invokedAt ?? 0);
-  const earlier = faults.flatMap(({ begin, begunAt, active }) =>
-    begunAt <= at && active.to >= since ? begin.fault : [],
+  const earlier = listLastingFaults(
+    faults.filter(({ begunAt, active }) => begunAt <= at && active.to >= since),
+    at,
   );
   const why = whyMayStayDown(test, [...(since === 0 ? listStartFaults(test.plan) : []), ...earlier], node);
   return why === null ? one : { ...one, exit: withCircumstances(exit, 'lost-data') };

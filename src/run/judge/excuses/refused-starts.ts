@@ -1,7 +1,7 @@
 /**
  * Decides when a node's failure to restart does not count against the store. The node is excused in these cases:
  *
- * - It had a disk error.
+ * - It had a disk error, and has not recovered from it (see drive/watches/disk-recovery-watch.ts).
  * - It was killed during its first start.
  * - The store may need a manual repair after a crash.
  * - The store does not guarantee that its data survives this kind of crash.
@@ -11,6 +11,7 @@ import type { FindingReport } from '../../../report/run-report.ts';
 import type { Test } from '../../plan/plan.ts';
 import { isStartFault, listStartFaults } from '../../plan/scheduled-faults.ts';
 import type { FaultCoverageInput } from '../coverage/fault-coverage.ts';
+import { listLastingFaults } from '../../facts/fault-log.ts';
 import { firstLine } from '../../facts/findings.ts';
 import { whyMayStayDown } from '../../plan/survival.ts';
 import { findUpgrade, refusesNewerFormat } from '../coverage/upgrades.ts';
@@ -54,7 +55,7 @@ export function excuseRefusedStarts(
       return 'newer-format';
     const healed = faults.filter(({ active }) => active.to <= at);
     const why = (one: string, early = startFaults, later = healed): DownReason | null =>
-      whyMayStayDown(test, [...early, ...later.map(({ begin }) => begin.fault)], one);
+      whyMayStayDown(test, [...early, ...listLastingFaults(later, at)], one);
     // A fault during a node's first start excuses a stall only if that node also has a finding, such as an exit. A node
     // without a finding has recovered from the fault.
     const explainsStall = (one: string): boolean =>

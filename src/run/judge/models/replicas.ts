@@ -26,7 +26,7 @@ import type {
   StalenessReport,
 } from '../../../report/run-report.ts';
 import { type ModelResult, undecided } from './model-result.ts';
-import type { MarkEvent } from '../../history/marks.ts';
+import { type MarkEvent, sinceLastResume } from '../../history/marks.ts';
 import { GroupHistory } from '../../facts/group-history.ts';
 
 interface Replicas {
@@ -63,7 +63,9 @@ export function checkConvergence(
     excuse = isComplete ? undefined : 'the run ended before the replicas had time to converge',
   }: Readonly<{ isComplete: boolean; onlyCompare: boolean; keepsKeys?: boolean; excuse?: string | undefined }>,
 ): Replicas | null {
-  const rounds = marks.flatMap(({ at, mark }) => (mark.mark === 'peek' ? [{ ...mark, time: at }] : []));
+  const rounds = sinceLastResume(marks).flatMap(({ at, mark }) =>
+    mark.mark === 'peek' ? [{ ...mark, time: at }] : [],
+  );
   const healed = marks.findLast(({ mark }) => mark.mark === 'phase' && mark.phase === 'quiesce');
   if (rounds.length === 0 || healed === undefined) return null;
   const { peeks, abstains, lastRound: present } = readPeekRounds(rounds);

@@ -23,12 +23,12 @@ export class ProbedDisk {
   #supervisor: Supervisor | null = null;
   #output = '';
 
-  constructor(probe: string, folder: string, seed: number | string) {
+  constructor(probe: string, folder: string, seed: number | string, fileSystem?: 'posix') {
     this.#probe = probe;
     this.#folder = folder;
     const send = (event: RequestEvent): void => this.#send(event);
     const [random, timeline] = [seeded(seed), this.timeline];
-    this.disk = new ServerDisk({ node: 'n1', folder, timeline, random, send, onActivity: () => {} });
+    this.disk = new ServerDisk({ node: 'n1', folder, timeline, random, send, fileSystem, onActivity: () => {} });
   }
 
   /** Executes a comma-separated list of operations. Returns the result of each, or its negated errno if it failed. */
@@ -93,7 +93,7 @@ export class ProbedDisk {
 }
 
 /** Compiles the probe before the tests of the calling file. Returns a function that creates an empty disk. */
-export function useProbedDisks(): (seed: number | string) => ProbedDisk {
+export function useProbedDisks(): (seed: number | string, fileSystem?: 'posix') => ProbedDisk {
   let root = '';
   const disks: ProbedDisk[] = [];
   beforeAll(() => {
@@ -104,8 +104,8 @@ export function useProbedDisks(): (seed: number | string) => ProbedDisk {
     for (const disk of disks.splice(0)) disk.kill();
   });
   afterAll(() => rmSync(root, { recursive: true }));
-  return (seed) => {
-    const disk = new ProbedDisk(join(root, 'probe'), mkdtempSync(join(root, 'node-')), seed);
+  return (seed, fileSystem) => {
+    const disk = new ProbedDisk(join(root, 'probe'), mkdtempSync(join(root, 'node-')), seed, fileSystem);
     disks.push(disk);
     return disk;
   };

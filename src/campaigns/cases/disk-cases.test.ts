@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import type { SweepCase } from './cases.ts';
-import { call, name, plan } from '../testing/listed-calls.ts';
+import type { SweepCase } from './disk-cases.ts';
+import { call, name, plan } from './testing/listed-calls.ts';
 
 const faultsOf = ({ request }: SweepCase): readonly string[] =>
   (request.schedule?.faults ?? []).map(
@@ -47,4 +47,18 @@ test('calls with one stack are told apart by their previous call, as an interpre
   const calls = [call('n1', 500, 'remove', 'a', 'sync a'), call('n1', 900, 'remove', 'a', 'write a')];
   const kills = plan(1, calls).filter(({ problem }) => problem.effect === 'kill');
   expect(kills.map(faultsOf)).toEqual([['disk n1 600'], ['disk n1 200']]);
+});
+
+test('a crash gets a whole second recovery, a short write one more restart, and another error none', () => {
+  const cases = plan(1, [call('n1', 900, 'write')]);
+  const kinds = Object.fromEntries(cases.map(({ problem, request }) => [problem.effect, request.secondRecovery]));
+  expect(kinds).toEqual({ kill: 'all', power: 'all', 'power-data': 'all', 'power-torn': 'all', short: 'restart' });
+});
+
+test("a hang hits a file's first sync, in a cluster whose replicas must then recover", () => {
+  const calls = [call('n1', 900, 'sync'), call('n1', 1500, 'sync')];
+  const hangsOf = (nodeCount: number) =>
+    plan(nodeCount, calls).filter(({ problem }) => problem.effect === 'power-hung');
+  expect(hangsOf(3).map((one) => [faultsOf(one), one.request.stallTime])).toEqual([[['disk n1 600'], 30]]);
+  expect(hangsOf(1)).toEqual([]);
 });

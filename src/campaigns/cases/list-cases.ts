@@ -3,13 +3,13 @@
  * This module may run further baselines: one with a single node, and others that start from prepared data folders, in
  * which the store is already installed.
  */
-import { pluralize } from '../../../core/format.ts';
-import { survivalOf } from '../../../run/plan/plan.ts';
-import type { DiskSweepOptions } from '../../options.ts';
-import { type Setup, planTest } from '../../run-test.ts';
-import { type Baseline, runBaseline, runPrepared } from '../baseline.ts';
-import { type SweepCase, planCases } from './cases.ts';
-import { canPlan, canPrepare, tryBaseline } from '../listing.ts';
+import { pluralize } from '../../core/format.ts';
+import { survivalOf } from '../../run/plan/plan.ts';
+import type { DiskSweepOptions } from '../options.ts';
+import { type Setup, planTest } from '../run-test.ts';
+import { type Baseline, runBaseline, runPrepared } from './baseline.ts';
+import { type SweepCase, planCases } from './disk-cases.ts';
+import { canPlan, canPrepare, tryBaseline } from './listing.ts';
 
 /**
  * Returns the cases for a one-node cluster, if any, and then those for the whole cluster. `whole` is the baseline of
@@ -27,11 +27,14 @@ export async function listCases(
     nodeCount === undefined && whole.nodes.length > 1 && canPlan(alone)
       ? await tryBaseline(setup, 'A cluster of one node is not swept.', runBaseline(alone, signal))
       : null;
-  return [...(single === null ? [] : await listOwn(alone, single, signal)), ...(await listOwn(setup, whole, signal))];
+  return [
+    ...(single === null ? [] : await listCasesOf(alone, single, signal)),
+    ...(await listCasesOf(setup, whole, signal)),
+  ];
 }
 
 /** Returns the cases of one cluster size. `empty` is its baseline from empty data folders. */
-async function listOwn(setup: Setup, empty: Baseline, signal: AbortSignal): Promise<readonly SweepCase[]> {
+export async function listCasesOf(setup: Setup, empty: Baseline, signal: AbortSignal): Promise<readonly SweepCase[]> {
   const keepsUnsynced = survivalOf(planTest(setup, setup.request.seed)) === 'power';
   const cases = planCases(empty, keepsUnsynced);
   if (signal.aborted || !canPrepare(setup, empty)) return cases;

@@ -11,6 +11,9 @@ import type { PlanRequest } from '../../run/plan/expand.ts';
 import { type Test, supportsLargeValues } from '../../run/plan/plan.ts';
 import { mainPhaseStart, marksOf } from '../../run/history/marks.ts';
 import type { ScriptedFault } from '../../run/schedule/scripted-scheduler.ts';
+import { type Settings, formatSettings } from '../../core/options/settings.ts';
+import { seeded } from '../../core/random.ts';
+import { addDeletes, drawSystem } from '../explored-options.ts';
 import { note } from '../events.ts';
 import { userSettings } from '../request.ts';
 import { type Setup, planTest } from '../run-test.ts';
@@ -21,9 +24,14 @@ export interface Baseline extends Listing {
   readonly acknowledgedAt: readonly number[];
   /** When all nodes are killed, since the start of the main phase. */
   readonly killedAt: number;
+  /** When admin functions were running, since the start of the main phase. */
+  readonly adminCalls: readonly { readonly nodes: readonly string[]; readonly from: number; readonly to: number }[];
   readonly pace: Pace;
-  readonly prefersLarge: boolean;
+  readonly sizes: ValueSizes;
 }
+
+/** Settings of the workload. They are ignored if it cannot pad its values, or if the user has chosen a size. */
+type ValueSizes = Load['settings'];
 
 export interface Pace {
   /** The time that the schedule allows for one call of an admin function. */
@@ -36,6 +44,14 @@ export interface Pace {
 export const pause: Duration = milliseconds(400);
 
 const firstPace: Pace = { admin: milliseconds(500), recovery: seconds(1) };
+
+const slowRecovery = seconds(2);
+
+/**
+ * Returns the time by which a run must outlast this many recoveries, if they are slow. The calls during a recovery fail,
+ * and a run is conclusive only if most calls outside its faults succeed.
+ */
+export const outlast = ({ recovery }: Pace, count: number): number => (recovery > slowRecovery ? count * recovery : 0);
 
 const maxAttempts = 3;
 
@@ -50,26 +66,42 @@ const minAdminCalls = 3;
 /** Many keys with few writes each, so that a later or concurrent write rarely hides a loss from the final reads. */
 const workloadSettings = { keys: 10, 'operations-per-key': 6, read: 10, write: 90, cas: 0 };
 
-/** Values larger than a disk block, because only a write that spans two blocks can be cut short or torn. */
-const largeValues = { 'value-bytes': 6000 };
+/**
+ * The sizes of values that a baseline tries in turn, because a store or its client may limit them. Only a write that spans
+ * two blocks can be cut short or torn, and only a still larger one overflows a store's buffers.
+ */
+const valueSizes: readonly ValueSizes[] = [
+  { 'value-bytes': 6000, 'large-value-bytes': 96_000 },
+  { 'value-bytes': 6000 },
+  {},
+];
 
-/** Runs the baseline with large values, or else with short ones, because a store or its client may limit their size. */
+/** Gives each option of the system one of its `explored` values, unless the user has set it. The seed decides which. */
+export function drawExplored(setup: Setup): Settings {
+  const { request } = setup;
+  const test = planTest(setup, request.seed);
+  return drawSystem(userSettings(request, test).system, test, seeded(request.seed).fork('store options'), 0);
+}
+
+/** Runs the baseline with the largest values with which it passes. */
 export async function runBaseline(setup: Setup, signal: AbortSignal): Promise<Baseline> {
-  const large = await runAtPace(setup, true, signal);
-  const { outcome } = large.run.report;
-  if (outcome.exitCode === 0 || signal.aborted || !addsLargeValues(setup)) return large;
-  const short = await runAtPace(setup, false, signal);
-  if (short.run.report.outcome.exitCode === 0)
-    note(
-      setup.observer,
-      `The sweep uses short values, because a run with large ones did not pass. To see why, add --set value-bytes=${largeValues['value-bytes']}. ${outcome.headline}`,
-    );
-  return short;
+  let baseline = await runAtPace(setup, valueSizes[0] ?? {}, signal);
+  for (const smaller of valueSizes.slice(1)) {
+    const [{ outcome }, rejected] = [baseline.run.report, formatSettings(baseline.sizes).join(',')];
+    if (outcome.exitCode === 0 || signal.aborted || !addsLargeValues(setup)) break;
+    baseline = await runAtPace(setup, smaller, signal);
+    if (baseline.run.report.outcome.exitCode === 0)
+      note(
+        setup.observer,
+        `The cases use shorter values, because a run with large ones did not pass. To see why, add --set ${rejected}. ${outcome.headline}`,
+      );
+  }
+  return baseline;
 }
 
 /** Runs a baseline again, this time from copies of data folders in which the store is already installed. */
-export const runPrepared = (setup: Setup, { prefersLarge }: Baseline, signal: AbortSignal): Promise<Baseline> =>
-  runAtPace({ ...setup, request: { ...setup.request, prepared: true } }, prefersLarge, signal);
+export const runPrepared = (setup: Setup, { sizes }: Baseline, signal: AbortSignal): Promise<Baseline> =>
+  runAtPace({ ...setup, request: { ...setup.request, prepared: true } }, sizes, signal);
 
 function addsLargeValues(setup: Setup): boolean {
   const test = planTest(setup, setup.request.seed);
@@ -77,14 +109,14 @@ function addsLargeValues(setup: Setup): boolean {
 }
 
 /** Runs the baseline, and repeats it with longer gaps if its admin calls or its restart took longer than scheduled. */
-async function runAtPace(setup: Setup, prefersLarge: boolean, signal: AbortSignal): Promise<Baseline> {
-  let baseline = await listCalls(setup, prefersLarge, firstPace, signal);
+async function runAtPace(setup: Setup, sizes: ValueSizes, signal: AbortSignal): Promise<Baseline> {
+  let baseline = await listCalls(setup, sizes, firstPace, signal);
   for (let attempt = 1; attempt < maxAttempts && !signal.aborted; attempt++) {
     const pace = measurePace(baseline);
     if (pace.admin <= baseline.pace.admin && pace.recovery <= baseline.pace.recovery) return { ...baseline, pace };
     if (baseline.run.report.outcome.exitCode === 1) break;
     const slower = { admin: withMargin(pace.admin), recovery: withMargin(pace.recovery) };
-    baseline = await listCalls(setup, prefersLarge, slower, signal);
+    baseline = await listCalls(setup, sizes, slower, signal);
   }
   return baseline;
 }
@@ -138,7 +170,7 @@ function planFaults({ system, plan: { nodes } }: Test, pace: Pace): readonly Scr
   return [...admin, schedule({ kind: 'kill', nodes }, killedAt, killedAt + pause)];
 }
 
-async function listCalls(setup: Setup, prefersLarge: boolean, pace: Pace, signal: AbortSignal): Promise<Baseline> {
+async function listCalls(setup: Setup, sizes: ValueSizes, pace: Pace, signal: AbortSignal): Promise<Baseline> {
   const { seed, timeLimit } = setup.request;
   const faults = planFaults(planTest(setup, seed), pace);
   // `--extra-load-time` prolongs the workload before the faults.
@@ -146,16 +178,23 @@ async function listCalls(setup: Setup, prefersLarge: boolean, pace: Pace, signal
   const delayed = faults.map((one) => ({ ...one, at: instant(one.at + delay), until: instant(one.until + delay) }));
   const killedAt = delayed.at(-1)?.at ?? 0;
   const end = killedAt + pause + pace.recovery + pause;
-  const settings = () => ({ ...(prefersLarge && addsLargeValues(setup) && largeValues), ...workloadSettings });
+  const settings = (): Load['settings'] => {
+    const test = planTest(setup, seed);
+    const deletes = addDeletes(userSettings(setup.request, test).workload, test);
+    return { ...(addsLargeValues(setup) && sizes), ...deletes, ...workloadSettings };
+  };
   const request = (): PlanRequest =>
-    withFaults(withLoad(setup, { rate: 40, concurrency: '3n', settings: settings() }), delayed, end);
+    withFaults(withLoad(setup, { rate: 40, concurrency: '3n', settings: settings() }), delayed, end + outlast(pace, 1));
   const listing = await runListing(setup, { request, end, listsCalls: true }, signal);
   const { history } = listing.run;
   const mainAt = mainPhaseStart(marksOf(history)) ?? Infinity;
   const acknowledgedAt = pairOperations(history)
     .flatMap((one) => (one.type === 'ok' && !effectsOf(one).readOnly ? one.completedAt - mainAt : []))
     .toSorted((one, other) => one - other);
-  return { ...listing, acknowledgedAt, prefersLarge, killedAt, pace };
+  const adminCalls = listing.run.report.faults.flatMap(({ kind, nodes, begunAt, endedAt }) =>
+    kind === 'admin' ? { nodes, from: begunAt - mainAt, to: (endedAt ?? begunAt) - mainAt } : [],
+  );
+  return { ...listing, acknowledgedAt, adminCalls, sizes, killedAt, pace };
 }
 
 function measurePace({ run: { report, history }, pace }: Baseline): Pace {

@@ -3,7 +3,7 @@ import type { CallSite } from '../../../core/observed/disk-calls.ts';
 import { type NodeId, nodeNames } from '../../../core/ids.ts';
 import { milliseconds, seconds } from '../../../core/time.ts';
 import { type Baseline, schedule, withFaults } from '../baseline.ts';
-import { type SweepCase, planCases } from '../disk/cases.ts';
+import { type SweepCase, planCases } from '../disk-cases.ts';
 import type { ListedCall } from '../listing.ts';
 
 export function call(node: string, ms: number, kind: CallSite['call'], file = 'log', previous = ''): ListedCall {
@@ -22,7 +22,16 @@ export function plan(
   const killedAt = seconds(2);
   const request = withFaults({ system: 's', seed: 1 }, [schedule({ kind: 'kill', nodes }, killedAt, killedAt)], 4e9);
   const pace = { admin: milliseconds(500), recovery: seconds(1) };
-  const baseline = { request, nodes, calls, acknowledgedAt, killedAt, pace, seconds: 1 } as unknown as Baseline;
+  const baseline = {
+    request,
+    nodes,
+    calls,
+    acknowledgedAt,
+    killedAt,
+    pace,
+    seconds: 1,
+    adminCalls: [],
+  } as unknown as Baseline;
   return planCases(baseline, keepsUnsynced).toSorted((one, other) => one.rank - other.rank);
 }
 

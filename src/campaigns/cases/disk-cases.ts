@@ -5,17 +5,18 @@ import {
   type CallSite,
   canAffect,
   describeCallProblem,
+  hangTime,
   identifySite,
   isCrashEffect,
-} from '../../../core/observed/disk-calls.ts';
-import { groupBy } from '../../../core/group-by.ts';
-import type { NodeId } from '../../../core/ids.ts';
-import { milliseconds } from '../../../core/time.ts';
-import { losesUnsyncedData } from '../../../environments/faults.ts';
-import type { PlanRequest } from '../../../run/plan/expand.ts';
-import { type Baseline, pause, schedule, withFaults } from '../baseline.ts';
+} from '../../core/observed/disk-calls.ts';
+import { groupBy } from '../../core/group-by.ts';
+import type { NodeId } from '../../core/ids.ts';
+import { inSeconds, milliseconds } from '../../core/time.ts';
+import { losesUnsyncedData } from '../../environments/faults.ts';
+import type { PlanRequest } from '../../run/plan/expand.ts';
+import { type Baseline, outlast, pause, schedule, withFaults } from './baseline.ts';
 import { predictCrashStates } from './crash-states.ts';
-import type { ListedCall } from '../listing.ts';
+import type { ListedCall } from './listing.ts';
 
 /**
  * The nodes that get a fault. `alone` means the only node of a one-node cluster. `one`, `majority` and `all` refer to
@@ -28,6 +29,8 @@ export interface SweepCase {
   readonly siteId: string;
   readonly problem: CallProblem & { readonly site: CallSite };
   readonly scope: Scope;
+  /** Whether only one node makes this call. */
+  readonly isOfOneNode: boolean;
   readonly request: PlanRequest;
   /** Cases with a lower rank are more likely to find a bug. */
   readonly rank: number;
@@ -38,7 +41,7 @@ export interface SweepCase {
   readonly isOtherContext: boolean;
   /**
    * A key for the state that the crash probably leaves behind: the files and the acknowledged writes. Crashes with the
-   * same key are duplicates, which can be postponed. Null if the fault is an error rather than a crash.
+   * same key are duplicates, which can be postponed. Null for an error, a torn write and a hang.
    */
   readonly crashState: string | null;
   /**
@@ -63,6 +66,8 @@ const effects: readonly (Effect & { readonly ranks: Ranks })[] = [
   { effect: 'enospc', ranks: { write: 0, create: 0, allocate: 1 } },
   { effect: 'power-data', ranks: { rename: 0, remove: 1, truncate: 1, write: 2 } },
   { effect: 'eio', ranks: { sync: 0, rename: 1, truncate: 2, remove: 2 } },
+  { effect: 'power-torn', ranks: { write: -0.5 } },
+  { effect: 'power-hung', ranks: { sync: 1 } },
   { effect: 'short', persists: true, ranks: { write: 1 } },
   { effect: 'short', ranks: { write: 1 } },
   { effect: 'short', failsRetry: true, ranks: { write: 0 } },
@@ -79,6 +84,8 @@ const penalties = {
   scope: { alone: 0, all: 0.5, one: 1.5, majority: 2.5 },
   phase: { workload: 0, recovery: 0.75, start: 0 },
   otherContext: 1.25,
+  // A crash in a compaction or a snapshot comes early, because it leaves files that the store rarely has to recover from.
+  crashInAdminCall: -1,
 };
 
 type Phase = keyof typeof penalties.phase;
@@ -105,13 +112,15 @@ export function planCases(baseline: Baseline, keepsUnsynced: boolean): readonly 
   const sites = [...groupBy(baseline.calls, ({ site }) => identifySite(site)).values()];
   const states = predictCrashStates(baseline);
   const identifyState = ({ effect }: Effect, targets: Targets): string | null =>
-    isCrashEffect(effect)
+    effect === 'kill' || effect === 'power' || effect === 'power-data'
       ? [baseline.nodes.length, ...targets.map((call) => states.get(call)?.[effect] ?? '').toSorted()].join(' ')
       : null;
+  const [hangs, isInAdminCall] = [listHangs(baseline), duringAdminCalls(baseline)];
   return sites.flatMap((ofSite) =>
     effects.flatMap(({ ranks, ...effect }) => {
+      const isHang = effect.effect === 'power-hung';
       const affected = ofSite.filter((call) => canAffect(effect.effect, call) && isAllowed(effect, call));
-      const byPhase = groupBy(affected, phaseOf);
+      const byPhase = groupBy(isHang ? affected.filter((call) => hangs.has(call)) : affected, phaseOf);
       return [...byPhase].flatMap(([phase, calls]) => {
         // No store can be expected to complete its first start while an error persists.
         if (phase === 'start' && effect.persists === true) return [];
@@ -121,18 +130,22 @@ export function planCases(baseline: Baseline, keepsUnsynced: boolean): readonly 
         // variant.
         const isNamed = ofSite[0].site.functions.length > 0;
         // Target the latest call of each context, because the node then has the most data to lose.
-        const contexts = [...groupBy(calls.toReversed(), ({ site }) => site.previous).values()].slice(0, maxContexts);
+        const byContext = groupBy(calls.toReversed(), ({ site, path }) => (isHang ? path : site.previous));
+        const contexts = [...byContext.values()].slice(0, maxContexts);
         // Among equal ranks, a rarely called site comes first, because other tests are the least likely to reach it.
         const rank = (ranks[ofSite[0].site.call] ?? 3) + penalties.phase[phase] + calls.length / 1e6;
+        const bonus = isCrashEffect(effect.effect) && calls.every(isInAdminCall) ? penalties.crashInAdminCall : 0;
         return contexts.flatMap((latestFirst, index) =>
           selectTargets(baseline.nodes, latestFirst).map(({ scope, targets }) => ({
             ...planCase(baseline, effect, targets, affected),
             scope,
+            isOfOneNode: calls.every(({ node }) => node === calls[0].node),
             isOtherContext: index > 0 && isNamed,
             crashState: identifyState(effect, targets),
             seconds: baseline.seconds,
             rank:
               rank +
+              bonus +
               penalties.scope[scope] +
               index / 10 +
               (isRepeated || (index > 0 && isNamed) ? penalties.otherContext : 0),
@@ -142,6 +155,24 @@ export function planCases(baseline: Baseline, keepsUnsynced: boolean): readonly 
     }),
   );
 }
+
+/**
+ * Returns the syncs that may hang: each site's first sync of each file. A hang matters because the node goes on
+ * replicating, and most of all just after it has switched to another file.
+ */
+function listHangs({ nodes, calls }: Baseline): ReadonlySet<ListedCall> {
+  const syncs = nodes.length === 1 ? [] : calls.filter(({ site, at }) => site.call === 'sync' && at > 0);
+  const byFile = groupBy(syncs, ({ node, path, site }) => `${node} ${path} ${site.stack}`);
+  return new Set(Array.from(byFile.values(), ([first]) => first));
+}
+
+/** Returns a predicate that tests whether a node made a disk call while an admin function was running on it. */
+function duringAdminCalls({ adminCalls }: Baseline): (call: ListedCall) => boolean {
+  return ({ node, at }) => adminCalls.some((one) => one.nodes.includes(node) && one.from <= at && at <= one.to);
+}
+
+/** After a hang, the cluster must serve again within this many seconds, or within ten of its measured recoveries. */
+const minStallTime = 30;
 
 type Targets = readonly [latest: ListedCall, ...earlier: ListedCall[]];
 
@@ -167,12 +198,12 @@ function selectTargets(nodes: readonly NodeId[], latestFirst: Targets): readonly
  * Plans a run that follows the baseline up to the fault, and then restarts the affected nodes. `all` has every call of
  * the site.
  *
- * If the fault might leave a partial record, the clients write again after the restart, and the nodes are then killed a
- * second time. A store that appends new data after a partial record loses that data only in its next recovery, so one
- * restart would not reveal the bug.
+ * A crash is followed by a whole second recovery, and a short write by its first restart. A store that appends new data
+ * after a partial record loses that data only in its next recovery. A leftover file may do harm only once a compaction
+ * has used it.
  */
 function planCase(
-  { request, pace }: Baseline,
+  { request, pace, killedAt }: Baseline,
   effect: Effect,
   targets: Targets,
   all: readonly ListedCall[],
@@ -180,8 +211,8 @@ function planCase(
   const [latest] = targets;
   const first = targets.at(-1) ?? latest;
   const atStart = first.at <= 0;
-  const own = all.filter(({ node }) => node === first.node);
-  const before = own.slice(0, own.indexOf(first));
+  const ofNode = all.filter(({ node }) => node === first.node);
+  const before = ofNode.slice(0, ofNode.indexOf(first));
   const from = atStart
     ? -Infinity
     : Math.max(0, first.at - maxLead, before.findLast(({ at }) => at < first.at)?.at ?? 0) + 1;
@@ -189,7 +220,8 @@ function planCase(
   const problem = { type: 'call', site: first.site, occurrence, ...effect, ...(atStart && { atStart }) } as const;
   const nodes = targets.map(({ node }) => node).toSorted();
   // An error may hit an admin function, so leave that function the time to finish before the restart.
-  const settling = pause + (isCrashEffect(effect.effect) ? 0 : pace.admin);
+  const isHang = effect.effect === 'power-hung';
+  const settling = pause + (isHang ? hangTime : isCrashEffect(effect.effect) ? 0 : pace.admin);
   // With `failsRetry`, the write leaves a partial record, and the damage might be limited to the next record. Restart
   // early in that case. Otherwise the clients would overwrite that record's key, and so hide the loss.
   const until = Math.max(pause, latest.at) + (effect.failsRetry === true ? pause / 4 : settling);
@@ -198,10 +230,18 @@ function planCase(
     ...(request.schedule?.faults ?? []).filter(({ at }) => at <= latest.at),
     { ...fault, targets: `${fault.targets}: ${describeCallProblem(problem)}` },
   ];
-  const mayTear = first.site.call === 'write' && effect.effect !== 'enospc' && effect.effect !== 'eio';
   // If the fault starts early, keep the clients running after the restart, because a run is conclusive only if it has
   // operations outside its faults.
-  const end = mayTear || from < pause ? until + pace.recovery + pause : until;
-  if (mayTear) faults.push(schedule({ kind: 'kill', nodes }, end - 1, end));
-  return { siteId: nameSite(first.site), problem, request: withFaults(request, faults, end) };
+  // A fault in the baseline's recovery causes another one, which the run must wait for and then outlast as well.
+  const extra = latest.at > killedAt ? outlast(pace, 3) : 0;
+  const end = extra + (from < pause ? until + pace.recovery + pause : until);
+  const secondRecovery: PlanRequest['secondRecovery'] = isCrashEffect(effect.effect)
+    ? 'all'
+    : effect.effect === 'short'
+      ? 'restart'
+      : undefined;
+  // The replicas may be unable to follow a node that has lost what it had sent them.
+  const stallTime = isHang ? Math.max(minStallTime, Math.ceil(10 * inSeconds(pace.recovery))) : undefined;
+  const own = { ...withFaults(request, faults, end), secondRecovery, stallTime };
+  return { siteId: nameSite(first.site), problem, request: own };
 }

@@ -4,10 +4,10 @@
  * memory-mapped files and open connections, so a prediction may be wrong. It therefore only moves a case to a later
  * stage, and never drops one.
  */
-import type { CallEffect } from '../../../core/observed/disk-calls.ts';
-import { groupBy } from '../../../core/group-by.ts';
-import type { Baseline } from '../baseline.ts';
-import type { ListedCall } from '../listing.ts';
+import type { CallEffect } from '../../core/observed/disk-calls.ts';
+import { groupBy } from '../../core/group-by.ts';
+import type { Baseline } from './baseline.ts';
+import type { ListedCall } from './listing.ts';
 
 type States = { readonly [Effect in CallEffect]?: string };
 

@@ -1,0 +1,38 @@
+/** Draws the options that searches and sweeps vary, so that a short run reaches more of a system's code. */
+import { originalOptionName } from '../core/options/aliases.ts';
+import type { Settings } from '../core/options/settings.ts';
+import type { Random } from '../core/random.ts';
+import { type Test, claimsOf } from '../run/plan/plan.ts';
+
+/** Whether a system option must keep its value, because the user set it or a planted bug needs it. */
+export const isPinned = (set: Test['plan']['systemOptions'], { bug }: Pick<Test, 'bug'>, name: string): boolean =>
+  Object.hasOwn(set, name) || Object.hasOwn(bug?.options ?? {}, name);
+
+/**
+ * Draws system options. Only the values that an option lists in `explored` are drawn, because options determine what a
+ * system claims. Options that a planted bug needs are not drawn, since other values may hide the bug. Each option keeps its
+ * default with the probability `keepsDefault`.
+ */
+export const drawSystem = (
+  set: Test['plan']['systemOptions'],
+  test: Pick<Test, 'system' | 'bug'>,
+  random: Random,
+  keepsDefault = 0.5,
+): Settings =>
+  Object.fromEntries(
+    test.system.options.flatMap(({ name, explored }) => {
+      const own = random.fork(originalOptionName('system', test.system, name));
+      if (explored === undefined || isPinned(set, test, name) || own.chance(keepsDefault)) return [];
+      return [[`system.${name}`, own.pick(explored)]];
+    }),
+  );
+
+/** Returns the workload's setting for some deletes, if the client has them, and they leave the checked claims as they are. */
+export function addDeletes(set: Test['plan']['workloadOptions'], test: Test): { readonly delete?: number } {
+  const { system, workload, plan } = test;
+  const isOpen = workload.options.some(({ shareOf }) => shareOf === 'delete') && !Object.hasOwn(set, 'delete');
+  if (!isOpen || set['write'] === 0 || !system.operations.includes('delete')) return {};
+  const deletes = { delete: 10 };
+  const withDeletes = { ...test, plan: { ...plan, workloadOptions: { ...plan.workloadOptions, ...deletes } } };
+  return claimsOf(withDeletes).length === claimsOf(test).length ? deletes : {};
+}

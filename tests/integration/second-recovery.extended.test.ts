@@ -1,0 +1,80 @@
+/** The bugs that show only after a store has worked on and restarted again, or only with some faults at a disk call. */
+import { writeFileSync } from 'node:fs';
+import { beforeEach, expect, it } from 'vitest';
+import { whyNoServers } from '../../src/environments/supervisor/testing/facilities.ts';
+import { replaceText, simulate } from './simulated-stores.ts';
+import { smallStores, sweepSmallStore } from './small-stores.ts';
+import type { TempProject } from './temp-project.ts';
+
+beforeEach(({ skip }) => skip(whyNoServers !== null, whyNoServers ?? ''));
+
+function schedule(project: TempProject, fault: object, endAt = 0.9e9) {
+  const compaction = { fault: { kind: 'admin', nodes: ['n1'], name: 'compact' }, begunAt: 0.2e9, endAt: 0.2e9 };
+  const faults = [compaction, { fault: { nodes: ['n1'], ...fault }, begunAt: 0.6e9, endAt }];
+  writeFileSync(project.path('faults.json'), JSON.stringify({ timesFrom: 'main-phase', faults }));
+  return '--schedule faults.json --time-limit 1.5 --rate 30 --seed 1';
+}
+
+it('a sweep finds the keys that a leftover file brings back, and passes the control', async () => {
+  expect(await sweepSmallStore('leftover-file', 'write compacted', { mistake: true })).toEqual({
+    code: 1,
+    failed: expect.arrayContaining(['kill']),
+  });
+  expect(await sweepSmallStore('leftover-file', 'write compacted')).toEqual({ code: 0, failed: [] });
+});
+
+it('a search finds that bug in a crash case, shrinks it, and prints a command that repeats it', async () => {
+  using project = smallStores();
+  const words = 'explore --system leftover-file --set mistake=true --seed 1 --seeds 30 --verbose';
+  const { code, out, err } = await project.harness(...words.split(' '));
+  expect([code, out + err]).toEqual([1, expect.stringMatching(/covered \d+ of \d+ crash cases/)]);
+  expect(out).toContain('shrunk');
+  const [command = ''] = /sweep disk .*--site \w+/.exec(out + err) ?? [];
+  expect((await project.harness(...command.split(' '), '--no-shrink')).code).toBe(1);
+});
+
+it.each(['--nemesis kill', '--search focused'])('a search with %s has no crash cases', async (flag) => {
+  using project = smallStores();
+  const words = `explore --system leftover-file --seed 1 --seeds 10 --time-limit 2 --nemesis-interval 0.5 ${flag}`;
+  const { out, err } = await project.harness(...words.split(' '));
+  expect(out).toContain('10 seeds');
+  expect(out + err).not.toContain('crash case');
+});
+
+it.each([
+  ['before it has written again', 2, [], ['n1']],
+  ['after it has written again', 3, [{ kind: 'no-restart' }], undefined],
+])('a store that refuses to start after a disk error, %s', async (_, start, findings, refusedToStart) => {
+  using project = smallStores();
+  const prologue = `import os
+count = sum(name.startswith("start.") for name in os.listdir()) + 1
+os.symlink("-", f"start.{count}"), os.sync()
+if count >= ${start}: raise SystemExit("fatal: the log is corrupt")`;
+  replaceText(project, 'sqlite.py', '\nserve(', `\n${prologue}\nserve(`);
+  const flags = schedule(project, { kind: 'disk', trouble: { type: 'call', effect: 'enospc', occurrence: 1 } });
+  const { report } = await simulate(project, `--system sqlite ${flags} --second-recovery restart`);
+  expect([report.findings, report.refusedToStart]).toMatchObject([findings, refusedToStart]);
+});
+
+it.each([
+  ['power-torn', /lost power right after its write.*torn write/],
+  ['power-hung', /lost power during a hang of its sync/],
+])('a correct store survives %s', async (effect, evidence) => {
+  using project = smallStores();
+  const flags = schedule(project, { kind: 'disk', trouble: { type: 'call', effect, occurrence: 1 } }, 3e9);
+  const more = '--set value-bytes=6000 --set large-value-bytes=20000 --second-recovery all';
+  const { report } = await simulate(project, `--system leftover-file ${flags} ${more}`);
+  expect(report.faults[1]?.proof.text).toMatch(evidence);
+  expect(report.outcome.exitCode).toBe(0);
+});
+
+it('only --file-system posix shows a rename without a sync of its directory', async () => {
+  using project = smallStores();
+  const flags = `--system leftover-file ${schedule(project, { kind: 'kill', power: true })}`;
+  const exitCodeWith = async (more: string) => (await simulate(project, flags + more)).report.outcome.exitCode;
+  expect(await exitCodeWith(' --file-system posix')).toBe(0);
+  replaceText(project, 'leftover-file.py', '    sync_folder()\n', '');
+  expect(await exitCodeWith('')).toBe(0);
+  const { code, out } = await project.harness('test', '--env', 'sim', ...flags.split(' '), '--file-system', 'posix');
+  expect([code, out]).toEqual([1, expect.stringContaining('seems to need --file-system posix')]);
+});
