@@ -1,10 +1,12 @@
 /** How a campaign tells its caller what it does. Campaigns print nothing themselves. */
 import { InterruptedStart } from '../core/errors.ts';
 import type { ProgramLine } from '../environments/environment.ts';
+import type { BugFacts } from '../report/bug-facts.ts';
 import type { RunSize } from '../report/shrinkage.ts';
 import type { Progress } from '../run/drive/progress.ts';
 import type { Test } from '../run/plan/plan.ts';
 import type { FinishedRun } from '../run/finish.ts';
+import type { RunFolder } from '../run/results/run-folders.ts';
 import type { SeedResult } from './seed-result.ts';
 
 export interface ShrinkProgress {
@@ -29,7 +31,9 @@ export type CampaignEvent =
   | { readonly type: 'seeds-started'; readonly count: number | null; readonly isSimulated: boolean }
   | { readonly type: 'seed-finished'; readonly result: SeedResult }
   /** A seed has failed, and the verdict may still take minutes. */
-  | { readonly type: 'failure-found'; readonly result: SeedResult; readonly test: Test };
+  | { readonly type: 'failure-found'; readonly result: SeedResult; readonly test: Test }
+  /** Asks the observer to write the report for the store's maintainers into the folder of a saved case. */
+  | { readonly type: 'bug-facts-collected'; readonly facts: BugFacts; readonly folder: RunFolder };
 
 /** What a saved run is to its campaign. It determines which reports the run gets. */
 export type RunRole = 'result' | 'first-failure' | 'shrunk' | 'never-worked' | 'only-seed' | 'seed';

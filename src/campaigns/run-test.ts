@@ -4,6 +4,7 @@ import { traitsOf } from '../core/environment-traits.ts';
 import { inSeconds } from '../core/time.ts';
 import type { Environment } from '../environments/environment.ts';
 import { capabilitiesOf } from '../protocol/system-capabilities.ts';
+import type { FailureSymptom } from '../report/failure-symptom.ts';
 import type { Progress } from '../run/drive/progress.ts';
 import { defaultCheckLimits } from '../run/judge/models/model-reports.ts';
 import type { Catalogue } from '../run/plan/catalogue.ts';
@@ -83,8 +84,12 @@ export async function runTest(
 }
 
 /** Adds the file that `keep` reads to the folder of a failed run. Returns the run. */
-export function saveSymptoms(setup: Setup, finished: FinishedRun): FinishedRun {
-  const [{ symptoms }, tested] = [finished.report, setup.comparison?.tested];
+export function saveSymptoms(
+  setup: Setup,
+  finished: FinishedRun,
+  symptoms: readonly FailureSymptom[] | undefined = finished.report.symptoms,
+): FinishedRun {
+  const tested = setup.comparison?.tested;
   if (symptoms !== undefined && tested !== undefined)
     writeFailureFile(finished.folder?.path, {
       tested: { ...tested, workload: finished.report.plan.workload },

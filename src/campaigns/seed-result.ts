@@ -39,6 +39,8 @@ export interface SeedResult {
   readonly symptoms?: RunReport['symptoms'];
   /** Set if the seed failed. See `identifyInBuild`. */
   readonly identity?: string | undefined;
+  /** Set if the run is a case: the site of its fault, or the services whose messages get it. Empty for a baseline. */
+  readonly place?: string;
   /** Set if the seed failed like an entry in the folder of failures. */
   readonly like?: Likeness | undefined;
   readonly unlike?: RunOutcome['unlike'];

@@ -4,7 +4,7 @@ import { printable } from 'knossos-ts';
 import { type Row, statusMark, formatVersion, shrinkageRow, explanationRows } from '../../reports/index.ts';
 import type { Exploration } from '../campaigns/explore/exploration.ts';
 import type { BatchReport } from '../campaigns/seeds/batch.ts';
-import type { SavedSeed } from '../campaigns/seeds/campaign.ts';
+import type { SavedSeed } from '../campaigns/seeds/save-run.ts';
 import { findMainWarning, groupFailures } from '../campaigns/seeds/failure-groups.ts';
 import { type SeedResult, isFailing, isNewFailure, isRepeatedBy } from '../campaigns/seed-result.ts';
 import { formatCount, formatPercentFloor, pluralize } from '../core/format.ts';

@@ -1,5 +1,5 @@
 /** Prints the events that all campaigns have. */
-import { describeBugDefaults } from '../../reports/index.ts';
+import { bugReportFile, describeBugDefaults, formatBugReport } from '../../reports/index.ts';
 import type { CampaignEvent } from '../campaigns/events.ts';
 import type { SeedResult } from '../campaigns/seed-result.ts';
 import { formatLogLine } from '../core/logs/log-lines.ts';
@@ -49,6 +49,8 @@ export async function showEvents(
         return;
       case 'seed-finished':
         return onSeed(event.result);
+      case 'bug-facts-collected':
+        return event.folder.write(bugReportFile, formatBugReport(event.facts));
       case 'failure-found':
         return note(
           `Seed ${event.result.seed} failed: ${event.result.headline}\n  To repeat it: ${repeat?.(event.test)}`,

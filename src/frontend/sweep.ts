@@ -4,7 +4,6 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import {
   bugReportFile,
-  formatBugReport,
   outcomeLabels,
   requestRows,
   statusMark,
@@ -187,8 +186,7 @@ async function observe({ options, definitions, terminal, rows }: View): Promise<
           ...campaignRemarks(event.test),
         ])
           announce(line);
-      } else if (event.type === 'bug-facts-collected') event.folder.write(bugReportFile, formatBugReport(event.facts));
-      else if (isStageEvent(event)) progress.show(event);
+      } else if (isStageEvent(event)) progress.show(event);
       else show(event);
     },
     writeReports: (run, role) => showSeed({ terminal, json, reports: definitions.config.reports }, null, run, role),

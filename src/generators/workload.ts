@@ -79,6 +79,11 @@ export interface Workload {
    */
   readonly hasRepeatableFinal?: true;
   /**
+   * Returns the calls that precede each restart of a second recovery. The generator must end. Default: the generator of
+   * the main phase goes on until some more writes have succeeded.
+   */
+  beforeRestart?(plan: WorkloadPlan): Generator;
+  /**
    * Returns the time that the generator returned by `final` spends waiting on purpose. The time limit of the final
    * phase is extended by this amount.
    */

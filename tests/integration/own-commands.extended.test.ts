@@ -1,8 +1,9 @@
 /** The workload `commands` in simulation: a planted bug for each rule, shrinking, and real stores. */
-import { readFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { beforeEach, expect, it } from 'vitest';
 import { whyNoServers } from '../../src/environments/supervisor/testing/facilities.ts';
 import { lists, testCommands } from './own-commands.ts';
+import { replaceText } from './simulated-stores.ts';
 import { TempProject } from './temp-project.ts';
 
 beforeEach(({ skip }) => skip(whyNoServers !== null, whyNoServers ?? ''));
@@ -48,6 +49,18 @@ it('a search shrinks a lost sort to a few commands, which fail again in a replay
   expect(commands.length).toBeLessThanOrEqual(5);
   expect(commands).toContain('sort');
   expect((await project.harness('replay', 'store/latest')).code).toBe(1);
+});
+
+it('a disk sweep finds a recovery that rewrites its log in place, and passes the original', async () => {
+  using project = new TempProject();
+  for (const name of ['lists.mjs', 'server.mjs'])
+    writeFileSync(project.path(name), readFileSync(new URL(`../../examples/commands/${name}`, import.meta.url)));
+  const flags = 'sweep disk --system ./lists.mjs --workload commands --node-count 1 --seed 1 --stages 1 --no-shrink';
+  const sweep = (site: string) => project.harness(...flags.split(' '), '--site', site);
+  expect(await sweep('rename,write log')).toMatchObject({ code: 0, out: expect.not.stringContaining('no verdict') });
+  replaceText(project, 'server.mjs', '${FOLDER}/next', '${FOLDER}/log');
+  const { code, out } = await sweep('truncate');
+  expect([code, out]).toEqual([1, expect.stringContaining('data changed (missing list)')]);
 });
 
 it("a compaction of etcd's history is no change of its data", async () => {

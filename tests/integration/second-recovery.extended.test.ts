@@ -1,5 +1,5 @@
 /** The bugs that show only after a store has worked on and restarted again, or only with some faults at a disk call. */
-import { writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { beforeEach, expect, it } from 'vitest';
 import { whyNoServers } from '../../src/environments/supervisor/testing/facilities.ts';
 import { replaceText, simulate } from './simulated-stores.ts';
@@ -12,7 +12,7 @@ function schedule(project: TempProject, fault: object, endAt = 0.9e9) {
   const compaction = { fault: { kind: 'admin', nodes: ['n1'], name: 'compact' }, begunAt: 0.2e9, endAt: 0.2e9 };
   const faults = [compaction, { fault: { nodes: ['n1'], ...fault }, begunAt: 0.6e9, endAt }];
   writeFileSync(project.path('faults.json'), JSON.stringify({ timesFrom: 'main-phase', faults }));
-  return '--schedule faults.json --time-limit 1.5 --rate 30 --seed 1';
+  return `--schedule faults.json --time-limit ${endAt / 1e9 + 0.6} --rate 30 --seed 1`;
 }
 
 it('a sweep finds the keys that a leftover file brings back, and passes the control', async () => {
@@ -29,17 +29,32 @@ it('a search finds that bug in a crash case, shrinks it, and prints a command th
   const { code, out, err } = await project.harness(...words.split(' '));
   expect([code, out + err]).toEqual([1, expect.stringMatching(/covered \d+ of \d+ crash cases/)]);
   expect(out).toContain('shrunk');
+  expect(readFileSync(project.path('store/latest/bug-report.md'), 'utf8')).toContain('compacted');
+  await project.harness('keep', 'store/latest', '--name', 'leftover');
+  expect(readFileSync(project.path('failures/leftover.json'), 'utf8')).toMatch(/"kind": "case".*compacted/);
   const [command = ''] = /sweep disk .*--site \w+/.exec(out + err) ?? [];
-  expect((await project.harness(...command.split(' '), '--no-shrink')).code).toBe(1);
+  const again = await project.harness(...command.split(' '), '--no-shrink');
+  expect([again.code, again.out]).toEqual([1, expect.stringContaining('like leftover')]);
 });
 
-it.each(['--nemesis kill', '--search focused'])('a search with %s has no crash cases', async (flag) => {
+it('a search reports a bug that the first run of its crash cases has shown', async () => {
   using project = smallStores();
-  const words = `explore --system leftover-file --seed 1 --seeds 10 --time-limit 2 --nemesis-interval 0.5 ${flag}`;
-  const { out, err } = await project.harness(...words.split(' '));
-  expect(out).toContain('10 seeds');
-  expect(out + err).not.toContain('crash case');
+  replaceText(project, 'leftover-file.py', 'if value is not None}', 'if value is not None and key != "k9"}');
+  const words = 'explore --system leftover-file --seed 1 --seeds 10 --no-shrink --keep-going';
+  const { code, err } = await project.harness(...words.split(' '));
+  expect([code, err]).toEqual([1, expect.stringContaining('covered 1 of 1 crash case')]);
 });
+
+it.each(['--nemesis kill', '--nemesis kill:one,disk,admin', '--search focused'])(
+  'a search with %s has no crash cases',
+  async (flag) => {
+    using project = smallStores();
+    const words = `explore --system leftover-file --seed 1 --seeds 10 --time-limit 2 --nemesis-interval 0.5 ${flag}`;
+    const { out, err } = await project.harness(...words.split(' '));
+    expect(out).toContain('10 seeds');
+    expect(out + err).not.toContain('crash case');
+  },
+);
 
 it.each([
   ['before it has written again', 2, [], ['n1']],
@@ -57,11 +72,12 @@ if count >= ${start}: raise SystemExit("fatal: the log is corrupt")`;
 });
 
 it.each([
-  ['power-torn', /lost power right after its write.*torn write/],
-  ['power-hung', /lost power during a hang of its sync/],
-])('a correct store survives %s', async (effect, evidence) => {
+  ['power-torn', 3e9, /lost power right after its write.*torn write/],
+  ['power-hung', 14e9, /lost power during a hang of its sync/],
+  ['power-hung', 1e9, /lost power during a hang of its sync/],
+])('a correct store survives %s, healed after %i ns', async (effect, endAt, evidence) => {
   using project = smallStores();
-  const flags = schedule(project, { kind: 'disk', trouble: { type: 'call', effect, occurrence: 1 } }, 3e9);
+  const flags = schedule(project, { kind: 'disk', trouble: { type: 'call', effect, occurrence: 1 } }, endAt);
   const more = '--set value-bytes=6000 --set large-value-bytes=20000 --second-recovery all';
   const { report } = await simulate(project, `--system leftover-file ${flags} ${more}`);
   expect(report.faults[1]?.proof.text).toMatch(evidence);

@@ -114,6 +114,19 @@ it('a node that keeps exiting is started less often, and for the last time at th
 
 const ownReady = "ready: (_, address) => call(address, 'get k').then(() => true)";
 
+it('a node that can start only after its peer gets another start when that peer has come back', async () => {
+  const fields = `nodeCount: 2, ${ownReady},
+client: ({ nodes: [first] }) => ({
+  read: (key) => call(first, \`get \${key}\`),
+  write: (key, value) => call(first, \`set \${key} \${value}\`),
+}),
+environment: ({ name }) => ({ SECONDS: name === 'n1' ? '110' : '125' })`;
+  using project = prepare({ behavior: 'exit', fields });
+  replaceText(project, 'sqlite.py', '+ 1000000', '+ int(os.environ["SECONDS"])');
+  replaceText(project, 'faults.json', '["n1"]', '["n1","n2"]');
+  expect((await simulate(project, flags)).report.findings).toEqual([]);
+});
+
 it('a store passes if the other nodes serve while one refuses to start', async () => {
   const fields = `mayNeedRepair: true, nodeCount: 2, ${ownReady},
 client: ({ nodes: [, second] }) => ({

@@ -15,7 +15,7 @@ import {
 } from '../../src/core/store-commands.ts';
 import { deadlineOf } from '../deadline.ts';
 import { dumpCall, isUsable } from './calls.ts';
-import { playRounds } from './rounds.ts';
+import { type RoundsPlan, playBurst, playRounds } from './rounds.ts';
 import { judgeCommands } from './verdict.ts';
 
 /** The default of the option `deadline`, in seconds. A service may finish its work long after it has replied. */
@@ -24,6 +24,15 @@ const settlingTime = ({ isService, hasPosition }: CommandSupport): number => (is
 const dumpRequest = ({ values, convergesWithin = seconds(0) }: WorkloadPlan): DumpRequest => ({
   settlesFor: deadlineOf(values),
   within: convergesWithin,
+});
+
+const planRounds = (support: CommandSupport, plan: WorkloadPlan): RoundsPlan => ({
+  support,
+  rounds: Number(plan.values['rounds']),
+  maxBurst: Number(plan.values['burst']),
+  avoided: String(plan.values['avoid']).split('+').filter(Boolean),
+  file: plan.values['file'] ? support.readFile(String(plan.values['file'])) : undefined,
+  dump: dumpRequest(plan),
 });
 
 const create = (support: CommandSupport): Workload => ({
@@ -67,15 +76,8 @@ const create = (support: CommandSupport): Workload => ({
         ? { valid: 'unknown', summary: 'the faults of the run are unknown' }
         : judgeCommands(support, operations, run),
   },
-  generator: (plan) =>
-    playRounds({
-      support,
-      rounds: Number(plan.values['rounds']),
-      maxBurst: Number(plan.values['burst']),
-      avoided: String(plan.values['avoid']).split('+').filter(Boolean),
-      file: plan.values['file'] ? support.readFile(String(plan.values['file'])) : undefined,
-      dump: dumpRequest(plan),
-    }),
+  generator: (plan) => playRounds(planRounds(support, plan)),
+  beforeRestart: (plan) => playBurst(planRounds(support, plan)),
   final: (plan) => lastQuietPoint({ ...dumpRequest(plan), ...(support.hasVerify && { verifies: true }) }),
 });
 

@@ -44,6 +44,7 @@ const load = { commands: 60, minTime: 0.1, maxTime: 3, growth: 1.08 };
 /** The load ends after this many commands without a reply, because each may have waited for its timeout. */
 const maxUnanswered = 5;
 const maxDraws = 100;
+const burstBeforeRestart = 60;
 
 class Rounds {
   readonly #plan: RoundsPlan;
@@ -58,13 +59,25 @@ class Rounds {
   }
 
   *play(): Steps {
-    const { support, rounds } = this.#plan;
-    const description = yield* this.#calls.describe(null);
-    if (description === undefined) return;
-    this.#draw = blameDefinition(() => support.syntax.generator(this.#random.fork('commands'), description));
-    if (!(yield* this.#calls.dumpEmptyStore())) return;
-    for (let round = 0; round < rounds; round++)
+    if (!(yield* this.#createGenerator()) || !(yield* this.#calls.dumpEmptyStore())) return;
+    for (let round = 0; round < this.#plan.rounds; round++)
       if (!(yield* this.#playRound(this.#random.fork(`round ${round}`)))) return;
+  }
+
+  /** A user's file has no further commands, so its data is only dumped. */
+  *playBurst(): Steps {
+    const { support, file, maxBurst } = this.#plan;
+    if (!(yield* this.#calls.dump(support.hasVerify ? { verifies: true } : {})) || file !== undefined) return;
+    if ((yield* this.#createGenerator()) && (yield* this.#sendBurst(Math.min(maxBurst, burstBeforeRestart))))
+      yield* this.#calls.dump({});
+  }
+
+  /** Returns false if no node has described its commands. */
+  *#createGenerator(): Steps<boolean> {
+    const description = yield* this.#calls.describe(null);
+    if (description === undefined) return false;
+    this.#draw = blameDefinition(() => this.#plan.support.syntax.generator(this.#random.fork('commands'), description));
+    return true;
   }
 
   *#playRound(random: Random): Steps<boolean> {
@@ -148,11 +161,21 @@ function blameDefinition<T>(draw: () => T): T {
   }
 }
 
+/** Returns the generator of the main phase. */
+export const playRounds = (plan: RoundsPlan): CallGenerator =>
+  toGenerator((random) =>
+    plan.file === undefined ? new Rounds(plan, random).play() : playFile(plan.file, plan, random),
+  );
+
+/** Returns the generator for a second recovery: a quiet point, a burst of commands, and another quiet point. */
+export const playBurst = (plan: RoundsPlan): CallGenerator =>
+  toGenerator((random) => new Rounds(plan, random.fork(`burst ${random.unit()}`)).playBurst());
+
 /**
- * Returns the generator of the main phase. Unlike other generators it has state, because each call depends on the outcome
- * of the previous one, and so does the definition's own generator. It ignores a nemesis's request for an immediate call.
+ * Unlike other generators, this one has state, because each call depends on the outcome of the previous one, and so does
+ * the definition's own generator. It ignores a nemesis's request for an immediate call.
  */
-export function playRounds(plan: RoundsPlan): CallGenerator {
+function toGenerator(start: (random: Random) => Steps): CallGenerator {
   let steps: Steps | undefined;
   let outcome: Outcome = { type: 'ok', value: null };
   let isBusy = false;
@@ -161,7 +184,7 @@ export function playRounds(plan: RoundsPlan): CallGenerator {
     next({ now, free, random, isUrgent }): GeneratorStep {
       if (isBusy || isUrgent === true) return { kind: 'wait', until: 'event', rest: generator };
       if (resumesAt !== undefined && now < resumesAt) return { kind: 'wait', until: resumesAt, rest: generator };
-      steps ??= plan.file === undefined ? new Rounds(plan, random).play() : playFile(plan.file, plan, random);
+      steps ??= start(random);
       const { done, value } = steps.next(outcome);
       if (done === true) return { kind: 'done' };
       if (typeof value === 'number') {

@@ -2,6 +2,7 @@
  * The run whose disk calls a sweep lists: the workload, each admin function on each node, and then a kill and a restart
  * of all nodes. Each case of the sweep repeats this run up to its own fault.
  */
+import { join } from 'node:path';
 import { effectsOf, pairOperations } from 'knossos-ts';
 import type { NodeId } from '../../core/ids.ts';
 import { type Duration, inSeconds, instant, milliseconds, nanoseconds, seconds } from '../../core/time.ts';
@@ -9,6 +10,7 @@ import type { Fault } from '../../environments/faults.ts';
 import { adminFunctions } from '../../protocol/store-accessors.ts';
 import type { PlanRequest } from '../../run/plan/expand.ts';
 import { type Test, supportsLargeValues } from '../../run/plan/plan.ts';
+import { mainPhase } from '../../run/facts/recording.ts';
 import { mainPhaseStart, marksOf } from '../../run/history/marks.ts';
 import type { ScriptedFault } from '../../run/schedule/scripted-scheduler.ts';
 import { type Settings, formatSettings } from '../../core/options/settings.ts';
@@ -26,6 +28,8 @@ export interface Baseline extends Listing {
   readonly killedAt: number;
   /** When admin functions were running, since the start of the main phase. */
   readonly adminCalls: readonly { readonly nodes: readonly string[]; readonly from: number; readonly to: number }[];
+  /** Whether the workload is `commands`. */
+  readonly hasRounds: boolean;
   readonly pace: Pace;
   readonly sizes: ValueSizes;
 }
@@ -65,6 +69,9 @@ const minAdminCalls = 3;
 
 /** Many keys with few writes each, so that a later or concurrent write rarely hides a loss from the final reads. */
 const workloadSettings = { keys: 10, 'operations-per-key': 6, read: 10, write: 90, cas: 0 };
+
+/** Every case repeats the rounds of the workload `commands` up to its fault, so there are only a few. */
+const roundSettings = { rounds: 3, burst: 150 };
 
 /**
  * The sizes of values that a baseline tries in turn, because a store or its client may limit them. Only a write that spans
@@ -109,7 +116,8 @@ function addsLargeValues(setup: Setup): boolean {
 }
 
 /** Runs the baseline, and repeats it with longer gaps if its admin calls or its restart took longer than scheduled. */
-async function runAtPace(setup: Setup, sizes: ValueSizes, signal: AbortSignal): Promise<Baseline> {
+async function runAtPace(given: Setup, sizes: ValueSizes, signal: AbortSignal): Promise<Baseline> {
+  const setup = await waitingForRounds(given, signal);
   let baseline = await listCalls(setup, sizes, firstPace, signal);
   for (let attempt = 1; attempt < maxAttempts && !signal.aborted; attempt++) {
     const pace = measurePace(baseline);
@@ -119,6 +127,20 @@ async function runAtPace(setup: Setup, sizes: ValueSizes, signal: AbortSignal): 
     baseline = await listCalls(setup, sizes, slower, signal);
   }
   return baseline;
+}
+
+/**
+ * Postpones the baseline's faults until a workload with rounds has played them all. Its last dump must then survive every
+ * later crash, whereas a crash during a command leaves open what the data should be.
+ */
+async function waitingForRounds(setup: Setup, signal: AbortSignal): Promise<Setup> {
+  if (planTest(setup, setup.request.seed).workload.hasRounds !== true) return setup;
+  const loaded = withLoad(setup, { rate: 40, concurrency: '1', settings: roundSettings });
+  const request = (): PlanRequest => ({ ...loaded, nemesis: ['none'], timeLimit: undefined });
+  const { run } = await runListing(setup, { request, end: 0 }, signal);
+  const main = mainPhase(marksOf(run.history));
+  const length = main === null ? 0 : inSeconds(nanoseconds(main.to - main.from));
+  return { ...setup, request: { ...loaded, timeLimit: length + (setup.request.timeLimit ?? 0) } };
 }
 
 /** Returns a fault that lasts from `at` until `until`. Both times count from the start of the main phase. */
@@ -135,8 +157,14 @@ export const schedule = (fault: Fault & { nodes: readonly NodeId[] }, at: number
 /** Returns the request for a run that injects `faults`, and whose main phase ends at `end`. */
 export const withFaults = (request: PlanRequest, faults: readonly ScriptedFault[], end: number): PlanRequest => ({
   ...request,
-  schedule: { file: 'the sweep', timesFrom: 'main-phase', faults },
+  schedule: { file: 'the schedule', timesFrom: 'main-phase', faults },
   timeLimit: Math.ceil(10 * inSeconds(nanoseconds(end))) / 10,
+});
+
+/** A saved run writes its schedule into its folder. Naming that file makes the command that repeats the run work. */
+export const scheduleIn = (request: PlanRequest, folder: string): PlanRequest => ({
+  ...request,
+  schedule: request.schedule && { ...request.schedule, file: join(folder, 'schedule.json') },
 });
 
 /** The load of a sweep, unless the user has chosen another. A setting is ignored if the workload has no such option. */
@@ -194,7 +222,8 @@ async function listCalls(setup: Setup, sizes: ValueSizes, pace: Pace, signal: Ab
   const adminCalls = listing.run.report.faults.flatMap(({ kind, nodes, begunAt, endedAt }) =>
     kind === 'admin' ? { nodes, from: begunAt - mainAt, to: (endedAt ?? begunAt) - mainAt } : [],
   );
-  return { ...listing, acknowledgedAt, adminCalls, sizes, killedAt, pace };
+  const hasRounds = planTest(setup, seed).workload.hasRounds === true;
+  return { ...listing, acknowledgedAt, adminCalls, hasRounds, sizes, killedAt, pace };
 }
 
 function measurePace({ run: { report, history }, pace }: Baseline): Pace {

@@ -200,10 +200,10 @@ function selectTargets(nodes: readonly NodeId[], latestFirst: Targets): readonly
  *
  * A crash is followed by a whole second recovery, and a short write by its first restart. A store that appends new data
  * after a partial record loses that data only in its next recovery. A leftover file may do harm only once a compaction
- * has used it.
+ * has used it. A workload with rounds gets a restart after every fault, because it needs two dumps to compare.
  */
 function planCase(
-  { request, pace, killedAt }: Baseline,
+  { request, pace, killedAt, hasRounds }: Baseline,
   effect: Effect,
   targets: Targets,
   all: readonly ListedCall[],
@@ -237,7 +237,7 @@ function planCase(
   const end = extra + (from < pause ? until + pace.recovery + pause : until);
   const secondRecovery: PlanRequest['secondRecovery'] = isCrashEffect(effect.effect)
     ? 'all'
-    : effect.effect === 'short'
+    : effect.effect === 'short' || hasRounds
       ? 'restart'
       : undefined;
   // The replicas may be unable to follow a node that has lost what it had sent them.

@@ -1,5 +1,8 @@
 import { expect, it } from 'vitest';
-import { assignSeeds } from './crash-cases.ts';
+import type { CallSite } from '../../core/observed/disk-calls.ts';
+import { identifyGroup } from '../seeds/failure-groups.ts';
+import { fakeSeedResult } from '../testing/seed-results.ts';
+import { type CrashCase, assignSeeds, isCoveredCase, withCase } from './crash-cases.ts';
 
 const cases = Array.from({ length: 200 }, (_, index) => index);
 
@@ -20,4 +23,40 @@ it('shards divide the cases, and each starts with a good one', () => {
   const shards = [1, 2, 3].map((index) => [...assignSeeds(cases, index * 1e9, { index, count: 3 }).values()]);
   expect(shards.map(([first]) => first)).toEqual([0, 1, 2]);
   expect(shards.flat().toSorted((one, other) => one - other)).toEqual(cases);
+});
+
+const crashAt = (file: string): CrashCase => ({
+  request: { system: 'etcd', seed: 1 },
+  siteId: file,
+  problem: {
+    type: 'call',
+    effect: 'kill',
+    occurrence: 1,
+    site: { call: 'write', file, functions: [] } as unknown as CallSite,
+  },
+});
+const twoCases = {
+  bySeed: new Map([
+    [1, crashAt('wal')],
+    [2, crashAt('db')],
+  ]),
+  total: 2,
+};
+
+it('the same failure at another site has another symptom, and is in another group', () => {
+  const lostWrite = { kind: 'violation', claim: 'linearizable', anomaly: 'lost write' } as const;
+  const results = [1, 2, 3].map((seed) =>
+    withCase(twoCases, fakeSeedResult(seed, { kind: 'violated', symptoms: [lostWrite] })),
+  );
+  expect(results.map(({ symptoms }) => symptoms)).toEqual([
+    [lostWrite, { kind: 'case', outcome: 'failed', fault: 'kill', site: 'write wal' }],
+    [lostWrite, { kind: 'case', outcome: 'failed', fault: 'kill', site: 'write db' }],
+    [lostWrite],
+  ]);
+  expect(new Set(results.map(identifyGroup)).size).toBe(3);
+});
+
+it('only a case with a verdict counts as covered', () => {
+  const results = [fakeSeedResult(1), fakeSeedResult(2, { kind: 'inconclusive' }), fakeSeedResult(3)];
+  expect(results.map((result) => isCoveredCase(withCase(twoCases, result)))).toEqual([true, false, false]);
 });

@@ -9,6 +9,7 @@ import type { PlanRequest } from '../../run/plan/expand.ts';
 import { survivalOf } from '../../run/plan/plan.ts';
 import { drawExplored, runBaseline } from '../cases/baseline.ts';
 import { assignStages } from '../cases/case-order.ts';
+import { toDiskSymptom } from '../cases/case-symptom.ts';
 import type { SweepCase } from '../cases/disk-cases.ts';
 import { listCasesOf } from '../cases/list-cases.ts';
 import { canPlan, tryBaseline } from '../cases/listing.ts';
@@ -18,7 +19,7 @@ import { type SeedResult, isConclusive, isFailing } from '../seed-result.ts';
 import { defaultSearch, searches } from '../searches.ts';
 
 /** A failed baseline is a case too, which has no site. */
-export type CrashCase = Pick<SweepCase, 'request'> & Partial<Pick<SweepCase, 'siteId'>>;
+export type CrashCase = Pick<SweepCase, 'request'> & Partial<Pick<SweepCase, 'siteId' | 'problem'>>;
 
 export interface CrashCases {
   /** The cases that this shard runs, by seed. */
@@ -87,11 +88,20 @@ export function assignSeeds<Case>(
 export const requestOfCase = ({ request }: CrashCase, seed: number): PlanRequest => ({
   ...request,
   seed,
-  schedule: request.schedule && { ...request.schedule, file: 'schedule.json', seed: request.seed },
+  schedule: request.schedule && { ...request.schedule, seed: request.seed },
 });
 
-export const isCoveredCase = ({ bySeed }: CrashCases, result: SeedResult): boolean =>
-  bySeed.has(result.seed) && (isFailing(result) || isConclusive(result));
+/** Adds the site to the result of a crash case, so that it is grouped, saved and compared as a case of a sweep is. */
+export function withCase({ bySeed }: CrashCases, result: SeedResult): SeedResult {
+  const own = bySeed.get(result.seed);
+  if (own === undefined) return result;
+  const { siteId: place = '', problem } = own;
+  const symptoms = result.symptoms && problem && [...result.symptoms, toDiskSymptom('failed', problem)];
+  return { ...result, place, ...(symptoms && { symptoms }) };
+}
+
+export const isCoveredCase = (result: SeedResult): boolean =>
+  result.place !== undefined && (isFailing(result) || isConclusive(result));
 
 /** Leaves out what only a search has, so that `sweep disk --node-count 1` with the same seed has the same cases. */
 const toSweepRequest = (request: PlanRequest): PlanRequest => ({

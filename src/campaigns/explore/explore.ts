@@ -31,7 +31,14 @@ import { requireFolder } from '../writable.ts';
 import type { DeterminismCheck } from '../seeds/determinism.ts';
 import { listAddedNemeses } from './tables/store-seeds.ts';
 import { AvoidedCommands } from './avoided-commands.ts';
-import { type CrashCases, isCoveredCase, listCrashCases, noCrashCases, requestOfCase } from './crash-cases.ts';
+import {
+  type CrashCases,
+  isCoveredCase,
+  listCrashCases,
+  noCrashCases,
+  requestOfCase,
+  withCase,
+} from './crash-cases.ts';
 import { Examples } from './examples.ts';
 import { type Exploration, judgeExploration, judgeWithinBudget, seedsPerMachine } from './exploration.ts';
 import { FollowUps } from './follow-ups.ts';
@@ -230,13 +237,13 @@ async function runSearch(search: Search, pool: SeedPool, { emit }: Observer<Expl
     seeds,
     requestFor: search.seeds.requestFor,
     // The searches of protocols have no follow-ups, because their seeds must keep their runs.
-    runSeed: preparation && search.seeds.runSeed,
+    runSeed: preparation && (async (seed, run) => withCase(search.cases, await search.seeds.runSeed(seed, run))),
     savesFirstRuns: search.kind.savesFirstRuns,
     determinism: checkDeterminism(search),
     onResult: (result) => {
       examples.add(result);
       search.avoided.add(result);
-      if (isCoveredCase(search.cases, result)) coveredCases++;
+      if (isCoveredCase(result)) coveredCases++;
       if (isStopped(result) && stoppedSeeds++ === 0) note(setup.observer, `Seed ${result.seed}: ${result.reasons[0]}`);
       explainExit(result);
     },

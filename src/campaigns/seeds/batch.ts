@@ -45,7 +45,13 @@ export const representativeSeed = (
   listExamples({ alike })[0]?.seed ??
   first;
 
-export const minConclusiveFraction = 0.8;
+const minConclusiveFraction = 0.8;
+
+/** Returns why a batch cannot pass with this fraction of conclusive runs, or undefined if it can. */
+export const explainLowShare = (share: number, unit: 'seed' | 'case'): string | undefined =>
+  share >= minConclusiveFraction
+    ? undefined
+    : `Only ${formatPercentFloor(share)} of the ${unit}s were conclusive; the minimum is ${formatPercentFloor(minConclusiveFraction)}.`;
 
 /** The coverage goals that a batch need not meet. Instead, each nemesis must have a confirmed fault in some seed. */
 const faultGoals = new Set(['faults happened', 'faults proven', 'faults healed']);
@@ -219,10 +225,9 @@ function findCoverageGaps(totals: SeedTotals, { requested: wanted, proven, concl
   for (const { declaration, complete, incomplete } of tallyChecks(totals))
     if (declaration !== undefined && (incomplete?.seeds ?? 0) > Math.max(1, complete))
       gaps.push(`Most checks of ${declaration} were abandoned.`);
-  if (conclusiveShare < minConclusiveFraction) {
-    gaps.push(
-      `Only ${formatPercentFloor(conclusiveShare)} of the seeds were conclusive; the minimum is ${formatPercentFloor(minConclusiveFraction)}.`,
-    );
+  const lowShare = explainLowShare(conclusiveShare, 'seed');
+  if (lowShare !== undefined) {
+    gaps.push(lowShare);
     const [doubt] = doubts;
     if (doubt !== undefined) gaps.push(`Seed ${doubt.first}: ${doubt.reason}`);
   }

@@ -3,24 +3,24 @@
  * are campaigns. They differ only in how each seed's request is built, how the verdict is reached, and which runs are
  * saved.
  */
-import { HarnessError, Interruption, UsageError, messageOf } from '../../core/errors.ts';
+import { UsageError, messageOf } from '../../core/errors.ts';
 import { MachineError } from '../../core/machine-error.ts';
 import { waitingFor } from '../../core/waits.ts';
 import type { PlanRequest } from '../../run/plan/expand.ts';
-import { type Test, faultNemesisNames } from '../../run/plan/plan.ts';
+import { faultNemesisNames } from '../../run/plan/plan.ts';
 import { discardRun } from '../../run/results/old-runs.ts';
 import type { RunFolder } from '../../run/results/run-folders.ts';
-import type { FinishedRun } from '../../run/finish.ts';
 import { note } from '../events.ts';
 import { withLikeness } from '../known-verdict.ts';
 import type { DeterminismCheck } from './determinism.ts';
 import { GracePeriod } from '../grace-period.ts';
-import { type Setup, planTest, runTest, saveSymptoms, savingSettings } from '../run-test.ts';
+import { type Setup, planTest, runTest, savingSettings } from '../run-test.ts';
 import type { BatchReport } from './batch.ts';
 import { FoundFailures } from './found-failures.ts';
 import { type Seeds, runSeeds } from './run-seeds.ts';
+import { type SavedSeed, requireSameFailure, saveRun } from './save-run.ts';
 import type { RunnerOptions, SeedPool } from './seed-pool.ts';
-import { type SeedResult, isFailing, isNewFailure, isRunaway, seedResult } from '../seed-result.ts';
+import { type SeedResult, isFailing, isNewFailure, seedResult } from '../seed-result.ts';
 import { FirstRuns } from './first-runs.ts';
 import { type SeedTotals, listExamples } from './seed-totals.ts';
 
@@ -52,19 +52,6 @@ export interface CampaignResult<Report extends BatchReport> {
   readonly saved: readonly SavedSeed[];
   /** The names of all run folders that were written. */
   readonly folders: readonly string[];
-}
-
-export interface SavedSeed<Run = FinishedRun> {
-  /** The result of the seed's first run, on which the verdict is based. */
-  readonly result: SeedResult;
-  /** Null if the seed could not be rerun. */
-  readonly run: Run | null;
-  /** Why the run folder is missing or incomplete; null if it is complete. */
-  readonly error: string | null;
-  /** Set if `run` is the seed's first run, so that the failure has not been repeated. */
-  readonly isFirstRun?: true;
-  /** Set if the rerun was interrupted or failed. The folder has the plan of the run, but no report. */
-  readonly unfinished?: RunFolder;
 }
 
 /** Runs simulated seeds in parallel on `pool`. If `pool` is null, runs the seeds one at a time on real nodes. */
@@ -128,8 +115,7 @@ async function runSimulated(
     campaign.firstRuns?.prune(result);
     campaign.onResult(result);
   };
-  const testFor = (seed: number): Test => planTest({ ...setup, request: campaign.requestFor(seed) }, seed);
-  const found = new FoundFailures(setup, testFor);
+  const found = new FoundFailures(setup, (seed) => ({ ...campaign.requestFor(seed), seed }));
   const overdue = new AbortController();
   const timer = setInterval(() => {
     if (first !== null && campaign.seeds.isOutOfTime?.(maxOvertimeMs) === true) overdue.abort();
@@ -172,32 +158,19 @@ async function saveSeeds(
   signal: AbortSignal,
 ): ReturnType<FinishedSeeds['save']> {
   if (selected[0] === undefined) return { saved: [], folders: [] };
-  const testFor = (seed: number): Test => planTest({ ...setup, request: requestFor(seed) }, seed);
-  using grace = new GracePeriod(signal, testFor(selected[0].seed).system);
-  const chosen = { ...setup.chosen, environment: grace.abandoning };
-  const moved = new Set<number>();
-  const runs = await saveRuns(selected, async (seed) => {
-    const folder = folders.get(seed);
-    const recorded = folder && firstRuns?.moveInto(folder, seed);
-    if (recorded) moved.add(seed);
-    else if (grace.isOver) throw new Interruption('The run was interrupted.');
-    // A rerun gets no signal, because a partial run would have a different verdict.
-    const run = recorded
-      ? saveSymptoms(setup, recorded)
-      : await runTest(
-          { ...setup, chosen, folder, request: requestFor(seed) },
-          testFor(seed),
-          new AbortController().signal,
-        );
-    await setup.observer.writeReports(run, seed === failing?.seed ? 'first-failure' : 'seed');
-    return run;
-  });
-  const saved = runs.map((one): SavedSeed => {
-    const unfinished = one.run === null ? folders.get(one.result.seed) : undefined;
-    if (unfinished !== undefined && isFailing(one.result)) return { ...one, unfinished };
-    if (unfinished !== undefined) discardRun(setup.store, unfinished);
-    return moved.has(one.result.seed) ? { ...one, isFirstRun: true } : one;
-  });
+  const requestOf = (seed: number): PlanRequest => ({ ...requestFor(seed), seed });
+  const first = selected[0].seed;
+  using grace = new GracePeriod(signal, planTest({ ...setup, request: requestOf(first) }, first).system);
+  const saved: SavedSeed[] = [];
+  for (const result of selected) {
+    const { seed } = result;
+    const role = seed === failing?.seed ? 'first-failure' : 'seed';
+    const own = { result, request: requestOf(seed), folder: folders.get(seed), role, firstRuns } as const;
+    const { unfinished, ...one } = await saveRun(setup, own, grace);
+    // A plan without a report is worth keeping only for a failure.
+    if (unfinished !== undefined && !isFailing(result)) discardRun(setup.store, unfinished);
+    saved.push(unfinished !== undefined && isFailing(result) ? { ...one, unfinished } : one);
+  }
   for (const { result, run } of saved) requireSameFailure(result, run?.report.outcome.exitCode);
   return { saved, folders: saved.flatMap(({ run }) => run?.folder?.name ?? []) };
 }
@@ -206,38 +179,6 @@ async function saveSeeds(
 function withExamples(selected: readonly SeedResult[], totals: SeedTotals): readonly SeedResult[] {
   const all = [...selected.filter(isNewFailure), ...listExamples(totals), ...selected];
   return [...new Map(all.map((result) => [result.seed, result])).values()];
-}
-
-/**
- * Throws if a failed seed does not fail when it is rerun. There are two possible causes: the shortcuts in
- * shortcuts.ts caused the failure, or only the first run exceeded a resource limit.
- */
-export function requireSameFailure(result: SeedResult, rerunExitCode: number | undefined): void {
-  if (isRunaway(result) && (rerunExitCode ?? 1) !== 1)
-    throw new HarnessError(
-      `Seed ${result.seed} exceeded a limit on CPU time or memory, but not when it was rerun, so the failure is not confirmed. ${result.reasons[0]}`,
-    );
-  if (result.trace?.hash !== '' || !isFailing(result) || rerunExitCode !== 0) return;
-  throw new HarnessError(
-    `Seed ${result.seed} failed, but passed when it was rerun with serialized messages, so the failure is not confirmed. Run it with --check-determinism 1. If that passes, this is a bug in harness.`,
-  );
-}
-
-/** Reruns each seed in turn. An error is recorded with its seed and does not stop the others. */
-export async function saveRuns<Run extends Pick<FinishedRun, 'saveError'>>(
-  results: readonly SeedResult[],
-  runSeed: (seed: number) => Promise<Run>,
-): Promise<readonly SavedSeed<Run>[]> {
-  const saved: SavedSeed<Run>[] = [];
-  for (const result of results) {
-    try {
-      const run = await runSeed(result.seed);
-      saved.push({ result, run, error: run.saveError });
-    } catch (error) {
-      saved.push({ result, run: null, error: error instanceof Interruption ? null : messageOf(error) });
-    }
-  }
-  return saved;
 }
 
 /** Runs on real nodes cannot be reproduced, so every one of them is saved as it runs. */

@@ -1,4 +1,4 @@
-/** Groups failing seeds by symptom, so that a frequent bug does not hide a rare one. */
+/** Groups failing seeds and cases by symptom, so that a frequent bug does not hide a rare one. */
 import { groupBy } from '../../core/group-by.ts';
 import { type NodeWarning, warningKinds } from '../../core/observed/node-warnings.ts';
 import type { SeedResult } from '../seed-result.ts';
@@ -6,7 +6,7 @@ import type { SeedResult } from '../seed-result.ts';
 export type FailureGroup = readonly [first: SeedResult, ...similar: SeedResult[]];
 
 /** Returns the warning that most likely caused the seed's other warnings. */
-export const findMainWarning = ({ warnings = [] }: SeedResult): NodeWarning | undefined =>
+export const findMainWarning = ({ warnings = [] }: Pick<SeedResult, 'warnings'>): NodeWarning | undefined =>
   warningKinds.flatMap((kind) => warnings.find((one) => one.kind === kind) ?? [])[0];
 
 /** Keeps the order of the failures, both among the groups and within each. */
@@ -14,12 +14,16 @@ export const groupFailures = (failures: readonly SeedResult[]): readonly Failure
   ...groupBy(failures, identifyGroup).values(),
 ];
 
-/** Selects up to `count` failures of different groups. Groups that differ only in their warning come last. */
+/** Selects up to `count` failures of different groups. Groups that differ only in their warning or place come last. */
 export function selectExamples(failures: readonly SeedResult[], count: number): readonly SeedResult[] {
   const firsts = groupFailures(failures).map(([first]) => first);
   const distinct = Array.from(groupBy(firsts, ({ identity }) => identity).values(), ([first]) => first);
   return [...new Set([...distinct, ...firsts])].slice(0, count);
 }
 
-/** Returns a key that is equal for the failures of one group. */
-export const identifyGroup = (failure: SeedResult): string => `${failure.identity} ${findMainWarning(failure)?.kind}`;
+/**
+ * Returns a key that is equal for the failures of one group. Cases at different places form different groups, because
+ * bugs in recovery mostly have the same symptom, a lost write.
+ */
+export const identifyGroup = (failure: Pick<SeedResult, 'identity' | 'warnings' | 'place' | 'like'>): string =>
+  JSON.stringify([failure.identity, findMainWarning(failure)?.kind, failure.place, failure.like?.name]);

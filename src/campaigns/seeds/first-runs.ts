@@ -32,9 +32,16 @@ const resultFile = 'finished.v8';
 /** The maximum number of failures whose first runs are kept. Any other failure runs again if it is to be saved. */
 export const maxKeptRuns = 20;
 
-/** A runaway may have exceeded its limit on CPU time by chance, so it is confirmed by a second run. */
+/**
+ * A runaway may have exceeded its limit on CPU time by chance, so it is confirmed by a second run. A case runs again
+ * too, because its bug report needs the disk calls.
+ */
 const isWorthKeeping = (result: SeedResult, kept: ReadonlySet<string>): boolean =>
-  isFailing(result) && !isRunaway(result) && kept.size < maxKeptRuns && !kept.has(identifyGroup(result));
+  isFailing(result) &&
+  !isRunaway(result) &&
+  result.place === undefined &&
+  kept.size < maxKeptRuns &&
+  !kept.has(identifyGroup(result));
 
 /** Runs a seed in a worker thread. `unsaved` has the settings with which it would otherwise run. */
 export async function recordFirstRun(order: RecordingOptions, unsaved: RunSettings): Promise<FinishedRun> {

@@ -3,13 +3,14 @@
  * lower seeds and building a report can take minutes, and the process may be killed in that time.
  */
 import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
+import type { PlanRequest } from '../../run/plan/expand.ts';
 import type { Test } from '../../run/plan/plan.ts';
 import { discardRun } from '../../run/results/old-runs.ts';
 import type { RunFolder } from '../../run/results/run-folders.ts';
-import { savePlan } from '../../run/run-files.ts';
-import { type Setup, savingSettings } from '../run-test.ts';
+import { type Setup, planTest } from '../run-test.ts';
 import { identifyGroup } from './failure-groups.ts';
 import { isOnlyExit } from './run-seeds.ts';
+import { saveOnlyPlan } from './save-run.ts';
 import type { SeedResult } from '../seed-result.ts';
 
 const maxEmitted = 20;
@@ -24,16 +25,16 @@ const protocolDelayMs = 2_000;
 
 export class FoundFailures {
   readonly #setup: Setup;
-  readonly #testFor: (seed: number) => Test;
+  readonly #requestFor: (seed: number) => PlanRequest;
   /** The first failure with each symptom. */
   readonly #found = new Map<string, SeedResult>();
   readonly #emitted = new Set<number>();
   readonly #folders = new Map<number, RunFolder>();
   #timer: NodeJS.Timeout | undefined;
 
-  constructor(setup: Setup, testFor: (seed: number) => Test) {
+  constructor(setup: Setup, requestFor: (seed: number) => PlanRequest) {
     this.#setup = setup;
-    this.#testFor = testFor;
+    this.#requestFor = requestFor;
   }
 
   add(result: SeedResult): void {
@@ -67,6 +68,10 @@ export class FoundFailures {
     return this.#folders;
   }
 
+  #testFor(seed: number): Test {
+    return planTest({ ...this.#setup, request: this.#requestFor(seed) }, seed);
+  }
+
   #flush(): void {
     this.#timer = undefined;
     for (const result of this.#found.values()) {
@@ -77,9 +82,8 @@ export class FoundFailures {
 
   #save(seed: number): void {
     if (this.#folders.has(seed)) return;
-    const { store } = this.#setup;
     try {
-      this.#folders.set(seed, savePlan(store, { ...savingSettings(this.#setup), test: this.#testFor(seed) }));
+      this.#folders.set(seed, saveOnlyPlan(this.#setup, this.#requestFor(seed)));
     } catch {
       // Ignore the error. Saving the whole run will hit the same error later, and report it.
     }

@@ -1,9 +1,11 @@
-/** Shrinks the first failure of an exploration or of a matrix cell, after its verdict is known. */
+/** Shrinks the first failure of a search, a sweep or a matrix cell, after its verdict is known. */
 import { join } from 'node:path';
 import { summarizeShrunkRun } from '../../../reports/rows/summary.ts';
 import { messageOf } from '../../core/errors.ts';
 import type { ShrunkSummary } from '../../report/run-summary.ts';
 import type { FinishedRun } from '../../run/finish.ts';
+import { scriptIn } from '../../run/plan/plan.ts';
+import { reportShrunkCase } from '../cases/bug-report.ts';
 import { note } from '../events.ts';
 import { copyFailureFile } from '../failure-file.ts';
 import { type Setup, formatRunCommand } from '../run-test.ts';
@@ -33,7 +35,9 @@ export async function shrinkFailure(
 ): Promise<ShrunkFailure | null> {
   const { catalogue, store, observer, keepData } = setup;
   const failure = findFailure(report);
-  const isRepeatable = isRepeatedBy(result, report) && result.isNondeterministic !== true;
+  // The script of a shared boot has the same history as that boot, but not the same trace.
+  const isRepeated = scriptIn(settings.plan) !== undefined || isRepeatedBy(result, report);
+  const isRepeatable = isRepeated && result.isNondeterministic !== true;
   if (signal.aborted || failure === null || folder === null || !isRepeatable) return null;
   const giveUp = (reason: string): null => {
     note(observer, `Could not shrink ${name}. ${reason}`);
@@ -60,6 +64,7 @@ export async function shrinkFailure(
     if (summary === undefined) return giveUp(run.saveError ?? 'The shrunk run could not be saved.');
     copyFailureFile(folder.path, join(store, summary.folder));
     await observer.writeReports(run, 'shrunk');
+    if (result.place !== undefined) await reportShrunkCase(setup, run, signal);
     return { run, summary };
   } catch (error) {
     return giveUp(messageOf(error));

@@ -4,14 +4,14 @@
  */
 import { join } from 'node:path';
 import { distinctSymptoms } from '../../report/failure-symptom.ts';
-import type { FinishedRun } from '../../run/finish.ts';
 import type { PlanRequest } from '../../run/plan/expand.ts';
 import type { RunFolder } from '../../run/results/run-folders.ts';
 import { writeFailureFile } from '../failure-file.ts';
-import { planTest } from '../run-test.ts';
-import { type SavedSeed, saveRuns } from '../seeds/campaign.ts';
+import { GracePeriod } from '../grace-period.ts';
+import { type Setup, planTest } from '../run-test.ts';
+import { type SavedSeed, saveOnlyPlan, saveRun } from '../seeds/save-run.ts';
 import type { SeedPool } from '../seeds/seed-pool.ts';
-import { type SeedResult, seedResult } from '../seed-result.ts';
+import type { SeedResult } from '../seed-result.ts';
 import { type ShrunkFailure, shrinkFailure } from '../shrink/shrink-failure.ts';
 import {
   type CaseResult,
@@ -22,8 +22,8 @@ import {
   identifyFinding,
   isFinding,
   listFindings,
+  placeOfCase,
 } from './results.ts';
-import { type SweepSetup, reportShrunkCase, saveCase, saveOnlyPlan } from './save-case.ts';
 
 export interface SavedCase extends SavedSeed {
   readonly first: CaseResult;
@@ -31,15 +31,8 @@ export interface SavedCase extends SavedSeed {
   readonly folder: RunFolder;
 }
 
-/**
- * Returns the result that a saved run must have repeated before it is shrunk. A script has the same history as the boot
- * that it records, but not the same trace, so it is its own reference.
- */
-export const resultToShrink = ({ script }: PlanRequest, original: SeedResult, saved: FinishedRun): SeedResult =>
-  script === undefined ? original : seedResult(saved, []);
-
 export class SavedFindings implements AsyncDisposable {
-  readonly #setup: SweepSetup;
+  readonly #setup: Setup;
   readonly #signal: AbortSignal;
   readonly #saved = new Map<string, SavedCase>();
   /**
@@ -48,7 +41,7 @@ export class SavedFindings implements AsyncDisposable {
    */
   #saving = Promise.resolve();
 
-  constructor(setup: SweepSetup, signal: AbortSignal) {
+  constructor(setup: Setup, signal: AbortSignal) {
     this.#setup = setup;
     this.#signal = signal;
   }
@@ -58,9 +51,10 @@ export class SavedFindings implements AsyncDisposable {
    * case is returned unchanged. The plan is written at once, so that the case can be replayed even if the sweep is
    * interrupted.
    */
-  add(request: PlanRequest, one: CaseResult, result: SeedResult): CaseResult {
+  add(request: PlanRequest, one: CaseResult, own: SeedResult): CaseResult {
     if (!isFinding(one) || one.isUnconfirmed === true || this.#saved.has(identifyFinding(one))) return one;
     const folder = saveOnlyPlan(this.#setup, request);
+    const result = { ...own, place: placeOfCase(one) };
     const saved = { first: { ...one, folder: folder.name }, request, folder, result, run: null, error: null };
     this.#saved.set(identifyFinding(one), { ...saved, unfinished: folder });
     this.#saving = this.#saving.then(() => this.#repeat(saved));
@@ -69,10 +63,9 @@ export class SavedFindings implements AsyncDisposable {
 
   async #repeat(saved: SavedCase): Promise<void> {
     if (this.#signal.aborted) return;
-    const { first, request, folder, result } = saved;
-    const [attempt] = await saveRuns([result], () => saveCase(this.#setup, request, folder, this.#signal));
-    const { run = null, error = null } = attempt ?? {};
-    this.#saved.set(identifyFinding(first), { ...saved, run, error, ...(run === null && { unfinished: folder }) });
+    const { first, request, folder } = saved;
+    using grace = new GracePeriod(this.#signal, planTest({ ...this.#setup, request }, request.seed).system);
+    this.#saved.set(identifyFinding(first), { first, request, folder, ...(await saveRun(this.#setup, saved, grace)) });
   }
 
   /** Waits until the reports of all cases so far are written. */
@@ -94,13 +87,10 @@ export class SavedFindings implements AsyncDisposable {
   async shrinkFirst(pool: SeedPool, results: SweepResults): Promise<ShrunkFailure | null> {
     const saved = this.list().find(({ first }) => failsSweep(first, results));
     if (saved?.first.outcome !== 'failed' || saved.first.like !== undefined || saved.run === null) return null;
-    const { first, request, run } = saved;
-    const result = resultToShrink(request, saved.result, run);
+    const { first, request, result, run } = saved;
     const { plan } = planTest({ ...this.#setup, request }, request.seed);
     const name = `the failure at site ${first.siteId}`;
-    const shrunk = await shrinkFailure(this.#setup, { name, result, run, plan, pool, budget: 'explore' }, this.#signal);
-    if (shrunk !== null) await reportShrunkCase(this.#setup, shrunk.run, this.#signal);
-    return shrunk;
+    return await shrinkFailure(this.#setup, { name, result, run, plan, pool, budget: 'explore' }, this.#signal);
   }
 }
 

@@ -1,6 +1,6 @@
 /** The outcome of each case of a sweep, and the verdict on all of them. It is plain data, so that shards can save it. */
 import type { CallProblem, CallSite } from '../../core/observed/disk-calls.ts';
-import { formatCount, formatPercentFloor, pluralize } from '../../core/format.ts';
+import { formatCount, pluralize } from '../../core/format.ts';
 import { groupBy } from '../../core/group-by.ts';
 import type { Reaction } from '../../core/observed/fault-effects.ts';
 import type { MessageSite } from '../../core/observed/messages.ts';
@@ -19,7 +19,9 @@ import type { RunOutcome } from '../../report/run-report.ts';
 import type { Shard } from '../../report/run-summary.ts';
 import { formatShard } from '../../run/plan/shard.ts';
 import { type Tested, withKnown } from '../known-verdict.ts';
-import { minConclusiveFraction } from '../seeds/batch.ts';
+import { explainLowShare } from '../seeds/batch.ts';
+import { identifyGroup } from '../seeds/failure-groups.ts';
+import { toDiskSymptom } from '../cases/case-symptom.ts';
 import { type SeedResult, isConclusive, isFailing } from '../seed-result.ts';
 import type { Scope } from '../cases/disk-cases.ts';
 import { type CaseEffect, concurrentCalls, placeOf, wholeBoot } from './network/message-target.ts';
@@ -177,20 +179,11 @@ export function toCaseResult(one: PlannedCase, result: SeedResult): CaseResult {
   };
 }
 
-/** The number of functions that name a call site. Callers further out change more often, and say less. */
-const siteDepth = 3;
-
-/** Names the site without its id, because the id of a call site changes with every build. */
 function toSymptom(one: CaseResult): FailureSymptom {
-  const { outcome, effect } = one;
-  if (isMessageResult(one)) {
-    const { from, to, request, reply } = one.message;
-    const site = `${from && `${from} to ${to}: `}${reply === undefined ? '' : `${reply} reply to `}${request}`;
-    return { kind: 'case', outcome, fault: effect, site };
-  }
-  const { call, file, functions } = one.site;
-  const callers = functions.slice(0, siteDepth).join(' < ');
-  return { kind: 'case', outcome, fault: effect, site: `${call} ${file || '.'}${callers && ` in ${callers}`}` };
+  if (!isMessageResult(one)) return toDiskSymptom(one.outcome, one);
+  const { from, to, request, reply } = one.message;
+  const site = `${from && `${from} to ${to}: `}${reply === undefined ? '' : `${reply} reply to `}${request}`;
+  return { kind: 'case', outcome: one.outcome, fault: one.effect, site };
 }
 
 export function identifyCase(one: PlannedCase): CaseIdentity {
@@ -235,15 +228,17 @@ const findingOutcomes: readonly CaseOutcome[] = caseOutcomes.slice(0, caseOutcom
 /** Whether the case may show a bug. */
 export const isFinding = (one: CaseResult): boolean => findingOutcomes.includes(one.outcome) && !isUnstarted(one);
 
+/** Returns the call site of a case, or a name for the messages between its two services. */
+export const placeOfCase = (one: CaseResult): string => (isMessageResult(one) ? placeOf(one.message) : one.siteId);
+
 /**
- * Returns a key that is equal for the cases of one finding. A failure's key includes its identity, so that a stale read
- * does not hide a lost write. A place is a call site, or the messages between two services. The harm of a
+ * Returns a key that is equal for the cases of one finding. Failures are grouped as those of a search are. The harm of a
  * gateway's error is a finding of its own, because it may not fail the sweep.
  */
 export function identifyFinding(one: CaseResult): string {
-  const place = isMessageResult(one) ? placeOf(one.message) : one.siteId;
   const identity = one.outcome === 'failed' ? (one.identity ?? one.text) : '';
-  return JSON.stringify([one.outcome, place, identity, one.like?.name, one.effect === 'gateway']);
+  const group = identifyGroup({ identity, place: placeOfCase(one), like: one.like });
+  return JSON.stringify([one.outcome, group, one.effect === 'gateway']);
 }
 
 /** The cases with the same result at one place. */
@@ -374,19 +369,15 @@ function listDoubts(results: SweepResults, why: string | undefined): readonly st
   const reasons = why === undefined ? [] : [why];
   if (cases.length > 0 && unstarted.length === cases.length)
     reasons.push('In every case, a node refused to start after a fault at its first start, so no data was checked.');
-  if (decided < minConclusiveFraction)
-    reasons.push(
-      `Only ${formatPercentFloor(decided)} of the cases were conclusive; the minimum is ${formatPercentFloor(minConclusiveFraction)}.`,
-      `Site ${open[0]?.siteId}: ${open[0]?.text}`,
-    );
+  const lowShare = explainLowShare(decided, 'case');
+  if (lowShare !== undefined) reasons.push(lowShare, `Site ${open[0]?.siteId}: ${open[0]?.text}`);
   // One network case with the verdict `unknown` is enough to make the sweep inconclusive, because it may hide a bug.
   // For example, an invariant may have been violated at the deadline, while the checked value was still changing.
   // So is an undecided baseline of the later stages, because none of their cases could then run.
   const unknown = cases
     .filter(isMessageResult)
     .find((one) => one.outcome === 'undecided' && (one.kind === 'unknown' || one.siteId === concurrentCalls.id));
-  if (unknown !== undefined && decided >= minConclusiveFraction)
-    reasons.push(`Site ${unknown.siteId}: ${unknown.text}`);
+  if (unknown !== undefined && lowShare === undefined) reasons.push(`Site ${unknown.siteId}: ${unknown.text}`);
   if (cases.some(({ siteId, outcome }) => siteId === concurrentCalls.id && outcome === 'failed'))
     reasons.push('The later stages did not run, because their first run has failed without a fault.');
   const messages = cases.filter(isMessageResult);

@@ -13,25 +13,25 @@ import type { Settings } from '../../core/options/settings.ts';
 import { drawExplored } from '../cases/baseline.ts';
 import { simulated } from '../environments.ts';
 import type { Observer } from '../events.ts';
+import { GracePeriod } from '../grace-period.ts';
 import { OpenEntries } from '../known-failures/open-entries.ts';
 import { startClock } from '../time-budget.ts';
 import { type SweepOptions, defaultResultsFolder } from '../options.ts';
 import { buildRequest } from '../request.ts';
 import { type Setup, planTest, runTest } from '../run-test.ts';
+import { repeatRun, saveOnlyPlan } from '../seeds/save-run.ts';
 import { SeedPool } from '../seeds/seed-pool.ts';
 import { seedResult } from '../seed-result.ts';
 import { type ShrunkFailure, shrinkFailure } from '../shrink/shrink-failure.ts';
 import { requireFolder } from '../writable.ts';
-import { type SavedCase, SavedFindings, resultToShrink, saveSymptoms } from './findings.ts';
+import { type SavedCase, SavedFindings, saveSymptoms } from './findings.ts';
 import { type FirstRun, runFirst } from './first-run.ts';
 import { type SweepResults, failOnInRuns, findUnread } from './results.ts';
-import { type BugFactsEvent, type SweepSetup, reportShrunkCase, saveCase, saveOnlyPlan } from './save-case.ts';
 import { type StageEvent, StageRunner, secondsSince } from './stage-runner.ts';
 import { stageNumbers } from '../cases/case-order.ts';
 import type { PlannedCase } from './stages.ts';
 
 export type SweepEvent =
-  | BugFactsEvent
   | StageEvent
   /** `explored` has the options of the system that the seed has drawn. */
   | { readonly type: 'planned'; readonly test: Test; readonly explored: Settings };
@@ -122,14 +122,19 @@ export async function sweep(
 
 /** Saves a baseline that has not passed. */
 async function reportBaseline(
-  setup: SweepSetup,
+  setup: Setup,
   first: FirstRun,
   options: SweepOptions,
   start: number,
   signal: AbortSignal,
 ): Promise<SweepResult> {
   const { request } = first;
-  const again = signal.aborted ? first.run : await saveCase(setup, request, saveOnlyPlan(setup, request), signal);
+  const { plan, system } = planTest({ ...setup, request }, request.seed);
+  const original = { ...seedResult(first.run, []), place: '' };
+  using grace = new GracePeriod(signal, system);
+  const again = signal.aborted
+    ? first.run
+    : await repeatRun(setup, { result: original, request, folder: saveOnlyPlan(setup, request) }, grace);
   // The saved run may pass although the baseline did not. A node program gets a simulated disk only in runs that list
   // its disk calls, and a script has to meet fewer conditions. In that case, report the original baseline.
   const baseline = again.report.outcome.exitCode === 0 ? first.run : again;
@@ -138,12 +143,8 @@ async function reportBaseline(
   // The baseline of a network sweep can expose a bug by itself, so a failed one is worth shrinking.
   if (options.kind !== 'network' || options.shrink === false) return result;
   await using pool = new SeedPool(setup.chosen.reason, availableParallelism());
-  const { plan } = planTest({ ...setup, request }, request.seed);
-  const original = resultToShrink(request, seedResult(first.run, []), baseline);
   const found = { name: 'the first run', result: original, run: baseline, plan, pool };
-  const shrunk = await shrinkFailure(setup, { ...found, budget: 'explore' }, signal);
-  if (shrunk !== null) await reportShrunkCase(setup, shrunk.run, signal);
-  return { ...result, shrunk };
+  return { ...result, shrunk: await shrinkFailure(setup, { ...found, budget: 'explore' }, signal) };
 }
 
 function planSweep(options: SweepRequest, definitions: Definitions, observer: Observer<SweepEvent>) {
@@ -154,7 +155,7 @@ function planSweep(options: SweepRequest, definitions: Definitions, observer: Ob
   const given = buildRequest({ ...options, failOn, timeLimit }, definitions, listReadySystems(catalogue));
   const system = catalogue.systems[given.system];
   const request = { ...given, nodeCount: given.nodeCount ?? system?.nodeCount ?? 3 };
-  const requested: SweepSetup = { request, chosen: simulated(), catalogue, store, keepData, observer, standIn };
+  const requested: Setup = { request, chosen: simulated(), catalogue, store, keepData, observer, standIn };
   requireFolder(store, '--store');
   const explored = options.kind === 'disk' ? drawExplored(requested) : {};
   const setup = { ...requested, request: { ...request, set: { ...request.set, ...explored } } };
@@ -166,10 +167,6 @@ function planSweep(options: SweepRequest, definitions: Definitions, observer: Ob
   if (!capabilitiesOf(test.system).isSupervised)
     throw new UsageError(
       `A disk sweep needs a store or a node program, because ${given.system} has no real files. Use harness explore with --nemesis disk instead.`,
-    );
-  if (test.workload.hasRounds === true && options.kind === 'disk')
-    throw new UsageError(
-      `The workload ${test.workload.name} times its own faults, so it cannot be swept. Choose another --workload, or use harness explore.`,
     );
   if (survivalOf(test) === 'nothing' && options.kind === 'disk')
     throw new UsageError(

@@ -1,4 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import type { NodeId } from '../../core/ids.ts';
+import { readAt } from '../../generators/final-reads.ts';
 import { Journal } from '../history/journal.ts';
 import { findFinalPhase, marksOf, observationsIn } from '../history/marks.ts';
 import { formatSchedule } from '../results/schedule-file.ts';
@@ -7,7 +9,7 @@ import { type FakeBehaviour, FakeCluster } from '../testing/fake-cluster.ts';
 import { fakeTest } from '../testing/fake-test.ts';
 import { drive } from './driver.ts';
 
-async function run({ kind = 'all', isRepeatable = true, behaviour = {}, assumes = {} } = {}) {
+async function run({ kind = 'all', isRepeatable = true, behaviour = {}, assumes = {}, workload = {} } = {}) {
   const base = fakeTest({ timeLimit: 1 });
   const claims = (...args: Parameters<typeof base.system.claims>) =>
     base.system.claims(...args).map((claim) => ({ ...claim, assumes }));
@@ -15,7 +17,7 @@ async function run({ kind = 'all', isRepeatable = true, behaviour = {}, assumes 
     ...base,
     system: { ...base.system, claims },
     plan: { ...base.plan, secondRecovery: kind as 'all' },
-    workload: { ...base.workload, ...(isRepeatable && { hasRepeatableFinal: true as const }) },
+    workload: { ...base.workload, ...(isRepeatable && { hasRepeatableFinal: true as const }), ...workload },
   };
   const [journal, cluster, recorder] = [new Journal(null), new FakeCluster(behaviour), new ScriptRecorder(test.plan)];
   await drive({ test, cluster, journal, recorder, signal: new AbortController().signal });
@@ -64,6 +66,17 @@ describe('a second recovery', () => {
   it('is left out after a finding', async () => {
     const findings = [{ kind: 'exit', node: 'n1', at: 5e8, text: 'n1 exited.' }];
     expect((await run({ behaviour: { findings } })).steps).toBe('final converge end');
+  });
+
+  it('is left out if the final reads have missed an update, which a restart might repair', async () => {
+    const { steps } = await run({ workload: { settlement: () => ({ valid: false, summary: 'one is missing' }) } });
+    expect(steps).toBe('final converge end');
+  });
+
+  it("makes the workload's own calls before each restart, if it has some", async () => {
+    const call = { f: 'write', key: 'own', value: 1 };
+    const { events } = await run({ workload: { beforeRestart: () => readAt([{ node: 'n1' as NodeId, call }]) } });
+    expect(events.filter(({ key, type }) => key === 'own' && type === 'ok')).toHaveLength(2);
   });
 
   it('stops, and leaves the run incomplete, if no write succeeds', async () => {

@@ -175,7 +175,7 @@ export function expand(request: PlanRequest, environment: EnvironmentChoice, cat
     ...readTiming(request, system),
     // Rounds check after every fault that the store serves, so they need no liveness phase.
     liveness: request.liveness === true && workload.hasRounds !== true,
-    ...readSecondRecovery(request, { system, workload }, environment),
+    ...readSecondRecovery(request, system, environment),
     ...readUpgrade(request, selections),
     ...readSimulation(request, system.kind === 'store' && traitsOf(environment.name).simulatesHardware),
     ...readSearchSettings(request),
@@ -234,12 +234,10 @@ function readTiming(request: PlanRequest, system: System): Pick<RunPlan, 'timing
 
 function readSecondRecovery(
   { secondRecovery, script }: PlanRequest,
-  { system, workload }: Pick<Test, 'system' | 'workload'>,
+  system: Test['system'],
   environment: EnvironmentChoice,
 ): Pick<RunPlan, 'secondRecovery'> {
   if (secondRecovery === undefined || script !== undefined) return {};
-  if (workload.hasRounds === true)
-    throw new UsageError(`The workload ${workload.name} restarts the nodes in its rounds. Remove --second-recovery.`);
   if (!faultSupport(system, environment).faults.has('kill'))
     throw new UsageError('--second-recovery restarts the nodes, but harness cannot kill them here. Remove the flag.');
   return { secondRecovery };

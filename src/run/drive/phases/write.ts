@@ -2,6 +2,8 @@
 import { effectsOf } from 'knossos-ts';
 import { nanoseconds, seconds } from '../../../core/time.ts';
 import { failsDiskCalls } from '../../../environments/faults.ts';
+import { finalReadsBound, maxQuietPointTime } from '../../plan/convergence-wait.ts';
+import { workloadPlanOf } from '../../plan/plan.ts';
 import type { EndedOperation } from '../operations.ts';
 import { finalLimit } from '../time-limits.ts';
 import { RunPhase } from './phase.ts';
@@ -15,6 +17,14 @@ export class WritePhase extends RunPhase {
     const { run } = this;
     const { test, operations, recoveryLimit } = run;
     run.oldKeys ??= operations.keys;
+    const calls = test.workload.beforeRestart?.({
+      ...workloadPlanOf(test.plan),
+      convergesWithin: finalReadsBound(test),
+    });
+    if (calls !== undefined) {
+      run.enter('resume', nanoseconds(Math.max(test.plan.timeLimit, 2 * maxQuietPointTime(test) + finalLimit)));
+      return operations.runGenerator(calls, this.go.next);
+    }
     run.enter('resume', nanoseconds(Math.max(finalLimit, recoveryLimit, seconds(wantedWrites / test.plan.rate))));
     // A write to an old key could hide that the next restart loses its value.
     operations.replaceKeys();
@@ -28,7 +38,7 @@ export class WritePhase extends RunPhase {
   }
 
   override ended({ call: { f, key, value: input }, outcome }: EndedOperation): void {
-    if (outcome.type !== 'ok') return;
+    if (outcome.type !== 'ok' || this.run.test.workload.beforeRestart !== undefined) return;
     const { readOnly, refused } = effectsOf({ f, key, input, type: 'ok', output: outcome.value });
     if (!readOnly && !refused && ++this.#writes >= wantedWrites) this.run.operations.stop();
   }

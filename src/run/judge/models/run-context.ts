@@ -25,7 +25,16 @@ export function describeRun(
   };
 }
 
-function toPastFault(test: Test, { begin, begunAt, endedAt, active, proof, healed }: LoggedFault): PastFault {
+/** A fault at a disk call restarts the nodes that it has hit when it is healed, unless it hit their first start. */
+function listRestarted({ begin: { fault }, proof, effects }: LoggedFault): readonly string[] {
+  if (!proof.held) return [];
+  if (fault.kind === 'kill') return fault.nodes;
+  const isAtCall = fault.kind === 'disk' && fault.trouble.type === 'call' && fault.trouble.atStart !== true;
+  return isAtCall ? effects.flatMap(({ kind, node }) => (kind === 'affected-call' ? node : [])) : [];
+}
+
+function toPastFault(test: Test, logged: LoggedFault): PastFault {
+  const { begin, begunAt, endedAt, active, healed } = logged;
   const { fault, nemesis, variant, nodes, targets } = begin;
   return {
     label: `${nemesis} ${renamePrimary(targets, test.system.vocabulary)}`,
@@ -35,7 +44,7 @@ function toPastFault(test: Test, { begin, begunAt, endedAt, active, proof, heale
     begunAt,
     healingAt: active.to,
     endedAt: healed.held ? (endedAt ?? Infinity) : Infinity,
-    restarted: fault.kind === 'kill' && proof.held ? fault.nodes : [],
+    restarted: listRestarted(logged),
     isCovered: fault.kind !== 'corrupt' && !exceedsSurvival(test, [fault]),
     mayDelay: fault.kind === 'clock' || failsDiskCalls(fault),
   };

@@ -1,0 +1,80 @@
+/** Gives the saved run of a case its report for the store's maintainers. */
+import type { CallProblem } from '../../core/observed/disk-calls.ts';
+import { messageOf } from '../../core/errors.ts';
+import type { Environment } from '../../environments/environment.ts';
+import type { TimedCall } from '../../report/bug-facts.ts';
+import type { FinishedRun } from '../../run/finish.ts';
+import { resolve } from '../../run/plan/expand.ts';
+import type { RunPlan, Test } from '../../run/plan/plan.ts';
+import { listFaults } from '../../run/plan/scheduled-faults.ts';
+import { readStoredPlan } from '../../run/results/stored-plan.ts';
+import { run as runOnce } from '../../run/run.ts';
+import { note } from '../events.ts';
+import { GracePeriod } from '../grace-period.ts';
+import { type Setup, unsavedRun } from '../run-test.ts';
+import { collectDiskFacts, collectNetworkFacts } from './bug-facts.ts';
+import { listening } from './listing.ts';
+
+/**
+ * Calls `runIn` with an environment that records the disk calls, and then writes the report. `plan` is asked again after
+ * the run, because the workload of a store may be known only once its client has been loaded.
+ */
+export async function withBugReport(
+  setup: Setup,
+  plan: () => Test,
+  environment: Environment,
+  runIn: (environment: Environment) => Promise<FinishedRun>,
+): Promise<FinishedRun> {
+  const calls: TimedCall[] = [];
+  // To explain a failure, harness simulates the run a second time, in a deployment without a directory. Ignore that
+  // deployment, or each disk call would be listed twice.
+  const run = await runIn(
+    listCallProblems(plan().plan).length > 0
+      ? listening(environment, ({ directory }) => (directory === null ? {} : { onCall: (call) => calls.push(call) }))
+      : environment,
+  );
+  await writeBugReport(setup, run, plan, async () => calls);
+  return run;
+}
+
+/**
+ * Writes a bug report for a shrunk run, which is short enough to list all its writes. Shrinking does not record disk
+ * calls, so a run with a disk fault is simulated once more.
+ */
+export async function reportShrunkCase(setup: Setup, shrunk: FinishedRun, signal: AbortSignal): Promise<void> {
+  const { folder } = shrunk;
+  if (folder === null || signal.aborted) return;
+  const readTest = (): Test => resolve(readStoredPlan(folder.path).plan, setup.catalogue);
+  await writeBugReport(setup, shrunk, readTest, async (test) => {
+    using grace = new GracePeriod(signal, test.system);
+    const calls: TimedCall[] = [];
+    const environment = listening(grace.abandoning, () => ({ onCall: (call) => calls.push(call) }));
+    await runOnce({ ...unsavedRun, test, environment, signal: new AbortController().signal });
+    return calls;
+  });
+}
+
+/**
+ * Collects the facts for a run's bug report, and passes them to the observer. An error only produces a warning, because
+ * the saved run is a valid result without its bug report.
+ */
+async function writeBugReport(
+  { observer }: Setup,
+  run: FinishedRun,
+  getTest: () => Test,
+  listCalls: (test: Test) => Promise<readonly TimedCall[]>,
+): Promise<void> {
+  try {
+    const test = getTest();
+    const [problem] = listCallProblems(test.plan);
+    const facts = await (problem === undefined
+      ? collectNetworkFacts(test, run)
+      : collectDiskFacts(test, run, problem, await listCalls(test)));
+    if (facts && run.folder) observer.emit({ type: 'bug-facts-collected', facts, folder: run.folder });
+  } catch (error) {
+    note(observer, `The bug report could not be written. ${messageOf(error)}`);
+  }
+}
+
+const listCallProblems = (plan: RunPlan): readonly CallProblem[] =>
+  listFaults(plan).flatMap((fault) => (fault.kind === 'disk' && fault.trouble.type === 'call' ? fault.trouble : []));

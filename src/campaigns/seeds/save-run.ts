@@ -1,0 +1,94 @@
+/**
+ * Saves the run of one seed or case of a batch. A batch writes no results while it runs, so a run is saved by repeating
+ * it, unless its first run was recorded.
+ */
+import { HarnessError, Interruption, messageOf } from '../../core/errors.ts';
+import type { FinishedRun } from '../../run/finish.ts';
+import type { PlanRequest } from '../../run/plan/expand.ts';
+import type { RunFolder } from '../../run/results/run-folders.ts';
+import { savePlan } from '../../run/run-files.ts';
+import { withBugReport } from '../cases/bug-report.ts';
+import { scheduleIn } from '../cases/baseline.ts';
+import type { RunRole } from '../events.ts';
+import type { GracePeriod } from '../grace-period.ts';
+import { type Setup, planTest, runTest, saveSymptoms, savingSettings } from '../run-test.ts';
+import { type SeedResult, isFailing, isRunaway } from '../seed-result.ts';
+import type { FirstRuns } from './first-runs.ts';
+
+export interface SavedSeed {
+  /** The result of the seed's first run, on which the verdict is based. */
+  readonly result: SeedResult;
+  /** Null if the seed could not be rerun. */
+  readonly run: FinishedRun | null;
+  /** Why the run folder is missing or incomplete; null if it is complete. */
+  readonly error: string | null;
+  /** Set if `run` is the seed's first run, so that the failure has not been repeated. */
+  readonly isFirstRun?: true;
+  /** Set if the rerun was interrupted or failed. The folder has the plan of the run, but no report. */
+  readonly unfinished?: RunFolder;
+}
+
+export interface RunToSave {
+  readonly result: SeedResult;
+  readonly request: PlanRequest;
+  /** The folder from `saveOnlyPlan`. Undefined if that could not be written. */
+  readonly folder: RunFolder | undefined;
+  readonly role?: RunRole;
+  readonly firstRuns?: FirstRuns | undefined;
+}
+
+/** Writes the plan into a new folder at once, so that the run can be replayed even if the command is killed. */
+export const saveOnlyPlan = (setup: Setup, request: PlanRequest): RunFolder =>
+  savePlan(setup.store, { ...savingSettings(setup), test: planTest({ ...setup, request }, request.seed) });
+
+/** Never rejects. An error is returned with the result, so that it does not keep other runs from being saved. */
+export async function saveRun(setup: Setup, one: RunToSave, grace: GracePeriod): Promise<SavedSeed> {
+  const { result, folder, firstRuns, role = 'seed' } = one;
+  try {
+    const recorded = folder && firstRuns?.moveInto(folder, result.seed);
+    if (recorded == null) {
+      const run = await repeatRun(setup, one, grace);
+      return { result, run, error: run.saveError };
+    }
+    await setup.observer.writeReports(saveSymptoms(setup, recorded), role);
+    return { result, run: recorded, error: recorded.saveError, isFirstRun: true };
+  } catch (error) {
+    const text = error instanceof Interruption ? null : messageOf(error);
+    return { result, run: null, error: text, ...(folder && { unfinished: folder }) };
+  }
+}
+
+/** Runs the request again in `folder`, and writes its reports. A case also gets a report for the store's maintainers. */
+export async function repeatRun(
+  setup: Setup,
+  { result, request, folder, role = 'seed' }: RunToSave,
+  grace: GracePeriod,
+): Promise<FinishedRun> {
+  if (grace.isOver) throw new Interruption('The run was interrupted.');
+  const isCase = result.place !== undefined;
+  const own = { ...setup, folder, request: isCase && folder ? scheduleIn(request, folder.path) : request };
+  const plan = () => planTest(own, request.seed);
+  const runIn = async (environment: Setup['chosen']['environment']): Promise<FinishedRun> => {
+    // The run gets no signal, because a partial run would have a different verdict.
+    const run = await runTest({ ...own, chosen: { ...own.chosen, environment } }, plan(), new AbortController().signal);
+    if (isCase) saveSymptoms(setup, run, result.symptoms);
+    await setup.observer.writeReports(run, role);
+    return run;
+  };
+  return await (isCase ? withBugReport(setup, plan, grace.abandoning, runIn) : runIn(grace.abandoning));
+}
+
+/**
+ * Throws if a failed seed does not fail when it is rerun. There are two possible causes: the shortcuts in
+ * shortcuts.ts caused the failure, or only the first run exceeded a resource limit.
+ */
+export function requireSameFailure(result: SeedResult, rerunExitCode: number | undefined): void {
+  if (isRunaway(result) && (rerunExitCode ?? 1) !== 1)
+    throw new HarnessError(
+      `Seed ${result.seed} exceeded a limit on CPU time or memory, but not when it was rerun, so the failure is not confirmed. ${result.reasons[0]}`,
+    );
+  if (result.trace?.hash !== '' || !isFailing(result) || rerunExitCode !== 0) return;
+  throw new HarnessError(
+    `Seed ${result.seed} failed, but passed when it was rerun with serialized messages, so the failure is not confirmed. Run it with --check-determinism 1. If that passes, this is a bug in harness.`,
+  );
+}
