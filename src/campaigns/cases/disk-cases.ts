@@ -231,10 +231,11 @@ function planCase(
     { ...fault, targets: `${fault.targets}: ${describeCallProblem(problem)}` },
   ];
   // If the fault starts early, keep the clients running after the restart, because a run is conclusive only if it has
-  // operations outside its faults.
+  // operations outside its faults. Do so after a hang too, because a replica may acknowledge a few writes before it finds
+  // that it cannot follow, and those would satisfy the check of progress.
   // A fault in the baseline's recovery causes another one, which the run must wait for and then outlast as well.
   const extra = latest.at > killedAt ? outlast(pace, 3) : 0;
-  const end = extra + (from < pause ? until + pace.recovery + pause : until);
+  const end = extra + (from < pause || isHang ? until + pace.recovery + pause : until);
   const secondRecovery: PlanRequest['secondRecovery'] = isCrashEffect(effect.effect)
     ? 'all'
     : effect.effect === 'short' || hasRounds
