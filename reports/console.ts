@@ -41,6 +41,7 @@ import {
   describeBugDefaults,
   describeDelta,
   describeLeaderChanges,
+  describeProperties,
   describeSettings,
   formatAvailability,
   formatRequirement,
@@ -100,6 +101,7 @@ const maxIncidentText = 900;
 
 const verbatimRows: ReadonlySet<string> = new Set([
   'output',
+  'details',
   'errors',
   'by fault',
   'request',
@@ -143,7 +145,7 @@ export function explanationRows(run: RunReport, maxLines: number): readonly Row[
           [cause?.label ?? '', optionalLine(cause?.text)],
           ['extent', extent],
           ['lost', optionalLine(describeTotalLoss(run))],
-          ['output', excerptOutput(run, maxLines - (cause === null ? 1 : 2))],
+          [nameOutput(run), excerptOutput(run, maxLines - (cause === null ? 1 : 2))],
           ['hint', optionalLine(first.likelyCause).map((hint) => `${hint} (not verified)`)],
           ['cause', cause?.label === 'cause' ? [] : optionalLine(first.cause)],
           notes,
@@ -217,6 +219,7 @@ function excerptOutput(run: RunReport, maxLines: number): readonly string[] {
 const passRows = (run: RunReport, paint: Paint): readonly Row[] => [
   ['tested', [describeTested(run, paint)]],
   ['figures', run.plan.workload === 'commands' ? figureLines(run) : []],
+  ['assertions', optionalLine(describeProperties(run))],
   ['settings', optionalLine(describeSettings(run))],
   ['lost', optionalLine(describeTotalLoss(run)).map((loss) => `${loss}; no enforced claim forbids this loss`)],
   ['outage', outageLines(run)],
@@ -297,6 +300,7 @@ function detailRows(run: RunReport, paint: Paint): readonly Row[] {
     ['replicas', replicaLines(run)],
     ['ring', optionalLine(run.brokenRing?.summary)],
     ['figures', figureLines(run)],
+    ['assertions', optionalLine(describeProperties(run))],
     ['commands', commandLines(run)],
     ['operations', operationLines(run)],
     ['errors', errorLines(run)],
@@ -315,7 +319,7 @@ function detailRows(run: RunReport, paint: Paint): readonly Row[] {
     ['lost', [...optionalLine(describeTotalLoss(run)), ...lostWriteLines(findLoss(run) ?? {}, 2).slice(1)]],
     ['outage', outageLines(run)],
     ['clocks', clockLines(run)],
-    ['output', outputLines(run)],
+    [nameOutput(run), outputLines(run)],
     ['stacks', stackLines(run)],
     ...requestRows(run),
     ['key step', cause?.label === 'key step' ? optionalLine(cause.text) : []],
@@ -582,11 +586,14 @@ function coverageLines(run: RunReport, paint: Paint): readonly string[] {
   return [`${unmet.length} of ${pluralize(coverage.length, 'requirement')} not met`, ...lines];
 }
 
+const nameOutput = ({ findings: [first] }: RunReport): string => (first?.kind === 'assertion' ? 'details' : 'output');
+
 const maxOutputLines = 20;
 
-/** Returns the output that the first finding quotes: the offending line of a program, or the end of a node's log. */
+/** Returns the output that the first finding quotes: the offending line of a program, the end of a node's log, or
+ * the details of an assertion. */
 export function outputLines({ findings: [first] }: RunReport): readonly string[] {
-  if (first === undefined || !['protocol', 'exit', 'no-restart'].includes(first.kind)) return [];
+  if (first === undefined || !['protocol', 'exit', 'no-restart', 'assertion'].includes(first.kind)) return [];
   const quoted = first.text
     .split('\n')
     .slice(1)

@@ -1,7 +1,7 @@
 /** Merges node logs with the faults and the failure of a run, for the page and for `harness logs`. */
 import type { Incident, LogLine } from '../src/report/incident.ts';
 import type { FaultReport } from '../src/report/run-report.ts';
-import { faultName, formatOperation } from './wording.ts';
+import { describeCrash, faultName, formatOperation } from './wording.ts';
 
 export type LogEntry =
   | (LogLine & { readonly kind: 'line' })
@@ -35,7 +35,8 @@ function faultEntries(fault: FaultReport): readonly LogEntry[] {
 }
 
 function labelFailure({ evidence, nodes, anomaly }: Incident): string {
-  if (evidence.kind === 'crash') return nodes[0] === undefined ? (anomaly ?? 'crash') : `${nodes[0]} crashed`;
+  if (evidence.kind === 'crash')
+    return nodes[0] === undefined ? (anomaly ?? 'crash') : `${nodes[0]} ${describeCrash(evidence)}`;
   if (evidence.kind === 'progress') return 'still no progress';
   if (evidence.kind === 'replicas') return `${nodes.join(', ')} diverged from the other replicas`;
   const operation = evidence.operations.find(({ id }) => id === evidence.impossible);

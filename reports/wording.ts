@@ -4,6 +4,7 @@ import { formatDuration } from '../src/core/time-format.ts';
 import { serviceLabel } from '../src/core/ids.ts';
 import { capitalize, formatCount, formatPercentFloor, pluralize } from '../src/core/format.ts';
 import { unmarkNumbers } from '../src/core/json.ts';
+import { listUnreached } from '../src/core/observed/assertions.ts';
 import type {
   DeltaReport,
   FaultReport,
@@ -163,3 +164,14 @@ export const describeSettings = ({ settings }: RunReport): string | undefined =>
  */
 export const describeLeaderChanges = ({ leaderChanges, faults }: RunReport): string =>
   leaderChanges === null || leaderChanges + faults.length === 0 ? '' : pluralize(leaderChanges, 'leader change');
+
+/** Returns the words that follow the name of the node in a label. */
+export const describeCrash = ({ assertion }: { readonly assertion?: string }): string =>
+  assertion === undefined ? 'crashed' : 'failed an assertion';
+
+/** Counts the program's own assertions that the run has reached, and those that it should have. Undefined if it has none. */
+export function describeProperties({ properties }: Pick<RunReport, 'properties'>): string | undefined {
+  if (properties === undefined) return undefined;
+  const reached = properties.filter(({ seeds }) => seeds > 0).length;
+  return `${formatCount(reached)} reached, ${formatCount(listUnreached(properties).length)} unreached`;
+}

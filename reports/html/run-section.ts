@@ -19,6 +19,7 @@ import { type Content, type Markup, html } from './markup.ts';
 import { type Tone, mark } from './marks.ts';
 import { modelsFold } from './models.ts';
 import { isInFolder } from './paths.ts';
+import { propertiesFold } from './properties.ts';
 import { shrinkageNote } from './shrinkage.ts';
 
 export function runSection(run: RunReport): Markup {
@@ -39,7 +40,7 @@ export function runSection(run: RunReport): Markup {
     <div class="card folds">
       ${fold('Figures', `${pluralize(run.counts.operations, 'operation')}, seed ${run.plan.seed}, ${formatDate(run.startedAt)}`, facts(run))}
       ${warningsFold(warnings)} ${faultsFolds(run)} ${versionsFold(run)} ${modelsFold(run)} ${coverageFold(run)}
-      ${errorsFold(run)} ${filesFold(run.files.slice(0, maxFiles))}
+      ${propertiesFold(run)} ${errorsFold(run)} ${filesFold(run.files.slice(0, maxFiles))}
     </div>
   </section>`;
 }

@@ -5,7 +5,7 @@ import type { Incident } from '../../src/report/incident.ts';
 import type { RunReport } from '../../src/report/run-report.ts';
 import { getIncidents } from '../incidents.ts';
 import type { RunOperations } from '../operations/run-operations.ts';
-import { clip, formatKey } from '../wording.ts';
+import { clip, describeCrash, formatKey } from '../wording.ts';
 
 export interface TimeSpan {
   readonly from: number;
@@ -81,7 +81,7 @@ function incidentLabel({ evidence, keys, keyCount, nodes }: Incident): string {
   const [key = null] = keys;
   const where = keyCount === 1 ? `key ${formatKey(key, 20)}` : pluralize(keyCount, 'key');
   const who = clip(printable(nodes.slice(0, 3).join(', ')), 30);
-  if (evidence.kind === 'crash') return `${who} crashed`;
+  if (evidence.kind === 'crash') return `${who} ${describeCrash(evidence)}`;
   if (evidence.kind === 'progress') return 'no progress';
   if (evidence.kind === 'replicas') return `${where} diverged`;
   return keyCount === 0 ? 'impossible' : where;

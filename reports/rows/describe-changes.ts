@@ -1,9 +1,10 @@
 /** Describes how a run differs from earlier runs of its plan. */
 import { printable } from 'knossos-ts';
 import { formatDuration } from '../../src/core/time-format.ts';
-import { formatCount, formatPercent } from '../../src/core/format.ts';
+import { formatCount, formatPercent, pluralize } from '../../src/core/format.ts';
 import type { Change, VerdictChange } from '../../src/report/changes.ts';
 import type { Drift } from '../../src/report/drift.ts';
+import type { LostReach } from '../../src/report/lost-reach.ts';
 import type { Surge } from '../../src/report/surges.ts';
 import { formatDate } from '../wording.ts';
 
@@ -33,8 +34,29 @@ export function describeSurge({ name, now, before }: Surge): string {
   return `failures like ${printable(name)} are much more frequent: ${rate}, up from ${usual}`;
 }
 
+const maxLostShown = 5;
+
+function describeLostReach(lost: readonly LostReach[]): readonly string[] {
+  const shown = lost
+    .slice(0, maxLostShown)
+    .map(
+      ({ id, before: { count, total } }) =>
+        `"${printable(id)}" is no longer reached, down from ${formatCount(count)} of ${pluralize(total, 'seed')}`,
+    );
+  const rest = lost.length - shown.length;
+  return rest === 0
+    ? shown
+    : [...shown, `${pluralize(rest, 'more assertion is', 'more assertions are')} no longer reached`];
+}
+
+/** Describes the changes that matter whether or not the row has passed. */
+export const describeWarnings = ({ surges, lostReach = [] }: Change): readonly string[] => [
+  ...surges.map(describeSurge),
+  ...describeLostReach(lostReach),
+];
+
 /** Describes the notable changes of a row, starting with its verdict. */
-export const describeChanges = ({ verdict, surges, drifts }: Change): readonly string[] =>
-  [describeVerdictChange(verdict), ...surges.map(describeSurge), ...drifts.map(describeDrift)].filter(
+export const describeChanges = (change: Change): readonly string[] =>
+  [describeVerdictChange(change.verdict), ...describeWarnings(change), ...change.drifts.map(describeDrift)].filter(
     (text) => text !== '',
   );

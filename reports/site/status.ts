@@ -1,7 +1,7 @@
 /** The summary at the top of the index page: the current status of every plan. */
 import { pluralize } from '../../src/core/format.ts';
 import { hasNewFailure } from '../../src/report/known-failures.ts';
-import { describeChanges } from '../rows/describe-changes.ts';
+import { describeChanges, describeWarnings } from '../rows/describe-changes.ts';
 import { formatSentence } from '../rows/brief.ts';
 import { listNotRun } from '../rows/gaps.ts';
 import { type Content, type Markup, html } from '../html/markup.ts';
@@ -41,7 +41,7 @@ function urgency({ tone, change, row }: ListedRow): number | null {
   const isNew = change.verdict.kind === 'new';
   if (row.exitCode === 1 && row.bug === null) return hasNewFailure(row) ? Number(!isNew) : 2;
   if (tone === 'open') return isNew ? 3 : 4;
-  if (change.surges.length > 0) return 5;
+  if (describeWarnings(change).length > 0) return 5;
   // A passing entry has a sentence if it is still open.
   if (change.verdict.kind === 'recovered' || (row.entry !== undefined && hasPassed(row) && row.sentence !== null))
     return 6;
@@ -211,5 +211,5 @@ function notableItem(one: ListedRow, before: ListedRow | undefined, hasSameTitle
 }
 
 const drifts = ({ change }: ListedRow): Content =>
-  change.drifts.length + change.surges.length > 0 &&
+  change.drifts.length + describeWarnings(change).length > 0 &&
   html`<p>${describeChanges({ ...change, verdict: { kind: 'same' } }).join('; ')}</p>`;

@@ -8,7 +8,7 @@ import type { Bytes, Optional, Path, Seconds } from '../core/options/option-valu
 import type { Settings } from '../core/options/settings.ts';
 import type { Shard } from '../report/run-summary.ts';
 import type { Timing } from '../protocol/store-timing.ts';
-import type { FailOn, NetworkFailOn } from '../report/notices.ts';
+import type { FailOn, NetworkFailOn, SearchFailOn } from '../report/notices.ts';
 
 export interface PatternSettings {
   readonly name: string | undefined;
@@ -44,7 +44,7 @@ export type RunOptions = StoreOption &
     set: Settings;
     /** The planted bug to enable. */
     bug: string;
-    /** In simulation, false disables the protocol's own assertions. */
+    /** With false, the system's own assertions are ignored. For a protocol, that works only in simulation. */
     assertions: boolean;
     /** The consistency model to check in place of the system's own claim. */
     claim: string;
@@ -155,8 +155,10 @@ export type TestOptions = RunOptions &
     logNetRecv: boolean;
   }>;
 
-export type ExploreOptions = RunOptions &
+export type ExploreOptions = Omit<RunOptions, 'failOn'> &
   Optional<{
+    /** As for a single run. With `unreached`, the search is inconclusive unless its seeds reach every assertion. */
+    failOn: readonly SearchFailOn[];
     /** The mix of fault patterns. Default: `deep`. */
     search: 'deep' | 'focused' | 'mixed' | 'bursts' | 'classic';
     /** How long to start new seeds. */
@@ -184,8 +186,7 @@ type NotInSweeps =
   | 'stallTime'
   | 'upgradeFrom'
   | 'seeds'
-  | 'bug'
-  | 'assertions';
+  | 'bug';
 
 type CommonSweepOptions = Omit<RunOptions, NotInSweeps> &
   Optional<{

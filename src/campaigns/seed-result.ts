@@ -51,6 +51,7 @@ export interface SeedResult {
   readonly excuses?: RunReport['excuses'];
   readonly checks?: RunReport['checks'];
   readonly commandTally?: RunReport['commandTally'];
+  readonly properties?: RunReport['properties'];
   /** The seconds from the start of the main phase to the first warning that a committed entry was lost, if any. */
   readonly lostCommitAfter?: number;
   /** Set if the replicas of a store still differed at the end of the run. */
@@ -182,6 +183,7 @@ export function seedResult(
     ...(report.excuses && { excuses: report.excuses }),
     ...(report.checks && { checks: report.checks }),
     ...(report.commandTally && { commandTally: report.commandTally }),
+    ...(report.properties && { properties: report.properties }),
     ...findLostCommit(report, history),
     ...(report.differingReplicas && { hasDifferingReplicas: true }),
     ...(atCall && {

@@ -144,6 +144,8 @@ export interface Deployment {
   readonly quickChecks?: boolean;
   /** See `RunPlan.pollsSparingly`. */
   readonly pollsSparingly?: true | undefined;
+  /** See `RunPlan.collectsAssertions`. Ignored for nodes that harness does not start itself, such as pods. */
+  readonly collectsAssertions?: true | undefined;
   /** See `RunPlan.revision`. */
   readonly revision?: 2 | undefined;
   /** Decides what a simulated power loss keeps. Default: `ext4`. */

@@ -8,7 +8,7 @@ export interface ProgramLaunch {
   readonly args: readonly string[];
   /** The working directory. It is empty at first, and keeps its files when the node restarts. */
   readonly directory: string;
-  /** Further environment variables. Only a supervised program gets them. */
+  /** Further environment variables. */
   readonly variables?: { readonly [name: string]: string };
   /** Whether the program runs in an image. It then gets only `variables`, and `path` is looked up in their PATH. */
   readonly isInImage?: boolean;
@@ -27,6 +27,8 @@ export interface ProgramLaunch {
    * ...".
    */
   readonly onRefusal?: (call: string) => void;
+  /** If set, a supervised program is told where to write its assertions, and this function receives them. */
+  readonly onAssertions?: ((bytes: Buffer) => void) | undefined;
   /** Answers whether a thread stalls before it logs or syncs. See `native/session/stalls.c`. Default: none does. */
   readonly shouldStall?: ((question: Buffer) => boolean) | undefined;
   /** Only for a supervised program. */

@@ -14,6 +14,7 @@ import type { RunReport } from '../report/run-report.ts';
 import type { ShrunkSummary } from '../report/run-summary.ts';
 import type { FinishedRun } from '../run/finish.ts';
 import { withoutDrawnAdvice } from '../campaigns/explore/drawn-advice.ts';
+import { listReachRows } from './reach-text.ts';
 
 const maxReasons = 5;
 const maxSymptoms = 20;
@@ -50,9 +51,13 @@ export function formatBatch(report: BatchReport, seconds: number, nemesis: strin
         field('faults', faults.length === 0 ? `none (--nemesis ${nemesis})` : `confirmed: ${faults.join(', ')}`),
       ],
     }),
+    ...formatReach(report, false),
     ...(saved?.folder == null ? [] : [field('saved', `seed ${saved.report.plan.seed}: ${saved.folder.path}`)]),
   ].join('\n');
 }
+
+const formatReach = ({ properties = [] }: BatchReport, verbose: boolean): readonly string[] =>
+  listReachRows(properties, verbose).map(([label, lines]) => field(label, lines.join('\n')));
 
 /** The first lines of an exploration's result. They do not depend on saved runs, so they can be printed at once. */
 export function formatVerdict({ outcome, failures }: Pick<Exploration, 'outcome' | 'failures'>): string {
@@ -138,6 +143,8 @@ export function formatDetails(details: ExplorationDetails): string {
     ...(hidden > 0 ? ['', `${pluralize(hidden, 'more seed')} failed. Add --json to list all failures.`] : []),
     ...(failures.length === 0 ? [] : describeKnown(exploration.outcome.known)),
     ...(verbose || failures.length > 1 ? [''] : []),
+    // A search that has ended at its only failure had little chance to reach anything.
+    ...(verbose || failures.length !== 1 || (ran === requested && ran > 1) ? formatReach(exploration, verbose) : []),
     ...(verbose
       ? formatExplorationStatistics(details)
       : isShrunkOnly

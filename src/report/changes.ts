@@ -1,6 +1,7 @@
 /** Compares each run with earlier runs of the same plan, and reports changed verdicts and unusual metrics. */
 import { type Drift, findDrifts } from './drift.ts';
 import { symptomKey } from './failure-symptom.ts';
+import { type LostReach, findLostReach } from './lost-reach.ts';
 import type { CommandRecord, RunSummary } from './run-summary.ts';
 import { type Surge, findSurges } from './surges.ts';
 
@@ -12,6 +13,8 @@ export interface Change {
   readonly drifts: readonly Drift[];
   /** The entries whose failures have become much more frequent. */
   readonly surges: readonly Surge[];
+  /** The properties that the seeds no longer reach. */
+  readonly lostReach?: readonly LostReach[];
 }
 
 export type VerdictChange =
@@ -107,6 +110,7 @@ const compareRow = (row: RunSummary, name: string, line: Series | undefined): Ch
   verdict: compareVerdict(row, line),
   drifts: findDrifts(row, line?.recent ?? []),
   surges: findSurges(row, line?.recent ?? []),
+  lostReach: findLostReach(row, line?.recent ?? []),
 });
 
 /** Returns the keys of the results that made the exit code nonzero. Older records have no symptoms. */

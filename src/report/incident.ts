@@ -197,8 +197,11 @@ export type Evidence =
       /** The acknowledged write that disappeared, if there is one. */
       readonly lost: Operation | null;
     }
-  /** A node or a store's client crashed. `line` is the location in the system's source code, if known. */
-  | { readonly kind: 'crash'; readonly text: string; readonly line: string | null }
+  /**
+   * A node or a store's client crashed. If `assertion` is set, a node has only reported that the assertion with this id
+   * has failed. `line` is the location in the system's source code, if known.
+   */
+  | { readonly kind: 'crash'; readonly text: string; readonly line: string | null; readonly assertion?: string }
   /** No operation succeeded, although some should have. */
   | { readonly kind: 'progress'; readonly text: string };
 

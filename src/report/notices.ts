@@ -32,6 +32,8 @@ export interface Evidence {
   readonly observations: readonly Observation[];
   /** The exits that `judgeExit` has excused. */
   readonly exits: Sightings;
+  /** The failed assertions that `judgeAssertion` has excused. */
+  readonly assertions?: Sightings | undefined;
   /** The nodes that did not start again, and were allowed to stay down. */
   readonly down: Sightings;
   readonly warnings: readonly (Sighting & Pick<NodeWarning, 'isFromStatus'>)[];
@@ -61,7 +63,7 @@ interface NoticeRow {
   readonly advice?: string;
   /** Set if the summary of a run shows the notice in a place of its own. Otherwise it becomes a note under the verdict. */
   readonly hasOwnPlace?: true;
-  /** Finds the notice in a run. A note shows the first three sightings. Absent if only a network sweep can have it. */
+  /** Finds the notice in a run. A note shows the first three sightings. Absent if only a sweep or a search can have it. */
   readonly find?: (run: Evidence) => Sightings;
   /** Whether a case of a sweep has the notice. If this is set, the sweep does not pass `failOn` on to its runs. */
   readonly isInCase?: (one: SweptCase) => boolean;
@@ -96,6 +98,17 @@ const table = {
     hasOwnPlace: true,
     find: (run: Evidence): Sightings => run.exits,
     isInCase: (one: SweptCase): boolean => one.outcome === 'crashed',
+  },
+  assertion: {
+    effect: 'excused',
+    event: 'a failed assertion that a fault may explain',
+    advice: 'To fail on it, add --fail-on crash.',
+    find: (run: Evidence): Sightings => run.assertions ?? [],
+  },
+  'unread-assertions': {
+    effect: 'excused',
+    event: 'assertions that harness could not read',
+    find: (run: Evidence): Sightings => observed(run, 'unread-assertions'),
   },
   'clock-delay': {
     effect: 'excused',
@@ -149,6 +162,11 @@ const table = {
     failOn: 'unread',
     advice: 'To exit with 2 whenever a connection is unread, add --fail-on unread.',
   },
+  unreached: {
+    effect: 'limit',
+    event: 'an assertion that no seed has reached, which gives exit code 2',
+    failOn: 'unreached',
+  },
   'half-open': {
     effect: 'limit',
     event: 'a half-open connection between nodes that made no progress',
@@ -178,16 +196,18 @@ type NoticeKind = keyof Table;
 /** The kinds whose rows have these fields. */
 type KindWith<Fields> = { [Kind in NoticeKind]: Table[Kind] extends Fields ? Kind : never }[NoticeKind];
 
-/** The values of `--fail-on`. A network sweep has more of them than a run. */
+/** The values of `--fail-on`. A search and a network sweep have more of them than a run. */
 export type FailOn = Table[KindWith<{ failOn: string; find: unknown }>]['failOn'];
-export type NetworkFailOn = Table[KindWith<{ failOn: string }>]['failOn'];
+export type SearchFailOn = FailOn | 'unreached';
+export type NetworkFailOn = Exclude<AnyFailOn, 'unreached'>;
+type AnyFailOn = Table[KindWith<{ failOn: string }>]['failOn'];
 
-export const noticeKinds: Readonly<Record<NoticeKind, NoticeRow & { readonly failOn?: NetworkFailOn }>> = table;
+export const noticeKinds: Readonly<Record<NoticeKind, NoticeRow & { readonly failOn?: AnyFailOn }>> = table;
 
-/** Returns the values of `--fail-on` whose rows pass the test. */
+/** Returns the values of `--fail-on` that a network sweep has, and whose rows pass the test. */
 export const listFailOn = (test: (row: NoticeRow) => boolean): readonly NetworkFailOn[] =>
   Object.values(noticeKinds)
-    .flatMap((row) => (test(row) ? (row.failOn ?? []) : []))
+    .flatMap((row) => (test(row) && row.failOn !== 'unreached' ? (row.failOn ?? []) : []))
     .toSorted();
 
 export const failOnChoices = listFailOn(({ find }) => find !== undefined) as readonly FailOn[];

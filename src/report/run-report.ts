@@ -13,6 +13,7 @@ import type {
   Value,
   ViolationKind,
 } from 'knossos-ts';
+import type { Property } from '../core/observed/assertions.ts';
 import type { NodeExit } from '../core/observed/exits.ts';
 import type { CommandTally } from '../core/command-tally.ts';
 import type { CommandSteps } from '../core/store-commands.ts';
@@ -164,6 +165,8 @@ export interface RunReport {
   readonly counters?: { readonly [name: string]: number };
   /** Sentences from the system that interpret its counters. */
   readonly figures?: readonly string[];
+  /** The assertions that a store or a node program has declared or evaluated. Missing if there are none. */
+  readonly properties?: readonly Property[];
   /** Set for a short script of the workload `commands`. */
   readonly commandSteps?: CommandSteps;
   /** Set for the workload `commands`. */
@@ -590,6 +593,8 @@ export interface FindingReport {
   readonly text: string;
   /** How the node has ended, if the finding is about a crash or an exit. Missing in older reports. */
   readonly exit?: NodeExit | undefined;
+  /** Set if a store or a node program has reported the failure of one of its own assertions. */
+  readonly assertion?: Pick<Property, 'id' | 'position'>;
   /** For a stall or a store's diverged replicas, the nodes that made no progress. Missing in older reports. */
   readonly nodes?: readonly string[];
   /**

@@ -2,6 +2,7 @@
  * A one-row summary of a run, used in matrix tables, CI output and the index of the results folder. A row may also
  * cover many seeds of one plan. Each command saves its rows as a record in the results folder.
  */
+import type { Property } from '../core/observed/assertions.ts';
 import type { FailureSymptom } from './failure-symptom.ts';
 import type { KnownFailures } from './known-failures.ts';
 import type { RunOutcome } from './run-report.ts';
@@ -79,6 +80,8 @@ export interface RunSummary {
    * unshrunk run.
    */
   readonly shrunk?: ShrunkSummary | undefined;
+  /** For several seeds: the program's own assertions, and how many seeds reached each. Missing if there are none. */
+  readonly properties?: readonly Property[] | undefined;
   /** The strongest models that held. */
   readonly holds: readonly string[];
   readonly figures: Figures;

@@ -102,6 +102,19 @@ const cases: Record<Excuse['kind'], Case> = {
     },
   },
   crash: observing({ kind: 'exit', node: n3, at: instant(0), text: 'n3 exited.', exit: panic }),
+  assertion: {
+    ...observing({
+      kind: 'failed-assertion',
+      node: n3,
+      at: seconds(2),
+      id: 'sorted',
+      message: 'sorted',
+      type: 'always',
+    }),
+    system: { survives: () => 'nothing' },
+    fault: kill('n3'),
+  },
+  'unread-assertions': observing({ kind: 'unread-assertions', node: n3, because: 'unfinished-line' }),
   status: {
     behaviour: {
       inspect: (node, now) => ({

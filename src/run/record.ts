@@ -57,6 +57,7 @@ function toDeployment(planned: Test, directory: string | null, choices: Choices 
     upgradeFrom: plan.upgradeFrom,
     prepared: plan.prepared,
     pollsSparingly: plan.pollsSparingly,
+    collectsAssertions: plan.collectsAssertions,
     revision: plan.revision,
     fileSystem: plan.fileSystem,
     clockOffsets: boundedClocks(planned)?.offsets,

@@ -9,7 +9,8 @@ import { pluralize } from '../../../src/core/format.ts';
 import type { Incident, Interval } from '../../../src/report/incident.ts';
 import type { RunReport } from '../../../src/report/run-report.ts';
 import { getIncidentFaults, isNeeded } from '../../incidents.ts';
-import { clip } from '../../wording.ts';
+import { capitalize } from '../../../src/core/format.ts';
+import { clip, describeCrash } from '../../wording.ts';
 import { functionClass } from '../marks.ts';
 import { faultBands, laneName, nodeLanes, addFinalValues, findWrites } from './node-lanes.ts';
 import { type DrawnEvidence, buildArrows, drawnOperations, operationLanes } from './operation-lanes.ts';
@@ -111,24 +112,27 @@ function markNodes(
 ): readonly Lane[] {
   if (evidence.kind === 'replicas') return addFinalValues(lanes, evidence, nodes);
   if (evidence.kind !== 'crash') return lanes;
-  const found = findings.filter(({ node, at }) => nodes.includes(node) && at >= window.from && at <= window.to);
+  const found = findings.filter(
+    ({ node, at, assertion }) =>
+      nodes.includes(node) && at >= window.from && at <= window.to && assertion?.id === evidence.assertion,
+  );
   const crashes = found.length > 0 ? found : nodes.slice(0, 1).map((node) => ({ node, at: window.to }));
   return lanes.map((lane) => {
     const own = crashes.filter(({ node }) => laneName(node) === lane.name);
-    return { ...lane, items: [...lane.items, ...own.map(({ at }) => crashItem(at))] };
+    return { ...lane, items: [...lane.items, ...own.map(({ at }) => crashItem(at, describeCrash(evidence)))] };
   });
 }
 
-const crashItem = (at: number): Item => ({
+const crashItem = (at: number, label: string): Item => ({
   from: at / 1e9,
   to: at / 1e9,
   look: 'impossible',
   operation: null,
   open: false,
   colour: '',
-  label: 'crashed',
+  label,
   note: '',
-  lines: ['Crashed', `at ${formatTime(at)}`],
+  lines: [capitalize(label), `at ${formatTime(at)}`],
 });
 
 const maxLanes = 4;

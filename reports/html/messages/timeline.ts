@@ -11,7 +11,15 @@ import {
 import { formatSteps } from '../incidents/operation-lanes.ts';
 import type { MessageTrace, StorySentence } from '../../../src/report/message-trace.ts';
 import type { FaultReport, FindingReport } from '../../../src/report/run-report.ts';
-import { clip, faultName, formatKey, formatOperation, formatValue, isTransaction } from '../../wording.ts';
+import {
+  clip,
+  describeCrash,
+  faultName,
+  formatKey,
+  formatOperation,
+  formatValue,
+  isTransaction,
+} from '../../wording.ts';
 import { formatRole, listRoleParts } from '../incidents/context.ts';
 import { faultClass, functionClass } from '../marks.ts';
 import { type Detail, type DiagramEvent, type DiagramItem, type Period, details, logTime } from './diagram.ts';
@@ -167,13 +175,15 @@ export class Timeline {
   addFailure({ evidence, nodes, window, onset = window.to }: Incident, findings: readonly FindingReport[]): void {
     const failure = { kind: 'failure', color: 'bad' } as const;
     if (evidence.kind === 'crash') {
-      const found = findings.filter(({ node }) => nodes.includes(node));
+      const found = findings.filter(
+        ({ node, assertion }) => nodes.includes(node) && assertion?.id === evidence.assertion,
+      );
       const crashes = found.length > 0 ? found : nodes.map((node) => ({ node, at: window.to, text: evidence.text }));
       for (const { node, at, text } of crashes) {
         this.#addAt(node, {
           ...failure,
           at,
-          label: 'crashed',
+          label: describeCrash(evidence),
           text: `${plain(node)}: ${plain(text.split('\n')[0] ?? '')}`,
         });
       }

@@ -8,7 +8,7 @@ import { describeAnomalyChange, formatRunSize, shrunkTo } from '../../shrinkage.
 import { formatRowLabel } from '../summary.ts';
 import { clip, testedLines } from '../../wording.ts';
 import { briefLine, entryLine, formatHeading, statusMark, formatSentence } from '../brief.ts';
-import { describeChanges, describeSurge, describeVerdictChange } from '../describe-changes.ts';
+import { describeChanges, describeVerdictChange, describeWarnings } from '../describe-changes.ts';
 import { type GapGroup, gapHeading, gapLabel, listGaps, groupGaps } from '../gaps.ts';
 import { codeBlock, escapeMarkdown, escapeWithUrls } from '../markdown.ts';
 import { hasPassed, isExpectedFailure, knownLines, toleratedLines } from '../known.ts';
@@ -148,12 +148,12 @@ function changePrefix(change: VerdictChange | undefined): string {
   return text === '' ? '' : `**${capitalize(text)}:** `;
 }
 
-/** Lists the notable changes in runs with the exit code 0, and the surges in all runs. */
+/** Lists the notable changes in runs with the exit code 0, and the surges and unreached assertions in all runs. */
 const changedLines = (rows: readonly RunSummary[], changes: Changes): readonly string[] =>
   rows.flatMap((row) => {
     const change = changes.get(row);
     if (change === undefined) return [];
-    const texts = row.exitCode === 0 ? describeChanges(change) : change.surges.map(describeSurge);
+    const texts = row.exitCode === 0 ? describeChanges(change) : describeWarnings(change);
     return texts.length === 0 ? [] : [`- ${escapeMarkdown(row.title)}: ${texts.map(escapeMarkdown).join('; ')}\n`];
   });
 

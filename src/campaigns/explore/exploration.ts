@@ -1,4 +1,7 @@
 /** Combines the results of an exploration: the verdict, the failures and the coverage. */
+import { printable } from 'knossos-ts';
+import { pluralize } from '../../core/format.ts';
+import { describeProperty, listUnreached } from '../../core/observed/assertions.ts';
 import { type BatchReport, batchReport } from '../seeds/batch.ts';
 import type { SeedResult } from '../seed-result.ts';
 import type { Counts, InconclusiveReason, SeedTotals } from '../seeds/seed-totals.ts';
@@ -70,7 +73,21 @@ export const seedsPerMachine = 1e9;
  * pass.
  */
 export function judgeWithinBudget(totals: SeedTotals, gap: string | null): Exploration {
-  const exploration = judgeExploration(totals, totals.count);
+  return withGap(judgeExploration(totals, totals.count), gap);
+}
+
+/** Applies `--fail-on unreached`. A single shard may reach less than the whole search, so apply it only to the whole. */
+export function requireReach(exploration: Exploration): Exploration {
+  if (exploration.properties === undefined)
+    return withGap(exploration, '--fail-on unreached has tested nothing, because the system reported no assertions.');
+  const [first, ...others] = listUnreached(exploration.properties);
+  if (first === undefined) return exploration;
+  const rest = others.length === 0 ? '' : `, or ${pluralize(others.length, 'other assertion')}`;
+  return withGap(exploration, `No seed reached ${printable(describeProperty(first))}${rest}.`);
+}
+
+/** Makes a search without a failure inconclusive, unless `gap` is null. */
+function withGap(exploration: Exploration, gap: string | null): Exploration {
   const { outcome } = exploration;
   if (gap === null || outcome.exitCode === 1) return exploration;
   const headline = outcome.exitCode === 0 ? 'The search was inconclusive.' : outcome.headline;

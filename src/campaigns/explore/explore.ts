@@ -40,7 +40,7 @@ import {
   withCase,
 } from './crash-cases.ts';
 import { Examples } from './examples.ts';
-import { type Exploration, judgeExploration, judgeWithinBudget, seedsPerMachine } from './exploration.ts';
+import { type Exploration, judgeExploration, judgeWithinBudget, requireReach, seedsPerMachine } from './exploration.ts';
 import { FollowUps } from './follow-ups.ts';
 import { describeOmittedFaults } from './omitted-faults.ts';
 import { defaultSearch, searches } from '../searches.ts';
@@ -167,7 +167,8 @@ function planSearch(options: Search['options'], definitions: Definitions, observ
     throw new UsageError(
       'In harness explore, each seed draws its own pattern, so --fault-pattern takes only timeout=TIME. To change the mix, use --search.',
     );
-  const request = buildRequest({ ...options, nemesis, liveness }, definitions, listReadySystems(catalogue));
+  const failOn = options.failOn?.filter((event) => event !== 'unreached');
+  const request = buildRequest({ ...options, nemesis, liveness, failOn }, definitions, listReadySystems(catalogue));
   const setup = { request, chosen: simulated(), catalogue, store, keepData, observer };
   requireFolder(store, '--store');
   const kind = kindOf(find('system', request.system, catalogue.systems));
@@ -308,9 +309,10 @@ function judgeFutile(totals: SeedTotals, preparation: Preparation | undefined): 
 function judgeSeeds({ options, range, preparation }: Search, totals: SeedTotals, isCutShort: boolean): Exploration {
   const neverWorked = preparation?.neverWorked;
   if (neverWorked !== undefined) return { ...judgeExploration(totals, 0), outcome: neverWorked.report.outcome };
-  if (options.for === undefined) return judgeExploration(totals, range.count);
-  const gap = isCutShort ? `The search was interrupted before the end of --for ${options.for.text}.` : null;
-  return judgeWithinBudget(totals, gap);
+  const gap = isCutShort ? `The search was interrupted before the end of --for ${options.for?.text}.` : null;
+  const judged = options.for === undefined ? judgeExploration(totals, range.count) : judgeWithinBudget(totals, gap);
+  const isWhole = (options.shard?.count ?? 1) === 1;
+  return isWhole && options.failOn?.includes('unreached') === true ? requireReach(judged) : judged;
 }
 
 async function shrinkFirst(

@@ -6,7 +6,7 @@ import type { CommandRecord, RunSummary } from '../../report/run-summary.ts';
 import { formatShard } from '../../run/plan/shard.ts';
 import type { Moved } from '../../run/results/merge.ts';
 import { readRecords } from '../../run/results/records.ts';
-import { type Exploration, judgeExploration, judgeWithinBudget } from '../explore/exploration.ts';
+import { type Exploration, judgeExploration, judgeWithinBudget, requireReach } from '../explore/exploration.ts';
 import {
   type MergedResults,
   type ShardResult,
@@ -138,7 +138,8 @@ export function judgeExploreShards(
   if (row === undefined) return null;
   const isTimed = hasTimeBudget(part);
   const wanted = isTimed ? totals.count : part.wanted;
-  const judged = isTimed ? judgeWithinBudget(totals, gap?.why ?? null) : judgeExploration(totals, wanted);
+  const ofSeeds = isTimed ? judgeWithinBudget(totals, gap?.why ?? null) : judgeExploration(totals, wanted);
+  const judged = part.needsReach === true ? requireReach(ofSeeds) : ofSeeds;
   const exploration = { ...judged, outcome: neverWorked ?? judged.outcome };
   const verdict = { exploration, row, hasRun: deciding !== undefined, gap: isTimed ? null : gap };
   return { kind: 'exploration', ...merged, asked, checksDeterminism, wanted, ...verdict };

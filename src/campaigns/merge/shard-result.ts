@@ -24,6 +24,8 @@ export interface ShardResult {
   readonly wanted: number;
   readonly keepGoing: boolean;
   readonly checksDeterminism: boolean;
+  /** Whether the search has `--fail-on unreached`, which applies only to the merged result. */
+  readonly needsReach?: true;
   readonly seconds: number;
   readonly totals: SeedTotals;
   /** Whether the shard ran for the whole time of `--for`. Missing in older results. */

@@ -27,6 +27,8 @@ export interface BatchReport {
   readonly proven: { readonly [nemesis: string]: number };
   /** The number of simulated steps, summed over all seeds. */
   readonly events: number;
+  /** The assertions of a store or a node program, with the number of seeds that reached each. Missing if it has none. */
+  readonly properties?: SeedTotals['properties'];
   readonly outcome: RunOutcome;
   /** The first seed with a violation or a finding that is like no known failure. The batch stops there. */
   readonly failing: SeedResult | null;
@@ -80,6 +82,7 @@ export function batchReport(totals: SeedTotals, requested: number, nemeses: read
     leaderChanges,
     proven,
     events,
+    ...(totals.properties && { properties: totals.properties }),
     outcome: withKnown(outcome, {
       entries,
       total: count,

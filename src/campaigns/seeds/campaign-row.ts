@@ -94,6 +94,7 @@ export function campaignRow({
     folder: kept?.folder ?? null,
     ...(others.length === 0 ? {} : { others }),
     ...(shrunk === undefined ? {} : { shrunk }),
+    ...(totals.properties && { properties: totals.properties }),
     holds: kept?.holds ?? [],
     figures: totals.figures,
   };

@@ -3,6 +3,7 @@
  * merged, so several machines can share a campaign.
  */
 import type { CommandCounts } from '../../core/command-tally.ts';
+import { type Property, addProperties } from '../../core/observed/assertions.ts';
 import type { CheckAccount } from '../../report/checks.ts';
 import { combineFigures } from '../../report/figures.ts';
 import type { Likeness } from '../../report/known-failures.ts';
@@ -66,6 +67,8 @@ export interface SeedTotals {
   readonly reached?: Reached | undefined;
   /** The sums over the seeds with the workload `commands`, if there are any. */
   readonly commandCounts?: CommandCounts | undefined;
+  /** The assertions of a store or a node program, if it has any. */
+  readonly properties?: readonly Property[] | undefined;
   /** The number of simulated steps, summed over all seeds. */
   readonly events: number;
   /** The number of seeds that were run twice. */
@@ -121,7 +124,7 @@ export const emptyTotals: SeedTotals = {
   failures: [],
 };
 
-export function toTotals(result: SeedResult): SeedTotals {
+export function toTotals({ properties, ...result }: SeedResult): SeedTotals {
   const { seed, kind, reasons, trace, coverage, counts, figures, leaderChanges } = result;
   const { nemeses, proven, provenVariants, inputs, undecidable, like } = result;
   const [reason] = reasons;
@@ -141,6 +144,7 @@ export function toTotals(result: SeedResult): SeedTotals {
       adminCall: Number('admin' in proven),
     },
     ...(result.commandTally && { commandCounts: result.commandTally.counts }),
+    ...(properties && { properties }),
     events: trace?.events ?? 0,
     compared: Number(result.compared),
     nemeses,
@@ -168,6 +172,7 @@ export function mergeTotals(earlier: SeedTotals, later: SeedTotals): SeedTotals 
   if (later.count === 0) return earlier;
   const sum = (name: 'count' | 'conclusive' | 'leaderChanges' | 'events' | 'compared'): number =>
     earlier[name] + later[name];
+  const properties = addProperties(earlier.properties ?? [], later.properties ?? []);
   return {
     count: sum('count'),
     first: earlier.first,
@@ -179,6 +184,7 @@ export function mergeTotals(earlier: SeedTotals, later: SeedTotals): SeedTotals 
     leaderChanges: sum('leaderChanges'),
     reached: earlier.reached && later.reached && addCounts(earlier.reached, later.reached),
     commandCounts: addCommandCounts(earlier.commandCounts, later.commandCounts),
+    ...(properties.length > 0 && { properties }),
     events: sum('events'),
     compared: sum('compared'),
     nemeses: union(earlier.nemeses, later.nemeses),

@@ -157,6 +157,8 @@ export function toCaseResult(one: PlannedCase, result: SeedResult): CaseResult {
     const crash = effects.find((found): found is Reaction => found.kind === 'crashed');
     // The text of a healed disk fault does not mention a crash during the recovery.
     if (crash !== undefined) return ['crashed', isMessageCase(one) ? reaction : (crash.text ?? reaction)];
+    const assertion = result.excuses?.find((excuse) => excuse.kind === 'assertion');
+    if (assertion !== undefined) return ['crashed', assertion.text];
     return [effects.some((found) => found.kind === 'exited') ? 'exited' : 'passed', reaction];
   })();
   const excuses =

@@ -74,6 +74,7 @@ export function requireShrinkable(failure: Failure, { availability = 1 }: Pick<R
 const findingNouns: ReadonlyMap<string, string> = new Map([
   ...listFailingEvents(),
   ['exit', 'an unexpected exit'],
+  ['assertion', 'a failed assertion'],
   ['protocol', 'a protocol violation'],
   ['storm', 'a message storm'],
   ['runaway', 'an endless loop or allocation'],

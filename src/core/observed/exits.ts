@@ -57,35 +57,39 @@ export type Circumstance = (typeof circumstances)[number];
  */
 export type ExitMeaning = 'fails' | 'excused' | 'noted' | 'routine';
 
-/** `when` introduces a sentence such as "n2 exited". The meanings are in the order of `exitKinds`. */
+/**
+ * `when` introduces a sentence such as "n2 exited". The next meanings are in the order of `exitKinds`. The last one is
+ * for an assertion whose failure the program has only reported, in the format of assertions.ts.
+ */
 type Rule = readonly [
   when: string,
   memoryError: ExitMeaning,
   assertion: ExitMeaning,
   error: ExitMeaning,
   clean: ExitMeaning,
+  reportedAssertion: 'fails' | 'excused',
 ];
 
 const rules: { readonly [Name in Circumstance]: Rule } = {
-  'disk-error': ['after a disk error', 'excused', 'excused', 'excused', 'excused'],
-  corruption: ['after its data was corrupted', 'excused', 'excused', 'excused', 'excused'],
-  'lost-data': ['after a fault that its data need not survive', 'excused', 'excused', 'excused', 'noted'],
+  'disk-error': ['after a disk error', 'excused', 'excused', 'excused', 'excused', 'excused'],
+  corruption: ['after its data was corrupted', 'excused', 'excused', 'excused', 'excused', 'excused'],
+  'lost-data': ['after a fault that its data need not survive', 'excused', 'excused', 'excused', 'noted', 'excused'],
   // Many services exit until their database is ready, and rely on their restart policy.
-  'first-start': ['before the test started', 'excused', 'routine', 'routine', 'routine'],
-  'other-service': ['as a service that is not under test', 'excused', 'excused', 'excused', 'noted'],
+  'first-start': ['before the test started', 'excused', 'routine', 'routine', 'routine', 'fails'],
+  'other-service': ['as a service that is not under test', 'excused', 'excused', 'excused', 'noted', 'fails'],
   // A node may shut itself down when it learns of its removal.
-  removal: ['while it was being removed', 'fails', 'excused', 'routine', 'routine'],
-  rejoin: ['while it was rejoining', 'fails', 'excused', 'excused', 'noted'],
+  removal: ['while it was being removed', 'fails', 'excused', 'routine', 'routine', 'fails'],
+  rejoin: ['while it was rejoining', 'fails', 'excused', 'excused', 'noted', 'fails'],
   // A watchdog may end a node whose thread has stalled. A panic usually shows a race, unless `intendedExits` lists it.
-  intended: ['after a thread pause, as intendedExits allows', 'fails', 'excused', 'excused', 'excused'],
-  'thread-stall': ['after one of its threads was paused', 'fails', 'fails', 'excused', 'excused'],
+  intended: ['after a thread pause, as intendedExits allows', 'fails', 'excused', 'excused', 'excused', 'fails'],
+  'thread-stall': ['after one of its threads was paused', 'fails', 'fails', 'excused', 'excused', 'fails'],
   // Some workers exit cleanly when a connection breaks, and leave it to their restart policy to reconnect.
-  'message-fault': ['after a fault at a message', 'fails', 'excused', 'excused', 'noted'],
-  'restart-policy': ['under its restart policy', 'fails', 'excused', 'excused', 'noted'],
+  'message-fault': ['after a fault at a message', 'fails', 'excused', 'excused', 'noted', 'fails'],
+  'restart-policy': ['under its restart policy', 'fails', 'excused', 'excused', 'noted', 'fails'],
   // A restarted node may have to wait for a peer, or for a lease to expire.
-  restart: ['while it was restarting', 'fails', 'excused', 'excused', 'noted'],
+  restart: ['while it was restarting', 'fails', 'excused', 'excused', 'noted', 'fails'],
   // A crash on the way out does not break a consistency claim. The workload `commands` does not accept this excuse.
-  shutdown: ['during a graceful stop', 'excused', 'excused', 'routine', 'routine'],
+  shutdown: ['during a graceful stop', 'excused', 'excused', 'routine', 'routine', 'fails'],
 };
 
 export const mainCircumstance = (exit: NodeExit): Circumstance | undefined =>
@@ -101,6 +105,12 @@ export function judgeExit(exit: NodeExit, failOn: readonly string[] = []): ExitM
     circumstance === 'removal' && exit.kind === 'error' && (typeof exit.status === 'string' || 'position' in exit);
   const meaning = isAbrupt ? 'excused' : (meanings[exitKinds.indexOf(exit.kind)] as ExitMeaning);
   return meaning === 'excused' && failOn.includes('crash') ? 'fails' : meaning;
+}
+
+/** Decides what a reported assertion means if it has failed in this circumstance. */
+export function judgeAssertion(circumstance: Circumstance, failOn: readonly string[] = []): ExitMeaning {
+  const meaning = rules[circumstance].at(-1) as ExitMeaning;
+  return failOn.includes('crash') ? 'fails' : meaning;
 }
 
 export const withCircumstances = (exit: NodeExit, ...more: readonly Circumstance[]): NodeExit => ({

@@ -25,6 +25,10 @@ const texts: { readonly [Kind in Observation['kind']]: (observation: Observation
   exit: ({ text, exit }) => `${capitalize(describeCircumstance(exit))}, ${withPeriod(text.split('\n', 1).join())}`,
   'assertion-after-stall': ({ node, line }) =>
     `If ${node} does this on purpose, add to the store's definition: intendedExits: [${JSON.stringify(line)}]`,
+  'failed-assertion': ({ node, type, message, position, details }) =>
+    `${node} ${type === 'unreachable' ? 'reached the unreachable' : 'failed the assertion'} "${message}"${position === undefined ? '' : ` at ${position}`}.${details === undefined ? '' : `\n${details}`}`,
+  properties: ({ properties }) => `The program has ${pluralize(properties.length, 'assertion')}.`,
+  'unread-assertions': describeUnread,
   'repeated-call': ({ process, f, node, when }) =>
     `Process ${process} repeated its ${f} with the same id, ${when}, at ${node}.`,
   'ended-attempt': ({ process, attempt, node, error }) =>
@@ -110,6 +114,17 @@ export const describeObservation = (observation: Observation): string =>
   (texts[observation.kind] as (one: Observation) => string)(observation);
 
 const describeLimit = (limit: number | undefined): string => (limit === undefined ? '' : ` (${formatElapsed(limit)})`);
+
+function describeUnread(unread: ObservationOf<'unread-assertions'>): string {
+  const { node } = unread;
+  if (unread.because === 'malformed')
+    return `${node} wrote ${pluralize(unread.count, 'malformed line')} among its assertions, such as: ${unread.example}`;
+  if (unread.because === 'flood')
+    return `${node} wrote more than ${unread.limit / 2 ** 20} MiB of assertions, and the rest was ignored. Report only the first true and the first false evaluation of each.`;
+  return unread.because === 'unfinished-line'
+    ? `The assertions of ${node} end in the middle of a line. End each with a newline, and do not buffer them.`
+    : `${node} has /usr/lib/libvoidstar.so, so its SDK gives the assertions to that library instead of harness. Test a build without the library.`;
+}
 
 function describeVolumeUse(unused: ObservationOf<'unused-volumes'>): string {
   if (unused.use === 'unwritten') return 'no node wrote to a volume';

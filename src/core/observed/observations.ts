@@ -10,6 +10,7 @@
  * Observations are stored in the history, so never rename a kind or a field, and `redact` any text from a node. Times
  * are in nanoseconds.
  */
+import type { FailedAssertion, Property } from './assertions.ts';
 import type { NodeExit } from './exits.ts';
 import type { NodeId } from '../ids.ts';
 import type { Json } from '../json.ts';
@@ -110,6 +111,16 @@ type NodeObservation =
     }
   /** A node ended with the failed assertion or panic in `line` after one of its threads had stalled. That is a finding. */
   | { readonly kind: 'assertion-after-stall'; readonly node: NodeId; readonly line: string }
+  /** A node or another service has reported that one of its own assertions has failed. */
+  | ({ readonly kind: 'failed-assertion'; readonly node: string; readonly at: number } & FailedAssertion)
+  /** The assertions that any node or service has declared or evaluated in the run. */
+  | { readonly kind: 'properties'; readonly properties: readonly Property[] }
+  /** harness could not read some assertions of a node or another service. `limit` is in bytes. */
+  | ({ readonly kind: 'unread-assertions'; readonly node: string } & (
+      | { readonly because: 'malformed'; readonly count: number; readonly example: string }
+      | { readonly because: 'flood'; readonly limit: number }
+      | { readonly because: 'unfinished-line' | 'native-library' }
+    ))
   /** A client sent a call of an idempotent function again, with the same id, to `node`. */
   | {
       readonly kind: 'repeated-call';

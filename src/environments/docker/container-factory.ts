@@ -3,7 +3,7 @@ import type Docker from 'dockerode';
 import type { NodeId } from '../../core/ids.ts';
 import { ContainerLauncher } from './container-launcher.ts';
 import { confinement, attachedStdio } from './container-streams.ts';
-import { type Launch, createLaunch, recordsFolder, volume } from './launch.ts';
+import { type Launch, createLaunch, formatVariables, recordsFolder, volume } from './launch.ts';
 import type { LauncherOptions, NodeContainers, RunContext, SidecarSettings } from './node-containers.ts';
 import { type DataFolder, listVolumes } from './save-data.ts';
 import type { Sidecar } from './sidecar/sidecar.ts';
@@ -79,18 +79,19 @@ export class ContainerFactory implements NodeContainers {
    * different command on restart, and the command of an existing container cannot be changed.
    */
   async #provide(node: NodeId, sidecar: Sidecar, incarnation: number): Promise<void> {
-    const { parts, run, labels } = this.#context;
+    const { parts, run, labels, assertions } = this.#context;
     const { limits } = parts;
     const [existing, settings] = [this.#created.get(node), this.#launch.containerSettings(node, incarnation)];
     if (JSON.stringify(existing?.settings) === JSON.stringify(settings)) return;
     await existing?.container.remove({ force: true, v: true });
     const { volumes = {}, permissions, ...program } = settings;
-    const mounts = [this.#mount(node, volume)];
+    const mounts = [this.#mount(node, volume), ...(assertions === undefined ? [] : [assertions.mount])];
     for (const [name, path] of Object.entries(volumes))
       mounts.push(await this.#createVolume(this.#mount(`${node}-${name}`, path)));
     const container = await parts.engine.docker.createContainer({
       ...attachedStdio,
       ...program,
+      Env: [...program.Env, ...formatVariables(assertions?.variablesOf(node) ?? {})],
       name: `harness-${run}-${node}`,
       Labels: labels,
       HostConfig: {
@@ -103,6 +104,7 @@ export class ContainerFactory implements NodeContainers {
       },
     });
     this.#created.set(node, { container, settings });
+    await assertions?.lookForNativeLibrary(node, container);
   }
 
   /** Volumes are created explicitly, because Podman drops the labels of those that are created with a container. */

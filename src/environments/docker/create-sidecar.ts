@@ -7,7 +7,7 @@ import { Sidecar, sidecarEntrypoint } from './sidecar/sidecar.ts';
 
 /** Creates the network sidecar of a node without starting it. */
 export async function createSidecar(
-  { parts, run, labels, network }: RunContext,
+  { parts, run, labels, network, assertions }: RunContext,
   containers: NodeContainers,
   node: NodeId,
   reach: Reach,
@@ -26,6 +26,7 @@ export async function createSidecar(
     HostConfig: {
       ...confinement(capabilities),
       ...hostConfig,
+      Mounts: [...(hostConfig.Mounts ?? []), ...(assertions === undefined ? [] : [assertions.mount])],
       NetworkMode: name,
       ...(reach === 'published' ? { PortBindings: { [port]: [{ HostIp: '127.0.0.1', HostPort: '' }] } } : {}),
     },

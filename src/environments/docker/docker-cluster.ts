@@ -24,6 +24,7 @@ import { type CommonParts, type NodePlatform, RealCluster } from '../real/real-c
 import type { FaultHandler } from '../real/real-faults.ts';
 import { Janitor } from '../janitor/janitor.ts';
 import { withTimeout } from '../os/timeouts.ts';
+import { ContainerAssertions } from './container-assertions.ts';
 import { ContainerFactory } from './container-factory.ts';
 import { corruptVolumes } from './corrupt-volumes.ts';
 import { ComposeContainers } from './compose/compose-containers.ts';
@@ -89,7 +90,9 @@ export class ContainerPlatform implements NodePlatform {
     this.janitor = new Janitor();
     const { run, epoch, folder, janitor } = this;
     const [labels, closed] = [this.#labels, this.#closed.signal];
-    this.#context = { deployment, parts, run, labels, epoch, folder, janitor, closed, network: () => this.#network };
+    const assertions = deployment.collectsAssertions && new ContainerAssertions(run, epoch);
+    const network = (): RunNetwork => this.#network;
+    this.#context = { deployment, parts, run, labels, epoch, folder, janitor, assertions, closed, network };
     const { system } = deployment;
     const project =
       system.kind === 'store' && system.origin.kind === 'compose'
@@ -146,11 +149,22 @@ export class ContainerPlatform implements NodePlatform {
   }
 
   observations(): readonly Observation[] {
-    return [...this.#failures.map(environmentError), ...(this.#containers.observations?.() ?? [])];
+    return [
+      ...this.#failures.map(environmentError),
+      ...(this.#containers.observations?.() ?? []),
+      ...(this.#context.assertions?.failures ?? []),
+    ];
+  }
+
+  async afterRun(): Promise<void> {
+    await this.#context.assertions?.finish();
   }
 
   finalObservations(): readonly Observation[] {
-    return this.#containers.finalObservations?.() ?? [];
+    return [
+      ...(this.#containers.finalObservations?.() ?? []),
+      ...(this.#context.assertions?.finalObservations() ?? []),
+    ];
   }
 
   createLauncher(node: NodeId, folder: string): NodeLauncher {
@@ -235,6 +249,7 @@ export class ContainerPlatform implements NodePlatform {
     signal.throwIfAborted();
     const reach = this.#parts.reach ?? (await this.#chooseReach(network));
     this.#reach = reach;
+    await this.#context.assertions?.createVolume(docker, this.#labels);
     const { nodes } = this.#deployment;
     const sidecars = new Map(nodes.map((node) => [node, createSidecar(this.#context, this.#containers, node, reach)]));
     this.#ready = new Map(nodes.map((node) => [node, this.#createContainers(node, sidecars, reach)]));
@@ -246,12 +261,20 @@ export class ContainerPlatform implements NodePlatform {
     const parts = [
       this.#containers.create(node, sidecars),
       this.#starts(() => this.#start(node, sidecar))
+        .then(() => this.#followAssertions(node, sidecar))
         .then(() => this.#locate(node, sidecar, reach))
         .then((location) => this.#addresses.set(node, location)),
     ];
     // Wait for both even if one fails, because a resource created after the cleanup would leak.
     await Promise.allSettled(parts);
     await Promise.all(parts);
+  }
+
+  /** The first node's sidecar follows all files. No container of a store starts before every node is startable. */
+  async #followAssertions(node: NodeId, sidecar: Sidecar): Promise<void> {
+    const { nodes, system } = this.#deployment;
+    const writers = projectOf(system)?.services.map((service) => service.node ?? service.name) ?? nodes;
+    if (node === nodes[0]) await this.#context.assertions?.start(sidecar, writers);
   }
 
   /** Starts a sidecar and only then registers it, because requests to a sidecar that is not running would hang. */

@@ -82,7 +82,7 @@ function protocolLaunch({ deployment, parts, epoch, addressOf }: LaunchContext):
       Image: images.node,
       Entrypoint: ['/usr/local/bin/node', program],
       Cmd: ['-'],
-      Env: variables(clock),
+      Env: formatVariables(clock),
     }),
     async provide(self, incarnation) {
       const config = buildNodeConfig(deployment, {
@@ -145,7 +145,7 @@ function storeLaunch({ deployment, parts, addressOf }: LaunchContext, system: St
       return {
         Image: images.get(build ?? image) ?? parts.images.node,
         ...(command.length === 0 ? {} : { Entrypoint: command.slice(0, 1), Cmd: command.slice(1) }),
-        Env: variables(environment),
+        Env: formatVariables(environment),
         ...(user === undefined ? {} : { User: user }),
         volumes: Object.fromEntries(paths.map((path, index) => [`${prefix}-${index}`, path])),
         ...(command.length === 0 || build !== undefined
@@ -188,5 +188,5 @@ const ancestorFolders = (paths: readonly string[]): ReadonlySet<string> =>
     ...paths.flatMap((path) => path.split('/').map((_, depth, names) => names.slice(0, depth).join('/') || '.')),
   ]);
 
-const variables = (environment: { readonly [name: string]: string }): string[] =>
+export const formatVariables = (environment: { readonly [name: string]: string }): string[] =>
   Object.entries(environment).map(([name, value]) => `${name}=${value}`);

@@ -5,6 +5,7 @@ import type { Deployment } from '../environment.ts';
 import type { Janitor } from '../janitor/janitor.ts';
 import type { NodePlatform } from '../real/real-cluster.ts';
 import type { NodeLauncher } from '../real/real-node.ts';
+import type { ContainerAssertions } from './container-assertions.ts';
 import type { ContainerOptions } from './container-launcher.ts';
 import type { Launch } from './launch.ts';
 import type { Labels } from '../container-engine/leftovers.ts';
@@ -24,6 +25,8 @@ export interface RunContext {
   /** The run's temporary folder. */
   readonly folder: string;
   readonly janitor: Pick<Janitor, 'register'>;
+  /** Undefined unless the deployment sets `collectsAssertions`. */
+  readonly assertions?: ContainerAssertions | undefined;
   /** Aborts when the cluster has been removed. */
   readonly closed: AbortSignal;
   /** Returns the run's network. Its names and addresses are empty until it exists. */

@@ -7,6 +7,7 @@ import { extract } from 'tar';
 import { HarnessError, clauseOf } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
 import { inResultsFolder, machineError } from '../../core/machine-error.ts';
+import { assertionsPath } from './container-assertions.ts';
 
 /** A container that mounts a node's volume. */
 interface Container {
@@ -26,10 +27,12 @@ export interface DataFolder<C = Docker.Container> {
 
 const timeoutMs = 120_000;
 
-/** Lists the writable volumes of a container, including those of its image. A missing container has none. */
+/** Lists the volumes in which a container may keep data, including those of its image. A missing container has none. */
 export async function listVolumes(node: NodeId, container: Docker.Container): Promise<readonly DataFolder[]> {
   const { Mounts: mounts } = await container.inspect().catch(() => ({ Mounts: [] }));
-  const paths = mounts.filter(({ Type, RW }) => Type === 'volume' && RW).map(({ Destination }) => Destination);
+  const paths = mounts
+    .filter(({ Type, RW, Destination }) => Type === 'volume' && RW && Destination !== assertionsPath)
+    .map(({ Destination }) => Destination);
   return paths
     .filter((path) => !paths.some((outer) => path.startsWith(`${outer}/`)))
     .map((path) => ({

@@ -29,9 +29,10 @@ export class PipedProcess implements ProgramProcess {
   #rate = { sinceMs: 0, length: 0 };
 
   /** `onOutput` is called when there is output for the next call of `step` to return. */
-  constructor({ path, args, directory }: ProgramLaunch, onOutput: () => void) {
+  constructor({ path, args, directory, variables }: ProgramLaunch, onOutput: () => void) {
     this.#onOutput = onOutput;
-    const child = spawn(path, args, { cwd: directory, detached: true, env: { ...stackVariables, ...process.env } });
+    const env = { ...stackVariables, ...process.env, ...variables };
+    const child = spawn(path, args, { cwd: directory, detached: true, env });
     this.#child = child;
     // Ignore write errors. They occur when the program has exited, and the exit is reported separately.
     child.stdin.on('error', () => {});

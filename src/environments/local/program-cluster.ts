@@ -2,6 +2,8 @@
  * Runs node programs on real time. All their messages pass through the harness, so they use the network and the faults
  * of the simulation, and need no privileges.
  */
+import type { AssertionLog } from '../assertions/assertion-log.ts';
+import { LocalAssertions } from './local-assertions.ts';
 import { PipedProcess } from './piped-process.ts';
 import type { ProgramLaunch } from '../program-process.ts';
 import type { Cluster, Deployment } from '../environment.ts';
@@ -40,6 +42,7 @@ class ProcessTree extends PipedProcess {
 class PipedLauncher implements ProgramLauncher {
   readonly #janitor = new Janitor();
   readonly #exits: Promise<void>[] = [];
+  #assertions: LocalAssertions | undefined;
 
   start(launch: ProgramLaunch, _seeds: unknown, wake: () => void): PipedProcess {
     const piped = new ProcessTree(launch, wake);
@@ -51,8 +54,18 @@ class PipedLauncher implements ProgramLauncher {
     return piped;
   }
 
+  collectAssertions(node: string, log: AssertionLog): Pick<ProgramLaunch, 'variables'> {
+    this.#assertions ??= new LocalAssertions(log, this.#janitor);
+    return { variables: this.#assertions.open(node) };
+  }
+
+  finishAssertions(): void {
+    this.#assertions?.finish();
+  }
+
   async close(): Promise<void> {
     await Promise.all(this.#exits);
+    this.#assertions?.close();
     await this.#janitor.close();
   }
 }

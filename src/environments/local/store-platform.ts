@@ -14,6 +14,8 @@ import { launchNode, portsOf } from '../../protocol/store-accessors.ts';
 import { peerPort } from '../../protocol/store-node.ts';
 import type { StoreSystem } from '../../protocol/system.ts';
 import type { Address } from '../os/address.ts';
+import { AssertionLog } from '../assertions/assertion-log.ts';
+import { realClock } from '../os/clock.ts';
 import { corruptFolder } from '../corruption.ts';
 import type { Deployment } from '../environment.ts';
 import type { Corruption, FaultKind } from '../faults.ts';
@@ -25,6 +27,7 @@ import type { FaultHandler } from '../real/real-faults.ts';
 import { Roster } from '../stores/store-membership.ts';
 import { DiskFaults } from './disk-faults.ts';
 import { IoGroup, whyNoIoLimits } from './io-group.ts';
+import { LocalAssertions } from './local-assertions.ts';
 import { LocalPlatform } from './local-platform.ts';
 import { NamespaceNetwork } from './namespace-network.ts';
 import { NodeClock } from './node-clock.ts';
@@ -58,11 +61,20 @@ export class StorePlatform extends LocalPlatform {
   readonly #roster: Roster;
   readonly members: NonNullable<NodePlatform['members']>;
   readonly #failures: string[] = [];
+  readonly #failedAssertions: Observation[] = [];
+  readonly #assertionLog: AssertionLog;
+  /** Created at the first launch, unless the deployment collects no assertions. */
+  #assertions: LocalAssertions | undefined;
   #ports: ReadonlyMap<NodeId, { readonly client: number; readonly peer: number }> = new Map();
 
   constructor(deployment: Deployment, system: StoreSystem) {
     super(deployment, ((deployment.clients ?? 0) + 4) * deployment.nodes.length + spareFiles);
     this.#system = system;
+    const clock = realClock(this.epoch);
+    this.#assertionLog = new AssertionLog(
+      () => clock.monotonic(),
+      (failure) => void this.#failedAssertions.push(failure),
+    );
     this.#roster = new Roster(deployment.nodes, deployment.upgradeFrom);
     this.members = {
       roster: this.#roster,
@@ -114,10 +126,12 @@ export class StorePlatform extends LocalPlatform {
       }
       const timed = clock?.inside(command) ?? command;
       const grouped = group?.inside(timed) ?? timed;
+      if (this.deployment.collectsAssertions)
+        this.#assertions ??= new LocalAssertions(this.#assertionLog, this.janitor);
       return {
         command: namespace?.inside(grouped) ?? grouped,
         directory: root,
-        ...(environment === undefined ? {} : { environment }),
+        environment: { ...environment, ...this.#assertions?.open(self) },
       };
     });
   }
@@ -176,6 +190,7 @@ export class StorePlatform extends LocalPlatform {
 
   protected async closeLinks(): Promise<void> {
     for (const clock of this.#clocks.values()) clock.close();
+    this.#assertions?.close();
     try {
       if (this.deployment.directory !== null) for (const disk of this.#disks.values()) disk.save();
     } finally {
@@ -184,7 +199,15 @@ export class StorePlatform extends LocalPlatform {
   }
 
   override observations(): readonly Observation[] {
-    return [...super.observations(), ...this.#failures.map(environmentError)];
+    return [...super.observations(), ...this.#failures.map(environmentError), ...this.#failedAssertions];
+  }
+
+  async afterRun(): Promise<void> {
+    this.#assertions?.finish();
+  }
+
+  finalObservations(): readonly Observation[] {
+    return this.#assertionLog.finalObservations();
   }
 
   afterStart(): void {

@@ -82,6 +82,8 @@ export interface NodePlatform {
   readonly project?: RunningProject | undefined;
   /** Called once all nodes have responded, to run deferred work. Must not throw. */
   afterStart?(): void;
+  /** Called after the run, before its last observations are collected. Must not reject. */
+  afterRun?(): Promise<void>;
   /** Steps to release the platform. All of them are run, even if some fail. */
   readonly cleanupSteps: readonly (() => unknown)[];
 }
@@ -266,6 +268,7 @@ export class RealCluster implements Cluster {
   async run(start: (finish: () => void) => void): Promise<void> {
     await new Promise<void>((resolve) => start(resolve));
     await this.#awaitExits();
+    await this.#platform.afterRun?.();
   }
 
   findings(): readonly Finding[] {

@@ -12,6 +12,7 @@ import type { Crash } from '../../protocol/host.ts';
 import { isClient } from '../../protocol/maelstrom/envelope.ts';
 import { asProtocol } from '../../protocol/system.ts';
 import { type ClientId, type MessageCounters, messageType } from '../../protocol/wire.ts';
+import { AssertionLog } from '../assertions/assertion-log.ts';
 import { crashDetails, crashSummary, toStepExit } from '../step-crash.ts';
 import { ProgramError } from '../program-error.ts';
 import { type NetworkParts, createInterruptions, createNetwork, resolveProfile } from './create-network.ts';
@@ -53,6 +54,8 @@ export class ClusterNodes {
   readonly sent: MessageCounters = { serverMessages: 0, clientMessages: 0 };
   /** Undefined unless the deployment sets `checksRules`. */
   readonly rules: ProtocolRules | undefined;
+  /** Undefined unless the deployment sets `collectsAssertions`. */
+  readonly assertions: AssertionLog | undefined;
   readonly findings: Finding[] = [];
   readonly observations: Observation[] = [];
   /** The first failure of the simulation itself. */
@@ -72,6 +75,12 @@ export class ClusterNodes {
     this.loop = new EventLoop(deployment, options, (finding) => void this.findings.push(finding));
     const timeline = (this.#timeline = this.loop.timeline);
     this.rules = deployment.checksRules === true ? new ProtocolRules(deployment.system.vocabulary?.term) : undefined;
+    this.assertions =
+      deployment.collectsAssertions &&
+      new AssertionLog(
+        () => timeline.now(),
+        (failure) => void this.observations.push(failure),
+      );
     this.#encode = options.kind === 'virtual' && !options.isHashed ? encodeAsCopy : encodeAsText;
     const random = seeded(deployment.seed);
     const { system, nodes, directory, choices, homeOf, onMessage } = deployment;
@@ -160,6 +169,7 @@ export class ClusterNodes {
       directory,
       system,
       launcher,
+      assertions: this.assertions,
       debugger: deployment.debugger,
       now: () => timeline.now(),
       maxInitDelay: profile.maxInitDelay,
@@ -185,6 +195,7 @@ export class ClusterNodes {
       timeline: this.#timeline,
       network: this.network,
       messages: this.#messages,
+      assertions: this.assertions,
       node: (id) => this.#nodes.get(id) as SimulatedNode,
       logService: logs === null ? undefined : (name, line) => logs.add(`service-${name}` as NodeId, line),
       logClient: logs === null ? undefined : (line) => logs.addClientLine(line),

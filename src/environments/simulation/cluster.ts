@@ -96,6 +96,7 @@ export class SimulatedCluster implements Cluster, Diagnostics, Simulation {
       state.finished = true;
     });
     await this.#nodes.runUntil(() => state.finished && this.#nodes.servers?.isLooping !== true);
+    this.#nodes.programs?.finishAssertions();
   }
 
   findings(): readonly Finding[] {
@@ -107,7 +108,7 @@ export class SimulatedCluster implements Cluster, Diagnostics, Simulation {
   }
 
   finalObservations(): readonly Observation[] {
-    const { programs, servers, rules, findings, hasFailed, loop } = this.#nodes;
+    const { programs, servers, rules, assertions, findings, hasFailed, loop } = this.#nodes;
     // Drop the warning about a dead thread if its node has a finding. If the whole node has died, that finding already
     // quotes the thread's error.
     const warnings = ((programs ?? servers)?.nodeWarnings() ?? rules?.warnings ?? []).filter(
@@ -118,6 +119,7 @@ export class SimulatedCluster implements Cluster, Diagnostics, Simulation {
       ...(hasFailed ? [] : (programs?.finalObservations() ?? [])),
       ...(servers?.finalObservations() ?? []),
       ...(servers?.stalls.observations ?? []),
+      ...(assertions?.finalObservations() ?? []),
       ...(loop.realTime?.finalObservations() ?? []),
     ];
   }

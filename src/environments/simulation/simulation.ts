@@ -9,6 +9,7 @@ import { type Capabilities, supported, unsupported } from '../capabilities.ts';
 import type { Environment } from '../environment.ts';
 import { SimulatedCluster } from './cluster.ts';
 import { simulatedFaultKinds } from './faults/faults.ts';
+import { collectAssertions } from './supervised-assertions.ts';
 import type { ProgramLauncher } from './program/programs.ts';
 import { defaultStepLimitMs } from './runaway.ts';
 import { defaultStormLimit } from './storm.ts';
@@ -59,6 +60,7 @@ export const simulation = ({
   deploy: async (deployment, signal) => {
     if (capabilitiesOf(deployment.system).isSupervised) requireSupervisor();
     const launcher: ProgramLauncher = {
+      collectAssertions: (node, log) => ({ onAssertions: collectAssertions(node, log) }),
       start: (launch, seeds, _wake, disk) => {
         const process = startSupervised(launch, seeds, disk);
         if (wallShift === undefined) return process;

@@ -3,6 +3,7 @@
  * shell and folder.
  */
 import { isAbsolute } from 'node:path';
+import { assertionVariables } from '../assertions/assertion-output.ts';
 import { stackVariables } from '../os/stack-dump.ts';
 import type { ProgramLaunch } from '../program-process.ts';
 
@@ -34,6 +35,9 @@ const fixed = {
   PYTHONDONTWRITEBYTECODE: '1',
 };
 
+/** The supervisor replaces the file of assertions in this folder (`ASSERTIONS_PATH` in base.h). */
+const assertionFolder = '/dev/shm';
+
 const pathUnitBytes = 2048;
 const totalUnitBytes = 8192;
 
@@ -42,9 +46,10 @@ const totalUnitBytes = 8192;
  * size. That size determines the addresses on the stack, which some runtimes mix into their random seeds.
  */
 export function supervisedEnvironment(
-  { path, args, variables: added = {}, isInImage, runtimes = [...runtimeVariables.keys()] }: ProgramLaunch,
+  { path, args, variables: given, onAssertions, isInImage, runtimes = [...runtimeVariables.keys()] }: ProgramLaunch,
   own: NodeJS.ProcessEnv,
 ): readonly string[] {
+  const added = { ...given, ...(onAssertions && assertionVariables(assertionFolder)) };
   if (isInImage === true) return Object.entries(added).map(([name, value]) => `${name}=${value}`);
   const specific = runtimes.flatMap((name) => [runtimeVariables.get(name), versionManagerVariables]);
   const inherited = new RegExp(`^(?:${[generalVariables, ...specific].join('|')})$`);

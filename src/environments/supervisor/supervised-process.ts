@@ -95,6 +95,7 @@ export interface ProcessDiagnosis {
 /** One supervisor with its program. */
 export class Supervisor {
   readonly #onRefusal: ProgramLaunch['onRefusal'];
+  readonly #onAssertions: ProgramLaunch['onAssertions'];
   readonly #debug: Answerer | undefined;
   readonly #stall: Answerer | undefined;
   #channel: Channel | null;
@@ -110,6 +111,7 @@ export class Supervisor {
     // microsecond resolution.
     const clockReadTime = launch.hasFreeClock === true ? 0 : 1000;
     this.#onRefusal = launch.onRefusal;
+    this.#onAssertions = launch.onAssertions;
     const { shouldStall } = launch;
     this.#stall = shouldStall && ((question) => ({ result: 0, halts: shouldStall(question) }));
     this.#startEvents = [
@@ -118,6 +120,7 @@ export class Supervisor {
       event(eventKinds.directory, launch.directory),
       ...settings,
       ...(shouldStall === undefined ? [] : [event(eventKinds.stalls, '')]),
+      ...(launch.onAssertions === undefined ? [] : [event(eventKinds.assertions, '')]),
       event(
         eventKinds.start,
         `${random >>> 0} ${pid} ${cpuLimitMs} ${memoryLimitMib} ${maxOutputBytes} ${clockReadTime}`,
@@ -147,9 +150,11 @@ export class Supervisor {
     const response = this.#channel.exchange({ monotonic, wall, events: sent, answer, debug, stall });
     if (response === null) this.#end = { kind: 'unsupported', reason: 'its supervisor ended unexpectedly' };
     let events = response?.events ?? [];
-    if (events.some(isRefusal)) {
-      for (const { bytes } of events.filter(isRefusal)) this.#onRefusal?.(bytes.toString());
-      events = events.filter((one) => !isRefusal(one));
+    if (events.some(hasCallback)) {
+      for (const { kind, bytes } of events.filter(hasCallback))
+        if (kind === eventKinds.refused) this.#onRefusal?.(bytes.toString());
+        else this.#onAssertions?.(Buffer.from(bytes));
+      events = events.filter((one) => !hasCallback(one));
     }
     const last = events.at(-1);
     if (last !== undefined && last.kind >= eventKinds.exit && last.kind <= eventKinds.unsupported) {
@@ -271,7 +276,8 @@ const answerFor =
     return { result: 0, halts: false };
   };
 
-const isRefusal = ({ kind }: ResponseEvent): boolean => kind === eventKinds.refused;
+/** Whether the event goes to a function of the `ProgramLaunch`, and not to the caller of `step`. */
+const hasCallback = ({ kind }: ResponseEvent): boolean => kind === eventKinds.refused || kind === eventKinds.assertions;
 
 function decodeDiagnosis(events: readonly ResponseEvent[]): ProcessDiagnosis {
   const list = (index: number): readonly string[] =>

@@ -37,6 +37,7 @@ export const eventKinds = {
   diagnosis: 29,
   debug: 31,
   stalls: 32,
+  assertions: 33,
 } as const;
 
 /** The kinds of mounts in an image, numbered as `MountKind` in `native/isolation/isolation.h`. */

@@ -32,10 +32,12 @@ export function toSweep({ sweep, nemesis, ...given }: ExploreArguments): SweepAr
     'recovery-time': given.recoveryTime,
     'stall-time': given.stallTime,
     'check-determinism': given.checkDeterminism,
+    'fail-on unreached': given.failOn?.find((event) => event === 'unreached'),
   });
   if (conflict !== undefined)
     throw new UsageError(`A sweep chooses its own faults for one seed. Remove --${conflict}.`);
-  const { liveness: _, timeLimit, ...options } = given;
+  const { liveness: _, timeLimit, ...rest } = given;
+  const options = { ...rest, failOn: given.failOn?.filter((event) => event !== 'unreached') };
   return kind === 'disk'
     ? { ...options, kind, extraLoadTime: timeLimit }
     : { ...options, kind, rareMessageWait: timeLimit };

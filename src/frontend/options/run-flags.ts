@@ -130,6 +130,7 @@ const failOnOneOf = <Name extends string>(choices: readonly Name[]): Flag<Name[]
       .join('; ')}`,
   );
 const failOn = failOnOneOf(failOnChoices);
+const searchFailOn = failOnOneOf([...failOnChoices, 'unreached']);
 const networkFailOn = failOnOneOf(listFailOn(() => true));
 export const topology: Flag<string> = withReader(
   asOneOf('topology', topologyNames),
@@ -147,9 +148,7 @@ const shard = withReader(
   'I/N',
   'run only part I of N, as in 2/5 on the second of five machines; needs --seed (docs/guides/ci.md)',
 );
-const assertions = onByDefault(
-  "in simulation: disable the protocol's own assertions, to find what clients can observe",
-);
+const assertions = onByDefault("ignore the system's own assertions, to find what clients can observe");
 
 const timeouts = {
   'attempt-timeout': withTime('time before a client retries on another node (default 1s)'),
@@ -358,6 +357,7 @@ const sweepFlags = <Own extends Flags, Event>(
     ),
     workload: withValue('NAME', `client workload: ${workloads.join(', ')} (default: usually register)`),
     set,
+    assertions,
     claim,
     availability,
     'fail-on': failOnEvents,
@@ -432,7 +432,7 @@ export const exploreFlags = ({ systems, stores, workloads, nemeses }: Choices): 
     assertions,
     claim,
     availability,
-    'fail-on': failOn,
+    'fail-on': searchFailOn,
     ...compose,
     config: withPath('FILE', `configuration with your own protocols, workloads and nemeses; ${someDefaults}`),
   }),

@@ -86,10 +86,18 @@ const searchFlags = [
   'check-determinism',
 ];
 
+/** Only a search has the value `unreached`. The flag may be repeated, and may have several values each time. */
+const withoutUnreached = (failOn: unknown): string | undefined =>
+  String(failOn ?? '')
+    .split(',')
+    .filter((name) => name.trim() !== 'unreached')
+    .join() || undefined;
+
 /** Returns the command that sweeps one site on one node, given the flags of `explore`. */
 export const singleSiteCommand = (flags: FlagValues, seed: number, site?: string): string =>
   formatCommand('sweep disk', flags, {
     ...Object.fromEntries(searchFlags.map((flag) => [flag, undefined])),
+    'fail-on': withoutUnreached(flags['fail-on']),
     'node-count': 1,
     seed,
     site,

@@ -77,6 +77,7 @@ function saveShardResult({ options, rows, workFlags }: ExploreRecording, result:
       asked: workFlags,
       wanted: result.range.wanted,
       keepGoing: options.keepGoing === true,
+      ...(options.failOn?.includes('unreached') === true && { needsReach: true }),
       checksDeterminism: (options.checkDeterminism ?? 0) > 0,
       neverWorked: result.neverWorked?.report.outcome,
       seconds,

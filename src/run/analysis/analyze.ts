@@ -136,8 +136,10 @@ function disclose(test: Test, judgment: Judgment, { onlyClaims }: CheckLimits) {
     models.some(({ model, judged }) => model === 'eventual' && judged);
   const isPlainPass = hasPassed && isScript !== true && bug === null;
   const [difference] = ofKind(evidence.observations, 'differing-replicas');
+  const [asserted] = ofKind(evidence.observations, 'properties');
   return {
     ...settings,
+    ...(asserted && { properties: asserted.properties }),
     ...discloseNotices(test, { ...evidence, hasJudgedReplicas, checks, isPlainPass, caveats }),
     ...(difference && { differingReplicas: { keys: difference.keys, nodes: difference.nodes } }),
   };

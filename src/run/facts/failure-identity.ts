@@ -25,7 +25,10 @@ export interface FindingIdentity {
   readonly finding: string;
   /** The position in the system's source, such as `systems/raft/node.ts:120:7`. Null if unknown. */
   readonly location: string | null;
-  /** The masked error message, after the status of an exit. Empty if the kind of finding has no such message. */
+  /**
+   * The masked error message, after the status of an exit, or the unmasked id of an assertion. Empty if the kind of
+   * finding has no such message.
+   */
   readonly message: string;
 }
 
@@ -54,6 +57,7 @@ function readError({ kind, text, exit }: FindingReport): Partial<NodeExit> {
 }
 
 export function toIdentity(finding: FindingReport): FindingIdentity {
+  if (finding.assertion !== undefined) return { finding: finding.kind, location: null, message: finding.assertion.id };
   const { status = null, lastLine = '', message = status === null ? '' : lastLine, position } = readError(finding);
   const anonymous = finding.node === '' ? message : message.replaceAll(finding.node, 'nN');
   return {
@@ -112,6 +116,7 @@ const fromIncident = (claim: string, { warning, anomaly: worst, otherAnomalies =
   );
 
 function fromFinding(found: FindingReport): FailureSymptom {
+  if (found.assertion !== undefined) return { kind: 'finding', finding: found.kind, message: found.assertion.id };
   const { message, position, former, circumstances } = readError(found);
   const generalize = (text: string, place = findSourceLocation(found.text)): { message: string; file?: string } => ({
     message: mask(text),

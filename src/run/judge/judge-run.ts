@@ -30,6 +30,7 @@ import type { Coverage } from './coverage/coverage-item.ts';
 import { type InjectedRun, listUnreturned } from './coverage/fault-coverage.ts';
 import { findCoverage } from './coverage/run-coverage.ts';
 import { describeRefusal, listLeftBehind } from './coverage/upgrades.ts';
+import { judgeAssertions } from './excuses/assertions.ts';
 import { excuseClockDelays, isMissedDeadline, needsClockControl } from './excuses/clock-delays.ts';
 import { judgeCorruption } from './excuses/corruption.ts';
 import { type JudgedExits, judgeExits } from './excuses/exits.ts';
@@ -259,10 +260,14 @@ function extractFindings(
     starts,
     recorded.filter(({ kind }) => kind === 'no-restart'),
   );
+  const assertions = judgeAssertions(test, facts);
   const evidence = gatherEvidence(test, facts, {
+    assertions: assertions.excused,
     exits: exits.excusedExits,
     down: starts.down,
     untolerated: [...excused, ...starts.stalls],
   });
-  return { excused, ...starts, ...exits, evidence, findings: [...exits.findings, ...failOnNotices(test, evidence)] };
+  // A program may exit right after a failed assertion, which then explains more than the exit.
+  const failures = [...assertions.findings, ...exits.findings].toSorted((one, other) => one.at - other.at);
+  return { excused, ...starts, ...exits, evidence, findings: [...failures, ...failOnNotices(test, evidence)] };
 }

@@ -14,7 +14,7 @@ import { type MarkEvent, observationsIn } from '../history/marks.ts';
  * - `remark`: shown with the verdict, in the console, on the page and in results.json.
  * - `console-only`: printed as a warning after the run, and not shown on the page.
  * - `evidence`: shown only by the check that needs it, or by a row of src/report/notices.ts. excuses/exits.ts may fail a
- *   run on an exit.
+ *   run on an exit, and excuses/assertions.ts on a failed assertion.
  */
 type Effect = 'failure' | 'incomplete' | 'gap' | 'remark' | 'console-only' | 'evidence';
 
@@ -74,6 +74,9 @@ const effects: { readonly [Kind in Observation['kind']]: Effect } = {
   'recovered-disk': 'evidence',
   exit: 'evidence',
   'assertion-after-stall': 'evidence',
+  'failed-assertion': 'evidence',
+  properties: 'evidence',
+  'unread-assertions': 'evidence',
 };
 
 export const effectOf = ({ kind }: Observation): Effect => effects[kind];

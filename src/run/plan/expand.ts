@@ -164,7 +164,7 @@ export function expand(request: PlanRequest, environment: EnvironmentChoice, cat
     timeLimit: seconds(timeLimit),
     nemesisInterval: seconds(checkDuration('nemesis-interval', nemesisInterval)),
     pattern: readFixedFaults(request) ?? { kind: 'long' },
-    ...(request.assertions === false ? { assertions: false } : {}),
+    ...readAssertions(request, system),
     seed: checkInteger('--seed', request.seed, 0, Number.MAX_SAFE_INTEGER),
     attemptTimeout: seconds(checkDuration('attempt-timeout', request.attemptTimeout ?? defaults.attemptTimeout)),
     operationTimeout: seconds(
@@ -241,6 +241,14 @@ function readSecondRecovery(
   if (!faultSupport(system, environment).faults.has('kill'))
     throw new UsageError('--second-recovery restarts the nodes, but harness cannot kill them here. Remove the flag.');
   return { secondRecovery };
+}
+
+function readAssertions(
+  { assertions }: PlanRequest,
+  system: Test['system'],
+): Pick<RunPlan, 'assertions' | 'collectsAssertions'> {
+  if (assertions === false) return { assertions };
+  return capabilitiesOf(system).isSupervised ? { collectsAssertions: true } : {};
 }
 
 function readSimulation(

@@ -88,6 +88,11 @@ export interface RunPlan {
   readonly pattern: PlannedPattern;
   /** `--no-assertions`: only what clients observe can fail the run. */
   readonly assertions?: false | undefined;
+  /**
+   * Whether a store or a node program is told where to write its assertions. That takes environment variables, so the
+   * plans of version 1.0, which lack this field, do without them and replay exactly.
+   */
+  readonly collectsAssertions?: true | undefined;
   readonly seed: number;
   readonly attemptTimeout: Duration;
   readonly operationTimeout: Duration;

@@ -24,8 +24,8 @@ export function validate(test: Test): void {
   const { plan, system, workload } = test;
   const { isSupervised, alwaysSimulatesNetwork, hasClientLibrary } = capabilitiesOf(system);
   const { simulatesHardware, hasNodeAccess } = traitsOf(plan.environment);
-  if (plan.assertions === false && (!simulatesHardware || isSupervised))
-    throw new UsageError('--no-assertions works only for protocols in simulation. Remove it.');
+  if (plan.assertions === false && !simulatesHardware && !isSupervised)
+    throw new UsageError('For a protocol, --no-assertions works only in simulation. Add --env sim, or remove it.');
   if (plan.fileSystem !== undefined && (!simulatesHardware || !isSupervised))
     throw new UsageError('--file-system works only for stores and node programs, with --env sim.');
   validateUpgrade(test);

@@ -178,7 +178,7 @@ export class ComposeContainers implements NodeContainers {
   }
 
   async #createContainers(resources: RunResources, only?: ComposeService): Promise<void> {
-    const { parts, run, janitor } = this.#context;
+    const { parts, run, janitor, assertions } = this.#context;
     const model = runModel(this.#context, this.#project, resources);
     // The command is never aborted, because the engine would finish creating its containers after the cleanup.
     await runGenerated(`harness-${run}`, model, {
@@ -190,8 +190,11 @@ export class ComposeContainers implements NodeContainers {
         if (process !== null) janitor.register('compose', { kind: 'process', process });
       },
     });
-    for (const service of only === undefined ? this.#project.services : [only])
-      for (const file of listWrittenFiles(service)) await writeText(this.#engineContainer(service), '/', file);
+    for (const service of only === undefined ? this.#project.services : [only]) {
+      const container = this.#engineContainer(service);
+      for (const file of listWrittenFiles(service)) await writeText(container, '/', file);
+      await assertions?.lookForNativeLibrary(service.node ?? service.name, container);
+    }
   }
 
   createLauncher(node: NodeId, options: LauncherOptions): NodeLauncher {

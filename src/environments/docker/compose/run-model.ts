@@ -57,6 +57,11 @@ export function serviceAddress(
 
 export function runModel(context: RunContext, project: ComposeProject, resources: RunResources): object {
   const { images, mounts, sidecars } = resources;
+  const { assertions } = context;
+  const shared = assertions
+    ? [{ type: 'volume', source: assertions.mount.Source, target: assertions.mount.Target }]
+    : [];
+  const volumes = [...mounts.volumes, ...shared.map(({ source }) => source)];
   const services = project.services.map((service) => {
     const { name, node } = service;
     const own = serviceModel(project, service);
@@ -69,7 +74,8 @@ export function runModel(context: RunContext, project: ComposeProject, resources
       labels: context.labels,
       // The harness writes the output to the run's folder.
       logging: { driver: 'none' },
-      volumes: mounts.byService.get(name),
+      volumes: [...(mounts.byService.get(name) ?? []), ...shared],
+      ...(assertions && { environment: { ...own.environment, ...assertions.variablesOf(node ?? name) } }),
       deploy: { resources: own.deploy?.resources },
     };
     if (node === null) return [name, { ...settings, ...ownNetwork(context, project, service) }];
@@ -82,7 +88,7 @@ export function runModel(context: RunContext, project: ComposeProject, resources
   return {
     services: Object.fromEntries(services),
     networks: { run: { name: context.network().name, external: true } },
-    volumes: Object.fromEntries(mounts.volumes.map((name) => [name, { name, external: true }])),
+    volumes: Object.fromEntries(volumes.map((name) => [name, { name, external: true }])),
   };
 }
 

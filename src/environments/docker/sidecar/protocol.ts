@@ -15,6 +15,10 @@ export type SidecarRequest =
   | { readonly kind: 'write'; readonly path: string; readonly text: string }
   /** Creates a world-writable folder, because a store may run as a user other than root. */
   | { readonly kind: 'share'; readonly path: string }
+  /** Creates a folder for each writer of assertions, and follows the files there. `writers` has their names by folder. */
+  | { readonly kind: 'follow-assertions'; readonly writers: { readonly [folder: string]: string } }
+  /** Returns a list of `AssertionBatch` with the new lines. After the last request, the files are no longer followed. */
+  | { readonly kind: 'take-assertions'; readonly isLast: boolean }
   /** Sets a fault's clock skew, or removes it if null. Responds once the clock file is written. */
   | { readonly kind: 'skew'; readonly fault: FaultId; readonly skew: ClockSkew | null }
   /** Returns the host's wall clock, in milliseconds since the Unix epoch. */
@@ -24,6 +28,13 @@ export type SidecarRequest =
    * the host's.
    */
   | { readonly kind: 'ahead' };
+
+export interface AssertionBatch {
+  readonly writer: string;
+  readonly text: string;
+  /** The time since the lines were written. The sidecar sends no time of day, because its clock may differ from ours. */
+  readonly ageMs: number;
+}
 
 export interface SidecarCapabilities {
   /** The iptables variant that works. Null if packets cannot be dropped, in which case `why` has the reason. */

@@ -12,6 +12,7 @@ import { FirewallRules } from '../../real/firewall-rules.ts';
 import { performNetworkRequest } from '../../real/network-requests.ts';
 import type { SidecarCapabilities, SidecarMessage, SidecarReport, SidecarRequest, TunnelMessage } from './protocol.ts';
 import { shapingCapabilities } from '../../real/shaping.ts';
+import { AssertionQueue } from './assertion-queue.ts';
 import { Tunnels } from './tunnels.ts';
 import { write } from './volume.ts';
 
@@ -22,6 +23,8 @@ const opened: Promise<FirewallRules | Error> = FirewallRules.open().catch(
   (error: unknown) => new Error(messageOf(error)),
 );
 
+let assertions: AssertionQueue | undefined;
+
 async function perform(request: SidecarRequest): Promise<unknown> {
   if (request.kind === 'capabilities') return await detectCapabilities();
   if (request.kind === 'sockets')
@@ -30,6 +33,8 @@ async function perform(request: SidecarRequest): Promise<unknown> {
   if (request.kind === 'ahead') return await measureClockOffset(library, clockPath);
   if (request.kind === 'skew') return clock.set(request.fault, request.skew);
   if (request.kind === 'write') return write(request.path, request.text);
+  if (request.kind === 'follow-assertions') return void (assertions = new AssertionQueue(request.writers));
+  if (request.kind === 'take-assertions') return assertions?.take(request.isLast) ?? [];
   if (request.kind === 'share') {
     mkdirSync(request.path, { recursive: true });
     return chmodSync(request.path, 0o777);

@@ -6,7 +6,7 @@ import type { ClockSkew, FaultId } from '../../faults.ts';
 import { withTimeout } from '../../os/timeouts.ts';
 import { type ContainerStreams, attach } from '../container-streams.ts';
 import { NetworkRequests } from '../../real/network-requests.ts';
-import type { SidecarCapabilities, SidecarMessage, SidecarReport, SidecarRequest } from './protocol.ts';
+import type { AssertionBatch, SidecarCapabilities, SidecarMessage, SidecarReport, SidecarRequest } from './protocol.ts';
 
 /**
  * The container's entry point. The sidecar program's arguments are appended to it. At first the container runs only a
@@ -113,6 +113,14 @@ export class Sidecar extends NetworkRequests {
 
   async share(path: string): Promise<void> {
     await this.request({ kind: 'share', path });
+  }
+
+  async followAssertions(writers: { readonly [folder: string]: string }): Promise<void> {
+    await this.request({ kind: 'follow-assertions', writers });
+  }
+
+  async takeAssertions(isLast: boolean): Promise<readonly AssertionBatch[]> {
+    return (await this.request({ kind: 'take-assertions', isLast })) as readonly AssertionBatch[];
   }
 
   async skew(fault: FaultId, skew: ClockSkew | null): Promise<void> {

@@ -61,6 +61,9 @@ export const setupClient = 'c1000000000';
  */
 const setupTimeout = (nodeCount: number): Duration => seconds(Math.max(10, nodeCount));
 
+/** The start of a line that Antithesis's SDK for Python prints on standard output when it is imported. */
+const sdkNotice = 'Assertion output will be sent to: ';
+
 const maxMessagesPerSecond = 100_000;
 /**
  * The maximum offset that is added to a node's clock. Programs seed their random generators and ids from the clock, so
@@ -220,6 +223,7 @@ export class ProgramNode implements Machine<ProtocolTypes> {
   #handleLine(line: string, effects: Effects<ProtocolTypes>): string | null {
     if (line.trim() === '') return null;
     this.#options.onLine?.('stdout', line);
+    if (line.startsWith(sdkNotice)) return null;
     const envelope = parseLine(line);
     if (typeof envelope === 'string') return envelope;
     this.#releaseEarly(effects);

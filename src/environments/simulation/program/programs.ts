@@ -15,6 +15,7 @@ import { type MessageCounters, type RequestBody, decodeFrame, encodeFrame, withF
 import { ProgramLog } from './program-log.ts';
 import { ProgramNode, setupClient } from './program-node.ts';
 import { restoresSavedState } from './saved-state.ts';
+import type { AssertionLog } from '../../assertions/assertion-log.ts';
 import type { ProgramLaunch, ProgramProcess } from '../../program-process.ts';
 import type { NodeState } from '../runtime/node.ts';
 import type { ClusterDebugger, ProgramLine } from '../../environment.ts';
@@ -34,6 +35,10 @@ export interface ProgramLauncher {
     wake: () => void,
     disk?: ProcessDisk,
   ): ProgramProcess;
+  /** Returns the fields of the node's next launch that send its assertions to the log. */
+  collectAssertions(node: NodeId, log: AssertionLog): Pick<ProgramLaunch, 'variables' | 'onAssertions'>;
+  /** Passes on the assertions that have not been read yet. Needed only on real time. */
+  finishAssertions?(): void;
   /** Resolves when all stopped processes have exited. */
   close?(): Promise<void>;
 }
@@ -41,6 +46,7 @@ export interface ProgramLauncher {
 export interface ProgramsOptions {
   readonly system: ProgramSystem;
   readonly launcher: ProgramLauncher;
+  readonly assertions?: AssertionLog | undefined;
   readonly debugger?: ClusterDebugger | undefined;
   readonly maxInitDelay: Duration | undefined;
   /** The folder to which the nodes' files are copied at the end of the run. Null if nothing is saved. */
@@ -95,8 +101,9 @@ export class Programs implements NodeDisks {
         const args = [...system.command.args, ...(system.optionArgs?.(context.options) ?? [])];
         const disk = options.diskOptions && this.#findDisk(self);
         disk?.inbox.splice(0);
+        const collecting = options.assertions && launcher.collectAssertions(self, options.assertions);
         const process = launcher.start(
-          { ...system.command, args, directory, onRefusal, debugger: options.debugger?.forNode(self) },
+          { ...system.command, ...collecting, args, directory, onRefusal, debugger: options.debugger?.forNode(self) },
           seeds,
           () => wake(self),
           disk,
@@ -131,6 +138,10 @@ export class Programs implements NodeDisks {
   finalObservations(): readonly Observation[] {
     const ignoring = [...this.#machines.values()].flatMap((machine) => machine.findIgnoredRequests() ?? []);
     return this.#requests.hasAnswer ? [] : ignoring.slice(0, 1);
+  }
+
+  finishAssertions(): void {
+    this.#options.launcher.finishAssertions?.();
   }
 
   /** Restarts a copy of the first node, outside the cluster. */

@@ -7,6 +7,7 @@ import { projectOf } from '../../../protocol/store-accessors.ts';
 import type { NodeLaunch } from '../../../protocol/store-node.ts';
 import { ProgramLog } from '../program/program-log.ts';
 import { wakeTimer } from '../program/program-node.ts';
+import { collectAssertions } from '../supervised-assertions.ts';
 import { supervise } from '../../supervisor/supervised-process.ts';
 import { eventKinds } from '../../supervisor/supervisor-channel.ts';
 import { ServerNode } from './server-node.ts';
@@ -82,7 +83,9 @@ export class ServerLauncher {
       deployment.hasThreadStalls === true
         ? (question: Buffer) => this.#parts.stalls.answer(self, question, release)
         : undefined;
-    const hooks = { onRefusal, shouldStall, debugger: deployment.debugger?.forNode(self) };
+    const { assertions } = this.#parts;
+    const onAssertions = assertions && collectAssertions(self, assertions, container);
+    const hooks = { onRefusal, onAssertions, shouldStall, debugger: deployment.debugger?.forNode(self) };
     const machine: ServerNode = new ServerNode(context, {
       supervisor: supervise({ ...launch, ...hooks }, seeds, [network, ...events, ...disk.attach()]),
       host,

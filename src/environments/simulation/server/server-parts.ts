@@ -15,6 +15,7 @@ import type { MessageObserver } from '../runtime/message-observer.ts';
 import type { SimulatedNetwork } from '../runtime/network.ts';
 import type { SimulatedNode } from '../runtime/node.ts';
 import type { Timeline } from '../runtime/timeline.ts';
+import type { AssertionLog } from '../../assertions/assertion-log.ts';
 import type { Deployment, World } from '../../environment.ts';
 import { Control } from '../../stores/control.ts';
 import type { StartFailure } from '../../stores/start-failure.ts';
@@ -35,6 +36,7 @@ export interface ServersOptions {
   readonly timeline: Timeline;
   readonly network: SimulatedNetwork;
   readonly messages: MessageObserver | undefined;
+  readonly assertions: AssertionLog | undefined;
   readonly random: Random;
   /** The clock of the control node. */
   readonly clock: Omit<World, 'connect'>;

@@ -236,6 +236,7 @@ export const noRestart = 'no restart';
 
 const findingNames: ReadonlyMap<string, string> = new Map([
   ['exit', unexpectedExit],
+  ['assertion', 'failed assertion'],
   ['protocol', 'protocol violation'],
   ['storm', 'message storm'],
   ['runaway', 'endless loop or allocation'],
@@ -257,7 +258,7 @@ export const crashSymptoms = (findings: readonly FindingReport[], lastFaultAt: n
 
 function crashSymptom(repeats: Repeats, lastFaultAt: number): Symptom {
   const [first] = repeats;
-  const { kind, at, text } = first;
+  const { kind, at, text, assertion } = first;
   return {
     sentence: describeFinding(first),
     anomaly: findingNames.get(kind) ?? 'crash',
@@ -268,7 +269,10 @@ function crashSymptom(repeats: Repeats, lastFaultAt: number): Symptom {
     window: { from: kind === 'unsettled' || isDurabilityKind(kind) ? lastFaultAt : Math.max(0, at - leadTime), to: at },
     keys: [],
     nodes: failedNodes(repeats),
-    evidence: { kind: 'crash', text, line: findSourceLocation(text) },
+    evidence:
+      assertion === undefined
+        ? { kind: 'crash', text, line: findSourceLocation(text) }
+        : { kind: 'crash', text, line: assertion.position ?? null, assertion: assertion.id },
     at,
   };
 }

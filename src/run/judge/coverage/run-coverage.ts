@@ -38,7 +38,8 @@ export function findCoverage(
   const interrupted = end?.interrupted === true;
   // Skip the coverage checks if a finding ended the run early, because the finding explains the missing coverage. A
   // node program's run ends at its first finding, and any run ends at an endless loop. An excused finding explains nothing.
-  if (capabilitiesOf(system).endsAtFinding && findings.some(({ node }) => node !== '')) return [];
+  const hasLostNode = findings.some(({ kind, node }) => node !== '' && kind !== 'assertion');
+  if (capabilitiesOf(system).endsAtFinding && hasLostNode) return [];
   if (findings.some(({ kind }) => kind === 'runaway')) return [];
   if (endedAtStall(plan, findings)) return [];
   const outOfMemory = findMemoryStop(marks);

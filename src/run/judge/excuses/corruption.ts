@@ -55,7 +55,9 @@ export function judgeCorruption(
   // Excuse a node even if its corruption was not confirmed, because a file may still have changed. This cannot cause a
   // false pass, because an unconfirmed fault makes the run inconclusive.
   // `judgeExits` has already judged the exits of these nodes, so any that remain fail because of `--fail-on crash`.
-  const isExcused = ({ node, at, exit }: FindingReport): boolean =>
+  // The same holds for their assertions.
+  const isExcused = ({ kind, node, at, exit }: FindingReport): boolean =>
+    kind !== 'assertion' &&
     exit?.circumstances.includes('corruption') !== true &&
     corruptedIn(corruptions.filter(({ begunAt }) => begunAt <= at)).includes(node);
   const exits = findings.filter(isExcused);

@@ -24,7 +24,12 @@ import { exceedsSurvival } from '../../plan/survival.ts';
 export function gatherEvidence(
   test: Test,
   { operations, marks, faults }: HistoryFacts,
-  { exits, down, untolerated }: Pick<Evidence, 'down' | 'untolerated'> & { readonly exits: readonly Observation[] },
+  {
+    exits,
+    down,
+    untolerated,
+    assertions,
+  }: Pick<Evidence, 'down' | 'untolerated' | 'assertions'> & { readonly exits: readonly Observation[] },
 ): Evidence {
   const observations = observationsIn(marks);
   const allExits = ofKind(observations, 'exit');
@@ -48,6 +53,7 @@ export function gatherEvidence(
     operations,
     observations,
     down,
+    assertions,
     exits: [
       ...exits.map((one) => ({ text: describeObservation(one) })),
       ...(isStallJudged ? [] : (warnings.get('exit') ?? [])),

@@ -304,12 +304,18 @@ function summarizeFindings(groups: readonly Repeats[]): string {
     const verb = findingVerbs.get(kind) ?? `failed (${kind})`;
     const own = groups.filter(([first]) => first.kind === kind);
     const times = own.flat().length;
+    if (kind === 'assertion') return describeAssertions(own);
     if (kind === 'no-restart') return `${verb} on ${[...new Set(own.flatMap(failedNodes))].join(', ')}`;
     // Give no count for a stall, because one stall may miss several deadlines.
     if (times === 1 || kind === 'liveness') return verb;
     const errors = own.length === 1 ? 'the same error' : `${formatCount(own.length)} different errors`;
     return `${verb} ${pluralize(times, 'time')} with ${errors}`;
   }).join(' and ');
+}
+
+function describeAssertions([first, ...others]: readonly Repeats[]): string {
+  const rest = others.length === 0 ? '' : ` and ${pluralize(others.length, 'other')}`;
+  return `failed its assertion "${first?.[0].assertion?.id}"${rest}`;
 }
 
 const namesOf = (models: readonly ModelReport[]): readonly string[] => models.map(({ model }) => model);

@@ -2,11 +2,13 @@
 import { StringDecoder } from 'node:string_decoder';
 import type { Random } from '../../../../core/random.ts';
 import { type Cancel, nanoseconds } from '../../../../core/time.ts';
+import type { AssertionLog } from '../../../assertions/assertion-log.ts';
 import type { ProgramEnd } from '../../../program-process.ts';
 import { withOutput } from '../../../program-error.ts';
 import { type Supervisor, supervise } from '../../../supervisor/supervised-process.ts';
 import { type RequestEvent, eventKinds, standardStreams } from '../../../supervisor/supervisor-channel.ts';
 import { ProgramLog } from '../../program/program-log.ts';
+import { collectAssertions } from '../../supervised-assertions.ts';
 import type { Timeline } from '../../runtime/timeline.ts';
 import { ServerDisk } from '../../disk/server-disk.ts';
 import { describeDiagnosis } from '../server-diagnosis.ts';
@@ -21,6 +23,7 @@ export interface AuxiliaryOptions {
   readonly timeline: Timeline;
   readonly random: Random;
   readonly log: ((line: string) => void) | undefined;
+  readonly assertions?: AssertionLog | undefined;
   readonly onRefusal: (call: string) => void;
   /** `output` is the end of the service's output. */
   readonly onEnd: (end: ProgramEnd, output: string) => void;
@@ -49,12 +52,17 @@ export class AuxiliaryService {
   }
 
   start(settings: ContainerSettings): void {
-    const { host, container, streams, random, onRefusal } = this.#options;
+    const { host, container, streams, random, assertions, onRefusal } = this.#options;
+    const onAssertions = assertions && collectAssertions(host.name, assertions, container);
     const { launch, events } = container.launch(settings);
     const network = { kind: eventKinds.network, number: 0, data: streams.settings(host, container.hostname) };
     const seeds = { random: random.below(2 ** 32), pid: 0 };
     this.#running = {
-      supervisor: supervise({ ...launch, onRefusal }, seeds, [network, ...events, ...this.#disk.attach()]),
+      supervisor: supervise({ ...launch, onRefusal, onAssertions }, seeds, [
+        network,
+        ...events,
+        ...this.#disk.attach(),
+      ]),
       sockets: streams.attach(host, (event) => this.#send(event)),
     };
     this.#schedule(0);

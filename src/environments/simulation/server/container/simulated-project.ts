@@ -9,6 +9,7 @@ import { type Duration, inSeconds, milliseconds, seconds } from '../../../../cor
 import type { ComposeMount, ComposeProject, ComposeService } from '../../../../protocol/compose-project.ts';
 import { type Dependency, isJob } from '../../../../protocol/members.ts';
 import type { Executable } from '../../../environment.ts';
+import type { AssertionLog } from '../../../assertions/assertion-log.ts';
 import type { ProgramEnd } from '../../../program-process.ts';
 import { StartOrder } from '../../../stores/compose-order.ts';
 import { Restarts, policyCircumstances } from '../../../stores/compose-restarts.ts';
@@ -39,6 +40,7 @@ export interface ProjectOptions {
   readonly loops: CrashLoops;
   readonly isStartDisturbed: () => boolean;
   readonly logService: ((name: string, line: string) => void) | undefined;
+  readonly assertions: AssertionLog | undefined;
   readonly onRefusal: (name: string, call: string) => void;
   readonly onFailure: (failure: Observation) => void;
   readonly onExit: (exit: Observation) => void;
@@ -241,7 +243,7 @@ export class SimulatedProject {
   }
 
   async #startAuxiliary(member: Member): Promise<void> {
-    const { streams, timeline, random, logService, onRefusal } = this.#options;
+    const { streams, timeline, random, logService, assertions, onRefusal } = this.#options;
     const { service, host, container } = member;
     await this.#create(member).catch((error: unknown) => {
       if (!(error instanceof StoreStartError)) throw error;
@@ -254,6 +256,7 @@ export class SimulatedProject {
       timeline,
       random: random.fork(`service ${service.name}`),
       log: logService && ((line) => logService(service.name, line)),
+      assertions,
       onRefusal: (call) => onRefusal(service.name, call),
       onEnd: (end, output) => this.#onEnd(member, auxiliary, end, output),
     });

@@ -82,6 +82,7 @@ typedef enum {
   EVENT_QUESTION, // The number is a QuestionKind.
   EVENT_DEBUG,    // To the supervisor, also in a request with a negative time. See debug.c.
   EVENT_STALLS,   // To the supervisor: 0 before the start enables stalls.c, and a thread's id releases that thread.
+  EVENT_ASSERTIONS, // To the supervisor, before EVENT_START: enables assertions.c. From it: the new bytes of that file.
 } EventKind;
 
 // The number of the events of all UDP sockets.
@@ -160,6 +161,18 @@ bool session_has_reason(void);
 void report_refusal(const char *call);
 // Ends the session because a system call of the supervisor has failed with errno.
 _Noreturn void fail(const char *call);
+
+// assertions.c
+
+// The path under which the program opens the file. supervised-environment.ts has its folder too.
+#define ASSERTIONS_PATH "/dev/shm/sdk.jsonl"
+
+void assertions_enable(void);
+bool assertions_are_enabled(void);
+// The supervisor's descriptor of the file, which is created on first use.
+int assertions_file(void);
+// Moves the file's content to the response. No thread may be running.
+void assertions_drain(void);
 
 // vdso.c
 

@@ -52,6 +52,24 @@ static void remember_if_missing(const Thread *thread, const char *path) {
     recent_add(RECENT_MISSING, path);
 }
 
+// Completes the current call by opening one of the supervisor's own descriptors.
+static void open_own(Thread *thread, int file, uint64_t flags) {
+  char path[64] = {0};
+  snprintf(path, sizeof path, "/proc/%d/fd/%d", getpid(), file);
+  // The new path is a symbolic link, although the program's path is not.
+  const uint64_t arguments[6] = {AT_FDCWD, vdso_share(thread, path, sizeof path), flags & ~O_NOFOLLOW};
+  call_return(thread, call_inject(thread, SYS_openat, arguments));
+}
+
+static uint64_t open_flags(const Thread *thread) { return argument(thread, path_index(thread) + 1); }
+
+// Every process appends, so that none overwrites the lines of another. The file is emptied first, because many SDKs
+// truncate it right after they have opened it.
+static void open_assertions(Thread *thread) {
+  assertions_drain();
+  open_own(thread, assertions_file(), (open_flags(thread) | O_APPEND) & ~(O_CREAT | O_EXCL));
+}
+
 static void open_generated(Thread *thread, const ProcFile *source, const ProcTask *task) {
   int file = memfd_create("fixed", MFD_CLOEXEC);
   if (file < 0) fail("memfd_create");
@@ -60,12 +78,7 @@ static void open_generated(Thread *thread, const ProcFile *source, const ProcTas
   else
     dprintf(file, "%s", source->content);
   futimens(file, (struct timespec[2]){{WALL_START / SECOND, 0}, {WALL_START / SECOND, 0}});
-  char path[64] = {0};
-  snprintf(path, sizeof path, "/proc/%d/fd/%d", getpid(), file);
-  // The new path is a symbolic link, although the program's path is not.
-  uint64_t flags = argument(thread, path_index(thread) + 1) & ~O_NOFOLLOW;
-  const uint64_t arguments[6] = {AT_FDCWD, vdso_share(thread, path, sizeof path), flags};
-  call_return(thread, call_inject(thread, SYS_openat, arguments));
+  open_own(thread, file, open_flags(thread));
   close(file);
 }
 
@@ -73,9 +86,11 @@ static void open_other(Thread *thread, const char *path) {
   const char *content = machine_fixed_file(path);
   if (content != NULL)
     open_generated(thread, &(ProcFile){.content = content}, NULL);
+  else if (assertions_are_enabled() && strcmp(path, ASSERTIONS_PATH) == 0)
+    open_assertions(thread);
   else if (machine_hides(path))
     hide(thread, path);
-  else if (argument(thread, path_index(thread) + 1) & O_CREAT)
+  else if (open_flags(thread) & O_CREAT)
     recent_forget_file(path);
   else
     remember_if_missing(thread, path);

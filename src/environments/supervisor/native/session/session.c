@@ -75,6 +75,9 @@ static void handle(const Event *event) {
     else
       stalls_release((pid_t)event->number);
     break;
+  case EVENT_ASSERTIONS:
+    assertions_enable();
+    break;
   case EVENT_ROOT:
     root_enable(copy_text(event), event->number != 0);
     break;
@@ -122,6 +125,7 @@ static void stop_program(void) {
   temporary_save();
   mappings_collect(ALL_FILES, 0, INT64_MAX);
   streams_finish();
+  assertions_drain();
   sockets_drain();
 }
 
@@ -154,6 +158,7 @@ void session_run(void) {
     Time next = scheduler_run();
     if (session_has_reason()) await_stacks(monotonic, wall);
     placement_release();
+    assertions_drain();
     channel_respond(next);
   }
   threads_kill_all();

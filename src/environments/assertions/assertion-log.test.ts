@@ -1,0 +1,96 @@
+import { describe, expect, it } from 'vitest';
+import { type Observation, ofKind } from '../../core/observed/observations.ts';
+import { seconds } from '../../core/time.ts';
+import { AssertionLog } from './assertion-log.ts';
+import { maxAssertionBytes } from './assertion-output.ts';
+
+const line = (fields: object = {}): string =>
+  `${JSON.stringify({ antithesis_assert: { id: 'a', message: 'a', assert_type: 'always', hit: true, must_hit: true, condition: false, ...fields } })}\n`;
+
+function read(...chunks: readonly string[]) {
+  const failures: Observation[] = [];
+  const log = new AssertionLog(
+    () => 5,
+    (failure) => void failures.push(failure),
+  );
+  const receive = log.open('n1');
+  for (const chunk of chunks) receive(Buffer.from(chunk));
+  const final = log.finalObservations();
+  return {
+    failures,
+    unread: ofKind(final, 'unread-assertions'),
+    properties: ofKind(final, 'properties')[0]?.properties,
+  };
+}
+
+describe('the log of assertions', () => {
+  it.each([
+    ['always', true, true, 'always', 0, 1],
+    ['always', true, false, 'always', 1, 1],
+    ['always', false, false, 'always-or-unreachable', 1, 1],
+    ['sometimes', true, true, 'sometimes', 0, 1],
+    ['sometimes', true, false, 'sometimes', 0, 0],
+    ['reachability', true, true, 'reachable', 0, 1],
+    ['reachability', false, false, 'unreachable', 1, 1],
+  ])('judges %s with must_hit %s and the condition %s', (kind, mustHit, condition, type, failed, seeds) => {
+    const fields = { assert_type: kind, must_hit: mustHit, condition };
+    const { failures, properties } = read(line(fields));
+    expect([failures.length, properties]).toEqual([failed, [{ id: 'a', type, isDeclared: false, seeds }]]);
+    const entry = { id: 'a', type, isDeclared: true, seeds: 0 };
+    expect(read(line({ ...fields, hit: false }))).toEqual({ failures: [], unread: [], properties: [entry] });
+  });
+
+  it('reports the message, the position and the exact details of a line that arrives in parts', () => {
+    const whole = line({ message: 'é', location: { file: 'a.go', begin_line: 3 }, details: { id: 0 } });
+    const exact = whole.replace('"id":0', '"id":18446744073709551615').replace('\n', '\r\n');
+    const details = '{"id":"18446744073709551615"}';
+    expect(read(exact.slice(0, 9), exact.slice(9)).failures).toEqual([
+      {
+        kind: 'failed-assertion',
+        node: 'n1',
+        at: 5,
+        id: 'a',
+        message: 'é',
+        type: 'always',
+        position: 'a.go:3',
+        details,
+      },
+    ]);
+  });
+
+  it('ignores events, guidance and blank lines', () => {
+    expect(read('{"antithesis_guidance":{"id":"a"}}\n \n{"started":1}\n')).toEqual({ failures: [], unread: [] });
+  });
+
+  it('finds a message after zeros, a byte order mark, or the rest of an overwritten line', () => {
+    const { failures, unread } = read(`\0\0${line()}`, `\uFEFF${line({ id: 'b' })}`, `ue}}${line({ id: 'c' })}`);
+    expect([failures.length, unread]).toEqual([3, []]);
+  });
+
+  it('counts the malformed lines, and never fails on one', () => {
+    const { failures, unread } = read('oops\n', '[1]\n', line({ hit: undefined }), line({ condition: 'false' }));
+    expect([failures, unread]).toMatchObject([[], [{ because: 'malformed', count: 4, example: 'oops' }]]);
+  });
+
+  it('reports a last line without a newline', () => {
+    expect(read(line().trimEnd()).unread).toMatchObject([{ because: 'unfinished-line' }]);
+  });
+
+  it('stops reading at a flood', () => {
+    const { failures, unread } = read(line(), ' '.repeat(maxAssertionBytes), `\n${line({ id: 'b' })}`);
+    expect([failures, unread]).toMatchObject([[{ id: 'a' }], [{ because: 'flood' }]]);
+  });
+
+  it('keeps only the repeats of a failure that are far apart, and drops a line that a kill has cut off', () => {
+    let now = 0;
+    const times: number[] = [];
+    const log = new AssertionLog(
+      () => now,
+      () => void times.push(now),
+    );
+    log.open('n1')(Buffer.from('{"antithesis_as'));
+    const receive = log.open('n1');
+    for (now = 0; now < seconds(2); now += seconds(0.25)) receive(Buffer.from(line()));
+    expect([times, ofKind(log.finalObservations(), 'unread-assertions')]).toEqual([[0, seconds(1)], []]);
+  });
+});

@@ -1,0 +1,58 @@
+/** Judges the assertions that have failed inside a store or a node program. */
+import { judgeAssertion } from '../../../core/observed/exits.ts';
+import { describeObservation } from '../../../core/observed/observation-text.ts';
+import { type ObservationOf, ofKind } from '../../../core/observed/observations.ts';
+import { affectedNodes, failsDiskCalls } from '../../../environments/faults.ts';
+import type { FindingReport } from '../../../report/run-report.ts';
+import { corruptedIn, listLastingFaults } from '../../facts/fault-log.ts';
+import type { HistoryFacts } from '../../facts/run-facts.ts';
+import { observationsIn } from '../../history/marks.ts';
+import type { Test } from '../../plan/plan.ts';
+import { listStartFaults } from '../../plan/scheduled-faults.ts';
+import { exceedsSurvival } from '../../plan/survival.ts';
+
+type Run = Pick<HistoryFacts, 'faults' | 'marks'>;
+
+/** The circumstances that may excuse an assertion. The fault may have hit another node than the one that failed. */
+const introductions = {
+  'disk-error': 'After a disk error',
+  corruption: "After a node's data was corrupted",
+  'lost-data': 'After a fault that the data need not survive',
+} as const;
+
+export function judgeAssertions(
+  test: Test,
+  run: Run,
+): { readonly findings: readonly FindingReport[]; readonly excused: readonly { readonly text: string }[] } {
+  const findings: FindingReport[] = [];
+  const excused: { readonly text: string }[] = [];
+  for (const failure of ofKind(observationsIn(run.marks), 'failed-assertion')) {
+    const { node, at, id, position } = failure;
+    const text = describeObservation(failure);
+    const circumstance = findCircumstance(test, run, failure);
+    if (circumstance !== undefined && judgeAssertion(circumstance, test.plan.failOn) === 'excused')
+      excused.push({ text: `${introductions[circumstance]}, ${text}` });
+    else findings.push({ kind: 'assertion', node, at, text, assertion: { id, position } });
+  }
+  return { findings, excused };
+}
+
+/**
+ * A disk error explains only the failures of its own node. Corrupted or lost data explains those of every node, because
+ * a node that has forgotten its vote or its log breaks the invariants of its peers too.
+ */
+function findCircumstance(
+  test: Test,
+  { faults }: Run,
+  { node, at }: ObservationOf<'failed-assertion'>,
+): keyof typeof introductions | undefined {
+  const earlier = faults.filter(({ begunAt }) => begunAt <= at);
+  // The faults of the first start are recorded late.
+  const unrecorded = earlier.length === 0 ? listStartFaults(test.plan) : [];
+  const lasting = [...unrecorded, ...listLastingFaults(earlier, at)];
+  if (lasting.some((fault) => failsDiskCalls(fault) && affectedNodes(fault).some((one) => one === node)))
+    return 'disk-error';
+  if (corruptedIn(earlier).length > 0) return 'corruption';
+  const all = [...unrecorded, ...earlier.map(({ begin }) => begin.fault)];
+  return test.system.kind === 'store' && exceedsSurvival(test, all) ? 'lost-data' : undefined;
+}
