@@ -9,11 +9,13 @@ import (
 	"errors"
 	"flag"
 	"fmt"
+	"hash/crc32"
 	"io"
 	"log"
 	"net"
 	"os"
 	"path/filepath"
+	"runtime"
 	"strconv"
 	"strings"
 	"sync"
@@ -33,6 +35,14 @@ type request struct {
 	Node    raft.ServerID      // For add and remove.
 	Address raft.ServerAddress // For add.
 	Index   uint64             // For add and remove: the index of the configuration that the change is based on.
+
+	Proposer progress // What the leader had applied when it proposed this request.
+}
+
+// progress is the index of the last applied command, and a checksum of all commands up to it.
+type progress struct {
+	Index    uint64
+	Checksum uint32
 }
 
 type response struct {
@@ -54,6 +64,7 @@ type stateMachine struct {
 	mu      sync.Mutex
 	Values  map[string]string
 	Members membership
+	Applied progress
 }
 
 func (m *stateMachine) execute(req request) any {
@@ -82,7 +93,22 @@ func (m *stateMachine) execute(req request) any {
 func (m *stateMachine) Apply(entry *raft.Log) any {
 	var req request
 	check(json.Unmarshal(entry.Data, &req))
+	before := m.progress()
+	assert("always", "entries are applied in order", entry.Index > before.Index, []uint64{before.Index, entry.Index})
+	if req.Proposer.Index == before.Index {
+		details := map[string]progress{"own": before, "leader": req.Proposer}
+		assert("always", "replicas apply the same entries", req.Proposer == before, details)
+	}
+	m.mu.Lock()
+	m.Applied = progress{entry.Index, crc32.Update(before.Checksum, crc32.IEEETable, entry.Data)}
+	m.mu.Unlock()
 	return m.execute(req)
+}
+
+func (m *stateMachine) progress() progress {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return m.Applied
 }
 
 func (m *stateMachine) StoreConfiguration(index uint64, configuration raft.Configuration) {
@@ -108,7 +134,8 @@ func (m *stateMachine) Restore(source io.ReadCloser) error {
 	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.Values, m.Members = restored.Values, restored.Members
+	assert("sometimes", catchesUp, m.Applied.Index > 0, nil)
+	m.Values, m.Members, m.Applied = restored.Values, restored.Members, restored.Applied
 	return nil
 }
 
@@ -143,6 +170,7 @@ func (s *server) serve(conn net.Conn) {
 
 func (s *server) respond(req request) response {
 	result, err := s.handle(req)
+	assert("sometimes", isDeposed, err == raft.ErrLeadershipLost, nil)
 	switch err {
 	case nil:
 		return response{Result: result}
@@ -163,6 +191,7 @@ func (s *server) handle(req request) (any, error) {
 	switch req.Op {
 	case "read", "write", "cas", "members":
 		// Reads go through the log too, which makes them linearizable.
+		req.Proposer = s.state.progress()
 		command, err := json.Marshal(req)
 		check(err)
 		future := s.raft.Apply(command, 0)
@@ -253,6 +282,9 @@ func main() {
 	flag.Parse()
 	config.LocalID = raft.ServerID(*id)
 
+	// Report both goals as false at first, so that a search lists them even if their code never runs.
+	assert("sometimes", catchesUp, false, nil)
+	assert("sometimes", isDeposed, false, nil)
 	s := start(config, *dir, *peer, *peers)
 	listener, err := net.Listen("tcp", *client)
 	check(err)
@@ -261,6 +293,31 @@ func main() {
 		check(err)
 		go s.serve(conn)
 	}
+}
+
+// The situations that a search should reach.
+const (
+	catchesUp = "a running follower installs a snapshot"
+	isDeposed = "a leader is deposed during a request"
+)
+
+var reported sync.Map
+
+// assert reports the first true and the first false evaluation of an assertion, in the format of Antithesis's SDKs.
+// The kind is "always" or "sometimes". Outside a test, the variable is not set, and the function does nothing.
+func assert(kind, message string, condition bool, details any) {
+	path := os.Getenv("ANTITHESIS_SDK_LOCAL_OUTPUT")
+	if _, isRepeat := reported.LoadOrStore([2]any{message, condition}, nil); isRepeat || path == "" {
+		return
+	}
+	_, source, line, _ := runtime.Caller(1)
+	file, err := os.OpenFile(path, os.O_WRONLY|os.O_APPEND|os.O_CREATE, 0o644)
+	check(err)
+	defer file.Close()
+	check(json.NewEncoder(file).Encode(map[string]any{"antithesis_assert": map[string]any{
+		"assert_type": kind, "message": message, "condition": condition, "details": details, "hit": true, "must_hit": true,
+		"location": map[string]any{"file": filepath.Base(source), "begin_line": line},
+	}}))
 }
 
 func check(err error) {
