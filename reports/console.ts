@@ -205,6 +205,10 @@ function stackLines({ stacks: [first] = [] }: RunReport): readonly string[] {
 function excerptOutput(run: RunReport, maxLines: number): readonly string[] {
   // The output of Go's deadlock detector is already summarized under `stacks`.
   if (run.stacks?.[0]?.path.endsWith('.log') === true) return [];
+  // The details of an assertion would seem to belong to the worse incident above them.
+  const evidence = getIncidents(run)[0]?.evidence;
+  const shown = evidence?.kind === 'crash' ? evidence.assertion : undefined;
+  if (shown !== run.findings[0]?.assertion?.id) return [];
   const lines = outputLines(run);
   const { position } = splitPosition(run.findings[0]?.text ?? '');
   const frame = lines.findIndex((line) => position !== null && line.includes(position));

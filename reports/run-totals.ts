@@ -194,6 +194,7 @@ function nameIncident(incident: Incident): string {
     promised,
     lostWrites,
     splitBrain,
+    evidence,
   } = incident;
   if (splitBrain !== undefined)
     return `split brain of ${joinNames(splitBrain.sides.map(({ node }) => node))} from ${formatElapsed(splitBrain.from)} to ${formatElapsed(splitBrain.to)}`;
@@ -202,5 +203,6 @@ function nameIncident(incident: Incident): string {
     return `at least ${pluralize(lostWrites.count, 'write')} lost ${from === to ? `at ${to}` : `between ${from} and ${to}`}`;
   }
   const where = nodes.length === 0 ? '' : ` on ${nodes.slice(0, maxListed).join(', ')}`;
-  return `${anomaly}${promised ? '' : ' (which no claim forbids)'}${where} at ${formatElapsed(incidentTime(incident))}`;
+  const id = evidence.kind === 'crash' && evidence.assertion !== undefined ? ` "${evidence.assertion}"` : '';
+  return `${anomaly}${id}${promised ? '' : ' (which no claim forbids)'}${where} at ${formatElapsed(incidentTime(incident))}`;
 }

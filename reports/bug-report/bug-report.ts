@@ -181,6 +181,13 @@ function describeResult({
       expected:
         'The node starts again. This is a bug only if the store is meant to recover from such a fault by itself.',
     };
+  const asserted = report.excuses?.find(({ kind }) => kind === 'assertion');
+  if (asserted !== undefined)
+    return {
+      title: 'failed assertion',
+      seen: `${escapeMarkdown(asserted.text)} No loss of data was seen after the restart.`,
+      expected: 'The assertion holds. This is a bug only if it is meant to hold after such a fault too.',
+    };
   const crashed = faults.flatMap(({ effects = [] }) =>
     effects.filter((one): one is Reaction => one.kind === 'crashed'),
   );

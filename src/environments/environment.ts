@@ -145,7 +145,7 @@ export interface Deployment {
   /** See `RunPlan.pollsSparingly`. */
   readonly pollsSparingly?: true | undefined;
   /** See `RunPlan.collectsAssertions`. Ignored for nodes that harness does not start itself, such as pods. */
-  readonly collectsAssertions?: true | undefined;
+  readonly collectsAssertions?: boolean | undefined;
   /** See `RunPlan.revision`. */
   readonly revision?: 2 | undefined;
   /** Decides what a simulated power loss keeps. Default: `ext4`. */

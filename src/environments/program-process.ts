@@ -27,8 +27,11 @@ export interface ProgramLaunch {
    * ...".
    */
   readonly onRefusal?: (call: string) => void;
-  /** If set, a supervised program is told where to write its assertions, and this function receives them. */
-  readonly onAssertions?: ((bytes: Buffer) => void) | undefined;
+  /**
+   * If this is a function, a supervised program is told where to write its assertions, and the function receives them.
+   * With null, the program gets unused variables of the same size instead, so that it takes the same steps.
+   */
+  readonly onAssertions?: ((bytes: Buffer) => void) | null | undefined;
   /** Answers whether a thread stalls before it logs or syncs. See `native/session/stalls.c`. Default: none does. */
   readonly shouldStall?: ((question: Buffer) => boolean) | undefined;
   /** Only for a supervised program. */

@@ -1,10 +1,12 @@
 /** Says which of a program's own properties the seeds of a search have reached. */
 import { printable } from 'knossos-ts';
 import { formatCount, pluralize } from '../core/format.ts';
-import { type Property, describeProperty, lacksCatalog, listUnreached } from '../core/observed/assertions.ts';
+import { type Property, describeCatalogGap, describeProperty, listUnreached } from '../core/observed/assertions.ts';
 import type { Row } from '../../reports/index.ts';
 
 const maxShown = 10;
+
+const describe = (one: Property): string => printable(describeProperty(one));
 
 /** The unreached properties come first, and then the goals that the fewest seeds have reached. */
 export function listReachRows(properties: readonly Property[], verbose: boolean): readonly Row[] {
@@ -15,18 +17,12 @@ export function listReachRows(properties: readonly Property[], verbose: boolean)
     verbose || lines.length <= maxShown
       ? lines
       : [...lines.slice(0, maxShown), `and ${formatCount(lines.length - maxShown)} more; add --verbose to list them`];
-  const describe = (one: Property): string => printable(describeProperty(one));
   const invariants = properties.filter(({ type, seeds }) => seeds > 0 && type.startsWith('always')).length;
   const rows: readonly Row[] = [
     ['unreached', list(listUnreached(properties).map(describe))],
     ['reached', list(goals.map((one) => `in ${pluralize(one.seeds, 'seed')}: ${describe(one)}`))],
     ['evaluated', invariants === 0 ? [] : [`${pluralize(invariants, 'assertion')} that must always hold`]],
-    [
-      'unknown',
-      lacksCatalog(properties)
-        ? ['The program wrote no catalog of its assertions, so those that were never evaluated cannot be listed.']
-        : [],
-    ],
+    ['unknown', [describeCatalogGap(properties) ?? []].flat().map((line) => printable(line))],
   ];
   return rows.filter(([, lines]) => lines.length > 0);
 }

@@ -27,7 +27,7 @@ it('a long table shows only the sites that need a look', () => {
     '  site    kill    power   ENOSPC  EIO     short   call',
     '  s42     -       -       -       crash   -       write log',
     '  s41     -       -       -       missed  -       write log',
-    '  crash: the node crashed, but lost no data. missed: not reached, because the call or message was not repeated. -: not applicable, or not run.',
+    '  crash: the node crashed or failed an assertion, but lost no data. missed: not reached, because the call or message was not repeated. -: not applicable, or not run.',
     '  Every case passed at 41 other sites. At 1 of them, the node exited, but lost no data. Add --verbose to list all sites.',
   ]);
 });

@@ -51,7 +51,7 @@ const cells: { readonly [Name in Cell]: readonly [word: string, meaning?: string
   failed: ['FAIL'],
   unconfirmed: ['alike', 'failed like a case above, but was not run on its own, which --site SITE does'],
   harm: ['harm', 'a guarantee was broken, but only a gateway can cause this fault'],
-  crashed: ['crash', 'the node crashed, but lost no data'],
+  crashed: ['crash', 'the node crashed or failed an assertion, but lost no data'],
   refused: ['down', 'the node refused to start again'],
   undecided: ['?', 'no verdict'],
   unstarted: ['start', 'the node refused to start after a fault in its first start, so there was no data to check'],

@@ -80,7 +80,7 @@ export interface Workload {
   readonly hasRepeatableFinal?: true;
   /**
    * Returns the calls that precede each restart of a second recovery. The generator must end. Default: the generator of
-   * the main phase goes on until some more writes have succeeded.
+   * the main phase goes on until some more writes have succeeded. It cannot be combined with `hasRepeatableFinal`.
    */
   beforeRestart?(plan: WorkloadPlan): Generator;
   /**

@@ -60,7 +60,10 @@ export interface NetworkBugFacts extends CaseFacts {
 export interface CaseFacts {
   /** The node and the time of the fault. Without a fault, those of the repeated call. */
   readonly hit: { readonly node: string; readonly at: number };
-  readonly report: Pick<RunReport, 'outcome' | 'incidents' | 'faults' | 'refusedToStart' | 'plan' | 'versions'>;
+  readonly report: Pick<
+    RunReport,
+    'outcome' | 'incidents' | 'faults' | 'refusedToStart' | 'excuses' | 'plan' | 'versions'
+  >;
   readonly isProgram: boolean;
   /** Whether the nodes started from copies of data folders in which the store was already installed. */
   readonly isPrepared: boolean;

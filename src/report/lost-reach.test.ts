@@ -13,6 +13,8 @@ it('reports a property that many seeds have reached before', () => {
     { id: 'often', before: { count: 50, total: 200 } },
   ]);
   expect(findLostReach(row(100, goal('often', 1)), earlier)).toEqual([]);
+  const lucky = [row(100, goal('rare', 6)), row(100, goal('rare', 0))];
+  expect(findLostReach(row(100, goal('rare', 0)), lucky)).toEqual([]);
   expect(findLostReach(row(4, goal('often', 0)), earlier)).toEqual([]);
 });
 

@@ -20,7 +20,7 @@ export function findLostReach(
   for (const row of earlier)
     for (const { id, seeds: reached } of row.properties?.filter(mustBeReached) ?? []) {
       const { count = 0, total = 0 } = reach.get(id) ?? {};
-      if (reached > 0) reach.set(id, { count: count + reached, total: total + row.seeds.count });
+      reach.set(id, { count: count + reached, total: total + row.seeds.count });
     }
   const now = new Map(properties.map((one) => [one.id, one.seeds]));
   // If a complete catalog lacks a property, it was removed from the program.

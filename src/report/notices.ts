@@ -19,6 +19,8 @@ interface Sighting {
   readonly at?: number;
   /** The rule that a node has broken. */
   readonly rule?: NodeWarning['kind'];
+  /** The id of a failed assertion. */
+  readonly assertionId?: string;
   /** Replaces the advice of the row in this run's note. */
   readonly advice?: string;
   readonly caveat?: Caveat;
@@ -235,6 +237,8 @@ export interface Excuse {
   readonly kind: KindWith<{ effect: 'excused'; find: unknown }>;
   /** The rule that a node has broken. Set for the kinds `status` and `warning`. */
   readonly rule?: NodeWarning['kind'];
+  /** Set for the kind `assertion`. */
+  readonly assertionId?: string;
   /** One line that says what happened. */
   readonly text: string;
 }

@@ -1,5 +1,5 @@
 /** Runs the programs of fixtures/asserting, which report assertions as Antithesis's SDKs do. */
-import { chmodSync, cpSync } from 'node:fs';
+import { chmodSync, cpSync, readdirSync, renameSync } from 'node:fs';
 import { expect } from 'vitest';
 import type { RunReport } from '../../src/report/run-report.ts';
 import { TempProject } from './temp-project.ts';
@@ -10,6 +10,8 @@ export const sortedId = 'the <b>log</b> is sorted [31m';
 export function assertingProject(variables: { readonly [name: string]: string } = {}): TempProject {
   const project = new TempProject(variables);
   cpSync(new URL('../fixtures/asserting', import.meta.url), project.folder, { recursive: true });
+  for (const name of readdirSync(project.folder))
+    renameSync(project.path(name), project.path(name.replace('.txt', '')));
   chmodSync(project.folder, 0o755);
   return project;
 }

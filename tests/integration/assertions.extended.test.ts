@@ -25,6 +25,16 @@ describe('in simulation', needs(whyNoServers), () => {
     expect(collected.trace).toEqual({ hash: ignored.trace?.hash, events: expect.any(Number) });
   });
 
+  it('the collection does not change the run of a store in Go', async () => {
+    using project = assertingProject();
+    const flags = '--system etcd --env sim --nemesis kill --time-limit 3 --nemesis-interval 1 --rate 20';
+    const { trace } = await testJson(project, flags);
+    expect((await testJson(project, `${flags} --no-assertions`)).trace).toEqual({
+      ...trace,
+      events: expect.any(Number),
+    });
+  });
+
   it('a malformed line is counted, and does not fail the run', async () => {
     using project = assertingProject();
     const { outcome } = await testJson(project, `${short} --env sim --set mode=garbage`);

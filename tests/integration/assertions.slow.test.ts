@@ -27,5 +27,5 @@ describe('in simulation', needs(whyNoServers), () => {
 
 it('on local processes, a failed assertion survives a kill', async () => {
   using project = assertingProject();
-  await expectSurvivingFailure(project, '--env local --nemesis kill:all');
+  expect((await expectSurvivingFailure(project, '--env local --nemesis kill:all')).outcome.exitCode).toBe(1);
 });

@@ -8,6 +8,8 @@ const exceptions: { readonly [path: string]: string } = {
   'src/cli/commands/list-claims.ts': 'recognizes the pages that earlier versions have generated',
   'src/core/options/aliases.ts':
     'upgrades the commands and the titles of stored runs, and knows a former name of sites',
+  'src/environments/simulation/program/program-node.ts':
+    'skips a notice of an SDK, whose words harness happens to use too',
   'src/run/history/old-wording.ts': 'derives facts from the wording of stored runs',
 };
 

@@ -64,7 +64,7 @@ class Rounds {
       if (!(yield* this.#playRound(this.#random.fork(`round ${round}`)))) return;
   }
 
-  /** A user's file has no further commands, so its data is only dumped. */
+  /** If the commands come from a user's file, this only dumps the data, and sends no burst. */
   *playBurst(): Steps {
     const { support, file, maxBurst } = this.#plan;
     if (!(yield* this.#calls.dump(support.hasVerify ? { verifies: true } : {})) || file !== undefined) return;

@@ -1,7 +1,7 @@
 /** Combines the results of an exploration: the verdict, the failures and the coverage. */
 import { printable } from 'knossos-ts';
-import { pluralize } from '../../core/format.ts';
-import { describeProperty, listUnreached } from '../../core/observed/assertions.ts';
+import { formatCount } from '../../core/format.ts';
+import { listUnreached } from '../../core/observed/assertions.ts';
 import { type BatchReport, batchReport } from '../seeds/batch.ts';
 import type { SeedResult } from '../seed-result.ts';
 import type { Counts, InconclusiveReason, SeedTotals } from '../seeds/seed-totals.ts';
@@ -82,8 +82,8 @@ export function requireReach(exploration: Exploration): Exploration {
     return withGap(exploration, '--fail-on unreached has tested nothing, because the system reported no assertions.');
   const [first, ...others] = listUnreached(exploration.properties);
   if (first === undefined) return exploration;
-  const rest = others.length === 0 ? '' : `, or ${pluralize(others.length, 'other assertion')}`;
-  return withGap(exploration, `No seed reached ${printable(describeProperty(first))}${rest}.`);
+  const subject = others.length === 0 ? 'the assertion' : `${formatCount(others.length + 1)} assertions, such as`;
+  return withGap(exploration, `No seed reached ${subject} "${printable(first.id)}".`);
 }
 
 /** Makes a search without a failure inconclusive, unless `gap` is null. */

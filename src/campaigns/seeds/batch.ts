@@ -50,10 +50,10 @@ export const representativeSeed = (
 const minConclusiveFraction = 0.8;
 
 /** Returns why a batch cannot pass with this fraction of conclusive runs, or undefined if it can. */
-export const explainLowShare = (share: number, unit: 'seed' | 'case'): string | undefined =>
+export const explainLowShare = (share: number, units: 'seeds' | 'cases'): string | undefined =>
   share >= minConclusiveFraction
     ? undefined
-    : `Only ${formatPercentFloor(share)} of the ${unit}s were conclusive; the minimum is ${formatPercentFloor(minConclusiveFraction)}.`;
+    : `Only ${formatPercentFloor(share)} of the ${units} were conclusive; the minimum is ${formatPercentFloor(minConclusiveFraction)}.`;
 
 /** The coverage goals that a batch need not meet. Instead, each nemesis must have a confirmed fault in some seed. */
 const faultGoals = new Set(['faults happened', 'faults proven', 'faults healed']);
@@ -228,7 +228,7 @@ function findCoverageGaps(totals: SeedTotals, { requested: wanted, proven, concl
   for (const { declaration, complete, incomplete } of tallyChecks(totals))
     if (declaration !== undefined && (incomplete?.seeds ?? 0) > Math.max(1, complete))
       gaps.push(`Most checks of ${declaration} were abandoned.`);
-  const lowShare = explainLowShare(conclusiveShare, 'seed');
+  const lowShare = explainLowShare(conclusiveShare, 'seeds');
   if (lowShare !== undefined) {
     gaps.push(lowShare);
     const [doubt] = doubts;

@@ -78,14 +78,17 @@ interface CommonResult {
   readonly isUnconfirmed?: true;
   /** The symptoms of the case's run, followed by that of the case itself. Set only if the case may show a bug. */
   readonly symptoms?: readonly FailureSymptom[];
-  /** For a failed case, see `identifyInBuild`. Missing in results that an older version of harness wrote. */
+  /**
+   * For a failed case, see `identifyInBuild`. For an excused assertion, it is the id. Missing in results that an older
+   * version of harness wrote.
+   */
   readonly identity?: string | undefined;
   /** Set if the case is like an entry in the folder of failures. */
   readonly like?: Likeness | undefined;
   readonly unlike?: RunOutcome['unlike'];
   /** Set if the case has symptoms, and its run could not have shown another failure. */
   readonly isUntested?: true;
-  /** The excused events of the run that the outcome does not show, and that `--fail-on` can turn into a failure. */
+  /** The run's unread assertions, and those of its other excused events that its own `--fail-on` can turn into a failure. */
   readonly excuses?: readonly Excuse[];
   /** The saved run's path in the results folder. Only the first case of each finding is saved. */
   readonly folder?: string;
@@ -142,10 +145,14 @@ export const failOnInRuns: readonly FailOn[] = failOnChoices.filter((name) =>
   listFailOn(({ isInCase }) => isInCase === undefined).includes(name),
 );
 
+const isShownBesideOutcome = ({ kind }: Excuse): boolean =>
+  kind === 'unread-assertions' || failOnInRuns.some((name) => name === noticeKinds[kind].failOn);
+
 export function toCaseResult(one: PlannedCase, result: SeedResult): CaseResult {
   const { kind, headline, reasons, affectedCall } = result;
   const withoutFault = one.problem.effect === 'none' ? one.problem.site.request : null;
   const { evidence: fault = withoutFault, reaction = '', effects = [] } = affectedCall ?? {};
+  const asserted = result.excuses?.find((excuse) => excuse.kind === 'assertion');
   const [outcome, text] = ((): readonly [CaseOutcome, string] => {
     if (isFailing(result)) return ['failed', headline];
     if (result.refusedToStart === true) return ['refused', result.excusedError ?? headline];
@@ -154,18 +161,20 @@ export function toCaseResult(one: PlannedCase, result: SeedResult): CaseResult {
       !(isMessageCase(one) && one.siteId !== concurrentCalls.id ? hasCheckedClaims(result) : lacksOnlyDeletes(result))
     )
       return ['undecided', reasons[0] ?? headline];
+    if (asserted !== undefined) return ['crashed', asserted.text];
     const crash = effects.find((found): found is Reaction => found.kind === 'crashed');
     // The text of a healed disk fault does not mention a crash during the recovery.
     if (crash !== undefined) return ['crashed', isMessageCase(one) ? reaction : (crash.text ?? reaction)];
-    const assertion = result.excuses?.find((excuse) => excuse.kind === 'assertion');
-    if (assertion !== undefined) return ['crashed', assertion.text];
     return [effects.some((found) => found.kind === 'exited') ? 'exited' : 'passed', reaction];
   })();
-  const excuses =
-    result.excuses?.filter((it) => failOnInRuns.some((name) => name === noticeKinds[it.kind].failOn)) ?? [];
+  const excuses = result.excuses?.filter(isShownBesideOutcome) ?? [];
   const own = { ...identifyCase(one), outcome, kind, fault, text, ...(excuses.length > 0 && { excuses }) };
   if (!isFinding(own)) return own;
   const symptoms = [...(outcome === 'failed' ? (result.symptoms ?? []) : []), toSymptom(own)];
+  if (outcome === 'crashed' && asserted?.assertionId !== undefined) {
+    const message = asserted.assertionId;
+    return { ...own, symptoms: [{ kind: 'finding', finding: 'assertion', message }, ...symptoms], identity: message };
+  }
   if (outcome !== 'failed') return { ...own, symptoms };
   // In version 1.0, a memory error after a fault at a message had the outcome `crashed`.
   const wasCrash =
@@ -238,7 +247,7 @@ export const placeOfCase = (one: CaseResult): string => (isMessageResult(one) ? 
  * gateway's error is a finding of its own, because it may not fail the sweep.
  */
 export function identifyFinding(one: CaseResult): string {
-  const identity = one.outcome === 'failed' ? (one.identity ?? one.text) : '';
+  const identity = one.identity ?? (one.outcome === 'failed' ? one.text : '');
   const group = identifyGroup({ identity, place: placeOfCase(one), like: one.like });
   return JSON.stringify([one.outcome, group, one.effect === 'gateway']);
 }
@@ -371,7 +380,7 @@ function listDoubts(results: SweepResults, why: string | undefined): readonly st
   const reasons = why === undefined ? [] : [why];
   if (cases.length > 0 && unstarted.length === cases.length)
     reasons.push('In every case, a node refused to start after a fault at its first start, so no data was checked.');
-  const lowShare = explainLowShare(decided, 'case');
+  const lowShare = explainLowShare(decided, 'cases');
   if (lowShare !== undefined) reasons.push(lowShare, `Site ${open[0]?.siteId}: ${open[0]?.text}`);
   // One network case with the verdict `unknown` is enough to make the sweep inconclusive, because it may hide a bug.
   // For example, an invariant may have been violated at the deadline, while the checked value was still changing.

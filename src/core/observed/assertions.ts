@@ -43,7 +43,7 @@ export const mustBeReached = ({ type }: Property): boolean =>
 export const listUnreached = (properties: readonly Property[]): readonly Property[] =>
   properties.filter((one) => mustBeReached(one) && one.seeds === 0);
 
-/** Whether a program has written no catalog. It may then have more properties, which were never evaluated. */
+/** Whether a program has written no catalog, or an incomplete one. It may then have more properties, which were never evaluated. */
 export const lacksCatalog = (properties: readonly Property[]): boolean => properties.some((one) => !one.isDeclared);
 
 /** One id may be used in several places. Prefer a place at which it was reached. */
@@ -62,3 +62,12 @@ export const addProperties = (one: readonly Property[], other: readonly Property
 /** Returns a phrase such as `sometimes "a snapshot is installed" (raft.go:120)`. It contains a program's text. */
 export const describeProperty = ({ type, id, position }: Property): string =>
   `${type} "${id}"${position === undefined ? '' : ` (${position})`}`;
+
+/** Says why the list of properties may be incomplete. Undefined if it is complete. It may contain a program's text. */
+export function describeCatalogGap(properties: readonly Property[]): string | undefined {
+  const undeclared = properties.find(({ isDeclared }) => !isDeclared);
+  if (undeclared === undefined) return undefined;
+  return properties.some(({ isDeclared }) => isDeclared)
+    ? `The program's catalog lacks "${undeclared.id}", so it may lack assertions that were never evaluated too.`
+    : 'The program wrote no catalog of its assertions, so those that were never evaluated cannot be listed.';
+}

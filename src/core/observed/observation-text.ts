@@ -118,9 +118,12 @@ const describeLimit = (limit: number | undefined): string => (limit === undefine
 function describeUnread(unread: ObservationOf<'unread-assertions'>): string {
   const { node } = unread;
   if (unread.because === 'malformed')
-    return `${node} wrote ${pluralize(unread.count, 'malformed line')} among its assertions, such as: ${unread.example}`;
+    return `${node} wrote ${pluralize(unread.count, 'malformed line')} among its assertions. ${unread.count === 1 ? 'It' : 'The first'} was ignored, because ${unread.problem}: ${unread.example}`;
   if (unread.because === 'flood')
     return `${node} wrote more than ${unread.limit / 2 ** 20} MiB of assertions, and the rest was ignored. Report only the first true and the first false evaluation of each.`;
+  if (unread.because === 'many-failures')
+    return `Assertions failed so often that the later failures of ${node} were ignored.`;
+  if (unread.because === 'lost-connection') return `The container engine did not deliver all assertions of ${node}.`;
   return unread.because === 'unfinished-line'
     ? `The assertions of ${node} end in the middle of a line. End each with a newline, and do not buffer them.`
     : `${node} has /usr/lib/libvoidstar.so, so its SDK gives the assertions to that library instead of harness. Test a build without the library.`;

@@ -117,9 +117,9 @@ type NodeObservation =
   | { readonly kind: 'properties'; readonly properties: readonly Property[] }
   /** harness could not read some assertions of a node or another service. `limit` is in bytes. */
   | ({ readonly kind: 'unread-assertions'; readonly node: string } & (
-      | { readonly because: 'malformed'; readonly count: number; readonly example: string }
+      | { readonly because: 'malformed'; readonly count: number; readonly problem: string; readonly example: string }
       | { readonly because: 'flood'; readonly limit: number }
-      | { readonly because: 'unfinished-line' | 'native-library' }
+      | { readonly because: 'unfinished-line' | 'native-library' | 'many-failures' | 'lost-connection' }
     ))
   /** A client sent a call of an idempotent function again, with the same id, to `node`. */
   | {

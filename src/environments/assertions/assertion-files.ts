@@ -9,7 +9,7 @@ import { ignoreErrors } from '../../core/errors.ts';
 import { assertionFile, maxAssertionBytes } from './assertion-output.ts';
 
 const pollIntervalMs = 20;
-/** Of a larger file, only the new end is read. */
+/** A file up to this size is read whole after each change. A larger one is read from the end of the last line. */
 const maxRereadBytes = 2 ** 18;
 const maxReadBytes = 2 ** 24;
 
@@ -51,7 +51,7 @@ class FollowedFile {
     return this.#version !== version;
   }
 
-  /** Reads the rest. A last line without a newline is passed on too, unless the program is just writing it. */
+  /** Reads the rest. A last line without a newline is passed on too, unless the program is still writing it. */
   finish(): void {
     for (let left = maxAssertionBytes / maxReadBytes; left > 0 && this.read();) left--;
     const unfinished = this.#unfinished;

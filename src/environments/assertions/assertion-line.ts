@@ -13,43 +13,60 @@ type Fields = { readonly [name: string]: unknown };
 
 const isObject = (value: unknown): value is Fields => typeof value === 'object' && value !== null;
 
+/** Why a line cannot be read, as a clause. */
+export interface Malformed {
+  readonly problem: string;
+}
+
 /**
- * Returns the line from its last message on. Processes that share the file write at their own offsets with some SDKs, so
- * a message may follow zeros, or the rest of a message that was overwritten.
+ * Splits a line that is not valid JSON into its messages. A program may have left out a newline. With some SDKs, processes
+ * that share the file write at their own offsets, so a message may also follow zeros or the rest of an overwritten one.
  */
-const withoutDebris = (line: string): string => line.slice(Math.max(0, line.lastIndexOf('{"antithesis_')));
+export const splitMessages = (line: string): readonly string[] =>
+  line
+    .split(/(?=\{\s*"antithesis_)/)
+    .map((part) => part.replaceAll('\0', '').trim())
+    .filter((part) => part !== '');
 
 function parse(line: string): Fields | null {
-  const whole: unknown = ignoreErrors(() => JSON.parse(line)) ?? ignoreErrors(() => JSON.parse(withoutDebris(line)));
+  const whole: unknown = ignoreErrors(() => JSON.parse(line));
   return isObject(whole) && !Array.isArray(whole) ? whole : null;
 }
 
-/** Returns `other` for a valid line without an assertion, such as an event or guidance. */
-export function parseAssertionLine(line: string): AssertionLine | 'other' | 'malformed' {
+/** Returns null for a valid line without an assertion, such as an event or guidance. */
+export function parseAssertionLine(line: string): AssertionLine | Malformed | null {
   const whole = parse(line);
-  if (whole === null) return 'malformed';
+  if (whole === null) return { problem: 'it is not one JSON object' };
   const fields = whole['antithesis_assert'];
-  if (fields === undefined) return 'other';
-  if (!isObject(fields)) return 'malformed';
+  if (!isObject(fields)) {
+    const isAssertion = [whole, ...Object.values(whole)].some((part) => isObject(part) && 'assert_type' in part);
+    return isAssertion || fields !== undefined ? { problem: 'its fields are not inside "antithesis_assert"' } : null;
+  }
   const { message, id = message, hit, condition, location } = fields;
   const type = readType(fields);
-  if (typeof id !== 'string' || type === null || typeof hit !== 'boolean' || typeof condition !== 'boolean')
-    return 'malformed';
+  if (typeof id !== 'string') return { problem: '"message" or "id" is not a string' };
+  if (typeof type !== 'string') return type;
+  if (typeof hit !== 'boolean') return notBoolean('hit');
+  if (hit && fields['assert_type'] !== 'reachability' && typeof condition !== 'boolean') return notBoolean('condition');
   return {
     id: quoteLine(id),
     message: quoteLine(typeof message === 'string' ? message : id),
     type,
     position: readPosition(location),
     // The condition of a catalog's entry means nothing, and differs between the SDKs.
-    event: hit ? judgeEvaluation(type, condition) : 'declared',
+    event: hit ? judgeEvaluation(type, condition === true) : 'declared',
   };
 }
 
-function readType({ assert_type: type, must_hit: mustHit }: Fields): AssertionType | null {
+const notBoolean = (field: string): Malformed => ({ problem: `"${field}" is not true or false` });
+
+function readType({ assert_type: type, must_hit: mustHit }: Fields): AssertionType | Malformed {
   if (type === 'sometimes') return type;
-  if (typeof mustHit !== 'boolean') return null;
+  if (type !== 'always' && type !== 'reachability')
+    return { problem: '"assert_type" is not "always", "sometimes" or "reachability"' };
+  if (typeof mustHit !== 'boolean') return notBoolean('must_hit');
   if (type === 'always') return mustHit ? 'always' : 'always-or-unreachable';
-  return type === 'reachability' ? (mustHit ? 'reachable' : 'unreachable') : null;
+  return mustHit ? 'reachable' : 'unreachable';
 }
 
 function judgeEvaluation(type: AssertionType, condition: boolean): AssertionLine['event'] {
@@ -67,13 +84,13 @@ function readPosition(location: unknown): string | undefined {
 const maxDetailsLength = 2000;
 const stringsAndNumbers = /"(?:[^"\\]|\\.)*"|-?\d[\d.eE+-]*/g;
 
+/** JavaScript would round a 64-bit integer, such as an id, so this turns it into a string. */
+const keepDigits = (token: string): string => (/^-?\d{16,}$/.test(token) ? `"${token}"` : token);
+
 /** Returns the `details` of an assertion as JSON, or undefined if it has none. */
 export function readDetails(line: string): string | undefined {
-  // JavaScript would round a 64-bit integer, such as an id, so turn it into a string first.
-  const keepDigits = (token: string): string => (/^-?\d{16,}$/.test(token) ? `"${token}"` : token);
-  const fields = parse(ignoreErrors(() => withoutDebris(line).replaceAll(stringsAndNumbers, keepDigits)) ?? line)?.[
-    'antithesis_assert'
-  ];
+  const exact = ignoreErrors(() => line.replaceAll(stringsAndNumbers, keepDigits)) ?? line;
+  const fields = parse(exact)?.['antithesis_assert'];
   const text = redact((isObject(fields) && ignoreErrors(() => JSON.stringify(fields['details']))) || 'null');
   if (text === 'null' || text === '{}') return undefined;
   return text.length > maxDetailsLength ? `${text.slice(0, maxDetailsLength)}…` : text;

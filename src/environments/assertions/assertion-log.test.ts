@@ -64,7 +64,24 @@ describe('the log of assertions', () => {
 
   it('finds a message after zeros, a byte order mark, or the rest of an overwritten line', () => {
     const { failures, unread } = read(`\0\0${line()}`, `\uFEFF${line({ id: 'b' })}`, `ue}}${line({ id: 'c' })}`);
-    expect([failures.length, unread]).toEqual([3, []]);
+    expect([failures.length, unread]).toMatchObject([3, [{ count: 1, example: 'ue}}' }]]);
+  });
+
+  it('reads both messages if the newline between them is missing', () => {
+    expect(read(line().trimEnd(), line({ id: 'b' }))).toMatchObject({
+      failures: [{ id: 'a' }, { id: 'b' }],
+      unread: [],
+    });
+  });
+
+  it.each([
+    [line({ condition: 0 }), '"condition" is not true or false'],
+    [line({ must_hit: undefined }), '"must_hit" is not true or false'],
+    [line({ assert_type: 'Always' }), '"assert_type" is not'],
+    [line().replace('antithesis_assert', 'antithesis_assertion'), 'not inside "antithesis_assert"'],
+    ['{"message":"a","assert_type":"always"}\n', 'not inside "antithesis_assert"'],
+  ])('says what is wrong with %s', (text, problem) => {
+    expect(read(text).unread).toMatchObject([{ problem: expect.stringContaining(problem) }]);
   });
 
   it('counts the malformed lines, and never fails on one', () => {

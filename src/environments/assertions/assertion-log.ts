@@ -4,7 +4,13 @@ import type { Observation } from '../../core/observed/observations.ts';
 import { seconds } from '../../core/time.ts';
 import { quoteLine } from '../crash-excerpt.ts';
 import { Lines, decodeLines } from '../lines.ts';
-import { type AssertionLine, parseAssertionLine, readDetails } from './assertion-line.ts';
+import {
+  type AssertionLine,
+  type Malformed,
+  parseAssertionLine,
+  readDetails,
+  splitMessages,
+} from './assertion-line.ts';
 import { maxAssertionBytes } from './assertion-output.ts';
 
 /**
@@ -23,9 +29,11 @@ interface Writer {
   bytes: number;
   malformed: number;
   /** The first malformed line. */
-  example?: string;
+  first?: Malformed & { readonly example: string };
   hasNativeLibrary?: true;
-  /** For each id, how many failures were recorded, and when the last one was. */
+  /** Why harness has missed some of the lines, apart from a flood. */
+  gap?: 'many-failures' | 'lost-connection';
+  /** For each id, how many failures of the current incarnation were recorded, and when the last one was. */
   readonly failures: Map<string, { readonly count: number; readonly at: number }>;
 }
 
@@ -44,7 +52,7 @@ export class AssertionLog {
   /** Returns the function that receives the output of a new incarnation. */
   open(node: string): (bytes: Buffer) => void {
     // A kill may have cut off the last line of the previous incarnation.
-    Object.assign(this.#writer(node), { lines: new Lines(Infinity), isInLine: false });
+    Object.assign(this.#writer(node), { lines: new Lines(Infinity), isInLine: false, failures: new Map() });
     return (bytes) => this.add(node, bytes);
   }
 
@@ -64,6 +72,11 @@ export class AssertionLog {
     this.#writer(node).hasNativeLibrary = true;
   }
 
+  /** Records that some lines of the node may have been lost on their way from its container. */
+  lostConnection(node: string): void {
+    this.#writer(node).gap = 'lost-connection';
+  }
+
   /** Lists the properties, and what could not be read. Empty if no program has written anything. */
   finalObservations(): readonly Observation[] {
     const properties = [...this.#properties.values()];
@@ -74,19 +87,20 @@ export class AssertionLog {
   }
 
   #read(node: string, writer: Writer, line: string, at: number): void {
-    const assertion = line.trim() === '' ? 'other' : parseAssertionLine(line);
-    if (assertion === 'other') return;
-    if (assertion === 'malformed') {
+    const assertion = line.trim() === '' ? null : parseAssertionLine(line);
+    if (assertion === null) return;
+    if ('problem' in assertion) {
+      const parts = splitMessages(line);
+      if (parts[0] !== line) return parts.forEach((part) => this.#read(node, writer, part, at));
       writer.malformed++;
-      writer.example ??= quoteLine(line);
+      writer.first ??= { ...assertion, example: quoteLine(line) };
       return;
     }
     this.#count(assertion);
     const { event, ...failed } = assertion;
     const { count = 0, at: lastAt = -Infinity } = writer.failures.get(failed.id) ?? {};
-    if (event !== 'failed' || count >= repeats.most || at - lastAt < repeats.gap || this.#failures >= maxFailures)
-      return;
-    this.#failures++;
+    if (event !== 'failed' || count >= repeats.most || at - lastAt < repeats.gap) return;
+    if (++this.#failures > maxFailures) return void (writer.gap = 'many-failures');
     writer.failures.set(failed.id, { count: count + 1, at });
     this.#onFailure({ kind: 'failed-assertion', node, at, ...failed, details: readDetails(line) });
   }
@@ -118,14 +132,15 @@ export class AssertionLog {
 }
 
 function listUnread(node: string, writer: Writer): readonly Observation[] {
-  const { bytes, isInLine, malformed: count, example = '', hasNativeLibrary } = writer;
+  const { bytes, isInLine, malformed: count, first, hasNativeLibrary, gap } = writer;
   const kind = 'unread-assertions';
   const isFlood = bytes > maxAssertionBytes;
   return [
     // Some SDKs use the library only under further conditions, such as cgo in Go.
     ...(hasNativeLibrary && bytes === 0 ? [{ kind, node, because: 'native-library' } as const] : []),
     ...(isFlood ? [{ kind, node, because: 'flood', limit: maxAssertionBytes } as const] : []),
-    ...(count > 0 ? [{ kind, node, because: 'malformed', count, example } as const] : []),
+    ...(first === undefined ? [] : [{ kind, node, because: 'malformed', count, ...first } as const]),
+    ...(gap === undefined ? [] : [{ kind, node, because: gap } as const]),
     ...(isInLine && !isFlood ? [{ kind, node, because: 'unfinished-line' } as const] : []),
   ];
 }

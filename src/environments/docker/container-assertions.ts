@@ -22,6 +22,7 @@ export class ContainerAssertions {
   readonly failures: Observation[] = [];
   readonly #log: AssertionLog;
   #sidecar: Sidecar | undefined;
+  #writers: readonly string[] = [];
   #isFinished = false;
 
   /** `epoch` is the start of the run in milliseconds since the Unix epoch. */
@@ -56,6 +57,7 @@ export class ContainerAssertions {
   async start(sidecar: Sidecar, writers: readonly string[]): Promise<void> {
     await sidecar.followAssertions(Object.fromEntries(writers.map((writer) => [folderOf(writer), writer])));
     this.#sidecar = sidecar;
+    this.#writers = writers;
     void this.#keepFetching();
   }
 
@@ -74,10 +76,11 @@ export class ContainerAssertions {
     while (!this.#isFinished && (await this.#fetch(false))) await sleep(fetchIntervalMs, null, { ref: false });
   }
 
-  /** Returns false if the sidecar is gone. Its loss is reported elsewhere. */
+  /** Returns false if the sidecar has not answered. The last call of the run then tries once more. */
   async #fetch(isLast: boolean): Promise<boolean> {
     const batches = await this.#sidecar?.takeAssertions(isLast).catch(() => null);
     for (const { writer, text, ageMs } of batches ?? []) this.#log.add(writer, Buffer.from(text), milliseconds(ageMs));
+    if (batches === null) for (const writer of this.#writers) this.#log.lostConnection(writer);
     return batches != null;
   }
 }

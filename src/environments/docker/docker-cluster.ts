@@ -90,7 +90,7 @@ export class ContainerPlatform implements NodePlatform {
     this.janitor = new Janitor();
     const { run, epoch, folder, janitor } = this;
     const [labels, closed] = [this.#labels, this.#closed.signal];
-    const assertions = deployment.collectsAssertions && new ContainerAssertions(run, epoch);
+    const assertions = deployment.collectsAssertions === true ? new ContainerAssertions(run, epoch) : undefined;
     const network = (): RunNetwork => this.#network;
     this.#context = { deployment, parts, run, labels, epoch, folder, janitor, assertions, closed, network };
     const { system } = deployment;

@@ -25,7 +25,7 @@ export interface RunContext {
   /** The run's temporary folder. */
   readonly folder: string;
   readonly janitor: Pick<Janitor, 'register'>;
-  /** Undefined unless the deployment sets `collectsAssertions`. */
+  /** Undefined unless the deployment collects assertions. */
   readonly assertions?: ContainerAssertions | undefined;
   /** Aborts when the cluster has been removed. */
   readonly closed: AbortSignal;

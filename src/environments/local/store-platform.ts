@@ -126,7 +126,7 @@ export class StorePlatform extends LocalPlatform {
       }
       const timed = clock?.inside(command) ?? command;
       const grouped = group?.inside(timed) ?? timed;
-      if (this.deployment.collectsAssertions)
+      if (this.deployment.collectsAssertions === true)
         this.#assertions ??= new LocalAssertions(this.#assertionLog, this.janitor);
       return {
         command: namespace?.inside(grouped) ?? grouped,

@@ -49,7 +49,7 @@ export function supervisedEnvironment(
   { path, args, variables: given, onAssertions, isInImage, runtimes = [...runtimeVariables.keys()] }: ProgramLaunch,
   own: NodeJS.ProcessEnv,
 ): readonly string[] {
-  const added = { ...given, ...(onAssertions && assertionVariables(assertionFolder)) };
+  const added = { ...given, ...listAssertionVariables(onAssertions) };
   if (isInImage === true) return Object.entries(added).map(([name, value]) => `${name}=${value}`);
   const specific = runtimes.flatMap((name) => [runtimeVariables.get(name), versionManagerVariables]);
   const inherited = new RegExp(`^(?:${[generalVariables, ...specific].join('|')})$`);
@@ -65,6 +65,16 @@ export function supervisedEnvironment(
   // Each string also takes a terminator and a pointer.
   const size = [path, ...args, ...variables].reduce((sum, text) => sum + Buffer.byteLength(text) + 9, 0);
   return [...variables, `HARNESS_PADDING=${'.'.repeat(totalUnitBytes - (size % totalUnitBytes))}`];
+}
+
+/** The number and the sizes of its variables affect a program's run, even if it reads none of them. */
+function listAssertionVariables(onAssertions: ProgramLaunch['onAssertions']): { readonly [name: string]: string } {
+  if (onAssertions === undefined) return {};
+  const variables = assertionVariables(assertionFolder);
+  if (onAssertions !== null) return variables;
+  return Object.fromEntries(
+    Object.entries(variables).map(([name, value]) => [name.replace('OUTPUT', 'UNUSED'), value]),
+  );
 }
 
 /**

@@ -120,7 +120,7 @@ export class Supervisor {
       event(eventKinds.directory, launch.directory),
       ...settings,
       ...(shouldStall === undefined ? [] : [event(eventKinds.stalls, '')]),
-      ...(launch.onAssertions === undefined ? [] : [event(eventKinds.assertions, '')]),
+      ...(launch.onAssertions ? [event(eventKinds.assertions, '')] : []),
       event(
         eventKinds.start,
         `${random >>> 0} ${pid} ${cpuLimitMs} ${memoryLimitMib} ${maxOutputBytes} ${clockReadTime}`,

@@ -88,7 +88,9 @@ const searchFlags = [
 
 /** Only a search has the value `unreached`. The flag may be repeated, and may have several values each time. */
 const withoutUnreached = (failOn: unknown): string | undefined =>
-  String(failOn ?? '')
+  [failOn]
+    .flat()
+    .join()
     .split(',')
     .filter((name) => name.trim() !== 'unreached')
     .join() || undefined;

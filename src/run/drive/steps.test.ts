@@ -75,7 +75,10 @@ describe('a second recovery', () => {
 
   it("makes the workload's own calls before each restart, if it has some", async () => {
     const call = { f: 'write', key: 'own', value: 1 };
-    const { events } = await run({ workload: { beforeRestart: () => readAt([{ node: 'n1' as NodeId, call }]) } });
+    const { events } = await run({
+      isRepeatable: false,
+      workload: { beforeRestart: () => readAt([{ node: 'n1' as NodeId, call }]) },
+    });
     expect(events.filter(({ key, type }) => key === 'own' && type === 'ok')).toHaveLength(2);
   });
 

@@ -147,13 +147,13 @@ function countFailures(
   { models, findings }: Pick<RunReport, 'models' | 'findings'>,
   isComplete: boolean,
 ): AfterRefusals & { readonly coverage: readonly Coverage[] } {
-  // Check availability only if there is no other finding. A finding may end the run early and abort the calls in
+  // Check availability only if there is no finding but failed assertions. Others may end the run early and abort the calls in
   // progress. Corrupted nodes need not be available.
   const corruption = judgeCorruption(test, run, { models, findings });
   const { damaged } = run;
   const operations =
     damaged.length === 0 ? run.operations : run.operations.filter(({ node = '' }) => !damaged.includes(node));
-  const isChecked = isComplete && corruption.findings.length === 0;
+  const isChecked = isComplete && corruption.findings.every(({ kind }) => kind === 'assertion');
   const target = excuseRelayOutages(isChecked ? checkAvailability(operations, test.plan.availability) : [], run.marks);
   const refusals = excuseAfterRefusals(run.marks, corruption.models, [...corruption.findings, ...target.findings]);
   const restarts = excuseFailedRestarts(run, damaged, refusals);

@@ -247,8 +247,10 @@ function readAssertions(
   { assertions }: PlanRequest,
   system: Test['system'],
 ): Pick<RunPlan, 'assertions' | 'collectsAssertions'> {
-  if (assertions === false) return { assertions };
-  return capabilitiesOf(system).isSupervised ? { collectsAssertions: true } : {};
+  return {
+    ...(assertions === false && { assertions }),
+    ...(capabilitiesOf(system).isSupervised && { collectsAssertions: assertions !== false }),
+  };
 }
 
 function readSimulation(

@@ -89,10 +89,10 @@ export interface RunPlan {
   /** `--no-assertions`: only what clients observe can fail the run. */
   readonly assertions?: false | undefined;
   /**
-   * Whether a store or a node program is told where to write its assertions. That takes environment variables, so the
-   * plans of version 1.0, which lack this field, do without them and replay exactly.
+   * Whether a store or a node program is told where to write its assertions. In simulation, either value adds
+   * environment variables, which would change a replay. The plans of version 1.0 lack this field, so they replay exactly.
    */
-  readonly collectsAssertions?: true | undefined;
+  readonly collectsAssertions?: boolean | undefined;
   readonly seed: number;
   readonly attemptTimeout: Duration;
   readonly operationTimeout: Duration;

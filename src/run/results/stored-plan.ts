@@ -191,7 +191,7 @@ const schema: v.GenericSchema<unknown, PlanFile> = v.object({
     strikes: v.optional(duration),
     churnProfile: v.optional(v.picklist(churnPresets)),
     assertions: v.optional(v.literal(false)),
-    collectsAssertions: v.optional(v.literal(true)),
+    collectsAssertions: v.optional(v.boolean()),
     faultPattern: v.optional(v.picklist(patternNames)),
     shifts: v.optional(count(1)),
     schedule: v.optional(plannedSchedule),

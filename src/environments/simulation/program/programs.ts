@@ -46,7 +46,7 @@ export interface ProgramLauncher {
 export interface ProgramsOptions {
   readonly system: ProgramSystem;
   readonly launcher: ProgramLauncher;
-  readonly assertions?: AssertionLog | undefined;
+  readonly assertions?: AssertionLog | null | undefined;
   readonly debugger?: ClusterDebugger | undefined;
   readonly maxInitDelay: Duration | undefined;
   /** The folder to which the nodes' files are copied at the end of the run. Null if nothing is saved. */
@@ -82,7 +82,7 @@ export class Programs implements NodeDisks {
   readonly #ready = new Set<NodeId>();
 
   constructor(options: ProgramsOptions) {
-    const { system, launcher, random, wake, onLine } = options;
+    const { system, launcher, assertions, random, wake, onLine } = options;
     this.#options = options;
     this.#services = new Services(random);
     this.#rules = new RaftRules(options.now);
@@ -101,7 +101,7 @@ export class Programs implements NodeDisks {
         const args = [...system.command.args, ...(system.optionArgs?.(context.options) ?? [])];
         const disk = options.diskOptions && this.#findDisk(self);
         disk?.inbox.splice(0);
-        const collecting = options.assertions && launcher.collectAssertions(self, options.assertions);
+        const collecting = assertions ? launcher.collectAssertions(self, assertions) : { onAssertions: assertions };
         const process = launcher.start(
           { ...system.command, ...collecting, args, directory, onRefusal, debugger: options.debugger?.forNode(self) },
           seeds,

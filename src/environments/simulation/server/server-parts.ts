@@ -36,7 +36,7 @@ export interface ServersOptions {
   readonly timeline: Timeline;
   readonly network: SimulatedNetwork;
   readonly messages: MessageObserver | undefined;
-  readonly assertions: AssertionLog | undefined;
+  readonly assertions: AssertionLog | null | undefined;
   readonly random: Random;
   /** The clock of the control node. */
   readonly clock: Omit<World, 'connect'>;

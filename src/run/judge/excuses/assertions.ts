@@ -5,33 +5,39 @@ import { type ObservationOf, ofKind } from '../../../core/observed/observations.
 import { affectedNodes, failsDiskCalls } from '../../../environments/faults.ts';
 import type { FindingReport } from '../../../report/run-report.ts';
 import { corruptedIn, listLastingFaults } from '../../facts/fault-log.ts';
-import type { HistoryFacts } from '../../facts/run-facts.ts';
+import type { HistoryFacts, RunConditions } from '../../facts/run-facts.ts';
 import { observationsIn } from '../../history/marks.ts';
-import type { Test } from '../../plan/plan.ts';
+import { type Test, claimsOf } from '../../plan/plan.ts';
 import { listStartFaults } from '../../plan/scheduled-faults.ts';
 import { exceedsSurvival } from '../../plan/survival.ts';
+import { findExceededAssumption } from '../assumptions.ts';
 
-type Run = Pick<HistoryFacts, 'faults' | 'marks'>;
+type Run = RunConditions & Pick<HistoryFacts, 'marks'>;
+
+interface ExcusedAssertion {
+  readonly text: string;
+  readonly assertionId: string;
+}
 
 /** The circumstances that may excuse an assertion. The fault may have hit another node than the one that failed. */
 const introductions = {
   'disk-error': 'After a disk error',
   corruption: "After a node's data was corrupted",
-  'lost-data': 'After a fault that the data need not survive',
+  'lost-data': 'After a fault that the system need not tolerate',
 } as const;
 
 export function judgeAssertions(
   test: Test,
   run: Run,
-): { readonly findings: readonly FindingReport[]; readonly excused: readonly { readonly text: string }[] } {
+): { readonly findings: readonly FindingReport[]; readonly excused: readonly ExcusedAssertion[] } {
   const findings: FindingReport[] = [];
-  const excused: { readonly text: string }[] = [];
+  const excused: ExcusedAssertion[] = [];
   for (const failure of ofKind(observationsIn(run.marks), 'failed-assertion')) {
     const { node, at, id, position } = failure;
     const text = describeObservation(failure);
     const circumstance = findCircumstance(test, run, failure);
     if (circumstance !== undefined && judgeAssertion(circumstance, test.plan.failOn) === 'excused')
-      excused.push({ text: `${introductions[circumstance]}, ${text}` });
+      excused.push({ text: `${introductions[circumstance]}, ${text}`, assertionId: id });
     else findings.push({ kind: 'assertion', node, at, text, assertion: { id, position } });
   }
   return { findings, excused };
@@ -43,10 +49,10 @@ export function judgeAssertions(
  */
 function findCircumstance(
   test: Test,
-  { faults }: Run,
+  run: Run,
   { node, at }: ObservationOf<'failed-assertion'>,
 ): keyof typeof introductions | undefined {
-  const earlier = faults.filter(({ begunAt }) => begunAt <= at);
+  const earlier = run.faults.filter(({ begunAt }) => begunAt <= at);
   // The faults of the first start are recorded late.
   const unrecorded = earlier.length === 0 ? listStartFaults(test.plan) : [];
   const lasting = [...unrecorded, ...listLastingFaults(earlier, at)];
@@ -54,5 +60,8 @@ function findCircumstance(
     return 'disk-error';
   if (corruptedIn(earlier).length > 0) return 'corruption';
   const all = [...unrecorded, ...earlier.map(({ begin }) => begin.fault)];
-  return test.system.kind === 'store' && exceedsSurvival(test, all) ? 'lost-data' : undefined;
+  if (test.system.kind === 'store' && exceedsSurvival(test, all)) return 'lost-data';
+  // An invariant may rest on an assumption of the claims, such as a bound on the clock error.
+  const exceeded = claimsOf(test).map((claim) => findExceededAssumption(claim, { ...run, faults: earlier }));
+  return exceeded.length > 0 && !exceeded.includes(null) ? 'lost-data' : undefined;
 }

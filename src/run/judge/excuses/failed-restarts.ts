@@ -1,11 +1,13 @@
 /**
- * Excuses the violations that follow a restart whose `afterRestart` function never succeeded, because the node then ran
- * without a step that the store requires. Crashes still count: they may be the reason why the function failed.
+ * Excuses the violations and failed assertions that follow a restart whose `afterRestart` function never succeeded,
+ * because the node then ran without a step that the store requires. Crashes still count: they may be the reason why the
+ * function failed.
  */
 import type { Operation } from 'knossos-ts';
 import { describeObservation } from '../../../core/observed/observation-text.ts';
 import { modelNoun } from '../../../report/labels.ts';
 import type { RunReport } from '../../../report/run-report.ts';
+import { firstLine } from '../../facts/findings.ts';
 import type { MarkEvent } from '../../history/marks.ts';
 import { violatedSince } from './refusals.ts';
 
@@ -28,13 +30,15 @@ export function excuseFailedRestarts(
     .toSorted((one, other) => one.since - other.since);
   if (first === undefined) return { models, findings, coverage: [] };
   const violated = violatedSince(models, first.since);
+  const assertions = findings.filter(({ kind, at }) => kind === 'assertion' && at >= first.since);
   const text = [
     describeObservation({ ...first, kind: 'pending-restart' }),
     ...violated.map(({ model }) => `Not counted: the history violates ${modelNoun(model)}.`),
+    ...assertions.slice(0, 1).map((one) => `Not counted: ${firstLine(one.text)}`),
   ].join(' ');
   return {
     models: models.map((one) => (violated.includes(one) ? { ...one, judged: false } : one)),
-    findings: findings.filter(({ kind }) => kind !== 'availability'),
+    findings: findings.filter((one) => one.kind !== 'availability' && !assertions.includes(one)),
     coverage: [{ name: restartItem, met: false, text }],
   };
 }

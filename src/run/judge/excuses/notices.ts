@@ -88,8 +88,15 @@ export function discloseNotices(
     const rest = own.length > maxShown ? [`That happened ${formatCount(own.length)} times in all.`] : [];
     return noticeKinds[kind].hasOwnPlace ? [] : [...shown, ...rest, advice].join(' ').trim();
   });
-  const excuses = groups.flatMap(([{ kind, rule, text }]) =>
-    noticeKinds[kind].effect === 'excused' ? ({ kind, ...(rule && { rule }), text: firstLine(text) } as Excuse) : [],
+  const excuses = groups.flatMap(([{ kind, rule, assertionId, text }]) =>
+    noticeKinds[kind].effect === 'excused'
+      ? ({
+          kind,
+          ...(rule && { rule }),
+          ...(assertionId !== undefined && { assertionId }),
+          text: firstLine(text),
+        } as Excuse)
+      : [],
   );
   const caveats = notices.flatMap(({ caveat }) => caveat ?? []);
   return { notes, ...(excuses.length > 0 && { excuses }), ...(caveats.length > 0 && { caveats }) };

@@ -23,7 +23,7 @@ export interface AuxiliaryOptions {
   readonly timeline: Timeline;
   readonly random: Random;
   readonly log: ((line: string) => void) | undefined;
-  readonly assertions?: AssertionLog | undefined;
+  readonly assertions?: AssertionLog | null | undefined;
   readonly onRefusal: (call: string) => void;
   /** `output` is the end of the service's output. */
   readonly onEnd: (end: ProgramEnd, output: string) => void;

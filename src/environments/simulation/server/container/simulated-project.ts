@@ -40,7 +40,7 @@ export interface ProjectOptions {
   readonly loops: CrashLoops;
   readonly isStartDisturbed: () => boolean;
   readonly logService: ((name: string, line: string) => void) | undefined;
-  readonly assertions: AssertionLog | undefined;
+  readonly assertions: AssertionLog | null | undefined;
   readonly onRefusal: (name: string, call: string) => void;
   readonly onFailure: (failure: Observation) => void;
   readonly onExit: (exit: Observation) => void;

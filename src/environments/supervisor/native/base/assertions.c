@@ -8,7 +8,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-// One more than harness reads in a whole run, so that it notices a flood.
+// One byte more than harness's limit for a whole run, so that harness can tell that the limit was exceeded.
 enum { MAX_BYTES = (64 << 20) + 1 };
 
 static bool is_enabled;

@@ -79,9 +79,9 @@ typedef enum {
   // number. That is a RecentKind, or RECENT_KINDS for the threads, whose items are a wait and a name on two lines.
   // The list after that has the real pids of the processes.
   EVENT_DIAGNOSIS,
-  EVENT_QUESTION, // The number is a QuestionKind.
-  EVENT_DEBUG,    // To the supervisor, also in a request with a negative time. See debug.c.
-  EVENT_STALLS,   // To the supervisor: 0 before the start enables stalls.c, and a thread's id releases that thread.
+  EVENT_QUESTION,   // The number is a QuestionKind.
+  EVENT_DEBUG,      // To the supervisor, also in a request with a negative time. See debug.c.
+  EVENT_STALLS,     // To the supervisor: 0 before the start enables stalls.c, and a thread's id releases that thread.
   EVENT_ASSERTIONS, // To the supervisor, before EVENT_START: enables assertions.c. From it: the new bytes of that file.
 } EventKind;
 

@@ -63,8 +63,8 @@ static void open_own(Thread *thread, int file, uint64_t flags) {
 
 static uint64_t open_flags(const Thread *thread) { return argument(thread, path_index(thread) + 1); }
 
-// Every process appends, so that none overwrites the lines of another. The file is emptied first, because many SDKs
-// truncate it right after they have opened it.
+// Every process appends, so that none overwrites the lines of another. The pending lines are sent to harness first,
+// because many SDKs truncate the file right after they have opened it.
 static void open_assertions(Thread *thread) {
   assertions_drain();
   open_own(thread, assertions_file(), (open_flags(thread) | O_APPEND) & ~(O_CREAT | O_EXCL));
