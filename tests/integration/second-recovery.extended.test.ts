@@ -94,3 +94,11 @@ it('only --file-system posix shows a rename without a sync of its directory', as
   const { code, out } = await project.harness('test', '--env', 'sim', ...flags.split(' '), '--file-system', 'posix');
   expect([code, out]).toEqual([1, expect.stringContaining('seems to need --file-system posix')]);
 });
+
+it('--file-system posix also shows a log whose directory was not synced in the first start', async () => {
+  using project = smallStores();
+  const flags = `--system torn-record --file-system posix ${schedule(project, { kind: 'kill', power: true })}`;
+  expect((await simulate(project, flags)).report.outcome.exitCode).toBe(0);
+  replaceText(project, 'torn-record.py', '\nsync_folder()\n', '\n');
+  expect((await simulate(project, flags)).report.outcome.kind).toBe('violated');
+});

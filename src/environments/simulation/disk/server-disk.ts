@@ -212,6 +212,11 @@ export class ServerDisk {
     this.#changes.flush();
   }
 
+  /** Like `flush`, but with `--file-system posix` a name stays unsynced until its directory is synced. */
+  settle(): void {
+    this.#changes.settle();
+  }
+
   /** Copies the files, with their virtual inode numbers and timestamps. The server must be down. */
   save(): SavedDisk {
     const snapshot = takeSnapshot(this.#options.folder, (inode) => this.#changes.files.get(inode)?.status ?? null);

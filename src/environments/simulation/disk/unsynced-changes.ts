@@ -187,6 +187,12 @@ export class UnsyncedChanges {
     this.startSync(0n, 0)(false);
   }
 
+  /** Makes durable what the kernel would write back by itself in time. On ext4, that is everything. */
+  settle(): void {
+    if (this.#posixFolder === undefined) this.flush();
+    else this.age(instant(Number.MAX_SAFE_INTEGER));
+  }
+
   /** Makes changes durable once they are old enough for the kernel to have written them back. */
   age(now: Instant): void {
     const isOld = ({ at }: JournalEntry): boolean => now - at >= commitInterval;

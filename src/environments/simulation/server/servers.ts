@@ -161,9 +161,9 @@ export class Servers {
       throw this.#project?.explainFailedStart(explained) ?? explained;
     });
     const facts = await queryStore(system, this.control, nodes, signal);
-    // Flush the disks. A store must tolerate losing its own unsynced writes, but need not tolerate losing the files of
-    // its installation.
-    for (const { disk } of this.#servers.values()) disk.flush();
+    // A store must tolerate losing its own unsynced writes, but need not tolerate losing the files of its installation,
+    // which the kernel has usually written back long before a crash.
+    for (const { disk } of this.#servers.values()) disk.settle();
     this.#hasStarted = true;
     this.#poller.start();
     this.#restartHook.enable(system);
