@@ -61,6 +61,8 @@ export const postgres: ServiceSystem = defineStore({
     if (reads !== 'standby' || !isStaleRead(violation)) return undefined;
     return 'A standby acknowledges a commit once it is stored, but readers see it only after it is replayed. Use --set reads=primary.';
   },
+  // The primary keeps 1 GB of WAL, which is more than a run writes, so a standby can always catch up.
+  converges: true,
   functions: ['read', 'write', 'cas', 'delete', 'txn'],
   admin: {
     checkpoint: ({ connection }) => execute(connection, 'checkpoint'),
