@@ -51,7 +51,8 @@ export const publishedBugs: readonly PublishedBug[] = [
     source: 'https://github.com/valkey-io/valkey/issues/5406',
     server: { debian: ['redis-server', 'redis-sentinel'] },
     command: 'explore --system redis --claim eventual --fail-on clock',
-    symptom: { anomaly: 'diverged replicas' },
+    // A restarted replica waits for its sync, and so never becomes ready.
+    symptom: { finding: 'no-restart' },
     control: { command: 'explore --system redis --claim eventual --fail-on clock --set tuning=fast' },
   },
   {
@@ -62,6 +63,21 @@ export const publishedBugs: readonly PublishedBug[] = [
     command: 'explore --system etcd --failures .ci/failures/etcd-3.4.16',
     symptom: { anomaly: 'stale read' },
     control: { server: oldEtcd },
+  },
+  {
+    name: 'etcd-returning-key',
+    source: 'https://github.com/etcd-io/etcd/pull/11613',
+    server: { conda: 'etcd=3.4.3' },
+    command: `${sweep} etcd --node-count 1 --site Tx.writeMeta`,
+    symptom: { site: 'write data/member/snap/db.tmp in Tx.writeMeta < Tx.Commit < backend.defragdb' },
+    control: { server: oldEtcd },
+  },
+  {
+    name: 'redis-torn-multi',
+    source: 'https://github.com/valkey-io/valkey/pull/4342',
+    server: { debian: ['redis-server', 'redis-sentinel'] },
+    command: `${sweep} redis --node-count 1 --site flushAppendOnlyFile --set writes=multi`,
+    symptom: { fault: 'power-torn' },
   },
   {
     name: 'etcd-early-progress',

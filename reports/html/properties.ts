@@ -10,28 +10,41 @@ import type { RunReport } from '../../src/report/run-report.ts';
 import { describeProperties } from '../wording.ts';
 import { fold } from './fold.ts';
 import { type Content, html } from './markup.ts';
+import { mark } from './marks.ts';
 
-const states = ['failed', 'unreached', 'reached', 'evaluated', 'not evaluated'] as const;
+/** The states of an assertion, in the order of the list. */
+const tones = {
+  failed: 'bad',
+  unreached: 'open',
+  reached: 'ok',
+  evaluated: 'quiet',
+  'not evaluated': 'quiet',
+} as const;
 
 export function propertiesFold(run: RunReport): Content {
   const { properties, findings } = run;
   if (properties === undefined) return null;
   const failed = new Set(findings.map(({ assertion }) => assertion?.id));
-  const stateOf = (one: Property): (typeof states)[number] => {
+  const stateOf = (one: Property): keyof typeof tones => {
     if (failed.has(one.id)) return 'failed';
     if (one.seeds === 0) return mustBeReached(one) ? 'unreached' : 'not evaluated';
     return one.type.startsWith('always') ? 'evaluated' : 'reached';
   };
-  const items = states.flatMap((state) =>
+  const items = Object.entries(tones).flatMap(([state, tone]) =>
     properties
       .filter((one) => stateOf(one) === state)
-      .map((one) => html`<li><b>${state}:</b> ${printable(describeProperty(one))}</li>`),
+      .map(
+        (one) =>
+          html`<li>
+            ${mark(tone)}<span>${printable(describeProperty(one))}<span class="why">${state}</span></span>
+          </li>`,
+      ),
   );
   const gap = describeCatalogGap(properties);
   return fold('Assertions', describeProperties(run) ?? '', [
-    html`<ul class="workload-figures">
+    gap !== undefined && html`<p class="introduction">${printable(gap)}</p>`,
+    html`<ul class="list">
       ${items}
     </ul>`,
-    gap !== undefined && html`<p class="sub">${printable(gap)}</p>`,
   ]);
 }

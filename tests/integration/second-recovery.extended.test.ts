@@ -33,13 +33,13 @@ it('a search finds that bug in a crash case, shrinks it, and prints a command th
   await project.harness('keep', 'store/latest', '--name', 'leftover');
   expect(readFileSync(project.path('failures/leftover.json'), 'utf8')).toMatch(/"kind": "case".*compacted/);
   const [command = ''] = /sweep disk .*--site \w+/.exec(out + err) ?? [];
-  const again = await project.harness(...command.split(' '), '--no-shrink');
+  const again = await project.harness(...command.split(' '), '--no-shrink', '--failures', 'failures');
   expect([again.code, again.out]).toEqual([1, expect.stringContaining('like leftover')]);
 });
 
 it('a search reports a bug that the first run of its crash cases has shown', async () => {
   using project = smallStores();
-  replaceText(project, 'leftover-file.py', 'if value is not None}', 'if value is not None and key != "k9"}');
+  replaceText(project, 'leftover-file.py', 'data.update(json.loads(line))', 'json.loads(line)');
   const words = 'explore --system leftover-file --seed 1 --seeds 10 --no-shrink --keep-going';
   const { code, err } = await project.harness(...words.split(' '));
   expect([code, err]).toEqual([1, expect.stringContaining('covered 1 of 1 crash case')]);
@@ -97,8 +97,8 @@ it('only --file-system posix shows a rename without a sync of its directory', as
 
 it('--file-system posix also shows a log whose directory was not synced in the first start', async () => {
   using project = smallStores();
-  const flags = `--system torn-record --file-system posix ${schedule(project, { kind: 'kill', power: true })}`;
-  expect((await simulate(project, flags)).report.outcome.exitCode).toBe(0);
+  const flags = '--system torn-record --file-system posix --nemesis power --nemesis-interval 1 --time-limit 3 --seed 1';
+  expect((await simulate(project, flags)).report.outcome.kind).toBe('valid');
   replaceText(project, 'torn-record.py', '\nsync_folder()\n', '\n');
   expect((await simulate(project, flags)).report.outcome.kind).toBe('violated');
 });

@@ -134,13 +134,16 @@ async function runAtPace(given: Setup, sizes: ValueSizes, signal: AbortSignal): 
  * later crash, whereas a crash during a command leaves open what the data should be.
  */
 async function waitingForRounds(setup: Setup, signal: AbortSignal): Promise<Setup> {
-  if (planTest(setup, setup.request.seed).workload.hasRounds !== true) return setup;
+  const { workload, plan } = planTest(setup, setup.request.seed);
+  if (workload.hasRounds !== true) return setup;
   const loaded = withLoad(setup, { rate: 40, concurrency: '1', settings: roundSettings });
   const request = (): PlanRequest => ({ ...loaded, nemesis: ['none'], timeLimit: undefined });
   const { run } = await runListing(setup, { request, end: 0 }, signal);
   const main = mainPhase(marksOf(run.history));
   const length = main === null ? 0 : inSeconds(nanoseconds(main.to - main.from));
-  return { ...setup, request: { ...loaded, timeLimit: length + (setup.request.timeLimit ?? 0) } };
+  // A plan without a schedule is valid only if its time limit exceeds the interval of its nemeses.
+  const least = inSeconds(plan.nemesisInterval) + 1;
+  return { ...setup, request: { ...loaded, timeLimit: Math.max(least, length) + (setup.request.timeLimit ?? 0) } };
 }
 
 /** Returns a fault that lasts from `at` until `until`. Both times count from the start of the main phase. */
