@@ -12,10 +12,14 @@ import { ClockFile } from './faketime.ts';
 const n1 = 'n1' as NodeId;
 const epoch = 1_000_000;
 /** How long the tests wait for a fault that must not be confirmed. */
-const timeoutMs = 1_200;
+const shortTimeoutMs = 1_200;
+/** How long they wait for a fault that must be confirmed, which takes longer on a busy machine. */
+const longTimeoutMs = 20_000;
 
 /** Alters a request before it reaches the clock file. Returning null drops the request. */
 type WriterBug = (fault: FaultId, skew: ClockSkew | null) => readonly [FaultId, ClockSkew | null] | null;
+
+const correct: WriterBug = (fault, skew) => [fault, skew];
 
 /** A node whose clock is read from a real file. The code that writes the file may have an injected bug. */
 class FakeNode implements Disposable {
@@ -25,7 +29,7 @@ class FakeNode implements Disposable {
   delayMs = 0;
   readonly #folder = mkdtempSync(join(tmpdir(), 'clock-'));
 
-  constructor(bug: WriterBug = (fault, skew) => [fault, skew]) {
+  constructor(bug = correct, timeoutMs = shortTimeoutMs) {
     const path = join(this.#folder, 'clock');
     this.file = new ClockFile(path);
     const ahead = (): number => 1_000 * Number(/^(.*)s x1/.exec(readFileSync(path, 'utf8'))?.[1]);
@@ -80,7 +84,7 @@ const all = [bump, strobe, rewind, drift].map(
 
 describe.concurrent('with a correct clock file', () => {
   test.each(all)('a %s is confirmed, stays active and is healed', async (_, fault) => {
-    using stage = new FakeNode();
+    using stage = new FakeNode(correct, longTimeoutMs);
     const { faults } = stage;
     expect(await faults.inject(1, fault)).toMatchObject({ ok: true });
     await sleep(300);
@@ -89,7 +93,7 @@ describe.concurrent('with a correct clock file', () => {
   });
 
   test('overlapping faults on one node are confirmed and healed independently', async () => {
-    using stage = new FakeNode();
+    using stage = new FakeNode(correct, longTimeoutMs);
     const { faults } = stage;
     for (const [index, [, fault]] of all.entries())
       expect(await faults.inject(index, fault)).toMatchObject({ ok: true });

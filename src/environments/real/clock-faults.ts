@@ -54,13 +54,16 @@ const defaultTimeoutMs = 8_000;
 const minMeasureMs = 250;
 /** A clock reading whose round trip takes at most this many milliseconds is precise enough, and is not retried. */
 const fastRoundTripMs = 2;
-/** After a strobe is healed, the clock must show its normal offset in this many samples. */
-const steadySamples = 10;
+/**
+ * After a strobe is healed, the clock must show its normal offset in this many samples. On a busy machine the samples
+ * fall at random times, and a strobe that still runs then passes in one of 100,000 checks.
+ */
+const steadySamples = 20;
 /**
  * The interval between the samples that confirm a healed strobe, as a fraction of the strobe's period. The value keeps
  * the samples out of phase with the strobe.
  */
-const sampleSpacing = 0.37;
+const sampleSpacing = 0.19;
 
 export class ClockFaults implements FaultHandler {
   readonly #parts: ClockParts;
