@@ -36,6 +36,11 @@ install_tools() {
   has chromium || .ci/install-packages chromium
   # The browser tests are faster in Debian's headless shell. Ubuntu has no such package.
   dpkg --status chromium-common >/dev/null 2>&1 && .ci/install-packages chromium-headless-shell
+  install_docker
+}
+
+# Starts an engine unless one answers, and installs Compose.
+install_docker() {
   engine_answers || start_engine || echo 'No Docker engine could be started, so the tests in containers will fail.'
   # Debian 12 has only version 1 of Compose.
   docker compose version >/dev/null 2>&1 || docker-compose version --short 2>/dev/null | grep -qv '^1\.' ||

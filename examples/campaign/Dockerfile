@@ -1,5 +1,15 @@
-# The image for the pods: npm pack && docker build -t registry.example.com/harness -f examples/campaign/Dockerfile .
-# Node 24 respects the container's CPU limit when it counts cores.
+# The image for the pods of kubernetes.yaml. Build it in the folder of your project, which has harness in its
+# package.json:
+#   npx harness export store.tar --compose compose.yaml --client ./client.mjs
+#   docker build -t registry.example.com/harness .
+# The image contains the export, and so any secrets of your store. Keep it in a private registry.
+
+# Use the version of Node with which you will replay failures, because the clients' steps depend on it.
 FROM node:24-bookworm-slim
-COPY harness-ts-*.tgz /tmp/
-RUN npm install --global /tmp/harness-ts-*.tgz
+# harness compiles the simulation's supervisor when a pod starts.
+RUN apt-get update && apt-get install --yes --no-install-recommends gcc libc6-dev && rm -rf /var/lib/apt/lists/*
+USER node
+COPY --chown=node:node . /project
+WORKDIR /project
+RUN npm ci
+ENV PATH=/project/node_modules/.bin:$PATH

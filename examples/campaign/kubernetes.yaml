@@ -1,47 +1,109 @@
-# Searches for an hour in each of 100 shards, 50 at a time, which takes 400 CPU hours. Change --seed for new seeds.
-# Build the image from the Dockerfile in this folder, apply kubernetes-volume.yaml, and start each campaign with:
-#   kubectl create -f kubernetes.yaml
-apiVersion: batch/v1
-kind: Job
+# Searches a store every night in ten shards, merges their results, and keeps them for 14 days. Put in the name of your
+# image and your flags, and run: kubectl apply -f kubernetes.yaml
+# docs/guides/nightly-search.md explains the settings.
+apiVersion: v1
+kind: PersistentVolumeClaim
 metadata:
-  # A Job cannot be changed, so each campaign gets a new name. Its folder on the volume has the same name.
-  generateName: harness-campaign-
+  name: harness-results
 spec:
-  completionMode: Indexed
-  completions: 100
-  parallelism: 50
-  backoffLimitPerIndex: 3
-  podFailurePolicy:
-    rules:
-      # An eviction does not count against the retries of a shard.
-      - action: Ignore
-        onPodConditions: [{ type: DisruptionTarget, status: 'True' }]
-      # A failed or inconclusive shard has a result, so it is not retried. The other shards continue.
-      - action: FailIndex
-        onExitCodes: { containerName: harness, operator: In, values: [1, 2] }
-  template:
+  accessModes: [ReadWriteMany] # all pods write to it: NFS, EFS, Filestore, Azure Files, CephFS
+  resources:
+    requests:
+      storage: 10Gi
+---
+apiVersion: batch/v1
+kind: CronJob
+metadata:
+  name: harness
+spec:
+  schedule: '0 1 * * *'
+  concurrencyPolicy: Forbid
+  jobTemplate:
     spec:
-      restartPolicy: Never
-      containers:
-        - name: harness
-          image: registry.example.com/harness
-          env:
-            - name: CAMPAIGN
-              valueFrom: { fieldRef: { fieldPath: "metadata.labels['batch.kubernetes.io/job-name']" } }
-          command: [sh, -c]
-          # After SIGTERM, harness saves its results so far and exits with 1 or 2, like a finished shard. The trap exits
-          # with 143 instead, so that the shard of a deleted pod is retried. The index starts at 0, and shards at 1.
-          args:
-            - |
-              trap 'kill $!; wait; exit 143' TERM
-              harness explore --system raft --nemesis all --for 1h --seed 1 --keep-going \
-                --shard $((JOB_COMPLETION_INDEX + 1))/100 --store /results/$CAMPAIGN/shards/$JOB_COMPLETION_INDEX &
-              wait $!
-          resources:
-            requests: { cpu: '4', memory: 4Gi }
-            limits: { cpu: '4', memory: 4Gi }
-          volumeMounts:
-            - { name: results, mountPath: /results }
-      volumes:
-        - name: results
-          persistentVolumeClaim: { claimName: harness-results }
+      completionMode: Indexed
+      # Change these two together with SHARDS below.
+      completions: 10
+      parallelism: 10
+      backoffLimitPerIndex: 3
+      activeDeadlineSeconds: 21600
+      podFailurePolicy:
+        rules:
+          # An eviction does not count against the retries of a shard.
+          - action: Ignore
+            onPodConditions: [{ type: DisruptionTarget, status: 'True' }]
+          # A retry would not change a verdict or an error of harness. The other shards continue.
+          - action: FailIndex
+            onExitCodes: { containerName: harness, operator: In, values: [1, 2, 254, 255] }
+      template:
+        spec:
+          restartPolicy: Never
+          automountServiceAccountToken: false
+          securityContext:
+            runAsNonRoot: true
+            runAsUser: 1000
+            runAsGroup: 1000
+            fsGroup: 1000
+            fsGroupChangePolicy: OnRootMismatch
+            # The default profiles forbid user namespaces, mounts, and turning off address randomization.
+            seccompProfile: { type: Unconfined }
+            appArmorProfile: { type: Unconfined }
+          containers:
+            - name: harness
+              image: registry.example.com/harness
+              workingDir: /project
+              env:
+                - { name: FLAGS, value: --compose compose.yaml --client ./client.mjs --for 1h --jobs 2 }
+                - { name: SHARDS, value: '10' }
+                - { name: KEEP_DAYS, value: '14' }
+                - { name: HARNESS_EXPORT, value: store.tar }
+                - { name: XDG_CACHE_HOME, value: /tmp/cache }
+                - name: JOB_NAME
+                  valueFrom: { fieldRef: { fieldPath: "metadata.labels['batch.kubernetes.io/job-name']" } }
+                - name: JOB_UID
+                  valueFrom: { fieldRef: { fieldPath: "metadata.labels['batch.kubernetes.io/controller-uid']" } }
+              command: [sh, -euc]
+              args:
+                - |
+                  night=/results/nights/$JOB_NAME-${JOB_UID%%-*}
+                  shard=$((JOB_COMPLETION_INDEX + 1))
+                  mkdir -p "$night/done"
+                  # Only the first pod can create this link, so a pod that starts after midnight gets the same seed.
+                  ln -s "$(date -u +%Y%m%d)000000" "$night/seed" 2>/dev/null || true
+
+                  # After SIGTERM, harness exits like a finished shard. Exit with 143 instead, so that the shard is retried.
+                  trap 'kill $! || true; wait; exit 143' TERM
+                  harness explore $FLAGS --seed "$(readlink "$night/seed")" --shard "$shard/$SHARDS" --resume \
+                    --keep-going --keep-data never --failures failures --store "$night/shards/$shard" &
+                  code=0
+                  wait $! || code=$?
+                  case $code in
+                    0 | 1 | 2) code=0 ;; # merge gives the verdict
+                    254 | 255) ;;        # merge reports the shard as missing
+                    *) exit "$code" ;;   # harness was killed, and the next pod resumes the shard
+                  esac
+
+                  # The last shard to finish merges them all. If two finish at once, the link selects one.
+                  touch "$night/done/$shard"
+                  [ "$(ls "$night/done" | wc -l)" -eq "$SHARDS" ] || exit "$code"
+                  ln -s "$shard" "$night/merger" 2>/dev/null || [ "$(readlink "$night/merger")" = "$shard" ] || exit "$code"
+                  find /results/nights -mindepth 1 -maxdepth 1 -mtime "+$KEEP_DAYS" -exec rm -rf {} +
+                  ln -sfn "${night#/results/}/store" /results/latest
+                  harness merge "$night"/shards/* --store "$night/store" --past-results /results/history \
+                    >"$night/summary.txt" 2>&1 || code=$?
+                  cat "$night/summary.txt"
+                  exit "$code"
+              securityContext:
+                allowPrivilegeEscalation: false
+                readOnlyRootFilesystem: true
+                capabilities: { drop: [ALL] }
+              resources:
+                requests: { cpu: '2', memory: 4Gi }
+                limits: { cpu: '2', memory: 4Gi }
+              volumeMounts:
+                - { name: results, mountPath: /results }
+                - { name: tmp, mountPath: /tmp }
+          volumes:
+            - name: results
+              persistentVolumeClaim: { claimName: harness-results }
+            # The simulation mounts each image as an overlay, which the container's own file system cannot hold.
+            - { name: tmp, emptyDir: {} }

@@ -7,6 +7,7 @@
  */
 import { join } from 'node:path';
 import { type Definitions, type LoadedDefinitions, withResolved } from '../catalogue/configuration.ts';
+import { findExportedProject } from '../catalogue/project-source.ts';
 import { type Draft, draftFromMembers, readComposeOrigin, resolveStore } from '../catalogue/resolve-store.ts';
 import type { Selection } from '../catalogue/selection.ts';
 import { UsageError, invariant, isUsageError } from '../core/errors.ts';
@@ -123,8 +124,8 @@ async function composeFinder(
   const { name } = defined;
   const apply = await readComposeOrigin(defined, origin);
   // When harness runs inside its control container, it cannot reach Docker. The harness process on the host has then
-  // done the discovery already, and has handed over the result.
-  const entries = findHandover()?.services[name] ?? listed;
+  // done the discovery already, and has handed over the result. An export has that result too.
+  const entries = findHandover()?.services[name] ?? listed ?? (await findExportedProject())?.entries;
   return {
     draft: apply(entries ?? []),
     entries,

@@ -167,6 +167,8 @@ export type ExploreOptions = Omit<RunOptions, 'failOn'> &
     jobs: number;
     /** The part of the seeds to run, such as `2/5`. */
     shard: Shard;
+    /** Continues an interrupted search in the results folder, if its options and its build are the same. */
+    resume: boolean;
     /** Continues after a failure. */
     keepGoing: boolean;
     /** Whether to shrink the first failure. Default: true. */

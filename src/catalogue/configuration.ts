@@ -18,6 +18,7 @@ import { isolated } from '../store-api/isolation.ts';
 import { chooseOrigin } from '../store-api/origin.ts';
 import { type ClientSource, defineBuiltInStore, defineClientStore, findClient, selectClient } from './client-store.ts';
 import { locateProgram } from './node-program-file.ts';
+import { findExportedProject } from './project-source.ts';
 import { resolveStore } from './resolve-store.ts';
 import type { LoadOptions, Selection } from './selection.ts';
 
@@ -66,7 +67,7 @@ export async function loadDefinitions(given: LoadOptions, own: Catalogue): Promi
     return { ...(await defineLab(source)), workload, notes };
   }
   if (given.solution !== undefined) throw new UsageError(`--solution needs a course. Add --lab ${labName}.`);
-  const loaded = await loadFiles(given, own);
+  const loaded = await loadFiles(given, own, await withExportedName(selectClient(given)));
   const selected = loaded.catalogue.systems[loaded.system ?? ''];
   const store = selected?.kind === 'defined-store' ? selected : undefined;
   await store?.standalone.load?.();
@@ -76,6 +77,12 @@ export async function loadDefinitions(given: LoadOptions, own: Catalogue): Promi
   if (nodes !== undefined || store?.origin.kind !== 'compose' || source === undefined)
     throw new UsageError('--services selects services of a Compose project. Add --compose FILE, or remove it.');
   return { ...loaded, source: { ...source, services: { [store.name]: given.services } } };
+}
+
+/** An exported store keeps its name in a folder with another name, so that its known failures still apply. */
+async function withExportedName(client: ClientSource | undefined): Promise<ClientSource | undefined> {
+  if (client?.files === undefined) return client;
+  return { ...client, name: (await findExportedProject())?.name ?? client.name };
 }
 
 async function loadFiles(given: LoadOptions, own: Catalogue, client = selectClient(given)): Promise<LoadedDefinitions> {

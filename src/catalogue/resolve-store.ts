@@ -15,6 +15,7 @@ import { assignNodes } from '../store-api/assign-nodes.ts';
 import { createStore } from '../store-api/create-store.ts';
 import type { DefinedStore } from '../store-api/defined-store.ts';
 import type { StoreDefinition } from '../store-api/definition.ts';
+import { loadProject } from './project-source.ts';
 
 /** The result of applying some entries of `--services` to the members of an origin. */
 export interface Draft {
@@ -27,7 +28,7 @@ export interface Draft {
 }
 
 /**
- * Reads the project with Compose, and returns a function that builds a draft from the entries of `--services`. Pass
+ * Reads the project with Compose or from an export, and returns a function that builds a draft from the entries of `--services`. Pass
  * null as the entries for a run that was saved by an older release, which did not record them.
  * @throws UsageError if the project cannot be tested. The returned function may throw it too.
  */
@@ -35,10 +36,9 @@ export async function readComposeOrigin(
   defined: DefinedStore,
   origin: ComposeOrigin,
 ): Promise<(entries: readonly string[] | null) => Draft> {
-  const { readProject } = await import('../environments/docker/compose/read-project.ts');
   const { requireIsolation } = await import('../environments/docker/compose/refusals.ts');
   const definition = requireDefinition(defined);
-  const whole = await readProject(origin.files);
+  const whole = await loadProject(origin.files);
   return (entries) => {
     const { members, skipped, nodes, open } = assignNodes({ ...definition, ...origin, entries }, whole.services);
     const project = { ...whole, services: members, skipped };

@@ -21,6 +21,7 @@ import {
   bugsFlags,
   cleanFlags,
   doctorFlags,
+  exportFlags,
   imagesFlags,
   listFlags,
   logsFlags,
@@ -328,6 +329,16 @@ const setup: Commands = {
       ['images --base node:24-bookworm-slim', 'Build from an image of your choice'],
     ],
     run: async (flags, terminal) => (await import('./commands/images.ts')).imagesCommand(flags, terminal),
+  },
+  export: {
+    summary: "save a store's images and Compose project, to simulate it where there is no Docker",
+    positional: { name: 'file', placeholder: 'FILE', description: 'tar archive to write; .tar.gz compresses it' },
+    flags: () => exportFlags,
+    examples: [
+      ['export store.tar --compose compose.yaml --client ./client.mjs', 'Then set HARNESS_EXPORT=store.tar'],
+      ['export store.tar.gz --system ./mystore.mjs', 'A definition with an image or a Dockerfile'],
+    ],
+    run: async (flags, terminal) => (await import('./commands/export.ts')).exportCommand(flags, terminal),
   },
   clean: {
     summary: 'remove the Docker leftovers of crashed runs, or delete old runs',

@@ -13,7 +13,7 @@ const cases: readonly (readonly [line: string, offers: readonly string[]])[] = [
   ['harness te', ['test']],
   ['./bin/harness c', ['check', 'clean', 'completion']],
   ['harness -', ['--help', '--version']],
-  ['harness help ex', ['explore']],
+  ['harness help ex', ['explore', 'export']],
   ['harness sw', ['sweep']],
   ['harness sweep ', ['disk', 'network']],
   ['harness help sweep n', ['network']],

@@ -63,6 +63,15 @@ export const bugsFlags = ({ systems }: Choices): Flags => ({
   json,
 });
 
+export const exportFlags: Flags = {
+  system: withValue('NAME', 'the store to export: a name or ./FILE'),
+  ...compose,
+  config,
+  set,
+  'node-count': withValue('N', 'number of nodes, if their images depend on it'),
+  pull,
+};
+
 export const imagesFlags: Flags = {
   base: withValue(
     'IMAGE',

@@ -39,3 +39,11 @@ export function wrap(text: string, indent: number, width: number): readonly stri
 /** Joins names into `n1, n2 and n3`. */
 export const joinNames = (names: readonly string[]): string =>
   names.length < 2 ? (names[0] ?? 'no node') : `${names.slice(0, -1).join(', ')} and ${names.at(-1)}`;
+
+/** Formats a number of bytes, such as `1.5 MB`. */
+export function formatSize(bytes: number): string {
+  const units = ['bytes', 'kB', 'MB', 'GB', 'TB'];
+  const unit = bytes < 1000 ? 0 : Math.min(units.length - 1, Math.floor(Math.log10(bytes) / 3));
+  const size = bytes / 1000 ** unit;
+  return `${unit === 0 || size >= 99.5 ? Math.round(size) : size.toFixed(1)} ${units[unit]}`;
+}

@@ -14,7 +14,7 @@ import type { BuildOptions } from '../environments/docker/images/build.ts';
 import { resolvePullPolicy } from '../environments/docker/images/pull-policy.ts';
 import { toGoArchitecture } from '../environments/os/architecture.ts';
 import type { SupervisedKind } from '../environments/supervisor/limitations.ts';
-import { engineImages } from '../environments/unpacked-images/export-images.ts';
+import { engineImages } from '../environments/unpacked-images/engine-images.ts';
 import type { ImageDescription } from '../environments/unpacked-images/unpacked-image.ts';
 import { packagesOf, projectOf } from '../protocol/store-accessors.ts';
 import type { ContainerNeeded } from './container-needed.ts';

@@ -11,6 +11,7 @@ import { catalogue as builtIn } from '../catalogue/built-in.ts';
 import { describeMembers } from '../catalogue/resolve-store.ts';
 import { type Definitions, type LoadedDefinitions, loadDefinitions, withResolved } from '../catalogue/configuration.ts';
 import { describeCommandCounts } from '../core/command-tally.ts';
+import { UsageError } from '../core/errors.ts';
 import { pluralize } from '../core/format.ts';
 import { formatSettings } from '../core/options/settings.ts';
 import { type Test, faultNemesisNames, primaryTargets, randomPrimaryRemarks } from '../run/plan/plan.ts';
@@ -83,12 +84,27 @@ export async function showExplore(
   terminal: Terminal,
   invocation: Invocation,
 ): Promise<Result> {
+  if (given.resume === true && given.seed === undefined)
+    throw new UsageError('--resume needs a --seed that is the same for every attempt, for example --seed 1.');
   const view = { ...(await prepareSearch(given, terminal, invocation)), summaries: new Summaries() };
   const { options, definitions } = view;
   // JSON includes the trace hash of each failure, and a shard's result may be merged into JSON.
   const hashesFailures = options.json === true || options.shard !== undefined;
+  const isResumable = options.shard !== undefined || options.resume === true;
+  const flagsKey = isResumable
+    ? JSON.stringify(
+        Object.entries(view.workFlags)
+          .map((flag) => JSON.stringify(flag))
+          .toSorted(),
+      )
+    : undefined;
   const work = async (signal: AbortSignal): Promise<Result> => {
-    const result = await explore({ ...options, hashesFailures }, definitions, await observe(view, signal), signal);
+    const result = await explore(
+      { ...options, hashesFailures, flagsKey },
+      definitions,
+      await observe(view, signal),
+      signal,
+    );
     printResult(view, result);
     return await recordExploration(view, result);
   };

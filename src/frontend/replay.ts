@@ -88,6 +88,7 @@ function describeReplay(
   return [
     ...formatBinariesRow(changed?.length === 0 && verbose === true ? ['the same as before'] : (changed ?? [])),
     `  steps       ${compareSteps(saved, report, test, changed)}`,
+    ...describeOtherCpu(saved, report),
     ...(isSeededByClock ? clockSeedLines : []),
     ...(retries === null ? [] : [`  tried       ${retries.account}`]),
     ...(retries !== null && report.outcome.exitCode === 1
@@ -95,6 +96,21 @@ function describeReplay(
       : []),
   ];
 }
+
+/** Names both processors if they differ, and the replay took other steps. */
+function describeOtherCpu(saved: SavedRun, { versions, trace }: RunReport): readonly string[] {
+  const before = saved.versions.cpu;
+  const hash = recordedHash(saved);
+  if (before === undefined || versions.cpu === undefined || before === versions.cpu) return [];
+  if (hash === undefined || hash === trace?.hash) return [];
+  return [
+    `  processor   The recorded run used ${printable(before)}, and this one uses ${versions.cpu}.`,
+    '              Programs choose their code by the processor, which can change their steps. Replay on the same model.',
+  ];
+}
+
+const recordedHash = ({ report, plan }: Pick<SavedRun, 'report' | 'plan'>): string | undefined =>
+  report?.trace?.hash ?? plan.shrunk?.trace;
 
 function describeStop(stop: ReplayEvent & { type: 'stopped' }): readonly string[] {
   const { node, at, line, step, command, notes } = stop;
@@ -127,7 +143,7 @@ function compareSteps(
   changedBinaries: readonly string[] | null,
 ): string {
   const before = report?.trace ?? null;
-  const hash = before?.hash ?? plan.shrunk?.trace;
+  const hash = recordedHash({ report, plan });
   if (now === null || hash === undefined)
     return `not compared: ${plan.pattern.kind !== 'script' ? 'the original run has no readable results.json' : 'the script does not store the steps of an earlier run'}`;
   if (hash === now.hash) return `the same ${formatCount(now.events)} events as before`;

@@ -65,6 +65,8 @@ export interface RunReport {
     readonly store?: string | null;
     /** The programs, scripts and definition of a store that ran in simulation. Set only if the run was saved. */
     readonly binaries?: readonly Binary[];
+    /** The model of the processor, which may change the steps of a simulated store or node program. Set only for those. */
+    readonly cpu?: string;
   };
   readonly plan: RunPlanSummary;
   /** The command that repeats this run. */

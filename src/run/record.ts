@@ -135,7 +135,8 @@ export async function record(settings: RunSettings, files?: RunFiles): Promise<R
         settings.onProgress?.(progress);
       },
     });
-    const executables = folder === null || journal.failure !== null ? undefined : cluster.simulation?.executables();
+    const listsBinaries = settings.hashesBinaries ?? (folder !== null && journal.failure === null);
+    const executables = listsBinaries ? cluster.simulation?.executables() : undefined;
     const definition = plan.source === null || plan.source.client !== undefined ? [] : [plan.source.path];
     if (executables !== undefined)
       files?.addVersions({ binaries: await hashBinaries([...executables, ...definition]) });

@@ -1,4 +1,5 @@
 /** Creates the folder of a run, and keeps its plan up to date. */
+import { cpus } from 'node:os';
 import { dirname, join } from 'node:path';
 import { traitsOf } from '../core/environment-traits.ts';
 import { Interruption, messageOf } from '../core/errors.ts';
@@ -21,10 +22,21 @@ export const commandOf = ({ test, program, customResultsFolder }: PlanSettings):
     ? repeatCommand(test, program, customResultsFolder)
     : `${program} replay ${scriptFile}`;
 
+/** Reading the model takes a file per core, so it is done once. */
+let cpuModel: string | undefined;
+
+/** Returns the versions that are known before a run starts. */
+function listVersions({ version, test: { plan, system } }: PlanSettings): RunReport['versions'] {
+  const versions = { harness: version, node: process.versions.node };
+  if (!traitsOf(plan.environment).isDeterministic || !capabilitiesOf(system).isSupervised) return versions;
+  cpuModel ??= cpus()[0]?.model.trim() || 'unknown';
+  return { ...versions, cpu: cpuModel };
+}
+
 /** Creates the folder of a run with only its plan, which is all that `replay` and `shrink` need for a simulated run. */
 export function savePlan(resultsFolder: string, settings: PlanSettings, started: Date = new Date()): RunFolder {
   const { plan } = settings.test;
-  const versions = { harness: settings.version, node: process.versions.node };
+  const versions = listVersions(settings);
   const stored = { schema: 1, startedAt: started.toISOString(), versions, command: commandOf(settings), plan } as const;
   const name = runName(plan);
   const path = join(resultsFolder, name, formatFolderTime(started));
@@ -46,7 +58,7 @@ export class RunFiles {
   constructor(settings: RunSettings) {
     const { test, resultsFolder, version } = settings;
     this.#settings = settings;
-    this.#versions = { harness: version, node: process.versions.node };
+    this.#versions = listVersions(settings);
     this.#name = runName(test.plan);
     this.folder = resultsFolder === null ? null : (settings.folder ?? savePlan(resultsFolder, settings, this.#started));
     this.log = this.folder === null ? silentLog : fileLog(() => this.folder?.path ?? '');

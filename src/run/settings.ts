@@ -35,6 +35,8 @@ export interface RunSettings {
   readonly screening?: { readonly limits: CheckLimits; readonly accepts: (screened: FinishedRun) => boolean };
   /** Whether to check a protocol's rules even if the run is not saved. Default: false. */
   readonly checksRules?: boolean;
+  /** Whether the report lists a simulated store's binaries even if the run is not saved. Default: false. */
+  readonly hashesBinaries?: boolean;
   /** Set for a control run, in which clock faults are scheduled as usual but change no clock. */
   readonly omitsClockFaults?: true;
   /** Records the run as a script. Simulation only. */

@@ -1,88 +1,128 @@
-/** Tests the Kubernetes and GitHub examples of docs/guides/ci.md. */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+/** Tests the examples of docs/guides/nightly-search.md and docs/guides/ci.md, without a cluster. */
+import { existsSync, mkdirSync, readFileSync, readdirSync, symlinkSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
-import { Job } from 'kubernetes-models/batch/v1/Job';
+import { CronJob } from 'kubernetes-models/batch/v1/CronJob';
 import { PersistentVolumeClaim } from 'kubernetes-models/v1/PersistentVolumeClaim';
-import { expect, it, onTestFinished } from 'vitest';
+import { Pod } from 'kubernetes-models/v1/Pod';
+import { expect, it } from 'vitest';
 import { firstOutput } from '../../src/environments/testing/first-output.ts';
-import { parse } from 'yaml';
+import { parse, parseAllDocuments } from 'yaml';
+import { TempProject } from '../integration/temp-project.ts';
 import { openOverlay, root } from './program.ts';
 
 const read = (name: string): string => readFileSync(join(root, 'examples/campaign', name), 'utf8');
-const claim = parse(read('kubernetes-volume.yaml'));
-const job = parse(read('kubernetes.yaml'));
-const mergeJob = parse(read('kubernetes-merge.yaml'));
+const [claim, cronJob] = parseAllDocuments(read('kubernetes.yaml')).map((document) => document.toJS());
+const resultsPod = parse(read('kubernetes-results.yaml'));
+const job = cronJob.spec.jobTemplate.spec;
+const [container] = job.template.spec.containers;
 
 it('Kubernetes accepts the manifests', () => {
   new PersistentVolumeClaim(claim).validate();
-  for (const one of [job, mergeJob]) new Job(one).validate();
+  new CronJob(cronJob).validate();
+  new Pod(resultsPod).validate();
   // The published schema allows unknown fields, so it would miss a misspelled one. The types catch it.
   const path = 'tests/layers/manifest.ts';
   const text = `
-    import type { IJob } from 'kubernetes-models/batch/v1/Job';
+    import type { ICronJob } from 'kubernetes-models/batch/v1/CronJob';
     import type { IPersistentVolumeClaim } from 'kubernetes-models/v1/PersistentVolumeClaim';
+    import type { IPod } from 'kubernetes-models/v1/Pod';
     export const claim: IPersistentVolumeClaim = ${JSON.stringify(claim)};
-    export const jobs: readonly IJob[] = [${JSON.stringify(job)}, ${JSON.stringify(mergeJob)}];`;
+    export const cronJob: ICronJob = ${JSON.stringify(cronJob)};
+    export const pod: IPod = ${JSON.stringify(resultsPod)};`;
   using program = openOverlay([{ path, text }]);
   expect(program.errorsIn(path)).toEqual([]);
 });
 
-/** Runs the command of a Job's container, with a shell script in place of harness. */
-function runContainer({ spec }: typeof job, script: string, variables: { readonly [name: string]: string } = {}) {
-  const folder = mkdtempSync(join(tmpdir(), 'campaign-'));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
-  writeFileSync(join(folder, 'harness'), `#!/bin/sh\n${script}`, { mode: 0o755 });
-  const [{ command, args }] = spec.template.spec.containers;
-  const env = { PATH: `${folder}:/usr/bin:/bin`, CAMPAIGN: 'first', JOB_COMPLETION_INDEX: '0', ...variables };
-  return execa(command[0], [...command.slice(1), ...args], { env, reject: false, timeout: 60_000 });
-}
-
-it("the pods run every shard once, in their campaign's folder", async () => {
-  const { completions } = job.spec;
-  const shards = [0, 1, completions - 1].map(async (index) => {
-    const { stdout } = await runContainer(job, 'echo "$@"', { JOB_COMPLETION_INDEX: `${index}` });
-    return /--shard (\S+) .*--store (\S+)$/.exec(stdout)?.slice(1);
-  });
-  expect(await Promise.all(shards)).toEqual([
-    [`1/${completions}`, '/results/first/shards/0'],
-    [`2/${completions}`, '/results/first/shards/1'],
-    [`${completions}/${completions}`, `/results/first/shards/${completions - 1}`],
-  ]);
+it('the Job has one pod for each shard, and all pods mount the claim', () => {
+  expect(container.env).toContainEqual({ name: 'SHARDS', value: String(job.completions) });
+  for (const { volumes } of [job.template.spec, resultsPod.spec])
+    expect(volumes[0].persistentVolumeClaim.claimName).toBe(claim.metadata.name);
 });
 
-it.for([0, 1, 2, 255])('a pod exits with %i if harness does', async (exitCode) => {
-  expect(await runContainer(job, `exit ${exitCode}`)).toMatchObject({ exitCode });
+/** Runs the pod of one of two shards, with a shell script in place of harness and the project as its volume. */
+function runPod(volume: TempProject, index: number, script: string) {
+  writeFileSync(volume.path('harness'), `#!/bin/sh\n${script}`, { mode: 0o755 });
+  const env = {
+    PATH: `${volume.folder}:/usr/bin:/bin`,
+    FLAGS: '--system raft',
+    SHARDS: '2',
+    KEEP_DAYS: '14',
+    JOB_NAME: 'harness-1',
+    JOB_UID: 'ab-cd',
+    JOB_COMPLETION_INDEX: String(index),
+  };
+  const [shell, flags] = container.command;
+  return execa(shell, [flags, container.args[0].replaceAll('/results', volume.folder)], { env, reject: false });
+}
+
+const night = 'nights/harness-1-ab';
+
+it("the shards share the first pod's seed, and only the last one merges", async () => {
+  using volume = new TempProject();
+  const folder = volume.path(night);
+
+  const first = await runPod(volume, 1, 'echo "$@"');
+  expect(first.stdout).toMatch(/^explore --system raft --seed 2\d{7}000000 --shard 2\/2 --resume .*\/shards\/2$/);
+
+  using later = new TempProject();
+  mkdirSync(later.path(night), { recursive: true });
+  symlinkSync('19991231000000', later.path(night, 'seed'));
+  expect((await runPod(later, 0, 'echo "$@"')).stdout).toContain('--seed 19991231000000 --shard 1/2');
+
+  const last = await runPod(volume, 0, 'echo "$@"');
+  const merge = `merge ${folder}/shards/* --store ${folder}/store --past-results ${volume.path('history')}`;
+  expect(last.stdout.split('\n')[1]).toBe(merge);
+  expect(readFileSync(volume.path(night, 'summary.txt'), 'utf8')).toBe(`${merge}\n`);
+});
+
+it.for([
+  { explore: 1, merge: 1, exitCodes: [0, 1] },
+  { explore: 2, merge: 0, exitCodes: [0, 0] },
+  { explore: 254, merge: 2, exitCodes: [254, 2] },
+  { explore: 137, merge: 0, exitCodes: [137, 137] },
+])(
+  'the pods exit with $exitCodes if explore gives $explore and merge $merge',
+  async ({ explore, merge, exitCodes }) => {
+    using volume = new TempProject();
+    const script = `[ "$1" = merge ] && exit ${merge}; exit ${explore}`;
+    const pods = [await runPod(volume, 0, script), await runPod(volume, 1, script)];
+    expect(pods.map(({ exitCode }) => exitCode)).toEqual(exitCodes);
+  },
+);
+
+it('a retry of the merging pod merges again, and a retry of another pod does not', async () => {
+  using volume = new TempProject();
+  for (const index of [0, 1]) await runPod(volume, index, '');
+  expect((await runPod(volume, 1, 'echo $1')).stdout).toBe('explore\nmerge');
+  expect((await runPod(volume, 0, 'echo $1')).stdout).toBe('explore');
+});
+
+it('the merging pod deletes only the nights that are too old', async () => {
+  using volume = new TempProject();
+  for (const days of [13, 16]) {
+    const time = new Date(Date.now() - days * 86_400_000);
+    mkdirSync(volume.path(`nights/${days}/store`), { recursive: true });
+    utimesSync(volume.path(`nights/${days}`), time, time);
+  }
+  for (const index of [0, 1]) await runPod(volume, index, '');
+  expect(readdirSync(volume.path('nights'))).toEqual(['13', 'harness-1-ab']);
 });
 
 it('a terminated pod lets harness save its results, and exits with a code that is retried', async () => {
+  using volume = new TempProject();
   const script = `trap 'echo saved; exit 2' TERM; echo started; for _ in $(seq 600); do sleep 0.1; done`;
-  const container = runContainer(job, script);
-  await firstOutput(container.stdout);
+  const pod = runPod(volume, 0, script);
+  await firstOutput(pod.stdout);
 
-  container.kill('SIGTERM');
+  pod.kill('SIGTERM');
 
-  expect(await container).toMatchObject({ exitCode: 143, stdout: 'started\nsaved' });
-  expect(job.spec.podFailurePolicy.rules).toMatchObject([
+  expect(await pod).toMatchObject({ exitCode: 143, stdout: 'started\nsaved' });
+  expect(existsSync(volume.path(night, 'done/1'))).toBe(false);
+  expect(job.podFailurePolicy.rules).toMatchObject([
     { action: 'Ignore' },
-    { action: 'FailIndex', onExitCodes: { operator: 'In', values: [1, 2] } },
+    { action: 'FailIndex', onExitCodes: { operator: 'In', values: [1, 2, 254, 255] } },
   ]);
-});
-
-it('the merge job reads the shards of one campaign, and fails if none is named', async () => {
-  expect(await runContainer(mergeJob, 'echo "$@"')).toMatchObject({
-    stdout: 'merge /results/first/shards/* --store /results/first/all',
-  });
-  expect(await runContainer(mergeJob, 'echo "$@"', { CAMPAIGN: '' })).toMatchObject({ failed: true, stdout: '' });
-});
-
-it('the merge job mounts the volume that the pods write to', () => {
-  const written = job.spec.template.spec;
-  const reading = mergeJob.spec.template.spec;
-  expect(reading.volumes).toEqual(written.volumes);
-  expect(reading.containers[0].volumeMounts).toEqual(written.containers[0].volumeMounts);
-  expect(written.volumes[0].persistentVolumeClaim.claimName).toBe(claim.metadata.name);
 });
 
 it('the GitHub jobs run every shard once, and the last job merges them', () => {

@@ -135,6 +135,7 @@ export const layers: readonly Layer[] = [
       'src/run',
       'src/environments',
       ...implementations,
+      unpackedImages,
       'src/store-api',
       existingStores,
       builtInClients,

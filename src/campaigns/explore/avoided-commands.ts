@@ -30,69 +30,92 @@ function addCounts(totals: Map<string, number>, counts: Readonly<Record<string, 
   for (const [kind, count] of Object.entries(counts)) totals.set(kind, (totals.get(kind) ?? 0) + count);
 }
 
-export class AvoidedCommands {
+/** What the seeds so far have shown. It holds only data, so that a checkpoint can save it. */
+export interface AvoidanceState {
   /** For each kind of command, the number of bursts of all seeds that had it. */
-  readonly #bursts = new Map<string, number>();
+  readonly bursts: Map<string, number>;
   /** The number of accepted commands of all seeds, by kind. */
-  readonly #accepted = new Map<string, number>();
-  readonly #failuresBySymptom = new Map<string | undefined, Suspects[]>();
+  readonly accepted: Map<string, number>;
+  readonly failuresBySymptom: Map<string | undefined, Suspects[]>;
   /** The kinds that are blamed now, by symptom. */
-  readonly #blamed = new Map<string | undefined, readonly string[]>();
+  readonly blamed: Map<string | undefined, readonly string[]>;
   /** The kinds that the store has accepted in every seed that could send commands. */
-  #universal: readonly string[] | undefined;
+  universal?: readonly string[];
   /** The kinds without which the generator has nothing to draw, as CREATE TABLE is for SQL. They are never left out. */
-  readonly #needed = new Set<string>();
+  readonly needed: Set<string>;
   /** What each seed leaves out. It is fixed when the seed starts, because saving and shrinking must repeat that run. */
-  readonly #bySeed = new Map<number, readonly string[]>();
+  readonly bySeed: Map<number, readonly string[]>;
+}
+
+export const createAvoidanceState = (): AvoidanceState => ({
+  bursts: new Map(),
+  accepted: new Map(),
+  failuresBySymptom: new Map(),
+  blamed: new Map(),
+  needed: new Set(),
+  bySeed: new Map(),
+});
+
+export class AvoidedCommands {
+  readonly #state: AvoidanceState;
+
+  constructor(state: AvoidanceState = createAvoidanceState()) {
+    this.#state = state;
+  }
 
   /** The kinds of command that most seeds leave out from now on. */
   get kinds(): readonly string[] {
-    return [...new Set([...this.#blamed.values()].flat())].filter((kind) => !this.#needed.has(kind)).toSorted();
+    return [...new Set([...this.#state.blamed.values()].flat())]
+      .filter((kind) => !this.#state.needed.has(kind))
+      .toSorted();
   }
 
   /** The kinds of command that any seed has left out. */
   get omitted(): readonly string[] {
-    return [...new Set([...this.#bySeed.values()].flat())].toSorted();
+    return [...new Set([...this.#state.bySeed.values()].flat())].toSorted();
   }
 
   add(result: SeedResult): void {
     const { commandTally: tally, identity } = result;
     if (tally === undefined) return;
-    addCounts(this.#bursts, tally.bursts);
-    addCounts(this.#accepted, tally.counts.accepted);
+    addCounts(this.#state.bursts, tally.bursts);
+    addCounts(this.#state.accepted, tally.counts.accepted);
     this.#findNeeded(result, tally);
     if (!isFailing(result)) return;
-    const failures = [...(this.#failuresBySymptom.get(identity) ?? []), tally.suspects];
-    this.#failuresBySymptom.set(identity, failures);
-    this.#blamed.set(identity, this.#blame(failures));
+    const failures = [...(this.#state.failuresBySymptom.get(identity) ?? []), tally.suspects];
+    this.#state.failuresBySymptom.set(identity, failures);
+    this.#state.blamed.set(identity, this.#blame(failures));
   }
 
   /** Adds the option `avoid` to the request of a seed, unless the user has set it. */
   apply(request: PlanRequest): PlanRequest {
     const { seed, workload, set = {} } = request;
     if (workload !== 'commands' || 'avoid' in set || 'workload.avoid' in set) return request;
-    const kinds = this.#bySeed.get(seed) ?? (seeded(seed).fork('avoid').chance(avoidProbability) ? this.kinds : []);
-    this.#bySeed.set(seed, kinds);
+    const kinds =
+      this.#state.bySeed.get(seed) ?? (seeded(seed).fork('avoid').chance(avoidProbability) ? this.kinds : []);
+    this.#state.bySeed.set(seed, kinds);
     return kinds.length === 0 ? request : { ...request, set: { ...set, 'workload.avoid': kinds.join('+') } };
   }
 
   /** If a seed had almost no command to send, it needed one of its omitted kinds that all other seeds have used. */
   #findNeeded(result: SeedResult, { counts }: CommandTally): void {
     if (counts.commands >= minCommands)
-      this.#universal = (this.#universal ?? Object.keys(counts.accepted)).filter((kind) => kind in counts.accepted);
+      this.#state.universal = (this.#state.universal ?? Object.keys(counts.accepted)).filter(
+        (kind) => kind in counts.accepted,
+      );
     else if (!isFailing(result))
-      for (const kind of this.#bySeed.get(result.seed) ?? [])
-        if (this.#universal?.includes(kind)) this.#needed.add(kind);
+      for (const kind of this.#state.bySeed.get(result.seed) ?? [])
+        if (this.#state.universal?.includes(kind)) this.#state.needed.add(kind);
   }
 
   /** One symptom may have several causes, so this goes on with the failures that the best kind does not explain. */
   #blame(failures: readonly Suspects[]): readonly string[] {
-    const total = [...this.#accepted.values()].reduce((sum, count) => sum + count, 0);
+    const total = [...this.#state.accepted.values()].reduce((sum, count) => sum + count, 0);
     const [best] = [...new Set(failures.flat())]
-      .filter((kind) => (this.#accepted.get(kind) ?? 0) <= maxShare * total)
+      .filter((kind) => (this.#state.accepted.get(kind) ?? 0) <= maxShare * total)
       .map((kind) => ({ kind, count: failures.filter((suspects) => suspects.includes(kind)).length }))
       .filter(({ count }) => count >= minFailures)
-      .map(({ kind, count }) => ({ kind, score: count ** 2 / (this.#bursts.get(kind) ?? count) }))
+      .map(({ kind, count }) => ({ kind, score: count ** 2 / (this.#state.bursts.get(kind) ?? count) }))
       .toSorted((one, other) => other.score - one.score);
     if (best === undefined) return [];
     return [best.kind, ...this.#blame(failures.filter((suspects) => !suspects.includes(best.kind)))];

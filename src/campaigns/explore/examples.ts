@@ -5,12 +5,16 @@ import { listKinds } from '../seeds/seed-totals.ts';
 /** Saving a seed runs it again, so a search saves at most this many. */
 const maxExamples = 8;
 
+/** The first seed with each kind of excuse or doubt. */
+export type FirstExamples = Map<string, SeedResult>;
+
 export class Examples {
-  readonly #first = new Map<string, SeedResult>();
+  readonly #first: FirstExamples;
   readonly #includesUndecided: boolean;
 
-  /** The inconclusive and undecided seeds are examples only if `includesUndecided` is set. */
-  constructor(includesUndecided: boolean) {
+  /** The inconclusive and undecided seeds are examples only if `includesUndecided` is set. New ones are added to `first`. */
+  constructor(includesUndecided: boolean, first: FirstExamples = new Map()) {
+    this.#first = first;
     this.#includesUndecided = includesUndecided;
   }
 

@@ -39,11 +39,13 @@ import {
   requestOfCase,
   withCase,
 } from './crash-cases.ts';
+import { Checkpoint, type SearchState, type SearchWork, createSearchState } from './checkpoint.ts';
 import { Examples } from './examples.ts';
 import { type Exploration, judgeExploration, judgeWithinBudget, requireReach, seedsPerMachine } from './exploration.ts';
 import { FollowUps } from './follow-ups.ts';
 import { describeOmittedFaults } from './omitted-faults.ts';
 import { defaultSearch, searches } from '../searches.ts';
+import { identifySearch } from './search-identity.ts';
 import { createSwarm } from './seed-draws.ts';
 import { startClock } from '../time-budget.ts';
 import type { SeedRotation } from './tables/seed-kind.ts';
@@ -105,9 +107,15 @@ export interface ExploreResult extends CampaignResult<Exploration> {
   readonly cpuSeconds: SeedPool['cpuSeconds'];
 }
 
-/** `hashesFailures` gives every failure a trace hash, which may cost a second run. */
+interface SearchOptions extends ExploreOptions {
+  /** Gives every failure a trace hash, which may cost a second run. */
+  readonly hashesFailures?: boolean;
+  /** A text that is equal for the commands that run the same seeds. A search saves checkpoints only if it is given. */
+  readonly flagsKey?: string | undefined;
+}
+
 export async function explore(
-  options: ExploreOptions & { readonly hashesFailures?: boolean },
+  options: SearchOptions,
   definitions: Definitions,
   observer: Observer<ExploreEvent>,
   signal: AbortSignal,
@@ -116,8 +124,7 @@ export async function explore(
   const planned = planSearch(options, definitions, observer);
   const setup = await entries.addTo(planned.setup, signal, 'search');
   // The replays of the entries do not count against the time of `for`.
-  const isOutOfTime = options.for && startClock(options.for);
-  const search = await calibrate({ ...planned, setup, isOutOfTime }, observer, signal);
+  const search = await calibrate({ ...planned, setup, startedAt: performance.now() }, observer, signal);
   await using pool = new SeedPool(search.setup.chosen.reason, options.jobs ?? availableParallelism());
   const result = await runSearch(search, pool, observer, signal);
   const shrunk = willShrink(options, result.report) ? await shrinkFirst(search, result.saved, pool, signal) : null;
@@ -130,21 +137,23 @@ export async function explore(
     shrunk,
     rotation: search.rotation,
     cases: search.cases,
-    avoidedCommands: search.avoided.omitted,
+    avoidedCommands: new AvoidedCommands(search.state.memory.avoidance).omitted,
     replacesLeader: preparation?.measured.replacesLeader === true,
     neverWorked: preparation?.neverWorked,
   };
 }
 
 interface Search {
-  readonly options: Parameters<typeof explore>[0];
+  readonly options: SearchOptions;
   readonly setup: Setup;
   readonly kind: Kind;
   readonly range: SeedRange;
-  /** Undefined without the option `for`. */
-  readonly isOutOfTime?: Seeds['isOutOfTime'];
+  /** When the time of `for` started, on the clock of `performance.now`. */
+  readonly startedAt: number;
+  /** The state from which this attempt continues. */
+  readonly state: SearchState;
+  readonly checkpoint?: Checkpoint | undefined;
   readonly seeds: FollowUps;
-  readonly avoided: AvoidedCommands;
   readonly cases: CrashCases;
   readonly preparation?: Preparation;
   readonly rotation?: SeedRotation | undefined;
@@ -174,7 +183,7 @@ function planSearch(options: Search['options'], definitions: Definitions, observ
   const kind = kindOf(find('system', request.system, catalogue.systems));
   const range = chooseSeeds(options, request.seed, kind);
   const seeds = new FollowUps(createSwarm(request, setup.chosen, catalogue, options.search));
-  const search = { options, setup, kind, range, seeds, avoided: new AvoidedCommands(), cases: noCrashCases };
+  const search = { options, setup, kind, range, seeds, startedAt: 0, state: createSearchState(), cases: noCrashCases };
   const requested = (): Test => planTest(setup, range.first);
   const added =
     searches[options.search ?? defaultSearch].churn === 'focused'
@@ -195,8 +204,8 @@ function chooseSeeds({ seeds, shard, for: budget }: ExploreOptions, seed: number
 
 /** Measures a node program or a store, so that the seeds draw times that fit it. */
 async function calibrate(search: Search, { emit }: Observer<ExploreEvent>, signal: AbortSignal): Promise<Search> {
-  const { options, setup, kind, avoided } = search;
-  if (kind.prepareSearch === null) return search;
+  const { options, setup, kind } = search;
+  if (kind.prepareSearch === null) return { ...search, ...(await openCheckpoint(search, undefined, signal)) };
   const preparation = await kind.prepareSearch(setup, signal);
   const { request, measured, addedNemeses } = preparation;
   const omitted = kind.measuresNemeses ? describeOmittedFaults(setup, addedNemeses) : null;
@@ -209,31 +218,68 @@ async function calibrate(search: Search, { emit }: Observer<ExploreEvent>, signa
     );
   const isWorking = preparation.neverWorked === undefined && !signal.aborted;
   const cases = isWorking ? await listCrashCases(setup, options, search.range, signal) : noCrashCases;
+  const { state, checkpoint } = isWorking ? await openCheckpoint(search, preparation, signal) : search;
+  const avoided = new AvoidedCommands(state.memory.avoidance);
   const draw = (seed: number): PlanRequest => {
     const own = cases.bySeed.get(seed);
     return own === undefined ? avoided.apply(swarm(seed)) : requestOfCase(own, seed);
   };
   if (cases.total > 0) emit({ type: 'cases-listed', cases });
-  const seeds = new FollowUps(draw, measured.failsOver && request.liveness === true);
-  return { ...search, preparation, seeds, cases, rotation: swarm.rotation };
+  const seeds = new FollowUps(draw, measured.failsOver && request.liveness === true, state.memory.followUps);
+  return { ...search, preparation, seeds, cases, rotation: swarm.rotation, state, checkpoint };
+}
+
+/** With the option `resume`, also loads the state of the previous attempt. */
+async function openCheckpoint(
+  { options: { flagsKey: flags, failures, shard, resume }, setup, state }: Search,
+  preparation: Preparation | undefined,
+  signal: AbortSignal,
+): Promise<Pick<Search, 'state' | 'checkpoint'>> {
+  if (flags === undefined) return { state };
+  const identity = await identifySearch(setup, { flags, failures, preparation }, signal);
+  // An interrupted start may have listed too few programs. That identity must not replace the saved one.
+  if (signal.aborted) return { state };
+  const checkpoint = new Checkpoint(setup, shard, identity);
+  return { state: (resume === true ? checkpoint.load() : null) ?? state, checkpoint };
+}
+
+function selectSeeds({ options, kind, range, preparation, startedAt, state: { work } }: Search): Seeds {
+  return {
+    first: range.first,
+    count: preparation?.neverWorked === undefined ? range.count : 0,
+    earlier: work.totals,
+    keepGoing: options.keepGoing === true,
+    looksPastExits: preparation?.looksPastExits === true,
+    stopsIfFutile: kind.stopsIfFutile && options.keepGoing !== true,
+    ignoresUnusedNemeses: kind.ignoresUnusedNemeses,
+    isOutOfTime: options.for && startClock(options.for, startedAt - 1000 * work.spentSeconds),
+  };
+}
+
+/** Returns a function that adds the times of this attempt, from now on, to those of the earlier attempts. */
+function startTimes({ startedAt, state: { work } }: Search, pool: SeedPool) {
+  const seedsStartedAt = performance.now();
+  return (): Pick<SearchWork, 'spentSeconds' | 'seedSeconds' | 'cpuSeconds'> => {
+    const { own, supervised } = pool.cpuSeconds;
+    return {
+      spentSeconds: work.spentSeconds + (performance.now() - startedAt) / 1000,
+      seedSeconds: work.seedSeconds + (performance.now() - seedsStartedAt) / 1000,
+      cpuSeconds: { own: work.cpuSeconds.own + own, supervised: work.cpuSeconds.supervised + supervised },
+    };
+  };
 }
 
 async function runSearch(search: Search, pool: SeedPool, { emit }: Observer<ExploreEvent>, signal: AbortSignal) {
-  const { options, setup, range, preparation, isOutOfTime } = search;
-  const seeds: Seeds = {
-    first: range.first,
-    count: preparation?.neverWorked === undefined ? range.count : 0,
-    keepGoing: options.keepGoing === true,
-    looksPastExits: preparation?.looksPastExits === true,
-    stopsIfFutile: search.kind.stopsIfFutile && options.keepGoing !== true,
-    ignoresUnusedNemeses: search.kind.ignoresUnusedNemeses,
-    isOutOfTime,
-  };
+  const { setup, preparation, state, checkpoint } = search;
+  const seeds = selectSeeds(search);
   const isCutShort = ({ count }: SeedTotals): boolean => signal.aborted && count < seeds.count;
-  const examples = new Examples(search.kind.savesUndecidedSeed);
+  const examples = new Examples(search.kind.savesUndecidedSeed, state.memory.examples);
+  const avoided = new AvoidedCommands(state.memory.avoidance);
   const explainExit = explainFirstExit(seeds, setup.observer);
-  let { cpuSeconds } = pool;
-  let [stoppedSeeds, coveredCases] = [0, 0];
+  const readTimes = startTimes(search, pool);
+  let times = readTimes();
+  let { coveredCases } = state.work;
+  let stoppedSeeds = 0;
   const campaign: Campaign<Exploration> = {
     seeds,
     requestFor: search.seeds.requestFor,
@@ -241,26 +287,31 @@ async function runSearch(search: Search, pool: SeedPool, { emit }: Observer<Expl
     runSeed: preparation && (async (seed, run) => withCase(search.cases, await search.seeds.runSeed(seed, run))),
     savesFirstRuns: search.kind.savesFirstRuns,
     determinism: checkDeterminism(search),
-    onResult: (result) => {
+    onResult: (result, totals) => {
       examples.add(result);
-      search.avoided.add(result);
+      avoided.add(result);
       if (isCoveredCase(result)) coveredCases++;
       if (isStopped(result) && stoppedSeeds++ === 0) note(setup.observer, `Seed ${result.seed}: ${result.reasons[0]}`);
       explainExit(result);
+      // After an interruption, a failure is reported even if lower seeds were abandoned. Those must run again.
+      if (totals.last === seeds.first + totals.count - 1)
+        checkpoint?.update({ memory: state.memory, work: { totals, coveredCases, ...readTimes() } });
     },
     judge: (totals) =>
       seeds.stopsIfFutile === true && isFutile(totals) && totals.count < seeds.count
         ? judgeFutile(totals, preparation)
         : judgeSeeds(search, totals, isCutShort(totals)),
-    onVerdict: (report, seconds) => {
-      ({ cpuSeconds } = pool);
-      emit({ type: 'judged', report, seconds, testFor: planSeed(search) });
+    onVerdict: (report) => {
+      checkpoint?.flush();
+      times = readTimes();
+      emit({ type: 'judged', report, seconds: times.seedSeconds, testFor: planSeed(search) });
     },
     selectSeedsToSave: ({ failures }) =>
       failures.length === 0 && !signal.aborted ? examples.all : selectExamples(failures, maxSavedRuns(failures)),
   };
   const result = await runCampaign(setup, campaign, pool, signal);
-  return { ...result, cpuSeconds, coveredCases, isOutOfTime: isOutOfTime?.() === true && !isCutShort(result.totals) };
+  const isOutOfTime = seeds.isOutOfTime?.() === true && !isCutShort(result.totals);
+  return { ...result, seconds: times.seedSeconds, cpuSeconds: times.cpuSeconds, coveredCases, isOutOfTime };
 }
 
 /** One failure per symptom is saved, up to this many. A store's own commands often show many unrelated bugs. */

@@ -10,43 +10,48 @@
 import type { PlanRequest } from '../../run/plan/expand.ts';
 import { type SeedResult, isFailing } from '../seed-result.ts';
 
+/** For each seed whose follow-up has failed, the fields in which that run's request differs from the drawn one. */
+export type FollowUpChanges = Map<number, Partial<PlanRequest>>;
+
 export class FollowUps {
   readonly #draw: (seed: number) => PlanRequest;
   readonly #allowsTours: boolean;
-  /** The requests of the follow-ups that have failed, by seed. */
-  readonly #requests = new Map<number, PlanRequest>();
+  readonly #changes: FollowUpChanges;
 
   /** `allowsTours` says whether the calibration run has measured two failovers, and the user has left liveness checks on. */
-  constructor(draw: (seed: number) => PlanRequest, allowsTours = false) {
+  constructor(draw: (seed: number) => PlanRequest, allowsTours = false, changes: FollowUpChanges = new Map()) {
+    this.#changes = changes;
     this.#draw = draw;
     this.#allowsTours = allowsTours;
   }
 
   /** Returns the request that gives the seed's result. Saving, repeating and shrinking a failure must all use it. */
-  readonly requestFor = (seed: number): PlanRequest => this.#requests.get(seed) ?? this.#draw(seed);
+  readonly requestFor = (seed: number): PlanRequest => ({ ...this.#draw(seed), ...this.#changes.get(seed) });
 
   /** Runs a seed with `run`. Returns the result of its follow-up if that fails, and otherwise the seed's own result. */
   readonly runSeed = async (seed: number, run: (request: PlanRequest) => Promise<SeedResult>): Promise<SeedResult> => {
-    const drawn = this.requestFor(seed);
+    // A resumed search may run a seed again whose follow-up has failed before.
+    this.#changes.delete(seed);
+    const drawn = this.#draw(seed);
     const result = await run(drawn);
-    const request = isFailing(result) ? null : this.#planFollowUp(drawn, result);
-    if (request === null) return result;
-    const followUp = await run(request);
+    const changes = isFailing(result) ? null : this.#planFollowUp(drawn, result);
+    if (changes === null) return result;
+    const followUp = await run({ ...drawn, ...changes });
     if (!isFailing(followUp)) return result;
-    this.#requests.set(seed, request);
+    this.#changes.set(seed, changes);
     return followUp;
   };
 
   #planFollowUp(
     drawn: PlanRequest,
     { lostCommitAfter, hasDifferingReplicas, leaderChanges }: SeedResult,
-  ): PlanRequest | null {
+  ): Partial<PlanRequest> | null {
     // The second run must repeat the first up to the warning, and only quorum churn times its faults independently of the
     // time limit. The liveness phase is left out, because it writes.
     if (lostCommitAfter !== undefined && drawn.pattern?.name === 'churn')
-      return { ...drawn, timeLimit: lostCommitAfter, liveness: false, recoveryTime: undefined, stallTime: undefined };
+      return { timeLimit: lostCommitAfter, liveness: false, recoveryTime: undefined, stallTime: undefined };
     // `liveness` gives a tour only to a run with partitions and a change of leader.
     const gainsTour = drawn.liveness !== true && drawn.nemesis?.includes('partition') === true && leaderChanges > 0;
-    return hasDifferingReplicas && this.#allowsTours && gainsTour ? { ...drawn, liveness: true } : null;
+    return hasDifferingReplicas && this.#allowsTours && gainsTour ? { liveness: true } : null;
   }
 }

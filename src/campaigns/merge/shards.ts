@@ -48,9 +48,20 @@ function distinct(all: readonly StoredShard[]): readonly StoredShard[] {
           'missing shard number.',
       );
     // Keep the newest record of a shard, because a results folder may also hold an earlier attempt with the same seeds.
-    if (other === undefined || other.record.startedAt < startedAt) shards.set(shard.index, one);
+    const isNewer = other === undefined || other.record.startedAt < startedAt;
+    shards.set(shard.index, isNewer ? withRunsOf(other, one) : withRunsOf(one, other));
   }
   return [...shards.values()].toSorted((one, other) => one.record.shard.index - other.record.shard.index);
+}
+
+/** Counts the saved runs of an earlier attempt among those of the shard, so that they do not appear as tests of their own. */
+function withRunsOf(earlier: StoredShard | undefined, shard: StoredShard): StoredShard {
+  const [row] = shard.record.rows;
+  if (earlier === undefined || row === undefined || shard.record.command !== 'explore') return shard;
+  const folders = earlier.record.rows.flatMap(({ folder, others = [], shrunk }) =>
+    [folder ?? [], others, shrunk?.folder ?? []].flat(),
+  );
+  return { ...shard, record: { ...shard.record, rows: [{ ...row, others: [...(row.others ?? []), ...folders] }] } };
 }
 
 /** Returns one message for the missing shards, if any, and one for each unfinished shard. */
@@ -60,7 +71,9 @@ export const describeGaps = (group: ShardGroup): readonly string[] => [
     if (shard.left === null) return [];
     const { store, record } = shard;
     const fix =
-      record.command === 'matrix' ? `Resume it with: harness matrix --resume --store ${store}` : 'Run it again.';
+      record.command === 'matrix'
+        ? `Resume it with: harness matrix --resume --store ${store}`
+        : 'Run it again. With --resume, a shard of explore continues where it stopped.';
     return [`${describeUnfinished(shard)} ${fix}`];
   }),
 ];

@@ -30,11 +30,12 @@ export interface Campaign<Report extends BatchReport> extends Pick<RunnerOptions
   readonly judge: (totals: SeedTotals) => Report;
   /** Simulation only: selects the seeds that are run twice. */
   readonly determinism?: DeterminismCheck;
-  /** Simulation only: selects the seeds to save. `first` is the result of the lowest seed that finished. */
-  readonly selectSeedsToSave: (totals: SeedTotals, first: SeedResult) => readonly SeedResult[];
+  /** Simulation only: selects the seeds to save. `first` is the result of the lowest seed that finished, if any. */
+  readonly selectSeedsToSave: (totals: SeedTotals, first: SeedResult | null) => readonly SeedResult[];
   /** Simulation only: whether each seed is recorded as it runs, so that a failure need not run again to be saved. */
   readonly savesFirstRuns?: boolean;
-  readonly onResult?: (result: SeedResult) => void;
+  /** `totals` includes the result. */
+  readonly onResult?: (result: SeedResult, totals: SeedTotals) => void;
   /**
    * Receives the verdict before simulated runs are saved, so that an error in saving cannot hide it. Without this
    * callback, the first failing seed is emitted at that time.
@@ -64,11 +65,12 @@ export async function runCampaign<Report extends BatchReport>(
   const startedAt = new Date().toISOString();
   const start = performance.now();
   const { emit } = setup.observer;
-  const { count, isOutOfTime } = campaign.seeds;
-  emit({ type: 'seeds-started', count: isOutOfTime === undefined ? count : null, isSimulated: pool !== null });
-  const onResult = (result: SeedResult): void => {
+  const { count, isOutOfTime, earlier } = campaign.seeds;
+  const left = count - (earlier?.count ?? 0);
+  emit({ type: 'seeds-started', count: isOutOfTime === undefined ? left : null, isSimulated: pool !== null });
+  const onResult = (result: SeedResult, totals: SeedTotals): void => {
     emit({ type: 'seed-finished', result });
-    campaign.onResult?.(result);
+    campaign.onResult?.(result, totals);
   };
   let awaited = 'the simulated seeds to finish';
   using _ = waitingFor(() => (pool === null ? null : awaited), 'run');
@@ -85,7 +87,7 @@ export async function runCampaign<Report extends BatchReport>(
 }
 
 type SeedOptions = Omit<Campaign<BatchReport>, 'judge' | 'onVerdict'> & {
-  readonly onResult: (result: SeedResult) => void;
+  readonly onResult: (result: SeedResult, totals: SeedTotals) => void;
   readonly onVerdict?: unknown;
   readonly firstRuns?: FirstRuns | undefined;
 };
@@ -110,15 +112,16 @@ async function runSimulated(
   signal: AbortSignal,
 ): Promise<FinishedSeeds> {
   let first: SeedResult | null = null;
-  const onResult = (result: SeedResult): void => {
+  const onResult = (result: SeedResult, totals: SeedTotals): void => {
     first ??= result;
     campaign.firstRuns?.prune(result);
-    campaign.onResult(result);
+    campaign.onResult(result, totals);
   };
   const found = new FoundFailures(setup, (seed) => ({ ...campaign.requestFor(seed), seed }));
   const overdue = new AbortController();
   const timer = setInterval(() => {
-    if (first !== null && campaign.seeds.isOutOfTime?.(maxOvertimeMs) === true) overdue.abort();
+    const hasResult = first !== null || (campaign.seeds.earlier?.count ?? 0) > 0;
+    if (hasResult && campaign.seeds.isOutOfTime?.(maxOvertimeMs) === true) overdue.abort();
   }, overtimePollMs);
   const onFailure = (result: SeedResult): void => {
     // Cancel the timer that abandons overdue seeds. This failure can be reported only after its rerun and all lower
@@ -139,7 +142,7 @@ async function runSimulated(
   ).finally(() => clearInterval(timer));
   const [failing] = totals.failures;
   if (failing !== undefined && campaign.onVerdict === undefined) found.emit(failing);
-  const selected = first === null ? [] : withExamples(campaign.selectSeedsToSave(totals, first), totals);
+  const selected = withExamples(campaign.selectSeedsToSave(totals, first), totals);
   const folders = found.keep(selected.map(({ seed }) => seed));
   return { totals, save: () => saveSeeds(setup, campaign, { selected, folders, failing }, signal) };
 }

@@ -32,7 +32,7 @@ export async function runBatch(
     seeds: { first: request.seed, count },
     requestFor: (seed) => ({ ...request, seed }),
     judge: (totals) => batchReport(totals, count, faultNemesisNames(planTest(setup, request.seed))),
-    selectSeedsToSave: ({ failures }, first) => [failures[0] ?? first],
+    selectSeedsToSave: ({ failures }, first) => [failures[0] ?? first].filter((one) => one !== null),
   };
   const {
     saved: [saved],

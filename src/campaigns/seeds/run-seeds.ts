@@ -8,6 +8,8 @@ export type RunSeed = (seed: number) => Promise<SeedResult>;
 export interface Seeds {
   readonly first: number;
   readonly count: number;
+  /** The totals of the first seeds, if an earlier attempt has run them. Those seeds are skipped. */
+  readonly earlier?: SeedTotals;
   /** Whether to continue after a seed has failed. */
   readonly keepGoing?: boolean;
   /**
@@ -58,11 +60,12 @@ const withFirstExitLast = ({ failures, ...totals }: SeedTotals): SeedTotals => (
 export async function runSeeds(
   seeds: Seeds,
   workers: readonly RunSeed[],
-  onResult: (result: SeedResult) => void,
+  onResult: (result: SeedResult, totals: SeedTotals) => void,
   signal: AbortSignal,
   onError?: (error: unknown) => void,
 ): Promise<SeedTotals> {
-  let totals = emptyTotals;
+  const { earlier = emptyTotals } = seeds;
+  let totals = earlier;
   const looksPastExits = seeds.looksPastExits === true && seeds.keepGoing !== true;
   const isLast = (result: SeedResult): boolean =>
     isNewFailure(result) && seeds.keepGoing !== true && !(looksPastExits && isOnlyExit(result));
@@ -71,8 +74,11 @@ export async function runSeeds(
   const add = (finished: SeedResult): void => {
     const result = seeds.ignoresUnusedNemeses === true ? ignoreUnusedNemeses(finished) : finished;
     totals = mergeTotals(totals, toTotals(result));
-    onResult(result);
+    onResult(result, totals);
   };
-  await runInOrder({ ...seeds, isLast, isComplete, onResult: add, onError }, workers, signal);
+  const hadEnded =
+    earlier.count > 0 && (earlier.failures.some(isLast) || isComplete() || seeds.isOutOfTime?.() === true);
+  const left = { first: seeds.first + earlier.count, count: hadEnded ? 0 : seeds.count - earlier.count };
+  await runInOrder({ ...seeds, ...left, isLast, isComplete, onResult: add, onError }, workers, signal);
   return looksPastExits ? withFirstExitLast(totals) : totals;
 }

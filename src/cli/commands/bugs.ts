@@ -48,7 +48,7 @@ import { asSeconds } from '../../frontend/options/values.ts';
 import { type Terminal, interruptible } from '../../frontend/terminal.ts';
 import { writeAtomically } from '../../run/results/atomic-write.ts';
 import { readCount, readNumber, readString } from '../flag-values.ts';
-import { hashBuiltCode } from './code-hash.ts';
+import { hashBuiltCode } from '../../campaigns/code-hash.ts';
 import { type PlantedBugRequest, type BugFilter, createTarget, plantedBugs } from './planted-bugs.ts';
 import { currentSystemName } from '../../core/options/aliases.ts';
 

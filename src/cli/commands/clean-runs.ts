@@ -6,7 +6,7 @@ import { defaultResultsFolder } from '../../campaigns/options.ts';
 import { listRunningTests } from '../../campaigns/running-tests.ts';
 import { requireFolder } from '../../campaigns/writable.ts';
 import { UsageError, messageOf } from '../../core/errors.ts';
-import { pluralize } from '../../core/format.ts';
+import { formatSize, pluralize } from '../../core/format.ts';
 import type { FlagValues } from '../../frontend/options/flag.ts';
 import { writeIndexPage } from '../../frontend/records/index-page.ts';
 import { loadRecords } from '../../frontend/records/load-records.ts';
@@ -85,11 +85,4 @@ function readAge(flags: FlagValues): number {
   if (seconds === undefined || seconds < 0)
     throw new UsageError(`--older-than needs a unit, for example 14d or 12h; got "${given}".`);
   return seconds;
-}
-
-function formatSize(bytes: number): string {
-  const units = ['bytes', 'kB', 'MB', 'GB', 'TB'];
-  const unit = bytes < 1000 ? 0 : Math.min(units.length - 1, Math.floor(Math.log10(bytes) / 3));
-  const size = bytes / 1000 ** unit;
-  return `${unit === 0 || size >= 99.5 ? Math.round(size) : size.toFixed(1)} ${units[unit]}`;
 }

@@ -1,6 +1,7 @@
 /** The lines of `harness doctor` that say where node programs and stores are simulated. */
 import { UsageError } from '../../core/errors.ts';
 import type { BuildOptions } from '../../environments/docker/images/build.ts';
+import { findImageLimitation } from '../../environments/simulation/server/container/image-limitation.ts';
 import type { SupervisedKind } from '../../environments/supervisor/limitations.ts';
 import { findMachineLimitation } from '../../environments/supervisor/supervised-process.ts';
 import { checkContainer } from '../../frontend/control-container.ts';
@@ -13,7 +14,13 @@ export async function describePlacements(options: BuildOptions): Promise<readonl
     programs.text === stores.text
       ? [`Node programs, labs and stores ${stores.text}`]
       : [`Node programs and labs ${programs.text}`, `Stores ${stores.text}`];
-  return stores.works ? [...lines, 'To try a store, add --system NAME.'] : lines;
+  return stores.works ? [...lines, ...(await describeImages()), 'To try a store, add --system NAME.'] : lines;
+}
+
+/** The control container has its own folder for overlays, so only this machine is checked. */
+async function describeImages(): Promise<readonly string[]> {
+  const limitation = (await choosePlacement('store')).kind === 'here' ? findImageLimitation() : null;
+  return limitation === null ? [] : [`A store in an image cannot be simulated, because ${limitation}.`];
 }
 
 async function describe(needs: SupervisedKind, options: BuildOptions): Promise<{ text: string; works: boolean }> {

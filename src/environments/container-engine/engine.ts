@@ -3,6 +3,7 @@ import type Docker from 'dockerode';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { UsageError } from '../../core/errors.ts';
 import { MachineError } from '../../core/machine-error.ts';
+import { exportVariable, findExportPath } from '../os/export-path.ts';
 import { withRequestTimeout, clientFor } from './engine-client.ts';
 import { explainFailure } from './engine-failure.ts';
 import {
@@ -68,6 +69,13 @@ const factsTimeoutMs = 60_000;
 /** Tries each location in turn until an engine responds. Failures are returned, not thrown. */
 export async function probeEngine(options: Partial<EngineProbeOptions> = {}): Promise<EngineProbe> {
   const { variables = process.env, timeout = 10_000, requestTimeout } = options;
+  // An export lacks the settings that containers need, so a command must not mix it with an engine.
+  if (findExportPath(variables) !== undefined)
+    return {
+      available: false,
+      reason: `${exportVariable} is set, and an export works only in simulation on this machine`,
+      advice: `To use Docker, unset ${exportVariable}.`,
+    };
   const failures: EngineFailure[] = [];
   try {
     for (const location of options.locations ?? (await findEngineLocations(variables)))

@@ -5,7 +5,9 @@
 import { once } from 'node:events';
 import { MessageChannel, type MessagePort } from 'node:worker_threads';
 import { Interruption, UsageError, messageOf } from '../../core/errors.ts';
+import type { BuildOptions } from '../docker/images/build.ts';
 import { resolvePullPolicy } from '../docker/images/pull-policy.ts';
+import { findExportPath } from '../os/export-path.ts';
 import type { ImageArchives, ImageProvider, ImageRequest, UnpackedImage } from './unpacked-image.ts';
 
 interface ProviderOptions {
@@ -33,12 +35,17 @@ export function takeImagesFrom(archives: ImageArchives): void {
 
 export const requestImages: ImageProvider = (request, signal) => provider(request, signal);
 
+/** Imports lazily, because most simulations need no images. */
+async function openArchives(options: BuildOptions): Promise<ImageArchives> {
+  const file = findExportPath();
+  if (file === undefined) return await (await import('./engine-images.ts')).localImages(options);
+  return await (await import('./read-export.ts')).exportedImages(file, options.progress);
+}
+
 function createProvider({ pull, progress = () => {} }: ProviderOptions): ImageProvider {
   const known = new Map<string, Promise<readonly UnpackedImage[]>>();
   const load: ImageProvider = async (request, signal) => {
-    // Import lazily, because most simulations need no engine.
-    const options = { pull: resolvePullPolicy(pull), progress, signal };
-    const archives = hostArchives ?? (await (await import('./export-images.ts')).localImages(options));
+    const archives = hostArchives ?? (await openArchives({ pull: resolvePullPolicy(pull), progress, signal }));
     return await (await import('./unpack.ts')).unpackImages(archives, request, progress);
   };
   return (request, signal) => {

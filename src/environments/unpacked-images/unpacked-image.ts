@@ -28,7 +28,7 @@ export type ImageRequest =
 /** Returns the image of each service of a project, in their order, or else the one requested image. */
 export type ImageProvider = (request: ImageRequest, signal: AbortSignal) => Promise<readonly UnpackedImage[]>;
 
-/** Where images come from: the container engine or, in the control container, the host. */
+/** Where images come from: the container engine, a file of `harness export` or, in the control container, the host. */
 export interface ImageArchives {
   /** Builds or pulls the images that are missing. The result has the order of an `ImageProvider`'s. */
   readonly describe: (request: ImageRequest) => Promise<readonly ImageDescription[]>;

@@ -29,6 +29,7 @@ export function toSweep({ sweep, nemesis, ...given }: ExploreArguments): SweepAr
     'fault-pattern': given.faultPattern ?? given.faultBursts,
     search: given.search,
     seeds: given.seeds,
+    resume: given.resume,
     'recovery-time': given.recoveryTime,
     'stall-time': given.stallTime,
     'check-determinism': given.checkDeterminism,

@@ -308,6 +308,9 @@ const exploreRuns = inGroup('Runs', {
   seed: firstSeed,
   jobs: withCount('seeds to run at once, at most one per CPU (default: one per CPU)'),
   shard,
+  resume: toggle(
+    'continue an interrupted shard, or a search that had --resume, if its flags and build are the same; needs --seed',
+  ),
   'keep-going': toggle('continue after a failure, and list failures by symptom'),
   shrink: onByDefault('do not shrink the first failure'),
   'check-determinism': withReader(

@@ -167,6 +167,7 @@ const schema: v.GenericSchema<unknown, PlanFile> = v.object({
     harness: v.string(),
     node: v.string(),
     store: v.exactOptional(v.nullable(v.string())),
+    cpu: v.exactOptional(v.string()),
     binaries: v.exactOptional(
       v.array(v.object({ path: v.string(), sha256: v.string(), content: v.exactOptional(v.string()) })),
     ),

@@ -10,7 +10,7 @@
 #   no-rules  the same without iptables
 #   node      Node
 #   etcd      etcd and etcdctl
-#   harness   Node and the given npm packages, installed globally; built only if there are packages
+#   harness   Node, a C compiler and the given npm packages, installed globally; built only if there are packages
 #
 # All but pause also have sh and coreutils. Needs Debian or Ubuntu. Programs are looked up in $TOOLS/bin, if TOOLS is
 # set, and on the PATH.
@@ -110,12 +110,27 @@ build_tools() {
   pack tools base tools
 }
 
+# Copies the files of gcc's Debian packages. harness compiles its supervisor with them.
+build_compiler() {
+  local root=$work/compiler version target programs
+  version=$(cc -dumpversion) target=$(cc -dumpmachine | tr _ -)
+  mkdir "$root"
+  # Newer systems have the programs in packages that are named after the target, which older ones lack.
+  { dpkg --listfiles {gcc,cpp}-"$version"{,-"$target"} libgcc-"$version"-dev libc6-dev linux-libc-dev libc6 libgcc-s1 \
+    2>/dev/null || true; } | sed 's|^/lib|/usr/lib|' | grep -E '^/usr/(include|lib)' | grep -vE '/(gconv|lto1)' |
+    tar --create --no-recursion --files-from - 2>/dev/null | tar --extract --directory "$root"
+  copy_programs compiler /usr/bin cc as ld find tar
+  mapfile -t programs < <(find "$root" -name cc1 -o -name collect2)
+  copy_libraries compiler "${programs[@]}"
+}
+
 build_harness() {
   local addons
+  build_compiler
   npm install --loglevel=error --global --prefix "$work/harness/usr/local" "${packages[@]}"
   mapfile -t addons < <(find "$work/harness" -name '*.node')
   copy_libraries harness "${addons[@]}"
-  pack harness base node harness
+  pack harness base node compiler harness
 }
 
 mkdir -p "$output"

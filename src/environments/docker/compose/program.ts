@@ -2,6 +2,7 @@
 import { execa } from 'execa';
 import { UsageError } from '../../../core/errors.ts';
 import { type EngineCommand, runEngineCommand } from '../../container-engine/engine-command.ts';
+import { exportAdvice } from '../../os/export-path.ts';
 
 const candidates = [['docker', 'compose'], ['docker-compose']] as const;
 
@@ -17,7 +18,9 @@ async function findCompose(): Promise<readonly string[]> {
     if (!/^v?1\./.test(stdout)) return [program, ...args];
     problem = `Docker Compose ${stdout.trim()} is too old`;
   }
-  throw new UsageError(`${problem}. Install version 2 or newer: https://docs.docker.com/compose/install/`);
+  throw new UsageError(
+    `${problem}. Install version 2 or newer: https://docs.docker.com/compose/install/\n${exportAdvice}`,
+  );
 }
 
 /** Runs Compose with `words` as its arguments. */

@@ -17,8 +17,7 @@ const maxContainers = 99;
 export async function readProject(files: readonly string[]): Promise<ComposeProject> {
   const handed = findHandover()?.projects.find((project) => project.files.join() === files.join());
   if (handed !== undefined) return handed;
-  const missing = files.find((file) => !existsSync(file) || statSync(file).isDirectory());
-  if (missing !== undefined) throw new UsageError(`There is no Compose file at ${missing}.`);
+  requireComposeFiles(files);
   const title = files.map((file) => relative('.', file)).join(' and ');
   const json = await runCompose({
     words: [...files.flatMap((file) => ['--file', file]), 'config', '--format', 'json'],
@@ -33,6 +32,11 @@ export async function readProject(files: readonly string[]): Promise<ComposeProj
     .toSorted(new Intl.Collator('en', { numeric: true }).compare)
     .flatMap((service) => replicaNames(model, service).map((name, index) => describe(model, service, name, index + 1)));
   return { files, services, skipped: [], subnet: findSubnet(model, services), model };
+}
+
+export function requireComposeFiles(files: readonly string[]): void {
+  const missing = files.find((file) => !existsSync(file) || statSync(file).isDirectory());
+  if (missing !== undefined) throw new UsageError(`There is no Compose file at ${missing}.`);
 }
 
 const countReplicas = ({ deploy, scale }: ServiceModel): number => deploy?.replicas ?? scale ?? 1;

@@ -9,7 +9,7 @@ import { type NodeLaunch, peerPort } from '../../../../protocol/store-node.ts';
 import type { StoreSystem } from '../../../../protocol/system.ts';
 import type { Deployment, Executable } from '../../../environment.ts';
 import { requestImages } from '../../../unpacked-images/image-provider.ts';
-import type { UnpackedImage } from '../../../unpacked-images/unpacked-image.ts';
+import type { ImageRequest, UnpackedImage } from '../../../unpacked-images/unpacked-image.ts';
 import { defaultAddress } from '../../../../protocol/server-addresses.ts';
 import { scriptName } from '../server-command.ts';
 
@@ -18,6 +18,8 @@ export const imageFolder = '/data';
 
 /** The images by the name of a Compose service, or else of a node. A node without one runs this machine's programs. */
 export type StoreImages = ReadonlyMap<string, UnpackedImage>;
+
+type Layout = Pick<Deployment, 'nodes' | 'options'>;
 
 export async function provideImages(
   system: StoreSystem,
@@ -37,6 +39,17 @@ export async function provideImages(
     images.set(node, image as UnpackedImage);
   }
   return images;
+}
+
+/** Lists the images that the simulation needs on a machine where the store is not installed. */
+export function listImageRequests(system: StoreSystem, layout: Layout): readonly ImageRequest[] {
+  const project = projectOf(system);
+  if (project !== undefined) return [{ project }];
+  const requests = layout.nodes
+    .flatMap((node) => previewLaunch(system, layout, node) ?? [])
+    .filter(({ image, build }) => image !== undefined || build !== undefined)
+    .map(({ image, build }) => ({ image, build, packages: packagesOf(system) ?? [] }));
+  return [...new Map(requests.map((request) => [JSON.stringify(request), request])).values()];
 }
 
 /** Returns the images, the Compose files, their resolved settings and the sources of bind mounts, which all determine a run. */
@@ -72,7 +85,7 @@ const formatSettings = ({ services }: ComposeProject): string =>
   );
 
 /** Returns null if the definition fails. The client process, which builds the actual command, reports that. */
-function previewLaunch(system: StoreSystem, { nodes, options }: Deployment, self: NodeId): NodeLaunch | null {
+function previewLaunch(system: StoreSystem, { nodes, options }: Layout, self: NodeId): NodeLaunch | null {
   const addressOf = (node: NodeId): string => defaultAddress(nodes.indexOf(node));
   const clientOf = (node: NodeId): string => `${addressOf(node)}:${portsOf(system, node).clients}`;
   const peerOf = (node: NodeId): string => `${addressOf(node)}:${peerPort(portsOf(system, node))}`;

@@ -61,6 +61,16 @@ static bool has_setting(const char *path, char value) {
   return matches;
 }
 
+// The file has the profile's name and its mode, as in "cri-containerd.apparmor.d (enforce)".
+static bool is_confined_by_apparmor(void) {
+  char text[256] = {0};
+  int file = open("/proc/self/attr/current", O_RDONLY | O_CLOEXEC);
+  if (file < 0) return false;
+  bool is_enforced = read(file, text, sizeof text - 1) > 0 && strstr(text, " (enforce)") != NULL;
+  close(file);
+  return is_enforced;
+}
+
 // Returns the setting that may forbid namespaces here, and how to change it.
 static const char *find_restriction(void) {
   if (has_setting("/proc/sys/user/max_user_namespaces", '0'))
@@ -69,6 +79,11 @@ static const char *find_restriction(void) {
     return "Allow them with `sudo sysctl user.max_net_namespaces=15000`";
   if (has_setting("/proc/sys/kernel/unprivileged_userns_clone", '0'))
     return "Allow them with `sudo sysctl kernel.unprivileged_userns_clone=1`";
+  const bool is_pod = getenv("KUBERNETES_SERVICE_HOST") != NULL;
+  if (is_pod && prctl(PR_GET_SECCOMP) > 0)
+    return "A seccomp profile applies to this pod. Set its securityContext.seccompProfile.type to Unconfined";
+  if (is_pod && is_confined_by_apparmor())
+    return "An AppArmor profile applies to this pod. Set its securityContext.appArmorProfile.type to Unconfined";
   if (prctl(PR_GET_SECCOMP) > 0)
     return "A seccomp profile applies to harness. In a container, allow them with `--security-opt seccomp=unconfined "
            "--security-opt apparmor=unconfined`";

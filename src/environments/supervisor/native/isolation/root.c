@@ -82,7 +82,7 @@ bool root_contains(const char *path) { return root_is_enabled() && path[0] == '/
 static void mount_overlay(void) {
   if (mount("overlay", "root", "overlay", 0, OVERLAY_OPTIONS) != 0)
     unsupported("its image could not be mounted as an overlay (%s). That needs Linux 5.11, and TMPDIR on a local file "
-                "system that is not itself an overlay",
+                "system that is not itself an overlay. In a container, mount a volume at /tmp, such as an emptyDir",
                 strerror(errno));
   // Remove the marker that would keep the next incarnation from mounting a volatile overlay.
   unlink("work/work/incompat/volatile/dirty");

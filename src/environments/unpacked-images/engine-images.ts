@@ -9,6 +9,7 @@ import { type BuildOptions, hashContent } from '../docker/images/build.ts';
 import { storeImage } from '../docker/images/store-image.ts';
 import { currentOwner, reapDeadRuns, runLabels } from '../container-engine/leftovers.ts';
 import { toGoArchitecture } from '../os/architecture.ts';
+import { exportAdvice } from '../os/export-path.ts';
 import type { ImageArchives, ImageDescription, ImageRequest } from './unpacked-image.ts';
 
 const exportTimeoutMs = 30 * 60_000;
@@ -18,7 +19,7 @@ export async function localImages(options: BuildOptions): Promise<ImageArchives>
   const engine = await probeEngine();
   if (engine.available) return engineImages(engine, process.arch, options);
   throw new UsageError(
-    `The store is not installed here, and its image needs a Docker engine: ${engine.reason}. ${engine.advice}`,
+    `The store is not installed here, and its image needs a Docker engine: ${engine.reason}. ${engine.advice}\n${exportAdvice}`,
   );
 }
 

@@ -1,7 +1,7 @@
 /** Computes a hash of the running code, because measurements of one build do not apply to another. */
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync, readdirSync } from 'node:fs';
-import { dirname, join, sep } from 'node:path';
+import { join, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 /** Hashes the names and contents of all compiled modules below these folders. */
@@ -19,7 +19,7 @@ export function hashCode(folders: readonly string[]): string {
 
 /** Hashes all code that determines how a simulated run behaves and how it is checked. The reports are not included. */
 export function hashBuiltCode(): string {
-  const root = join(dirname(fileURLToPath(new URL('../node.js', import.meta.url))), '..', '..');
+  const root = fileURLToPath(new URL('../..', import.meta.url));
   const library = join(root, '..', 'knossos-ts', 'dist');
   // An installed package has most modules only in its bundle.
   if (!existsSync(library)) return hashCode([join(root, 'program')]);

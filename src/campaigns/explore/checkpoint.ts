@@ -1,0 +1,125 @@
+/**
+ * Saves how far a search has come, so that `--resume` can continue it after its process was killed. Only the same build
+ * of harness reads a checkpoint, so its format need not stay compatible.
+ */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { deserialize, serialize } from 'node:v8';
+import { ignoreErrors, messageOf } from '../../core/errors.ts';
+import { pluralize } from '../../core/format.ts';
+import { seconds } from '../../core/time.ts';
+import { formatDuration } from '../../core/time-format.ts';
+import type { Shard } from '../../report/run-summary.ts';
+import { writeAtomically } from '../../run/results/atomic-write.ts';
+import { note } from '../events.ts';
+import type { Setup } from '../run-test.ts';
+import type { SeedPool } from '../seeds/seed-pool.ts';
+import { type SeedTotals, emptyTotals } from '../seeds/seed-totals.ts';
+import { type AvoidanceState, createAvoidanceState } from './avoided-commands.ts';
+import type { FirstExamples } from './examples.ts';
+import type { FollowUpChanges } from './follow-ups.ts';
+import { type SearchIdentity, describeChange } from './search-identity.ts';
+
+/** The work of a search so far, over all its attempts. */
+export interface SearchWork {
+  /** The totals of consecutive seeds, from the first seed of the shard on. */
+  readonly totals: SeedTotals;
+  /** The number of crash cases whose fault hit its disk call, and that had a verdict. */
+  readonly coveredCases: number;
+  /** The time that counts against `--for`, which includes calibration. */
+  readonly spentSeconds: number;
+  /** The time that the seeds alone took. */
+  readonly seedSeconds: number;
+  readonly cpuSeconds: SeedPool['cpuSeconds'];
+}
+
+/** What a search has learned from its seeds. The search changes these values in place. */
+export interface SearchMemory {
+  readonly examples: FirstExamples;
+  readonly avoidance: AvoidanceState;
+  readonly followUps: FollowUpChanges;
+}
+
+export interface SearchState {
+  readonly work: SearchWork;
+  readonly memory: SearchMemory;
+}
+
+export const createSearchState = (): SearchState => ({
+  work: {
+    totals: emptyTotals,
+    coveredCases: 0,
+    spentSeconds: 0,
+    seedSeconds: 0,
+    cpuSeconds: { own: 0, supervised: 0 },
+  },
+  memory: { examples: new Map(), avoidance: createAvoidanceState(), followUps: new Map() },
+});
+
+type Saved = SearchState & { readonly identity: SearchIdentity };
+
+const minPauseMs = 1_000;
+/** The pause after a write is this many times as long as the write, so that a large checkpoint does not slow a search. */
+const pauseFactor = 50;
+
+export class Checkpoint {
+  readonly #path: string;
+  readonly #identity: SearchIdentity;
+  readonly #observer: Setup['observer'];
+  #latest: SearchState | null = null;
+  #timer: NodeJS.Timeout | undefined;
+  #nextWrite = 0;
+  #hasWarned = false;
+
+  constructor(
+    { store, observer }: Pick<Setup, 'store' | 'observer'>,
+    shard: Shard | undefined,
+    identity: SearchIdentity,
+  ) {
+    this.#path = join(store, 'checkpoints', `shard-${shard?.index ?? 1}-of-${shard?.count ?? 1}.v8`);
+    this.#identity = identity;
+    this.#observer = observer;
+  }
+
+  /** Returns the saved state if it belongs to this search, and otherwise null. Tells the user which it was. */
+  load(): SearchState | null {
+    const saved = ignoreErrors(() => deserialize(readFileSync(this.#path)) as Saved | null);
+    const obstacle =
+      saved?.identity === undefined
+        ? 'the results folder has no readable checkpoint of it'
+        : describeChange(saved.identity, this.#identity);
+    if (saved === null || obstacle !== null) {
+      note(this.#observer, `The search starts at its first seed, because ${obstacle}.`);
+      return null;
+    }
+    const { totals, spentSeconds } = saved.work;
+    const time = formatDuration(seconds(spentSeconds));
+    note(this.#observer, `Resuming after ${pluralize(totals.count, 'seed')}, which took ${time}.`);
+    return saved;
+  }
+
+  /** Writes the state now, or after a short pause. */
+  update(state: SearchState): void {
+    this.#latest = state;
+    const pause = this.#nextWrite - performance.now();
+    if (pause <= 0) this.flush();
+    else this.#timer ??= setTimeout(() => this.flush(), pause).unref();
+  }
+
+  /** Writes the latest state. An error is only reported, because the search can go on without checkpoints. */
+  flush(): void {
+    clearTimeout(this.#timer);
+    this.#timer = undefined;
+    if (this.#latest === null) return;
+    const start = performance.now();
+    try {
+      writeAtomically(this.#path, serialize({ ...this.#latest, identity: this.#identity } satisfies Saved));
+    } catch (error) {
+      if (!this.#hasWarned)
+        note(this.#observer, `Warning: the progress for --resume was not saved: ${messageOf(error)}`);
+      this.#hasWarned = true;
+    }
+    this.#latest = null;
+    this.#nextWrite = performance.now() + Math.max(minPauseMs, pauseFactor * (performance.now() - start));
+  }
+}

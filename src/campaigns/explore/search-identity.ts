@@ -1,0 +1,65 @@
+/** Identifies everything that determines the results of a search's seeds, so that only the same search is resumed. */
+import type { Binary } from '../../report/run-report.ts';
+import type { Test } from '../../run/plan/plan.ts';
+import { hashBinaries } from '../../run/results/binaries.ts';
+import { run } from '../../run/run.ts';
+import { planCalibration } from '../calibration/calibration.ts';
+import { hashBuiltCode } from '../code-hash.ts';
+import { GracePeriod } from '../grace-period.ts';
+import type { Preparation } from '../kinds/kind.ts';
+import { readEntries } from '../known-failures/entries.ts';
+import { type Setup, planTest, unsavedRun } from '../run-test.ts';
+
+/** The parts of an identity, each with the words for a change of it. The first changed part is reported. */
+const changes = {
+  flags: 'its checkpoint was saved with other flags',
+  harness: 'harness or Node has changed since its checkpoint was saved',
+  system: 'the programs, images or definition of the system have changed since its checkpoint was saved',
+  failures: 'the known failures have changed since its checkpoint was saved',
+  calibration: 'the calibration run has measured other times than before',
+};
+
+export type SearchIdentity = { readonly [Part in keyof typeof changes]: string };
+
+/** Returns a clause that says why the two searches differ, or null if they do not. */
+export const describeChange = (before: SearchIdentity, now: SearchIdentity): string | null =>
+  Object.entries(changes).find(([part]) => Reflect.get(before, part) !== Reflect.get(now, part))?.[1] ?? null;
+
+interface Given {
+  /** A text that is equal for the commands that run the same seeds. */
+  readonly flags: string;
+  readonly failures: string | undefined;
+  readonly preparation: Preparation | undefined;
+}
+
+export async function identifySearch(setup: Setup, given: Given, signal: AbortSignal): Promise<SearchIdentity> {
+  const { flags, failures, preparation } = given;
+  const { source } = setup.request;
+  const files = await hashBinaries(
+    [source?.executable ?? source?.path, source?.config, source?.args].flat().filter((path) => path !== undefined),
+  );
+  const started = await listStartedBinaries({ ...setup, request: preparation?.request ?? setup.request }, signal);
+  return {
+    flags,
+    harness: `${hashBuiltCode()} ${process.version}`,
+    // Paths are left out, because the project may be in another folder now.
+    system: [...files, ...started]
+      .map(({ sha256, content = sha256 }) => content)
+      .toSorted()
+      .join(),
+    failures: JSON.stringify(failures === undefined ? [] : readEntries(failures)),
+    calibration: JSON.stringify(preparation?.measured ?? null),
+  };
+}
+
+/** Starts a store for a virtual second, because only a run shows which programs its commands and scripts start. */
+async function listStartedBinaries(setup: Setup, signal: AbortSignal): Promise<readonly Binary[]> {
+  const { system } = planTest(setup, setup.request.seed);
+  if (system.kind !== 'store') return [];
+  const completed = (): Test => planCalibration(setup, setup.request.nodeCount ?? 3, 1);
+  using grace = new GracePeriod(signal, system);
+  const settings = { ...unsavedRun, test: completed(), completed, environment: grace.cuttingOff, signal };
+  // If the store does not start, the first seed reports that, with its logs.
+  const finished = await run({ ...settings, hashesBinaries: true }).catch(() => null);
+  return finished?.report.versions.binaries ?? [];
+}

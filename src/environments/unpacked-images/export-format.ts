@@ -1,0 +1,111 @@
+/**
+ * The format of `harness export`: a tar archive with an OCI image layout, in which each image has a single layer. The
+ * extra file `harness.json` says which image belongs to which service, and has the Compose project. The source of each
+ * bind mount is one more blob, which is a tar archive too.
+ */
+import { createHash } from 'node:crypto';
+import { readFileSync } from 'node:fs';
+import { relative } from 'node:path';
+import * as v from 'valibot';
+import type { ComposeProject, ComposeService } from '../../protocol/compose-project.ts';
+import type { ImageDescription, ImageRequest } from './unpacked-image.ts';
+
+export const manifestName = 'harness.json';
+
+export const blobName = (sha256: string): string => `blobs/sha256/${sha256}`;
+
+export interface ExportManifest {
+  readonly schema: 1;
+  /** In ISO 8601 format. */
+  readonly createdAt: string;
+  /** The processor of the images, in the notation of `process.arch`. */
+  readonly architecture: string;
+  /** Missing for a store that has no Compose files. */
+  readonly project?: ExportedProject | undefined;
+  readonly images: readonly ExportedImage[];
+}
+
+export interface ExportedProject extends Pick<ComposeProject, 'services' | 'subnet'> {
+  /** The name of the store, which may come from the project's folder. */
+  readonly name: string;
+  /** The result of `hashComposeFiles`. */
+  readonly filesHash: string;
+  /** The entries of `--services` that say which services are nodes. Missing if the store's definition says it. */
+  readonly entries?: readonly string[] | undefined;
+  readonly mounts: readonly ExportedMount[];
+}
+
+export interface ExportedMount {
+  /** The path on the machine that wrote the export, as the services' bind mounts give it. */
+  readonly source: string;
+  /** The hash of a blob that has the file or folder under `name`. Null if the source was missing. */
+  readonly blob: string | null;
+  readonly name: string;
+}
+
+export interface ExportedImage {
+  /** One of the results of `listImageUses`. */
+  readonly use: string;
+  readonly description: ImageDescription;
+  /** The hash of the blob with the image's files. */
+  readonly blob: string;
+}
+
+/** Names the purpose of each requested image, in a way that is the same in every checkout of the user's project. */
+export function listImageUses(request: ImageRequest): readonly string[] {
+  if ('project' in request) return request.project.services.map(({ name }) => `the service ${name}`);
+  const { image, build, packages } = request;
+  if (build !== undefined) return [`the build of ./${relative('.', build)}`];
+  return [[image, ...packages].join(' with ')];
+}
+
+/** Ignores line ends, because Git may change them in another checkout. */
+export const hashComposeFiles = (files: readonly string[]): string =>
+  createHash('sha256')
+    .update(JSON.stringify(files.map((file) => readFileSync(file, 'latin1').replaceAll('\r', ''))))
+    .digest('hex');
+
+// The hashes and names below become parts of paths, so they must not lead to another folder.
+const sha256 = v.pipe(v.string(), v.regex(/^[\da-f]{64}$/));
+const fileName = v.pipe(v.string(), v.regex(/^(?!\.\.?$)[^/]+$/));
+const innerPath = v.pipe(v.string(), v.regex(/^(?!(?:.*\/)?\.\.(?:\/|$))/s));
+const strings = v.array(v.string());
+
+const serviceFields = v.object({
+  name: fileName,
+  service: fileName,
+  mounts: v.array(v.object({ target: innerPath, name: v.nullish(fileName), subpath: v.optional(innerPath) })),
+});
+
+export const manifestSchema: v.GenericSchema<unknown, ExportManifest> = v.object({
+  schema: v.literal(1, 'expected 1; a newer version of harness may have written this file'),
+  createdAt: v.pipe(v.string(), v.isoTimestamp()),
+  architecture: v.string(),
+  project: v.optional(
+    v.object({
+      services: v.array(v.custom<ComposeService>((given) => v.is(serviceFields, given), 'invalid name or mount')),
+      subnet: v.nullable(v.string()),
+      name: fileName,
+      filesHash: sha256,
+      entries: v.optional(strings),
+      mounts: v.array(v.object({ source: v.string(), blob: v.nullable(sha256), name: fileName })),
+    }),
+  ),
+  images: v.array(
+    v.object({
+      use: v.string(),
+      blob: sha256,
+      description: v.object({
+        name: v.string(),
+        id: sha256,
+        digest: sha256,
+        entrypoint: strings,
+        command: strings,
+        environment: v.record(v.string(), v.string()),
+        user: v.string(),
+        workdir: v.string(),
+        volumes: strings,
+      }),
+    }),
+  ),
+});

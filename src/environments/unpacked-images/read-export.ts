@@ -1,0 +1,150 @@
+/**
+ * Takes a store's images and its Compose project from a file of `harness export`. The archive itself is never unpacked.
+ * Its blobs go straight into the cache of images, and `unpackRoot` keeps each of them inside its folder.
+ */
+import { createHash } from 'node:crypto';
+import { createReadStream, existsSync } from 'node:fs';
+import { join, posix, relative } from 'node:path';
+import { Parser, type ReadEntry } from 'tar';
+import * as v from 'valibot';
+import { UnsupportedError, UsageError, clauseOf } from '../../core/errors.ts';
+import { MachineError } from '../../core/machine-error.ts';
+import type { ComposeMount, ComposeProject } from '../../protocol/compose-project.ts';
+import { requireComposeFiles } from '../docker/compose/read-project.ts';
+import { exportVariable } from '../os/export-path.ts';
+import {
+  type ExportManifest,
+  type ExportedImage,
+  type ExportedProject,
+  blobName,
+  hashComposeFiles,
+  listImageUses,
+  manifestName,
+  manifestSchema,
+} from './export-format.ts';
+import { cacheImage } from './image-cache.ts';
+import { unpackRoot } from './unpack.ts';
+import type { ImageArchives } from './unpacked-image.ts';
+
+const maxManifestBytes = 2 ** 26;
+
+const exportAgain = 'Run harness export again on a machine with Docker';
+
+/** @throws UsageError if the file is missing or is no export. */
+export async function readManifest(file: string): Promise<ExportManifest> {
+  if (!existsSync(file)) throw new UsageError(`${exportVariable} is ${file}, but there is no such file.`);
+  try {
+    const chunks: Buffer[] = [];
+    let bytes = 0;
+    for await (const chunk of readEntry(file, manifestName)) {
+      bytes += chunk.length;
+      if (bytes > maxManifestBytes) throw new Error(`${manifestName} is larger than 64 MiB`);
+      chunks.push(chunk);
+    }
+    const parsed = v.safeParse(manifestSchema, JSON.parse(Buffer.concat(chunks).toString()), { abortEarly: true });
+    if (parsed.success) return parsed.output;
+    throw new Error(`${manifestName} is invalid at ${v.getDotPath(parsed.issues[0])}: ${parsed.issues[0].message}`);
+  } catch (cause) {
+    throw new UsageError(
+      `${file}, which ${exportVariable} names, cannot be read as a file of harness export: ${clauseOf(cause)}.`,
+      { cause },
+    );
+  }
+}
+
+/** Returns the export's replacement for the container engine. */
+export async function exportedImages(file: string, progress: (line: string) => void): Promise<ImageArchives> {
+  const { images, architecture, createdAt } = await readManifest(file);
+  if (architecture !== process.arch)
+    throw new UnsupportedError(
+      `${file} has images for ${architecture}, but this machine is ${process.arch}. Export the store on a machine like this one.`,
+    );
+  progress(`Using the images in ${file}, which were exported on ${createdAt.slice(0, 16).replace('T', ' at ')} UTC.`);
+  const find = (use: string): ExportedImage => {
+    const found = images.find((image) => image.use === use);
+    if (found !== undefined) return found;
+    const others = images.map((image) => image.use).join(', ');
+    throw new UsageError(`${file} has no image for ${use}, but only for ${others}. ${exportAgain}, with this store.`);
+  };
+  return {
+    describe: async (request) => listImageUses(request).map((use) => find(use).description),
+    read({ digest }) {
+      const { blob } = images.find(({ description }) => description.digest === digest) as ExportedImage;
+      return readBlob(file, blob);
+    },
+  };
+}
+
+/**
+ * Returns the project that Compose has read from `files` on the machine that wrote the export. Its bind mounts lead to
+ * the export's copies.
+ * @throws UsageError if the files have changed since then.
+ */
+export async function readExportedProject(file: string, files: readonly string[]): Promise<ComposeProject> {
+  requireComposeFiles(files);
+  const { project } = await readManifest(file);
+  if (project?.filesHash !== hashComposeFiles(files)) {
+    const title = files.map((one) => relative('.', one)).join(' and ');
+    throw new UsageError(
+      `${file} was not exported from the current content of ${title}. ${exportAgain}, or unset ${exportVariable}.`,
+    );
+  }
+  const copies = await unpackMounts(file, project);
+  const relocate = (mount: ComposeMount): ComposeMount =>
+    mount.kind === 'bind' ? { ...mount, source: copies.get(mount.source) ?? mount.source } : mount;
+  const services = project.services.map((service) => ({ ...service, mounts: service.mounts.map(relocate) }));
+  // The export omits Compose's own model. Only containers need it, and the checks of isolation, which have passed.
+  const model = { services: Object.fromEntries(services.map(({ service }) => [service, {}])) };
+  return { files, services, skipped: [], subnet: project.subnet, model };
+}
+
+/** Returns the path of each copy by the original source. */
+async function unpackMounts(file: string, { mounts }: ExportedProject): Promise<ReadonlyMap<string, string>> {
+  const copies = new Map<string, string>();
+  for (const { source, blob, name } of mounts) {
+    // A source that was missing must be missing here too, so it is looked up in an empty folder.
+    const fill = async (folder: string): Promise<void> => {
+      if (blob !== null) await unpackRoot(readBlob(file, blob), folder);
+    };
+    const root = await cacheImage(blob ?? 'empty', fill).catch((cause: unknown) => {
+      if (cause instanceof MachineError) throw cause;
+      throw new UsageError(`The mount ${source} could not be unpacked: ${clauseOf(cause)}.`, { cause });
+    });
+    copies.set(source, join(root, name));
+  }
+  return copies;
+}
+
+/** Throws after the last chunk if the blob is damaged, so that it does not reach the cache. */
+async function* readBlob(file: string, sha256: string): AsyncIterable<Buffer> {
+  const hash = createHash('sha256');
+  for await (const chunk of readEntry(file, blobName(sha256))) {
+    hash.update(chunk);
+    yield chunk;
+  }
+  if (hash.digest('hex') !== sha256) throw new Error(`${file} is damaged, so copy it again`);
+}
+
+/** Streams one file of a tar archive, which may be compressed with gzip. */
+async function* readEntry(file: string, name: string): AsyncIterable<Buffer> {
+  const chunks: Buffer[] = [];
+  const errors: Error[] = [];
+  const entry = { isFound: false, hasEnded: false };
+  const parser = new Parser({
+    strict: true,
+    filter: (path) => posix.normalize(path) === name,
+    onReadEntry(found: ReadEntry) {
+      entry.isFound = true;
+      found.on('data', (chunk) => void chunks.push(chunk));
+      found.on('end', () => void (entry.hasEnded = true));
+    },
+  });
+  parser.on('error', (error: Error) => errors.push(error));
+  for await (const chunk of createReadStream(file, { highWaterMark: 2 ** 20 })) {
+    parser.write(chunk as Buffer);
+    yield* chunks.splice(0);
+    if (entry.hasEnded) return;
+    if (errors[0] !== undefined) throw new Error('it is not a tar archive, or is damaged', { cause: errors[0] });
+  }
+  throw new Error(entry.isFound ? `${file} is incomplete, so copy it again` : `it lacks ${name}`);
+}

@@ -1,0 +1,82 @@
+/** `explore --resume`, on a protocol. tests/docker/export.extended.test.ts resumes a store. */
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { deserialize, serialize } from 'node:v8';
+import { execa } from 'execa';
+import { expect, it } from 'vitest';
+import { TempProject, program } from './temp-project.ts';
+
+const search = 'explore --system raft --nemesis partition --time-limit 5 --seed 1 --jobs 1 --no-shrink --json';
+const words = (flags: string): readonly string[] => `${search} ${flags}`.split(' ');
+const checkpoint = 'store/checkpoints/shard-1-of-1.v8';
+
+/** Returns the JSON result without the times, which differ between runs. */
+const withoutTimes = (json: string): unknown =>
+  JSON.parse(json, (key, value: unknown) => (/seconds|PerSecond/i.test(key) ? undefined : value));
+
+it('a killed shard continues, and ends with the result of an uninterrupted one', async () => {
+  using project = new TempProject();
+  using whole = new TempProject();
+  const flags = '--bug stale-read --seeds 10 --keep-going --shard 1/1';
+  const killed = execa(process.execPath, [program, ...words(flags)], { cwd: project.folder, reject: false });
+  await expect.poll(() => existsSync(project.path(checkpoint)), { interval: 5, timeout: 120_000 }).toBe(true);
+  killed.kill('SIGKILL');
+  await killed;
+
+  const resumed = await project.harness(...words(`${flags} --resume`));
+
+  const expected = await whole.harness(...words(flags));
+  expect(resumed).toMatchObject({ code: 1, err: expect.stringMatching(/^Resuming after \d+ seeds?,/m) as string });
+  expect(withoutTimes(resumed.out)).toEqual(withoutTimes(expected.out));
+});
+
+it('a search that has stopped at a failure runs no further seed, and saves that failure again', async () => {
+  using project = new TempProject();
+  const first = await project.inProcess(...words('--bug stale-read --seeds 40 --resume'));
+  const second = await project.inProcess(...words('--bug stale-read --seeds 40 --resume'));
+  expect(second).toMatchObject({ code: 1, err: expect.stringMatching(/Resuming after[^]*Saved seed/) as string });
+  expect(withoutTimes(second.out)).toEqual(withoutTimes(first.out));
+});
+
+it('merge counts each seed once, and lists the runs of both attempts under the search', async () => {
+  using project = new TempProject();
+  for (let attempt = 0; attempt < 2; attempt++)
+    await project.inProcess(...words('--bug stale-read --seeds 3 --keep-going --shard 1/1 --resume --store shard'));
+  await project.inProcess('merge', 'shard');
+  expect(JSON.parse((await project.inProcess('runs', '--json')).out)).toMatchObject([{ seeds: { count: 3 } }]);
+});
+
+it('--for counts the time of the earlier attempts', async () => {
+  using project = new TempProject();
+  await project.inProcess(...words('--for 1h --seeds 2 --resume'));
+  const saved = deserialize(readFileSync(project.path(checkpoint)));
+  const flags = saved.identity.flags.replace(String.raw`\"seeds\",\"2\"`, String.raw`\"seeds\",\"9\"`);
+  const work = { ...saved.work, spentSeconds: 3600 };
+  writeFileSync(project.path(checkpoint), serialize({ ...saved, work, identity: { ...saved.identity, flags } }));
+
+  const { code, err, out } = await project.inProcess(...words('--for 1h --seeds 9 --resume'));
+
+  expect({ code, err }).toEqual({ code: 0, err: expect.stringContaining('Resuming after 2 seeds') as string });
+  expect(out).toContain('All 2 seeds passed');
+});
+
+it('a search starts again without the flag, with other flags, another configuration or a damaged checkpoint', async () => {
+  using project = new TempProject();
+  const start = async (flags: string): Promise<string | undefined> =>
+    /^(?:Resuming|The search starts).*/m.exec((await project.inProcess(...words(`--shard 1/1 ${flags}`))).err)?.[0];
+  expect(await start('--seeds 1 --resume')).toContain('no readable checkpoint');
+  expect(await start('--seeds 1')).toBeUndefined();
+  expect(await start('--resume --seeds 1')).toContain('Resuming after 1 seed,');
+  expect(await start('--seeds 2 --resume')).toContain('other flags');
+  writeFileSync(project.path('harness.config.mjs'), 'export default {};');
+  expect(await start('--seeds 2 --resume')).toContain('definition of the system');
+  writeFileSync(project.path(checkpoint), 'damaged');
+  expect(await start('--seeds 2 --resume')).toContain('no readable checkpoint');
+});
+
+it('--resume needs a seed', async () => {
+  using project = new TempProject();
+  expect(await project.inProcess('explore', '--system', 'raft', '--resume')).toMatchObject({
+    code: 254,
+    err: expect.stringContaining('--resume needs a --seed') as string,
+  });
+});
