@@ -24,7 +24,7 @@ describe('bad arguments', () => {
   const cases: readonly (readonly [readonly string[], string])[] = [
     [
       [],
-      'Choose a command: test, explore, sweep, matrix, bugs, maelstrom, check, replay, shrink, keep, logs, runs, serve, merge, list, init, doctor, images, clean, completion. See harness --help.',
+      'Choose a command: test, explore, sweep, matrix, bugs, maelstrom, check, replay, shrink, keep, logs, runs, serve, merge, list, init, doctor, images, export, clean, completion. See harness --help.',
     ],
     [
       ['tets'],

@@ -54,6 +54,6 @@ it('lists unfinished shards and how to finish them', () => {
     'Unfinished: shard 1/3 (matrix) in night/a, with 3 cells left. Resume it with: harness matrix --resume --store night/a',
   ]);
   expect(describeGaps({ shards: [{ ...seeds, left: '7 seeds' }], missing: [] })).toEqual([
-    'Unfinished: shard 2/3 (explore) in b, with 7 seeds left. Run it again.',
+    'Unfinished: shard 2/3 (explore) in b, with 7 seeds left. Run it again. With --resume, a shard of explore continues where it stopped.',
   ]);
 });
