@@ -43,6 +43,21 @@ export const bundles = /** @type {const} */ ([
   },
   /** The program of a node process. Its source map is used to translate stack traces. */
   { source: 'src/cli/node.ts', file: 'dist/src/cli/node-bundle.js', platform: 'node', format: 'es', sourcemap: true },
+  /** The two programs of the relay's pod on Kubernetes, which get their code as text. */
+  {
+    source: 'src/environments/kubernetes/relay-pod/serve-program.ts',
+    file: 'dist/src/environments/kubernetes/relay-pod/serve-bundle.cjs',
+    platform: 'node',
+    format: 'cjs',
+    sourcemap: false,
+  },
+  {
+    source: 'src/environments/kubernetes/relay-pod/watch-program.ts',
+    file: 'dist/src/environments/kubernetes/relay-pod/watch-bundle.cjs',
+    platform: 'node',
+    format: 'cjs',
+    sourcemap: false,
+  },
   /** The script embedded in the HTML report. */
   {
     source: 'reports/html/client/main.ts',

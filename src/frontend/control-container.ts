@@ -7,7 +7,7 @@ import { type ControlOptions, runControlContainer } from '../environments/contro
 import { copyGlobalPackages } from '../environments/control/global-packages.ts';
 import { ensureControlImage } from '../environments/control/image.ts';
 import { planMounts } from '../environments/control/mounts.ts';
-import type { Ending, HostHandlers, Job } from '../environments/control/protocol.ts';
+import type { JobResult, HostHandlers, Job } from '../environments/control/protocol.ts';
 import { readProject } from '../environments/docker/compose/read-project.ts';
 import type { Engine } from '../environments/container-engine/engine.ts';
 import type { BuildOptions } from '../environments/docker/images/build.ts';
@@ -21,7 +21,7 @@ import type { ContainerNeeded } from './container-needed.ts';
 import { shareFiles } from './shared-files.ts';
 import { type Terminal, interruptible } from './terminal.ts';
 
-type Exit = Ending & { kind: 'exit' };
+type Exit = JobResult & { kind: 'exit' };
 
 export async function continueInContainer(
   { simulation, engine, message }: Pick<ContainerNeeded, 'simulation' | 'engine' | 'message'>,
@@ -72,7 +72,7 @@ async function run(
 ): Promise<Exit> {
   const image = await ensureControlImage(engine, packages, building);
   await using services = createHandlers(engine, building);
-  const attempt = (isAdmin: boolean): Promise<Ending> =>
+  const attempt = (isAdmin: boolean): Promise<JobResult> =>
     runControlContainer(engine, { ...options, image, services, isAdmin }, building.signal);
   let ending = await attempt(false);
   if (ending.kind === 'refused' && options.needs === 'store') ending = await attempt(true);

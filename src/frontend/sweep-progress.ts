@@ -4,7 +4,7 @@ import { printable } from 'knossos-ts';
 import { statusMark } from '../../reports/index.ts';
 import { type SweepOptions, defaultResultsFolder } from '../campaigns/options.ts';
 import { describeCase } from '../campaigns/sweep/network/message-target.ts';
-import { judgeSweep } from '../campaigns/sweep/results.ts';
+import { judgeSweep } from '../campaigns/sweep/sweep-verdict.ts';
 import type { StageCost, StageEvent } from '../campaigns/sweep/stage-runner.ts';
 import { formatCount, pluralize } from '../core/format.ts';
 import { formatEstimate } from '../core/time-format.ts';

@@ -22,13 +22,13 @@ import {
   countSites,
   failsSweep,
   hasSite,
-  identifyCase,
   identifyFinding,
   isFinding,
   isMessageResult,
-  judgeSweep,
   listNeededFailOn,
 } from '../campaigns/sweep/results.ts';
+import { judgeSweep } from '../campaigns/sweep/sweep-verdict.ts';
+import { identifyCase } from '../campaigns/sweep/case-outcome.ts';
 import type { PlannedCase } from '../campaigns/sweep/stages.ts';
 import { type SweepEvent, type SweepResult, sweep } from '../campaigns/sweep/sweep.ts';
 import { describeMembers } from '../catalogue/resolve-store.ts';

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { type Evidence, findNotices } from './notices.ts';
+import { type NoticeFacts, findNotices } from './notices.ts';
 
-const find = (evidence: Partial<Evidence>) =>
+const find = (evidence: Partial<NoticeFacts>) =>
   findNotices({ operations: [], observations: [], exits: [], down: [], warnings: [], untolerated: [], ...evidence });
 
 const observations = [{ kind: 'differing-replicas', keys: ['a'], nodes: ['n3'], waited: 2e9 }] as const;

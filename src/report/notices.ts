@@ -29,7 +29,7 @@ interface Sighting {
 type Sightings = readonly Sighting[];
 
 /** What the judge knows about a run. The optional fields depend on the verdict, so a row with `failOn` cannot use them. */
-export interface Evidence {
+export interface NoticeFacts {
   readonly operations: readonly Operation[];
   readonly observations: readonly Observation[];
   /** The exits that `judgeExit` has excused. */
@@ -66,7 +66,7 @@ interface NoticeRow {
   /** Set if the summary of a run shows the notice in a place of its own. Otherwise it becomes a note under the verdict. */
   readonly hasOwnPlace?: true;
   /** Finds the notice in a run. A note shows the first three sightings. Absent if only a sweep or a search can have it. */
-  readonly find?: (run: Evidence) => Sightings;
+  readonly find?: (run: NoticeFacts) => Sightings;
   /** Whether a case of a sweep has the notice. If this is set, the sweep does not pass `failOn` on to its runs. */
   readonly isInCase?: (one: SweptCase) => boolean;
 }
@@ -78,64 +78,64 @@ const table = {
     event: 'a node that did not start again',
     failOn: 'down',
     hasOwnPlace: true,
-    find: (run: Evidence): Sightings => run.down,
+    find: (run: NoticeFacts): Sightings => run.down,
     isInCase: (one: SweptCase): boolean => one.outcome === 'refused',
   },
   'unserving-majority': {
     effect: 'excused',
     event: 'an outage after the leader was cut off',
     advice: 'If any majority must serve, declare anyMajorityServes: true.',
-    find: (run: Evidence): Sightings => observed(run, 'unserving-majority'),
+    find: (run: NoticeFacts): Sightings => observed(run, 'unserving-majority'),
   },
   'unserving-group': {
     effect: 'excused',
     event: 'an outage of one replication group',
     advice: 'If a group must fail over when a member is down, declare anyMajorityServes: true.',
-    find: (run: Evidence): Sightings => observed(run, 'unserving-group'),
+    find: (run: NoticeFacts): Sightings => observed(run, 'unserving-group'),
   },
   crash: {
     effect: 'excused',
     event: 'a node that crashed or exited',
     failOn: 'crash',
     hasOwnPlace: true,
-    find: (run: Evidence): Sightings => run.exits,
+    find: (run: NoticeFacts): Sightings => run.exits,
     isInCase: (one: SweptCase): boolean => one.outcome === 'crashed',
   },
   assertion: {
     effect: 'excused',
     event: 'a failed assertion that a fault may explain',
     advice: 'To fail on it, add --fail-on crash.',
-    find: (run: Evidence): Sightings => run.assertions ?? [],
+    find: (run: NoticeFacts): Sightings => run.assertions ?? [],
   },
   'unread-assertions': {
     effect: 'excused',
     event: 'assertions that harness could not read',
-    find: (run: Evidence): Sightings => observed(run, 'unread-assertions'),
+    find: (run: NoticeFacts): Sightings => observed(run, 'unread-assertions'),
   },
   'clock-delay': {
     effect: 'excused',
     event: 'a recovery that a clock fault delayed',
     failOn: 'clock',
-    find: (run: Evidence): Sightings => run.clockDelays ?? [],
+    find: (run: NoticeFacts): Sightings => run.clockDelays ?? [],
   },
   status: {
     effect: 'excused',
     event: 'inconsistent terms or leaders',
     failOn: 'status',
-    find: (run: Evidence): Sightings => run.warnings.filter(({ isFromStatus }) => isFromStatus),
+    find: (run: NoticeFacts): Sightings => run.warnings.filter(({ isFromStatus }) => isFromStatus),
   },
   warning: {
     effect: 'excused',
     event: 'a warning',
     advice: 'It is guessed from messages or logs, so it fails a run only through its effect on a client.',
     hasOwnPlace: true,
-    find: (run: Evidence): Sightings => run.warnings.filter(({ isFromStatus }) => !isFromStatus),
+    find: (run: NoticeFacts): Sightings => run.warnings.filter(({ isFromStatus }) => !isFromStatus),
   },
   'differing-replicas': {
     effect: 'excused',
     event: 'replicas that differed at the end',
     advice: 'That fails a simulated store that declares converges: true, unless a fault may have had a lasting effect.',
-    find: (run: Evidence): Sightings => {
+    find: (run: NoticeFacts): Sightings => {
       const check = run.checks?.find(({ name }) => name === 'convergence');
       const advice = check
         ? `That is not a finding${explainSkip(check) || ', because the comparison was incomplete'}.`
@@ -150,7 +150,7 @@ const table = {
     event: 'a failure after a fault that the system need not tolerate',
     advice: 'No flag makes that a failure.',
     hasOwnPlace: true,
-    find: (run: Evidence): Sightings => run.untolerated,
+    find: (run: NoticeFacts): Sightings => run.untolerated,
   },
   gateway: {
     effect: 'excused',
@@ -173,24 +173,24 @@ const table = {
     effect: 'limit',
     event: 'a half-open connection between nodes that made no progress',
     advice: 'A node that only reads from such a connection waits until its keepalive or its own timeout ends it.',
-    find: (run: Evidence): Sightings => observed(run, 'half-open'),
+    find: (run: NoticeFacts): Sightings => observed(run, 'half-open'),
   },
   'skipped-check': {
     effect: 'limit',
     event: 'a skipped check',
-    find: ({ isPlainPass, checks = [] }: Evidence): Sightings =>
+    find: ({ isPlainPass, checks = [] }: NoticeFacts): Sightings =>
       isPlainPass === true ? describeSkipped(checks).map((text) => ({ text })) : [],
   },
   caveat: {
     effect: 'limit',
     event: 'a history that could hardly have shown a violation',
     hasOwnPlace: true,
-    find: ({ caveats = [] }: Evidence): Sightings =>
+    find: ({ caveats = [] }: NoticeFacts): Sightings =>
       caveats.map((caveat) => ({ text: describeCaveat(caveat), caveat })),
   },
 } as const;
 
-const observed = ({ observations }: Evidence, kind: Observation['kind']): Sightings =>
+const observed = ({ observations }: NoticeFacts, kind: Observation['kind']): Sightings =>
   ofKind(observations, kind).map((one) => ({ text: describeObservation(one) }));
 
 type Table = typeof table;
@@ -227,7 +227,7 @@ export function adviseOn(kind: NoticeKind): string {
 
 export type Notice = Sighting & { readonly kind: NoticeKind };
 
-export const findNotices = (run: Evidence): readonly Notice[] =>
+export const findNotices = (run: NoticeFacts): readonly Notice[] =>
   Object.entries(noticeKinds).flatMap(
     ([kind, { find }]) => find?.(run).map((one) => ({ ...one, kind: kind as NoticeKind })) ?? [],
   );

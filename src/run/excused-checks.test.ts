@@ -50,7 +50,7 @@ function toTest({ system, plan, fault }: Case): Test {
     system: { ...base.system, kind: 'store', origin: { kind: 'service' }, peek: async () => null, ...system },
     plan: {
       ...base.plan,
-      recoveryTime: seconds(2),
+      stallTime: seconds(2),
       pattern: { kind: 'schedule', schedule: { file: 'faults.json', timesFrom: 'main-phase', faults } },
       ...plan,
     },

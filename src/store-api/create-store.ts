@@ -1,29 +1,29 @@
 /** Builds the system that the engine tests. The inputs are a store's definition and its resolved origin. */
 import type { SystemOptions } from '../protocol/protocol.ts';
-import { UsageError, messageOf } from '../core/errors.ts';
+import { UsageError } from '../core/errors.ts';
 import type { NodeId } from '../core/ids.ts';
 import type { Inspection } from '../core/inspection.ts';
 import { addSecrets, redact } from '../core/secrets.ts';
 import { seconds } from '../core/time.ts';
-import { type Claim, plainClaim, survivalAssumptions } from '../protocol/claim.ts';
-import { commandFunctions, runCommand } from '../core/store-commands.ts';
+import { commandFunctions } from '../core/store-commands.ts';
 import { isJobModel, isLogModel, isQueueModel } from '../protocol/guarantees.ts';
 import { type Member, type MemberNode, listSecrets, noPort } from '../protocol/members.ts';
 import { type ResolvedOrigin, hasMembers, listMembers } from '../protocol/origin.ts';
 import type { ConnectionContext, Endpoint } from '../protocol/store-node.ts';
-import type { StoreSystem, Violation } from '../protocol/system.ts';
+import type { StoreSystem } from '../protocol/system.ts';
 import { clientScope } from './address-translation.ts';
 import { AuxiliaryNodes } from './auxiliary-nodes.ts';
 import { CommandClient } from './command-client.ts';
 import { describeSupport, findCommands, hasOwnCommands } from './commands/command-calls.ts';
-import type { NodeSettings, StoreAddress, StoreClient, StoreDefinition, StoreNode, Options } from './definition.ts';
+import type { NodeSettings, StoreAddress, StoreClient, StoreDefinition, StoreNode } from './definition.ts';
 import { isRedirect } from './failures.ts';
-import { claimedIsolation, claimedModels, claimedSurvival, normalizeOptions } from './options.ts';
-import { type OwnFunctions, listOwnFunctions } from './own-functions.ts';
+import { claimedModels, claimedSurvival, normalizeOptions } from './options.ts';
+import { listOwnFunctions } from './own-functions.ts';
 import { reach } from './reach.ts';
 import { type Roles, adaptRoles, checkNodeCount, locateNode } from './roles.ts';
 import { toInspection } from './status.ts';
 import { StoreConnection, checkHttpStatus, functionNames, listFunctions, WrittenNumbers } from './store-connection.ts';
+import { listClaims, listSettings, storeClaims, findLikelyCause } from './store-claims.ts';
 
 /**
  * The members of the store (its containers or pods), and the members that are nodes. For a store that is neither a
@@ -461,79 +461,6 @@ function toStoreAddress(
     ...(log === undefined ? {} : { log }),
     ...(addresses === undefined ? {} : { addresses }),
   };
-}
-
-type ClaimFields = Pick<StoreDefinition, 'name' | 'claim' | 'promise' | 'isolation'>;
-
-const listClaims = (store: ClaimFields, options: Options, claim: string | undefined): readonly string[] =>
-  claim === undefined ? [...claimedModels(store, options), claimedIsolation(store, options) ?? []].flat() : [claim];
-
-/** Calls the store's `settings`. It never throws, because a faulty function must not prevent the report. */
-function listSettings(
-  store: ClaimFields & Pick<StoreDefinition, 'options' | 'settings'>,
-  options: Options,
-  claim: string | undefined,
-  functions: readonly string[],
-): Options {
-  try {
-    const modes = normalizeOptions(store.options).filter(({ choices }) => choices !== undefined);
-    const settings =
-      store.settings?.({ options, claims: listClaims(store, options, claim), functions }) ??
-      Object.fromEntries(modes.map(({ name, fallback }) => [name, options[name] ?? fallback]));
-    return Object.fromEntries(
-      Object.entries(settings).map(([name, value]) => [name, typeof value === 'string' ? redact(value) : value]),
-    );
-  } catch (error) {
-    return { settings: `unknown (${redact(messageOf(error))})` };
-  }
-}
-
-/** Converts the `claim` and `isolation` of a store into claims about its operations. */
-function storeClaims(
-  store: Pick<StoreDefinition, 'name' | 'claim' | 'promise' | 'isolation' | 'locksExpire' | 'survives'> &
-    OwnFunctions<never>,
-  all: readonly string[],
-  options: Options,
-): readonly Claim[] {
-  const { locksExpire = false } = store;
-  const own = listOwnFunctions(store);
-  const operations = all.filter((f) => !own.includes(f) && !commandFunctions.includes(f));
-  const models = claimedModels(store, options);
-  const isExpiring = (f: string): boolean => locksExpire && (f === 'acquire' || f === 'release');
-  const expiring = operations.filter(isExpiring);
-  const isolationLevel = claimedIsolation(store, options);
-  const assumed = survivalAssumptions[claimedSurvival(store, options)];
-  return [
-    ...models.flatMap((model) => [
-      plainClaim(
-        model,
-        operations.filter((f) => !isExpiring(f)),
-      ),
-      // Claims about expiring locks hold only in runs without faults, because any fault can make a lock expire: even a
-      // slow disk or delayed packets can hold up its renewal.
-      ...(expiring.length === 0 ? [] : [{ ...plainClaim(model, expiring), assumes: { noFaults: true } as const }]),
-    ]),
-    ...(isolationLevel === undefined ? [] : [plainClaim(isolationLevel, ['txn'])]),
-    ...(own.length === 0 ? [] : [plainClaim('invariants', own)]),
-    ...(all.includes(runCommand) ? [plainClaim('data-integrity', commandFunctions)] : []),
-  ].map((claim) => ({ ...claim, assumes: { ...claim.assumes, ...assumed } }));
-}
-
-/** Calls the store's `likelyCause`. It never throws, because a faulty hint must not prevent the report. */
-export function findLikelyCause(
-  store: Pick<StoreDefinition, 'name' | 'likelyCause'>,
-  violation: Violation,
-  options: Options,
-): string | undefined {
-  try {
-    const cause: unknown = store.likelyCause?.(violation, options);
-    if (cause instanceof Promise) cause.catch(() => {});
-    if (!cause) return undefined;
-    if (typeof cause === 'string') return cause;
-    return `Unknown: likelyCause of the store ${store.name} must return a string or undefined, and must not be async.`;
-  } catch (error) {
-    return `Unknown: likelyCause of the store ${store.name} failed: ${messageOf(error)}`;
-  }
 }
 
 const explainMissingPackage = <T>(store: string, work: Promise<T>): Promise<T> =>

@@ -1,6 +1,6 @@
 import { describe, expect, it, test } from 'vitest';
 import { nodeId, nodeNames } from '../core/ids.ts';
-import { findLikelyCause } from './create-store.ts';
+import { findLikelyCause } from './store-claims.ts';
 import { defineConfig } from './define-config.ts';
 import { defineStore } from './define-store.ts';
 import type { StoreClient, StoreDefinition } from './definition.ts';

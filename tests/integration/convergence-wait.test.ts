@@ -39,7 +39,7 @@ it.each([
 
 it('on real nodes, --recovery-time sets no deadline for stalls', () => {
   const test = plan('local', {}, { recoveryTime: 5 });
-  expect(test.plan.recoveryTime).toBeUndefined();
+  expect(test.plan.stallTime).toBeUndefined();
   expect(repeatCommand(test, 'harness')).toContain('--recovery-time 5 ');
 });
 
@@ -47,6 +47,6 @@ it('the deadline that a search derives does not shorten the wait, even in the co
   const base = { system: 'kv', seed: 1, liveness: true };
   const measured = { failsOver: true, timeout: 1000, latency: 1 } as Measurements;
   const test = plan('sim', {}, drawLiveness(base, base, plan('sim', {}, {}), measured));
-  expect([test.plan.recoveryTime, agreementLimit(test, 1)]).toEqual([60e9, 180e9]);
+  expect([test.plan.stallTime, agreementLimit(test, 1)]).toEqual([60e9, 180e9]);
   expect(repeatCommand(test, 'harness').match(/--\w+-time \d+/g)).toEqual(['--stall-time 60']);
 });

@@ -30,7 +30,7 @@ async function run(isStuck: IsStuck, { liveness = false, anyMajorityServes = fal
   };
   const base = expand(request, fakeEnvironmentChoice, { ...fakeCatalogue, workloads: { register } });
   const system = { ...base.system, kind: 'store', anyMajorityServes };
-  const test = { ...base, system, plan: { ...base.plan, recoveryTime: seconds(20) } } as unknown as Test;
+  const test = { ...base, system, plan: { ...base.plan, stallTime: seconds(20) } } as unknown as Test;
   const journal = new Journal(null);
   const behaviour: FakeBehaviour = {
     inspect: (node) => {

@@ -41,7 +41,7 @@ export function otherViolations(
   </section>`;
 }
 
-type Evidence = Exclude<Violation['evidence'], Replicas>;
+type OperationEvidence = Exclude<Violation['evidence'], Replicas>;
 
 /** Draws the writes of the final values, and below them a lane with the final value of each replica. */
 function drawReplicas(evidence: Replicas, { events, origin, isUntimed }: TimeAxis): SceneWithNotes {
@@ -73,7 +73,11 @@ const reasonsWithoutTimes: ReadonlyMap<string, string> = new Map([
   ['reads-from', 'Only the first operation can have produced the value that the second saw.'],
 ]);
 
-function onAxis(evidence: Evidence, timed: ReadonlyMap<number, Operation>, isAsWritten: boolean): Evidence {
+function onAxis(
+  evidence: OperationEvidence,
+  timed: ReadonlyMap<number, Operation>,
+  isAsWritten: boolean,
+): OperationEvidence {
   const operations = evidence.operations.map((operation) => {
     // The checker splits a queue's drain operation into steps with ids such as 7.1 and 7.2. Rounding down gives the id
     // of the drain.
@@ -88,7 +92,7 @@ function onAxis(evidence: Evidence, timed: ReadonlyMap<number, Operation>, isAsW
   return { ...evidence, operations, reasons };
 }
 
-function draw(evidence: Evidence, isUntimed: boolean): SceneWithNotes {
+function draw(evidence: OperationEvidence, isUntimed: boolean): SceneWithNotes {
   const drawn = drawnOperations(evidence);
   const times = drawn.flatMap(({ type, invokedAt, completedAt }) =>
     type === 'info' ? invokedAt : [invokedAt, completedAt],

@@ -16,7 +16,8 @@ import {
 } from './shard-result.ts';
 import { Progress } from '../matrix/progress.ts';
 import { type ShardGroup, type StoredShard, describeMissing, describeUnfinished } from './shards.ts';
-import { type CaseResult, mergeSweeps } from '../sweep/results.ts';
+import type { CaseResult } from '../sweep/results.ts';
+import { mergeSweeps } from '../sweep/merge-sweeps.ts';
 
 const isShard = (record: CommandRecord): record is StoredShard['record'] => record.shard !== undefined;
 

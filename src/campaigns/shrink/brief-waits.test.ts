@@ -14,7 +14,7 @@ const calls = [11, 30, 71].map((at) => call(seconds(at), 'read'));
 const script = scriptOf({ actions: [...faults, ...calls], end: { at: instant(settledAt) } });
 const plan: RunPlan = {
   ...fakeTest().plan,
-  recoveryTime: seconds(60),
+  stallTime: seconds(60),
   pattern: { kind: 'script', script, pace: seconds(1) },
 };
 const listTimes = (one: RunPlan) => scriptIn(one)?.actions.map(({ at }) => at / 1e9);
@@ -22,14 +22,14 @@ const listTimes = (one: RunPlan) => scriptIn(one)?.actions.map(({ at }) => at / 
 it('moves the calls that show a stall with the end of the recovery time', () => {
   const brief = withBriefWait(plan, settledAt)!;
   const full = withFullWait(brief, settledAt);
-  expect([brief.recoveryTime, listTimes(brief)]).toEqual([seconds(5), [1, 2, 11, 16]]);
-  expect([full.recoveryTime, full.fullRecoveryTime, listTimes(full)]).toEqual([seconds(60), undefined, [1, 2, 11, 71]]);
+  expect([brief.stallTime, listTimes(brief)]).toEqual([seconds(5), [1, 2, 11, 16]]);
+  expect([full.stallTime, full.fullStallTime, listTimes(full)]).toEqual([seconds(60), undefined, [1, 2, 11, 71]]);
 });
 
 it.each([1, 2])('a stall that needs %i faults to outlast the whole recovery time keeps as many', async (needed) => {
   let fullWaits = 0;
   const runner: RunTrial = async (request) => {
-    const [played, isFull] = [scriptIn(request.plan)!, request.plan.recoveryTime === seconds(60)];
+    const [played, isFull] = [scriptIn(request.plan)!, request.plan.stallTime === seconds(60)];
     fullWaits += Number(isFull);
     const lists = { calls: [], unconfirmed: [], roles: [], scenarios: [] };
     const details = { flatScript: null, trace: '', visibleAt: null, anomaly: undefined, rule: undefined };
@@ -43,6 +43,6 @@ it.each([1, 2])('a stall that needs %i faults to outlast the whole recovery time
     runners: [runner],
     budget: { work: 300, timeUsed: () => 0 },
   });
-  expect([result?.recoveryTime, result?.shrunk?.after.faults]).toEqual([seconds(60), needed]);
+  expect([result?.stallTime, result?.shrunk?.after.faults]).toEqual([seconds(60), needed]);
   expect(fullWaits).toBeLessThanOrEqual(4);
 });

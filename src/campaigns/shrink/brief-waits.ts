@@ -15,24 +15,24 @@ const briefPaces = 5;
  */
 export function withBriefWait(plan: RunPlan, settledAt?: number): RunPlan | null {
   const brief = nanoseconds(briefPaces * (paceIn(plan) ?? plan.nemesisInterval));
-  if (brief >= (plan.recoveryTime ?? 0) || (plan.pattern.kind === 'script' && settledAt === undefined)) return null;
-  return { ...withRecoveryTime(plan, brief, settledAt), fullRecoveryTime: plan.recoveryTime };
+  if (brief >= (plan.stallTime ?? 0) || (plan.pattern.kind === 'script' && settledAt === undefined)) return null;
+  return { ...withStallTime(plan, brief, settledAt), fullStallTime: plan.stallTime };
 }
 
-export const withFullWait = ({ fullRecoveryTime, ...plan }: RunPlan, settledAt?: number): RunPlan =>
-  fullRecoveryTime === undefined ? plan : withRecoveryTime(plan, fullRecoveryTime, settledAt);
+export const withFullWait = ({ fullStallTime, ...plan }: RunPlan, settledAt?: number): RunPlan =>
+  fullStallTime === undefined ? plan : withStallTime(plan, fullStallTime, settledAt);
 
 /**
  * Clients pause during the second half of the recovery time, and their next calls show the stall. In a script, those calls
  * move with the end of the recovery time, and any earlier call that would fall into the new pause is dropped.
  */
-function withRecoveryTime(plan: RunPlan, recoveryTime: Duration, settledAt = Infinity): RunPlan {
-  const { pattern, recoveryTime: before = 0 } = plan;
-  if (pattern.kind !== 'script') return { ...plan, recoveryTime };
+function withStallTime(plan: RunPlan, stallTime: Duration, settledAt = Infinity): RunPlan {
+  const { pattern, stallTime: before = 0 } = plan;
+  if (pattern.kind !== 'script') return { ...plan, stallTime };
   const actions = pattern.script.actions.flatMap((action) => {
     const waited = action.at - settledAt;
-    if (waited >= 0.75 * before) return { ...action, at: instant(action.at + recoveryTime - before) };
-    return waited < recoveryTime / 2 ? action : [];
+    if (waited >= 0.75 * before) return { ...action, at: instant(action.at + stallTime - before) };
+    return waited < stallTime / 2 ? action : [];
   });
-  return { ...plan, recoveryTime, pattern: { ...pattern, script: { ...pattern.script, actions } } };
+  return { ...plan, stallTime, pattern: { ...pattern, script: { ...pattern.script, actions } } };
 }

@@ -15,7 +15,8 @@ import {
   removeNode,
   replaceActions,
 } from '../trials/edits.ts';
-import { type Parts, type PassPlan, calls, faults, removeChunks, removeEach, trimEnd, tryEach } from './passes.ts';
+import { type Parts, removeChunks, removeEach, tryEach } from './delta-debugging.ts';
+import { type PassPlan, calls, faults, trimEnd } from './passes.ts';
 import type { Search } from './search.ts';
 
 const callsOf = (name: string): Parts<CallAction> => ({

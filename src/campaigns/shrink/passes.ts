@@ -1,7 +1,4 @@
-/**
- * The passes of the shrinker. Most are delta debugging (Zeller and Hildebrandt, "Simplifying and Isolating
- * Failure-Inducing Input", TSE 2002): remove ever smaller chunks of a list, and keep each removal that still fails.
- */
+/** The passes of the shrinker, which edit the calls, faults and disturbances of a run. Most use delta-debugging.ts. */
 import { noKey } from '../../core/ids.ts';
 import type { Json } from '../../core/json.ts';
 import { instant, milliseconds } from '../../core/time.ts';
@@ -24,17 +21,12 @@ import {
   withScript,
 } from '../trials/edits.ts';
 import type { Search } from './search.ts';
+import { type Parts, removeChunks, removeEach, lazily, tryEach } from './delta-debugging.ts';
 
 export type Pass = (search: Search) => Promise<void>;
 
 /** The passes of one kind of run. `coarse` runs once, `fine` while it has an effect, and `final` only tidies up. */
 export type PassPlan = Readonly<Record<'coarse' | 'fine' | 'final', readonly Pass[]>>;
-
-/** A list of parts that can be removed from a candidate. */
-export interface Parts<Part> {
-  readonly list: (candidate: Candidate) => readonly Part[];
-  readonly remove: (candidate: Candidate, parts: readonly Part[]) => Candidate | null;
-}
 
 export const faults: Parts<InjectAction> = { list: ({ script }) => faultsIn(script), remove: removeFaults };
 
@@ -51,53 +43,6 @@ export const disturbances: Parts<Candidate['script']['disturbances'][number]> = 
   list: ({ script }) => script.disturbances,
   remove: removeDisturbances,
 };
-
-/**
- * Removes ever smaller chunks, starting with the whole list. Stops when the list would split into more than
- * `maxChunks`.
- */
-export async function removeChunks<Part>(
-  search: Search,
-  parts: Parts<Part>,
-  maxChunks: number = Infinity,
-): Promise<void> {
-  const count = (): number => parts.list(search.best).length;
-  for (let size = count(); size > 0 && count() / size <= maxChunks && !search.problem.trials.isOver;) {
-    await removeEach(search, parts, size);
-    size = size === 1 ? 0 : Math.ceil(Math.min(size, count()) / 2);
-  }
-}
-
-/** Tries to remove each chunk of this size, from the last to the first. */
-export async function removeEach<Part>(search: Search, { list, remove }: Parts<Part>, size: number): Promise<void> {
-  for (let end = list(search.best).length; end > 0;) {
-    const { best } = search;
-    const all = list(best);
-    const ends = Array.from({ length: Math.ceil(end / size) }, (_, index) => end - index * size);
-    const index = await search.tryInOrder(lazily(ends, (to) => remove(best, all.slice(Math.max(0, to - size), to))));
-    end = index < 0 ? 0 : Math.min(end - (index + 1) * size, list(search.best).length);
-  }
-}
-
-/** Builds each candidate only when it is tried. */
-function* lazily<Item>(items: Iterable<Item>, edit: (item: Item) => Candidate | null): Iterable<Candidate | null> {
-  for (const item of items) yield edit(item);
-}
-
-/**
- * Tries each edit that `list` returns, in order. After an edit is accepted, calls `list` for the new candidate and
- * continues at the same index.
- */
-export async function tryEach(
-  search: Search,
-  list: (best: Candidate) => readonly (() => Candidate | null)[],
-): Promise<void> {
-  for (let [start, left] = [0, list(search.best).length]; left > 0; left--) {
-    const index = await search.tryInOrder(lazily(list(search.best).slice(start), (edit) => edit()));
-    if (index < 0) return;
-    start += index;
-  }
-}
 
 /**
  * Removes everything after the failure. If the time of the failure is unknown, removes ever smaller parts from the end
@@ -468,7 +413,7 @@ const livenessTimeouts = 10;
 async function reduceLiveness(search: Search): Promise<void> {
   const { best } = search;
   const { ending, end } = best.script;
-  if (ending.kind !== 'liveness' || search.problem.plan.recoveryTime !== undefined) return;
+  if (ending.kind !== 'liveness' || search.problem.plan.stallTime !== undefined) return;
   const late = callsIn(best.script).filter(({ at }) => at > end.at);
   const main = withScript(best, {
     actions: best.script.actions.filter(({ at }) => at <= end.at),

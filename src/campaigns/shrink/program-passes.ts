@@ -5,16 +5,14 @@
 import { minTries } from '../../run/drive/checks/liveness.ts';
 import { type Action, callsIn } from '../../run/plan/script.ts';
 import { type Candidate, removeDisturbances, withScript } from '../trials/edits.ts';
+import { type Parts, removeChunks, removeEach } from './delta-debugging.ts';
 import {
-  type Parts,
   type Pass,
   calls,
   disturbances,
   faults,
   keepEvidence,
   trimStart,
-  removeChunks,
-  removeEach,
   removeUnrelatedCalls,
   trimEnd,
 } from './passes.ts';

@@ -3,7 +3,7 @@
  * later elections end and which nodes win them, so the remaining faults miss their moments. This search instead plays a
  * few consecutive scenarios again, with their recorded choices, on a new cluster with another seed.
  */
-import { isPlainRead } from '../../run/judge/coverage/coverage.ts';
+import { isPlainRead } from '../../run/facts/final-read-ids.ts';
 import { callsIn, faultsIn } from '../../run/plan/script.ts';
 import type { PlayedScenario } from '../../run/schedule/failovers/recording.ts';
 import type { FailedTrial } from '../trials/trial.ts';

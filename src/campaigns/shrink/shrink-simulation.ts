@@ -157,7 +157,7 @@ async function shrinkPlan(options: SimulationOptions): Promise<RunPlan | null> {
   const size = measure(replayed?.best ?? { ...plan, script: original.failed.script });
   const before = plan.shrunk?.before ?? {
     ...size,
-    operations: (plan.fullRecoveryTime && options.operations) ?? size.operations,
+    operations: (plan.fullStallTime && options.operations) ?? size.operations,
   };
   onChange(first);
   onStage?.('Trying fewer scenarios');
@@ -415,7 +415,7 @@ function describePlan(
   const shrunk: Shrinkage = {
     ...known,
     // A run with the whole recovery time has another trace.
-    ...(plan.fullRecoveryTime === undefined && { trace }),
+    ...(plan.fullStallTime === undefined && { trace }),
     ...(script.seed === (scheduleIn(plan)?.seed ?? plan.seed) ? {} : { seed: script.seed }),
     after: measure(candidate),
     ...(before === undefined || after === undefined || before === after ? {} : { anomaly: { before, after } }),

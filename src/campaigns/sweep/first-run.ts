@@ -9,7 +9,7 @@ import { runBaseline } from '../cases/baseline.ts';
 import { listCases } from '../cases/list-cases.ts';
 import { concurrentCalls } from './network/message-target.ts';
 import { planMessageCases, runNetworkBaseline } from './network/separate-cases.ts';
-import { planPackedCases } from './network/packed-cases.ts';
+import { planBootCases } from './network/boot-cases.ts';
 import { type FirstBoot, hasListedSites, runFirstBoot } from './shared-boots/first-boot.ts';
 import {
   type PlannedCase,
@@ -61,7 +61,7 @@ async function listMessages(setup: Setup, options: NetworkSweepOptions, signal: 
     if (skipped !== undefined) note(setup.observer, `No site matches "${skipped}" of --skip-site.`);
   };
   const planFirstStage = async (): ReturnType<FirstRun['planStages']> => {
-    const cases = planPackedCases(boot);
+    const cases = planBootCases(boot);
     if (survivalOf(boot.test) === 'nothing')
       note(setup.observer, 'No node is killed, because the data need not survive that.');
     if (!hasLaterStages) checkSites(cases);
@@ -70,7 +70,7 @@ async function listMessages(setup: Setup, options: NetworkSweepOptions, signal: 
   const planLaterStages = async (): Promise<readonly StagePlan[]> => {
     note(setup.observer, 'Listing the messages of concurrent clients, for stages 2 and 3.');
     const cases = planMessageCases(setup, await runNetworkBaseline(setup, options, signal));
-    if (cases[0]?.siteId !== concurrentCalls.id) checkSites([...planPackedCases(boot), ...cases]);
+    if (cases[0]?.siteId !== concurrentCalls.id) checkSites([...planBootCases(boot), ...cases]);
     return planStages(cases, options).plans;
   };
   const { run, request } = boot;

@@ -1,14 +1,10 @@
 import { describe, expect, test } from 'vitest';
 import { areAllAmong } from '../../report/failure-symptom.ts';
 import { fakeSeedResult } from '../testing/seed-results.ts';
-import {
-  type CaseOutcome,
-  type CaseResult,
-  type SweepResults,
-  judgeSweep,
-  mergeSweeps,
-  toCaseResult,
-} from './results.ts';
+import type { CaseOutcome, CaseResult, SweepResults } from './results.ts';
+import { judgeSweep } from './sweep-verdict.ts';
+import { toCaseResult } from './case-outcome.ts';
+import { mergeSweeps } from './merge-sweeps.ts';
 
 const result = (outcome: CaseOutcome): CaseResult => ({
   siteId: 'abc123',

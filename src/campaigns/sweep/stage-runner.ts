@@ -6,15 +6,16 @@ import { runInOrder } from '../seeds/run-in-order.ts';
 import type { SeedPool } from '../seeds/seed-pool.ts';
 import type { SeedResult } from '../seed-result.ts';
 import type { SavedFindings } from './findings.ts';
-import { isPackedCase } from './network/packed-cases.ts';
-import { type PackedEvent, PackedStage, type PackedStageOptions } from './shared-boots/stage.ts';
-import { type CaseResult, type StageResult, type SweepResults, countSites, hasSite, toCaseResult } from './results.ts';
+import { isBootCase } from './network/boot-cases.ts';
+import { type BootStageEvent, BootStage, type BootStageOptions } from './shared-boots/stage.ts';
+import { type CaseResult, type StageResult, type SweepResults, countSites, hasSite } from './results.ts';
+import { toCaseResult } from './case-outcome.ts';
 import type { Stage } from '../cases/case-order.ts';
 import type { PlannedCase, SeparateCase, StagePlan } from './stages.ts';
 
 /** The progress of the stages. The `seconds` and `secondsLeft` are estimates of wall-clock time. */
 export type StageEvent =
-  | PackedEvent
+  | BootStageEvent
   | { readonly type: 'listed'; readonly stages: readonly StageCost[] }
   | { readonly type: 'stage-started'; readonly cost: StageCost }
   | { readonly type: 'case-finished'; readonly result: CaseResult; readonly secondsLeft: number }
@@ -32,9 +33,9 @@ export interface StageCost extends Pick<StagePlan, 'stage' | 'isSkipped'> {
   readonly isPrepared: boolean;
 }
 
-export interface StageRunnerOptions extends Pick<SweepResults, 'failOn'>, Omit<PackedStageOptions, 'first'> {
-  /** The boot that has listed the packed cases. Null in a disk sweep. */
-  readonly first: PackedStageOptions['first'] | null;
+export interface StageRunnerOptions extends Pick<SweepResults, 'failOn'>, Omit<BootStageOptions, 'first'> {
+  /** The boot that has listed the cases of the shared boots. Null in a disk sweep. */
+  readonly first: BootStageOptions['first'] | null;
   readonly pool: SeedPool;
   readonly findings: SavedFindings;
   readonly observer: Observer<StageEvent>;
@@ -108,9 +109,9 @@ export class StageRunner {
    */
   async #runPacked(all: readonly PlannedCase[]): Promise<readonly CaseResult[]> {
     const { first, findings } = this.#options;
-    const cases = all.filter(isPackedCase);
+    const cases = all.filter(isBootCase);
     if (first === null || cases.length === 0) return [];
-    const stage = new PackedStage({ ...this.#options, first });
+    const stage = new BootStage({ ...this.#options, first });
     await stage.run(cases).catch((error: unknown) => this.reportError(error, stage.hasFindings));
     const results = [...cases.flatMap((one) => stage.results.get(one) ?? []), ...stage.failedBoots.values()].map(
       ({ request, result, run }) => findings.add(request, result, run),
@@ -152,7 +153,7 @@ export class StageRunner {
   }
 }
 
-const isSeparateCase = (one: PlannedCase): one is SeparateCase => !isPackedCase(one);
+const isSeparateCase = (one: PlannedCase): one is SeparateCase => !isBootCase(one);
 
 export const secondsSince = (start: number): number => (performance.now() - start) / 1000;
 

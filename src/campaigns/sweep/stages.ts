@@ -7,15 +7,15 @@ import type { SweepOptions } from '../options.ts';
 import { type Stage, type StagedCase, assignStages, stageNumbers } from '../cases/case-order.ts';
 import type { SweepCase } from '../cases/disk-cases.ts';
 import { type MessageCase, concurrentCalls } from './network/message-target.ts';
-import { type PackedCase, isPackedCase } from './network/packed-cases.ts';
+import { type BootCase, isBootCase } from './network/boot-cases.ts';
 
 export type SeparateCase = StagedCase | MessageCase;
 
-export type PlannedCase = SeparateCase | PackedCase;
+export type PlannedCase = SeparateCase | BootCase;
 
-type AnyCase = SweepCase | MessageCase | PackedCase;
+type AnyCase = SweepCase | MessageCase | BootCase;
 
-export const isMessageCase = (one: AnyCase): one is MessageCase | PackedCase => one.problem.type === 'message';
+export const isMessageCase = (one: AnyCase): one is MessageCase | BootCase => one.problem.type === 'message';
 
 /** Returns the texts that `--site` is matched against. The first text is also part of the hash of the planned cases. */
 const listNames = ({ problem }: AnyCase): readonly string[] =>
@@ -74,7 +74,7 @@ export function planStages(
       ((site?.some((text) => matches(one, text)) ?? true) && !skipSite.some((text) => matches(one, text))),
   );
   const selected = [
-    ...wanted.filter(isMessageCase).map((one, order) => (isPackedCase(one) ? { ...one, order } : one)),
+    ...wanted.filter(isMessageCase).map((one, order) => (isBootCase(one) ? { ...one, order } : one)),
     ...assignStages(wanted.flatMap((one) => (isMessageCase(one) ? [] : one))),
   ];
   const [first] = selected;

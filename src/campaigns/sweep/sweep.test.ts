@@ -5,7 +5,7 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import type { Definitions } from '../../catalogue/configuration.ts';
 import { Interruption } from '../../core/errors.ts';
 import type { CampaignEvent } from '../events.ts';
-import { judgeSweep } from './results.ts';
+import { judgeSweep } from './sweep-verdict.ts';
 import { type SweepEvent, sweep } from './sweep.ts';
 import { type FakeService, type ServiceOptions, commit, fakeSetup, select } from './testing/fake-service.ts';
 

@@ -97,7 +97,7 @@ export async function runTrial(
   if (!showsFailure(report, failure)) return { steps, work, failed: null };
   const evidence = findEvidence(report, failure);
   const offending = new Set(evidence.operations.map(({ id }) => id));
-  const needsLivenessPhase = failure.kind === 'stall' && plan.recoveryTime !== undefined;
+  const needsLivenessPhase = failure.kind === 'stall' && plan.stallTime !== undefined;
   const warning = report.incidents?.[0]?.warning?.kind;
   const failed: FailedTrial = {
     script: recorder.script(),

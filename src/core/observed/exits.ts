@@ -126,14 +126,14 @@ export function describeCircumstance(exit: NodeExit): string {
 
 export const isMemorySignal = (status: NodeExit['status']): boolean => /^SIG(?:SEGV|BUS|ILL|FPE)$/.test(`${status}`);
 
-/** Whether the program has crashed instead of stopping on purpose. That includes a crash inside its crash handler. */
-export const hasCrashed = ({ kind, status }: NodeExit): boolean => kind === 'memory-error' || isMemorySignal(status);
+/** Whether the program has died of a memory error, possibly inside its crash handler. A panic is not such an error. */
+export const isMemoryError = ({ kind, status }: NodeExit): boolean => kind === 'memory-error' || isMemorySignal(status);
 
 /** Returns a phrase that follows the node's name, such as `crashed (SIGSEGV)` or `exited with code 1`. */
 export function summarizeExit(exit: NodeExit): string {
   const { status, message, position = null } = exit;
   const isSignal = typeof status === 'string';
-  if (!hasCrashed(exit))
+  if (!isMemoryError(exit))
     return isSignal ? `was ended by ${status}` : status === null ? 'exited' : `exited with code ${status}`;
   const evidence = [isSignal && status, message && withPosition(message, position)].filter(Boolean).join(': ');
   return evidence === '' ? 'crashed' : `crashed (${evidence})`;

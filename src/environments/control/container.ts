@@ -11,7 +11,7 @@ import { currentOwner, reapDeadRuns, removeRun, runLabels } from '../container-e
 import { type Mount, selectVariables } from './mounts.ts';
 import {
   type ContainerMessage,
-  type Ending,
+  type JobResult,
   type HostMessage,
   type HostHandlers,
   type Start,
@@ -36,7 +36,7 @@ export async function runControlContainer(
   engine: Engine,
   options: ControlOptions,
   signal: AbortSignal,
-): Promise<Ending> {
+): Promise<JobResult> {
   const { docker } = engine;
   const run = randomBytes(4).toString('hex');
   await reapDeadRuns(engine);
@@ -138,7 +138,7 @@ async function relay(
   { stdin, stdout, stderr }: ContainerStreams,
   { job, needs, handover, mounts, services }: ControlOptions,
   signal: AbortSignal,
-): Promise<Ending | undefined> {
+): Promise<JobResult | undefined> {
   const send = (message: HostMessage): void => void stdin.write(`${JSON.stringify(message)}\n`);
   const interrupt = (): void =>
     send({ kind: 'signal', signal: signal.reason instanceof Interruption ? 'SIGTERM' : 'SIGINT' });

@@ -6,7 +6,7 @@ import { Interruption, UsageError } from '../../core/errors.ts';
 import { acceptHandover } from '../control-handover.ts';
 import {
   type ContainerMessage,
-  type Ending,
+  type JobResult,
   type HostMessage,
   type HostHandlers,
   type Start,
@@ -16,7 +16,7 @@ import {
 export interface HostConnection extends Pick<Start, 'job' | 'needs'> {
   readonly services: HostHandlers;
   /** Ends the process. */
-  readonly end: (ending: Ending) => never;
+  readonly end: (ending: JobResult) => never;
 }
 
 /** Gives this process the variables, output and signals of the host's process. It exits when the host does. */
@@ -50,7 +50,7 @@ export async function connectToHost(): Promise<HostConnection> {
     });
     Object.defineProperty(process, stream, { value: Object.assign(output, start.terminals[stream]) });
   }
-  let ending: Ending | undefined;
+  let ending: JobResult | undefined;
   process.on('exit', (code) => send(ending ?? { kind: 'exit', code }));
   let lastId = 0;
   const request =

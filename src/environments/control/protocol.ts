@@ -39,14 +39,14 @@ export type HostMessage =
   | { readonly kind: 'error'; readonly id: number; readonly message: string; readonly isInterruption: boolean };
 
 /** `value` is the reply to an API call. After a check, it is why runs may not repeat, or null. */
-export type Ending =
+export type JobResult =
   | { readonly kind: 'exit'; readonly code: number; readonly value?: unknown }
   | { readonly kind: 'refused'; readonly cause: string };
 
 export type ContainerMessage =
   | { readonly kind: 'output'; readonly stream: StreamName; readonly text: string }
   | { readonly kind: 'request'; readonly id: number; readonly service: keyof HostHandlers; readonly args: unknown[] }
-  | Ending;
+  | JobResult;
 
 /** Precedes each message of the container. Other text comes from a child process that inherited the channel. */
 export const messageMark = '\u001Eharness ';

@@ -20,7 +20,7 @@ import {
   runningContainers,
   statusesOf,
 } from './objects.ts';
-import { Relay, relayProgram, relayWatchdog } from './relay.ts';
+import { Relay, readRelayProgram } from './relay.ts';
 import { programVariable } from './remote-program.ts';
 import { Watch } from './watch.ts';
 
@@ -297,8 +297,8 @@ export class AgentNamespace {
   #relayManifest(machine: string): Manifest {
     const container = {
       image: this.#target.relayImage ?? defaultImages.relay,
-      command: relayWatchdog,
-      env: [programEntry(relayProgram())],
+      command: ['node', '-e', escapeDollars(readRelayProgram('watch'))],
+      env: [programEntry(readRelayProgram('serve'))],
       securityContext: { runAsUser: 65_534, allowPrivilegeEscalation: false, capabilities: { drop: ['ALL'] } },
       volumeMounts: [stateMount],
     };
@@ -320,8 +320,10 @@ interface Manifest {
 
 const stateMount = { name: 'state', mountPath: '/state' };
 
-/** Kubernetes would expand `$(NAME)` and `$$` in the value. */
-const programEntry = (text: string): object => ({ name: programVariable, value: text.replaceAll('$', '$$$$') });
+/** Kubernetes would expand `$(NAME)` and `$$` in a command or in the value of a variable. */
+const escapeDollars = (text: string): string => text.replaceAll('$', '$$$$');
+
+const programEntry = (text: string): object => ({ name: programVariable, value: escapeDollars(text) });
 
 /** Whether an agent or relay pod has exited or cannot start, so that no active run can be using it. */
 const isIdle = (pod: Pod): boolean => hasEnded(pod) || explainFailure(pod) !== null;

@@ -1,26 +1,25 @@
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { Duplex } from 'node:stream';
 import { buffer, text } from 'node:stream/consumers';
 import { execa } from 'execa';
 import { expect, onTestFinished, test } from 'vitest';
-import { multiplex } from './multiplexer.ts';
-import { relayProgram } from './relay.ts';
+import { multiplex } from './relay-pod/multiplexer.ts';
+import { readRelayProgram } from './relay.ts';
 
 /** Runs the relay's program on this machine, with an echo server. */
 async function startRelay() {
   const folder = mkdtempSync(join(tmpdir(), 'relay-'));
-  const child = execa(process.execPath, ['-e', relayProgram(join(folder, 'heartbeat'))], {
+  const child = execa(process.execPath, ['-e', readRelayProgram('serve'), join(folder, 'heartbeat')], {
     buffer: false,
     reject: false,
   });
   const server = createServer({ allowHalfOpen: true }, (socket) => socket.on('error', () => {}).pipe(socket));
   await once(server.listen(0, '127.0.0.1'), 'listening');
-  const relay = multiplex(Duplex, child.stdout, child.stdin);
+  const relay = multiplex(child.stdout, child.stdin);
   const timer = setInterval(() => relay.heartbeat(), 1000);
   onTestFinished(async () => {
     clearInterval(timer);
@@ -57,4 +56,13 @@ test('the loss of the relay breaks its streams instead of ending them', async ()
   await once(stream, 'connect');
   relay.fail(new Error('no relay'));
   await expect(text(stream)).rejects.toThrow('no relay');
+});
+
+test('the main process of the pod exits if the last heartbeat is too old', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'relay-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const file = join(folder, 'heartbeat');
+  writeFileSync(file, '');
+  utimesSync(file, 1, 1);
+  expect(await execa(process.execPath, ['-e', readRelayProgram('watch'), file])).toMatchObject({ exitCode: 0 });
 });

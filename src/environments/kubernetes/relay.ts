@@ -3,47 +3,24 @@
  * would end whenever the store's container exits.
  */
 import { once } from 'node:events';
-import { Duplex } from 'node:stream';
+import { readFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import type { Duplex } from 'node:stream';
+import { fileURLToPath } from 'node:url';
 import type { Endpoint } from '../../protocol/store-node.ts';
 import type { Kubectl } from './kubectl.ts';
-import { type Multiplexer, multiplex } from './multiplexer.ts';
+import { type Multiplexer, multiplex } from './relay-pod/multiplexer.ts';
 import { RemoteProgram, programVariable } from './remote-program.ts';
 
-const podHeartbeatFile = '/state/heartbeat';
-
-/** Returns the program that serves one session. It touches a file at each heartbeat, and exits after 10 s without one. */
-export const relayProgram = (heartbeatFile: string = podHeartbeatFile): string => `
-const silence = setTimeout(() => process.exit(), 10000);
-process.stdin.on('end', () => process.exit());
-(${multiplex.toString()})(require('stream').Duplex, process.stdin, process.stdout, {
-  onHeartbeat() {
-    silence.refresh();
-    require('fs').writeFileSync(${JSON.stringify(heartbeatFile)}, '');
-  },
-  onOpen(request, stream, accept) {
-    const { host, port } = JSON.parse(request);
-    const socket = require('net').connect({ host, port, allowHalfOpen: true, noDelay: true }, () => {
-      clearTimeout(timeout);
-      accept();
-    });
-    const timeout = setTimeout(() => socket.destroy(new Error('connect ETIMEDOUT ' + host + ':' + port)), 5000);
-    socket.on('error', (error) => stream.destroy(error));
-    stream.on('error', () => socket.destroy());
-    socket.pipe(stream).pipe(socket);
-  },
-});`;
-
-/** The main process of the relay's pod. It expires like that of an agent. */
-export const relayWatchdog: readonly string[] = [
-  'node',
-  '-e',
-  `process.on('SIGTERM', () => process.exit());
-const startedAt = Date.now();
-setInterval(() => {
-  const last = require('fs').statSync('${podHeartbeatFile}', { throwIfNoEntry: false })?.mtimeMs;
-  if (Date.now() > (last === undefined ? startedAt + 300000 : last + 30000)) process.exit();
-}, 1000);`,
-];
+/** Returns the text of a program in `relay-pod/`. Each is bundled into one script, because the pod has only Node. */
+export function readRelayProgram(name: 'serve' | 'watch'): string {
+  // Tests run this module from `src`, and the bundles are only in `dist`.
+  const folder = dirname(fileURLToPath(new URL('./relay.js', import.meta.url))).replace(
+    /(?:[\\/]dist)?([\\/]src[\\/]environments[\\/]kubernetes)$/,
+    '/dist$1',
+  );
+  return readFileSync(join(folder, 'relay-pod', `${name}-bundle.cjs`), 'utf8');
+}
 
 export class Relay {
   readonly program: RemoteProgram<Multiplexer>;
@@ -55,7 +32,7 @@ export class Relay {
       pod,
       command: ['node', '-e', `eval(process.env.${programVariable})`],
       title: 'its relay',
-      open: (from, to) => multiplex(Duplex, from, to),
+      open: (from, to) => multiplex(from, to),
     });
   }
 

@@ -6,7 +6,7 @@ import { findCrash, quoteLine, quotedLogLines } from '../crash-excerpt.ts';
 import { quoteCause, withOutput } from '../program-error.ts';
 
 /** The program has ended, or could not be launched. */
-export interface Ending {
+export interface EarlyExit {
   readonly kind: 'exited' | 'program-missing';
   readonly code: number | null;
   /** Completes the sentence "n2 ...": `exited with code 70`. */
@@ -31,7 +31,7 @@ interface Timeout {
 export interface StartFailure {
   /** The name of the node, or of a Compose service that is not a node. */
   readonly node: string;
-  readonly problem: Ending | Timeout;
+  readonly problem: EarlyExit | Timeout;
   /** The end of the log. Null if the program has no log. */
   readonly log: string | null;
   /** Further lines for the message, such as the node's listening ports. */
@@ -49,7 +49,7 @@ export class NodeStartError extends HarnessError {
 }
 
 /** Distinguishes a missing program from an ordinary exit. A shell exits with 127 if it cannot find a command. */
-export const classifyExit = (exit: Omit<Ending, 'kind'>): Ending => ({
+export const classifyExit = (exit: Omit<EarlyExit, 'kind'>): EarlyExit => ({
   ...exit,
   kind: exit.code === 127 || exit.launchError?.includes('ENOENT') === true ? 'program-missing' : 'exited',
 });

@@ -100,7 +100,7 @@ class Driver {
     const { test, cluster, watches, events, journal } = run;
     watches.versions.poll();
     this.#extendDeadlines();
-    run.operations.sweep();
+    run.operations.timeOutHungCalls();
     if (shouldInspect(run.phase, this.#ticks++)) watches.leaders.poll();
     run.interrupted ||= events.reportInterruption(this.#options.signal);
     events.report();
@@ -127,7 +127,7 @@ class Driver {
     const { test, phase, operations, cluster, world, watches, injector, round } = this.#run;
     const excess = checkStepBudget(test.plan, phase, operations.counts, cluster, round?.progress);
     if (excess !== null) return this.#end(excess);
-    watches.timing?.advance(world.now(), () => watches.leaders.ready(injector.corrupted).ready);
+    watches.timing?.advance(world.now(), () => watches.leaders.ready(injector.exempt).ready);
     if (phase !== 'end') this.#phases.at(-1)?.advance();
   }
 

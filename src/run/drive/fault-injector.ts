@@ -59,7 +59,7 @@ export interface FaultInjectorOptions extends Pick<ScheduleEffects, 'finished'> 
 
 export class FaultInjector {
   /** The nodes that need not recover: their data was corrupted, they rightly refuse to start, or they did not rejoin. */
-  readonly corrupted: Set<string> = new Set();
+  readonly exempt: Set<string> = new Set();
   /**
    * The removals that a store has not undone in time. A store may refuse a change, so they do not count as unhealed.
    * Instead, the checks leave out their nodes, whose membership is indeterminate.
@@ -176,7 +176,7 @@ export class FaultInjector {
     this.#active.set(id, record);
     if (change === 'begin') return this.#options.mark({ mark: 'begin', id, nemesis, variant, targets, nodes, fault });
     const { kind } = fault;
-    if (kind === 'corrupt') for (const node of fault.nodes) this.corrupted.add(node);
+    if (kind === 'corrupt') for (const node of fault.nodes) this.exempt.add(node);
     // A fault at one call may lose just one write, which shows only after the restart.
     if (change !== 'ended' && kind === 'disk' && fault.trouble.type === 'call') this.#options.clients.replaceKeys();
     if (change === 'end') return this.#options.mark({ mark: 'end', id, kind });
@@ -184,7 +184,7 @@ export class FaultInjector {
     if (change === 'ended' && record.healed?.ok !== true) {
       if (kind === 'membership' && this.#options.stopsRemoved) {
         this.removals.push(fault);
-        this.corrupted.add(fault.node);
+        this.exempt.add(fault.node);
       } else this.#unhealed++;
     }
     this.#options.mark({

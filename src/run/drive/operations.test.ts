@@ -48,10 +48,10 @@ test('a client counts as hung after repeated late sweeps, not after one stall of
 
   // The whole process was frozen for over a minute. The sweep runs before the client's overdue timers.
   advanceTo(seconds(90));
-  operations.sweep();
+  operations.timeOutHungCalls();
   expect([findings, ended]).toEqual([[], []]);
 
-  for (let sweep = 1; sweep <= 10; sweep++) operations.sweep();
+  for (let sweep = 1; sweep <= 10; sweep++) operations.timeOutHungCalls();
   expect(findings).toEqual([
     expect.stringMatching(/^The client of process 0 did not complete its \w+ within the 5000 ms timeout\.$/),
   ]);

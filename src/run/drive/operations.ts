@@ -220,7 +220,7 @@ export class Operations {
   }
 
   /** Completes the operations of hung clients as `info`. Must be called periodically. */
-  sweep(): void {
+  timeOutHungCalls(): void {
     const now = this.#options.world.now();
     const late = [...this.#open].filter(
       ([, open]) => open.acknowledgment === undefined && since(open.invokedAt, now) > open.timeouts.operationTimeout,

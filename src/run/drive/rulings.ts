@@ -1,8 +1,8 @@
 /** Asks the recovery policy about the checks of a run, and keeps its rulings for the history. */
-import { type ClusterState, readAftermath } from '../facts/aftermath.ts';
+import { type ClusterState, readRecoveryFacts } from '../facts/recovery-facts.ts';
 import type { MarkEvent, RecordedRuling } from '../history/marks.ts';
 import type { Test } from '../plan/plan.ts';
-import { type Aftermath, type RecoveryCheck, type Ruling, ruleOn } from '../plan/recovery-policy.ts';
+import { type RecoveryFacts, type RecoveryCheck, type Ruling, ruleOn } from '../plan/recovery-policy.ts';
 
 export class Rulings {
   readonly #test: Test;
@@ -15,8 +15,8 @@ export class Rulings {
     this.#readState = readState;
   }
 
-  get aftermath(): Aftermath {
-    return readAftermath(this.#test, this.#marks, this.#readState());
+  get facts(): RecoveryFacts {
+    return readRecoveryFacts(this.#test, this.#marks, this.#readState());
   }
 
   /** The latest ruling on each check. */
@@ -30,7 +30,7 @@ export class Rulings {
   }
 
   on(check: RecoveryCheck): Ruling {
-    const ruling = ruleOn(check, this.#test, this.aftermath);
+    const ruling = ruleOn(check, this.#test, this.facts);
     this.#latest.set(check, ruling);
     return ruling;
   }

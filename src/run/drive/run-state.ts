@@ -16,7 +16,7 @@ import type { Director } from './director.ts';
 import { EventRecorder } from './event-recorder.ts';
 import { readDump } from '../../core/store-commands.ts';
 import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
-import type { ClusterState } from '../facts/aftermath.ts';
+import type { ClusterState } from '../facts/recovery-facts.ts';
 import type { DurabilityCheck } from './checks/durability.ts';
 import type { Liveness } from './checks/liveness.ts';
 import { FaultInjector, createSchedule } from './fault-injector.ts';
@@ -195,7 +195,7 @@ export class RunState {
     return {
       isRealTime: cluster.virtualTime === undefined,
       hasFindings: cluster.findings().length > 0,
-      hasNodeDown: recovering.some(({ node }) => !injector.corrupted.has(node)),
+      hasNodeDown: recovering.some(({ node }) => !injector.exempt.has(node)),
       hasPendingRestart: recovering.some(({ kind }) => kind === 'pending-restart'),
       keys: this.operations.keys.length,
       usualRecovery: this.recoveryLimit,

@@ -21,7 +21,7 @@ test('operations raise the budget, and the convergence phase is exempt', () => {
 });
 
 const checkStall = (steps: number, elapsed: number) =>
-  checkStepBudget({ ...withChurn, recoveryTime: seconds(100) }, 'liveness', none, after(50_000 + steps), {
+  checkStepBudget({ ...withChurn, stallTime: seconds(100) }, 'liveness', none, after(50_000 + steps), {
     elapsed: seconds(elapsed),
     stepsBefore: 50_000,
   });

@@ -36,7 +36,7 @@ export interface LivenessProgress {
  * number of steps exceeds the budget.
  */
 export function checkStepBudget(
-  { pattern, nodes, recoveryTime }: RunPlan,
+  { pattern, nodes, stallTime }: RunPlan,
   phase: Phase,
   { ok, fail, info }: Progress['counts'],
   cluster: Pick<Cluster, 'virtualTime'>,
@@ -47,9 +47,9 @@ export function checkStepBudget(
   const budget =
     steps.base + nodes.length * (steps.perTransition * pattern.changes + steps.perOperation * (ok + fail + info));
   const taken = cluster.virtualTime?.trace().events ?? 0;
-  if (phase === 'liveness' && recoveryTime !== undefined && liveness !== undefined) {
+  if (phase === 'liveness' && stallTime !== undefined && liveness !== undefined) {
     const stalled = taken - liveness.stepsBefore;
-    const expected = liveness.stepsBefore + stalled * Math.max(1, recoveryTime / liveness.elapsed);
+    const expected = liveness.stepsBefore + stalled * Math.max(1, stallTime / liveness.elapsed);
     if (stalled > minStalledSteps && expected > budget)
       return { kind: 'message-loop', steps: stalled, elapsed: liveness.elapsed };
   }

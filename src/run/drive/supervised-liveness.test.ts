@@ -16,7 +16,7 @@ type Refuses = NonNullable<FakeBehaviour['refuses']>;
 /** Drives a main phase of 5 s, and a liveness phase with a recovery time of 20 s. */
 async function run(refuses: Refuses, more: Partial<RunPlan> = {}, kind: System['kind'] = 'program') {
   const base = fakeTest({ nemesis: [more.liveness === true ? 'cut' : 'none'], operationTimeout: 1 });
-  const plan = { ...base.plan, recoveryTime: seconds(20), ...more };
+  const plan = { ...base.plan, stallTime: seconds(20), ...more };
   const journal = new Journal(null);
   await drive({
     test: { ...base, plan, system: { ...base.system, kind } as System },

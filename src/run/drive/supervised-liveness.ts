@@ -10,7 +10,7 @@ import type { Fault } from '../../environments/faults.ts';
 import type { Claim } from '../../protocol/claim.ts';
 import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
 import { type Test, claimsOf } from '../plan/plan.ts';
-import { isPlainRead } from '../judge/coverage/coverage.ts';
+import { isPlainRead } from '../facts/final-read-ids.ts';
 import { declares } from '../plan/recovery-policy.ts';
 
 /**
@@ -19,8 +19,8 @@ import { declares } from '../plan/recovery-policy.ts';
  * needs `repair-loss`, so that the seeds of released searches keep their traces.
  */
 export function judgesLastMajority({ plan, system }: Pick<Test, 'plan' | 'system'>): boolean {
-  if (plan.pattern.kind === 'failovers') return plan.recoveryTime !== undefined;
-  const requirement = system.kind === 'program' ? plan.recoveryTime : plan.network.repairLoss;
+  if (plan.pattern.kind === 'failovers') return plan.stallTime !== undefined;
+  const requirement = system.kind === 'program' ? plan.stallTime : plan.network.repairLoss;
   return plan.pattern.kind === 'churn' && requirement !== undefined;
 }
 

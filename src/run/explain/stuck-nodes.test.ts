@@ -12,7 +12,7 @@ import { quoteStuckNodes } from './stuck-nodes.ts';
 const base = fakeTest();
 
 describe('the finding of a stall from 40 to 100 s, with a recovery time of 30 s,', () => {
-  const plan = { ...base.plan, nodes: nodeNames(3), recoveryTime: seconds(30) };
+  const plan = { ...base.plan, nodes: nodeNames(3), stallTime: seconds(30) };
   const store = { ...base, plan, system: { ...base.system, kind: 'store', origin: { kind: 'launched' } } } as Test;
   const stall = (...nodes: string[]): FindingReport => ({
     kind: 'liveness',

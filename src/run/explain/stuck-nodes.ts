@@ -49,11 +49,11 @@ export async function quoteStuckNodes(
   run: Run,
   readLogs: ReadLogs,
 ): Promise<readonly FindingReport[]> {
-  const { recoveryTime } = test.plan;
-  if (recoveryTime === undefined) return findings;
+  const { stallTime } = test.plan;
+  if (stallTime === undefined) return findings;
   const read = withNodeNames(withoutTeardown(readLogs, run.marks), run.marks);
   const quote = async (finding: FindingReport): Promise<FindingReport> => {
-    const recent = { from: finding.at - recoveryTime, to: finding.at };
+    const recent = { from: finding.at - stallTime, to: finding.at };
     const period = findStuckPeriod(test, finding, recent, run);
     if (period.stuck.length === 0) return finding;
     const lines = rankLines(await countLines(test, period, read), period).filter(({ last }) => last.at >= recent.from);

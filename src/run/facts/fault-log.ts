@@ -5,7 +5,7 @@ import type { Interval } from '../../report/incident.ts';
 import { type MarkEvent, type MarkOf, observationsIn } from '../history/marks.ts';
 import { isStartFault } from '../plan/scheduled-faults.ts';
 import { Spans } from './spans.ts';
-import { hasCrashed, judgeExit } from '../../core/observed/exits.ts';
+import { isMemoryError, judgeExit } from '../../core/observed/exits.ts';
 import { describeObservation } from '../../core/observed/observation-text.ts';
 import { type ObservationOf, ofKind } from '../../core/observed/observations.ts';
 import type { FaultEffect } from '../../core/observed/fault-effects.ts';
@@ -94,7 +94,7 @@ const findCallFault = (faults: readonly LoggedFault[], at: number): LoggedFault 
 function withReaction(fault: LoggedFault, observation: ObservationOf<'exit'>): LoggedFault {
   const { node, text, exit } = observation;
   const isAtDisk = fault.begin.fault.kind === 'disk';
-  const isDeliberate = isAtDisk && exit.kind !== 'assertion' && !hasCrashed(exit);
+  const isDeliberate = isAtDisk && exit.kind !== 'assertion' && !isMemoryError(exit);
   const kind = !isDeliberate && judgeExit(exit, ['crash']) === 'fails' ? 'crashed' : 'exited';
   if (fault.effects.some((one) => one.node === node && (one.kind === kind || one.kind === 'crashed'))) return fault;
   const effects = [...fault.effects, { kind, node, text: describeObservation(observation) } as const];

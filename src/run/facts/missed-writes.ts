@@ -109,9 +109,9 @@ function findLosses(
 }
 
 /** Maps the value of each lost write to the successful operations that wrote or read it. */
-type Evidence = ReadonlyMap<string, readonly Operation[]>;
+type OperationsByValue = ReadonlyMap<string, readonly Operation[]>;
 
-function indexEvidence(operations: readonly Operation[], lost: readonly Operation[]): Evidence {
+function indexEvidence(operations: readonly Operation[], lost: readonly Operation[]): OperationsByValue {
   const evidence = new Map(lost.map((write): [string, Operation[]] => [valueWritten(write), []]));
   for (const one of lost.length === 0 ? [] : operations.filter(({ type }) => type === 'ok'))
     for (const value of hasWritten(one) ? [valueWritten(one)] : valuesRead(one)) evidence.get(value)?.push(one);
@@ -132,7 +132,7 @@ interface Proof {
  * - Otherwise, no node may return the value again. This rule is stricter because the node may be a deposed primary that
  *   never received the write.
  */
-function dateLosses({ read: proof, batch, misses }: Proof, evidence: Evidence): readonly LostWrite[] {
+function dateLosses({ read: proof, batch, misses }: Proof, evidence: OperationsByValue): readonly LostWrite[] {
   const shown = [...new Set(batch.map(valueWritten))]
     .flatMap((value) => evidence.get(value) ?? [])
     .toSorted((one, other) => one.called - other.called);

@@ -41,8 +41,8 @@ export interface Recording {
  * Whether the run ended because a node program or a store did not recover. Advice such as "run longer" would then be
  * misleading.
  */
-export const endedAtStall = ({ recoveryTime }: RunPlan, findings: readonly FindingReport[]): boolean =>
-  findings.some(({ kind }) => (recoveryTime !== undefined && kind === 'liveness') || isDurabilityKind(kind));
+export const endedAtStall = ({ stallTime }: RunPlan, findings: readonly FindingReport[]): boolean =>
+  findings.some(({ kind }) => (stallTime !== undefined && kind === 'liveness') || isDurabilityKind(kind));
 
 /**
  * Returns the requested nemesis variants that target a fixed role, a node or a group, such as `kill:n2`. Returns none
@@ -95,4 +95,8 @@ export const systemTitle = ({ name, title }: Test['system']): string => title ??
  * How a run ended. `finalFrom` is the history index at which the final phase starts, or Infinity. `refusal` is set if a
  * node on the old version refused data in a newer format.
  */
-export type Ending = { readonly isComplete: boolean; readonly finalFrom: number; readonly refusal: string | null };
+export type Completeness = {
+  readonly isComplete: boolean;
+  readonly finalFrom: number;
+  readonly refusal: string | null;
+};

@@ -131,7 +131,8 @@ export type Mark =
   | { readonly mark: 'observation'; readonly observation: Observation }
   | { readonly mark: 'counters'; readonly counters: { readonly [name: string]: number } }
   /**
-   * The run stopped waiting for `nodes` to agree. `bound` is the time within which they had to, and null if they were
+   * The run stopped waiting for the replicas to agree. `nodes` are all nodes that were compared, including those with
+   * equal values. `bound` is the time within which they had to, and null if they were
    * compared only briefly. knossos-ts reads this mark and `peek` when it checks a history file.
    */
   | { readonly mark: 'unconverged'; readonly nodes: readonly string[]; readonly bound: Duration | null }

@@ -4,10 +4,10 @@ import { anyConsistencyModels } from '../../protocol/guarantees.ts';
 import { membersOf } from '../../protocol/store-accessors.ts';
 import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
 import type { CheckAccount } from '../../report/checks.ts';
-import type { Evidence } from '../../report/notices.ts';
+import type { NoticeFacts } from '../../report/notices.ts';
 import type { RunReport } from '../../report/run-report.ts';
 import { corruptedIn, faultLog } from '../facts/fault-log.ts';
-import { type Ending, type Recording, missedDeadlines, systemTitle } from '../facts/recording.ts';
+import { type Completeness, type Recording, missedDeadlines, systemTitle } from '../facts/recording.ts';
 import { type HistoryFacts, type RunFacts, readHistoryFacts } from '../facts/run-facts.ts';
 import type { MarkEvent } from '../history/marks.ts';
 import type { ReadLogs } from '../history/node-logs.ts';
@@ -49,7 +49,7 @@ import { findUnservingNodes } from './verdict/unserving-nodes.ts';
 /** Everything that decides the verdict. `verdict/outcome.ts` turns it into an outcome. */
 export interface Judgment extends OutcomeInput {
   readonly injected: InjectedRun;
-  readonly ending: Ending;
+  readonly ending: Completeness;
   readonly replicas: ReturnType<typeof checkConvergence>;
   readonly figures: Omit<ReturnType<typeof checkProperty>, 'property'>;
   /** The findings that do not count against the system, grouped by why they were excused. */
@@ -171,7 +171,7 @@ function checkEventual(
   operations: readonly Operation[],
   marks: readonly MarkEvent[],
   damaged: readonly string[],
-  { isComplete, finalFrom, refusal }: Ending,
+  { isComplete, finalFrom, refusal }: Completeness,
 ): { readonly replicas: ReturnType<typeof checkConvergence> } & ReturnType<typeof checkSettlement> {
   const { workload, plan } = test;
   const isHalfUpgraded = listLeftBehind(faultLog(marks), plan.nodes).length > 0;
@@ -243,7 +243,7 @@ function extractFindings(
   facts: HistoryFacts,
 ): ReturnType<typeof excuseFindings> &
   ReturnType<typeof excuseRefusedStarts> &
-  JudgedExits & { readonly evidence: Evidence } {
+  JudgedExits & { readonly evidence: NoticeFacts } {
   const recorded = facts.marks.flatMap(({ mark }) => {
     if (mark.mark !== 'finding' || mark.kind === 'memory') return [];
     const { mark: _, ...finding } = mark;

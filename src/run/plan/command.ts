@@ -270,10 +270,10 @@ export const quote = (value: string): string =>
 
 /** A deadline for progress needs its own flag only where `--recovery-time` would also change the wait for replicas. */
 function recoveryFlags(test: Test): readonly string[] {
-  const { recoveryTime, convergenceTime } = test.plan;
-  const stated = usesConvergenceTime(test) ? convergenceTime : recoveryTime;
+  const { stallTime, convergenceTime } = test.plan;
+  const stated = usesConvergenceTime(test) ? convergenceTime : stallTime;
   return [
     ...(stated === undefined ? [] : [`--recovery-time ${inSeconds(stated)}`]),
-    ...(recoveryTime === undefined || recoveryTime === stated ? [] : [`--stall-time ${inSeconds(recoveryTime)}`]),
+    ...(stallTime === undefined || stallTime === stated ? [] : [`--stall-time ${inSeconds(stallTime)}`]),
   ];
 }

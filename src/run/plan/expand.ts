@@ -275,7 +275,7 @@ function workloadDefaults(
 }
 
 /** Applies `--recovery-time` to each of the two deadlines that the run has: that of progress, and that of convergence. */
-function readRecovery(request: PlanRequest, test: Test): Pick<RunPlan, 'recoveryTime' | 'convergenceTime'> {
+function readRecovery(request: PlanRequest, test: Test): Pick<RunPlan, 'stallTime' | 'convergenceTime'> {
   const stated = readDuration('recovery-time', request.recoveryTime);
   const stall = readDuration('stall-time', request.stallTime);
   const { claimsLiveness } = capabilitiesOf(test.system);
@@ -290,9 +290,9 @@ function readRecovery(request: PlanRequest, test: Test): Pick<RunPlan, 'recovery
         : `${flag} detects stalls only in simulation. Add --env sim, or remove the flag.`,
     );
   }
-  const recoveryTime = detectsStalls ? (stall ?? stated) : undefined;
+  const stallTime = detectsStalls ? (stall ?? stated) : undefined;
   return {
-    ...(recoveryTime !== undefined && { recoveryTime }),
+    ...(stallTime !== undefined && { stallTime }),
     ...(convergenceTime !== undefined && { convergenceTime }),
   };
 }

@@ -107,15 +107,15 @@ export interface RunPlan {
   /** Whether a liveness phase follows the main phase (see drive/checks/liveness.ts). */
   readonly liveness: boolean;
   /**
-   * `--recovery-time` or `--stall-time`: the time within which a simulated node program or store must serve again. If
+   * `--stall-time`, or else `--recovery-time`: the time within which a simulated node program or store must serve again. If
    * set, the run has a liveness phase even without `liveness`, in which all nodes are healthy.
    */
-  readonly recoveryTime?: Duration | undefined;
+  readonly stallTime?: Duration | undefined;
   /**
-   * Set only in the trials that shrink a stall, and never stored. `recoveryTime` is then much shorter than this original
+   * Set only in the trials that shrink a stall, and never stored. `stallTime` is then much shorter than this original
    * one, and the liveness phase ends as soon as enough calls have failed.
    */
-  readonly fullRecoveryTime?: Duration | undefined;
+  readonly fullStallTime?: Duration | undefined;
   /** `--recovery-time`: the time within which the replicas must agree. Only the user sets it, never `explore`. */
   readonly convergenceTime?: Duration | undefined;
   /**
@@ -327,7 +327,7 @@ export function claimsOf({ system, plan, workload }: Pick<Test, 'system' | 'plan
  */
 export function progressClaimsOf(test: Pick<Test, 'system' | 'plan' | 'workload'>): readonly Claim[] {
   const { plan } = test;
-  const needsOwn = plan.claim !== undefined && plan.liveness && plan.recoveryTime === undefined;
+  const needsOwn = plan.claim !== undefined && plan.liveness && plan.stallTime === undefined;
   return [...claimsOf(test), ...(needsOwn ? claimsOf({ ...test, plan: { ...plan, claim: undefined } }) : [])];
 }
 

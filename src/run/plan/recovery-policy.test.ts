@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest';
 import { milliseconds, seconds } from '../../core/time.ts';
 import type { Fault } from '../../environments/faults.ts';
-import { readAftermath } from '../facts/aftermath.ts';
+import { readRecoveryFacts } from '../facts/recovery-facts.ts';
 import { calmCluster } from '../testing/calm-cluster.ts';
 import { fakeTest } from '../testing/fake-test.ts';
 import type { Test } from './plan.ts';
-import { type Aftermath, type RecoveryCheck, ruleOn } from './recovery-policy.ts';
+import { type RecoveryFacts, type RecoveryCheck, ruleOn } from './recovery-policy.ts';
 
 const base = fakeTest();
 
@@ -19,22 +19,22 @@ const store = (fields = {}, plan = {}) =>
   ({
     ...base,
     system: { ...base.system, kind: 'store', peek: () => {}, converges: true, anyMajorityServes: true, ...fields },
-    plan: { ...base.plan, environment: 'sim', nemeses: ['partition'], recoveryTime: seconds(60), ...plan },
+    plan: { ...base.plan, environment: 'sim', nemeses: ['partition'], stallTime: seconds(60), ...plan },
   }) as unknown as Test;
 
 /** Returns the deadline of an enforced check in seconds, or else the mode and its reason. */
-function rule(check: RecoveryCheck, test: Test, run: Partial<Aftermath>) {
+function rule(check: RecoveryCheck, test: Test, run: Partial<RecoveryFacts>) {
   const {
     mode,
     why,
     within = 0,
-  } = ruleOn(check, test, { ...readAftermath(test, [], calmCluster), isLossy: false, ...run });
+  } = ruleOn(check, test, { ...readRecoveryFacts(test, [], calmCluster), isLossy: false, ...run });
   return mode === 'enforced' ? within / 1e9 : `${mode}: ${why}`;
 }
 
 const after = (kind: string, trouble?: object) => ({ faults: [{ kind, nodes: ['n1'], trouble } as unknown as Fault] });
 
-it.each<[string, Test, Partial<Aftermath>, unknown, unknown]>([
+it.each<[string, Test, Partial<RecoveryFacts>, unknown, unknown]>([
   ['in simulation', protocol(9), {}, 9, 9],
   ['on a tolerable network', protocol(9, { loss: 0.05, slowest: milliseconds(300) }), {}, 9, 9],
   ['after a clock fault', protocol(9), after('clock'), 9, 9],
@@ -48,7 +48,7 @@ it.each<[string, Test, Partial<Aftermath>, unknown, unknown]>([
   expect([rule('readiness', test, run), rule('final-reads', test, run)]).toEqual(expected);
 });
 
-it.each<[string, Test, Partial<Aftermath>, unknown[]]>([
+it.each<[string, Test, Partial<RecoveryFacts>, unknown[]]>([
   ['after a kill', store(), after('kill'), [60, 60, 180, 120]],
   ['after a slow disk', store(), after('disk', { type: 'slow' }), [60, 60, 180, 120]],
   ['after a crash at a disk call', store(), after('disk', { type: 'call', effect: 'power' }), [60, 60, 180, 120]],
@@ -88,7 +88,7 @@ it.each<[string, Test, Partial<Aftermath>, unknown[]]>([
   ],
   [
     'without a recovery time',
-    store({}, { recoveryTime: undefined }),
+    store({}, { stallTime: undefined }),
     {},
     ['noted: unclaimed', 'skipped: no-recovery-time', 'noted: no-recovery-time', 120],
   ],

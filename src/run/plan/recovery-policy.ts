@@ -3,7 +3,7 @@
  * do not. The driver asks as it reaches each check, and records the rulings for the judge.
  *
  * A protocol claims its own recovery time, and the claim's assumptions say which faults it tolerates. A node program or a
- * store gets its time from `plan.recoveryTime`. It states no assumptions, so this file lists the faults that exempt it.
+ * store gets its time from `plan.stallTime`. It states no assumptions, so this file lists the faults that exempt it.
  */
 import { type Duration, milliseconds, nanoseconds, seconds } from '../../core/time.ts';
 import { type Fault, failsDiskCalls } from '../../environments/faults.ts';
@@ -46,8 +46,8 @@ export type Ruling = { readonly within: Duration | undefined } & (
   | { readonly mode: 'noted' | 'skipped'; readonly why: Exemption }
 );
 
-/** What has happened in a run before a check. facts/aftermath.ts builds it. */
-export interface Aftermath {
+/** What has happened in a run before a check. facts/recovery-facts.ts builds it. */
+export interface RecoveryFacts {
   /** The faults so far, without the disk errors from which their nodes have recovered. */
   readonly faults: readonly Fault[];
   readonly isRealTime: boolean;
@@ -75,21 +75,21 @@ export interface Aftermath {
 interface Condition {
   /** Every exemption that `find` may return. The manual's tables are generated from these lists. */
   readonly reasons: readonly Exemption[];
-  readonly find: (test: Test, run: Aftermath) => Exemption | null | false;
+  readonly find: (test: Test, run: RecoveryFacts) => Exemption | null | false;
 }
 
 const oneOf = <Reason extends Exemption>(
   reasons: readonly Reason[],
-  find: (test: Test, run: Aftermath) => NoInfer<Reason> | null | false,
+  find: (test: Test, run: RecoveryFacts) => NoInfer<Reason> | null | false,
 ): Condition => ({ reasons, find });
 
-const when = (why: Exemption, applies: (test: Test, run: Aftermath) => boolean): Condition =>
+const when = (why: Exemption, applies: (test: Test, run: RecoveryFacts) => boolean): Condition =>
   oneOf([why], (test, run) => applies(test, run) && why);
 
 interface Rule {
   readonly skippedIf?: readonly Condition[];
   readonly notedIf?: readonly Condition[];
-  readonly within: (test: Test, run: Aftermath, isEnforced: boolean) => Duration | undefined;
+  readonly within: (test: Test, run: RecoveryFacts, isEnforced: boolean) => Duration | undefined;
 }
 
 /** The shortest deadline. Polling cannot reliably detect a faster recovery. */
@@ -131,9 +131,13 @@ const isUnguaranteed = (test: Test): boolean => recoveryGuarantee(test).kind ===
 const lossyScript = when('lossy-script', isUnguaranteed);
 const noTour = oneOf(tourGaps, whyNoTour);
 
-const givenTime: Rule['within'] = ({ plan }) => plan.recoveryTime;
+const givenTime: Rule['within'] = ({ plan }) => plan.stallTime;
 
-function claimedTime(test: Test, { isRealTime = false }: Partial<Aftermath>, min = minDeadline): Duration | undefined {
+function claimedTime(
+  test: Test,
+  { isRealTime = false }: Partial<RecoveryFacts>,
+  min = minDeadline,
+): Duration | undefined {
   const recovery = recoveryGuarantee(test);
   return isRealTime || recovery.kind === 'none' ? undefined : (Math.max(min, recovery.within) as Duration);
 }
@@ -173,7 +177,7 @@ const secondRecovery: Rule = {
   within: () => undefined,
 };
 
-/** The rules of a run without `plan.recoveryTime`. In each list, the first condition that applies gives the reason. */
+/** The rules of a run without `plan.stallTime`. In each list, the first condition that applies gives the reason. */
 export const claimedRules: Record<RecoveryCheck, Rule> = {
   progress: { notedIf: [unguaranteed], within: (test) => claimedTime(test, {}, seconds(0)) },
   tour: { skippedIf: [realTime, noTour], within: givenTime },
@@ -212,7 +216,7 @@ const unscripted = when('unscripted', (_, { ending }) => ending !== undefined &&
 /** Only the liveness phase enforces a recovery time that the system has not claimed. */
 const onlyNoted: Rule = { notedIf: [when('unclaimed', () => true)], within: () => undefined };
 
-/** The rules of a run with `plan.recoveryTime`, which is always simulated. */
+/** The rules of a run with `plan.stallTime`, which is always simulated. */
 export const givenRules: Record<RecoveryCheck, Rule> = {
   progress: {
     skippedIf: [...lastingHarm, unscripted, finding],
@@ -236,12 +240,12 @@ export const givenRules: Record<RecoveryCheck, Rule> = {
   'second-recovery': secondRecovery,
 };
 
-export function ruleOn(check: RecoveryCheck, test: Test, run: Aftermath): Ruling {
+export function ruleOn(check: RecoveryCheck, test: Test, run: RecoveryFacts): Ruling {
   const {
     skippedIf = [],
     notedIf = [],
     within,
-  } = (test.plan.recoveryTime === undefined ? claimedRules : givenRules)[check];
+  } = (test.plan.stallTime === undefined ? claimedRules : givenRules)[check];
   for (const condition of [...skippedIf, ...notedIf]) {
     const why = condition.find(test, run);
     if (why)
@@ -251,10 +255,10 @@ export function ruleOn(check: RecoveryCheck, test: Test, run: Aftermath): Ruling
 }
 
 /** Returns why the run has no tour, whatever its faults have done, or null if it has one. */
-export function whyNoTour(test: Test, { ending, hasChangedLeader }: Aftermath): (typeof tourGaps)[number] | null {
+export function whyNoTour(test: Test, { ending, hasChangedLeader }: RecoveryFacts): (typeof tourGaps)[number] | null {
   const { system, plan } = test;
   if (system.kind !== 'store') return 'undeclared';
-  if (plan.recoveryTime === undefined) return 'no-recovery-time';
+  if (plan.stallTime === undefined) return 'no-recovery-time';
   if (plan.nodes.length < 3) return 'few-nodes';
   if (system.leadership !== undefined) return 'no-leader';
   if (ending !== undefined) return ending.kind === 'liveness' && ending.tour === true ? null : 'unscripted';

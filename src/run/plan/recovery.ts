@@ -33,9 +33,9 @@ export function findObstruction(test: Test): Obstruction | null {
 }
 
 export function recoveryGuarantee(test: Test): Recovery {
-  const { recoveryTime, nodes } = test.plan;
+  const { stallTime, nodes } = test.plan;
   const script = scriptIn(test.plan);
-  if (recoveryTime !== undefined) {
+  if (stallTime !== undefined) {
     // The liveness phase stabilizes the network, so only an edited script can still prevent recovery.
     const isObstructed = script?.disturbances.some(
       (one) =>
@@ -43,7 +43,7 @@ export function recoveryGuarantee(test: Test): Recovery {
         one.at > script.end.at &&
         nodes.some((node) => node === one.from),
     );
-    return isObstructed === true ? { kind: 'none', why: 'lossy-script' } : { kind: 'guaranteed', within: recoveryTime };
+    return isObstructed === true ? { kind: 'none', why: 'lossy-script' } : { kind: 'guaranteed', within: stallTime };
   }
   const why = findObstruction(test);
   if (why !== null) return { kind: 'none', why };

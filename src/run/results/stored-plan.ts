@@ -59,10 +59,11 @@ interface StoredPattern {
 
 /** The stored form of a plan. Fields keep their former names, so that stored files stay compatible. */
 type PlanFile = Omit<StoredPlan, 'plan'> & {
-  readonly plan: Omit<RunPlan, 'source' | 'pattern' | 'network' | 'claim'> &
+  readonly plan: Omit<RunPlan, 'source' | 'pattern' | 'network' | 'claim' | 'stallTime'> &
     StoredPattern & {
       readonly weather: RunPlan['network'];
       readonly promise?: RunPlan['claim'];
+      readonly recoveryTime?: RunPlan['stallTime'];
       readonly source: StoredSource | null;
       /** Set in test.json if the run follows a script. */
       readonly script?: typeof scriptFile | undefined;
@@ -250,9 +251,9 @@ export function formatScriptFile(stored: Omit<StoredPlan, 'command'>, script: Sc
 }
 
 function toPlanFile({ plan, ...rest }: StoredPlan, folder: string, script: PlanFile['plan']['script']): PlanFile {
-  const { pattern, network: weather, claim: promise, masks: _masks, ...fields } = plan;
+  const { pattern, network: weather, claim: promise, stallTime: recoveryTime, masks: _masks, ...fields } = plan;
   const source = plan.source && toStoredSource(plan.source, folder);
-  const renamed = { ...toStoredPattern(pattern), weather, promise };
+  const renamed = { ...toStoredPattern(pattern), weather, promise, recoveryTime };
   return { ...rest, plan: { ...fields, ...renamed, ...storedOptions(plan), source, script } };
 }
 
@@ -331,6 +332,7 @@ function fromPlanFile({ plan, script, ...rest }: PlanFile, folder: string): Stor
     schedule,
     weather,
     promise,
+    recoveryTime,
     ...fields
   } = plan;
   // A script or a schedule takes precedence, because older versions also stored the fault settings of the original run
@@ -349,7 +351,8 @@ function fromPlanFile({ plan, script, ...rest }: PlanFile, folder: string): Stor
       : { kind: 'churn', pace, changes: shifts, profile: churnProfile };
   };
   const source = plan.source && locateSource(plan.source, folder);
-  return { ...rest, plan: { ...fields, pattern: readPattern(), network: weather, claim: promise, source } };
+  const renamed = { network: weather, claim: promise, ...(recoveryTime !== undefined && { stallTime: recoveryTime }) };
+  return { ...rest, plan: { ...fields, pattern: readPattern(), ...renamed, source } };
 }
 
 /** Returns the plan of a saved run, or null if it cannot be read. */

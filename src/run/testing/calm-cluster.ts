@@ -1,5 +1,5 @@
 /** The state of a simulated cluster in which nothing has gone wrong. */
-import type { ClusterState } from '../facts/aftermath.ts';
+import type { ClusterState } from '../facts/recovery-facts.ts';
 
 export const calmCluster: ClusterState = {
   isRealTime: false,

@@ -11,13 +11,13 @@ import type { RunControls } from '../../../run/drive/director.ts';
 import { claimedProperty } from '../../../run/judge/models/model-reports.ts';
 import { pause } from '../../cases/baseline.ts';
 import { CaseFaults } from './case-faults.ts';
-import type { Moment, PackedCase, Occurrence } from '../network/packed-cases.ts';
+import type { Moment, BootCase, Occurrence } from '../network/boot-cases.ts';
 import { type Steps, until } from './pacing.ts';
 import { type SentCall, SerialClients, type NextCall } from './serial-clients.ts';
 import { type Work, hasOutgrownBoot } from './work.ts';
 
 export interface BootPlan {
-  readonly cases: readonly PackedCase[];
+  readonly cases: readonly BootCase[];
   /**
    * The number of rounds without a new case after which the program moves on to the next moment. A round is one call of
    * each function. Null in the run that lists the sites, which finds this number out.
@@ -32,12 +32,12 @@ export interface BootPlan {
   readonly work?: Work | undefined;
   /** Asked between cases, once the first one has run. */
   readonly shouldStop?: (() => boolean) | undefined;
-  readonly onCase?: ((one: PackedCase) => void) | undefined;
+  readonly onCase?: ((one: BootCase) => void) | undefined;
 }
 
 /** A case that has run. Its period starts where that of the previous case ends. */
 export interface CaseRecord {
-  readonly case: PackedCase;
+  readonly case: BootCase;
   /** The moment at which the case's message was sent, if it has one. */
   readonly moments: readonly Moment[];
   /** The range of the period's events in the history. */
@@ -90,7 +90,7 @@ export class BootProgram {
   isOutgrown = false;
   readonly #controls: RunControls;
   readonly #plan: BootPlan;
-  readonly #pending: Set<PackedCase>;
+  readonly #pending: Set<BootCase>;
   /** The time that the system has for its background work, if the workload allows for any. It then has no keys. */
   readonly #deadline: Duration | undefined;
   /** The simulation steps of each successful pass of the final reads. */
@@ -101,7 +101,7 @@ export class BootProgram {
   #isWarm = false;
   #lastCall: SentCall | null = null;
   /** The case that has had its fault, but has no record yet. */
-  #current: PackedCase | null = null;
+  #current: BootCase | null = null;
   #isStopped = false;
 
   constructor(controls: RunControls, plan: BootPlan) {
@@ -172,7 +172,7 @@ export class BootProgram {
     }
   }
 
-  #select(...wanted: readonly Moment[]): readonly PackedCase[] {
+  #select(...wanted: readonly Moment[]): readonly BootCase[] {
     return this.#isStopped
       ? []
       : [...this.#pending].filter(({ moments }) => wanted.some((one) => moments.includes(one)));
@@ -202,7 +202,7 @@ export class BootProgram {
   }
 
   /** Performs the steps until one of the cases gets its fault, and then completes that case. Returns whether one did. */
-  *#attempt(moment: Moment, cases: readonly PackedCase[], steps: Steps<unknown>): Steps<boolean> {
+  *#attempt(moment: Moment, cases: readonly BootCase[], steps: Steps<unknown>): Steps<boolean> {
     const { faults } = this;
     [this.#moment, faults.armed] = [moment, cases];
     const start = this.#controls.countSteps();
@@ -257,7 +257,7 @@ export class BootProgram {
   }
 
   /** A service may reconnect at once, so its cases are armed as soon as the reset has been healed. */
-  *#resetAllConnections(armed: readonly PackedCase[] = []): Steps {
+  *#resetAllConnections(armed: readonly BootCase[] = []): Steps {
     this.faults.resetAllConnections();
     this.faults.heal();
     this.faults.armed = armed;
@@ -283,7 +283,7 @@ export class BootProgram {
     yield* until(() => this.#controls.injector.active.length === 0 && this.clients.isIdle, Infinity);
   }
 
-  *#runWithoutMessage(one: PackedCase): Steps {
+  *#runWithoutMessage(one: BootCase): Steps {
     const { repeats } = one;
     this.#current = one;
     yield* this.#round();
@@ -294,7 +294,7 @@ export class BootProgram {
   }
 
   /** Lets the system recover from a case, and records the case. Stops the boot if later cases could not be trusted. */
-  *#complete(one: PackedCase, moments: readonly Moment[]): Steps {
+  *#complete(one: BootCase, moments: readonly Moment[]): Steps {
     const { journal, test } = this.#controls;
     const from = this.records.at(-1)?.to ?? 0;
     yield one.isDurable ? times.aftermath : times.gap;
@@ -317,7 +317,7 @@ export class BootProgram {
     this.#replaceKeys();
   }
 
-  #record(one: PackedCase, moments: readonly Moment[], check: Check): void {
+  #record(one: BootCase, moments: readonly Moment[], check: Check): void {
     const last = this.records.at(-1);
     const [from, to] = [last?.to ?? 0, this.#controls.journal.events.length];
     this.records.push({ case: one, moments, from, to, faults: [last?.faults[1] ?? 0, this.faults.count], ...check });
@@ -326,7 +326,7 @@ export class BootProgram {
   }
 
   /** Reads the case's key until the system serves again. After a durable message, it then writes the key again too. */
-  *#awaitService({ isDurable }: PackedCase): Steps<Check> {
+  *#awaitService({ isDurable }: BootCase): Steps<Check> {
     const { functions } = this.clients;
     const reads = functions.filter((f) => this.clients.onlyReads(f));
     const checkedFrom = this.#controls.journal.events.length - 1;

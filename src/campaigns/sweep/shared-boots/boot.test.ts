@@ -16,11 +16,11 @@ import {
 } from '../testing/fake-service.ts';
 import type { BootPlan } from './boot-program.ts';
 import { type Boot, hasKeptClaims, runBoot } from './boot.ts';
-import type { PackedCase } from '../network/packed-cases.ts';
+import type { BootCase } from '../network/boot-cases.ts';
 
 /** Boots the service with these cases. It is left idle for 6 s, and a hold lasts 10 s. */
 async function boot(
-  cases: readonly PackedCase[],
+  cases: readonly BootCase[],
   service: ServiceOptions = {},
   plan: Partial<BootPlan> = {},
   signal = new AbortController().signal,
@@ -194,7 +194,7 @@ describe('a boot with keys', () => {
   });
 
   it('divides the history and the faults among its cases, and reports each case when it ends', async () => {
-    const ended: PackedCase[] = [];
+    const ended: BootCase[] = [];
     const cases = [caseAt(commit), caseAt(login, 'reset', 'reconnect'), resetOfAll];
     const { records } = await boot(cases, {}, { onCase: (one) => ended.push(one) });
     expect(records.map(({ from }) => from)).toEqual([0, records[0]?.to, records[1]?.to]);
@@ -271,7 +271,7 @@ describe('a boot with keys', () => {
   });
 
   it('records only the moment at which the message was sent, so that a further boot goes straight there', async () => {
-    const cases: PackedCase[] = [{ ...caseAt(ping), moments: ['steady', 'idle'] }];
+    const cases: BootCase[] = [{ ...caseAt(ping), moments: ['steady', 'idle'] }];
     expect(listCases(await boot(cases))).toEqual(['reset ping (idle)']);
   });
 
@@ -476,7 +476,7 @@ describe('a boot with keys', () => {
 });
 
 describe('a boot with jobs', () => {
-  const bootJobs = (cases: readonly PackedCase[], service?: ServiceOptions) =>
+  const bootJobs = (cases: readonly BootCase[], service?: ServiceOptions) =>
     boot(cases, { workload: 'jobs', ...service });
 
   it('lists the jobs at every node, until the job of the case has run', async () => {
@@ -578,7 +578,7 @@ describe('a boot with jobs', () => {
 });
 
 describe('a boot with invariants', () => {
-  const bootShared = (cases: readonly PackedCase[], service?: ServiceOptions) =>
+  const bootShared = (cases: readonly BootCase[], service?: ServiceOptions) =>
     boot(cases, { workload: 'invariants', ...service });
 
   it('repeats a held call with the same input, so that the two compete', async () => {

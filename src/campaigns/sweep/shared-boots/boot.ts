@@ -9,7 +9,7 @@ import { openEnd } from '../../../run/schedule/scripted-scheduler.ts';
 import { ScriptRecorder } from '../../../run/script/recorder.ts';
 import { faultsIn } from '../../../run/plan/script.ts';
 import { seedResult } from '../../seed-result.ts';
-import { hasCheckedClaims } from '../results.ts';
+import { hasCheckedClaims } from '../case-outcome.ts';
 import { withFaults } from '../../cases/baseline.ts';
 import { runListing } from '../../cases/listing.ts';
 import { type Setup, planTest } from '../../run-test.ts';

@@ -1,4 +1,4 @@
-/** Injects the fault of a packed case when one of its messages is sent. */
+/** Injects the fault of a case of a shared boot when one of its messages is sent. */
 import { type MessageProblem, allConnections, isTarget } from '../../../core/observed/messages.ts';
 import { type Instant, instant } from '../../../core/time.ts';
 import type { SentMessage } from '../../../environments/environment.ts';
@@ -6,13 +6,13 @@ import type { Link } from '../../../environments/faults.ts';
 import type { RunControls } from '../../../run/drive/director.ts';
 import type { Action, Script } from '../../../run/plan/script.ts';
 import { lead, toMessageFault } from '../network/message-fault.ts';
-import { type PackedCase, hasNodeAsReceiver } from '../network/packed-cases.ts';
+import { type BootCase, hasNodeAsReceiver } from '../network/boot-cases.ts';
 
 export class CaseFaults {
   /** The cases that wait for their messages. The first message that matches one of them disarms all. */
-  armed: readonly PackedCase[] = [];
+  armed: readonly BootCase[] = [];
   /** The case whose fault has been injected, until the director resets it. */
-  fired: PackedCase | null = null;
+  fired: BootCase | null = null;
   readonly #controls: RunControls;
   /** For each injected fault, the earliest time from which it would have hit the same message. */
   readonly #armedFrom: Instant[] = [];

@@ -2,20 +2,20 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { seconds } from '../../../core/time.ts';
 import type { CaseResult } from '../results.ts';
 import { type FakeService, type ServiceOptions, caseAt, fakeSetup, select, site } from '../testing/fake-service.ts';
-import type { PackedCase } from '../network/packed-cases.ts';
+import type { BootCase } from '../network/boot-cases.ts';
 import type { FirstBoot } from './first-boot.ts';
-import { type PackedEvent, PackedStage } from './stage.ts';
+import { type BootStageEvent, BootStage } from './stage.ts';
 import type { Work } from './work.ts';
 
 /** Each write gets the replies a to d from the database, and then x from a cache. */
 const sites = [...['a', 'b', 'c', 'd'].map((id) => site(id)), site('x', { from: 'cache' })];
 
 /** Returns the cases at these sites, such as `a b`, with the most promising first. */
-const plan = (ids: string): readonly PackedCase[] =>
+const plan = (ids: string): readonly BootCase[] =>
   ids.split(' ').map((id, order) => ({ ...caseAt(sites.find((one) => one.id === id) ?? site(id)), order }));
 
 const many = Array.from({ length: 32 }, (_, index) => site(`s${index}`));
-const manyCases = many.map((one, order): PackedCase => ({ ...caseAt(one), order }));
+const manyCases = many.map((one, order): BootCase => ({ ...caseAt(one), order }));
 
 type Harm = (service: FakeService) => unknown;
 
@@ -44,7 +44,7 @@ interface Given {
   readonly jobs?: number;
 }
 
-async function runStage(cases: readonly PackedCase[], given: Given = {}) {
+async function runStage(cases: readonly BootCase[], given: Given = {}) {
   const { harm = {}, onBoot, isOutOfTime, signal, work = { boot: 1000, case: 0 }, jobs = 1 } = given;
   const setup = fakeSetup({
     messages: ({ type }) => (type === 'write' ? sites : []),
@@ -55,12 +55,12 @@ async function runStage(cases: readonly PackedCase[], given: Given = {}) {
   const keys = given.service?.workload === undefined && { keys: 1 };
   const base = { ...setup.request, concurrency: '4n', set: { ...setup.request.set, ...keys } };
   const first = { base, work, plan: { rounds: 3, idle: seconds(1), hold: seconds(2) } } as unknown as FirstBoot;
-  const events: PackedEvent[] = [];
-  const stage = new PackedStage({
+  const events: BootStageEvent[] = [];
+  const stage = new BootStage({
     setup,
     first,
     jobs,
-    observer: { ...setup.observer, emit: (event) => void events.push(event as PackedEvent) },
+    observer: { ...setup.observer, emit: (event) => void events.push(event as BootStageEvent) },
     isOutOfTime: isOutOfTime && (() => isOutOfTime(setup.boots)),
     signal: signal ?? new AbortController().signal,
   });
@@ -72,13 +72,13 @@ async function runStage(cases: readonly PackedCase[], given: Given = {}) {
     boots: setup.boots.map(({ hits }) => hits.map((name) => name.split(' ')[1]).join(' ')),
     outcomes: results.map((one) => `${one.siteId} ${one.outcome}${one.isUnconfirmed ? ' alike' : ''}`),
     results,
-    packed: stage.results,
+    recorded: stage.results,
     requests: all.map(({ request }) => request),
     events: events.map(describeEvent),
   };
 }
 
-function describeEvent(event: PackedEvent): string {
+function describeEvent(event: BootStageEvent): string {
   if (event.type === 'case-tried') return `tried ${event.one.siteId}`;
   if (event.type === 'case-confirmed') return `confirmed ${event.result.siteId}`;
   return `boot ${event.number} with ${event.cases}${'suspect' in event ? ` for ${event.suspect?.siteId}` : ''}`;
@@ -127,14 +127,14 @@ describe('a case whose message is not sent', () => {
 describe('a suspect', () => {
   it('runs again on its own, and that run is the one to save', async () => {
     const cases = plan('a b c');
-    const { boots, outcomes, events, packed } = await runStage(cases, { harm: { b: losesWrite } });
+    const { boots, outcomes, events, recorded } = await runStage(cases, { harm: { b: losesWrite } });
     expect([boots, outcomes]).toEqual([
       ['a b c', 'b'],
       ['a passed', 'b failed', 'c passed'],
     ]);
     expect(events).toEqual(['boot 1 with 3', 'tried a', 'tried b', 'tried c', 'boot 2 with 1 for b', 'confirmed b']);
-    expect(packed.get(cases[0] as PackedCase)?.run).toMatchObject({ kind: 'valid', reasons: [], cause: undefined });
-    const actions = packed.get(cases[1] as PackedCase)?.request.script?.actions;
+    expect(recorded.get(cases[0] as BootCase)?.run).toMatchObject({ kind: 'valid', reasons: [], cause: undefined });
+    const actions = recorded.get(cases[1] as BootCase)?.request.script?.actions;
     expect(actions?.filter(({ type }) => type === 'inject')).toHaveLength(1);
   });
 
@@ -146,7 +146,7 @@ describe('a suspect', () => {
   });
 
   it('waits for its message only at the moment at which it has seen it', async () => {
-    const [a, b] = plan('a b') as [PackedCase, PackedCase];
+    const [a, b] = plan('a b') as [BootCase, BootCase];
     const { boots, outcomes } = await runStage([{ ...a, moments: ['idle', 'reconnect'] }, b], {
       harm: { a: crashes },
       onBoot: (service, number) => number === 2 && (service.mutes = () => !service.hits.includes('reset all')),
@@ -179,7 +179,7 @@ describe('a suspect', () => {
     ['is confirmed although a less promising one has failed alike', losesWrite, ['a b', 'a'], 'a failed'],
     ['needs no boot if a less promising one has crashed alike', crashes, ['a b'], 'a crashed alike'],
   ])('of a later boot %s', async (_, harm, laterBoots, outcome) => {
-    const [a, b, c, d] = plan('a b c d') as [PackedCase, PackedCase, PackedCase, PackedCase];
+    const [a, b, c, d] = plan('a b c d') as [BootCase, BootCase, BootCase, BootCase];
     const { boots, outcomes } = await runStage([c, d, b, a], {
       harm: { a: harm, c: harm },
       onBoot: (service, number) => number === 1 && (service.mutes = ({ id }) => id === 'a' || id === 'b'),
@@ -448,7 +448,7 @@ it('passes on the error of a boot that cannot start', async () => {
 });
 
 it('counts a crash in the reset of all connections that precedes the fault of a case', async () => {
-  const cases = plan('a').map((one): PackedCase => ({ ...one, moments: ['reconnect'] }));
+  const cases = plan('a').map((one): BootCase => ({ ...one, moments: ['reconnect'] }));
   const { results } = await runStage(cases, { harm: { all: crashes } });
   expect(results).toMatchObject([{ outcome: 'crashed', fault: 'reset a' }]);
 });
@@ -491,7 +491,7 @@ describe('several jobs', () => {
   });
 
   it('divide the cases that need many boots anyway', async () => {
-    const cases = manyCases.map((one): PackedCase => ({ ...one, moments: ['first'] }));
+    const cases = manyCases.map((one): BootCase => ({ ...one, moments: ['first'] }));
     expect((await runStage(cases, { jobs: 4 })).events).toEqual(['boot 1 with 16', 'boot 2 with 16']);
   });
 

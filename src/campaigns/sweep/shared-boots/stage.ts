@@ -13,35 +13,36 @@ import { withLikeness } from '../../known-verdict.ts';
 import type { Setup } from '../../run-test.ts';
 import { type SeedResult, isFailing, seedResult } from '../../seed-result.ts';
 import { placeOf, wholeBoot } from '../network/message-target.ts';
-import { type CaseResult, identifyFinding, isFinding, toCaseResult } from '../results.ts';
+import { type CaseResult, identifyFinding, isFinding } from '../results.ts';
+import { toCaseResult } from '../case-outcome.ts';
 import { BootThreads, type RunBoot } from './boot-threads.ts';
 import { hasKeptClaims } from './boot.ts';
 import type { CheckedBoot, CheckedRecord } from './checked-boot.ts';
-import type { PackedCase } from '../network/packed-cases.ts';
+import type { BootCase } from '../network/boot-cases.ts';
 import type { FirstBoot } from './first-boot.ts';
 import { divideCases } from './work.ts';
 
-export type PackedEvent =
+export type BootStageEvent =
   /** `number` counts all boots of the stage. A boot that confirms a suspicion has `suspect`. */
-  | { readonly type: 'boot-started'; readonly number: number; readonly cases: number; readonly suspect?: PackedCase }
+  | { readonly type: 'boot-started'; readonly number: number; readonly cases: number; readonly suspect?: BootCase }
   /** A case has had its fault for the first time. Its result follows when its boot has ended. */
-  | { readonly type: 'case-tried'; readonly one: PackedCase }
+  | { readonly type: 'case-tried'; readonly one: BootCase }
   | { readonly type: 'case-confirmed'; readonly result: CaseResult };
 
-export interface PackedResult {
-  readonly one: PackedCase;
+export interface BootCaseResult {
+  readonly one: BootCase;
   readonly result: CaseResult;
   /** The run that shows the result, and the request that repeats it. */
   readonly run: SeedResult;
   readonly request: PlanRequest;
 }
 
-export interface PackedStageOptions {
+export interface BootStageOptions {
   readonly setup: Setup;
   readonly first: FirstBoot;
   /** The number of boots that may run at the same time. */
   readonly jobs: number;
-  readonly observer: Observer<PackedEvent>;
+  readonly observer: Observer<BootStageEvent>;
   readonly isOutOfTime: (() => boolean) | undefined;
   readonly signal: AbortSignal;
 }
@@ -52,23 +53,23 @@ type Judging = () => Promise<void>;
 /** How long a boot may take after Ctrl-C to finish its current case and its final reads. */
 const maxFinishingMs = 60_000;
 
-export class PackedStage {
+export class BootStage {
   /** The cases that have a result. A case has none if the sweep has ended early. */
-  readonly results: Map<PackedCase, PackedResult> = new Map();
+  readonly results: Map<BootCase, BootCaseResult> = new Map();
   /** The failures that were not traced to a case, by their finding. */
-  readonly failedBoots: Map<string, PackedResult> = new Map();
-  readonly #options: PackedStageOptions;
+  readonly failedBoots: Map<string, BootCaseResult> = new Map();
+  readonly #options: BootStageOptions;
   readonly #threads: BootThreads;
   /** Ends the boots that are still running after an error. */
   readonly #ended = new AbortController();
-  readonly #tried = new Set<PackedCase>();
+  readonly #tried = new Set<BootCase>();
   /** The most promising case that is a finding on its own, by its place and symptom. */
-  readonly #confirmed = new Map<string | undefined, PackedResult>();
+  readonly #confirmed = new Map<string | undefined, BootCaseResult>();
   #boots = 0;
   /** How often the stage may still halve the cases of a boot. */
   #halvings = 0;
 
-  constructor(options: PackedStageOptions) {
+  constructor(options: BootStageOptions) {
     this.#options = options;
     this.#threads = new BootThreads(options.setup, options.jobs);
     // Remove the listener limit, because each running boot adds a listener to the signal.
@@ -84,14 +85,14 @@ export class PackedStage {
   }
 
   /** Boots until every case has run, or until a boot reaches none of the remaining ones. May be called only once. */
-  async run(cases: readonly PackedCase[]): Promise<void> {
+  async run(cases: readonly BootCase[]): Promise<void> {
     await using _ = this.#threads;
     // This is enough to isolate two cases.
     this.#halvings = 2 * Math.ceil(Math.log2(cases.length));
     await this.#start(cases)().finally(() => this.#ended.abort());
   }
 
-  #start(cases: readonly PackedCase[], minParts?: number): Judging {
+  #start(cases: readonly BootCase[], minParts?: number): Judging {
     // A gateway's error may not fail the sweep, so it must not contribute to the failure of another fault's boot.
     const parts = [...groupBy(cases, isGateway).values()]
       .flatMap((own) => divideCases(own, this.#options.first.work, minParts))
@@ -101,7 +102,7 @@ export class PackedStage {
     };
   }
 
-  #startPart(cases: readonly PackedCase[]): Judging {
+  #startPart(cases: readonly BootCase[]): Judging {
     const startRest = ({ records, isOutgrown }: CheckedBoot): Judging => {
       const left = cases.filter((one) => !records.some((record) => record.case === one));
       // Later boots will be outgrown after as many cases, so dividing the rest costs no further boot.
@@ -127,14 +128,14 @@ export class PackedStage {
    * Returns null if the boot was cut short, because its history then proves nothing. Ctrl-C therefore lets a shared boot
    * that has finished a case end as under `--for`: after its current case, and with its final reads.
    */
-  async #boot(run: RunBoot, cases: readonly PackedCase[], suspect?: PackedCase): Promise<CheckedBoot | null> {
+  async #boot(run: RunBoot, cases: readonly BootCase[], suspect?: BootCase): Promise<CheckedBoot | null> {
     const { first, observer, signal: interrupt } = this.#options;
     if (interrupt.aborted || this.#ended.signal.aborted) return null;
     observer.emit({ type: 'boot-started', number: ++this.#boots, cases: cases.length, ...(suspect && { suspect }) });
     const isShared = suspect === undefined;
     let hasResults = false;
     const onCase = (index: number): void => {
-      const one = cases[index] as PackedCase;
+      const one = cases[index] as BootCase;
       hasResults = isShared;
       if (isShared && !this.#tried.has(one)) observer.emit({ type: 'case-tried', one });
       this.#tried.add(one);
@@ -149,7 +150,7 @@ export class PackedStage {
       (error: unknown) => (interrupt.aborted ? null : Promise.reject(error)),
     );
     if (boot === null || signal.aborted) return null;
-    return { ...boot, records: boot.records.map((one) => ({ ...one, case: cases[one.index] as PackedCase })) };
+    return { ...boot, records: boot.records.map((one) => ({ ...one, case: cases[one.index] as BootCase })) };
   }
 
   async #judge(boot: CheckedBoot): Promise<void> {
@@ -197,7 +198,7 @@ export class PackedStage {
     const alike = this.#confirmed.get(key);
     if (alike !== undefined && (orderOf(alike.one) < orderOf(one) || !isFailing(alike.run))) {
       const { kind, headline, cause, undecidable, coverage, symptoms, identity, isUntested } = alike.run;
-      const packed = this.#record(one, boot, record, {
+      const recorded = this.#record(one, boot, record, {
         kind,
         headline,
         cause,
@@ -207,16 +208,16 @@ export class PackedStage {
         identity,
         isUntested,
       });
-      this.results.set(one, { ...packed, result: { ...packed.result, isUnconfirmed: true } });
+      this.results.set(one, { ...recorded, result: { ...recorded.result, isUnconfirmed: true } });
       // If only one of the two cases is like a known failure, they are separate findings, and each needs its own run.
-      if (packed.result.like?.name === alike.result.like?.name) return;
+      if (recorded.result.like?.name === alike.result.like?.name) return;
     }
     // When the time is up, one finding is enough.
     if (this.#mustStop && this.hasFindings) return;
     const own = await this.#boot(run, [{ ...one, moments: record.moments }], one);
     if (own === null) return;
-    const packed = this.#recordOwnRun(one, own);
-    if (key !== undefined && isFinding(packed.result)) this.#confirmed.set(key, packed);
+    const recorded = this.#recordOwnRun(one, own);
+    if (key !== undefined && isFinding(recorded.result)) this.#confirmed.set(key, recorded);
   }
 
   /**
@@ -245,21 +246,21 @@ export class PackedStage {
   }
 
   /** Reports the failure of a boot with this case. It is the boot's own if no case is given, or the boot has missed it. */
-  #recordSharedRun(one: PackedCase | undefined, boot: CheckedBoot): void {
+  #recordSharedRun(one: BootCase | undefined, boot: CheckedBoot): void {
     const record = boot.records.find((other) => other.case === one);
     if (record === undefined) return this.#recordFailedBoot(boot);
-    const packed = this.#record(record.case, boot, record);
+    const recorded = this.#record(record.case, boot, record);
     const others = boot.records.length - 1;
-    const fault = packed.result.fault && `${packed.result.fault}, in a run with ${pluralize(others, 'other case')}`;
-    const result = others === 0 ? packed.result : { ...packed.result, fault };
-    this.results.set(record.case, { ...packed, result });
+    const fault = recorded.result.fault && `${recorded.result.fault}, in a run with ${pluralize(others, 'other case')}`;
+    const result = others === 0 ? recorded.result : { ...recorded.result, fault };
+    this.results.set(record.case, { ...recorded, result });
     this.#options.observer.emit({ type: 'case-confirmed', result });
   }
 
   /** Keeps the first boot of each finding, which is the smallest if a bisection has repeated the failure. */
   #recordFailedBoot(boot: CheckedBoot): void {
     const run = seedResult(boot.run, []);
-    const one = toBootCase(boot.records.some((record) => isGateway(record.case)) ? 'gateway' : 'none');
+    const one = toWholeBootCase(boot.records.some((record) => isGateway(record.case)) ? 'gateway' : 'none');
     const count = boot.records.length;
     const fault =
       count === 0
@@ -271,16 +272,16 @@ export class PackedStage {
     this.#options.observer.emit({ type: 'case-confirmed', result });
   }
 
-  #recordOwnRun(one: PackedCase, boot: CheckedBoot): PackedResult {
+  #recordOwnRun(one: BootCase, boot: CheckedBoot): BootCaseResult {
     const [record] = boot.records;
     if (record === undefined && isFailing(boot.run.report.outcome)) this.#recordFailedBoot(boot);
-    const packed = this.#record(one, boot, record, record === undefined ? { ...passed, reasons: [notReached] } : {});
-    if (isFinding(packed.result)) this.#options.observer.emit({ type: 'case-confirmed', result: packed.result });
-    return packed;
+    const recorded = this.#record(one, boot, record, record === undefined ? { ...passed, reasons: [notReached] } : {});
+    if (isFinding(recorded.result)) this.#options.observer.emit({ type: 'case-confirmed', result: recorded.result });
+    return recorded;
   }
 
   /** `record` is undefined if the boot has not reached the case. */
-  #record(one: PackedCase, boot: CheckedBoot, record?: CheckedRecord, verdict?: Partial<SeedResult>): PackedResult {
+  #record(one: BootCase, boot: CheckedBoot, record?: CheckedRecord, verdict?: Partial<SeedResult>): BootCaseResult {
     const faults = record === undefined ? [] : boot.run.report.faults.slice(...record.faults);
     const whole = seedResult({ ...boot.run, report: { ...boot.run.report, faults } }, []);
     // A reset of all connections may precede the case's fault, and a node may exit after either.
@@ -288,22 +289,22 @@ export class PackedStage {
     const affectedCall = whole.affectedCall && { ...whole.affectedCall, effects };
     const run = { ...whole, ...(affectedCall && { affectedCall }), ...verdict };
     const result = toCaseResult(one, run);
-    const packed = { one, result: withLikeness(result, this.#options.setup.comparison), run, request: boot.request };
-    this.results.set(one, packed);
-    return packed;
+    const recorded = { one, result: withLikeness(result, this.#options.setup.comparison), run, request: boot.request };
+    this.results.set(one, recorded);
+    return recorded;
   }
 }
 
-const isGateway = ({ problem }: PackedCase): boolean => problem.effect === 'gateway';
+const isGateway = ({ problem }: BootCase): boolean => problem.effect === 'gateway';
 
-const orderOf = ({ order = 0 }: PackedCase): number => order;
+const orderOf = ({ order = 0 }: BootCase): number => order;
 
 const passed = { kind: 'valid', reasons: [], cause: undefined, findings: [] } as const;
 
 const notReached = 'A further boot did not send this message.';
 const notCleared = 'The boot of this case did not pass, and the search for the cause has reached its limit.';
 
-const toBootCase = (effect: 'none' | 'gateway'): PackedCase => ({
+const toWholeBootCase = (effect: 'none' | 'gateway'): BootCase => ({
   stage: 1,
   siteId: wholeBoot.id,
   formerIds: [],

@@ -3,7 +3,7 @@
  * same on every machine, and for any number of threads.
  */
 import { groupBy } from '../../../core/group-by.ts';
-import type { PackedCase } from '../network/packed-cases.ts';
+import type { BootCase } from '../network/boot-cases.ts';
 
 /** The estimated simulation steps of a boot without cases, and of one case. */
 export interface Work {
@@ -33,17 +33,13 @@ export const estimateWork = (all: number, inRounds: number, rounds: number): Wor
 });
 
 /** Divides the cases, in their order, into at least `minParts` parts of similar work. The parts may run in parallel. */
-export function divideCases(
-  cases: readonly PackedCase[],
-  work: Work,
-  minParts = 1,
-): readonly (readonly PackedCase[])[] {
-  const weigh = ({ moments }: PackedCase): number =>
+export function divideCases(cases: readonly BootCase[], work: Work, minParts = 1): readonly (readonly BootCase[])[] {
+  const weigh = ({ moments }: BootCase): number =>
     1 + work.case + (moments[0] === 'first' ? work.boot / firstCasesPerBoot : 0);
   const total = cases.reduce((sum, one) => sum + weigh(one), 0);
   const count = Math.max(1, minParts, Math.floor(total / (minBootsPerPart * work.boot)));
   let before = 0;
-  const findPart = (one: PackedCase): number => Math.floor((count * ((before += weigh(one)) - weigh(one) / 2)) / total);
+  const findPart = (one: BootCase): number => Math.floor((count * ((before += weigh(one)) - weigh(one) / 2)) / total);
   return [...groupBy(cases, findPart).values()];
 }
 

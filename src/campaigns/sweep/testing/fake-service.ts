@@ -23,7 +23,7 @@ import { FakeCluster } from '../../../run/testing/fake-cluster.ts';
 import { ledger } from '../../../run/testing/fake-test.ts';
 import { simulated } from '../../environments.ts';
 import type { Setup } from '../../run-test.ts';
-import type { Moment, PackedCase } from '../network/packed-cases.ts';
+import type { Moment, BootCase } from '../network/boot-cases.ts';
 
 /** Returns a site whose id is its request. By default, it is a durable reply of the database. */
 export const site = (id: string, more: Partial<SeenSite> = {}): SeenSite => ({
@@ -46,7 +46,7 @@ export const login: SeenSite = site('login', { role: 'handshake' });
 /** A message that is sent after 5 s without a call. */
 export const ping: SeenSite = site('ping', { role: 'handshake' });
 
-export const caseAt = (at: SeenSite, effect: MessageEffect = 'reset', moment: Moment = 'steady'): PackedCase => ({
+export const caseAt = (at: SeenSite, effect: MessageEffect = 'reset', moment: Moment = 'steady'): BootCase => ({
   stage: 1,
   siteId: at.id,
   formerIds: [],
@@ -56,9 +56,9 @@ export const caseAt = (at: SeenSite, effect: MessageEffect = 'reset', moment: Mo
   seconds: 1,
 });
 
-export const resetOfAll: PackedCase = { ...caseAt({ ...allConnections, role: 'read', formerIds: [] }), moments: [] };
+export const resetOfAll: BootCase = { ...caseAt({ ...allConnections, role: 'read', formerIds: [] }), moments: [] };
 
-export const nameCase = ({ problem }: Pick<PackedCase, 'problem'>): string => `${problem.effect} ${problem.site.id}`;
+export const nameCase = ({ problem }: Pick<BootCase, 'problem'>): string => `${problem.effect} ${problem.site.id}`;
 
 export interface Behavior {
   /** Returns the messages of a call. Default: those of the sites above. */

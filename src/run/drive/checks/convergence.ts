@@ -57,7 +57,7 @@ export class ConvergenceCheck {
   readonly #poller: ReplicaPoller;
   readonly #startedAt: Instant;
   /** The time for which the replicas of a store may differ on a key. Null if they need not converge. */
-  readonly #recoveryTime: Duration | null;
+  readonly #maxDifferingTime: Duration | null;
   /**
    * The keys that differed in the last round. `lasted` is how long the key has differed without interruption. Only a
    * lasting difference shows that a replica is stuck, because an indeterminate write may take effect at any time.
@@ -75,7 +75,7 @@ export class ConvergenceCheck {
     const { mode, within: limit = seconds(0) } = options.ruling;
     const isDeclared = mode === 'enforced' && declares(test, 'converges');
     this.bound = isDeclared || decidesEventual(test) ? limit : null;
-    this.#recoveryTime = isDeclared ? limit : null;
+    this.#maxDifferingTime = isDeclared ? limit : null;
     const until = plus(world.now(), nanoseconds(Math.max(minCatchUpTime, 2 * limit)));
     const due = this.bound === null ? undefined : plus(world.now(), this.bound);
     this.#startedAt = world.now();
@@ -110,7 +110,7 @@ export class ConvergenceCheck {
     const now = this.#options.world.now();
     const awaitsAnswers = this.#silent.length > 0 && this.#rounds < maxSilentRounds;
     const mayBeStuck =
-      (awaitsAnswers || this.#differences.length > 0) && now - this.#startedAt < 2 * (this.#recoveryTime ?? 0);
+      (awaitsAnswers || this.#differences.length > 0) && now - this.#startedAt < 2 * (this.#maxDifferingTime ?? 0);
     return (mayBeStuck && this.#stuck.length === 0) || this.#poller.isCatchingUp(now);
   }
 
@@ -130,12 +130,12 @@ export class ConvergenceCheck {
   }
 
   get #stuck(): readonly Difference[] {
-    return this.#differences.filter(({ lasted }) => lasted >= (this.#recoveryTime ?? Infinity));
+    return this.#differences.filter(({ lasted }) => lasted >= (this.#maxDifferingTime ?? Infinity));
   }
 
   /** Describes how the replicas differed in the last round. Null if they agreed, or if the run has no recovery time. */
   get difference(): ObservationOf<'differing-replicas'> | null {
-    if (this.#options.test.plan.recoveryTime === undefined || this.#differences.length === 0) return null;
+    if (this.#options.test.plan.stallTime === undefined || this.#differences.length === 0) return null;
     const [keys, nodes] = [this.#differences.map(({ key }) => key), listDissenters(this.#differences)];
     return { kind: 'differing-replicas', keys, nodes, waited: this.#options.world.now() - this.#startedAt };
   }
@@ -144,7 +144,7 @@ export class ConvergenceCheck {
   get divergence(): { readonly text: string; readonly nodes?: readonly string[] } | null {
     const [first] = this.#stuck;
     if (first !== undefined) {
-      const [nodes, time] = [listDissenters(this.#stuck), formatElapsed(this.#recoveryTime ?? 0)];
+      const [nodes, time] = [listDissenters(this.#stuck), formatElapsed(this.#maxDifferingTime ?? 0)];
       const held = first.held.map(({ replica, value }) => `${replica} holds ${abbreviate(value)}`);
       const keys = pluralize(this.#stuck.length, 'key');
       const text = `${joinNames(nodes)} still differed on ${keys} ${time} after the last operation: for ${first.key}, ${joinNames(held)}.`;
@@ -162,7 +162,7 @@ export class ConvergenceCheck {
   get omission(): Observation | null {
     const [keys, nodes] = [this.#poller.unowned(), this.#silent];
     if (keys.length > 0) return { kind: 'unowned-keys', count: keys.length, example: String(keys[0]) };
-    return this.#recoveryTime === null || nodes.length === 0 ? null : { kind: 'uncompared-replicas', nodes };
+    return this.#maxDifferingTime === null || nodes.length === 0 ? null : { kind: 'uncompared-replicas', nodes };
   }
 
   /** Extends the deadline by the time for which the harness was stalled. */

@@ -16,7 +16,7 @@ import type { Liveness, LivenessOptions } from './liveness.ts';
  * script.
  */
 export const createLiveness = (options: LivenessOptions, ending: Ending | undefined): Liveness | null =>
-  options.test.plan.recoveryTime === undefined ? createClaimed(options, ending) : createGiven(options, ending);
+  options.test.plan.stallTime === undefined ? createClaimed(options, ending) : createGiven(options, ending);
 
 function createClaimed(options: LivenessOptions, ending: Ending | undefined): Liveness | null {
   if (ending !== undefined) return ending.kind === 'liveness' ? new ClaimedLiveness(options, ending) : null;

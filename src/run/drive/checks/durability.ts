@@ -65,7 +65,7 @@ export class DurabilityCheck {
   /**
    * Checks that the nodes have restarted. Poll this before the final reads, and set `late` once the usual recovery
    * deadline has passed. A node that is allowed to stay down is reported without the full wait. It is also added to
-   * `injector.corrupted`, so that later phases do not require it to serve.
+   * `injector.exempt`, so that later phases do not require it to serve.
    */
   checkStarts(late: boolean): 'proceed' | 'wait' | 'failed' {
     const { injector, world } = this.#run;
@@ -74,11 +74,10 @@ export class DurabilityCheck {
       injector.removals.every(({ node }) => node !== one.node),
     );
     const allowed = unstarted.filter(({ node }) => this.#mayStayDown(node));
-    for (const one of allowed.filter(({ node }) => !injector.corrupted.has(node)))
-      if (late || (one.exits >= refusal.exits && waited >= refusal.time))
-        injector.corrupted.add(this.#reportStart(one));
+    for (const one of allowed.filter(({ node }) => !injector.exempt.has(node)))
+      if (late || (one.exits >= refusal.exits && waited >= refusal.time)) injector.exempt.add(this.#reportStart(one));
     // Fail if no node is left to serve the final reads.
-    if (this.#run.test.plan.nodes.every((node) => injector.corrupted.has(node)) && allowed.length > 0) return 'failed';
+    if (this.#run.test.plan.nodes.every((node) => injector.exempt.has(node)) && allowed.length > 0) return 'failed';
     // Skip the check if a node is allowed to stay down, because the other nodes may be unable to start without it.
     if (allowed.length > 0 || this.#run.rulings.on('restart').mode !== 'enforced') return 'proceed';
     if (this.#hasReportedStarts) return 'proceed';
@@ -91,7 +90,7 @@ export class DurabilityCheck {
     this.#hasReportedStarts = true;
     if (this.#run.hasFailedWith('no-restart')) return 'failed';
     // The judge has other excuses too, such as an old version's refusal of a newer format.
-    for (const { node } of failed) injector.corrupted.add(node);
+    for (const { node } of failed) injector.exempt.add(node);
     return 'proceed';
   }
 
@@ -102,7 +101,7 @@ export class DurabilityCheck {
   checkReads(since: Instant, isReady: boolean, done: () => void): void {
     const { test, injector, world, operations, journal } = this.#run;
     const isExcused =
-      injector.corrupted.size + this.#recovering('unstarted').length > 0 ||
+      injector.exempt.size + this.#recovering('unstarted').length > 0 ||
       (!isReady && test.plan.nodes.some((node) => this.#mayStayDown(node)));
     if (isExcused || !this.#mustServe) return done();
     const unread = findUnreadKeys(operationsIn(journal.events), since);
@@ -156,7 +155,7 @@ export class DurabilityCheck {
 
   #mayStayDown(node: string): boolean {
     const { test } = this.#run;
-    const why = whyMayStayDown(test, this.#run.rulings.aftermath.faults, node);
+    const why = whyMayStayDown(test, this.#run.rulings.facts.faults, node);
     return why !== null && !failsOnDown(test, why);
   }
 

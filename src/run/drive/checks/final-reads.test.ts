@@ -84,7 +84,7 @@ it('the leader of a program serves the final reads that only followers were aske
   const reads = base.plan.nodes.map((node) => ({ node, call: { f: 'read', key: `at ${node}`, value: null } }));
   const test: Test = {
     ...base,
-    plan: { ...base.plan, recoveryTime: within },
+    plan: { ...base.plan, stallTime: within },
     workload: { ...base.workload, mayFailOften: true, final: () => readAt(reads) },
   };
   const journal = new Journal(null);

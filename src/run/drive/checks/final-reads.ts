@@ -11,7 +11,7 @@ import { type Cancel, type Duration, inSeconds, milliseconds, seconds } from '..
 import type { World } from '../../../environments/environment.ts';
 import { readAt } from '../../../generators/final-reads.ts';
 import type { Call } from '../../../protocol/client.ts';
-import { finalReadId } from '../../judge/coverage/coverage.ts';
+import { finalReadId } from '../../facts/final-read-ids.ts';
 import { finalReadsBound, maxQuietPointTime } from '../../plan/convergence-wait.ts';
 import type { Test } from '../../plan/plan.ts';
 import type { Ruling } from '../../plan/recovery-policy.ts';
@@ -24,7 +24,7 @@ export interface FinalReadsOptions {
   readonly operations: Pick<Operations, 'final' | 'runGenerator' | 'stop' | 'keys'>;
   readonly ruling: Ruling;
   /** The nodes whose failed reads are retried on another node. Default: none. */
-  readonly corrupted?: ReadonlySet<string>;
+  readonly exempt?: ReadonlySet<string>;
   readonly done: () => void;
 }
 
@@ -132,11 +132,11 @@ export class FinalReads {
     this.#cancelPause = null;
   }
 
-  /** Returns an intact node that serves clients, if this node is corrupted. */
+  /** Returns another node that serves clients, if this node need not recover. */
   #findSubstitute(node: NodeId): NodeId | undefined {
-    const { corrupted, test } = this.#options;
-    if (corrupted?.has(node) !== true) return undefined;
-    return test.plan.nodes.find((other) => !corrupted.has(other) && test.system.servesClients?.(other) !== false);
+    const { exempt, test } = this.#options;
+    if (exempt?.has(node) !== true) return undefined;
+    return test.plan.nodes.find((other) => !exempt.has(other) && test.system.servesClients?.(other) !== false);
   }
 
   /**
@@ -148,7 +148,7 @@ export class FinalReads {
   #listRetries(): readonly FinalRead[] {
     const { plan, workload } = this.#options.test;
     const failed = [...this.#toRetry.values()];
-    if (plan.recoveryTime === undefined || workload.mayFailOften !== true || this.#retries < followerRetries)
+    if (plan.stallTime === undefined || workload.mayFailOften !== true || this.#retries < followerRetries)
       return failed;
     const idAt = (home: NodeId, { f, key, value: input }: Call): string => finalReadId(plan, { home, f, key, input });
     const reads = failed

@@ -21,7 +21,7 @@ export function listGivenClaims({ test, rulings, events }: LivenessOptions): rea
   // Shrinking may have removed the successful calls of a script.
   const hasWorked =
     test.plan.pattern.kind === 'script' || events.some(({ type, process }) => type === 'ok' && process !== 'nemesis');
-  return withRequiredProgress(test, rulings.aftermath.faults, hasWorked);
+  return withRequiredProgress(test, rulings.facts.faults, hasWorked);
 }
 
 export class GivenLiveness extends Liveness {

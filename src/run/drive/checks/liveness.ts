@@ -43,7 +43,7 @@ export interface LivenessOptions {
   readonly world: Pick<World, 'now' | 'after'>;
   readonly cluster: Pick<Cluster, 'findings' | 'store' | 'simulation' | 'virtualTime'>;
   readonly clients: Pick<Operations, 'pauseClients' | 'sendCall'>;
-  readonly rulings: Pick<Rulings, 'on' | 'aftermath'>;
+  readonly rulings: Pick<Rulings, 'on' | 'facts'>;
   /** The history before the phase. */
   readonly events: readonly HistoryEvent[];
   readonly mark: (mark: Mark) => void;
@@ -197,7 +197,7 @@ export abstract class Liveness {
    */
   state(interrupted: boolean): LivenessState {
     const { test, world, injector, cluster, mark } = this.options;
-    const isBrief = test.plan.fullRecoveryTime !== undefined;
+    const isBrief = test.plan.fullStallTime !== undefined;
     const late = world.now() >= this.#deadline || (isBrief && this.hasFailed);
     if (this.#settledAt === null) return late ? 'stuck' : 'running';
     if (injector.unhealed > 0) {

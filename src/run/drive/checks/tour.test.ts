@@ -80,7 +80,7 @@ class FakeStore {
     const test = {
       ...base,
       system: { ...base.system, kind: 'store', anyMajorityServes: true, peek: () => {}, ...system },
-      plan: { ...base.plan, nemeses: ['partition'], recoveryTime: seconds(60), ...plan },
+      plan: { ...base.plan, nemeses: ['partition'], stallTime: seconds(60), ...plan },
     } as Test;
     const { nodes } = test.plan;
     const record = (one: Mark): void => {
@@ -211,7 +211,7 @@ describe('a run has a tour', () => {
 describe('a run has no tour', () => {
   it.each<[string, Given]>([
     ['the system is not a store', { system: { kind: 'program' } }],
-    ['there is no recovery time', { plan: { recoveryTime: undefined } }],
+    ['there is no recovery time', { plan: { stallTime: undefined } }],
     ['two nodes have no majority without their leader', { plan: { nodes: nodeNames(2) } }],
     ['the selected nemeses never isolate the leader', { plan: { nemeses: ['kill', 'partition:ring'] } }],
     ['the store declares a leadership other than a single leader', { system: { leadership: 'none' } }],

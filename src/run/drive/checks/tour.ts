@@ -89,7 +89,7 @@ export class Tour {
 
   /** `first` is the ordinary round of the liveness phase. Returns null if the run has no tour. */
   static create(options: TourOptions, first: Liveness): Tour | null {
-    return whyNoTour(options.test, options.rulings.aftermath) === null ? new Tour(options, first) : null;
+    return whyNoTour(options.test, options.rulings.facts) === null ? new Tour(options, first) : null;
   }
 
   private constructor(options: TourOptions, first: Liveness) {

@@ -18,7 +18,7 @@ export class ConvergePhase extends RunPhase {
     if (interrupted) return this.go.end();
     if (ruling.mode === 'skipped') return this.go.next();
     this.run.enter('converge', agreementLimit(test, keys.length));
-    const nodes = honestNodes(test).filter((node) => !injector.corrupted.has(node));
+    const nodes = honestNodes(test).filter((node) => !injector.exempt.has(node));
     const kept = keepsKeys(test) ? findKeptKeys(operationsIn(journal.events)) : [];
     this.#check = new ConvergenceCheck({ test, nodes, keys, kept, world, faults, ruling, mark, done: this.go.next });
     this.run.convergenceWait = ruling.within ?? null;

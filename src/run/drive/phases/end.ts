@@ -45,10 +45,10 @@ export function recordEnd(run: RunState, { signal, remarks = [] }: DriveOptions)
   if (journal.failure !== null) run.observe({ kind: 'unsaved-history', error: journal.failure });
 }
 
-/** Lists the calls of `afterRestart` that the run gave up on: they missed the deadline, or their node is corrupted. */
+/** Lists the calls of `afterRestart` that the run gave up on: they missed the deadline, or their node need not recover. */
 const listAbandonedRestarts = ({ cluster, injector, recovery }: RunState): readonly Observation[] =>
   ofKind(cluster.store?.recoveringNodes() ?? [], 'pending-restart').filter(
-    ({ node }) => recovery?.hasLateRestart === true || injector.corrupted.has(node),
+    ({ node }) => recovery?.hasLateRestart === true || injector.exempt.has(node),
   );
 
 function checkTarget({ test, journal }: RunState, roles: readonly RoleChange[]): { readonly missedTarget?: true } {

@@ -18,7 +18,7 @@ export class FinalPhase extends RunPhase {
     if (scriptIn(test.plan)?.ending.kind === 'stop') return this.go.end();
     const ruling = this.run.rulings.on('final-reads');
     const done = (): void => this.#checkDurability();
-    this.#reads = new FinalReads({ test, world, operations, ruling, corrupted: injector.corrupted, done });
+    this.#reads = new FinalReads({ test, world, operations, ruling, exempt: injector.exempt, done });
     const timeLeft = recovery?.hasRecovered === true ? recoveryLimit - recovery.downFor : 0;
     const bound = finalReadsBound(test);
     this.run.enter('final', Math.max(this.#reads.limit, timeLeft) as Duration, bound === undefined ? {} : { bound });

@@ -39,7 +39,7 @@ export class HealPhase extends RunPhase {
     // End the run if a program or a store has failed with a stall, because waiting again for its recovery would waste CPU time.
     const isOver =
       scriptIn(test.plan)?.ending.kind === 'stop' ||
-      (test.plan.recoveryTime !== undefined && this.run.hasFailedWith('liveness'));
+      (test.plan.stallTime !== undefined && this.run.hasFailedWith('liveness'));
     const unstarted = ofKind(cluster.store?.recoveringNodes() ?? [], 'unstarted');
     if (isOver && !unstarted.some(({ exits }) => exits > 0)) this.go.end();
     else this.go.next();

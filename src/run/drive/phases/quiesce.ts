@@ -35,7 +35,7 @@ export class QuiescePhase extends RunPhase {
     const { test, watches, injector, interrupted, isLate } = this.run;
     if (interrupted) return this.go.end();
     if (this.#awaitsStart(isLate) || this.#awaitsRestart(isLate)) return;
-    const state = watches.leaders.atRest(test, injector.corrupted);
+    const state = watches.leaders.atRest(test, injector.exempt);
     this.#recovery.hasRecovered = state.ready;
     if (!state.ready && !isLate) return;
     if (!state.ready) this.#reportUnready(state);
@@ -64,7 +64,7 @@ export class QuiescePhase extends RunPhase {
 
   #awaitsRestart(isLate: boolean): boolean {
     const pending = ofKind(this.run.cluster.store?.recoveringNodes() ?? [], 'pending-restart');
-    const isPending = pending.some(({ node }) => !this.run.injector.corrupted.has(node));
+    const isPending = pending.some(({ node }) => !this.run.injector.exempt.has(node));
     this.#recovery.hasLateRestart = isPending && isLate;
     return isPending && !isLate;
   }

@@ -15,7 +15,7 @@ export class SetupPhase extends RunPhase {
   advance(): void {
     const { test, watches, injector, interrupted, isLate } = this.run;
     if (interrupted) return this.go.end();
-    const state = watches.leaders.atRest(test, injector.corrupted);
+    const state = watches.leaders.atRest(test, injector.exempt);
     if (!state.ready && !isLate) return;
     // If the leader may be a node that is not polled, the operations will show whether the store serves.
     if (!state.ready && state.possibleLeaders === undefined) {

@@ -46,7 +46,7 @@ export class WritePhase extends RunPhase {
   #finish(): void {
     const { run } = this;
     if (this.#writes === 0) {
-      const isExcused = run.rulings.aftermath.faults.some(failsDiskCalls);
+      const isExcused = run.rulings.facts.faults.some(failsDiskCalls);
       run.observe(
         isExcused
           ? { kind: 'skipped-second-recovery', why: 'no write succeeded after a disk error' }

@@ -126,11 +126,11 @@ export class LeaderWatch {
    * - Without terms, at most one node may lead. A leader is required if the cluster has had a leader before.
    * - Each replication group is checked separately, and needs a leader unless it is in `leaderless`.
    *
-   * A `corrupted` node is ignored unless it is a leader.
+   * An `exempt` node need not recover, and is ignored unless it is a leader.
    */
-  ready(corrupted?: ReadonlySet<string>): Readiness {
+  ready(exempt?: ReadonlySet<string>): Readiness {
     const leaders = new Set([...this.#inspections].flatMap(([node, seen]) => (isLeading(seen) ? [node] : [])));
-    const nodes = this.#nodes.filter((node) => corrupted?.has(node) !== true || leaders.has(node));
+    const nodes = this.#nodes.filter((node) => exempt?.has(node) !== true || leaders.has(node));
     const responded = this.#haveResponded(nodes);
     if (!responded.ready) return responded;
     const inspections = new Map(nodes.map((node) => [node, this.#inspections.get(node) as Inspection]));
@@ -150,9 +150,9 @@ export class LeaderWatch {
    * check. Otherwise, a cluster with Byzantine nodes is ready once the honest nodes respond, because the leader may be
    * Byzantine.
    */
-  atRest(test: Pick<Test, 'system' | 'plan'>, corrupted?: ReadonlySet<string>): Readiness {
+  atRest(test: Pick<Test, 'system' | 'plan'>, exempt?: ReadonlySet<string>): Readiness {
     const options = optionsWithByzantine(test);
-    if (test.system.atRest === undefined && options.byzantine === undefined) return this.ready(corrupted);
+    if (test.system.atRest === undefined && options.byzantine === undefined) return this.ready(exempt);
     const honest = this.#nodes.filter((node) => options.byzantine?.includes(node) !== true);
     const responded = this.#haveResponded(honest);
     if (!responded.ready) return responded;

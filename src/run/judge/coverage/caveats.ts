@@ -5,7 +5,7 @@
  */
 import { type Operation, type Value, effectsOf } from 'knossos-ts';
 import { findFirstIndex } from '../../../core/binary-search.ts';
-import { hasCrashed, summarizeExit } from '../../../core/observed/exits.ts';
+import { isMemoryError, summarizeExit } from '../../../core/observed/exits.ts';
 import { groupBy } from '../../../core/group-by.ts';
 import type { NodeId } from '../../../core/ids.ts';
 import { ofKind } from '../../../core/observed/observations.ts';
@@ -61,7 +61,7 @@ export function describePass(test: Test, run: Run): Pick<RunReport, 'settings' |
       begin.fault.kind !== 'packets' && effects.some((one) => one.kind === 'crashed' && one.text === undefined),
   );
   const observed = ofKind(observationsIn(run.marks), 'exit').find(
-    ({ exit }) => exit.circumstances.includes('disk-error') && hasCrashed(exit),
+    ({ exit }) => exit.circumstances.includes('disk-error') && isMemoryError(exit),
   );
   const evidence = crash?.healed.text ?? (observed && `${observed.node} ${summarizeExit(observed.exit)}`);
   const caveats: readonly Caveat[] =

@@ -21,7 +21,7 @@ function account(
   const test = {
     ...base,
     system: { ...base.system, kind: 'store', peek: () => {}, ...declared },
-    plan: { ...base.plan, recoveryTime: environment === 'sim' ? 1e9 : undefined, environment },
+    plan: { ...base.plan, stallTime: environment === 'sim' ? 1e9 : undefined, environment },
   } as unknown as Test;
   const marks = [
     { mark: 'phase', phase: 'liveness' } as const,

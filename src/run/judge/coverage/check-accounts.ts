@@ -6,7 +6,7 @@ import type { CheckAccount, CheckName, Exemption } from '../../../report/checks.
 import type { Test } from '../../plan/plan.ts';
 import { type MarkEvent, observationsIn, sinceLastResume } from '../../history/marks.ts';
 import { type FinalReadsInput, tallyFinalReads } from './coverage.ts';
-import { readAftermath } from '../../facts/aftermath.ts';
+import { readRecoveryFacts } from '../../facts/recovery-facts.ts';
 import { servingNodes } from '../../facts/recording.ts';
 import { type Ruling, declares, ruleOn } from '../../plan/recovery-policy.ts';
 import { type InjectedRun, listUnreturned } from './fault-coverage.ts';
@@ -57,16 +57,16 @@ export function accountForChecks(
   const members = plan.nodes.filter((node) => !listUnreturned(run.faults).includes(node));
   const hasLiveness = run.marks.some(({ mark }) => mark.mark === 'phase' && mark.phase === 'liveness');
   // A workload with rounds checks at each quiet point that the nodes serve and agree.
-  if (test.workload.hasRounds === true && plan.recoveryTime === undefined)
+  if (test.workload.hasRounds === true && plan.stallTime === undefined)
     return accountForFinalReads(finalReads, observations);
   const accounts: readonly CheckAccount[] = [
-    ...(plan.recoveryTime !== undefined && !hasLiveness ? [{ name: 'progress', skipped: 'progress' } as const] : []),
+    ...(plan.stallTime !== undefined && !hasLiveness ? [{ name: 'progress', skipped: 'progress' } as const] : []),
     ...(declares(test, 'anyMajorityServes') ? [accountForTour(observations)] : []),
     ...(declares(test, 'converges') ? [accountForConvergence(members, run.marks, observations)] : []),
   ];
   const explain = ({ name, skipped, ...rest }: CheckAccount): CheckAccount => {
     const because = explainChecks(test, run)(name);
-    if (plan.recoveryTime === undefined) return { name, skipped: 'options', because };
+    if (plan.stallTime === undefined) return { name, skipped: 'options', because };
     return skipped === undefined ? { name, ...rest } : { name, skipped, because };
   };
   return [...accountForFinalReads(finalReads, observations), ...accounts.map(explain)];
@@ -85,7 +85,7 @@ function explainChecks(
     const isRealTime = !traitsOf(test.plan.environment).hasVirtualTime;
     const hasFindings = marks.some(({ mark }) => mark.mark === 'finding' && mark.node !== '');
     const state = { isRealTime, hasFindings, hasNodeDown, hasPendingRestart: false, keys: 0, usualRecovery: 0 };
-    return ruleOn(check, test, readAftermath(test, marks, state));
+    return ruleOn(check, test, readRecoveryFacts(test, marks, state));
   };
   return (check) =>
     (recorded.find((one) => one.check === check) ?? ruleNow(check)).why ?? (hasNodeDown ? 'node-down' : 'unreached');

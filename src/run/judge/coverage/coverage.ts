@@ -4,7 +4,7 @@
  */
 import { type HistoryEvent, type Operation, type Value, operationsByKey, effectsOf } from 'knossos-ts';
 import { formatCount, joinNames } from '../../../core/format.ts';
-import { noKey, processId } from '../../../core/ids.ts';
+import { processId } from '../../../core/ids.ts';
 import { inSeconds } from '../../../core/time.ts';
 import { type Advice, runLonger, toAdvice } from '../../../report/reasons.ts';
 import { homeOf } from '../../../generators/interpreter.ts';
@@ -18,6 +18,7 @@ import { overlapsAnyFault } from '../../facts/fault-log.ts';
 import { quoteCommonError } from '../../facts/operation-errors.ts';
 import { GroupHistory } from '../../facts/group-history.ts';
 import { deadlinesOf } from '../../../protocol/store-timing.ts';
+import { finalReadId } from '../../facts/final-read-ids.ts';
 
 export interface CoverageInput extends FaultCoverageInput {
   /** The history. It provides the errors of `operations`. */
@@ -452,34 +453,6 @@ function tallyOperations({
     if (output !== 0) tally.aboveZero++;
   }
   return (f) => functions.get(f) ?? emptyTally();
-}
-
-type Clients = Pick<RunPlan, 'nodes' | 'concurrency'>;
-
-/**
- * Whether a retry of `f` is guaranteed to have the same home node. An indeterminate outcome can move a client to
- * another node. That cannot happen in two cases:
- * - The number of clients is a multiple of the number of nodes.
- * - `f` is a plain read, which is never indeterminate.
- */
-const isPinned = ({ nodes, concurrency }: Clients, f: string): boolean =>
-  concurrency % nodes.length === 0 || isPlainRead(f);
-
-/** Whether `f` is always read-only. False for transactions, which may contain writes. */
-export function isPlainRead(f: string): boolean {
-  const { target, readOnly } = effectsOf({ f, key: null, type: 'info', input: null, output: null });
-  return readOnly && target !== 'transaction';
-}
-
-/**
- * Returns an id that is the same for all attempts of a planned final read. A transaction is identified by `input`,
- * which holds its keys.
- */
-export function finalReadId(
-  clients: Clients,
-  { home, f, key, input }: { readonly home: string; readonly f: string; readonly key: Value; readonly input: Value },
-): string {
-  return JSON.stringify([isPinned(clients, f) ? home : null, f, key === null || key === noKey ? input : key]);
 }
 
 export type FinalReadsInput = Pick<

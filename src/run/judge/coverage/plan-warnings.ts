@@ -60,7 +60,7 @@ function checkClaims(test: Test, { workloads }: Catalogue): string | null {
 function checkLiveness(test: Test): string | null {
   const { plan, system, workload } = test;
   // With a recovery time, the phase needs no claim, and requires only the functions that the clients have called.
-  if (!plan.liveness || plan.recoveryTime !== undefined) return null;
+  if (!plan.liveness || plan.stallTime !== undefined) return null;
   if (!workload.functions(plan.workloadOptions).some((f) => liveFunctions(test).includes(f)))
     return `No claim of ${system.name} guarantees progress with this workload and these options, so the run cannot pass. Remove --liveness.`;
   if (workload.readOption === undefined || plan.workloadOptions[workload.readOption] !== 0) return null;

@@ -64,7 +64,7 @@ export function findCoverage(
     const served = mayPass && hasStalled ? [finalReadsServed(finalReads)] : [];
     return [...checkScriptCoverage(script, operations, required, end, events), ...served, ...fix];
   }
-  const probing = ['final', 'resume', ...(plan.recoveryTime === undefined ? [] : ['liveness'])];
+  const probing = ['final', 'resume', ...(plan.stallTime === undefined ? [] : ['liveness'])];
   const common = checkCoverage({
     ...injected,
     ...finalReads,

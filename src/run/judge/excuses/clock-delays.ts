@@ -10,7 +10,7 @@ import { describeObservation } from '../../../core/observed/observation-text.ts'
 import { type ControlOutcome, type ObservationOf, ofKind } from '../../../core/observed/observations.ts';
 import { formatElapsed, formatTime } from '../../../core/time-format.ts';
 import { capabilitiesOf } from '../../../protocol/system-capabilities.ts';
-import type { Evidence } from '../../../report/notices.ts';
+import type { NoticeFacts } from '../../../report/notices.ts';
 import type { RunReport } from '../../../report/run-report.ts';
 import { type LoggedFault, faultLog } from '../../facts/fault-log.ts';
 import { firstLine } from '../../facts/findings.ts';
@@ -77,7 +77,7 @@ export interface ClockDelays extends Failures {
   /** The outcome of the control run. Set only if a failure was excused. */
   readonly control?: ControlOutcome;
   /** The excused failures, for the table of notices. */
-  readonly evidence?: Pick<Evidence, 'clockDelays' | 'hasJudgedReplicas'>;
+  readonly evidence?: Pick<NoticeFacts, 'clockDelays' | 'hasJudgedReplicas'>;
   /** What the clocks did, if the failure counts. */
   readonly notes: readonly string[];
 }

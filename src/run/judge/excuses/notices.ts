@@ -6,7 +6,7 @@ import type { NodeWarning } from '../../../core/observed/node-warnings.ts';
 import { describeObservation } from '../../../core/observed/observation-text.ts';
 import { type Observation, ofKind } from '../../../core/observed/observations.ts';
 import {
-  type Evidence,
+  type NoticeFacts,
   type Excuse,
   type Notice,
   adviseOn,
@@ -29,8 +29,8 @@ export function gatherEvidence(
     down,
     untolerated,
     assertions,
-  }: Pick<Evidence, 'down' | 'untolerated' | 'assertions'> & { readonly exits: readonly Observation[] },
-): Evidence {
+  }: Pick<NoticeFacts, 'down' | 'untolerated' | 'assertions'> & { readonly exits: readonly Observation[] },
+): NoticeFacts {
   const observations = observationsIn(marks);
   const allExits = ofKind(observations, 'exit');
   // A node whose data need not survive its earlier crashes may have lost its term too. Its own exit counts as a kill.
@@ -67,7 +67,7 @@ const isFailedOn = ({ plan }: Test, { kind }: Notice): boolean =>
   plan.failOn?.some((name) => name === noticeKinds[kind].failOn) === true;
 
 /** Returns the findings that `--fail-on` makes of notices. */
-export const failOnNotices = (test: Test, evidence: Evidence): readonly FindingReport[] =>
+export const failOnNotices = (test: Test, evidence: NoticeFacts): readonly FindingReport[] =>
   findNotices(evidence)
     .filter((notice) => isFailedOn(test, notice))
     .map(({ kind, node = '', at = 0, text }) => ({ kind: kind === 'crash' ? 'exit' : kind, node, at, text }));
@@ -78,7 +78,7 @@ const maxShown = 3;
 /** Turns the notices that did not fail the run into notes and fields of its report. */
 export function discloseNotices(
   test: Test,
-  evidence: Evidence,
+  evidence: NoticeFacts,
 ): Pick<RunReport, 'excuses' | 'caveats'> & { readonly notes: readonly string[] } {
   const notices = findNotices(evidence).filter((notice) => !isFailedOn(test, notice));
   const groups = [...groupBy(notices, ({ kind, rule }) => `${kind} ${rule}`).values()];

@@ -178,9 +178,10 @@ function judgeClockDelay(
   gaps: readonly VerdictReason[],
   notes: readonly VerdictReason[],
 ): Verdict {
-  // Only the unsaved control run has the failure. This run is undecided instead of inconclusive, so that a batch names it.
+  // Only the unsaved control run has the failure. This run is `unknown` instead of inconclusive, because a batch
+  // tolerates a few inconclusive runs, but cannot pass if any run is `unknown`.
   if (clockControl === 'failed') {
-    const headline = `Undecided: ${midSentence(subject)} failed in a control run without clock faults. To save such a failure, search without the nemesis clock.`;
+    const headline = `Undecided: ${midSentence(subject)} failed in a control run without clock faults. To save such a failure, search without the clock nemesis.`;
     return { kind: 'unknown', exitCode: 2, headline, reasons: notes };
   }
   const delay = 'did not recover in time after a clock fault';

@@ -32,7 +32,7 @@ import {
 import type { LoggedFault } from '../../facts/fault-log.ts';
 import type { Note } from './outcome.ts';
 import {
-  type Ending,
+  type Completeness,
   type Recording,
   countLeaderChanges,
   missedDeadlines,
@@ -67,7 +67,7 @@ const readRemark = ({ mark }: MarkEvent): readonly string[] =>
 export function collectNotes(
   { test, torn, imported }: Recording,
   injected: FaultCoverageInput,
-  { finalFrom, refusal }: Ending,
+  { finalFrom, refusal }: Completeness,
 ): readonly Note[] {
   const { operations, marks, faults } = injected;
   const { system, workload, plan } = test;

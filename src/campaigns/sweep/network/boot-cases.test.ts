@@ -5,7 +5,7 @@ import type { SeenSite } from '../../../core/observed/messages.ts';
 import { planTest } from '../../run-test.ts';
 import { type ServiceOptions, commit, fakeSetup, nameCase, select, site } from '../testing/fake-service.ts';
 import { planStages } from '../stages.ts';
-import { type Moment, type Occurrence, type PackedCase, isPackedCase, planPackedCases } from './packed-cases.ts';
+import { type Moment, type Occurrence, type BootCase, isBootCase, planBootCases } from './boot-cases.ts';
 
 const n1 = nodeId('n1');
 
@@ -20,8 +20,8 @@ const request = (id: string, more: Partial<SeenSite> = {}) =>
   site(id, { from: 'api', to: 'db', reply: undefined, ...more });
 
 /** The listing has taken 100 s for 20 rounds. */
-function plan(occurrences: readonly Occurrence[], service?: ServiceOptions): readonly PackedCase[] {
-  return planPackedCases({ test: planTest(fakeSetup(service), 1), occurrences, seconds: 100, rounds: 20 });
+function plan(occurrences: readonly Occurrence[], service?: ServiceOptions): readonly BootCase[] {
+  return planBootCases({ test: planTest(fakeSetup(service), 1), occurrences, seconds: 100, rounds: 20 });
 }
 
 describe('the faults of a site', () => {
@@ -124,7 +124,7 @@ it('plans a case with all former ids of its site, and ends with a reset of all c
       },
     ]
   `);
-  expect([...cases, { stage: 2 }].map(isPackedCase)).toEqual([true, true, false]);
+  expect([...cases, { stage: 2 }].map(isBootCase)).toEqual([true, true, false]);
 });
 
 it('starts with two cases without a fault for each idempotent function', () => {

@@ -2,17 +2,17 @@
 import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
 import { type MarkEvent, withoutFalseLeaders } from '../history/marks.ts';
 import { type Test, scriptIn } from '../plan/plan.ts';
-import type { Aftermath } from '../plan/recovery-policy.ts';
+import type { RecoveryFacts } from '../plan/recovery-policy.ts';
 import { type LoggedFault, faultLog, listLastingFaults } from './fault-log.ts';
 import { countLeaderChanges } from './recording.ts';
 
 /** The facts that no mark records at the time of a ruling. */
 export type ClusterState = Pick<
-  Aftermath,
+  RecoveryFacts,
   'isRealTime' | 'hasFindings' | 'hasNodeDown' | 'hasPendingRestart' | 'keys' | 'usualRecovery'
 >;
 
-export function readAftermath(test: Test, marks: readonly MarkEvent[], state: ClusterState): Aftermath {
+export function readRecoveryFacts(test: Test, marks: readonly MarkEvent[], state: ClusterState): RecoveryFacts {
   const faults = faultLog(marks);
   const ending = scriptIn(test.plan)?.ending;
   const hadLiveness = marks.some(({ mark }) => mark.mark === 'phase' && mark.phase === 'liveness');
@@ -33,7 +33,7 @@ function isProblem(mark: MarkEvent['mark']): boolean {
   return mark.mark === 'unconverged' ? mark.bound !== null : mark.mark === 'finding' || mark.mark === 'note';
 }
 
-function classifyUnhealed({ system }: Test, faults: readonly LoggedFault[]): Aftermath['unhealed'] {
+function classifyUnhealed({ system }: Test, faults: readonly LoggedFault[]): RecoveryFacts['unhealed'] {
   const unhealed = faults.filter(({ healed }) => !healed.held);
   if (unhealed.some(({ begin, endedAt }) => begin.fault.kind !== 'membership' || endedAt === null)) return 'other';
   // A store may refuse a change of its members. The checks then leave out the node instead.

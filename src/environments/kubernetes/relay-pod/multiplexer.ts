@@ -1,12 +1,11 @@
 /**
- * Carries many byte streams over one pair of pipes. The relay gets the text of `multiplex` as its program. That
- * function must therefore use nothing outside itself.
+ * Carries many byte streams over one pair of pipes. harness has one end, and the relay's pod the other.
  *
  * `node:http2` has streams and flow control too, but does not suit a fault test. Its server closes the whole session
  * after a burst of about 1,000 stream resets, as a defense against the Rapid Reset attack (CVE-2023-44487). It also
  * reports the end of the pipes as a normal end of every stream, as if the store had closed the connection.
  */
-import type { Duplex, Readable, Writable } from 'node:stream';
+import { Duplex, type Readable, type Writable } from 'node:stream';
 
 export interface Multiplexer {
   /** Asks the other end for a stream. It emits `connect` once the other end has accepted, or else an error. */
@@ -23,13 +22,16 @@ export interface Responder {
   onHeartbeat(): void;
 }
 
+const types = { open: 0, accept: 1, data: 2, acknowledge: 3, end: 4, reset: 5, ping: 6, pong: 7 };
+const headerBytes = 9;
+const windowBytes = 256 * 1024;
+const acknowledgedBytes = 64 * 1024;
+
 /**
  * A frame has a stream id (4 bytes), a type (1), a length (4) and a payload. A sender waits while a window of its data
  * is unacknowledged, so a slow reader holds up only its own stream.
  */
-export function multiplex(Stream: typeof Duplex, from: Readable, to: Writable, responder?: Responder): Multiplexer {
-  const types = { open: 0, accept: 1, data: 2, acknowledge: 3, end: 4, reset: 5, ping: 6, pong: 7 };
-  const [headerBytes, windowBytes, acknowledgedBytes] = [9, 256 * 1024, 64 * 1024];
+export function multiplex(from: Readable, to: Writable, responder?: Responder): Multiplexer {
   const streams = new Map<number, { readonly stream: Duplex; receive(type: number, payload: Buffer): void }>();
   const send = (id: number, type: number, content: Buffer | string = ''): void => {
     const [header, payload] = [Buffer.alloc(headerBytes), Buffer.from(content)];
@@ -44,7 +46,7 @@ export function multiplex(Stream: typeof Duplex, from: Readable, to: Writable, r
       send(id, types.acknowledge, String(received));
       received = 0;
     };
-    const stream = new Stream({
+    const stream = new Duplex({
       read: acknowledge,
       write(chunk: Buffer, _encoding, done) {
         send(id, types.data, chunk);

@@ -1,5 +1,5 @@
 /**
- * Plans the cases of the first stage of a network sweep. These cases are packed: many of them run one after another in
+ * Plans the cases of the first stage of a network sweep. These cases share boots: many of them run one after another in
  * one boot of the system, because a boot of a real application costs far more than a case.
  */
 import { UsageError } from '../../../core/errors.ts';
@@ -35,7 +35,7 @@ export interface Occurrence {
   readonly message: SentMessage;
 }
 
-export interface PackedCase extends MessageTarget {
+export interface BootCase extends MessageTarget {
   readonly stage: 1;
   /** The case's position in the whole sweep, before the cases are divided among shards. */
   readonly order?: number;
@@ -50,7 +50,7 @@ export interface PackedCase extends MessageTarget {
   readonly repeats?: { readonly f: string; readonly when: PlannedRepeat };
 }
 
-export const isPackedCase = (one: object): one is PackedCase => 'moments' in one;
+export const isBootCase = (one: object): one is BootCase => 'moments' in one;
 
 /** Whether the message's receiver is a node. The test's clients and the other services cannot be killed. */
 export const hasNodeAsReceiver = ({ to, link }: SentMessage): boolean => to === link?.[1];
@@ -64,14 +64,14 @@ interface Listed {
 }
 
 /** Returns the cases, ordered from most to least likely to expose a bug. */
-export function planPackedCases({ test, occurrences, ...listed }: Listed): readonly PackedCase[] {
+export function planBootCases({ test, occurrences, ...listed }: Listed): readonly BootCase[] {
   if (occurrences.length === 0)
     throw new UsageError('The nodes sent no message over TCP, so there is nothing to sweep.');
   const mayKill = survivalOf(test) !== 'nothing';
   const seconds = { boot: listed.seconds, round: listed.seconds / (listed.rounds + roundsPerBoot) };
   const common = { stage: 1, formerIds: [], moments: [], isDurable: false, seconds: 2 * seconds.round } as const;
   const named = assignUnreadSites(occurrences, ({ moment }) => moment === 'steady' || moment === 'idle');
-  const atSites = [...groupBy(named, ({ site }) => site.id).values()].flatMap((all): readonly PackedCase[] => {
+  const atSites = [...groupBy(named, ({ site }) => site.id).values()].flatMap((all): readonly BootCase[] => {
     const durable = all.filter(({ site }) => site.role === 'durable');
     const targets = durable.length > 0 ? durable : all;
     const later = [...new Set(targets.flatMap(({ moment }) => (moment === 'first' ? [] : moment)))];
@@ -90,7 +90,7 @@ export function planPackedCases({ test, occurrences, ...listed }: Listed): reado
       seconds: common.seconds + seconds.boot * (later.length === 0 ? bootsPerCase.first : bootsPerCase[effect]),
     }));
   });
-  const repeats = listRepeats(test).map((one): PackedCase => {
+  const repeats = listRepeats(test).map((one): BootCase => {
     const site = toRepeatSite(one);
     return { ...common, siteId: site.id, problem: { type: 'message', site, effect: 'none' }, repeats: one };
   });
@@ -109,14 +109,14 @@ const bootsPerCase = { first: 0.3, kill: 0.15, hold: 0.1, reset: 0.005, gateway:
 const roundsPerBoot = 30;
 
 /** Ranks a case; lower ranks run first. Losing the reply to a durable write exposes most known bugs, so it is first. */
-function rank({ problem: { site, effect }, moments, isDurable }: PackedCase): number {
+function rank({ problem: { site, effect }, moments, isDurable }: BootCase): number {
   const byEffect = { none: 0, reset: site.reply === undefined ? 2 : 0, kill: 1, hold: 3, gateway: 4 };
   return (
     byEffect[effect] + (site.reply === 'empty' ? 2.5 : 0) + (isDurable ? 0 : 10) + (moments.includes('steady') ? 0 : 20)
   );
 }
 
-type Repeats = NonNullable<PackedCase['repeats']>;
+type Repeats = NonNullable<BootCase['repeats']>;
 
 const listRepeats = ({ system, workload, plan }: Test): readonly Repeats[] =>
   workload

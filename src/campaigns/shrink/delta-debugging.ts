@@ -1,0 +1,62 @@
+/**
+ * Delta debugging (Zeller and Hildebrandt, "Simplifying and Isolating Failure-Inducing Input", TSE 2002):
+ * removes ever smaller chunks of a list, and keeps each removal that still fails. It knows nothing about the parts of a run.
+ */
+import type { Candidate } from '../trials/edits.ts';
+import type { Search } from './search.ts';
+
+/** A list of parts that can be removed from a candidate. */
+export interface Parts<Part> {
+  readonly list: (candidate: Candidate) => readonly Part[];
+  readonly remove: (candidate: Candidate, parts: readonly Part[]) => Candidate | null;
+}
+
+/**
+ * Removes ever smaller chunks, starting with the whole list. Stops when the list would split into more than
+ * `maxChunks`.
+ */
+export async function removeChunks<Part>(
+  search: Search,
+  parts: Parts<Part>,
+  maxChunks: number = Infinity,
+): Promise<void> {
+  const count = (): number => parts.list(search.best).length;
+  for (let size = count(); size > 0 && count() / size <= maxChunks && !search.problem.trials.isOver;) {
+    await removeEach(search, parts, size);
+    size = size === 1 ? 0 : Math.ceil(Math.min(size, count()) / 2);
+  }
+}
+
+/** Tries to remove each chunk of this size, from the last to the first. */
+export async function removeEach<Part>(search: Search, { list, remove }: Parts<Part>, size: number): Promise<void> {
+  for (let end = list(search.best).length; end > 0;) {
+    const { best } = search;
+    const all = list(best);
+    const ends = Array.from({ length: Math.ceil(end / size) }, (_, index) => end - index * size);
+    const index = await search.tryInOrder(lazily(ends, (to) => remove(best, all.slice(Math.max(0, to - size), to))));
+    end = index < 0 ? 0 : Math.min(end - (index + 1) * size, list(search.best).length);
+  }
+}
+
+/** Builds each candidate only when it is tried. */
+export function* lazily<Item>(
+  items: Iterable<Item>,
+  edit: (item: Item) => Candidate | null,
+): Iterable<Candidate | null> {
+  for (const item of items) yield edit(item);
+}
+
+/**
+ * Tries each edit that `list` returns, in order. After an edit is accepted, calls `list` for the new candidate and
+ * continues at the same index.
+ */
+export async function tryEach(
+  search: Search,
+  list: (best: Candidate) => readonly (() => Candidate | null)[],
+): Promise<void> {
+  for (let [start, left] = [0, list(search.best).length]; left > 0; left--) {
+    const index = await search.tryInOrder(lazily(list(search.best).slice(start), (edit) => edit()));
+    if (index < 0) return;
+    start += index;
+  }
+}

@@ -1,0 +1,96 @@
+/** Derives the outcome of a case from the result of its run. */
+import type { Reaction } from '../../core/observed/fault-effects.ts';
+import type { FailureSymptom } from '../../report/failure-symptom.ts';
+import { type Excuse, type FailOn, failOnChoices, listFailOn, noticeKinds } from '../../report/notices.ts';
+import { toDiskSymptom } from '../cases/case-symptom.ts';
+import { type SeedResult, isConclusive, isFailing } from '../seed-result.ts';
+import { concurrentCalls } from './network/message-target.ts';
+import { type PlannedCase, isMessageCase } from './stages.ts';
+import { type CaseOutcome, type CaseResult, isMessageResult, type CaseIdentity, isFinding } from './results.ts';
+
+/** The values of `--fail-on` that the run of each case applies. The sweep itself applies the others. */
+export const failOnInRuns: readonly FailOn[] = failOnChoices.filter((name) =>
+  listFailOn(({ isInCase }) => isInCase === undefined).includes(name),
+);
+
+const isShownBesideOutcome = ({ kind }: Excuse): boolean =>
+  kind === 'unread-assertions' || failOnInRuns.some((name) => name === noticeKinds[kind].failOn);
+
+export function toCaseResult(one: PlannedCase, result: SeedResult): CaseResult {
+  const { kind, headline, reasons, affectedCall } = result;
+  const withoutFault = one.problem.effect === 'none' ? one.problem.site.request : null;
+  const { evidence: fault = withoutFault, reaction = '', effects = [] } = affectedCall ?? {};
+  const asserted = result.excuses?.find((excuse) => excuse.kind === 'assertion');
+  const [outcome, text] = ((): readonly [CaseOutcome, string] => {
+    if (isFailing(result)) return ['failed', headline];
+    if (result.refusedToStart === true) return ['refused', result.excusedError ?? headline];
+    if (fault === null) return ['missed', reasons[0] ?? ''];
+    if (
+      !(isMessageCase(one) && one.siteId !== concurrentCalls.id ? hasCheckedClaims(result) : lacksOnlyDeletes(result))
+    )
+      return ['undecided', reasons[0] ?? headline];
+    if (asserted !== undefined) return ['crashed', asserted.text];
+    const crash = effects.find((found): found is Reaction => found.kind === 'crashed');
+    // The text of a healed disk fault does not mention a crash during the recovery.
+    if (crash !== undefined) return ['crashed', isMessageCase(one) ? reaction : (crash.text ?? reaction)];
+    return [effects.some((found) => found.kind === 'exited') ? 'exited' : 'passed', reaction];
+  })();
+  const excuses = result.excuses?.filter(isShownBesideOutcome) ?? [];
+  const own = { ...identifyCase(one), outcome, kind, fault, text, ...(excuses.length > 0 && { excuses }) };
+  if (!isFinding(own)) return own;
+  const symptoms = [...(outcome === 'failed' ? (result.symptoms ?? []) : []), toSymptom(own)];
+  if (outcome === 'crashed' && asserted?.assertionId !== undefined) {
+    const message = asserted.assertionId;
+    return { ...own, symptoms: [{ kind: 'finding', finding: 'assertion', message }, ...symptoms], identity: message };
+  }
+  if (outcome !== 'failed') return { ...own, symptoms };
+  // In version 1.0, a memory error after a fault at a message had the outcome `crashed`.
+  const wasCrash =
+    isMessageCase(one) &&
+    fault !== null &&
+    result.symptoms?.every((it) => it.kind === 'finding' && it.finding === 'exit');
+  const former = wasCrash === true && { former: toSymptom({ ...own, outcome: 'crashed' }) };
+  return {
+    ...own,
+    symptoms: symptoms.map((it) => ({ ...it, ...former })),
+    identity: result.identity,
+    ...(result.isUntested === true && { isUntested: true }),
+  };
+}
+
+function toSymptom(one: CaseResult): FailureSymptom {
+  if (!isMessageResult(one)) return toDiskSymptom(one.outcome, one);
+  const { from, to, request, reply } = one.message;
+  const site = `${from && `${from} to ${to}: `}${reply === undefined ? '' : `${reply} reply to `}${request}`;
+  return { kind: 'case', outcome: one.outcome, fault: one.effect, site };
+}
+
+export function identifyCase(one: PlannedCase): CaseIdentity {
+  const { siteId, stage } = one;
+  const order = 'order' in one && { order: one.order };
+  if (isMessageCase(one)) {
+    const { problem, isOfWrite } = one;
+    return { siteId, message: problem.site, effect: problem.effect, stage, ...order, ...(isOfWrite && { isOfWrite }) };
+  }
+  const { site, effect, persists, failsRetry, atStart } = one.problem;
+  const { call, file, functions } = site;
+  const options = {
+    effect,
+    ...(persists && { persists }),
+    ...(failsRetry && { failsRetry }),
+    ...(atStart && { atStart }),
+  };
+  return { siteId, site: { call, file, functions }, ...options, scope: one.scope, stage };
+}
+
+/**
+ * Whether a network case was checked well enough to count. A case is short, so it need not have a successful call of
+ * every client function; the baseline has already shown that each one works.
+ */
+export const hasCheckedClaims = ({ kind, undecidable, coverage, cause }: SeedResult): boolean =>
+  kind === 'valid' ||
+  (cause?.kind === 'coverage' && undecidable.length === 0 && coverage.every(({ met, f }) => met || f !== undefined));
+
+/** Whether a case is conclusive, except that it may be too short for one of the rare deletes to succeed. */
+const lacksOnlyDeletes = (result: SeedResult): boolean =>
+  isConclusive(result) || (hasCheckedClaims(result) && result.coverage.every(({ met, f }) => met || f === 'delete'));
