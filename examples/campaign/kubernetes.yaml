@@ -54,6 +54,7 @@ spec:
               env:
                 - { name: FLAGS, value: --compose compose.yaml --client ./client.mjs --for 1h --jobs 2 }
                 - { name: SHARDS, value: '10' }
+                - { name: MERGE_WAIT_SECONDS, value: '7200' }
                 - { name: KEEP_DAYS, value: '14' }
                 - { name: HARNESS_EXPORT, value: store.tar }
                 - { name: XDG_CACHE_HOME, value: /tmp/cache }
@@ -66,12 +67,16 @@ spec:
                 - |
                   night=/results/nights/$JOB_NAME-${JOB_UID%%-*}
                   shard=$((JOB_COMPLETION_INDEX + 1))
+                  if [ "$shard" = 1 ] && [ -d /results/nights ]; then
+                    find /results/nights -mindepth 1 -maxdepth 1 -mtime "+$KEEP_DAYS" -exec rm -rf {} +
+                  fi
                   mkdir -p "$night/done"
+                  [ "$shard" != 1 ] || ln -sfn "${night#/results/}" /results/latest
                   # Only the first pod can create this link, so a pod that starts after midnight gets the same seed.
                   ln -s "$(date -u +%Y%m%d)000000" "$night/seed" 2>/dev/null || true
 
                   # After SIGTERM, harness exits like a finished shard. Exit with 143 instead, so that the shard is retried.
-                  trap 'kill $! || true; wait; exit 143' TERM
+                  trap 'kill $! 2>/dev/null || true; wait; exit 143' TERM
                   harness explore $FLAGS --seed "$(readlink "$night/seed")" --shard "$shard/$SHARDS" --resume \
                     --keep-going --keep-data never --failures failures --store "$night/shards/$shard" &
                   code=0
@@ -81,13 +86,14 @@ spec:
                     254 | 255) ;;        # merge reports the shard as missing
                     *) exit "$code" ;;   # harness was killed, and the next pod resumes the shard
                   esac
-
-                  # The last shard to finish merges them all. If two finish at once, the link selects one.
                   touch "$night/done/$shard"
-                  [ "$(ls "$night/done" | wc -l)" -eq "$SHARDS" ] || exit "$code"
-                  ln -s "$shard" "$night/merger" 2>/dev/null || [ "$(readlink "$night/merger")" = "$shard" ] || exit "$code"
-                  find /results/nights -mindepth 1 -maxdepth 1 -mtime "+$KEEP_DAYS" -exec rm -rf {} +
-                  ln -sfn "${night#/results/}/store" /results/latest
+                  [ "$shard" = 1 ] || exit "$code"
+
+                  # The first shard waits for the others, and merges them. If one is missing, the result is no pass.
+                  for _ in $(seq "$MERGE_WAIT_SECONDS"); do
+                    [ "$(ls "$night/done" | wc -l)" -lt "$SHARDS" ] || break
+                    sleep 1
+                  done
                   harness merge "$night"/shards/* --store "$night/store" --past-results /results/history \
                     >"$night/summary.txt" 2>&1 || code=$?
                   cat "$night/summary.txt"

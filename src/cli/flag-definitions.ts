@@ -68,6 +68,8 @@ export const exportFlags: Flags = {
   ...compose,
   config,
   set,
+  claim: withValue('NAME', 'the claim with which the client is tried while the nodes are found'),
+  workload: withValue('NAME', 'the workload with which the client is tried'),
   'node-count': withValue('N', 'number of nodes, if their images depend on it'),
   pull,
 };

@@ -3,6 +3,8 @@ import type { Observer } from '../campaigns/events.ts';
 import { type ExploreEvent, type ExploreResult, explore, willShrink } from '../campaigns/explore/explore.ts';
 import { type CrashCases, noCrashCases } from '../campaigns/explore/crash-cases.ts';
 import { programName } from '../campaigns/installation.ts';
+import { identifyFlags, supersedeShard } from '../campaigns/merge/merge.ts';
+import { defaultResultsFolder } from '../campaigns/options.ts';
 import { requireClaim } from '../campaigns/request.ts';
 import { kindOf } from '../campaigns/kinds/kind-of.ts';
 import { formatRunCommand, planTest } from '../campaigns/run-test.ts';
@@ -91,13 +93,7 @@ export async function showExplore(
   // JSON includes the trace hash of each failure, and a shard's result may be merged into JSON.
   const hashesFailures = options.json === true || options.shard !== undefined;
   const isResumable = options.shard !== undefined || options.resume === true;
-  const flagsKey = isResumable
-    ? JSON.stringify(
-        Object.entries(view.workFlags)
-          .map((flag) => JSON.stringify(flag))
-          .toSorted(),
-      )
-    : undefined;
+  const flagsKey = isResumable ? identifyFlags(view.workFlags) : undefined;
   const work = async (signal: AbortSignal): Promise<Result> => {
     const result = await explore(
       { ...options, hashesFailures, flagsKey },
@@ -135,7 +131,7 @@ const withoutFormerFlags = (flags: FlagValues, { network = {}, latency }: Explor
 
 async function observe(view: View, signal: AbortSignal): Promise<Observer<ExploreEvent>> {
   const {
-    options: { json },
+    options: { json, shard, store = defaultResultsFolder },
     definitions,
     terminal,
     rows,
@@ -157,6 +153,8 @@ async function observe(view: View, signal: AbortSignal): Promise<Observer<Explor
         announce(
           `Some seeds run one of ${pluralize(cases.total, 'crash case')}, each of which crashes a single node at one disk call.`,
         );
+      } else if (event.type === 'attempt-started') {
+        if (!event.isResumed && shard !== undefined) supersedeShard(store, shard, view.workFlags);
       } else if (event.type === 'judged') printVerdict(view, event);
       else show(event);
     },

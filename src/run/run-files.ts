@@ -1,5 +1,4 @@
 /** Creates the folder of a run, and keeps its plan up to date. */
-import { cpus } from 'node:os';
 import { dirname, join } from 'node:path';
 import { traitsOf } from '../core/environment-traits.ts';
 import { Interruption, messageOf } from '../core/errors.ts';
@@ -8,6 +7,7 @@ import type { RunReport } from '../report/run-report.ts';
 import type { Recording } from './facts/recording.ts';
 import { repeatCommand } from './plan/command.ts';
 import { type Test, runName } from './plan/plan.ts';
+import { readCpuModel } from './results/cpu-model.ts';
 import { deleteNodeData } from './results/node-data.ts';
 import { type RunFolder, createRunFolder, formatFolderTime, renameRun } from './results/run-folders.ts';
 import { type RunLog, fileLog, silentLog } from './results/run-log.ts';
@@ -22,15 +22,11 @@ export const commandOf = ({ test, program, customResultsFolder }: PlanSettings):
     ? repeatCommand(test, program, customResultsFolder)
     : `${program} replay ${scriptFile}`;
 
-/** Reading the model takes a file per core, so it is done once. */
-let cpuModel: string | undefined;
-
 /** Returns the versions that are known before a run starts. */
 function listVersions({ version, test: { plan, system } }: PlanSettings): RunReport['versions'] {
   const versions = { harness: version, node: process.versions.node };
   if (!traitsOf(plan.environment).isDeterministic || !capabilitiesOf(system).isSupervised) return versions;
-  cpuModel ??= cpus()[0]?.model.trim() || 'unknown';
-  return { ...versions, cpu: cpuModel };
+  return { ...versions, cpu: readCpuModel() };
 }
 
 /** Creates the folder of a run with only its plan, which is all that `replay` and `shrink` need for a simulated run. */

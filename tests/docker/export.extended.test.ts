@@ -1,9 +1,9 @@
 /** Exports stores, and simulates them without an engine. Needs an engine, Compose, a C compiler and user namespaces. */
 import { appendFileSync, cpSync, readFileSync, writeFileSync } from 'node:fs';
-import { cpus } from 'node:os';
 import { basename } from 'node:path';
 import { expect, it, vi } from 'vitest';
 import { requireEngine } from '../../src/environments/container-engine/engine.ts';
+import { readCpuModel } from '../../src/run/results/cpu-model.ts';
 import { replaceText } from '../integration/simulated-stores.ts';
 import { TempProject } from '../integration/temp-project.ts';
 import { composeFlags, copyExample, decidedFields } from './compose-example.ts';
@@ -60,6 +60,10 @@ it('an export names its secrets and has its mounts, and a search resumes only wi
   const { out } = await project.harness('export', 'store.tar', ...composeFlags);
   expect(out).toMatch(/secrets: DB_PASSWORD\n.*: server\.mjs, key\.txt\n/);
   expect(out).not.toContain('hunter');
+  expect(await project.harness('export', 'compose.yaml', ...composeFlags)).toMatchObject({
+    code: 254,
+    err: containing('compose.yaml exists, and is not an export'),
+  });
   using runner = moveToRunner(project, ['compose.yaml', 'client.mjs']);
   const search = words('--nemesis pause --seed 1 --seeds 1 --time-limit 5 --rate 25 --resume');
 
@@ -71,7 +75,7 @@ it('an export names its secrets and has its mounts, and a search resumes only wi
 
   // A replay names the processors only if it has taken other steps.
   await runner.harness('test', ...words('--env sim --seed 1 --time-limit 2'));
-  replaceText(runner, 'store/latest/test.json', cpus()[0]?.model.trim() ?? '', 'Another Model');
+  replaceText(runner, 'store/latest/test.json', readCpuModel(), 'Another Model');
   const { hash } = JSON.parse(readFileSync(runner.path('store/latest/results.json'), 'utf8')).trace;
   cpSync(runner.path('store/latest'), runner.path('recorded'), { recursive: true, dereference: true });
   expect((await runner.harness('replay', 'recorded')).out).not.toContain('Another Model');

@@ -1,5 +1,5 @@
 /** `explore --resume`, on a protocol. tests/docker/export.extended.test.ts resumes a store. */
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { deserialize, serialize } from 'node:v8';
 import { execa } from 'execa';
 import { expect, it } from 'vitest';
@@ -45,11 +45,32 @@ it('merge counts each seed once, and lists the runs of both attempts under the s
   expect(JSON.parse((await project.inProcess('runs', '--json')).out)).toMatchObject([{ seeds: { count: 3 } }]);
 });
 
+it('merge ignores the pass of a shard that has started again and was then killed', async () => {
+  using project = new TempProject();
+  const shard = words('--seeds 3 --shard 1/1 --store shard');
+  expect(await project.inProcess(...shard)).toMatchObject({ code: 0 });
+  // The records of the second attempt are removed, as if it had been killed before it could write them.
+  const first = readdirSync(project.path('shard/records'));
+  await project.inProcess(...shard);
+  for (const name of readdirSync(project.path('shard/records')))
+    if (!first.includes(name)) rmSync(project.path('shard/records', name));
+  expect(await project.inProcess('merge', 'shard')).toMatchObject({ code: 2 });
+});
+
+it('merge warns if the shards have tested different builds', async () => {
+  using project = new TempProject();
+  for (const index of [1, 2]) {
+    writeFileSync(project.path('harness.config.mjs'), `export default {}; // ${index}`);
+    await project.inProcess(...words(`--seeds 2 --shard ${index}/2 --store shard-${index}`));
+  }
+  expect((await project.inProcess('merge', 'shard-1', 'shard-2')).err).toContain('different builds');
+});
+
 it('--for counts the time of the earlier attempts', async () => {
   using project = new TempProject();
   await project.inProcess(...words('--for 1h --seeds 2 --resume'));
   const saved = deserialize(readFileSync(project.path(checkpoint)));
-  const flags = saved.identity.flags.replace(String.raw`\"seeds\",\"2\"`, String.raw`\"seeds\",\"9\"`);
+  const flags = saved.identity.flags.replace('"seeds","2"', '"seeds","9"');
   const work = { ...saved.work, spentSeconds: 3600 };
   writeFileSync(project.path(checkpoint), serialize({ ...saved, work, identity: { ...saved.identity, flags } }));
 
@@ -63,14 +84,14 @@ it('a search starts again without the flag, with other flags, another configurat
   using project = new TempProject();
   const start = async (flags: string): Promise<string | undefined> =>
     /^(?:Resuming|The search starts).*/m.exec((await project.inProcess(...words(`--shard 1/1 ${flags}`))).err)?.[0];
-  expect(await start('--seeds 1 --resume')).toContain('no readable checkpoint');
+  expect(await start('--seeds 1 --resume')).toContain('no checkpoint yet');
   expect(await start('--seeds 1')).toBeUndefined();
   expect(await start('--resume --seeds 1')).toContain('Resuming after 1 seed,');
   expect(await start('--seeds 2 --resume')).toContain('other flags');
   writeFileSync(project.path('harness.config.mjs'), 'export default {};');
   expect(await start('--seeds 2 --resume')).toContain('definition of the system');
   writeFileSync(project.path(checkpoint), 'damaged');
-  expect(await start('--seeds 2 --resume')).toContain('no readable checkpoint');
+  expect(await start('--seeds 2 --resume')).toContain('checkpoint is damaged');
 });
 
 it('--resume needs a seed', async () => {

@@ -65,7 +65,7 @@ async function waitForJob({ kubectl }: Namespace, job: string): Promise<unknown>
 
 /** Copies the merged results of the latest night into the project, and returns their rows. */
 async function fetchResults({ kubectl }: Namespace, project: TempProject, folder: string) {
-  await kubectl(['cp', 'harness-results:/results/latest/.', project.path(folder)]);
+  await kubectl(['cp', 'harness-results:/results/latest/store', project.path(folder)]);
   return JSON.parse((await project.harness('runs', '--store', folder, '--json')).out);
 }
 
@@ -89,7 +89,7 @@ describe('a nightly search on Kubernetes', needs(whyNoCluster), () => {
       // The deleted pod has failed, and so has the one that gave the verdict.
       expect(await waitForJob(namespace, 'night')).toMatchObject({ succeeded: 2, failed: 2 });
       expect(await readLog()).toMatch(/^Resuming after (?:[5-9]|1\d) seeds/m);
-      const summary = await onVolume(namespace, 'cat /results/latest/../summary.txt');
+      const summary = await onVolume(namespace, 'cat /results/latest/summary.txt');
       const rows = await fetchResults(namespace, project, 'night');
       expect(summary).toContain('stale read');
       expect(rows).toMatchObject([{ system: basename(project.folder), seeds: { count: 60 }, exitCode: 1 }]);
@@ -109,7 +109,7 @@ describe('a nightly search on Kubernetes', needs(whyNoCluster), () => {
     await startNight(namespace, 'first');
     expect(await waitForJob(namespace, 'first')).toMatchObject({ succeeded: 2, failed: 1 });
     const keep = 'harness keep "$run" --name stale --tolerate --no-shrink';
-    await onVolume(namespace, `cd /results/project; for run in /results/latest/raft*/2*; do ${keep}; done`);
+    await onVolume(namespace, `cd /results/project; for run in /results/latest/store/raft*/2*; do ${keep}; done`);
 
     await startNight(namespace, 'second');
 

@@ -48,6 +48,7 @@ function runPod(volume: TempProject, index: number, script: string) {
     FLAGS: '--system raft',
     SHARDS: '2',
     KEEP_DAYS: '14',
+    MERGE_WAIT_SECONDS: '1',
     JOB_NAME: 'harness-1',
     JOB_UID: 'ab-cd',
     JOB_COMPLETION_INDEX: String(index),
@@ -58,7 +59,7 @@ function runPod(volume: TempProject, index: number, script: string) {
 
 const night = 'nights/harness-1-ab';
 
-it("the shards share the first pod's seed, and only the last one merges", async () => {
+it("the shards share the first pod's seed, and only the first one merges", async () => {
   using volume = new TempProject();
   const folder = volume.path(night);
 
@@ -73,7 +74,7 @@ it("the shards share the first pod's seed, and only the last one merges", async 
   const last = await runPod(volume, 0, 'echo "$@"');
   const merge = `merge ${folder}/shards/* --store ${folder}/store --past-results ${volume.path('history')}`;
   expect(last.stdout.split('\n')[1]).toBe(merge);
-  expect(readFileSync(volume.path(night, 'summary.txt'), 'utf8')).toBe(`${merge}\n`);
+  expect(readFileSync(volume.path('latest/summary.txt'), 'utf8')).toBe(`${merge}\n`);
 });
 
 it.for([
@@ -86,16 +87,14 @@ it.for([
   async ({ explore, merge, exitCodes }) => {
     using volume = new TempProject();
     const script = `[ "$1" = merge ] && exit ${merge}; exit ${explore}`;
-    const pods = [await runPod(volume, 0, script), await runPod(volume, 1, script)];
+    const pods = [await runPod(volume, 1, script), await runPod(volume, 0, script)];
     expect(pods.map(({ exitCode }) => exitCode)).toEqual(exitCodes);
   },
 );
 
-it('a retry of the merging pod merges again, and a retry of another pod does not', async () => {
+it('the first shard merges even if another never finishes, so that the Job cannot pass without a verdict', async () => {
   using volume = new TempProject();
-  for (const index of [0, 1]) await runPod(volume, index, '');
-  expect((await runPod(volume, 1, 'echo $1')).stdout).toBe('explore\nmerge');
-  expect((await runPod(volume, 0, 'echo $1')).stdout).toBe('explore');
+  expect(await runPod(volume, 0, '[ "$1" = explore ] || exit 2')).toMatchObject({ exitCode: 2 });
 });
 
 it('the merging pod deletes only the nights that are too old', async () => {
@@ -105,7 +104,7 @@ it('the merging pod deletes only the nights that are too old', async () => {
     mkdirSync(volume.path(`nights/${days}/store`), { recursive: true });
     utimesSync(volume.path(`nights/${days}`), time, time);
   }
-  for (const index of [0, 1]) await runPod(volume, index, '');
+  for (const index of [1, 0]) await runPod(volume, index, '');
   expect(readdirSync(volume.path('nights'))).toEqual(['13', 'harness-1-ab']);
 });
 

@@ -2,7 +2,7 @@
  * Saves how far a search has come, so that `--resume` can continue it after its process was killed. Only the same build
  * of harness reads a checkpoint, so its format need not stay compatible.
  */
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { deserialize, serialize } from 'node:v8';
 import { ignoreErrors, messageOf } from '../../core/errors.ts';
@@ -63,8 +63,8 @@ const minPauseMs = 1_000;
 const pauseFactor = 50;
 
 export class Checkpoint {
+  readonly identity: SearchIdentity;
   readonly #path: string;
-  readonly #identity: SearchIdentity;
   readonly #observer: Setup['observer'];
   #latest: SearchState | null = null;
   #timer: NodeJS.Timeout | undefined;
@@ -77,19 +77,17 @@ export class Checkpoint {
     identity: SearchIdentity,
   ) {
     this.#path = join(store, 'checkpoints', `shard-${shard?.index ?? 1}-of-${shard?.count ?? 1}.v8`);
-    this.#identity = identity;
+    this.identity = identity;
     this.#observer = observer;
   }
 
   /** Returns the saved state if it belongs to this search, and otherwise null. Tells the user which it was. */
   load(): SearchState | null {
     const saved = ignoreErrors(() => deserialize(readFileSync(this.#path)) as Saved | null);
-    const obstacle =
-      saved?.identity === undefined
-        ? 'the results folder has no readable checkpoint of it'
-        : describeChange(saved.identity, this.#identity);
-    if (saved === null || obstacle !== null) {
-      note(this.#observer, `The search starts at its first seed, because ${obstacle}.`);
+    const unread = existsSync(this.#path) ? 'its checkpoint is damaged' : 'it has no checkpoint yet';
+    const reason = saved?.identity === undefined ? unread : describeChange(saved.identity, this.identity);
+    if (saved === null || reason !== null) {
+      note(this.#observer, `The search starts at its first seed, because ${reason}.`);
       return null;
     }
     const { totals, spentSeconds } = saved.work;
@@ -113,7 +111,7 @@ export class Checkpoint {
     if (this.#latest === null) return;
     const start = performance.now();
     try {
-      writeAtomically(this.#path, serialize({ ...this.#latest, identity: this.#identity } satisfies Saved));
+      writeAtomically(this.#path, serialize({ ...this.#latest, identity: this.identity } satisfies Saved));
     } catch (error) {
       if (!this.#hasWarned)
         note(this.#observer, `Warning: the progress for --resume was not saved: ${messageOf(error)}`);

@@ -77,6 +77,8 @@ export type ExploreEvent =
     }
   /** Emitted only if some seeds run crash cases. */
   | { readonly type: 'cases-listed'; readonly cases: CrashCases }
+  /** The seeds are about to run. `isResumed` says whether they continue those of an earlier attempt. */
+  | { readonly type: 'attempt-started'; readonly isResumed: boolean }
   /** The verdict is known. Saving the failures and shrinking the first one come next. */
   | {
       readonly type: 'judged';
@@ -102,6 +104,8 @@ export interface ExploreResult extends CampaignResult<Exploration> {
   readonly avoidedCommands: readonly string[];
   /** The run that decided the outcome in place of the seeds. */
   readonly neverWorked: FinishedRun | undefined;
+  /** The hash of the system's programs, images and definition. Set only for a search that saves checkpoints. */
+  readonly systemHash: string | undefined;
   /** Whether the seeds used all the time of `for`. */
   readonly isOutOfTime: boolean;
   readonly cpuSeconds: SeedPool['cpuSeconds'];
@@ -110,7 +114,7 @@ export interface ExploreResult extends CampaignResult<Exploration> {
 interface SearchOptions extends ExploreOptions {
   /** Gives every failure a trace hash, which may cost a second run. */
   readonly hashesFailures?: boolean;
-  /** A text that is equal for the commands that run the same seeds. A search saves checkpoints only if it is given. */
+  /** A key that is equal for commands that run the same seeds. A search saves checkpoints only if it is given. */
   readonly flagsKey?: string | undefined;
 }
 
@@ -125,6 +129,7 @@ export async function explore(
   const setup = await entries.addTo(planned.setup, signal, 'search');
   // The replays of the entries do not count against the time of `for`.
   const search = await calibrate({ ...planned, setup, startedAt: performance.now() }, observer, signal);
+  if (!signal.aborted) observer.emit({ type: 'attempt-started', isResumed: search.state.work.totals.count > 0 });
   await using pool = new SeedPool(search.setup.chosen.reason, options.jobs ?? availableParallelism());
   const result = await runSearch(search, pool, observer, signal);
   const shrunk = willShrink(options, result.report) ? await shrinkFirst(search, result.saved, pool, signal) : null;
@@ -140,6 +145,7 @@ export async function explore(
     avoidedCommands: new AvoidedCommands(search.state.memory.avoidance).omitted,
     replacesLeader: preparation?.measured.replacesLeader === true,
     neverWorked: preparation?.neverWorked,
+    systemHash: search.checkpoint?.identity.system,
   };
 }
 

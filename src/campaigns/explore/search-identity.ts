@@ -1,4 +1,5 @@
 /** Identifies everything that determines the results of a search's seeds, so that only the same search is resumed. */
+import { createHash } from 'node:crypto';
 import type { Binary } from '../../report/run-report.ts';
 import type { Test } from '../../run/plan/plan.ts';
 import { hashBinaries } from '../../run/results/binaries.ts';
@@ -10,13 +11,13 @@ import type { Preparation } from '../kinds/kind.ts';
 import { readEntries } from '../known-failures/entries.ts';
 import { type Setup, planTest, unsavedRun } from '../run-test.ts';
 
-/** The parts of an identity, each with the words for a change of it. The first changed part is reported. */
+/** The parts of an identity, each with the message to print if it has changed. The first changed part is reported. */
 const changes = {
   flags: 'its checkpoint was saved with other flags',
   harness: 'harness or Node has changed since its checkpoint was saved',
   system: 'the programs, images or definition of the system have changed since its checkpoint was saved',
   failures: 'the known failures have changed since its checkpoint was saved',
-  calibration: 'the calibration run has measured other times than before',
+  calibration: 'the calibration run has measured different timings',
 };
 
 export type SearchIdentity = { readonly [Part in keyof typeof changes]: string };
@@ -26,7 +27,7 @@ export const describeChange = (before: SearchIdentity, now: SearchIdentity): str
   Object.entries(changes).find(([part]) => Reflect.get(before, part) !== Reflect.get(now, part))?.[1] ?? null;
 
 interface Given {
-  /** A text that is equal for the commands that run the same seeds. */
+  /** A key that is equal for commands that run the same seeds. */
   readonly flags: string;
   readonly failures: string | undefined;
   readonly preparation: Preparation | undefined;
@@ -39,14 +40,12 @@ export async function identifySearch(setup: Setup, given: Given, signal: AbortSi
     [source?.executable ?? source?.path, source?.config, source?.args].flat().filter((path) => path !== undefined),
   );
   const started = await listStartedBinaries({ ...setup, request: preparation?.request ?? setup.request }, signal);
+  const hashes = [...files, ...started].map(({ sha256, content = sha256 }) => content);
   return {
     flags,
     harness: `${hashBuiltCode()} ${process.version}`,
     // Paths are left out, because the project may be in another folder now.
-    system: [...files, ...started]
-      .map(({ sha256, content = sha256 }) => content)
-      .toSorted()
-      .join(),
+    system: createHash('sha256').update(hashes.toSorted().join()).digest('hex'),
     failures: JSON.stringify(failures === undefined ? [] : readEntries(failures)),
     calibration: JSON.stringify(preparation?.measured ?? null),
   };

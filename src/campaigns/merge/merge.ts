@@ -2,7 +2,7 @@
 import { UsageError } from '../../core/errors.ts';
 import { pluralize } from '../../core/format.ts';
 import { hasNewFailure } from '../../report/known-failures.ts';
-import type { CommandRecord, RunSummary } from '../../report/run-summary.ts';
+import type { CommandRecord, RunSummary, Shard } from '../../report/run-summary.ts';
 import { formatShard } from '../../run/plan/shard.ts';
 import type { Moved } from '../../run/results/merge.ts';
 import { readRecords } from '../../run/results/records.ts';
@@ -13,6 +13,7 @@ import {
   countRemainingSeeds,
   mergeShardResults,
   readShardResult,
+  writeShardResult,
 } from './shard-result.ts';
 import { Progress } from '../matrix/progress.ts';
 import { type ShardGroup, type StoredShard, describeMissing, describeUnfinished } from './shards.ts';
@@ -24,14 +25,31 @@ const isShard = (record: CommandRecord): record is StoredShard['record'] => reco
 export const readShards = (store: string): readonly StoredShard[] =>
   readRecords(store)
     .filter(isShard)
-    .map((record) => {
+    .flatMap((record) => {
       const { command, matrix, shard } = record;
-      const { asked, left } = matrix === undefined ? explorationWork(store, record) : matrixWork(matrix);
-      const sorted = Object.entries(asked).toSorted(([one], [other]) => (one < other ? -1 : 1));
-      return { store, record, groupKey: JSON.stringify([command, shard.count, sorted, matrix?.cells]), left };
+      const { asked, isSuperseded, ...work } =
+        matrix === undefined ? explorationWork(store, record) : matrixWork(matrix);
+      const groupKey = JSON.stringify([command, shard.count, identifyFlags(asked), matrix?.cells]);
+      return isSuperseded === true ? [] : { store, record, groupKey, ...work };
     });
 
-type Work = Pick<ShardResult, 'asked'> & Pick<StoredShard, 'left'>;
+/** Returns a key that is equal for the same flags in any order. */
+export const identifyFlags = (flags: ShardResult['asked']): string =>
+  JSON.stringify(Object.entries(flags).toSorted(([one], [other]) => (one < other ? -1 : 1)));
+
+/**
+ * Marks the results of a shard's earlier attempts as outdated. Otherwise, if the new attempt were killed, `merge` would
+ * report the verdict of an earlier one, which may have tested another build.
+ */
+export function supersedeShard(store: string, shard: Shard, asked: ShardResult['asked']): void {
+  for (const record of readRecords(store).filter(isShard)) {
+    const part = formatShard(record.shard) === formatShard(shard) ? readShardResult(store, record.id) : null;
+    if (part !== null && part.isSuperseded !== true && identifyFlags(part.asked) === identifyFlags(asked))
+      writeShardResult(store, record.id, { ...part, isSuperseded: true });
+  }
+}
+
+type Work = Pick<ShardResult, 'asked' | 'isSuperseded' | 'systemHash'> & Pick<StoredShard, 'left'>;
 
 const matrixWork = ({ asked, left }: NonNullable<CommandRecord['matrix']>): Work => ({
   asked,
@@ -55,7 +73,13 @@ function explorationWork(store: string, { id, shard }: StoredShard['record']): W
     };
   }
   const left = countRemainingSeeds(part, shard);
-  return { asked: part.asked, left: left === 0 ? null : hasTimeBudget(part) ? 'some time' : pluralize(left, 'seed') };
+  const { asked, isSuperseded, systemHash } = part;
+  return {
+    asked,
+    ...(isSuperseded && { isSuperseded }),
+    systemHash,
+    left: left === 0 ? null : hasTimeBudget(part) ? 'some time' : pluralize(left, 'seed'),
+  };
 }
 
 /** Combines the cells of the shards of `matrix`. `repeat` is the command line that runs the remaining cells. */

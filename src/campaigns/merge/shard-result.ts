@@ -30,6 +30,10 @@ export interface ShardResult {
   readonly totals: SeedTotals;
   /** Whether the shard ran for the whole time of `--for`. Missing in older results. */
   readonly isOutOfTime?: boolean;
+  /** The hash of the system's programs, images and definition. Missing for a sweep, and in older results. */
+  readonly systemHash?: string | undefined;
+  /** Set once the shard has started again from its first seed, so that `merge` ignores this result. */
+  readonly isSuperseded?: true;
   /** The outcome of the fault-free run. Set only if the program never worked, in which case no seed was run. */
   readonly neverWorked?: RunReport['outcome'] | undefined;
   /** Set for a sweep, which has no seeds. */

@@ -12,6 +12,8 @@ export interface StoredShard {
   readonly groupKey: string;
   /** The remaining work, such as `12 cells`; null if the shard has finished. */
   readonly left: string | null;
+  /** See `ShardResult`. */
+  readonly systemHash?: string | undefined;
 }
 
 /** The shards of one command. */
@@ -64,8 +66,15 @@ function withRunsOf(earlier: StoredShard | undefined, shard: StoredShard): Store
   return { ...shard, record: { ...shard.record, rows: [{ ...row, others: [...(row.others ?? []), ...folders] }] } };
 }
 
-/** Returns one message for the missing shards, if any, and one for each unfinished shard. */
+/** This is only a warning, because two machines that build the same source may get different files. */
+const describeMixedBuilds = ({ shards }: ShardGroup): readonly string[] =>
+  new Set(shards.flatMap(({ systemHash }) => systemHash ?? [])).size > 1
+    ? ['Warning: the shards have tested different builds of the system. Their programs, images or definitions differ.']
+    : [];
+
+/** Returns one message for the missing shards, if any, and one for each unfinished shard. Also warns of mixed builds. */
 export const describeGaps = (group: ShardGroup): readonly string[] => [
+  ...describeMixedBuilds(group),
   ...(group.missing.length === 0 ? [] : [describeMissing(group)]),
   ...group.shards.flatMap((shard) => {
     if (shard.left === null) return [];

@@ -8,12 +8,15 @@ import { removeControlCache } from '../../environments/control/container.ts';
 import { requireEngine } from '../../environments/container-engine/engine.ts';
 import { removeImages } from '../../environments/docker/images/images.ts';
 import { type RunResources, reapDeadRuns } from '../../environments/container-engine/leftovers.ts';
+import { findExportPath } from '../../environments/os/export-path.ts';
 import { removeUnpackedImages } from '../../environments/unpacked-images/image-cache.ts';
 import { type FlagValues, readOptions } from '../../frontend/options/flag.ts';
 import { kubernetes } from '../../frontend/options/shared-flags.ts';
 import type { Terminal } from '../../frontend/terminal.ts';
 import { readString } from '../flag-values.ts';
 import { checkCleanFlags, cleanRuns } from './clean-runs.ts';
+
+const noRemains = { removed: [], left: [], failures: [], folders: [] };
 
 /** Resolves to exit code 255 if something could not be removed. */
 export async function cleanCommand(flags: FlagValues, terminal: Terminal): Promise<number> {
@@ -26,10 +29,12 @@ export async function cleanCommand(flags: FlagValues, terminal: Terminal): Promi
   if (target !== null)
     return await (await import('./clean-namespace.ts')).cleanNamespaceCommand(target, flags, terminal);
   const { print, note } = terminal;
-  const engine = await requireEngine();
-  const { removed, left, failures, folders } = await reapDeadRuns(engine);
-  const images = flags['images'] === true ? [...(await removeImages(engine)), ...removeUnpackedImages()] : [];
-  const caches = flags['images'] === true ? await removeControlCache(engine) : [];
+  // A machine that simulates from an export has unpacked images, but may have no engine.
+  const engine = flags['images'] === true && findExportPath() !== undefined ? null : await requireEngine();
+  const { removed, left, failures, folders } = engine === null ? noRemains : await reapDeadRuns(engine);
+  const built = flags['images'] === true && engine !== null ? await removeImages(engine) : [];
+  const images = flags['images'] === true ? [...built, ...removeUnpackedImages()] : [];
+  const caches = flags['images'] === true && engine !== null ? await removeControlCache(engine) : [];
   if (flags['json'] === true) print(JSON.stringify({ removed, left, failures, folders, images, caches }, null, 2));
   else {
     if (removed.length + images.length + caches.length + folders.length === 0) print('Nothing to remove.');

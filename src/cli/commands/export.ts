@@ -1,10 +1,9 @@
 /** `harness export`: saves a store's images and its Compose project, so that a machine without Docker can simulate it. */
-import { statSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
 import { relative } from 'node:path';
 import { simulated } from '../../campaigns/environments.ts';
 import { buildRequest } from '../../campaigns/request.ts';
 import { planTest } from '../../campaigns/run-test.ts';
-import { requireFile } from '../../campaigns/writable.ts';
 import { catalogue as builtIn } from '../../catalogue/built-in.ts';
 import { type Definitions, loadDefinitions } from '../../catalogue/configuration.ts';
 import { describeMembers } from '../../catalogue/resolve-store.ts';
@@ -19,6 +18,7 @@ import { exportVariable } from '../../environments/os/export-path.ts';
 import { listImageRequests } from '../../environments/simulation/server/container/store-images.ts';
 import { engineImages } from '../../environments/unpacked-images/engine-images.ts';
 import type { ExportManifest } from '../../environments/unpacked-images/export-format.ts';
+import { readManifest } from '../../environments/unpacked-images/read-export.ts';
 import { writeExport } from '../../environments/unpacked-images/write-export.ts';
 import { withNodes } from '../../frontend/nodes.ts';
 import { withDefaults } from '../../frontend/options/defaults.ts';
@@ -38,7 +38,9 @@ export async function exportCommand(flags: FlagValues, { print, note }: Terminal
     throw new UsageError(
       'Name the file to write, as in: harness export store.tar --compose compose.yaml --client NAME',
     );
-  requireFile(file, 'The export');
+  await requireReplaceable(file);
+  // A new export comes from Docker, even in a shell that uses the previous one.
+  delete process.env[exportVariable];
   const options = readOptions(testFlags(noChoices), flags);
   const engine = await requireEngine();
   const definitions = await withNodes(await loadDefinitions(options, builtIn), { ...options, env: 'sim' }, { note });
@@ -87,7 +89,15 @@ export async function exportCommand(flags: FlagValues, { print, note }: Terminal
   return 0;
 }
 
+/** The first argument is easily mistaken for the file to export, which must not be lost. */
+async function requireReplaceable(file: string): Promise<void> {
+  if (existsSync(file) && (await readManifest(file).catch(() => null)) === null)
+    throw new UsageError(`${file} exists, and is not an export. Name the archive to write, such as store.tar.`);
+}
+
 function planStore(options: TestArguments, definitions: Definitions): Test {
+  if (definitions.system === undefined)
+    throw new UsageError('Choose the store to export: add --compose FILE and --client NAME, or --system FILE.');
   const { system, source, set, nodeCount, workload } = buildRequest(withDefaults(options, definitions), definitions);
   const request = { system, source, set, nodeCount, workload, seed: 1 };
   return planTest({ request, chosen: simulated(), catalogue: definitions.catalogue }, request.seed);

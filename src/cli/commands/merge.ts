@@ -51,7 +51,9 @@ export async function mergeCommand(flags: FlagValues, terminal: Terminal): Promi
   const moved = copyAll(stores, target);
   terminal.note(`Merged ${pluralize(stores.length, 'results folder')} into ${target}.`);
   if (groups.length === 0) {
-    terminal.note('None of the merged folders contains a result from --shard, so there is no verdict.');
+    terminal.note(
+      'None of the merged folders contains a result from --shard, so there is no verdict. To finish a killed shard, repeat its command with --resume.',
+    );
     return 2;
   }
   const texts: string[] = [];

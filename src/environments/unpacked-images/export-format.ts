@@ -51,7 +51,7 @@ export interface ExportedImage {
   readonly blob: string;
 }
 
-/** Names the purpose of each requested image, in a way that is the same in every checkout of the user's project. */
+/** Returns a key for each requested image, such as `the service db`. It does not depend on the checkout's path. */
 export function listImageUses(request: ImageRequest): readonly string[] {
   if ('project' in request) return request.project.services.map(({ name }) => `the service ${name}`);
   const { image, build, packages } = request;

@@ -3,7 +3,7 @@
  * Its blobs go straight into the cache of images, and `unpackRoot` keeps each of them inside its folder.
  */
 import { createHash } from 'node:crypto';
-import { createReadStream, existsSync } from 'node:fs';
+import { constants, createReadStream, existsSync } from 'node:fs';
 import { join, posix, relative } from 'node:path';
 import { Parser, type ReadEntry } from 'tar';
 import * as v from 'valibot';
@@ -12,6 +12,7 @@ import { MachineError } from '../../core/machine-error.ts';
 import type { ComposeMount, ComposeProject } from '../../protocol/compose-project.ts';
 import { requireComposeFiles } from '../docker/compose/read-project.ts';
 import { exportVariable } from '../os/export-path.ts';
+import { canAccess } from '../os/file-access.ts';
 import {
   type ExportManifest,
   type ExportedImage,
@@ -33,6 +34,8 @@ const exportAgain = 'Run harness export again on a machine with Docker';
 /** @throws UsageError if the file is missing or is no export. */
 export async function readManifest(file: string): Promise<ExportManifest> {
   if (!existsSync(file)) throw new UsageError(`${exportVariable} is ${file}, but there is no such file.`);
+  if (!canAccess(file, constants.R_OK))
+    throw new UsageError(`This user may not read ${file}, which ${exportVariable} names. Change its owner with chown.`);
   try {
     const chunks: Buffer[] = [];
     let bytes = 0;
@@ -93,7 +96,8 @@ export async function readExportedProject(file: string, files: readonly string[]
   const relocate = (mount: ComposeMount): ComposeMount =>
     mount.kind === 'bind' ? { ...mount, source: copies.get(mount.source) ?? mount.source } : mount;
   const services = project.services.map((service) => ({ ...service, mounts: service.mounts.map(relocate) }));
-  // The export omits Compose's own model. Only containers need it, and the checks of isolation, which have passed.
+  // The export omits Compose's own model. Only runs in Docker and the isolation checks need it, and those checks
+  // have passed during the export.
   const model = { services: Object.fromEntries(services.map(({ service }) => [service, {}])) };
   return { files, services, skipped: [], subnet: project.subnet, model };
 }
@@ -146,5 +150,7 @@ async function* readEntry(file: string, name: string): AsyncIterable<Buffer> {
     if (entry.hasEnded) return;
     if (errors[0] !== undefined) throw new Error('it is not a tar archive, or is damaged', { cause: errors[0] });
   }
-  throw new Error(entry.isFound ? `${file} is incomplete, so copy it again` : `it lacks ${name}`);
+  throw new Error(
+    entry.isFound || name !== manifestName ? `${file} is incomplete, so copy it again` : `it lacks ${name}`,
+  );
 }

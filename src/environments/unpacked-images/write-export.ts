@@ -1,12 +1,14 @@
 /** Writes the archive of `harness export`. */
 import { createHash, randomUUID } from 'node:crypto';
 import * as fs from 'node:fs';
+import { tmpdir } from 'node:os';
 import { basename, dirname, join, resolve } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { create } from 'tar';
 import { UsageError, clauseOf } from '../../core/errors.ts';
 import { type ComposeProject, uncopiedAdvice } from '../../protocol/compose-project.ts';
 import { toGoArchitecture } from '../os/architecture.ts';
+import { makeTemporary } from '../os/temporary-folder.ts';
 import {
   type ExportManifest,
   type ExportedImage,
@@ -47,7 +49,8 @@ const maxMountBytes = 2 ** 30;
 export async function writeExport(order: ExportOrder): Promise<ExportManifest> {
   const { file, name, project, entries, architecture, signal } = order;
   fs.mkdirSync(dirname(file), { recursive: true });
-  const folder = fs.realpathSync(fs.mkdtempSync(join(dirname(file), '.harness-export-')));
+  const folder = fs.realpathSync(makeTemporary(tmpdir(), 'harness-export-'));
+  const partial = `${file}.part`;
   try {
     fs.mkdirSync(join(folder, blobName('')), { recursive: true });
     const manifest: ExportManifest = {
@@ -68,11 +71,11 @@ export async function writeExport(order: ExportOrder): Promise<ExportManifest> {
     // The manifest comes first, so that a reader finds it without passing the images.
     const names = [manifestName, 'oci-layout', 'index.json', 'blobs'];
     const archive = create({ cwd: folder, portable: true, gzip: /\.t?gz$/i.test(file) }, names);
-    await pipeline(archive, fs.createWriteStream(join(folder, 'archive'), { mode: 0o600 }), { signal });
-    fs.renameSync(join(folder, 'archive'), file);
+    await pipeline(archive, fs.createWriteStream(partial, { mode: 0o600 }), { signal });
+    fs.renameSync(partial, file);
     return manifest;
   } finally {
-    fs.rmSync(folder, { recursive: true, force: true });
+    for (const path of [folder, partial]) fs.rmSync(path, { recursive: true, force: true });
   }
 }
 
@@ -127,8 +130,8 @@ async function addMounts(folder: string, { requests, file }: ExportOrder): Promi
   const sources = requests
     .flatMap((request) => ('project' in request ? request.project.services : []))
     .flatMap(({ mounts }) => mounts.flatMap((mount) => (mount.kind === 'bind' ? mount.source : [])));
-  // A mount of the project's folder must not bring an earlier export, or this one, into the archive.
-  const omitted = [folder, join(dirname(folder), basename(file))];
+  // A mount of the project's folder must not bring the file that this export replaces into the archive.
+  const omitted = [folder, join(fs.realpathSync(dirname(file)), basename(file))];
   const mounts: ExportedMount[] = [];
   for (const source of new Set(sources))
     try {

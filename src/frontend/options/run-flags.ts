@@ -309,7 +309,7 @@ const exploreRuns = inGroup('Runs', {
   jobs: withCount('seeds to run at once, at most one per CPU (default: one per CPU)'),
   shard,
   resume: toggle(
-    'continue an interrupted shard, or a search that had --resume, if its flags and build are the same; needs --seed',
+    'save the progress, and continue from the last checkpoint if the flags and the system are unchanged; needs --seed',
   ),
   'keep-going': toggle('continue after a failure, and list failures by symptom'),
   shrink: onByDefault('do not shrink the first failure'),

@@ -83,6 +83,7 @@ function saveShardResult({ options, rows, workFlags }: ExploreRecording, result:
       seconds,
       totals,
       isOutOfTime,
+      systemHash: result.systemHash,
       commands: Object.fromEntries(totals.failures.map(({ seed }) => [seed, fullCommandOf(result)(seed)])),
     });
   } catch (error) {
