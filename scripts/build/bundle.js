@@ -10,7 +10,11 @@ const unbundledPackages = ['@napi-rs/canvas', 'canvas', 'dockerode', 'jiti'];
 
 /** Output options of the single-file bundles. */
 const formatOptions = {
-  es: {},
+  // ASCII text without comments loads faster. Line breaks stay, because Node prints the line of an uncaught error.
+  es: {
+    comments: false,
+    minify: { compress: false, mangle: false, codegen: { removeWhitespace: false, asciiOnly: true } },
+  },
   iife: { minify: true },
   // Compact ASCII text loads fastest. Names are not mangled, so that CPU profiles stay readable. Dynamic imports are
   // rewritten, because a script loaded from V8's code cache cannot call `import()`.

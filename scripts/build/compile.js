@@ -4,7 +4,7 @@ import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import { bundle } from './bundle.js';
-import { compareOutputs, library } from './outputs.js';
+import { compareOutputs } from './outputs.js';
 
 /**
  * Compiles the sources and removes the output of deleted sources. Throws if a source cannot be compiled.
@@ -18,7 +18,7 @@ export async function compile(root) {
   const errors = await transpile(root);
   if (errors.length > 0)
     throw new Error(`The sources do not compile.\n${stripVTControlCharacters(errors.join('\n')).trimEnd()}`);
-  return [library, ...(await bundle(root))];
+  return bundle(root);
 }
 
 const advice = 'Install and build with: npm ci --include=dev';

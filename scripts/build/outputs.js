@@ -23,8 +23,16 @@ export const commandLine = {
   chunks: 'chunk-',
 };
 
-/** The programs that are bundled into a single file each. */
+/** The programs and the library that are bundled into a single file each. */
 export const bundles = /** @type {const} */ ([
+  /** The library, which `import 'knossos-ts'` loads. */
+  {
+    source: 'knossos-ts/src/index.ts',
+    file: 'knossos-ts/dist/index-bundle.js',
+    platform: 'node',
+    format: 'es',
+    sourcemap: true,
+  },
   /** The CLI of the library. It is CommonJS, so that it can be loaded with a code cache. */
   {
     source: 'knossos-ts/src/cli/main.ts',
@@ -88,9 +96,6 @@ export const dockerode = {
 
 /** The licenses of the packages in the bundles. */
 export const licenses = 'dist/THIRD-PARTY-LICENSES.txt';
-
-/** The module of knossos-ts that harness imports. */
-export const library = 'knossos-ts/dist/index.js';
 
 /**
  * An output folder that this build does not own. Other commands compile the benchmarks and the fuzzer of knossos-ts
