@@ -7,9 +7,10 @@ import type { Part } from '../data-types/parts.ts';
 import type { HistoryEvent } from '../history/operation.ts';
 import { pairWithTies } from '../intake/pair-operations.ts';
 import type { Analysis, Verdict } from '../verdict.ts';
-import { confirmWithoutKey, probe } from './data-type-mistakes.ts';
+import { probe } from './data-type-mistakes.ts';
 import { partsWithUnreadable } from './interpret-operations.ts';
 import { KeyTask, unknown, notStarted, Rounds, type Limits } from './key-task.ts';
+import { MergeAudit } from './merge-audit.ts';
 import { defaultBudget, type SyncCheckOptions } from './options.ts';
 import { buildAnalysis } from './summary.ts';
 import { checkUntilViolation } from './until-violation.ts';
@@ -49,7 +50,8 @@ export function checkDataType(
   const parts = partsWithUnreadable(dataType, all);
   const { witness, exhaustive = false } = options;
   const taskOptions = { witness, isCustom: true, shrinksBriefly: !exhaustive };
-  const createTask = ({ key, operations }: Part): KeyTask => new KeyTask(dataType, key, operations, taskOptions);
+  const audit = new MergeAudit(dataType);
+  const createTask = ({ key, operations }: Part): KeyTask => new KeyTask(audit.dataType, key, operations, taskOptions);
   const { always: mistake, ofViolation } = probe(dataType, all);
   const tasks = mistake === undefined ? parts.map(createTask) : [];
   const verdicts = (exhaustive ? checkAll : checkUntilViolation)(tasks, limits);
@@ -61,7 +63,7 @@ export function checkDataType(
       cause !== undefined
         ? unknown('error', cause)
         : found.valid === false
-          ? confirmWithoutKey(dataType, operations, found, own)
+          ? audit.confirm(operations, found, own)
           : found;
     return { key, operations: operations.length, verdict, engine: 'search' as const };
   });

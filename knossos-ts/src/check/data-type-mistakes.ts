@@ -8,9 +8,7 @@ import { groupBy } from '../grouping.ts';
 import type { Operation, Value } from '../history/operation.ts';
 import { printable, shortened } from '../history/printable.ts';
 import { isRecord } from '../history/value.ts';
-import type { Verdict } from '../verdict.ts';
-import { before, interpretOperations } from './interpret-operations.ts';
-import { KeyTask, unknown, type Limits } from './key-task.ts';
+import { interpretOperations } from './interpret-operations.ts';
 
 type Custom = DataType<unknown>;
 
@@ -200,7 +198,8 @@ function findMissingRejection(dataType: Custom, { operations: sample, states }: 
   return mistake;
 }
 
-const keyAdvice = 'key must differ for different states, and JSON.stringify omits the contents of a Map or a Set';
+export const keyAdvice: string =
+  'key must differ for different states, and JSON.stringify omits the contents of a Map or a Set';
 
 /** Detects two states that have the same `key`, although one allows an operation that the other rejects. */
 function findCollision(dataType: Custom, { operations, states }: Sample): string | undefined {
@@ -211,67 +210,4 @@ function findCollision(dataType: Custom, { operations, states }: Sample): string
         return `key returned ${printable(shortened(String(key)))} for two states, of which only one allows a ${differing.f}; ${keyAdvice}`;
     }
   return undefined;
-}
-
-/**
- * Returns a `key` that never merges different states. Plain data are compared by content, and other objects by
- * identity, since they may have private fields.
- */
-function createExactKey(): (state: unknown) => number {
-  const [byContent, byIdentity] = [new Map<string, number>(), new Map<unknown, number>()];
-  const keyOf = (state: unknown): number => {
-    let key = byIdentity.get(state);
-    if (key !== undefined) return key;
-    byIdentity.set(state, (key = byIdentity.size));
-    const prototype: unknown = typeof state === 'object' && state !== null ? Object.getPrototypeOf(state) : undefined;
-    const kind = [Object, Array, Set, Map].findIndex((type) => type.prototype === prototype);
-    if (kind === -1) return key;
-    const parts: unknown[] = kind === 0 ? Object.entries(state as object).flat() : [...(state as Iterable<unknown>)];
-    const content = `${kind} ${(kind === 3 ? parts.flat() : parts).map(keyOf).join(' ')}`;
-    if (!byContent.has(content)) byContent.set(content, key);
-    byIdentity.set(state, (key = byContent.get(content) as number));
-    return key;
-  };
-  return keyOf;
-}
-
-/**
- * The work limit of `confirmWithoutKey`: `atLeast` plus `factor` times the work of the search that found the violation,
- * but no more than `atMost`.
- */
-const confirmation = { atLeast: 50_000, factor: 2, atMost: 4_000_000 };
-
-/**
- * Confirms a violation by repeating the search up to the offending operation, comparing states by their contents
- * instead of by the data type's `key` function. If the violation disappears, `key` has merged different states, and the
- * verdict becomes `unknown`.
- *
- * The second search may be far harder than the first, because a correct `key` may merge equivalent states. If it does
- * not finish, the violation is returned as unverified.
- */
-export function confirmWithoutKey(
-  dataType: Custom,
-  operations: readonly Operation[],
-  verdict: Extract<Verdict, { readonly valid: false }>,
-  { clock, deadline, bytes, work }: Limits & { readonly work: number },
-): Verdict {
-  const { counterexample } = verdict;
-  const end = operations.find(({ id }) => id === Math.floor(counterexample.impossible))?.returned ?? Infinity;
-  const next = operations.find(({ called }) => called > end);
-  const key = createExactKey();
-  const exact = new Proxy(dataType, {
-    get(target, name) {
-      const member: unknown = name === 'key' ? key : Reflect.get(target, name);
-      return typeof member === 'function' && name !== 'init' ? member.bind(target) : member;
-    },
-  });
-  const task = new KeyTask(exact, counterexample.key, next ? before(next, operations) : operations, { isCustom: true });
-  const maxWork = Math.min(confirmation.atLeast + confirmation.factor * work, confirmation.atMost);
-  let found: Verdict | undefined;
-  while (!found && !task.needsExplanation && task.work < maxWork && task.bytes < bytes && clock() < deadline)
-    found = task.advance(-Infinity, clock);
-  if (found?.valid === true)
-    return unknown('error', `the violation disappears if states are compared by their contents, so ${keyAdvice}`);
-  const isConfirmed = task.needsExplanation || found?.valid === false;
-  return isConfirmed ? verdict : { valid: false, counterexample: { ...counterexample, verified: false } };
 }

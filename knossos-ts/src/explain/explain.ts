@@ -6,6 +6,7 @@ import { type DataType, type Steps, type Words, inSteps } from '../data-types/da
 import type { Operation, Value } from '../history/operation.ts';
 import { completed, until } from '../history/prefix.ts';
 import { showKey } from '../history/value.ts';
+import type { AuditedDataType } from '../search/states.ts';
 import { count, pluralize } from '../wording.ts';
 import type { Counterexample } from '../verdict.ts';
 import { bruteForceLimit, hasNoOrder, maxBruteForceOperations } from './brute-force.ts';
@@ -111,7 +112,7 @@ const manyUpdates = 500;
  * few updates, or if the data type has its own ways to reduce a history.
  */
 function recentPart(
-  dataType: DataType<unknown>,
+  dataType: AuditedDataType,
   history: readonly Operation[],
   order: readonly Operation[] = [],
 ): Steps | undefined {
@@ -120,20 +121,19 @@ function recentPart(
   if (reduces || updates.length < manyUpdates) return undefined;
   const fixed = order.slice(0, -recentOperations);
   const ids = new Set(fixed.map(({ id }) => id));
-  return {
-    operations: history.filter(({ id }) => !ids.has(id)),
-    dataType: {
-      name: dataType.name,
-      init: stateAfter(dataType, fixed),
-      step: (state, operation) => dataType.step(state, operation),
-      key: (state) => dataType.key(state),
-      describe: (state) => dataType.describe(state),
-      readOnly: (operation) => dataType.readOnly?.(operation) === true,
-      total: (operation) => dataType.total?.(operation) === true,
-      blind: (operation) => dataType.blind?.(operation) === true,
-      effect: (operation) => dataType.effect?.(operation),
-    },
+  const resumed: AuditedDataType = {
+    name: dataType.name,
+    init: stateAfter(dataType, fixed),
+    step: (state, operation) => dataType.step(state, operation),
+    key: (state) => dataType.key(state),
+    describe: (state) => dataType.describe(state),
+    readOnly: (operation) => dataType.readOnly?.(operation) === true,
+    total: (operation) => dataType.total?.(operation) === true,
+    blind: (operation) => dataType.blind?.(operation) === true,
+    effect: (operation) => dataType.effect?.(operation),
+    onMerge: dataType.onMerge,
   };
+  return { operations: history.filter(({ id }) => !ids.has(id)), dataType: resumed };
 }
 
 /** Like `explainViolation`, but takes the first impossible operation, `last`, as an argument. */

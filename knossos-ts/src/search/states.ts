@@ -15,8 +15,13 @@ const [undecided, yes, no] = [0, 1, 2];
 
 const { readOnly } = Hint;
 
+/** A data type that is notified when a search treats two states as one, because they have the same `key`. */
+export interface AuditedDataType extends DataType<unknown> {
+  readonly onMerge?: ((kept: unknown, dropped: unknown) => void) | undefined;
+}
+
 export class States {
-  readonly #dataType: DataType<unknown>;
+  readonly #dataType: AuditedDataType;
   readonly #plan: Plan;
   readonly #meter: Meter;
   readonly #states: unknown[] = [];
@@ -42,7 +47,7 @@ export class States {
   /**
    * With the plan's lookahead, states that cannot lead to a legal order are pruned, and equivalent states are merged.
    */
-  constructor(dataType: DataType<unknown>, plan: Plan, meter: Meter) {
+  constructor(dataType: AuditedDataType, plan: Plan, meter: Meter) {
     this.#dataType = dataType;
     this.#plan = plan;
     this.#meter = meter;
@@ -129,7 +134,7 @@ export class States {
 
   #viableNumber(state: unknown): number {
     const key = this.#dataType.key(state);
-    const known = this.#numbers.get(key);
+    const known = this.#find(state, key);
     if (known !== undefined) return known;
     const { lookahead } = this.#plan;
     if (lookahead?.isViable?.(state) === false) return -1;
@@ -139,7 +144,13 @@ export class States {
 
   #number(state: unknown): number {
     const key = this.#dataType.key(state);
-    return this.#numbers.get(key) ?? this.#add(state, key);
+    return this.#find(state, key) ?? this.#add(state, key);
+  }
+
+  #find(state: unknown, key: ValueKey): number | undefined {
+    const known = this.#numbers.get(key);
+    if (known !== undefined && this.#states[known] !== state) this.#dataType.onMerge?.(this.#states[known], state);
+    return known;
   }
 
   #add(state: unknown, key: ValueKey): number {
