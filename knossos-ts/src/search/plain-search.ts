@@ -1,8 +1,12 @@
 /**
  * The search of Wing & Gong with the memoization of Lowe, as in Porcupine: it tries the operations in the order of
- * their calls, and prunes only configurations that it has visited before. It is the fallback for histories that mislead
- * the heuristics of the other searches. Its steps are also several times cheaper, and its code is so small that it
- * decides an easy history before V8 would have compiled the other searches.
+ * their calls, and prunes configurations that it has visited before. It is the fallback for histories that mislead the
+ * heuristics of the other searches. Its steps are also several times cheaper, and its code is so small that it decides
+ * an easy history before V8 would have compiled the other searches.
+ *
+ * Two more rules apply to indeterminate operations. They never return, so no operation has to follow them:
+ * - An operation is not linearized where it leaves the state unchanged, because the order is also legal without it.
+ * - Operations with the same effect are linearized in the order of their calls (rule R3 in moves.ts).
  *
  * The visited configurations form a tree, in which each node linearizes one more operation than its parent.
  */
@@ -34,6 +38,8 @@ export class PlainSearch implements Search {
   /** The next operation to try. */
   #candidate = 0;
   #furthest = root;
+  /** The earliest event from which the search has backtracked since it reached `#furthest`. */
+  #earliest = 0;
   #result: SearchResult | undefined;
   work = 0;
 
@@ -69,6 +75,7 @@ export class PlainSearch implements Search {
     const nodes = this.#nodes;
     const node = this.#node;
     let event = nodes[node + eventAt] as number;
+    const before = nodes[node + stateAt] as number;
     let operation = this.#candidate;
     if (event === plan.returns.length) {
       this.#result = { legal: true };
@@ -76,13 +83,18 @@ export class PlainSearch implements Search {
     }
     for (const end = plan.callsBefore[event + 1] as number; operation < end; operation = next[operation] as number) {
       meter.work++;
-      const state = states.after(nodes[node + stateAt] as number, operation);
-      if (state < 0 || !this.#add(operation, state)) continue;
+      const state = states.after(before, operation);
+      if (state < 0 || (plan.slotOf[operation] === -1 && (state === before || this.#hasUnusedEqual(operation))))
+        continue;
+      if (!this.#add(operation, state)) continue;
       next[previous[operation] as number] = next[operation] as number;
       previous[next[operation] as number] = previous[operation] as number;
       while (event < plan.returns.length && this.#isDone[plan.returns[event] as number] === 1) event++;
       this.#nodes[this.#last + eventAt] = event;
-      if (event > (nodes[this.#furthest + eventAt] as number)) this.#furthest = this.#last;
+      if (event > (nodes[this.#furthest + eventAt] as number)) {
+        this.#furthest = this.#last;
+        this.#earliest = event;
+      }
       this.#node = this.#last;
       this.#candidate = next[next.length - 1] as number;
       return;
@@ -91,12 +103,20 @@ export class PlainSearch implements Search {
       this.#result = { legal: false, at: this.reached.next as Operation };
       return;
     }
+    this.#earliest = Math.min(this.#earliest, event);
     operation = nodes[node + operationAt] as number;
     this.#node = nodes[node + parentAt] as number;
     next[previous[operation] as number] = operation;
     previous[next[operation] as number] = operation;
     this.#isDone[operation] = 0;
     this.#candidate = next[operation] as number;
+  }
+
+  /** Whether an earlier indeterminate operation with the same effect is not linearized yet. */
+  #hasUnusedEqual(operation: number): boolean {
+    const { classes, classOf, rankOf } = this.#shared.plan;
+    const rank = rankOf[operation] as number;
+    return rank > 0 && this.#isDone[classes[classOf[operation] as number]?.[rank - 1] as number] === 0;
   }
 
   /** Adds a child of the current node and marks its operation as done, unless that configuration was visited before. */
@@ -156,6 +176,11 @@ export class PlainSearch implements Search {
 
   get bytes(): number {
     return this.#nodes.byteLength + this.#visited.byteLength;
+  }
+
+  /** The number of return events that the search has backtracked over since it last reached a new event. */
+  get backtracked(): number {
+    return (this.#nodes[this.#furthest + eventAt] as number) - this.#earliest;
   }
 
   get reached(): Reached {

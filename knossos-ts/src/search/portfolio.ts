@@ -17,6 +17,11 @@ import { Windows } from './windows.ts';
 
 /** The work budget of the plain search before the others start. It applies only if there are no pruning hints. */
 const plainAlone = { atLeast: 1_000, perReturn: 10, perReturnPassed: 100 };
+/**
+ * The further work of the plain search for each return that it backtracks over. A search that backtracks steadily is
+ * likely to prove a violation before V8 has compiled the other searches.
+ */
+const plainBacktracking = { perReturn: 5_000, atMost: 4_000_000 };
 /** The work budget of the best-first search's first turn. A search that rarely backtracks finishes within it. */
 const firstTurn = { withHints: 100_000, perReturn: 60 };
 /** The work budget of each later turn: a fraction of the work so far, clamped to these limits. */
@@ -73,7 +78,8 @@ export class PortfolioSearch implements Search {
     const { events, of } = this.reached;
     if (turns[this.#turn] === 'best-first')
       return Math.max(this.#prunes ? firstTurn.withHints : 1, of * firstTurn.perReturn);
-    return plainAlone.atLeast + plainAlone.perReturn * of + plainAlone.perReturnPassed * events - this.work;
+    const extra = Math.min(plainBacktracking.perReturn * (this.#plain?.backtracked ?? 0), plainBacktracking.atMost);
+    return plainAlone.atLeast + plainAlone.perReturn * of + plainAlone.perReturnPassed * events + extra - this.work;
   }
 
   #runTurn(work: number): SearchResult | undefined {
