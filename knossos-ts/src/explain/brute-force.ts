@@ -3,6 +3,7 @@
  * the engines' results, so it is deliberately simple and shares only the data type with them.
  */
 import type { Operation } from '../history/operation.ts';
+import type { ValueKey } from '../history/value.ts';
 import { Rejection, type DataType } from '../data-types/data-type.ts';
 
 /** The maximum number of operations in a short proof. At this size, brute force is cheap enough to run repeatedly. */
@@ -39,22 +40,22 @@ export function hasLegalOrder<S>(
   const toMask = (isMember: (operation: Operation) => boolean): number =>
     operations.reduce((mask, operation, index) => (isMember(operation) ? mask | (1 << index) : mask), 0);
   const needed = toMask(({ type }) => type === 'ok');
-  const candidates = operations.map((operation, index) => ({
-    operation,
-    bit: 1 << index,
-    predecessors: toMask(({ returned }) => returned < operation.called),
-  }));
-  const failed = new Set<string>();
+  const useful = toMask(({ type, f }) => type !== 'info' || f !== 'read');
+  const predecessors = operations.map(({ called }) => toMask(({ returned }) => returned < called));
+  /** For each set of placed operations, the keys of the states that were tried after it. */
+  const failed = new Map<number, Set<ValueKey>>();
+  let visited = 0;
   const extend = (placed: number, state: S): boolean => {
     if ((placed & needed) === needed) return true;
-    const key = `${placed} ${dataType.key(state)}`;
-    if (failed.has(key)) return false;
-    if (failed.size >= limit) return true;
-    failed.add(key);
-    for (const { operation, bit, predecessors } of candidates) {
-      if ((placed & bit) !== 0 || (placed & predecessors) !== predecessors) continue;
-      if (operation.type === 'info' && operation.f === 'read') continue;
-      const next = dataType.step(state, operation);
+    const key = dataType.key(state);
+    const keys = failed.get(placed) ?? new Set();
+    if (keys.has(key)) return false;
+    if (visited++ >= limit) return true;
+    failed.set(placed, keys.add(key));
+    for (let index = 0; index < operations.length; index++) {
+      const bit = 1 << index;
+      if ((useful & ~placed & bit) === 0 || ((predecessors[index] as number) & ~placed) !== 0) continue;
+      const next = dataType.step(state, operations[index] as Operation);
       if (!(next instanceof Rejection) && extend(placed | bit, next)) return true;
     }
     return false;

@@ -2,6 +2,7 @@
  * Detects a get that misses an acknowledged append, or whose result does not extend the result of an earlier get.
  * Either is a violation only if no put can have replaced the string in between.
  */
+import { findFirstIndex } from '../../binary-search.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { Words } from '../../data-types/data-type.ts';
 import { phrase } from '../../data-types/phrase.ts';
@@ -20,19 +21,22 @@ export function findStringViolation(
   suspected: Suspected,
 ): DirectViolation | undefined {
   if (history.length > maxOperations) return undefined;
-  const puts = history.filter((one) => one.f === 'put' && mayHaveHappened(one));
-  const appends = history.filter((one) => one.f === 'append' && isOk(one));
-  const gets = history.filter((one) => one.f === 'get' && isOk(one));
+  const puts = history.filter((one) => one.f === 'put' && mayHaveHappened(one)).toSorted(byCall);
+  const appends = history.filter((one) => one.f === 'append' && isOk(one)).toSorted(byCall);
+  const gets = history.filter((one) => one.f === 'get' && isOk(one)).toSorted(byCall);
+  let latest = -Infinity;
+  const latestReturns = puts.map(({ returned }) => (latest = Math.max(latest, returned)));
   for (const subject of gets.filter(suspected)) {
     const seen = asString(subject.output);
     // The position by which all puts that may precede `subject` have returned. No put can take effect between this
     // position and `subject`.
-    const settled = Math.max(
-      ...puts.filter(({ called }) => called <= subject.returned).map(({ returned }) => returned),
-    );
-    const precedes = (other: Operation): boolean => other.returned < subject.called && other.called > settled;
-    const lost = appends.find((append) => !seen.includes(asString(append.input)) && precedes(append));
-    const longer = lost ?? gets.find((get) => !seen.startsWith(asString(get.output)) && precedes(get));
+    const settled = latestReturns[countCalledBy(puts, subject.returned) - 1] ?? -Infinity;
+    const findBetween = (some: readonly Operation[], isMissed: (other: Operation) => boolean): Operation | undefined =>
+      some
+        .slice(countCalledBy(some, settled), countCalledBy(some, subject.called))
+        .find((other) => other.returned < subject.called && isMissed(other));
+    const lost = findBetween(appends, ({ input }) => !seen.includes(asString(input)));
+    const longer = lost ?? findBetween(gets, ({ output }) => !seen.startsWith(asString(output)));
     if (longer === undefined) continue;
     const later = describeGap(longer.completedAt, subject.invokedAt, 'after');
     const observer = longer.process === subject.process ? 'it' : `process ${longer.process}`;
@@ -45,5 +49,11 @@ export function findStringViolation(
   }
   return undefined;
 }
+
+const byCall = (one: Operation, other: Operation): number => one.called - other.called;
+
+/** `operations` must be ordered by invocation. */
+const countCalledBy = (operations: readonly Operation[], position: number): number =>
+  findFirstIndex(operations.length, (at) => (operations[at] as Operation).called > position);
 
 const asString = (value: Operation['input']): string => (typeof value === 'string' ? value : '');
