@@ -26,6 +26,11 @@ export type Observations = Pick<
 
 export class ObservationTracker {
   readonly #model: FileModel | undefined;
+  /**
+   * Whether every result depends on all earlier operations. Any two processes with successful operations then count as
+   * having observed each other.
+   */
+  readonly #isCumulative: boolean;
   readonly #results: ResultTracker;
   readonly #types = new TypeMismatchFinder();
   #succeeded = 0;
@@ -45,6 +50,7 @@ export class ObservationTracker {
   /** `model` is undefined when checking consistency models, which apply to registers and lists. */
   constructor(model?: FileModel) {
     this.#model = model;
+    this.#isCumulative = model !== undefined && cumulativeModels.has(model);
     this.#results = new ResultTracker(model);
     // Invariant checkers decide for themselves whether the history could have revealed a violation, so `observed` is
     // not tracked for them.
@@ -61,6 +67,7 @@ export class ObservationTracker {
       if (this.#successful.size < 2) this.#successful.add(process);
     }
     if (this.#observed !== false) return;
+    if (this.#isCumulative && this.#successful.size > 1) return this.#settle(true);
     // Without a model, only the values of registers and lists can be traced to their writers.
     if (this.#model === undefined && event.f !== 'txn' && !indexedFunctions.has(event.f))
       return this.#settle(undefined);
@@ -75,10 +82,7 @@ export class ObservationTracker {
   }
 
   summary(): Observations {
-    // In these models every result depends on all earlier operations, so any two processes with successful operations
-    // count as having observed each other.
-    const observed =
-      this.#model !== undefined && cumulativeModels.has(this.#model) ? this.#successful.size > 1 : this.#observed;
+    const observed = this.#isCumulative ? this.#successful.size > 1 : this.#observed;
     const isKnown = observed === true || (observed === false && !this.#mayHaveObserved);
     return {
       succeeded: this.#succeeded,

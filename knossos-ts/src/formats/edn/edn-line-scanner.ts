@@ -31,9 +31,13 @@ const [nil, threeByteMask] = [0x6c696e, 0xffffff] as const;
 /** Values nested deeper than this fall back to the general reader. */
 const maxDepth = 16;
 
+/** A string without escapes. */
+const plainString = /^"[^"\\]*"$/;
+
 /** Parses the text, or returns undefined unless it is exactly one complete form. */
 function parseSingleForm(text: string): Value | undefined {
   if (mayBeIncomplete(text)) return undefined;
+  if (plainString.test(text)) return ednToValue(text.slice(1, -1));
   const [form, ...more] = unlessMalformed(() => readEdn(text)) ?? [];
   return form === undefined || more.length > 0 ? undefined : ednToValue(form);
 }
@@ -109,7 +113,7 @@ export class EdnLineScanner extends ByteLine implements LineScanner<JepsenMap> {
   #other(known: ValueCache): Value | undefined {
     const from = this.at;
     this.at = findFormEnd(this.bytes, from);
-    return this.at <= from ? undefined : known.get(this.view, from, this.at);
+    return this.at <= from ? undefined : known.get(this, from, this.at);
   }
 
   #skipSpace(): void {

@@ -133,7 +133,7 @@ const cellsPerSlot = 1 + maxLength / 4;
  */
 export class ValueCache {
   readonly #parse: (text: string) => Value | undefined;
-  readonly #values: (Value | undefined)[] = Array.from({ length: slots }, () => undefined);
+  readonly #values: (Value | undefined)[] = Array<undefined>(slots).fill(undefined);
   readonly #cells = new Int32Array(slots * cellsPerSlot);
 
   /** `parse` returns undefined for text that it cannot handle. */
@@ -143,10 +143,11 @@ export class ValueCache {
 
   /**
    * Returns the parsed value of the bytes from `from` to `end`. The range must not be empty. Bytes are read four at a
-   * time, so the view must have at least three more bytes after `end`.
+   * time, so the line's buffer must have at least three more bytes after `end`.
    */
-  get(view: DataView, from: number, end: number): Value | undefined {
-    if (end - from > maxLength) return this.#parse(textIn(view, from, end));
+  get(line: ByteLine, from: number, end: number): Value | undefined {
+    if (end - from > maxLength) return this.#parse(line.bytes.toString('utf8', from, end));
+    const { view } = line;
     let hash = 0;
     for (let at = from; at < end; at += 4) hash = Math.imul(hash ^ groupAt(view, at, end), 0x9e3779b1);
     const slot = hash >>> (32 - bits);
@@ -154,23 +155,20 @@ export class ValueCache {
     let cell = slot * cellsPerSlot;
     let isKnown = cells[cell] === end - from;
     for (let at = from; isKnown && at < end; at += 4) isKnown = cells[++cell] === groupAt(view, at, end);
-    return isKnown ? this.#values[slot] : this.#fill(slot, view, from, end);
+    return isKnown ? this.#values[slot] : this.#fill(slot, line, from, end);
   }
 
-  #fill(slot: number, view: DataView, from: number, end: number): Value | undefined {
+  #fill(slot: number, { bytes, view }: ByteLine, from: number, end: number): Value | undefined {
     let cell = slot * cellsPerSlot;
     this.#cells[cell] = end - from;
     for (let at = from; at < end; at += 4) this.#cells[++cell] = groupAt(view, at, end);
-    return (this.#values[slot] = this.#parse(textIn(view, from, end)));
+    return (this.#values[slot] = this.#parse(bytes.toString('utf8', from, end)));
   }
 }
 
 /** Packs up to four bytes from `at`, stopping at `end`, into one integer. */
 const groupAt = (view: DataView, at: number, end: number): number =>
   end - at < 4 ? view.getInt32(at, true) << (32 - 8 * (end - at)) : view.getInt32(at, true);
-
-const textIn = ({ buffer, byteOffset }: DataView, from: number, end: number): string =>
-  Buffer.from(buffer, byteOffset + from, end - from).toString();
 
 const names = ['process', 'type', 'f', 'value', 'index', 'time', 'key', 'error', 'node', 'result'] as const;
 export const Field = { process: 0, type: 1, f: 2, index: 4, time: 5 } as const;

@@ -53,7 +53,7 @@ abstract class JsonValueLine extends ByteLine {
     while (byte > quote && byte !== backslash) byte = bytes[++at] as number;
     if (byte !== quote || bytes[from] !== quote) return this.#other();
     this.at = at + 1;
-    return this.#known.get(this.view, from, at + 1);
+    return this.#known.get(this, from, at + 1);
   }
 
   /** Consumes the closing brace of an object and the end of its line. */
@@ -86,7 +86,7 @@ abstract class JsonValueLine extends ByteLine {
   #other(): Value | undefined {
     const from = this.at;
     this.at = findValueEnd(this.bytes, from);
-    return this.at <= from ? undefined : this.#known.get(this.view, from, this.at);
+    return this.at <= from ? undefined : this.#known.get(this, from, this.at);
   }
 }
 
