@@ -5,6 +5,7 @@
 'use strict';
 const { closeSync, openSync, readSync, renameSync, statSync, unlinkSync, writeFileSync } = require('node:fs');
 const { Script } = require('node:vm');
+const { delayOptimization } = require('./compiler-flags.js');
 
 /** Replaces `performance` in the bundle, because that global loads ten modules. */
 const clock = { now: () => process.uptime() * 1000 };
@@ -14,10 +15,13 @@ const clock = { now: () => process.uptime() * 1000 };
  * functions that have run so far, unless the cache was valid. It takes the exit code of the check, and also extends the
  * cache after the first violation, because compiling the explanation takes as long as running it.
  * @param {string} file
- * @param {string} cacheFile Holds executable code, so it must not be in a shared folder.
+ * @param {string} cachePath Holds executable code, so it must not be in a shared folder.
+ * @param {readonly string[]} args The arguments of the command.
  * @returns {{ exports: object, saveCache: (exitCode: number) => void }}
  */
-exports.loadCached = function loadCached(file, cacheFile) {
+exports.loadCached = function loadCached(file, cachePath, args) {
+  // V8 rejects bytecode that was saved under other flags.
+  const cacheFile = delayOptimization(args) ? `${cachePath}-large` : cachePath;
   // V8 compares only the length of the source. Unlike the modification time, the change time cannot be set by npm.
   const { ino, size, ctimeMs } = statSync(file);
   const identity = `${process.version} ${process.arch} ${process.execPath} ${ino} ${size} ${ctimeMs}\n`;

@@ -33,6 +33,14 @@ export const bundles = /** @type {const} */ ([
     format: 'es',
     sourcemap: true,
   },
+  /** The program of the library's worker threads. It replaces the compiled module. */
+  {
+    source: 'knossos-ts/src/check/worker.ts',
+    file: 'knossos-ts/dist/check/worker.js',
+    platform: 'node',
+    format: 'es',
+    sourcemap: true,
+  },
   /** The CLI of the library. It is CommonJS, so that it can be loaded with a code cache. */
   {
     source: 'knossos-ts/src/cli/main.ts',

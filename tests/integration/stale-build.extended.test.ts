@@ -55,6 +55,7 @@ beforeAll(async () => {
   write('src/cli/node.ts', "import { word } from '../word.ts';\nconsole.log(word);\n");
   for (const page of ['html', 'site']) write(`reports/${page}/client/main.ts`, 'console.log(1);\n');
   write('knossos-ts/src/index.ts', '');
+  write('knossos-ts/src/check/worker.ts', '');
   write('knossos-ts/src/cli/main.ts', 'export const main = (): number => (console.log(1), 0);\n');
   await run();
 });

@@ -1,6 +1,6 @@
 /** Tests the start-up shortcuts of the CLI on a copy that is laid out like the installed package. */
 import { spawnSync } from 'node:child_process';
-import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
@@ -49,6 +49,21 @@ test('slow built-in modules are loaded only if the check needs them', () => {
   expect(listModules()).toBeNull();
   writeFileSync(at('history'), gzipSync(history));
   expect(listModules()).toContain('zlib');
+});
+
+test('a large file is checked without warnings, and with a code cache that later checks accept', () => {
+  const script = new Script();
+  for (let value = 0; value < 1_000; value++) script.does(0, 'write', value, null).does(1, 'read', null, value);
+  writeFileSync(at('history'), script.events.map((event) => `${JSON.stringify(event)}\n`).join(''));
+  const hasFlags = Number.parseInt(process.versions.v8, 10) <= 13;
+  const checkAndStat = () => {
+    const { status, stderr } = check();
+    return [status, stderr, statSync(at(hasFlags ? 'dist/.code-cache-large' : 'dist/.code-cache')).ino];
+  };
+
+  const [, , inode] = checkAndStat();
+
+  expect(checkAndStat()).toEqual([0, '', inode]);
 });
 
 test('output that overflows a non-blocking pipe is complete and in order', () => {
