@@ -28,11 +28,11 @@ describe('bad arguments', () => {
     ],
     [
       ['tets'],
-      'Unknown command "tets". Did you mean test? Known: bugs, check, clean, completion, doctor, explore, images, init, keep, list, logs, maelstrom, matrix, merge, replay, runs, serve, shrink, sweep, test.',
+      'Unknown command "tets". Did you mean test? Known: bugs, check, clean, completion, doctor, explore, export, images, init, keep, list, logs, maelstrom, matrix, merge, replay, runs, serve, shrink, sweep, test.',
     ],
     [
       ['chek', 'history.jsonl'],
-      'Unknown command "chek". Did you mean check? Known: bugs, check, clean, completion, doctor, explore, images, init, keep, list, logs, maelstrom, matrix, merge, replay, runs, serve, shrink, sweep, test.',
+      'Unknown command "chek". Did you mean check? Known: bugs, check, clean, completion, doctor, explore, export, images, init, keep, list, logs, maelstrom, matrix, merge, replay, runs, serve, shrink, sweep, test.',
     ],
     [
       ['list', 'rfat'],
