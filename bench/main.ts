@@ -16,7 +16,8 @@ const thousands = (number: number): string =>
 function line(figure: Figure): string {
   const { name, unit, count } = figure;
   const baseline = baselines[name as keyof typeof baselines];
-  const [wall, cpu] = [perSecond(figure), perCpuSecond(figure)];
+  const wall = perSecond(figure);
+  const cpu = perCpuSecond(figure);
   return [
     name.padEnd(10),
     `${thousands(count)} ${unit}:`,

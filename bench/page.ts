@@ -103,7 +103,8 @@ try {
   await writeFile(file, text);
   const openings: Opening[] = [];
   for (let visit = 0; visit < visits; visit++) openings.push(await open(browser, pathToFileURL(file).href));
-  const [real, processor] = [median(openings.map((one) => one.real)), median(openings.map((one) => one.processor))];
+  const real = median(openings.map((one) => one.real));
+  const processor = median(openings.map((one) => one.processor));
   print(`opening    ${processor} s of CPU time, ${real} s of wall-clock time (medians of ${visits})`);
   print(`zooming    ${(await frameTime(browser, pathToFileURL(file).href)).toFixed(1)} ms of CPU time per frame`);
 } finally {

@@ -107,7 +107,8 @@ const withinBound: NemesisVariant = {
     const { bound, offsets } = view.clocks;
     const nodes = chooseTargets(view);
     const initial = nodes.map((node) => offsets.get(node) ?? 0);
-    const [forward, backward] = [bound - Math.max(...initial), -(bound + Math.min(...initial))];
+    const forward = bound - Math.max(...initial);
+    const backward = -(bound + Math.min(...initial));
     // The step is rounded toward zero, to 10 µs.
     const by = nanoseconds(1e4 * Math.trunc((forward > -backward ? forward : backward) / 1e4));
     return by === 0 ? null : planBump(nodes, by, view);

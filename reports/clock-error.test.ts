@@ -11,7 +11,8 @@ test.each([true, false])('the console and the page show the clock error with an 
   ];
   const { run: plain, history } = withIncident(transactions(), { promised, clockOffsets });
   const run = { ...plain, clockError: { bound: 20e6, largest: { node: 'n1', by: 500e6 } } };
-  const [during, overall] = ['n1 +250 ms, n2 −12.0 ms', 'largest error +500 ms on n1, beyond the bound of ±20.0 ms'];
+  const during = 'n1 +250 ms, n2 −12.0 ms';
+  const overall = 'largest error +500 ms on n1, beyond the bound of ±20.0 ms';
   expect(summaryText(run, { folder: null, colour: false, verbose: true })).toContain(
     `  clocks      during the anomaly: ${during}\n              ${overall}\n`,
   );

@@ -156,7 +156,8 @@ const maxImpactRows = 30;
 
 /** Returns the table of what happened during and after each fault of a store. */
 function impactLines(run: RunReport): readonly string[] {
-  const [faults, { versions }] = [listFaultRows(run), run];
+  const faults = listFaultRows(run);
+  const { versions } = run;
   const columns = impactColumns(faults);
   if (versions.store === undefined || columns.length === 0) return [];
   const cellsOf = (fault: FaultReport): readonly string[] => [

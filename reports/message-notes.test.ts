@@ -2,7 +2,8 @@ import { expect, test } from 'vitest';
 import type { RunReport } from '../src/report/run-report.ts';
 import { getMessageNotes } from './message-notes.ts';
 
-const [silent, draw] = ['The nodes never exchanged a message.', 'With --env sim, the report draws the messages.'];
+const silent = 'The nodes never exchanged a message.';
+const draw = 'With --env sim, the report draws the messages.';
 
 test.each([
   ['sim', 2, 0, 0, [silent]],

@@ -100,7 +100,8 @@ export function summarizeSteps(steps: readonly RequestStep[]): string {
   const messages = steps.filter((step) => step.kind === 'message');
   const count = (role: string): number =>
     messages.filter(({ sites }) => sites.every((one) => one.role === role)).length;
-  const [handshakes, reads] = [count('handshake'), count('read')];
+  const handshakes = count('handshake');
+  const reads = count('read');
   const calls = new Set(steps.flatMap((step) => ('operation' in step ? step.operation.id : [])));
   const parts = [
     [calls.size, 'other call'],
@@ -117,7 +118,8 @@ export function formatRequest(trace: RequestTrace, minFolded: number): readonly 
     isFolded ? [{ time: '', actor: '…', text: summarizeSteps(steps), remark: '' }] : steps.map(describeStep),
   );
   const width = (column: 'time' | 'actor'): number => Math.max(...lines.map((line) => line[column].length));
-  const [timeWidth, actorWidth] = [width('time'), width('actor')];
+  const timeWidth = width('time');
+  const actorWidth = width('actor');
   return lines.map(
     ({ time, actor, text, remark }) =>
       `${time.padStart(timeWidth)}  ${actor.padEnd(actorWidth)}  ${text}${remark && `  <-- ${remark}`}`,

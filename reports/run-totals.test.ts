@@ -55,7 +55,8 @@ it('prints a crash besides the violation that leads the report', () => {
 });
 
 it('lists the outages that are nearly as long as the longest, or that started with a majority', () => {
-  const [longest, short] = [outage(19, 29, true), outage(34, 36, true)];
+  const longest = outage(19, 29, true);
+  const short = outage(34, 36, true);
   const others = (...list: Outage[]) => describe({ all: longest, list: [longest, ...list] }).replace(/.*?”\. ?/, '');
   expect(others(short)).toBe('');
   expect(others(outage(43.2, 52, true), { ...short, majority: 'intact' })).toMatchInlineSnapshot(

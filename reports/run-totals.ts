@@ -12,7 +12,8 @@ import { getIncidents, incidentTime, withObservedEnds } from './incidents.ts';
  * Counts the lost writes of the run: `at least 684 acknowledged writes in the whole run, 678 of them in this incident`.
  */
 export function describeTotalLoss(run: RunReport): string | undefined {
-  const [{ convergence }, incidents] = [run, getIncidents(run)];
+  const { convergence } = run;
+  const incidents = getIncidents(run);
   // Older reports have no total.
   const listed = incidents.reduce((sum, { lostWrites }) => sum + (lostWrites?.count ?? 0), 0);
   const { count, byGroup }: Losses = run.losses ?? { count: Math.max(listed, convergence?.lost ?? 0) };
@@ -61,8 +62,10 @@ export const endsInOutage = (run: RunReport): boolean => findFinalOutage(run) !=
 /** Describes the longest outage, and lists others that matter. If the run ended in another one, describes that first. */
 export function describeOutages(run: RunReport): string | undefined {
   if (run.shrunk !== undefined || run.outages === undefined) return undefined;
-  const [open, longest = {}] = [findFinalOutage(run), findWorst([run.outages, ...(run.outages.byGroup ?? [])])];
-  const [last, worst] = [open && mainOutage(open), mainOutage(longest)];
+  const open = findFinalOutage(run);
+  const longest = findWorst([run.outages, ...(run.outages.byGroup ?? [])]) ?? {};
+  const last = open && mainOutage(open);
+  const worst = mainOutage(longest);
   const shown = [...(open ? [open] : []), ...(last && worst && isSameOutage(last, worst) ? [] : [longest])];
   const sentences = shown.flatMap((one) => describeOutage(one, run));
   return [...sentences, ...listOtherOutages(shown, run)].join(' ') || undefined;
@@ -73,11 +76,13 @@ const nameCalls = (outage: Outage, noun: string): string =>
 
 /** Describes the total outage or the write outage: its length, whether it ended, and the faults during it. */
 function describeOutage(outages: Outages, run: RunReport): readonly string[] {
-  const [outage, { all }] = [mainOutage(outages), outages];
+  const outage = mainOutage(outages);
+  const { all } = outages;
   if (!isMentioned(outage, run)) return [];
   const { from, to, hasEnded, failed, error } = outage;
   const faults = withObservedEnds(run.faults, run).filter(({ begunAt }) => begunAt <= to);
-  const [noun, length] = [outage === all ? 'operation' : 'write', formatElapsed(to - from)] as const;
+  const noun = outage === all ? 'operation' : 'write';
+  const length = formatElapsed(to - from);
   const subject = nameCalls(outage, noun);
   return [
     hasEnded
@@ -100,7 +105,8 @@ function describeOutage(outages: Outages, run: RunReport): readonly string[] {
  * group, the faults of other groups count only if the group had none of its own.
  */
 function findFaults(outage: Outage, run: RunReport): Record<'active' | 'later', readonly FaultReport[]> {
-  const [faults, start] = [withObservedEnds(run.faults, run), startOf(outage)];
+  const faults = withObservedEnds(run.faults, run);
+  const start = startOf(outage);
   const group = run.groups?.find(({ name }) => name === outage.group);
   const isOwn = ({ id }: FaultReport): boolean => group?.faults.includes(id) ?? true;
   const active = faults.filter(({ begunAt, endedAt }) => begunAt <= start && (endedAt ?? Infinity) > outage.from);
@@ -117,7 +123,8 @@ function describeMajorityLoss(outage: Outage, loss: NonNullable<Outage['majority
 
 /** Completes the sentence "It started ...". */
 function describeStart(outage: Outage, run: RunReport): string {
-  const [{ from, majority, majorityLoss: loss }, { active }] = [outage, findFaults(outage, run)];
+  const { from, majority, majorityLoss: loss } = outage;
+  const { active } = findFaults(outage, run);
   if (loss !== undefined && loss.at <= startOf(outage))
     return `${from - loss.at > startOf(outage) - from ? 'after' : 'when'} ${describeMajorityLoss(outage, loss, run)}`;
   if (active.length === 0) return 'while no fault was active';
@@ -127,7 +134,8 @@ function describeStart(outage: Outage, run: RunReport): string {
 
 /** Names the fault that took the majority away in the middle of an outage, or else all faults that started in it. */
 function describeSequel(outage: Outage, run: RunReport): string {
-  const [{ majorityLoss: loss }, { later }] = [outage, findFaults(outage, run)];
+  const { majorityLoss: loss } = outage;
+  const { later } = findFaults(outage, run);
   if (loss !== undefined && loss.at > startOf(outage)) return `. Then ${describeMajorityLoss(outage, loss, run)}`;
   return later.length === 0 ? '' : `, and ${quoteFaults(later)} followed`;
 }

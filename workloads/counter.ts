@@ -104,7 +104,8 @@ const isHigh = ({ seen, max }: CounterRead): boolean => seen > max;
 
 function describeReads(counts: readonly CounterRead[]): readonly string[] {
   if (counts.length === 0) return ['No counter was read.'];
-  const [low, high] = [counts.filter(isLow), counts.filter(isHigh)];
+  const low = counts.filter(isLow);
+  const high = counts.filter(isHigh);
   const ratio = (some: readonly CounterRead[]): string => formatRatio(some.length, counts.length, 'read');
   const sentences: string[] = [];
   if (low[0] !== undefined) sentences.push(`${ratio(low)} returned too low a value: ${describeLow(low[0])}.`);

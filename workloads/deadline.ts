@@ -41,7 +41,8 @@ const waitFor = (time: number): Generator => ({
 });
 
 export function readAtDeadline(calls: readonly Call[], values: OptionValues): Generator {
-  const [deadline, reads] = [deadlineOf(values), readEverywhere(calls, retries)];
+  const deadline = deadlineOf(values);
+  const reads = readEverywhere(calls, retries);
   return phases(waitFor((1 - lastPart) * deadline), reads, waitFor(lastPart * deadline), reads);
 }
 

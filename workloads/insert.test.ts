@@ -24,7 +24,8 @@ function store(): (call: Call) => Outcome {
 
 function run(values: OptionValues = {}, concurrency = 10): PlayedEvent[] {
   const plan = { values: { ...defaults, ...values }, rate: 100, timeLimit: nanoseconds(1), nodeCount: 5, concurrency };
-  const [main, final] = [insert.generator(plan), insert.final(plan)];
+  const main = insert.generator(plan);
+  const final = insert.final(plan);
   const latency = (): ReturnType<typeof nanoseconds> => nanoseconds(10);
   return play({ main, final, nodeCount: 5, concurrency, maxCalls: 4000, seed: 1, answer: store(), latency });
 }

@@ -54,7 +54,8 @@ export const insert: Workload = {
   decides: [{ model: 'linearizable', dataModel: 'put-if-absent', operations: ['read', 'insert'] }],
   generator(plan) {
     const { values } = plan;
-    const [read, inserts] = [number(values, 'read'), number(values, 'insert')];
+    const read = number(values, 'read');
+    const inserts = number(values, 'insert');
     return changesAndReads({
       keys: number(values, 'keys'),
       operationsPerKey: number(values, 'operations-per-key'),

@@ -115,7 +115,8 @@ function evaluate({ invariants: all }: OwnChecks, calls: readonly Operation[], r
     const list = returned >= reading.called ? past.indeterminate : type === 'ok' ? past.ok : past.failed;
     list.push({ name: f, id: key as string, input: input as Json, result: list === past.ok ? (output as Json) : null });
   }
-  const [name, value] = [reading.key as string, JSON.stringify(reading.output)];
+  const name = reading.key as string;
+  const value = JSON.stringify(reading.output);
   const bug = (problem: string, cause?: unknown): UsageError =>
     new UsageError(`The check of the invariant "${name}" ${problem}. It had read ${shorten(value)}`, { cause });
   let result: unknown;

@@ -228,7 +228,8 @@ function findStaleTokens(operations: readonly Operation[]): readonly string[] {
   const tokens = successfulAcquires(operations).filter(({ output }) => typeof output === 'number');
   const returned = tokens.toSorted((a, b) => a.returned - b.returned);
   const violations: string[] = [];
-  let [next, greatest] = [0, -Infinity];
+  let next = 0;
+  let greatest = -Infinity;
   for (const { key, called, output } of tokens.toSorted((a, b) => a.called - b.called)) {
     for (; (returned[next]?.returned ?? Infinity) < called; next++)
       greatest = Math.max(greatest, Number(returned[next]?.output));

@@ -32,7 +32,8 @@ function store(forgets = 0): (call: Call) => Outcome {
 function run(workload: Workload, answer: (call: Call) => Outcome, set = {}) {
   const values = { ...Object.fromEntries(workload.options.map(({ name, fallback }) => [name, fallback])), ...set };
   const plan = { values, rate: 100, timeLimit: milliseconds(1), nodeCount: 3, concurrency: 6 };
-  const [main, final] = [workload.generator(plan), workload.final(plan)];
+  const main = workload.generator(plan);
+  const final = workload.final(plan);
   return play({
     main,
     final,

@@ -38,7 +38,8 @@ function run(values: OptionValues = {}, answer: (call: Call) => Outcome = store(
     nodeCount: 5,
     concurrency: 10,
   };
-  const [main, final] = [txnBank.generator(plan), txnBank.final(plan)];
+  const main = txnBank.generator(plan);
+  const final = txnBank.final(plan);
   const latency = (_call: Call, random: { below(end: number): number }) => milliseconds(1 + random.below(20));
   return play({ main, final, nodeCount: 5, concurrency: 10, maxCalls: 3000, seed: 1, answer, latency });
 }

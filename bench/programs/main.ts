@@ -123,7 +123,8 @@ async function raft(): Promise<void> {
     return report.durations.run;
   });
   const nodeSeconds = (await totalCpuSeconds()) - before - cpuSeconds;
-  const [own, children] = [cpuSeconds / count, nodeSeconds / count];
+  const own = cpuSeconds / count;
+  const children = nodeSeconds / count;
   const parts = `harness ${own.toFixed(3)}, nodes and supervisors ${children.toFixed(3)}`;
   printResult(
     'raft',

@@ -53,7 +53,8 @@ const splitWords = (command: string): readonly string[] =>
 
 /** Runs harness until it ends or has used the budget. Races between real processes need more than one CPU. */
 async function runHarness(server: Server, command: string, seed: number, seeds: number) {
-  const [PATH, store] = [await install(server), mkdtempSync(join(tmpdir(), 'harness-published-'))];
+  const PATH = await install(server);
+  const store = mkdtempSync(join(tmpdir(), 'harness-published-'));
   try {
     const search = command.startsWith('explore') ? ['--no-shrink', '--jobs', '1', '--seeds', String(seeds)] : [];
     const args = [...splitWords(command), ...search, '--seed', String(seed), '--store', store];

@@ -15,7 +15,8 @@ export interface Planted {
   readonly transactions: readonly (readonly Part[])[];
 }
 
-const [x, y] = [10_000_001, 10_000_002];
+const x = 10_000_001;
+const y = 10_000_002;
 const add = (key: number, element: number): Part => ['append', key, element];
 const saw = (key: number, ...list: readonly number[]): Part => ['r', key, list];
 const planted = (name: string, cycle: number, ...transactions: Planted['transactions']): Planted => ({

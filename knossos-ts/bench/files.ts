@@ -106,7 +106,8 @@ const ellePaperShape = { maxParts: 5, keysAtOnce: 100, writesPerKey: 100 };
 
 const tables: { readonly [name: string]: () => void } = {
   operations() {
-    const [model, edn] = ['cas-register', join(folder, 'history.edn')] as const;
+    const model = 'cas-register';
+    const edn = join(folder, 'history.edn');
     writeLargeFile(file, million, 10);
     printRow({ title: 'JSON lines, 1,000,000', model, runs: 9 });
     const converted = openSync(edn, 'w');

@@ -17,7 +17,12 @@ const clients = 100;
 
 export function writeLargeFile(path: string, operations: number, keys: number): void {
   const file = openSync(path, 'w');
-  let [page, index, written, invoked, busy, draws] = ['', 0, 0, 0, 0, 1];
+  let page = '';
+  let index = 0;
+  let written = 0;
+  let invoked = 0;
+  let busy = 0;
+  let draws = 1;
   const random = (): number => (draws = (draws * 1664525 + 1013904223) % 2 ** 32) / 2 ** 32;
   const state = new Map<number, number>();
   const processes = Array.from({ length: clients }, (_, client) => client);
@@ -37,7 +42,8 @@ export function writeLargeFile(path: string, operations: number, keys: number): 
       if (invoked === operations) continue;
       const operation = drawOperation(Math.floor(random() * keys));
       open[client] = operation;
-      [invoked, busy] = [invoked + 1, busy + 1];
+      invoked = invoked + 1;
+      busy = busy + 1;
       emit(processes[client] ?? 0, 'invoke', operation.f, operation.key, JSON.stringify(operation.input));
     } else if (!one.isDone) apply(one);
     else {

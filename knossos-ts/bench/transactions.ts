@@ -19,7 +19,9 @@ interface PendingTransaction {
   result: readonly Part[] | undefined;
 }
 
-const [clients, info, tick] = [20, 0.02, 25_000];
+const clients = 20;
+const info = 0.02;
+const tick = 25_000;
 
 const eventAt = (index: number, process: number, type: HistoryEvent['type'], value: Value): HistoryEvent => ({
   index,
@@ -42,7 +44,10 @@ export function* transactions(
   const state = new Map<number, Value>();
   const processes = Array.from({ length: clients }, (_, client) => client);
   const running: (PendingTransaction | undefined)[] = Array.from({ length: clients });
-  let [index, invoked, busy, nextKey] = [0, 0, 0, keysAtOnce];
+  let index = 0;
+  let invoked = 0;
+  let busy = 0;
+  let nextKey = keysAtOnce;
 
   const draw = (): Part => {
     const slot = below(keysAtOnce);
@@ -68,7 +73,8 @@ export function* transactions(
       if (invoked === count) continue;
       const parts = Array.from({ length: 1 + below(mostParts) }, draw);
       running[client] = { parts, isInfo: random() < info, result: undefined };
-      [invoked, busy] = [invoked + 1, busy + 1];
+      invoked = invoked + 1;
+      busy = busy + 1;
       yield eventAt(index++, process, 'invoke', parts);
     } else if (one.result === undefined) {
       one.result = one.isInfo && random() < 0.5 ? one.parts : one.parts.map(execute);

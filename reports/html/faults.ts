@@ -28,7 +28,8 @@ export const faultsFolds = (run: RunReport): Content =>
   run.faults.length > 0 && [fold('Faults', summarize(run.faults), faultsTable(run)), confirmationsFold(run)];
 
 function faultsTable(run: RunReport): Content {
-  const [rows, columns] = [listFaultRows(run).slice(0, maxRows), impactColumns(run.faults)];
+  const rows = listFaultRows(run).slice(0, maxRows);
+  const columns = impactColumns(run.faults);
   const left = run.faults.length - rows.length;
   return html`<table class="faults">
       <thead>

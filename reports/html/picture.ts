@@ -30,7 +30,9 @@ function drawShape(shape: Shape): Markup {
   if (shape.kind === 'dot') return html`<circle r="3.5" transform="translate(${format(shape.at)})"></circle>`;
   if (shape.kind === 'text') return drawText(shape.at, shape.text, shape.align);
   if (shape.kind === 'box') {
-    const [[x, y], [width, height], lines = []] = [shape.at, shape.size, shape.lines];
+    const [x, y] = shape.at;
+    const [width, height] = shape.size;
+    const lines = shape.lines ?? [];
     const texts = lines.map((line, index) => drawText([x, y + (index - (lines.length - 1) / 2) * lineHeight], line));
     return html`<rect
         rx="3"

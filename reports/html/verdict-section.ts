@@ -40,8 +40,10 @@ export const verdictTone = (run: Judged): Tone => tones[getVerdict(run)];
 export const verdictLabel = (run: Judged): string => verdictLabels[getVerdict(run)];
 
 export function verdictSection(run: RunReport, history: readonly HistoryEvent[]): Markup {
-  const [tone, { headline }] = [verdictTone(run), run.outcome];
-  const [incident, named] = [findFirstViolation(run), serviceNamer(run)];
+  const tone = verdictTone(run);
+  const { headline } = run.outcome;
+  const incident = findFirstViolation(run);
+  const named = serviceNamer(run);
   if (incident !== undefined) {
     const evidence = incidentBody(incident, run, history, true);
     return firstScreen({
@@ -57,7 +59,8 @@ export function verdictSection(run: RunReport, history: readonly HistoryEvent[])
       })),
     });
   }
-  const [divergence, reasons] = [findDivergence(run, undefined), getReasons(run)];
+  const divergence = findDivergence(run, undefined);
+  const reasons = getReasons(run);
   return html`<section class="verdict" aria-labelledby="headline">
     <span class="pill ${tone}">${mark(tone)}${verdictLabel(run)}</span>
     <h1 id="headline">${headline}</h1>
@@ -86,7 +89,8 @@ function listNotes(incident: Incident, run: RunReport): readonly Note[] {
   const cause = findCause(incident, run);
   // In older reports, the hint starts with the warning that is shown as the cause.
   const hint = (incident.likelyCause ?? '').replace(cause?.text ?? '', '').trim();
-  const [call, extent] = [describeAffectedCall(run), describeExtent(incident, run)];
+  const call = describeAffectedCall(run);
+  const extent = describeExtent(incident, run);
   return [
     ...(call === undefined ? [] : [{ label: 'fault', text: clip(printable(call), 600) }]),
     ...(cause === null ? [] : [cause]),

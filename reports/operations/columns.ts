@@ -54,8 +54,10 @@ export function toColumns(
   errors: ReadonlyMap<number, string> = new Map(),
 ): OperationColumns {
   const { length } = operations;
-  const [invoked, latency] = [new Float64Array(length), new Float64Array(length)];
-  const [type, marked] = [new Uint8Array(length), new Uint8Array(length)];
+  const invoked = new Float64Array(length);
+  const latency = new Float64Array(length);
+  const type = new Uint8Array(length);
+  const marked = new Uint8Array(length);
   const f = new NamedColumnBuilder(length, plainName);
   let index = 0;
   for (const operation of operations) {
@@ -67,7 +69,8 @@ export function toColumns(
     f.add(operation.f);
     index++;
   }
-  const [id, process] = [numbers(operations, (one) => one.id), numbers(operations, (one) => one.process)];
+  const id = numbers(operations, (one) => one.id);
+  const process = numbers(operations, (one) => one.process);
   const key = named(
     operations,
     (one) => one.key,

@@ -120,7 +120,8 @@ function eachDistance(
   notable: Uint8Array,
   visit: (index: number, distance: number) => void,
 ): void {
-  let [last, next] = [-Infinity, -1];
+  let last = -Infinity;
+  let next = -1;
   for (let index = 0; index < invoked.length; index++) {
     const time = invoked[index] as number;
     if (next < index) for (next = index; next < notable.length && notable[next] === 0;) next++;

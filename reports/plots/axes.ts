@@ -38,7 +38,8 @@ export interface LatencyRange {
 
 /** Returns the range of all latencies, rounded outward to 1, 2 or 5 times a power of ten. */
 export function latencyRange({ latency }: OperationColumns): LatencyRange {
-  let [lowest, highest] = [Infinity, 0];
+  let lowest = Infinity;
+  let highest = 0;
   for (const seconds of latency) {
     if (seconds === Infinity) continue;
     lowest = Math.min(lowest, seconds);

@@ -8,7 +8,8 @@ import type { FaultSpan } from '../operations/run-operations.ts';
 import { plottedFunctions } from './appearance.ts';
 import type { PlottedRun } from './plotted-run.ts';
 
-const [ok, info] = [outcomes.indexOf('ok'), outcomes.indexOf('info')] as const;
+const ok = outcomes.indexOf('ok');
+const info = outcomes.indexOf('info');
 
 /**
  * Returns a caption such as `Median latency: 2.10 ms for reads, 3.40 ms for writes. 58 operations were indeterminate.`
@@ -37,7 +38,8 @@ export function quantilesCaption({ operations, faults }: PlottedRun): string {
     const time = quantile(part, 0.99);
     return time === null ? null : formatDuration(time * 1e9);
   };
-  const [healthy, faulty] = [p99(false), p99(true)];
+  const healthy = p99(false);
+  const faulty = p99(true);
   if (healthy === null && faulty === null) return 'No operation succeeded.';
   if (faulty === null) return `p99 latency: ${healthy}.`;
   return healthy === null

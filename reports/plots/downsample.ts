@@ -33,7 +33,8 @@ export function downsample(
   few: number = fewOperations,
 ): Uint32Array {
   const { invoked, latency, f, type } = operations;
-  const [start, end] = [lowerBound(invoked, from), lowerBound(invoked, to)];
+  const start = lowerBound(invoked, from);
+  const end = lowerBound(invoked, to);
   const found = new Uint32Array(end - start);
   if (end - start <= few) return found.map((_, offset) => start + offset);
   const required = mustDraw(operations, incidents, start, end, few);
@@ -65,7 +66,8 @@ function mustDraw(
 ): Uint8Array {
   const required = marked.slice(start, end);
   for (const { to } of incidents) {
-    const [first, last] = [lowerBound(invoked, to - incidentMargin), lowerBound(invoked, to + incidentMargin)];
+    const first = lowerBound(invoked, to - incidentMargin);
+    const last = lowerBound(invoked, to + incidentMargin);
     if (last > start) required.fill(1, Math.max(0, first - start), last - start);
   }
   const outcomesInView = type.subarray(start, end);

@@ -40,7 +40,8 @@ export function latencyPlot(run: PlottedRun, view: View): Plot {
   });
 }
 
-const [impossible, stale] = ['impossible', 'stale'] as const;
+const impossible = 'impossible';
+const stale = 'stale';
 
 function seriesName({ operations }: PlottedRun, index: number): string {
   const marked = operations.marked[index] as number;
@@ -86,7 +87,8 @@ function seriesStyles({ operations }: PlottedRun, look: Appearance): ReadonlyMap
 
 function buildLegend({ operations }: PlottedRun, look: Appearance): readonly LegendEntry[] {
   const { f, type, marked } = operations;
-  const [grey, bad] = [colour(look, 'ink-2'), colour(look, 'bad')];
+  const grey = colour(look, 'ink-2');
+  const bad = colour(look, 'bad');
   return [
     ...plottedFunctions(f).map(({ name, colour: own }): LegendEntry => {
       const stroke = colour(look, own);

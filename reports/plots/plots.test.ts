@@ -31,7 +31,9 @@ test('the legend names an upgrade, although it has the color of a kill', () => {
 describe('the latency plot', () => {
   test('has a point per operation: color shows the type, shape the outcome, and red an impossible operation', () => {
     const { data } = latencyPlot(plotted(operations, { impossible: [4] }), wholeRun);
-    const [red, blue, ochre] = [colors.bad[0], colors.read[0], colors.write[0]];
+    const red = colors.bad[0];
+    const blue = colors.read[0];
+    const ochre = colors.write[0];
     const seen = data.datasets.map(({ data: points, ...style }) => {
       const { borderColor, pointStyle } = style as { borderColor: string; backgroundColor: string; pointStyle: string };
       return [pointStyle, borderColor.slice(0, 7), points];

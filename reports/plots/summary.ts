@@ -15,7 +15,8 @@ export function quantilesIn(run: PlottedRun, span: TimeSpan): Pick<Summary, 'edg
   const { invoked, latency, type } = run.operations;
   const edges = visibleEdges(run, span);
   const buckets = edges.slice(1).map((to, bucket): Float64Array => {
-    const [start, end] = [lowerBound(invoked, edges[bucket] as number), lowerBound(invoked, to)];
+    const start = lowerBound(invoked, edges[bucket] as number);
+    const end = lowerBound(invoked, to);
     return latency
       .subarray(start, end)
       .filter((_, index) => type[start + index] === ok)
@@ -86,7 +87,8 @@ function computeAvailability(
   wanted: number,
 ): Summary['availability'][0] {
   const length = (edges.length - 1) * slicesPerBucket;
-  const [successes, all] = [new Uint32Array(length), new Uint32Array(length)];
+  const successes = new Uint32Array(length);
+  const all = new Uint32Array(length);
   const position = bucketLocator(edges);
   for (const index of inFlight) {
     if (f.index[index] !== wanted) continue;
@@ -110,7 +112,8 @@ function computeAvailability(
 export const steps = (edges: Edges, values: readonly (number | null)[]): { readonly x: number; readonly y: number }[] =>
   values.flatMap((value, bucket) => [edges[bucket], edges[bucket + 1]].map((x) => ({ x: x ?? NaN, y: value ?? NaN })));
 
-const [minOperations, maxBuckets] = [20, 125] as const;
+const minOperations = 20;
+const maxBuckets = 125;
 
 /** Absorbs floating-point error in values that should be round. */
 const tolerance = 1e-9;

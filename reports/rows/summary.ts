@@ -87,7 +87,8 @@ function identifyReport(run: RunReport): Identity {
 }
 
 /** The prefixes of a row's `plan` field that mark the row as a scripted run or as a sweep. */
-const [scriptPrefix, sweepPrefix] = ['replay ', 'sweep '];
+const scriptPrefix = 'replay ';
+const sweepPrefix = 'sweep ';
 const scriptSuffix = ', script';
 
 export const isScriptRow = ({ plan }: Pick<RunSummary, 'plan'>): boolean => plan.startsWith(scriptPrefix);

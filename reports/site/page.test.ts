@@ -196,7 +196,8 @@ test('notes when older results are omitted', () => {
 });
 
 test('a row links to its shrunk run first, and to the original run', () => {
-  const [folder, small] = ['raft/20270101T020000.000Z', 'raft/20270101T020005.000Z'];
+  const folder = 'raft/20270101T020000.000Z';
+  const small = 'raft/20270101T020005.000Z';
   const records = [recordOf(1, [{ ...broken, folder, shrunk: shrunkOf(small) }])];
   const pages = links(read(records)).filter((link) => link.startsWith('raft/'));
   expect([...new Set(pages)]).toEqual([`${small}/index.html`, `${folder}/index.html`]);

@@ -91,7 +91,8 @@ function figure(name: FigureName, line: readonly ListedRow[], last: ListedRow): 
   </td>`;
 }
 
-const [barWidth, barHeight] = [5, 18];
+const barWidth = 5;
+const barHeight = 18;
 
 /** Renders a bar per run. Failures are taller, so that they stand out without color. */
 function verdicts(line: readonly ListedRow[]): Markup {
@@ -119,7 +120,9 @@ function verdicts(line: readonly ListedRow[]): Markup {
   </svg>`;
 }
 
-const [width, height, edge] = [96, 22, 3];
+const width = 96;
+const height = 22;
+const edge = 3;
 
 /**
  * Renders a sparkline of a metric over the runs of a plan. Null values are skipped. `isMarked` highlights the last

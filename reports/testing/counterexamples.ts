@@ -46,7 +46,9 @@ export const written = writtenHistory([...staleRead, ...around, ...lostWrite, st
 export const operation = (which: number): Operation => written.operations.at(which) as Operation;
 
 export function staleReadCounterexample(): Counterexample {
-  const [one, two, read] = [operation(0), operation(1), operation(2)];
+  const one = operation(0);
+  const two = operation(1);
+  const read = operation(2);
   return {
     key: '17',
     kind: 'stale-read',
@@ -85,12 +87,10 @@ export function staleReadCounterexample(): Counterexample {
 
 export function lostWriteCounterexample(): Counterexample {
   const first = staleRead.length + around.length;
-  const [write, seen, open, read] = [
-    operation(first),
-    operation(first + 1),
-    operation(first + 2),
-    operation(first + 3),
-  ];
+  const write = operation(first);
+  const seen = operation(first + 1);
+  const open = operation(first + 2);
+  const read = operation(first + 3);
   return {
     key: '23',
     kind: 'stale-read',

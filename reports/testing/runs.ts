@@ -268,7 +268,8 @@ export const weakerClaim = (): Fixture => ({
 /** Returns a run that also violates the weaker claim, and even read-your-writes. */
 export function weakerClaimViolated(): Fixture {
   const { run, history } = weakerClaim();
-  const [write, read] = [operation(0), operation(2)];
+  const write = operation(0);
+  const read = operation(2);
   const refutation: Refutation = {
     sentence: 'Process 7 read 41 from key 17, although the same process had already read 42.',
     operations: [write, read],

@@ -3,7 +3,8 @@ import { closeSync, mkdirSync, openSync, readFileSync, rmSync, writeSync } from 
 import { dirname } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 
-const [pollMs, timeoutMs] = [50, 300_000];
+const pollMs = 50;
+const timeoutMs = 300_000;
 
 /**
  * Runs `work` while holding the lock. A lock whose owner has died is removed. If two processes remove it at the same

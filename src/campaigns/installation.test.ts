@@ -32,7 +32,8 @@ test('a locally installed program is invoked with npx', () => {
 
 test('links to the manual are relative to the current folder', () => {
   const text = 'one part; needs --seed (docs/guides/ci.md)';
-  const [folder, store] = ['/home/ada/store/node_modules/harness-ts', '/home/ada/store'];
+  const folder = '/home/ada/store/node_modules/harness-ts';
+  const store = '/home/ada/store';
   expect(resolveDocLinks(text, folder, folder)).toBe(text);
   expect(resolveDocLinks(text, store, folder)).toBe(
     'one part; needs --seed (node_modules/harness-ts/docs/guides/ci.md)',
@@ -54,7 +55,8 @@ test("the commit is that of a checkout, or the one that a package has recorded, 
   git('commit --quiet --no-gpg-sign --allow-empty --message=first');
   const installed = join(project, 'node_modules/harness-ts');
   mkdirSync(join(installed, 'dist'), { recursive: true });
-  const [version, commit] = [harnessVersion(), git('rev-parse HEAD').slice(0, 8)];
+  const version = harnessVersion();
+  const commit = git('rev-parse HEAD').slice(0, 8);
   expect([describeVersion(project), describeVersion(installed)]).toEqual([`${version} (${commit})`, version]);
   writeFileSync(join(installed, versionFile), `${version} (abcd1234)\n`);
   expect(describeVersion(installed)).toBe(`${version} (abcd1234)`);

@@ -28,7 +28,9 @@ export function programName(
   if (handed !== undefined) return handed;
   const path = relative(cwd, invokedPath);
   const npmBin = join('node_modules', '.bin');
-  const [folder, name, folders] = [dirname(invokedPath), basename(invokedPath), searchPath.split(delimiter)];
+  const folder = dirname(invokedPath);
+  const name = basename(invokedPath);
+  const folders = searchPath.split(delimiter);
   // npx adds the programs of parent folders and of its cache to the PATH, but the user's shell does not find them.
   if (path.startsWith(npmBin) || (folders.includes(folder) && folder.endsWith(npmBin))) return `npx ${name}`;
   // Prefer the bare program name, which works in every folder, if a search of the PATH finds this installation first.

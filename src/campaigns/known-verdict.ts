@@ -77,7 +77,8 @@ export function judgeOnlyRun(
 ): RunOutcome {
   const { like, unlike } = (report.symptoms && comparison?.compare(report.symptoms)) ?? {};
   if (like === undefined) return { ...report.outcome, unlike };
-  const [entries, untested] = [[{ ...like, count: 1 }], Number(!hasTestedOthers(report))];
+  const entries = [{ ...like, count: 1 }];
+  const untested = Number(!hasTestedOthers(report));
   const others = { kind: 'valid', exitCode: 0, headline: '', reasons: [] } as const;
   return withKnown(others, { entries, total: 1, unit: 'run', kind: report.outcome.kind, untested });
 }

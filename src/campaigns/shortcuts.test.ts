@@ -22,7 +22,8 @@ const hashOf = ({ report }: FinishedRun): string => report.trace?.hash ?? '';
 
 it('gives a seed the same history, without a trace hash', async () => {
   const test = plan({ system: 'craq', nemesis: ['kill', 'packets'], timeLimit: 6 });
-  const [explored, full] = [await simulate(test, seedEnvironment(test)), await simulate(test, simulation())];
+  const explored = await simulate(test, seedEnvironment(test));
+  const full = await simulate(test, simulation());
   expect(full.report.faults).not.toEqual([]);
   expect(hashOf(full)).toHaveLength(16);
   expect(JSON.stringify(explored.history)).toBe(JSON.stringify(full.history).replace(hashOf(full), ''));

@@ -66,7 +66,8 @@ function findShebangProblem(bin: string, line: string): string | null {
 /** Returns the first bytes of a file, or null if it may not be read. */
 function readStart(path: string): string | null {
   try {
-    const [file, buffer] = [openSync(path, 'r'), Buffer.alloc(256)];
+    const file = openSync(path, 'r');
+    const buffer = Buffer.alloc(256);
     const length = readSync(file, buffer);
     closeSync(file);
     return buffer.toString('latin1', 0, length);

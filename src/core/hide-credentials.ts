@@ -24,7 +24,8 @@ export function hideCredentials(text: string): string {
     .replaceAll(/(:\/\/[^\s:/@]*:)[^\s/@]+(?=@)/gi, `$1${mask}`)
     .replaceAll(/(?<![\w.-])([\w.-]+:)\S{1,200}?(?=@(?:tcp6?|unix)\()/g, `$1${mask}`)
     .replaceAll(/\b(Bearer|Basic) [\w+/.~=-]{8,}/gi, `$1 ${mask}`);
-  let [result, from] = ['', 0];
+  let result = '';
+  let from = 0;
   for (const { index, 0: head, 1: quote = '', 2: name = '', 3: separator = '', 4: value = '' } of masked.matchAll(
     assignment,
   )) {

@@ -129,7 +129,8 @@ export function splitByGroup(
 
 /** Orders group names so that `shard2` precedes `shard10`. */
 export function compareGroups(one: string, other: string): number {
-  const [left, right] = [padNumbers(one), padNumbers(other)];
+  const left = padNumbers(one);
+  const right = padNumbers(other);
   return Number(left > right) - Number(left < right);
 }
 

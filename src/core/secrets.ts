@@ -37,7 +37,8 @@ const base64Digits = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz012345
 
 /** Returns a value as it appears in JSON, in URLs and forms, in raw bytes, in hexadecimal and in Base64. */
 function listEncodings(value: string): readonly string[] {
-  const [bytes, inUrl] = [toBytes(value), encodeForUrl(value)];
+  const bytes = toBytes(value);
+  const inUrl = encodeForUrl(value);
   const bits = bytes.replaceAll(/[^]/g, (byte) => byte.charCodeAt(0).toString(2).padStart(8, '0'));
   // Inside a longer text, Base64 has three alignments. Keep the digits that do not depend on the neighboring bytes.
   const base64 = [0, 2, 4].map((skipped) =>
@@ -52,7 +53,8 @@ function listEncodings(value: string): readonly string[] {
 /** Returns a pattern for the ways to escape a character, because encoders disagree on which characters need that. */
 function matchSpellings(character: string): string {
   const bytes = toBytes(character);
-  const [inUrl, inJson] = [toHex(bytes, 2, '%'), toHex(character, 4, '\\u')];
+  const inUrl = toHex(bytes, 2, '%');
+  const inJson = toHex(character, 4, '\\u');
   const spellings = new Set([`\\${character}`, inUrl, inUrl.toUpperCase(), inJson, bytes, character]);
   return `(?:${Array.from(spellings, (text) => text.replaceAll(/[$()*+.?[\\\]^{|}]/g, String.raw`\$&`)).join('|')})`;
 }

@@ -341,7 +341,8 @@ export function renameFault(fault: Fault, rename: (node: NodeId) => NodeId | nul
     return nodes.length === 0 ? null : { ...fault, nodes };
   }
   const links = (fault.kind === 'partition' ? fault.cut : fault.links).flatMap((link): readonly Link[] => {
-    const [from, to] = [rename(link[0]), rename(link[1])];
+    const from = rename(link[0]);
+    const to = rename(link[1]);
     return from === null || to === null ? [] : [[from, to]];
   });
   if (links.length === 0) return null;

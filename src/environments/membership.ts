@@ -155,7 +155,8 @@ class Operator {
   #pollForChange(attempt: number, count: number): void {
     this.#findLeader((leader) => {
       if (attempt !== this.#attempt) return;
-      const [result, wait] = [this.#goal.check(leader, true), pollDelays[count]];
+      const result = this.#goal.check(leader, true);
+      const wait = pollDelays[count];
       if (result === null && wait !== undefined)
         this.#parts.world.after(wait, () => this.#pollForChange(attempt, count + 1));
       if (result === null || count === 0 || leader?.node !== this.#target) return;

@@ -22,7 +22,8 @@ export function readExit(ending: NodeExit['status'], output: string, maxLines: n
   const own = findCrash(withoutProgramExit(output), maxLines);
   const crash = classify(status, own)[1] === null ? findCrash(output, maxLines) : own;
   const [kind, line] = classify(status, crash);
-  const [message, position] = [line && toMessage(line), crash.frame && quoteLine(crash.frame)];
+  const message = line && toMessage(line);
+  const position = crash.frame && quoteLine(crash.frame);
   const lastLine = kind === 'error' && !message && crash.own.at(-1);
   const former = readFormer(output, maxLines);
   return {

@@ -61,7 +61,8 @@ describe('progress', () => {
 });
 
 it('logs a shrink of five minutes in a few lines, at least once a minute', async () => {
-  const [written, clock] = [[] as string[], { now: 0 }];
+  const written = [] as string[];
+  const clock = { now: 0 };
   const stream = { isTTY: false, write: (text: string) => written.push(text) };
   const view = await shrinkProgressView(stream as never, () => clock.now, 5_000);
   for (; clock.now <= 300_000; clock.now += 100) view.show({ stage: 'Recording the run', size: null, used: 0 });

@@ -71,7 +71,8 @@ async function createView<State>(
     },
     end() {
       if (next === undefined) return;
-      [next, lines] = [undefined, 0];
+      next = undefined;
+      lines = 0;
       block?.clear();
       block?.done();
     },

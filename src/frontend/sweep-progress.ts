@@ -37,11 +37,16 @@ export class SweepProgress {
 
   /** `announce` prints the lines that belong to the result. `every` is the interval of progress lines, in milliseconds. */
   constructor(options: SweepOptions, terminal: Terminal, announce: (text: string) => void, every: number) {
-    [this.#options, this.#terminal, this.#announce, this.#every] = [options, terminal, announce, every];
+    this.#options = options;
+    this.#terminal = terminal;
+    this.#announce = announce;
+    this.#every = every;
   }
 
   show(event: StageEvent): void {
-    const [options, state, { note }] = [this.#options, this.#state, this.#terminal];
+    const options = this.#options;
+    const state = this.#state;
+    const { note } = this.#terminal;
     switch (event.type) {
       case 'listed':
         this.#isAnnounced = true;
@@ -57,7 +62,8 @@ export class SweepProgress {
         const { number, cases, suspect } = event;
         const alone = cases === 1 ? 'on its own' : `after ${pluralize(cases - 1, 'other case')}`;
         const purpose = suspect ? `checking ${alone}: ${describeCase(suspect)}` : pluralize(cases, 'case');
-        [state.boot, state.next] = [number, performance.now() + Math.max(this.#every, minInterval)];
+        state.boot = number;
+        state.next = performance.now() + Math.max(this.#every, minInterval);
         return note(`Boot ${number}: ${printable(purpose)}`);
       }
       case 'case-confirmed':

@@ -158,12 +158,15 @@ export class Interpreter {
       case 'final':
         invariant(this.#phase === 'done' && !this.#isFinal, () => 'received final before done, or twice');
         this.#startPhase(this.#final);
-        [this.#isFinal, this.#random] = [true, this.#finalRandom];
+        this.#isFinal = true;
+        this.#random = this.#finalRandom;
         break;
       case 'resume':
         invariant(this.#phase === 'done', () => 'received resume before done');
         this.#startPhase(this.#suspended ?? this.#generator);
-        [this.#isFinal, this.#random, this.#suspended] = [false, this.#mainRandom, null];
+        this.#isFinal = false;
+        this.#random = this.#mainRandom;
+        this.#suspended = null;
         break;
       case 'more':
         invariant(this.#phase === 'done', () => 'received more before done');

@@ -115,12 +115,14 @@ class SettledReads implements Generator {
     if (resumeAt !== null) {
       if (context.now < resumeAt) return { kind: 'wait', until: resumeAt, rest: this };
       const calls = [...unsettled].map((key): Call => ({ f: plan.f, key, value: null }));
-      const [reads, isSettled] = [readEverywhere(calls, 0), plan.expect(toArray(done))];
+      const reads = readEverywhere(calls, 0);
+      const isSettled = plan.expect(toArray(done));
       return this.#with({ resumeAt: null, unsettled: new Set(), reads, isSettled }).next(context);
     }
     const step = this.#state.reads.next(context);
     if (step.kind !== 'done') return { ...step, rest: this.#with({ reads: step.rest }) };
-    const [waited, { timeout = defaultSettleTimeout }] = [since(startedAt, context.now), plan];
+    const waited = since(startedAt, context.now);
+    const { timeout = defaultSettleTimeout } = plan;
     if (unsettled.size === 0 || waited >= timeout) return step;
     const pause = nanoseconds(Math.max(this.#state.backoff, Math.min(longWaitPause(waited), timeout - waited)));
     const backoff = nanoseconds(Math.min(2 * this.#state.backoff, maxBackoff));

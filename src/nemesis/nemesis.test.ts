@@ -2,7 +2,8 @@ import { expect, it } from 'vitest';
 import { type Nemesis, upgradeNemesis } from './nemesis.ts';
 
 const plain: Nemesis = { name: 'mine', summary: '', variants: [], needs: [] };
-const [hook, other] = [() => null, () => null];
+const hook = () => null;
+const other = () => null;
 
 it('accepts the hooks under their former names, also from a frozen object', () => {
   const { shortFault, churn } = upgradeNemesis(Object.freeze({ ...plain, strike: hook, shifts: { sideline: other } }));

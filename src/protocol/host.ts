@@ -301,7 +301,8 @@ export class Host<D extends ProtocolTypes> {
       invariant(this.#stepping, () => 'effects used outside the step that received them');
       return this.#timerChanges;
     };
-    const [events, { onEvent }] = [this.#events, this.#options];
+    const events = this.#events;
+    const { onEvent } = this.#options;
     return {
       send: (to, message) => {
         inStep();

@@ -10,7 +10,9 @@ const verdicts = (records: readonly CommandRecord[]): readonly unknown[] =>
 const nights = (...rows: readonly Partial<RunSummary>[]): readonly CommandRecord[] =>
   rows.map((row, index) => recordOf(index + 1, [row]));
 
-const [ok, broken, undecided] = [{ exitCode: 0 }, { exitCode: 1 }, { exitCode: 2 }] as const;
+const ok = { exitCode: 0 } as const;
+const broken = { exitCode: 1 } as const;
+const undecided = { exitCode: 2 } as const;
 
 test('a failure is first new, then ongoing, and finally recovered', () => {
   expect(verdicts(nights(ok, ok, broken, broken, broken, ok, ok, broken))).toEqual([
@@ -47,7 +49,7 @@ test('one passing seed does not clear a failure in a hundred seeds', () => {
 });
 
 test('a plan is compared only with itself', () => {
-  const [other] = [{ plan: '--system raft --bug stale-read', bug: 'stale-read' }];
+  const other = { plan: '--system raft --bug stale-read', bug: 'stale-read' };
   expect(verdicts(nights(ok, { ...broken, ...other }, ok))).toEqual([
     { kind: 'first' },
     { kind: 'new' },
@@ -57,7 +59,8 @@ test('a plan is compared only with itself', () => {
 
 test('a matrix cell fails with a planted bug and recovers without it', () => {
   const matrix = (day: number, ...rows: readonly Partial<RunSummary>[]): CommandRecord => recordOf(day, rows, 'matrix');
-  const [plain, planted] = [{ plan: '--system raft --env sim' }, { plan: '--system raft --bug stale-read --env sim' }];
+  const plain = { plan: '--system raft --env sim' };
+  const planted = { plan: '--system raft --bug stale-read --env sim' };
   expect(verdicts([matrix(1, plain), matrix(2, { ...planted, ...broken }), matrix(3, plain)])).toEqual([
     { kind: 'first' },
     { kind: 'new' },
@@ -103,7 +106,8 @@ test('a run that repeats a failed seed of an exploration is compared with the ex
 });
 
 test('a row repeated by a resumed command does not count as a second failure', () => {
-  const [first, again] = [recordOf(1, [broken]), recordOf(2, [{ ...broken, startedAt: night(1) }, broken])];
+  const first = recordOf(1, [broken]);
+  const again = recordOf(2, [{ ...broken, startedAt: night(1) }, broken]);
   expect(verdicts([first, again])).toEqual([
     { kind: 'new' },
     { kind: 'new' },
@@ -115,7 +119,9 @@ const failing = (...anomalies: readonly string[]): Partial<RunSummary> => ({
   exitCode: 1,
   symptoms: anomalies.map((anomaly) => ({ kind: 'violation', claim: 'linearizable', anomaly })),
 });
-const [stale, lost, both] = [failing('stale'), failing('lost'), failing('stale', 'lost')];
+const stale = failing('stale');
+const lost = failing('lost');
+const both = failing('stale', 'lost');
 const tolerated = toleratedOf();
 const refused = { ...tolerated, ...stale };
 const stillFails = { entry: { note: '', stillFails: true } };

@@ -134,7 +134,8 @@ function shortestStreak(keys: readonly string[], streaks: readonly Streak[]): St
 }
 
 function compareVerdict(row: RunSummary, line: Series | undefined): VerdictChange {
-  const [streaks, entries] = [line?.streaks ?? [], entryKeys(row)];
+  const streaks = line?.streaks ?? [];
+  const entries = entryKeys(row);
   if (row.exitCode !== 0) {
     const isKnown = row.exitCode === 1 && row.known?.hasOthers === false;
     const [streak] = [ownKeys(row), isKnown ? entries : []]

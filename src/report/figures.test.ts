@@ -4,7 +4,8 @@ import { violated } from '../../reports/testing/runs.ts';
 import { computeFigures, combineFigures } from './figures.ts';
 
 test('combining metrics sums the counts and keeps the slowest recovery', () => {
-  const [one, other] = [computeFigures(violated().run), computeFigures(crashed().run)];
+  const one = computeFigures(violated().run);
+  const other = computeFigures(crashed().run);
   const all = combineFigures([one, other]);
   expect(one.served.all).toBeGreaterThan(one.served.ok);
   expect(all.served.ok).toBe(one.served.ok + other.served.ok);

@@ -283,10 +283,15 @@ export function rolesInGroup(roles: readonly RoleChange[], group: string | undef
     if (own === undefined) return latest.delete(node) ? [{ at, node, role: 'node', term: null, leads: false }] : [];
     const { leads, term = null } = own;
     const role = change.leads && !leads ? 'follower' : change.role;
-    const [previous, next] = [
-      latest.get(node),
-      { ...change, role, ...(role === change.role ? {} : { roleName: undefined }), term, leads, groups: [own] },
-    ];
+    const previous = latest.get(node);
+    const next = {
+      ...change,
+      role,
+      ...(role === change.role ? {} : { roleName: undefined }),
+      term,
+      leads,
+      groups: [own],
+    };
     latest.set(node, next);
     return previous?.role === role && previous.term === term ? [] : [next];
   });

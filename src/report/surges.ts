@@ -15,7 +15,9 @@ export interface Surge {
 }
 
 /** A surge has at least 5 failures, at least triples the rate, and is significant in a G-test with p < 0.001. */
-const [minCount, minFactor, minG] = [5, 3, 10.83];
+const minCount = 5;
+const minFactor = 3;
+const minG = 10.83;
 
 /** `earlier` has the earlier rows of the same plan, oldest first. */
 export function findSurges({ known }: RunSummary, earlier: readonly RunSummary[]): readonly Surge[] {

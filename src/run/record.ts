@@ -90,7 +90,8 @@ interface Recorded {
 
 /** Deploys the cluster, drives it, and stops it again. Without `files`, nothing is saved or logged. */
 export async function record(settings: RunSettings, files?: RunFiles): Promise<Recorded> {
-  const [folder, log] = [files?.folder ?? null, files?.log ?? silentLog];
+  const folder = files?.folder ?? null;
+  const log = files?.log ?? silentLog;
   const { test: planned, completed, environment, resultsFolder, recorder, signal, onProgramLine } = settings;
   const { plan } = planned;
   const startTime = performance.now();

@@ -19,7 +19,8 @@ async function remotePort(socket: Socket): Promise<number | undefined> {
 }
 
 test("sends a client to the test's node, and other code to the user's own server", async () => {
-  const [own, port] = [await serve('own'), await serve('node')];
+  const own = await serve('own');
+  const port = await serve('node');
   const endpoint = { host: '127.0.0.1', port };
   const address = { addresses: { 'kv.invalid:80': endpoint, [`127.0.0.1:${own}`]: endpoint } };
   const seen = await clientScope(address)(async () => [

@@ -51,7 +51,8 @@ export function assignNodes<M extends Member>(store: Selection, found: readonly 
   const isReleased = store.entries === null;
   const skipped = select(found, store.skipped);
   const started = found.filter((member) => !skipped.includes(member));
-  const [given, own] = [expand(started, store.entries ?? []), expand(started, store.listed)];
+  const given = expand(started, store.entries ?? []);
+  const own = expand(started, store.listed);
   const all = started.map((member): M =>
     [...given, ...own].some(({ name, use }) => name === member.name && use === 'job') || (isReleased && wasJob(member))
       ? { ...member, exits: true }

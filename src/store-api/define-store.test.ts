@@ -102,7 +102,8 @@ it('claims expiring locks only for runs without faults', () => {
 it('rejects a clock in seconds, and members that are not node names', async () => {
   const place = { node: 'n1' as never, options: { bug: null, values: {} }, run: 'r' };
   const all = [{ name: 'n1' as never, client: 'a:1', peer: 'a:2' }];
-  const [clock, members] = [async () => 1.8e9, async () => ['a:1']];
+  const clock = async () => 1.8e9;
+  const members = async () => ['a:1'];
   const store = defineStore({ ...plain, clock, members, setMembers: async () => {} });
   const connection = await store.connect('127.0.0.1', 1, place);
   await expect(store.clock?.(connection)).rejects.toThrow('clock must return milliseconds since 1970; got 18');

@@ -173,7 +173,9 @@ class Fake {
 it('starts a single process at first, and passes an unused process to the next client', async () => {
   const started: ((process: Fake) => void)[] = [];
   const pool = new ProgramPool<Fake>(() => new Promise((resolve) => started.push(resolve)));
-  const [first, second, third] = [pool.take(), pool.take(), pool.take()];
+  const first = pool.take();
+  const second = pool.take();
+  const third = pool.take();
   expect(started).toHaveLength(1);
   const process = new Fake();
   started[0]?.(process);

@@ -39,10 +39,12 @@ describe('each operation is recorded as two lines', () => {
   });
 
   it('with fail for Refused, and with info and a new process for any other error', async () => {
-    const [one, other] = [recorder(path), recorder(path)];
+    const one = recorder(path);
+    const other = recorder(path);
     const fails = (record: Recorder, error: Error): Promise<unknown> =>
       record('write', 'x', 1, () => Promise.reject(error)).catch((thrown: unknown) => thrown);
-    const [refused, lost] = [new Refused('read-only'), new Error('socket hang up')];
+    const refused = new Refused('read-only');
+    const lost = new Error('socket hang up');
     expect(await fails(one, refused)).toBe(refused);
     expect(await fails(one, lost)).toBe(lost);
     await one('delete', 'x', () => null);

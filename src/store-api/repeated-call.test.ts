@@ -18,7 +18,8 @@ function call(repeat: keyof typeof draws, responses: readonly object[], within =
   const context = { process: processId(0), home: nodeId('n1'), nodes, random, options: { bug: null, values: {} } };
   const client = new RoutingClient({ ...context, ...timeouts }, nodes, { increment: within });
   const inputs: ClientInput[] = [{ kind: 'invoke', call: { f: 'increment', key: 'k', value: 1 } }];
-  const [events, ids] = [[] as string[], [] as unknown[]];
+  const events = [] as string[];
+  const ids = [] as unknown[];
   const effects: ClientEffects = {
     request(attempt, node, { id }) {
       events.push(node);

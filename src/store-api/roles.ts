@@ -60,7 +60,8 @@ export function checkNodeCount(store: Roles, nodeCount: number): void {
       `The Compose file of ${store.name} has ${length} nodes; got ${nodeCount}. Remove --node-count, or change the file.`,
     );
   if (store.roles === undefined || store.memberNodes !== undefined) return;
-  const [min, max] = [countNodes(store, 1), countNodes(store, Infinity)];
+  const min = countNodes(store, 1);
+  const max = countNodes(store, Infinity);
   if (nodeCount >= min && nodeCount <= max) return;
   const counts = Object.entries(store.roles).map(([role, { count }]) => `${role}: ${count ?? '1 or more'}`);
   throw new UsageError(

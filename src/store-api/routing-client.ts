@@ -101,7 +101,8 @@ export class RoutingClient implements ClientMachine {
   #repeat(now: Instant, call: Call): RepeatedCall | null {
     const time = Object.hasOwn(this.#idempotent, call.f) ? this.#idempotent[call.f] : undefined;
     if (time === undefined) return null;
-    const [context, home] = [this.#context, this.#servers.indexOf(this.home)];
+    const context = this.#context;
+    const home = this.#servers.indexOf(this.home);
     const servers = [...this.#servers.slice(home), ...this.#servers.slice(0, home)];
     const id = `${context.process}.${++this.#repeatedCount}`;
     return new RepeatedCall({ context, attempts: this.#attempts, call, id, within: seconds(time), servers }, now);

@@ -36,7 +36,8 @@ function validateEvent(event: unknown): WatchEvent {
 function validateResponse(response: unknown): WatchResponse {
   const fields = isObject(response) ? response : {};
   const { events } = fields;
-  const [progress, compacted] = [toInteger(fields['progress']), toInteger(fields['compacted'])];
+  const progress = toInteger(fields['progress']);
+  const compacted = toInteger(fields['compacted']);
   if ([events ?? undefined, progress, compacted].filter((field) => field !== undefined).length === 1) {
     if (Array.isArray(events)) return { events: events.map(validateEvent) };
     if (progress !== undefined) return { progress };

@@ -16,7 +16,10 @@ export interface SegmentState {
 }
 
 const maxColumns = 6;
-const [left, columnWidth, top, rowHeight] = [90, 45, 16, 29];
+const left = 90;
+const columnWidth = 45;
+const top = 16;
+const rowHeight = 29;
 
 export function captureSegment({ scl, vdl, base, records }: Segment, role: string): SegmentState {
   const all = [...records.values()].toSorted((a, b) => a.lsn - b.lsn);

@@ -71,7 +71,8 @@ export interface Settings extends SettingsOf<typeof options, typeof bugs> {
 /** Parses the options. Throws a UsageError if they contradict each other. */
 export function parseSettings(given: SystemOptions): Settings {
   const settings = readSettings(options, bugs, given);
-  const [heartbeat, timeout] = [inMilliseconds(settings.heartbeat), inMilliseconds(settings.failureTimeout)];
+  const heartbeat = inMilliseconds(settings.heartbeat);
+  const timeout = inMilliseconds(settings.failureTimeout);
   if (2 * heartbeat >= timeout)
     throw new UsageError(
       'aurora: failureTimeout must be more than twice heartbeat, or nodes would time out between heartbeats.',

@@ -100,7 +100,8 @@ test.each([
 
 test('a context that exceeds its limit becomes a vector', () => {
   const sites = new Sites({ values: { maxDependencies: 2 } });
-  const [writer, reader] = [sites.client('n1'), sites.client('n1')];
+  const writer = sites.client('n1');
+  const reader = sites.client('n1');
   for (const value of [1, 2, 3]) {
     writer('x', value);
     reader('x');
@@ -147,7 +148,8 @@ testBugScripts(
       bug: 'newer-version-satisfies',
       claim: 'a concurrent write of x lets z appear without its indirect cause y',
       script(sites) {
-        const [first, other] = [sites.client('n1'), sites.client('n3')];
+        const first = sites.client('n1');
+        const other = sites.client('n3');
         first('y', 1);
         first('x', 1);
         sites.intercept('n1', 'n3');

@@ -18,7 +18,8 @@ import { type Settings, maxSilentRounds } from './settings.ts';
 export const operations: readonly string[] = ['read', 'write'];
 
 /** The intervals between retries and between refreshes of the finger table, in rounds. */
-const [retryRounds, fingerRounds] = [2, 16];
+const retryRounds = 2;
+const fingerRounds = 16;
 
 interface Operation {
   readonly kind: 'operation';
@@ -138,7 +139,8 @@ export class Router {
 
   #successorOwns(position: number): boolean {
     const ring = this.#ring;
-    const [from, to] = [ring.position(ring.self), ring.position(ring.successor)];
+    const from = ring.position(ring.self);
+    const to = ring.position(ring.successor);
     if (this.#settings.bugs.has('arc-ignores-wrap')) return from < position && position <= to;
     return isInArc(position, from, to);
   }

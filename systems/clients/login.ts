@@ -68,7 +68,8 @@ export function authenticate<T>(method: Authentication<T>): (address: StoreAddre
         if (!method.isDenied(error)) throw error;
         denial ??= error;
       }
-    const [server, reason] = [address.service ?? address.node, redact(clauseOf(denial))];
+    const server = address.service ?? address.node;
+    const reason = redact(clauseOf(denial));
     const change = method.adviseAddress?.(denial) ?? null;
     // Redis continues its error with a page of advice.
     const unwelcome = `${server} does not accept connections from harness's address (${reason.split('. ')[0]}). ${change}`;

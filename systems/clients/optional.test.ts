@@ -5,7 +5,8 @@ const isDeclined = (error: unknown): boolean => error === 'declined';
 const question = () => vi.fn<() => Promise<string>>();
 
 test('a declined question is not asked again', async () => {
-  const [first, second] = [question().mockRejectedValue('declined'), question().mockResolvedValue('answer')];
+  const first = question().mockRejectedValue('declined');
+  const second = question().mockResolvedValue('answer');
   const ask = firstAnswer(isDeclined, first, second);
   expect([await ask(), await ask(), first.mock.calls.length]).toEqual(['answer', 'answer', 1]);
   expect(await firstAnswer(isDeclined, first)()).toBeNull();

@@ -18,7 +18,8 @@ test('a partitioned node serves until its lease expires, and the new chain waits
 
   let last: unknown = null;
   for (let passed = 0; passed < 4_000; passed += 50) {
-    const [removed, others] = [cluster.read('n5'), cluster.call('n1', write(session, 2 + passed, 2 + passed))];
+    const removed = cluster.read('n5');
+    const others = cluster.call('n1', write(session, 2 + passed, 2 + passed));
     // The removed tail must not serve the old value once a newer write has succeeded.
     expect([removed, others]).not.toEqual([1, 'write_ok']);
     last = others;
@@ -113,7 +114,8 @@ test('the wait for old leases allows for the maximum clock drift', () => {
   cluster.request(cluster.manager(), { type: 'remove_node', node: 'n5' });
 
   for (let passed = 0; passed < 5_000; passed += 50) {
-    const [removed, others] = [cluster.read('n5'), cluster.call('n1', write(session, 2 + passed, 2 + passed))];
+    const removed = cluster.read('n5');
+    const others = cluster.call('n1', write(session, 2 + passed, 2 + passed));
     expect([removed, others]).not.toEqual([1, 'write_ok']);
     cluster.advance(50);
   }

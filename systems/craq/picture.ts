@@ -12,7 +12,8 @@ export interface ChainState {
 }
 
 const maxKeys = 32;
-const [perRow, rowHeight] = [5, 104];
+const perRow = 5;
+const rowHeight = 104;
 
 export function captureChain(store: Store): ChainState {
   const { epoch, chain } = store.configuration;
@@ -36,7 +37,8 @@ export function drawState({ nodes, operation }: StateView<ChainState>): Picture 
   const shapes = nodes
     .toSorted((one, other) => rank(one) - rank(other))
     .flatMap(({ node, state, isDown }, index): Shape[] => {
-      const [x, y] = [((index % perRow) + 0.5) * width, Math.floor(index / perRow) * rowHeight];
+      const x = ((index % perRow) + 0.5) * width;
+      const y = Math.floor(index / perRow) * rowHeight;
       const role = index >= chain.length ? 'outside' : index === 0 ? 'head' : index === chain.length - 1 ? 'tail' : '';
       const lines = [node, isDown ? 'down' : `epoch ${state.epoch}`];
       const end = Math.min(pictureWidth - 1, x + width - 29);

@@ -165,7 +165,8 @@ export class Table implements LoggedState<LogRecord> {
 const selectSlots = (phase: MoveCommand['type'], { slots }: Move, node: NodeId): readonly number[] =>
   slots
     .filter(({ from, to }) => {
-      const [isOld, isNew] = [from.includes(node), to.includes(node)];
+      const isOld = from.includes(node);
+      const isNew = to.includes(node);
       return { freeze: isOld, install: isNew, release: isOld && !isNew }[phase];
     })
     .map(({ slot }) => slot);

@@ -11,8 +11,12 @@ export interface LedgerState {
   readonly confirmedHeight: number;
 }
 
-const [maxColumns, maxBranches, maxCaptured] = [6, 4, 12];
-const [columnWidth, top, rowHeight] = [pictureWidth / maxColumns, 18, 48];
+const maxColumns = 6;
+const maxBranches = 4;
+const maxCaptured = 12;
+const columnWidth = pictureWidth / maxColumns;
+const top = 18;
+const rowHeight = 48;
 
 /** Captures the chain that a node extends. An attacker's chain ends with its `withheld` blocks. */
 export function captureChain(chain: Chain, withheld: readonly Block[] = []): LedgerState {
@@ -106,7 +110,8 @@ function chooseHeights(
   tips: readonly Block[],
 ): readonly number[] {
   const [fork = []] = forks.toSorted((one, other) => other.length - one.length);
-  const [start, end] = [fork.at(-1)?.height ?? 0, fork[0]?.height ?? 0];
+  const start = fork.at(-1)?.height ?? 0;
+  const end = fork[0]?.height ?? 0;
   const wanted = [...tips.map(({ height }) => height), start, start - 1, end, ...main.map(({ height }) => height)];
   return [...new Set(wanted)]
     .filter((height) => height > 0)

@@ -255,8 +255,10 @@ class LedgerNode implements Machine<LedgerTypes> {
     const skipsParents = this.#settings.bugs.has('parent-never-fetched');
     if (skipsParents && this.#orphans.has(block.id)) return;
     let { id, height } = block;
-    for (let orphan = this.#orphans.get(id); orphan !== undefined; orphan = this.#orphans.get(id))
-      [id, height] = [orphan.parent, orphan.height - 1];
+    for (let orphan = this.#orphans.get(id); orphan !== undefined; orphan = this.#orphans.get(id)) {
+      id = orphan.parent;
+      height = orphan.height - 1;
+    }
     if (this.#rejected.has(id)) return;
     // If the missing block is above our tip, fetch the whole gap. If it is below, fetch as many blocks as it lies below
     // the tip, so that each request doubles how far back we search for the fork.

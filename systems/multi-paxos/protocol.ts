@@ -60,7 +60,8 @@ export const paxosProtocol: Protocol<PaxosTypes> = {
 /** Reports the node's ballot as its term. */
 function inspect({ role, storage, leader, applied, counters }: PaxosNode): Inspection {
   const term = role.kind === 'follower' ? (leader?.ballot ?? storage.promised) : role.ballot;
-  const [accepted, snapshot] = [storage.accepted.size, storage.snapshot.slot];
+  const accepted = storage.accepted.size;
+  const snapshot = storage.snapshot.slot;
   return { role: role.kind, term, leader: leader?.id ?? null, applied, accepted, snapshot, counters: { ...counters } };
 }
 

@@ -59,7 +59,8 @@ export class TwinsNode implements Machine<PbftTypes> {
 
   /** Reports this node as the primary if either copy is the primary, and sums the counters of both copies. */
   inspect(): Inspection {
-    const [a, b] = [this.#twins['twin-a'].node.inspect(), this.#twins['twin-b'].node.inspect()];
+    const a = this.#twins['twin-a'].node.inspect();
+    const b = this.#twins['twin-b'].node.inspect();
     const counters: Record<string, number> = { ...this.#counters };
     for (const [name, count] of Object.entries(a.counters ?? {})) counters[name] = count + (b.counters?.[name] ?? 0);
     return { ...(b.leads === true ? b : a), counters };

@@ -107,7 +107,8 @@ export const majorityOf = (count: number): number => Math.floor(count / 2) + 1;
 export function parseSettings(given: SystemOptions): Settings {
   const settings = readSettings(options, bugs, given);
   const { copies, failover } = settings;
-  const [heartbeat, timeout] = [inMilliseconds(settings.heartbeat), inMilliseconds(settings.failureTimeout)];
+  const heartbeat = inMilliseconds(settings.heartbeat);
+  const timeout = inMilliseconds(settings.failureTimeout);
   if (2 * heartbeat >= timeout)
     throw new UsageError(
       'primary-backup: failureTimeout must be more than twice heartbeat, or nodes would time out between heartbeats.',

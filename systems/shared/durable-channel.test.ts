@@ -18,7 +18,8 @@ function deliver(channel: Channel, segment: Segment<string> | null): readonly st
 
 test('reordered and duplicated segments are delivered in order and once', () => {
   const [sender, receiver] = connect();
-  const [a, b] = [send(sender, 'a'), send(sender, 'b')];
+  const a = send(sender, 'a');
+  const b = send(sender, 'b');
   expect([b, b, a, a, b].map((segment) => deliver(receiver, segment))).toEqual([[], [], ['a', 'b'], [], []]);
 });
 

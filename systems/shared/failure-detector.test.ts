@@ -3,7 +3,9 @@ import { nodeId } from '../../src/core/ids.ts';
 import { milliseconds } from '../../src/core/time.ts';
 import { FailureDetector } from './failure-detector.ts';
 
-const [n1, n2, n3] = [nodeId('n1'), nodeId('n2'), nodeId('n3')];
+const n1 = nodeId('n1');
+const n2 = nodeId('n2');
+const n3 = nodeId('n3');
 
 /** Starts the detector of n1's second incarnation, with a timeout of three intervals. */
 function start() {

@@ -16,7 +16,10 @@ export interface LogState {
 
 const maxCaptured = 16;
 const maxColumns = 6;
-const [left, columnWidth, top, rowHeight] = [90, 45, 16, 31];
+const left = 90;
+const columnWidth = 45;
+const top = 16;
+const rowHeight = 31;
 const termColors: readonly ShapeColor[] = ['purple', 'blue', 'orange', 'green'];
 
 /** Returns the indexes after `base` that a node captures. */

@@ -19,7 +19,10 @@ interface Transfer {
   readonly received: Placed<'received'> | undefined;
 }
 
-const [left, right, top, rowHeight] = [26, pictureWidth - 4, 20, 34];
+const left = 26;
+const right = pictureWidth - 4;
+const top = 20;
+const rowHeight = 34;
 const maxTransfers = 6;
 const toY = (row: number): number => top + row * rowHeight;
 
@@ -73,7 +76,8 @@ export function drawState({ nodes, operation }: StateView<CutState>): Picture {
       ]),
       ...transfers.flatMap((one): Shape[] => {
         const { sent, received } = one;
-        const [from, color] = [place(sent), classify(one)];
+        const from = place(sent);
+        const color = classify(one);
         const to: Point = received === undefined ? [right, toY(rowOf(sent.peer))] : place(received);
         return [
           { kind: 'arrow', from, to, color, isDashed: received === undefined },
@@ -87,7 +91,8 @@ export function drawState({ nodes, operation }: StateView<CutState>): Picture {
 
 const drawCut = (cut: readonly Placed<'recorded'>[], place: (event: Placed<'recorded'>) => Point): readonly Shape[] =>
   cut.flatMap((one, index): Shape[] => {
-    const [from, at] = [place(cut[index - 1] ?? one), place(one)];
+    const from = place(cut[index - 1] ?? one);
+    const at = place(one);
     const side = from[0] > at[0] ? -1 : 1;
     return [
       { kind: 'line', from, to: at, color: 'blue', isDashed: true },

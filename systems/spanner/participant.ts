@@ -105,7 +105,8 @@ export class Participant {
    * conflicts with any earlier transaction, even one that is itself still waiting.
    */
   #grantLocks(): void {
-    const [used, written] = [new Set<string>(), new Set<string>()];
+    const used = new Set<string>();
+    const written = new Set<string>();
     for (const request of this.#locks.values()) {
       const { keys, exclusive, status } = request;
       if (status === 'waiting' && !keys.some((key) => written.has(key)) && !exclusive.some((key) => used.has(key))) {
@@ -160,7 +161,8 @@ export class Participant {
 
   /** Replies to the reads that need not wait any longer, and drops those that the requesting node has abandoned. */
   #serveReads(): void {
-    const [node, shard] = [this.#node, this.#shard];
+    const node = this.#node;
+    const shard = this.#shard;
     const { mark, oldestReadable } = shard.bounds;
     for (const read of this.#reads.values()) {
       const { id, from, keys, timestamp } = read;

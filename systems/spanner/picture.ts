@@ -14,11 +14,15 @@ export interface ClockState {
   readonly read: Timestamp | null;
 }
 
-const [left, right, top, rowHeight] = [34, pictureWidth - 6, 16, 38];
+const left = 34;
+const right = pictureWidth - 6;
+const top = 16;
+const rowHeight = 38;
 
 export function drawState({ at, nodes }: StateView<ClockState>): Picture {
   const reach = Math.max(1e6, ...nodes.map(({ state, clockOffset }) => state.epsilon + Math.abs(clockOffset)));
-  const [from, to] = [at - 1.8 * reach, Math.max(at + 1.2 * reach, ...nodes.flatMap(({ state }) => state.waiting))];
+  const from = at - 1.8 * reach;
+  const to = Math.max(at + 1.2 * reach, ...nodes.flatMap(({ state }) => state.waiting));
   const toX = (time: number): number => left + ((time - from) / (to - from)) * (right - left);
   const height = top + nodes.length * rowHeight;
   return {
@@ -47,7 +51,8 @@ function drawRow(
     committed,
     read,
   } = state;
-  const [earliest, latest] = [toX(at + clockOffset - epsilon), toX(at + clockOffset + epsilon)];
+  const earliest = toX(at + clockOffset - epsilon);
+  const latest = toX(at + clockOffset + epsilon);
   const mark = (time: number | null, label: string, color: 'orange' | 'green' | 'blue', dy: number): Shape[] => {
     if (time === null || toX(time) < left || toX(time) > right) return [];
     const text = `${label} ${formatTimestamp(time)}`;

@@ -28,10 +28,8 @@ const failover: Violation = {
   faults: ['partition'],
   failover: true,
 };
-const [stale, lost] = [
-  { ...failover, anomaly: 'stale read' },
-  { ...failover, anomaly: 'lost write' },
-];
+const stale = { ...failover, anomaly: 'stale read' };
+const lost = { ...failover, anomaly: 'lost write' };
 const race = { ...failover, anomaly: 'lost update', faults: [], failover: false };
 const power = { ...lost, faults: ['power'], failover: false };
 const txn = (anomaly: string): Violation => ({ ...race, model: 'serializable', functions: ['txn'], anomaly });

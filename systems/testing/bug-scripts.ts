@@ -47,7 +47,8 @@ export function testBugScripts<D extends ProtocolTypes, C extends TestCluster<D>
   test.each(scripts.map((script) => [script.bug, script.claim, script] as const))(
     '%s: %s, but not in the control run',
     async (bug, _claim, script) => {
-      const [right, wrong] = [run(script, false), run(script, true)];
+      const right = run(script, false);
+      const wrong = run(script, true);
       const trace = ['The correct node:', ...right.lines, '', `With the bug ${bug}:`, ...wrong.lines, ''].join('\n');
 
       // oxlint-disable-next-line vitest/valid-expect -- The second argument is the message of a failure.

@@ -117,7 +117,8 @@ class ThreePhaseMachine implements Machine<ThreePhaseTypes>, Site {
   }
 
   inspect(): Inspection {
-    let [precommitted, terminating] = [0, 0];
+    let precommitted = 0;
+    let terminating = 0;
     for (const survivor of this.#survivors.values()) {
       if (survivor.isPrecommitted) precommitted++;
       if (survivor.isBackupCoordinator) terminating++;

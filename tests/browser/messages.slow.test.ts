@@ -105,10 +105,8 @@ describe('the message diagram', needs(whyNoBrowser), () => {
     await page.setViewportSize({ width: 390, height: 800 });
     await expect.poll(() => page.locator('#messages .caption').count()).toBe(0);
     await page.locator('[data-sentence="4"]').click();
-    const [view, story] = [
-      await page.locator('[data-viewport]').boundingBox(),
-      await page.locator('.story').boundingBox(),
-    ];
+    const view = await page.locator('[data-viewport]').boundingBox();
+    const story = await page.locator('.story').boundingBox();
     expect(view!.y).toBeGreaterThan(story!.y + story!.height);
     const session = await page.context().newCDPSession(page);
     const touch = (type: 'touchStart' | 'touchMove' | 'touchEnd', ...ys: readonly number[]): Promise<unknown> =>

@@ -46,7 +46,8 @@ describe('the plots of a run', needs(whyNoBrowser), () => {
   /** Returns the screen position of a time, halfway up the latency plot, when the whole run is shown. */
   const positionOf = async (page: Page, time: number): Promise<readonly [x: number, y: number]> => {
     const { x, y, width, height } = (await page.locator('canvas').first().boundingBox())!;
-    const [left, right] = [x + margins.left + gutter, x + width - margins.right];
+    const left = x + margins.left + gutter;
+    const right = x + width - margins.right;
     return [left + (time / end) * (right - left), y + height / 2];
   };
 

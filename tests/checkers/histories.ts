@@ -89,7 +89,8 @@ export function generate(
   for (let invoked = 0; invoked < calls || open.size > 0;) {
     if (random.chance(0.03)) late.shift()?.apply();
     const thread = random.below(clients);
-    const [process, pending] = [processes[thread]!, open.get(thread)];
+    const process = processes[thread]!;
+    const pending = open.get(thread);
     if (pending === undefined) {
       if (invoked++ >= calls) continue;
       const call = store.next(process);

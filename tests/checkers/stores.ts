@@ -117,7 +117,8 @@ const growing =
   (context) => {
     const { random, key } = context;
     const states = perKey(() => initial);
-    const [keyOf, pick] = [(at: number) => (isKeyed ? key(at) : null), () => (isKeyed ? random.below(keyCount) : 0)];
+    const keyOf = (at: number) => (isKeyed ? key(at) : null);
+    const pick = () => (isKeyed ? random.below(keyCount) : 0);
     const read = (at: number): Call => ({ f: observe, key: keyOf(at), apply: () => states[at]! });
     const grow = (at: number, input = draw(context)): Call =>
       update(change, keyOf(at), input, () => (states[at] = add(states[at]!, input)));

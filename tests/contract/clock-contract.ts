@@ -41,7 +41,8 @@ export function clockContract(name: string, environment: () => Environment, drif
     test('a bump of any size and sign steps only the wall clock of its node, and healing reverts it', async () => {
       await run(await deploy(), async (driver) => {
         for (const by of [100, -250, 5_000, -3_600_000]) {
-          const [before, other] = [await readClock(driver, n2), await readClock(driver, n1)];
+          const before = await readClock(driver, n2);
+          const other = await readClock(driver, n1);
           const { id, result } = await driver.inject(skew({ type: 'bump', by: milliseconds(by) }));
           expect(result).toEqual(ok(/^n2's wall clock is .* (ahead|behind) \(before: .*\)$/));
           const during = await readClock(driver, n2);

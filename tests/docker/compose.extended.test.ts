@@ -269,10 +269,8 @@ test('warns about a node without clients and a dependency without faults', async
 });
 
 test("never builds on the user's tag of another service's image", async () => {
-  const [base, node] = [
-    { build: { args: { NODE_IMAGE: image } }, image: 'harness-test-base' },
-    { build: { dockerfile: 'node' } },
-  ];
+  const base = { build: { args: { NODE_IMAGE: image } }, image: 'harness-test-base' };
+  const node = { build: { dockerfile: 'node' } };
   using project = await withServices({ base, kv: { ...node, expose: [8080] } });
   // Only the new base image has this file.
   writeFileSync(project.path('node'), 'FROM harness-test-base\nRUN cat /app/server.mjs\n');

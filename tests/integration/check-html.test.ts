@@ -137,7 +137,8 @@ test('times since 1970 count from the first operation, and lines are sorted as f
 });
 
 test('the page never replaces the history, and needs a writable path', async () => {
-  const [input, link] = [join(folder, 'jepsen', 'history.jsonl'), join(folder, 'link.html')];
+  const input = join(folder, 'jepsen', 'history.jsonl');
+  const link = join(folder, 'link.html');
   mkdirSync(join(folder, 'jepsen'));
   writeFileSync(input, lines(stale));
   linkSync(input, link);

@@ -10,7 +10,8 @@ const read = (file: string): string =>
   readFileSync(new URL(`../../src/environments/testdata/crashes/${file}`, import.meta.url), 'utf8');
 
 function symptomsOf(recorded: string): readonly FailureSymptom[] {
-  const [code, output] = [Number.parseInt(recorded), recorded.slice(recorded.indexOf('\n'))];
+  const code = Number.parseInt(recorded);
+  const output = recorded.slice(recorded.indexOf('\n'));
   const text = withOutput(`n1 exited with code ${code}`, output);
   return listSymptoms({
     models: [],

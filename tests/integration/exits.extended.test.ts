@@ -61,7 +61,8 @@ it.each([
 
 it('a reference system that stops on a full disk is excused, and fails with --fail-on crash', async () => {
   const line = 'test --env sim --system raft --nemesis disk:full --time-limit 20 --seed 1 --json'.split(' ');
-  const [plain, strict] = [await project.inProcess(...line), await project.inProcess(...line, '--fail-on', 'crash')];
+  const plain = await project.inProcess(...line);
+  const strict = await project.inProcess(...line, '--fail-on', 'crash');
   expect([plain.code, JSON.parse(plain.out).excuses, strict.code]).toMatchObject([0, [{ kind: 'crash' }], 1]);
 });
 

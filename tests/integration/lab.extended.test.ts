@@ -31,7 +31,8 @@ test.each([
 
 test('a bug is found and shrunk, and the script passes once the code is fixed', async () => {
   using project = new LabProject();
-  const [correct, wrong] = ['rf.Log}, commit)', 'rf.Log}, commit); commit()'];
+  const correct = 'rf.Log}, commit)';
+  const wrong = 'rf.Log}, commit); commit()';
   project.edit('raft/raft.go', correct, wrong);
   const search =
     'explore --lab 6.5840 src --seed 1 --seeds 10 --jobs 1 --no-shrink --time-limit 6 --set snapshot-interval=0';

@@ -97,7 +97,8 @@ function writeLarge(path: string, operations: number, keys: number): void {
     let page = '';
     const isLast = index + 4 * keys >= 2 * operations;
     for (let key = 0; key < keys; key++) {
-      const [writer, reader] = [2 * key, 2 * key + 1];
+      const writer = 2 * key;
+      const reader = 2 * key + 1;
       const valueOf = (number: number): string => `${key} ${number} ${'x'.repeat(400)}`;
       page +=
         line(index++, writer, 'invoke', 'write', key, valueOf(round)) +

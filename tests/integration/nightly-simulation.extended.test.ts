@@ -35,7 +35,8 @@ test('the nightly search starts at the seed of its night, and keeps its result',
 
 test("a campaign's shards search their own seeds until their time is up, and are merged", async () => {
   using project = new TempProject();
-  const [file, program] = ['examples/campaign/github.yml', { 'npx --no -- harness': join(root, 'bin/harness') }];
+  const file = 'examples/campaign/github.yml';
+  const program = { 'npx --no -- harness': join(root, 'bin/harness') };
   const shards = [];
   for (const shard of ['1', '2']) {
     await runJob(project, file, 'explore', {

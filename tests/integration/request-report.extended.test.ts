@@ -12,7 +12,8 @@ const sweep = 'sweep network --seed 1 --stages 1 --time-limit 2 --hold 3 --jobs 
 const deadlineHint = 'raise --set deadline';
 
 function jobService(): TempProject {
-  const [project, folder] = [new TempProject(), join(import.meta.dirname, '../fixtures/job-service')];
+  const project = new TempProject();
+  const folder = join(import.meta.dirname, '../fixtures/job-service');
   for (const name of readdirSync(folder)) copyFileSync(join(folder, name), project.path(name.replace(/\.txt$/, '')));
   return project;
 }

@@ -5,7 +5,9 @@ import { expect, it, onTestFinished, vi } from 'vitest';
 import { startIdleServer } from '../fixtures/idle-server.ts';
 import { type CommandResult, TempProject } from './temp-project.ts';
 
-const [password, pin, token] = ['c0rrect"horse/battery', 'p1n-4711', 'the-default-t0ken'];
+const password = 'c0rrect"horse/battery';
+const pin = 'p1n-4711';
+const token = 'the-default-t0ken';
 
 /** The client quotes its credentials in the errors of every third call. */
 function createProject(): TempProject {

@@ -52,7 +52,8 @@ it.each([
 });
 
 it.each(['etcd', 'node'] as const)('some search of %s allows each row', (system) => {
-  const [deep, mixed] = [draw(system, ['all', 'clock']), draw(system, ['all'], 'mixed')];
+  const deep = draw(system, ['all', 'clock']);
+  const mixed = draw(system, ['all'], 'mixed');
   const reached = {
     ...deep.plans,
     ...mixed.plans,

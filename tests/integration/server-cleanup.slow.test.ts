@@ -33,7 +33,8 @@ recover()`;
 
 it('SIGKILL of harness leaves no process, file or shared memory', needs(whyNoServers), async () => {
   using project = await projectWith('Python');
-  const [marker, key] = [`${basename(project.folder)}-litter`, 0x48000000 + process.pid];
+  const marker = `${basename(project.folder)}-litter`;
+  const key = 0x48000000 + process.pid;
   replaceText(project, 'store.py', '\nrecover()', litter(marker, key));
   mkdirSync(project.path('tmp'));
   const args = [program, ...'test --env sim --node-count 1 --rate 25 --time-limit 3600'.split(' ')];

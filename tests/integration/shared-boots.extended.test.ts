@@ -81,7 +81,8 @@ describe('the first stage of a network sweep', { timeout: 600_000, ...needs(whyN
   it('lists the plan without running it, and accepts the former id of a site', async () => {
     using project = smallService();
     const list = (...flags: readonly string[]) => project.harness(...sweep, '--system', 'counter', '--list', ...flags);
-    const [selected, skipped] = [await list('--site', formerId), await list('--skip-site', formerId)];
+    const selected = await list('--site', formerId);
+    const skipped = await list('--skip-site', formerId);
 
     expect(selected).toMatchObject({ code: 0, out: expect.stringContaining('Listed 4 cases at 1 site.') });
     expect(selected.out).toContain(`1       1       1       1       ${addReply}`);

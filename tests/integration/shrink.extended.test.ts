@@ -117,7 +117,8 @@ describe('a shrunk run', () => {
     const record = (file: string) => harness(`replay ${original.name} --record ${file}`);
     expect((await record('again.json')).code).toBe(1);
     const files = [read('again.json'), read('bug.json')];
-    const [same, other] = [await record('again.json'), await record('bug.json')];
+    const same = await record('again.json');
+    const other = await record('bug.json');
     expect([same.code, other.code, other.err]).toEqual([1, 254, expect.stringMatching(/^bug\.json already exists/)]);
     expect([read('again.json'), read('bug.json')]).toEqual(files);
   });

@@ -27,7 +27,8 @@ import { whyNoServers } from '../../src/environments/supervisor/testing/faciliti
 beforeEach(({ skip }) => skip(whyNoServers !== null, whyNoServers ?? ''));
 
 const scratch = new ScratchFolder();
-const [root, outside] = [scratch.subfolder('image'), scratch.subfolder('outside')];
+const root = scratch.subfolder('image');
+const outside = scratch.subfolder('outside');
 const image = {
   name: 'kv',
   id: '',
@@ -81,17 +82,20 @@ function runAll(
   services: readonly (readonly [scripts: readonly string[], fields: Partial<ContainerSettings>])[],
   volume?: string,
 ): { lines: string[]; containers: readonly Container[] } {
-  const [timeline, random] = [new Timeline(null, false), seeded(1)];
+  const timeline = new Timeline(null, false);
+  const random = seeded(1);
   const hosts = services.map((_, index) => ({ name: `n${index + 1}`, address: `10.0.0.${index + 1}`, isNode: false }));
   const network = new SimulatedNetwork(timeline, random, reliableProfile, () => {}, {});
   const streams = new Streams({ hosts, timeline, network, messages: undefined, onData: () => {} });
   const lines: string[] = [];
   const log = (line: string): void => void lines.push(line);
   const started = services.map(([scripts, fields], index) => {
-    const [folder, host] = [scratch.subfolder(`container-${count++}`), hosts[index]!];
+    const folder = scratch.subfolder(`container-${count++}`);
+    const host = hosts[index]!;
     const container = new Container({ name: host.name, hostname: 'kv1', image, folder, hosts: [] });
     const defaults = { entrypoint: null, command: null, environment: {}, user: null, workdir: null, mounts: [] };
-    const [settings, remaining] = [{ ...defaults, ...fields }, [...scripts]];
+    const settings = { ...defaults, ...fields };
+    const remaining = [...scripts];
     const startNext = (): void => {
       for (const script of remaining.splice(0, 1)) service.start({ ...settings, command: [script] });
     };

@@ -68,7 +68,9 @@ describe('a simulated run', () => {
       parseTraceHash(
         (await simulated('--nemesis', 'partition,kill', '--seed', seed, '--time-limit', '8', '--store', store)).out,
       );
-    const [one, same, other] = [await run('a', '5'), await run('b', '5'), await run('c', '6')];
+    const one = await run('a', '5');
+    const same = await run('b', '5');
+    const other = await run('c', '6');
     expect(one).toMatch(/^\w{16}$/);
     expect(same).toBe(one);
     expect(other).not.toBe(one);

@@ -27,7 +27,8 @@ const transcribe = ({ shapes }: Picture): string =>
 
 it('a pass tells its first election and one write, and check keeps the story and its pictures', async () => {
   await simulate('--system raft --node-count 3');
-  const [story, pictures] = [readStory(), readPictures()];
+  const story = readStory();
+  const pictures = readPictures();
   expect(story).toMatchInlineSnapshot(`
     [
       "n1 sent “pre-vote” to n2 and n3, which answered with “pre-vote-reply”.",

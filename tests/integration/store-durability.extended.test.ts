@@ -84,7 +84,8 @@ it.each<[string, Case]>([
 
 it('a store that may stay down, and does, fails with --fail-on down', async () => {
   using project = prepare({ behavior: 'exit', faults: ['full'] });
-  const [excused, failed] = [await simulate(project, flags), await simulate(project, `${flags} --fail-on down`)];
+  const excused = await simulate(project, flags);
+  const failed = await simulate(project, `${flags} --fail-on down`);
   expect(excused.report).toMatchObject({ findings: [], excuses: [{ kind: 'down' }] });
   expect(failed.report).toMatchObject({ outcome: { exitCode: 1 }, findings: [{ kind: 'no-restart', node: 'n1' }] });
 });

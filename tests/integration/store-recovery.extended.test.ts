@@ -135,10 +135,8 @@ it('the tour reads the differing keys from a stuck node once it leads, although 
     .trim()
     .split('\n')
     .map((line) => JSON.parse(line));
-  const [tour, heal] = [
-    events.findIndex(({ value }) => value?.variant === 'tour'),
-    events.findIndex(({ value }) => value?.phase === 'heal'),
-  ];
+  const tour = events.findIndex(({ value }) => value?.variant === 'tour');
+  const heal = events.findIndex(({ value }) => value?.phase === 'heal');
   const answered = events
     .slice(tour, heal)
     .filter(({ type, key, node }) => type === 'ok' && node === 'n3' && ['k1', 'k2'].includes(key));

@@ -133,7 +133,8 @@ it('the timeout of a call follows the latency', async () => {
 });
 
 it('a derived timeout of a call stays within a given --operation-timeout, so that the repeat command is valid', () => {
-  const [timing, local] = [{ latency: seconds(1) }, { ...simulation(), name: 'local', reason: '' } as const];
+  const timing = { latency: seconds(1) };
+  const local = { ...simulation(), name: 'local', reason: '' } as const;
   const request = { system: 'etcd', seed: 1, operationTimeout: 2 };
   const stores = { ...catalogue, systems };
   const measured = withTiming(expand(request, local, stores), timing);

@@ -73,7 +73,8 @@ export class TempProject implements Disposable {
       note: (text: string): void => void result.err.push(text),
       colour: false,
     };
-    const [cwd, argv] = [process.cwd(), process.argv];
+    const cwd = process.cwd();
+    const argv = process.argv;
     process.chdir(this.folder);
     // Replace argv, because the CLI takes its own name from there when it prints commands.
     process.argv = [process.execPath, program, ...words];

@@ -40,7 +40,8 @@ describe('a network sweep', { timeout: 600_000, ...needs(whyNoServers) }, () => 
 
   it("reports the harm of a gateway's error, which does not fail the sweep", async () => {
     using project = smallService();
-    const [flags, site] = ['--system counter --set mistake=gateway --no-shrink', 'reply to `GET /add'];
+    const flags = '--system counter --set mistake=gateway --no-shrink';
+    const site = 'reply to `GET /add';
     const { code, out, outcomes } = await sweepService(project, flags, site);
 
     expect([code, outcomes]).toEqual([0, { reset: 'passed', kill: 'passed', hold: 'passed', gateway: 'failed' }]);

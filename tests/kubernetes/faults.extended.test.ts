@@ -64,7 +64,7 @@ describe('etcd on Kubernetes', needs(whyNoCluster), () => {
     expect({ code, out }).toEqual({ code: 1, out: expect.stringMatching(/stale read[^]*at node n\d \(etcd-\d\)/) });
 
     expect(await etcd.project.harness('replay')).toMatchObject({ code: 1 });
-    const [path] = [process.env.PATH];
+    const path = process.env.PATH;
     process.env.PATH = '';
     const checked = await runFromGuide('check').finally(() => (process.env.PATH = path));
     expect(checked).toMatchObject({ code: 1, out: expect.stringContaining('(etcd-') });

@@ -15,7 +15,8 @@ it('no sibling folders import each other, at any depth', () => {
 it('the campaigns do not import each other', () => {
   const campaignOf = (path: string) => /^src\/campaigns\/(test|explore|sweep|matrix|replay)\//.exec(path)?.[1];
   const crossing = references.filter(({ from, specifier }) => {
-    const [own, other] = [campaignOf(from), campaignOf(resolveTarget(from, specifier ?? ''))];
+    const own = campaignOf(from);
+    const other = campaignOf(resolveTarget(from, specifier ?? ''));
     return own !== undefined && other !== undefined && own !== other;
   });
   expect(crossing).toEqual([]);

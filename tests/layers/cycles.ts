@@ -15,11 +15,13 @@ function buildGraph(references: readonly Reference[]): Graph {
     // A URL names a separate program or a data file, and a re-export only lists a public API. Neither uses its target.
     if (isTest(from) || kind === 'url' || kind === 're-export' || specifier?.startsWith('.') !== true) continue;
     const target = resolveTarget(from, specifier);
-    const [own, other] = [from.split('/'), target.split('/')];
+    const own = from.split('/');
+    const other = target.split('/');
     const depth = own.findIndex((name, index) => name !== other[index]);
     // rules.ts orders the top-level folders. The plugins lie between two layers of `src`.
     if (depth < 1) continue;
-    const [importer, imported] = [own.slice(0, depth + 1).join('/'), other.slice(0, depth + 1).join('/')];
+    const importer = own.slice(0, depth + 1).join('/');
+    const imported = other.slice(0, depth + 1).join('/');
     graph.set(importer, (graph.get(importer) ?? new Map()).set(imported, `${from}:${line} imports ${target}`));
   }
   return graph;
@@ -27,7 +29,8 @@ function buildGraph(references: readonly Reference[]): Graph {
 
 /** Returns the imports that form each cycle. */
 export function findCycles(references: readonly Reference[]): readonly (readonly string[])[] {
-  const [graph, visited] = [buildGraph(references), new Set<string>()];
+  const graph = buildGraph(references);
+  const visited = new Set<string>();
   const visit = (
     sibling: string,
     path: readonly string[],

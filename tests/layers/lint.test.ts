@@ -16,7 +16,13 @@ interface Diagnostics {
 async function lint(files: { readonly [path: string]: string }): Promise<{ [path: string]: string[] }> {
   const tree = await mkdtemp(join(tmpdir(), 'harness-lint-'));
   try {
-    for (const name of ['.oxlintrc.json', 'tsconfig.json', 'tsconfig.base.json', 'package.json'])
+    for (const name of [
+      '.oxlintrc.json',
+      'tsconfig.json',
+      'tsconfig.base.json',
+      'package.json',
+      'scripts/lint-rules.js',
+    ])
       await cp(join(root, name), join(tree, name));
     await symlink(join(root, 'node_modules'), join(tree, 'node_modules'));
     for (const [path, text] of Object.entries(files)) {
@@ -98,6 +104,20 @@ const unsafe: readonly (readonly [code: string, rule: string])[] = [
 ];
 
 describe('npm run lint', () => {
+  it('rejects values that are packed into an array, except for a swap', async () => {
+    const declared = 'let a = 1;\nlet b = 2;\n';
+    const used = '\nexport const sum: number = a + b;\n';
+    const rejected = ['harness(one-declaration-a-line)'];
+    expect(
+      await lint({
+        'src/declared.ts': `const [a, b] = [1, 2] as const;${used}`,
+        'src/assigned.ts': `${declared}[a, b] = [a + 1, b + 1];${used}`,
+        'src/swapped.ts': `${declared}[a, b] = [b, a];${used}`,
+        'src/mapped.ts': `const [a = 0, b = 0] = ['1', '2'].map(Number);${used}`,
+      }),
+    ).toEqual({ 'src/declared.ts': rejected, 'src/assigned.ts': rejected, 'src/swapped.ts': [], 'src/mapped.ts': [] });
+  });
+
   it('reports clocks, randomness, timers, process and Node modules in pure layers, but not in their tests', async () => {
     const production = impure.map(([code, rule], index) => ({
       path: `systems/x/file-${index}.ts`,

@@ -99,9 +99,10 @@ describe('the files', () => {
     expect(hasValidName('src/environments/real/node/peer-link.test.ts')).toBe(true);
   });
 
-  it('use named exports, except where Vitest needs a default export', () => {
+  it('use named exports, except where Vitest or oxlint needs a default export', () => {
     const candidates = sources.filter(({ path }) => /\bdefault\b|\bexport\s*=/.test(read(path)));
     expect(candidates.filter(hasDefaultExport).map(({ path }) => path)).toEqual([
+      'scripts/lint-rules.js',
       'scripts/skip-reasons.js',
       'vitest.config.ts',
     ]);

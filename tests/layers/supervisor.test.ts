@@ -46,7 +46,8 @@ describe("the supervisor's C", () => {
     let left = uses;
     for (let count = Infinity; left.length < count;) {
       count = left.length;
-      const [callers, callees] = [new Set(left.map(({ file }) => file)), new Set(left.map(({ owner }) => owner))];
+      const callers = new Set(left.map(({ file }) => file));
+      const callees = new Set(left.map(({ owner }) => owner));
       left = left.filter(({ file, owner }) => callers.has(owner) && callees.has(file));
     }
     expect(left).toEqual([]);

@@ -64,7 +64,8 @@ const wordedFields = new Set(['brief', 'detail', 'findings', 'headline', 'reason
 /** Returns the text that a call such as `text.includes(x)` or `/x/.exec(text)` searches, and the pattern. */
 function searchOf(node: Node): { readonly subject: Node; readonly pattern: Node } | undefined {
   if (!isCallExpression(node) || !isPropertyAccessExpression(node.expression)) return undefined;
-  const [{ expression: receiver, name }, [argument]] = [node.expression, node.arguments];
+  const { expression: receiver, name } = node.expression;
+  const [argument] = node.arguments;
   if (argument === undefined) return undefined;
   if (name.text === 'exec' || name.text === 'test') return { subject: argument, pattern: receiver };
   return matchers.has(name.text) ? { subject: receiver, pattern: argument } : undefined;

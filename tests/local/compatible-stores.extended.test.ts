@@ -375,7 +375,8 @@ describe('s3', needs(whyNoLinux), () => {
 
   test('Garage passes without its region, and a wrong key names the option', async () => {
     await using folder = new ServerFolder();
-    const [port, rpc] = [await freePort(), await freePort()];
+    const port = await freePort();
+    const rpc = await freePort();
     folder.write(
       'garage.toml',
       `metadata_dir = "meta"\ndata_dir = "data"\ndb_engine = "sqlite"\nreplication_factor = 1

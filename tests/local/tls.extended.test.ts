@@ -68,7 +68,8 @@ echo hostssl all all all trust clientcert=verify-ca >pg_hba.conf`,
     // The library logs in on a connection of its own. At the default cost of bcrypt, that times out on a busy machine.
     options: { password: 'secret' },
     async start(folder, port) {
-      const [plain, peer] = [`http://127.0.0.1:${await freePort()}`, `http://127.0.0.1:${await freePort()}`];
+      const plain = `http://127.0.0.1:${await freePort()}`;
+      const peer = `http://127.0.0.1:${await freePort()}`;
       await folder.start(
         `exec etcd --listen-client-urls https://127.0.0.1:${port},${plain} --advertise-client-urls ${plain} --listen-peer-urls ${peer} --initial-advertise-peer-urls ${peer} --initial-cluster default=${peer} --bcrypt-cost 4 --client-cert-auth --trusted-ca-file ca.crt --cert-file server.crt --key-file server.key`,
       );
@@ -201,7 +202,8 @@ describe.each(cases)('$name', needs(whyNoLinux), (one) => {
 test('nats connects to a server that starts with the handshake', needs(whyNoLinux), async () => {
   await using folder = new ServerFolder();
   await folder.run(createCertificates);
-  const [plain, port] = [await freePort(), await freePort()];
+  const plain = await freePort();
+  const port = await freePort();
   await folder.start(`exec nats-server -a 127.0.0.1 -p ${plain} -js -sd data`);
   const pem = readFileSync(folder.project.path('server.pem'));
   const proxy = createServer({ cert: pem, key: pem }, (client) => {

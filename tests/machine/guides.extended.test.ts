@@ -61,7 +61,8 @@ describe("on a user's machine", needs(whyNoMachine), () => {
   });
 
   it('another build of the same image is not unpacked again, and replays the same run', async () => {
-    const [folder, cache] = [join(project, 'kv'), join(process.env['HOME'] ?? '', '.cache/harness/images')];
+    const folder = join(project, 'kv');
+    const cache = join(process.env['HOME'] ?? '', '.cache/harness/images');
     expect(await run(folder, simulation)).toEqual(passes);
     const unpacked = readdirSync(cache);
     const replay = await run(folder, 'npx harness replay');
@@ -85,7 +86,8 @@ describe("on a user's machine", needs(whyNoMachine), () => {
   });
 
   it('the sweep of the guide to services finds the bug of its example, and the fix passes', async () => {
-    const [folder, sweep] = [join(project, 'tickets'), findCommand('docs/guides/services.md', 'sweep network')];
+    const folder = join(project, 'tickets');
+    const sweep = findCommand('docs/guides/services.md', 'sweep network');
     expect(await run(folder, `${sweep} --no-shrink`)).toEqual(ends(1, '`HSETNX seats`'));
     expect(existsSync(join(folder, 'store/latest/index.html'))).toBe(true);
     expect(await run(folder, `FIXED=1 ${sweep} --site EVAL`)).toMatchObject({ code: 0 });

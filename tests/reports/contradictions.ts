@@ -85,7 +85,8 @@ function* checkDowntime(facts: Facts): Found {
     if (one.state === 'down' && running) yield `${name}, but is drawn as ${running.role} ${period(running)}`;
   }
   for (const node of report.plan.nodes) {
-    const [lines, drawn] = [roleLines.filter((line) => line.node === node), drawnRoles(facts, node)];
+    const lines = roleLines.filter((line) => line.node === node);
+    const drawn = drawnRoles(facts, node);
     for (const [index, { at, role }] of lines.entries()) {
       const logged = { from: at, to: lines[index + 1]?.at ?? Infinity };
       const running = drawn.find((span) => span.role !== '' && overlaps(span, trimmed(logged)));
@@ -206,9 +207,11 @@ function* checkCounts({ report, calls, faults }: Facts): Found {
 
 /** The figures in a fault's row cover the time that the row shows. */
 function* checkFaultRows(facts: Facts): Found {
-  const [{ report, calls }, groups] = [facts, divideByGroup(facts)];
+  const { report, calls } = facts;
+  const groups = divideByGroup(facts);
   for (const { id, begunAt: from, endedAt, impact, served: confirmed } of listFaultRows(report)) {
-    const [shown, served] = [{ from, to: endedAt ?? Infinity }, impact?.served ?? confirmed];
+    const shown = { from, to: endedAt ?? Infinity };
+    const served = impact?.served ?? confirmed;
     if (served === undefined) continue;
     const name = `in the row of fault ${id} (${period(shown)}), the number of`;
     const contained = calls.filter((call) => isWithin(call, shown));
@@ -251,7 +254,8 @@ function* checkFaultRows(facts: Facts): Found {
 
 /** A fault that hit only some groups is not charged with the lost writes or the new leaders of the others. */
 function* checkFaultGroups(facts: Facts): Found {
-  const [{ report }, groups] = [facts, divideByGroup(facts)];
+  const { report } = facts;
+  const groups = divideByGroup(facts);
   for (const { id, nodes, impact, begunAt } of report.faults) {
     const hit = nodes.flatMap((node) => groupsOf(facts, node, begunAt));
     if (!impact || hit.length === 0 || nodes.some((node) => groupsOf(facts, node, begunAt).length === 0)) continue;
@@ -282,7 +286,8 @@ function listGaps(successes: readonly Call[], { from, to }: Interval): readonly 
 
 /** No call succeeded during an outage, and no longer outage was left out, in the cluster or in any of its groups. */
 function* checkOutages(facts: Facts): Found {
-  const [{ outages }, groups] = [facts.report, divideByGroup(facts)];
+  const { outages } = facts.report;
+  const groups = divideByGroup(facts);
   if (outages === undefined) return;
   yield* checkLongestOutages(facts, 'outages', outages);
   for (const [group, own] of groups)
@@ -295,7 +300,8 @@ function* checkOutages(facts: Facts): Found {
 
 function* checkLongestOutages(facts: Facts, name: string, outages: LongestOutages): Found {
   for (const [kind, counts] of [['all', (): boolean => true] as const, ['writes', isWrite] as const]) {
-    const [longest, open] = [outages[kind], outages.open?.[kind]];
+    const longest = outages[kind];
+    const open = outages.open?.[kind];
     if (longest) yield* checkOutage(facts, `${name}.${kind}`, longest, counts);
     if (open) yield* checkOutage(facts, `${name}.open.${kind}`, open, counts);
     yield* checkLongest(facts, `${name}.${kind}`, longest ?? { from: 0, to: 0 }, counts);
@@ -367,7 +373,8 @@ function* checkLongest(facts: Facts, name: string, outage: Interval, counts: typ
   const main = { from: start?.at ?? 0, to: end?.at ?? facts.history.at(-1)?.time ?? 0 };
   const length = outage.to - outage.from;
   for (const gap of listGaps(possible, main).filter(({ from, to }) => to - from > length)) {
-    let [from, busyUntil] = [gap.from, -Infinity];
+    let from = gap.from;
+    let busyUntil = -Infinity;
     for (const call of attempts.filter((one) => overlaps(one, gap))) {
       if (call.from - busyUntil > maxIdleTime) from = Math.max(gap.from, call.from);
       busyUntil = Math.max(busyUntil, call.to);

@@ -67,7 +67,8 @@ export interface Facts extends RecordedRun {
 }
 
 export function collectFacts(run: RecordedRun): Facts {
-  const [calls, marks] = [pairEvents(run.history), marksOf(run.history)];
+  const calls = pairEvents(run.history);
+  const marks = marksOf(run.history);
   const successes = calls.filter(({ type }) => type === 'ok');
   // The logs continue with the teardown, which is not part of the run.
   const end = (run.history.at(-1)?.time ?? 0) - logPrecision;
@@ -131,7 +132,8 @@ export const groupsOf = ({ marks }: Facts, node: string | undefined, at: number)
 export function divideByGroup(facts: Facts): ReadonlyMap<string, Facts> {
   const owners = new Map<string, string>();
   for (const { key, node, to } of facts.successes) {
-    const [[group, ...others], id] = [groupsOf(facts, node, to), JSON.stringify(key)];
+    const [group, ...others] = groupsOf(facts, node, to);
+    const id = JSON.stringify(key);
     if (group === undefined || others.length > 0 || (owners.get(id) ?? group) !== group) return new Map();
     owners.set(id, group);
   }

@@ -90,10 +90,8 @@ const reportOf = async (claims: readonly Partial<Claim>[], request: Partial<Plan
 
 describe('an exceeded assumption', () => {
   const bounds = { recoversWithin: seconds(1), agreesWithin: () => seconds(1) };
-  const [exceeded, kept] = [
-    { ...bounds, assumes: { noCrash: true } },
-    { ...bounds, assumes: {} },
-  ] as const;
+  const exceeded = { ...bounds, assumes: { noCrash: true } } as const;
+  const kept = { ...bounds, assumes: {} } as const;
   const findingsOf = async (claims: readonly Partial<Claim>[], request: Partial<PlanRequest> = {}) => [
     ...new Set((await reportOf(claims, { nemesis: ['kill:one'], ...request })).findings.map(({ kind }) => kind)),
   ];

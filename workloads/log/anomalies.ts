@@ -168,8 +168,10 @@ interface Collected extends Pick<Log, 'entries'> {
 
 /** Reconstructs the log from the replies, in the order of their arrival. */
 function collectEntries(acknowledged: readonly Entry[], polls: readonly Poll[]): Collected {
-  const [byOffset, byMessage] = [new Map<number, Entry>(), new Map<MessageId, Entry>()];
-  const [moved, conflicts] = [new Map<Entry, Entry>(), new Map<Entry, Entry>()];
+  const byOffset = new Map<number, Entry>();
+  const byMessage = new Map<MessageId, Entry>();
+  const moved = new Map<Entry, Entry>();
+  const conflicts = new Map<Entry, Entry>();
   const observe = (offset: number, message: Json, source: Operation): void => {
     const known = byOffset.get(offset);
     if (known?.message === message) return;
@@ -203,7 +205,8 @@ const showOffset = ({ formatOffset = String }: Log, offset: number | null): stri
 
 /** Describes the source of an entry: `a poll on n1 at 2.50 s returned message 7 at offset 3`. */
 function describe(log: Log, { offset, message, source }: SeenMessage & { readonly offset?: number | null }): string {
-  const [subject, shown] = [`a ${source.f} ${locate(source)}`, `message ${brief(message)}`];
+  const subject = `a ${source.f} ${locate(source)}`;
+  const shown = `message ${brief(message)}`;
   if (source.f !== 'send')
     return `${subject} returned ${shown}${offset === undefined ? '' : ` at ${showOffset(log, offset)}`}`;
   if (source.output !== null) return `${subject} got ${showOffset(log, offset ?? null)} for ${shown}`;
@@ -347,7 +350,8 @@ function findSkips(
  * what they list: the last processed offset, the next offset, or a default such as 0. All of these are accepted.
  */
 function findUncommittedOffsets(log: Log): readonly PropertyViolation[] {
-  let [committed, count] = [-Infinity, 0];
+  let committed = -Infinity;
+  let count = 0;
   const listings = log.listings.toSorted((one, other) => one.operation.returned - other.operation.returned);
   return listings.flatMap(({ operation, offset }) => {
     for (let next; (next = log.commits[count]) !== undefined && next.operation.called < operation.returned; count++)

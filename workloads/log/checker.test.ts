@@ -33,10 +33,8 @@ function judge(main: readonly Untimed[], final?: readonly Untimed[]): string {
 }
 
 const two = [send(7, 0), send(8, 1)];
-const [first, second] = [
-  [0, 7],
-  [1, 8],
-];
+const first = [0, 7];
+const second = [1, 8];
 
 describe('anomalies', () => {
   test('a skipped message is lost only if the final polls miss it too', () => {

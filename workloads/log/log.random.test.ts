@@ -117,10 +117,8 @@ test('a run is inconclusive if a node was not read to the end', () => {
   expect(nameOf(exactlyOnce?.check(cut, finalFrom))).toBe('unknown');
 });
 
-const [offsets, values] = [
-  [0, 1, 2, 3],
-  [1, 2, 3],
-];
+const offsets = [0, 1, 2, 3];
+const values = [1, 2, 3];
 
 /** Every log with these offsets and values. Null is a gap. */
 const allLogs = offsets.reduce<readonly (readonly (number | null)[])[]>(

@@ -461,7 +461,8 @@ export class LogConverter implements RecordedConverter {
     if (holdsError(found)) return 'error';
     const own = narrow(place.key === null ? { ...place, key: found.key ?? null } : place, found);
     if (found.records !== undefined) return this.#readRecords(own, found.records, add);
-    const [given, { message }] = [this.#offsetIn(found), found];
+    const given = this.#offsetIn(found);
+    const { message } = found;
     // kafkajs passes a message with its offset inside a record that names the partition.
     if (given === undefined) return hasRole(message, 'offset') ? this.#readItem(own, message, add) : null;
     const offset = readOffset(given);

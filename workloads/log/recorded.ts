@@ -72,7 +72,9 @@ interface Contents {
 }
 
 function collectContents(operations: readonly Operation[]): Contents {
-  const [sends, batches, topics] = [[] as Send[], [] as Batch[], new Set<string>()];
+  const sends = [] as Send[];
+  const batches = [] as Batch[];
+  const topics = new Set<string>();
   const positions: Positions[] = [];
   for (const operation of operations) {
     if (!hasParts(operation.f)) positions.push(operation.input as Positions);
@@ -126,7 +128,9 @@ function splitOperations(
   { allowsDuplicates }: LogRules,
 ): readonly Operation[] {
   const { sends, scale } = contents;
-  const [consumers, split, place] = [new Map<number, Consumer>(), [] as Operation[], findPartitions(contents)];
+  const consumers = new Map<number, Consumer>();
+  const split = [] as Operation[];
+  const place = findPartitions(contents);
   const hasOffsets = sends.some(({ offset, mayBeInput }) => offset !== null && mayBeInput !== true);
   const toStarts = (positions: Positions, batches: readonly Batch[]): Starts =>
     scale.isIdentity

@@ -114,7 +114,8 @@ export function lateConvergenceRemarks(
 ): readonly string[] {
   const attempts = successfulReads(history).filter(({ called }) => called > (finalFrom ?? Infinity));
   const repeats = new Set([...groupBy(attempts, ({ process }) => process).values()].flatMap((own) => own.slice(1)));
-  const [first, last] = [attempts[0], attempts.at(-1)];
+  const first = attempts[0];
+  const last = attempts.at(-1);
   if (repeats.size === 0 || first === undefined || last === undefined) return [];
   const unrepeated = history.filter((operation) => !repeats.has(operation));
   if (check(history, finalFrom).valid !== true || check(unrepeated, finalFrom).valid !== false) return [];

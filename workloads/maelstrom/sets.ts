@@ -157,7 +157,8 @@ function describeMissing(
 ): PropertyResult {
   const { value, lacking } = first;
   // `evidence` is always set: the set starts empty, so an element can only be expected because of some operation.
-  const [offending, known] = [lacking[0], first.evidence] as [Operation, Operation];
+  const offending = lacking[0] as Operation;
+  const known = first.evidence as Operation;
   const element = `${capitalize(names.element)} ${showReplied(value)}`;
   const others = lacking.length === 1 ? '' : ` and from ${pluralize(lacking.length - 1, 'other final read')}`;
   const proof =
@@ -199,7 +200,8 @@ function measure(elements: readonly ElementHistory[], names: Names): NonNullable
     .filter(isStable)
     .map(stableLatency)
     .toSorted((one, other) => one - other);
-  const [stable, lost] = [latencies.length, attempted.filter(isLost).length];
+  const stable = latencies.length;
+  const lost = attempted.filter(isLost).length;
   const stale = latencies.filter((latency) => latency > 0).length;
   const neverRead = attempted.length - stable - lost;
   const stableLatencies = (stable === 0 ? [] : quantiles).map((quantile) => ({

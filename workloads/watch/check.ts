@@ -127,7 +127,8 @@ function checkCompleteness(watch: Operation, log: readonly Change[]): PropertyVi
     }
     const events = eventsIn(response);
     for (let index = 0; index < events.length; next++) {
-      const [event, change] = [events[index] as WatchEvent, log[next] as Change];
+      const event = events[index] as WatchEvent;
+      const change = log[next] as Change;
       if (event.revision !== change.revision)
         return violation('missing event', watch, `${describeEvent(event)}, but skipped ${describe(change)}`, change);
       const start = index;

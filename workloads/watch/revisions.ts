@@ -100,12 +100,18 @@ function assignAcknowledged(operations: readonly Operation[]): {
 } {
   const calls = operations.filter((one) => one.type !== 'fail' && (isWrite(one) || one.f === 'readRevision'));
   const completed = calls.filter(({ type }) => type === 'ok').toSorted((a, b) => a.returned - b.returned);
-  const [changes, violations, timedOut] = [new Map<number, Change>(), [] as PropertyViolation[], [] as Change[]];
-  let [next, floor] = [0, -Infinity];
+  const changes = new Map<number, Change>();
+  const violations = [] as PropertyViolation[];
+  const timedOut = [] as Change[];
+  let next = 0;
+  let floor = -Infinity;
   let highest: Operation | undefined;
   for (const call of calls) {
     for (let one = completed[next]; one !== undefined && one.returned < call.called; one = completed[++next])
-      if (revisionOf(one) > floor) [highest, floor] = [one, revisionOf(one)];
+      if (revisionOf(one) > floor) {
+        highest = one;
+        floor = revisionOf(one);
+      }
     if (call.type === 'info') {
       if (isWrite(call)) timedOut.push(changeOf(call, floor + 1));
       continue;

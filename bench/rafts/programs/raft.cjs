@@ -71,7 +71,8 @@ function resetTimer() {
 
 function follow(leader) {
   const wasLeader = role === 'leader';
-  [role, lead] = ['follower', leader];
+  role = 'follower';
+  lead = leader;
   if (wasLeader || leader !== null) resetTimer();
   if (!wasLeader) return;
   process.stderr.write(`${self} stepped down at term ${term}\n`);
@@ -82,7 +83,9 @@ function follow(leader) {
 
 /** Starts the phase `preVote` or `vote`, which is also the node's role until the phase ends. */
 function campaign(phase) {
-  [role, lead, ballots] = [phase, null, new Set()];
+  role = phase;
+  lead = null;
+  ballots = new Set();
   const next = term + 1;
   if (phase === 'vote') save({ term: next, vote: self });
   resetTimer();
@@ -98,7 +101,9 @@ function tally(voter) {
 
 function becomeLeader() {
   process.stderr.write(`${self} is leader at term ${term}\n`);
-  [role, lead, ticks] = ['leader', self, 0];
+  role = 'leader';
+  lead = self;
+  ticks = 0;
   const initial = { mode: 'probe', match: 0, next: lastIndex() + 1, round: 0, active: false };
   progress = new Map(peers.map((peer) => [peer, { ...initial, inflight: [] }]));
   resetTimer();
@@ -168,7 +173,9 @@ function commitTo(index) {
     proposals.delete(commit);
   }
   if (commit - snapshot.index < compactAfter) return;
-  [log, snapshot] = [log.slice(commit - snapshot.index), { index: commit, term: termAt(commit), pairs: [...store] }];
+  const compacted = { index: commit, term: termAt(commit), pairs: [...store] };
+  log = log.slice(commit - snapshot.index);
+  snapshot = compacted;
   rewriteWal();
 }
 
@@ -271,7 +278,8 @@ const handlers = {
     follow(from);
     if (m.snapshot.index <= commit || hasEntry(m.snapshot.index, m.snapshot.term)) commitTo(m.snapshot.index);
     else {
-      [snapshot, log] = [m.snapshot, []];
+      snapshot = m.snapshot;
+      log = [];
       loadSnapshot();
     }
     send(from, 'appResp', { index: commit, reject: false });

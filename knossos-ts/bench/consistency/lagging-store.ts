@@ -150,8 +150,10 @@ class LaggingStore {
   }
 
   #planViolation(violation: Violation): ((made: number) => Step)[] {
-    const [one, other] = [this.#clients[0]!, this.#clients[1]!];
-    const [x, y] = [0, 1];
+    const one = this.#clients[0]!;
+    const other = this.#clients[1]!;
+    const x = 0;
+    const y = 1;
     const writes = (client: Client, key: number, value: number, isKept: boolean): Step => {
       if (isKept) this.#append(client, key, value, false);
       return { client, f: 'write', key, input: value, output: null, isIndeterminate: false };

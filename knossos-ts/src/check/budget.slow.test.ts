@@ -64,7 +64,8 @@ test.each(histories)('the check of %s ends soon after its deadline', async (...h
   const budget = { milliseconds };
   const sync = checkSync(events, { model, budget });
 
-  let [longest, seen] = [0, performance.now()];
+  let longest = 0;
+  let seen = performance.now();
   const pulse = setInterval(() => {
     longest = Math.max(longest, performance.now() - seen);
     seen = performance.now();

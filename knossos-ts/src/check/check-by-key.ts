@@ -60,7 +60,7 @@ interface Batch {
 
 function* splitIntoBatches(groups: GroupedOperations): Generator<Batch> {
   const { length } = groups.keys;
-  for (let [from, to] = [0, 0]; from < length; from = to) {
+  for (let from = 0, to = 0; from < length; from = to) {
     for (let size = 0; to < length && (to === from || size + groups.sizeOf(to) <= maxBatchOperations); to++)
       size += groups.sizeOf(to);
     yield { from, to };

@@ -222,7 +222,8 @@ test.each<[string, DataType<unknown>]>([
 });
 
 const withdraw: DataType<unknown>['step'] = (state, { f, input, output }) => {
-  const [balance, amount] = [state as number, input as number];
+  const balance = state as number;
+  const amount = input as number;
   if (f === 'balance') return output === balance ? state : reject();
   return output !== balance >= amount ? reject() : balance >= amount ? balance - amount : state;
 };

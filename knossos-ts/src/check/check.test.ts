@@ -15,7 +15,8 @@ const model = 'cas-register';
 function manyKeys(count: number, operations: number): Operation[] {
   return Array.from({ length: count }, (_, key) => {
     const history = busyHistory({ operations, clients: 10, info: 0.05, key, seed: key });
-    const [processes, start] = [key * 10_000, key * operations];
+    const processes = key * 10_000;
+    const start = key * operations;
     return history.map((operation) => ({
       ...operation,
       process: operation.process + processes,
@@ -217,7 +218,8 @@ test('worker threads respect the budget and aborts, and keep the verdicts that t
   const abort = new AbortController();
 
   // On a busy machine, threads need more time for the keys that can be decided.
-  let [milliseconds, summary] = [500, ''];
+  let milliseconds = 500;
+  let summary = '';
   while (summary !== '250 of 251 keys passed; undecided on key hard') {
     milliseconds *= 2;
     const timed = await check(events, { model, workers: 2, budget: { milliseconds } });

@@ -13,7 +13,9 @@ import { interpretOperations } from './interpret-operations.ts';
 type Custom = DataType<unknown>;
 
 /** The size limits of the probes' `Sample`: operations per function, operations in total, and states. */
-const [maxPerFunction, maxOperations, maxStates] = [5, 30, 16];
+const maxPerFunction = 5;
+const maxOperations = 30;
+const maxStates = 16;
 
 /** A result that no history contains. */
 const unlikely = 'knossos-ts/probe';
@@ -111,7 +113,8 @@ function findWrongForm(dataType: Custom, { operations, states }: Sample): string
 }
 
 /** The number of operations that `findRejectedInfo` replays, and the number of results that it tries for each one. */
-const [maxReplayed, maxResults] = [2_000, 20];
+const maxReplayed = 2_000;
+const maxResults = 20;
 
 /**
  * Detects a `step` that rejects an indeterminate update although the update could succeed in that state. To get states

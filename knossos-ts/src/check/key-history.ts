@@ -96,7 +96,8 @@ export class HistoryLoader {
   get keys(): readonly KeyHistory[] {
     this.#keys ??= this.columns.keys.keys.map((key, number) => {
       const { starts, members } = this.partition;
-      const [start, end] = [starts[number] as number, starts[number + 1] as number];
+      const start = starts[number] as number;
+      const end = starts[number + 1] as number;
       const slice: KeyHistory['slice'] = (from, to) => {
         const operations: Operation[] = [];
         for (let index = start + from; index < Math.min(start + to, end); index++) {

@@ -13,7 +13,8 @@ const milliseconds = 600_000;
 /** Builds ok operations that run one after the other, each on its own process. */
 const sequential = (calls: readonly (readonly [f: string, input: Value, output: Value])[]): readonly Operation[] =>
   calls.map(([f, input, output], process) => {
-    const [called, returned] = [2 * process, 2 * process + 1];
+    const called = 2 * process;
+    const returned = 2 * process + 1;
     const times = { called, returned, invokedAt: called, completedAt: returned };
     return { id: 10 * process, process, f, key: null, input, type: 'ok', output, ...times };
   });

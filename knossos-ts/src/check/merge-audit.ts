@@ -72,7 +72,8 @@ function bindMembers(dataType: Custom): Custom {
 }
 
 /** The limits of one comparison, which a cyclic state would exceed: levels of nesting, and nested objects. */
-const [maxDepth, maxObjects] = [100, 10_000];
+const maxDepth = 100;
+const maxObjects = 10_000;
 
 /**
  * Whether two states are equal plain data, in the same order. Other objects must be identical, since they may have
@@ -112,7 +113,8 @@ function contentsOf(state: object): readonly unknown[] | undefined {
  * identity, since they may have private fields.
  */
 function createExactKey(): (state: unknown) => number {
-  const [byContent, byIdentity] = [new Map<string, number>(), new Map<unknown, number>()];
+  const byContent = new Map<string, number>();
+  const byIdentity = new Map<unknown, number>();
   const keyOf = (state: unknown): number => {
     let key = byIdentity.get(state);
     if (key !== undefined) return key;

@@ -42,7 +42,8 @@ export function explainUndecided(keys: readonly KeyVerdict[]): string | undefine
  */
 export function earlier(one: Counterexample | undefined, other: Counterexample): Counterexample {
   if (one === undefined) return other;
-  const [first, second] = [findOffender(one), findOffender(other)];
+  const first = findOffender(one);
+  const second = findOffender(other);
   if (first === undefined || second === undefined) return first === undefined ? other : one;
   return (second.completedAt - first.completedAt || second.returned - first.returned) < 0 ? other : one;
 }

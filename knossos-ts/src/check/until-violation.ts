@@ -51,7 +51,8 @@ function search(tasks: readonly KeyTask[], { clock, deadline, bytes }: Limits): 
   /** The undecided keys whose search is in memory. */
   const open = new Set<KeyTask>();
   const evicted: KeyTask[] = [];
-  let [held, isViolated] = [0, false];
+  let held = 0;
+  let isViolated = false;
   const makeRoom = (running: KeyTask): void => {
     for (const task of open) {
       if (held + running.bytes <= bytes) return;

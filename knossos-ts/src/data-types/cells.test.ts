@@ -25,7 +25,8 @@ test('cells have the same key only when each key holds the same value, regardles
       .toSorted()
       .join(' ');
   const property = fc.property(entries, entries, (some, others) => {
-    const [one, other] = [cellsOf(some), cellsOf(others)];
+    const one = cellsOf(some);
+    const other = cellsOf(others);
     expect(cellsKey(one) === cellsKey(other)).toBe(plain(one) === plain(other));
     expect(cellsKey(cellsOf([...one.values()].toReversed().map(({ key, value }) => [key, value])))).toBe(cellsKey(one));
   });

@@ -192,7 +192,8 @@ export function parseParts({ input, output }: Pick<Call, 'input' | 'output'>): r
     const [name = null, key = null, value = null] = isList(part) ? part : [];
     const f = name === 'c' ? name : partFunction(name);
     if (f === undefined) continue;
-    const [held, version] = [fieldOf(value, 'value'), fieldOf(value, 'version')];
+    const held = fieldOf(value, 'value');
+    const version = fieldOf(value, 'version');
     if (f !== 'r') parts.push({ f, key, value });
     else if (reported === undefined) parts.push({ f, key, value: undefined });
     else parts.push(held === undefined || version === undefined ? { f, key, value } : { f, key, value: held, version });

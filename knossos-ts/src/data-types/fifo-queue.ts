@@ -51,7 +51,8 @@ const nested = (value: Value): string => (typeof value === 'string' ? JSON.strin
 
 /** Compares two values. Used to sort unordered collections into a canonical order. */
 export const byValue = (one: Value, other: Value): number => {
-  const [left, right] = [valueKey(one), valueKey(other)];
+  const left = valueKey(one);
+  const right = valueKey(other);
   if (left === right) return 0;
   if (typeof left === typeof right) return left < right ? -1 : 1;
   return typeof left === 'number' ? -1 : 1;

@@ -81,7 +81,8 @@ function withoutUnmatched(operations: readonly Operation[], initial: Value): rea
   const happened = operations.filter((operation) => operation.type === 'ok' && !wasRefused(operation));
   const ownersIn = (wanted: string) =>
     new Set(happened.filter(({ f }) => f === wanted).map((one) => valueKey(one.input)));
-  const [acquired, released] = [ownersIn('acquire').add(valueKey(initial)), ownersIn('release')];
+  const acquired = ownersIn('acquire').add(valueKey(initial));
+  const released = ownersIn('release');
   return operations.filter(
     ({ f, type, input }) => type === 'ok' || (f === 'acquire' ? released : acquired).has(valueKey(input)),
   );

@@ -123,7 +123,9 @@ function orderPassages(passages: readonly Passage[]): readonly Passage[] | undef
   /** The values that can be enqueued next, sorted so that the value whose dequeue was called first is at the end. */
   const open: Passage[] = [];
   const sequence: Passage[] = [];
-  let [called, firstIn, firstOut] = [0, 0, 0];
+  let called = 0;
+  let firstIn = 0;
+  let firstOut = 0;
   while (sequence.length < passages.length) {
     while (taken.has(ins[firstIn] as Passage)) firstIn++;
     while (taken.has(outs[firstOut] as Passage)) firstOut++;
@@ -161,7 +163,8 @@ class Schedule {
    */
   add(found: readonly Operation[], sequence: readonly Passage[], from: number): void {
     for (const empty of found) this.#put(empty, from);
-    let [lastIn, lastOut] = [from, from];
+    let lastIn = from;
+    let lastOut = from;
     for (const { enqueue, dequeue, inCalled, outCalled } of sequence) {
       lastIn = Math.max(this.#isOrdered ? lastIn : from, inCalled);
       if (enqueue !== undefined) this.#put(enqueue, lastIn);

@@ -78,7 +78,8 @@ export function registerDataType(
  * precondition. An ok and an indeterminate operation with the same input get the same key.
  */
 function effect(operation: Operation): ValueKey {
-  const [seen, left] = [observedValue(operation), producedValue(operation)];
+  const seen = observedValue(operation);
+  const left = producedValue(operation);
   const refused = refusal(operation) === undefined ? undefined : expectedValue(operation);
   return `${part(seen)} ${part(left)} ${part(refused)}`;
 }

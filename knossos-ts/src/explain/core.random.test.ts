@@ -17,7 +17,8 @@ const seed = Number(process.env['KNOSSOS_SEED'] ?? Date.now() % 2 ** 31);
 test.each<DataTypeName>(['register', 'cas-register', 'put-if-absent'])(
   `%s: no legal history has a core, and most violated histories do (seed ${seed})`,
   (name) => {
-    let [violated, found] = [0, 0];
+    let violated = 0;
+    let found = 0;
     for (let run = seed; run < seed + runs; run++) {
       const { initial, operations } = randomHistory(name, seeded(run));
       const dataType = dataTypes[name](initial);

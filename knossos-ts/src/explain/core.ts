@@ -121,7 +121,8 @@ export class Surroundings {
    */
   constructor(history: readonly Operation[], offending: Operation, initial: Value) {
     this.offending = this.#step(offending);
-    const [earlier, concurrent]: [Operation[], Operation[]] = [[], []];
+    const earlier: Operation[] = [];
+    const concurrent: Operation[] = [];
     for (let at = history.length - 1; at >= 0 && earlier.length < maxCandidates.earlier; at--) {
       const operation = history[at] as Operation;
       if (operation.type !== 'ok' || operation === offending) continue;
@@ -228,7 +229,8 @@ class CoreSearch {
    * this interval only if it returned after `since` and was called before `until`.
    */
   #gapAfter(placed: number): { readonly since: number; readonly until: number } {
-    let [since, until] = [-Infinity, Infinity];
+    let since = -Infinity;
+    let until = Infinity;
     for (const [at, { operation }] of this.#members.entries()) {
       if ((placed & (1 << at)) !== 0) since = Math.max(since, operation.called);
       else until = Math.min(until, operation.returned);

@@ -13,7 +13,8 @@ function counterexampleOf({ events }: Script, model: DataTypeName): Counterexamp
 function contended(): Script {
   const script = new Script(null).does(0, 'acquire', null, null);
   for (let turn = 0; turn < 12; turn++) {
-    const [holder, next] = [turn % 3, (turn + 1) % 3];
+    const holder = turn % 3;
+    const next = (turn + 1) % 3;
     script.invoke(next, 'acquire').invoke(holder, 'release').ok(next, 'acquire').ok(holder, 'release');
   }
   return script;

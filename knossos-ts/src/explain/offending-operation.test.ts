@@ -53,7 +53,8 @@ test('a false empty result is reported when the pending dequeue that could expla
 });
 
 test('the verdict shows the key that was violated first', () => {
-  const [late, early] = [new Script('late'), new Script('early')];
+  const late = new Script('late');
+  const early = new Script('early');
   late.does(1, 'write', 1, null).wait(900).does(1, 'read', null, null);
   early.wait(100).does(2, 'write', 1, null).wait(9).does(2, 'write', 2, null).does(2, 'read', null, 1);
   const events = [...late.events, ...early.events]

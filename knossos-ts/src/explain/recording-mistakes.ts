@@ -159,7 +159,8 @@ export class FirstWrites {
    * pending and again after it has completed.
    */
   add({ f, type, called, returned }: Operation, written: KeyedValue): void {
-    const [key, value] = [valueKey(written.key), valueKey(written.value)];
+    const key = valueKey(written.key);
+    const value = valueKey(written.value);
     let writes = this.#keys.get(key);
     if (writes === undefined) this.#keys.set(key, (writes = { changed: Infinity, attempts: new Map() }));
     // An add counts as a change from the moment of its call, because a counter read may include a pending add. Any

@@ -101,7 +101,8 @@ function lostUpdate(
   const named = subject.key === null ? '' : ` on key ${showKey(subject.key)}`;
   const shown = showValue(from);
   const once = valueIndex.isInitial(from) ? `was the initial value and was never written` : `was written only once`;
-  const [one, other] = [showWritten(rival), showWritten(subject)];
+  const one = showWritten(rival);
+  const other = showWritten(subject);
   const who =
     rival.process === subject.process
       ? `Process ${rival.process} twice ran a successful cas from`
@@ -112,7 +113,8 @@ function lostUpdate(
 
 function swappedValue(operation: Operation): Value | undefined {
   if (operation.f !== 'cas' || operation.type !== 'ok' || refusal(operation) !== undefined) return undefined;
-  const [from, to] = [observedValue(operation), producedValue(operation)];
+  const from = observedValue(operation);
+  const to = producedValue(operation);
   return from === undefined || to === undefined || sameValue(from, to) ? undefined : from;
 }
 
@@ -246,7 +248,8 @@ function flicker(
       const forth = findOrderedPair(about(mine), about(other));
       const back = about(other).find((operation) => operation.returned < subject.called);
       if (forth === undefined || back === undefined) continue;
-      const [a, b] = [showValue(mine), showValue(other)];
+      const a = showValue(mine);
+      const b = showValue(other);
       const first = `${capitalize(nameWithProcess(forth.before))} finished before ${nameWithProcess(forth.after)} started`;
       const second = `${nameWithProcess(back)} finished before ${nameWithProcess(subject)} started`;
       const sentence = `${first}, and ${second}; so ${a} would have to be both older and newer than ${b}.`;

@@ -145,7 +145,8 @@ async function findInLock(
   variant: (isNamed: boolean) => Rewrite,
 ): Promise<readonly Counterexample[] | undefined> {
   const lenient = (isNamed: boolean): Rewrite => {
-    const [exclusive, rewrite] = [exclusiveHolds(({ value }) => asksToShare(value)), variant(isNamed)];
+    const exclusive = exclusiveHolds(({ value }) => asksToShare(value));
+    const rewrite = variant(isNamed);
     return (event) => rewrite(exclusive(event));
   };
   const reentrant = await rechecks.rewritten(() => lenient(false));
@@ -175,7 +176,9 @@ async function findInOwnedLock(
   }
   const find = (zero: boolean) =>
     findInLock(analysis, usages, rechecks, (isNamed) => {
-      const [owners, statuses, lock] = [releaseByToken(), numericStatuses({ zero, one }), reentrantLock(isNamed)];
+      const owners = releaseByToken();
+      const statuses = numericStatuses({ zero, one });
+      const lock = reentrantLock(isNamed);
       return (event) => lock(statuses(hasUnmatchedRelease ? owners(event) : event));
     });
   const found = await find(false);
@@ -208,7 +211,8 @@ async function findInTransactions(
   if (analysis.detected?.functions.length === 1) return [];
   const outside = await rechecks.rewritten(() => {
     // Make every transaction indeterminate, so that only operations outside transactions can cause a violation.
-    const [first, second] = [lenientRegister(usages), indeterminate(() => true)];
+    const first = lenientRegister(usages);
+    const second = indeterminate(() => true);
     return (event) => (event.f === 'txn' ? second(event) : first(event));
   });
   return violationsOn(outside ?? []);

@@ -165,7 +165,8 @@ test('an explicit time budget counts from the start, and an abort stops reading'
 test('transactions keep their keys together', async () => {
   const script = new Script(null);
   for (let round = 0; round < 30; round++) {
-    const [a, b] = [round % 10, 20 + (round % 10)];
+    const a = round % 10;
+    const b = 20 + (round % 10);
     script.does(
       1,
       'txn',

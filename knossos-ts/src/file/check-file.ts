@@ -65,7 +65,8 @@ export async function checkFile(path: string, options: CheckFileOptions = {}): P
  * A small file fits in any heap, so the check assumes a minimal heap size for it. That avoids loading `node:v8`, which
  * is slow.
  */
-const [maxSmallFileBytes, minHeapBytes] = [2 ** 16, 2 ** 26];
+const maxSmallFileBytes = 2 ** 16;
+const minHeapBytes = 2 ** 26;
 
 async function checkPlain(
   path: string,
@@ -119,7 +120,8 @@ async function withCheckedTokens(
     const keys = analysis.keys.map((one) => ({ ...one, verdict: { valid: 'unknown', reason, detail } as const }));
     return { ...analysis, ...buildAnalysis(keys, analysis.tied, milliseconds) };
   };
-  const [createRewrite, rename] = [readTokens(path, analysis, field, deadline), renamer(vocabularyOf(model))];
+  const createRewrite = readTokens(path, analysis, field, deadline);
+  const rename = renamer(vocabularyOf(model));
   if (createRewrite === undefined) return unchecked('time');
   const rewrite = (reading: Reading): Reading => rewriteReading(reading, rename, createRewrite());
   const again = { ...withTimeLeft(options, { deadline }), model: 'owned-lock', witness: false, rewrite } as const;

@@ -81,7 +81,8 @@ export async function judgeInOrder<Result extends object>(
   const reading = { ...options, onInterpretation: found.add };
   const judged = await judgeSorted(path, reading, limits, check, () => (last = readHistory(filePieces(path), reading)));
   const { rival: timeField, unclear = [] } = last?.clocks ?? {};
-  const [interpretations, ignoredFields] = [found.sentences(), [...new Set([...found.fields, ...unclear])]];
+  const interpretations = found.sentences();
+  const ignoredFields = [...new Set([...found.fields, ...unclear])];
   const { setLine, orderGuesses } = found;
   const guessed = { ...judged, ...check.withOrderGuesses?.(judged, orderGuesses) };
   const result = {

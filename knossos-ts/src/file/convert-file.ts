@@ -58,7 +58,8 @@ export async function convertFile(
 
 function write(reading: Reading, to: FormatName, held: number, print: (text: string) => void): void {
   const waiting: string[] = [];
-  let [text, length] = ['', 0];
+  let text = '';
+  let length = 0;
   for (const line of formatHistory(reading, to)) {
     text += `${line}\n`;
     if (text.length < chunkLength) continue;

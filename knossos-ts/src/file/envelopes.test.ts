@@ -3,7 +3,8 @@ import { expect, test } from 'vitest';
 import { run } from '../cli/testing/run-command.ts';
 import { sequentialEdn } from '../cli/testing/sequential-edn.ts';
 
-const [envelope, refusal] = ['record only the message', 'was refused, record false'];
+const envelope = 'record only the message';
+const refusal = 'was refused, record false';
 
 test.each([
   ['enqueue "a"; dequeue -> ["q" "a"]', [], 2, envelope],

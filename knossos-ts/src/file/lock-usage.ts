@@ -4,7 +4,8 @@ import type { HistoryEvent } from '../history/operation.ts';
 import { tokenFieldOf, tokenIn } from '../history/results.ts';
 import { valueKey, type ValueKey } from '../history/value.ts';
 
-const [acquires, releases] = [withAliases(['acquire']), withAliases(['release'])];
+const acquires = withAliases(['acquire']);
+const releases = withAliases(['release']);
 
 export class LockUsage {
   readonly #arguments = new Set<ValueKey>();

@@ -184,8 +184,10 @@ export class ResultTracker {
     const { type, f, value } = event;
     if (type === 'invoke') {
       if (isBlind(f) || isReporting(f)) this.#invocations.set(process, event);
-      if (!this.#hasGrown && (isGrowing(f) || (f === 'txn' && somePart(value, isAppend))))
-        [this.#hasGrown, this.#hasObservation] = [true, false];
+      if (!this.#hasGrown && (isGrowing(f) || (f === 'txn' && somePart(value, isAppend)))) {
+        this.#hasGrown = true;
+        this.#hasObservation = false;
+      }
     } else if (type !== 'ok') return;
     else if (f === 'txn') {
       this.#hasObservation ||= somePart(value, isRead);

@@ -266,12 +266,16 @@ export class ConcatenationDetector {
   get isConcatenated(): boolean {
     // `#spans` is ordered by each process's first event. `last`, `from` and `to` describe the current block of lines,
     // and `before` is the latest timestamp in all earlier blocks.
-    let [last, from, to, before] = [-1, Infinity, -Infinity, -Infinity];
+    let last = -1;
+    let from = Infinity;
+    let to = -Infinity;
+    let before = -Infinity;
     for (const span of this.#spans.values()) {
       if (span.first > last) {
         if (from < before) return true;
         before = Math.max(before, to);
-        [from, to] = [Infinity, -Infinity];
+        from = Infinity;
+        to = -Infinity;
       }
       last = Math.max(last, span.last);
       from = Math.min(from, span.from);

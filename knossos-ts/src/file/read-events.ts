@@ -79,7 +79,8 @@ const usedHeap = (): number => getHeapStatistics().used_heap_size;
  * Constants for estimating the off-heap memory of a register history: `perByte` bytes for each byte of the file, plus
  * `overhead` bytes.
  */
-const [perByte, overhead] = [0.55, 100 * 2 ** 20];
+const perByte = 0.55;
+const overhead = 100 * 2 ** 20;
 
 /** Whether the columns for a file of `size` bytes fit in half of the free memory. */
 export function columnsFitInMemory(size: number): boolean {

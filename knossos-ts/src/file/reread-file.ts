@@ -59,7 +59,8 @@ export function readTokens(
   return () => {
     const read = follow();
     return (event) => {
-      const [{ type, f, value }, written] = [event, read(event)];
+      const { type, f, value } = event;
+      const written = read(event);
       if (type !== 'ok') return type === 'invoke' ? { ...event, value: 'holder' } : event;
       if (tookEffect(value, f === 'acquire' ? 'acquired' : 'released') === false) return { ...event, value: false };
       const token = typeof written === 'string' && /^\d{1,20}$/.test(written) ? BigInt(written) : tokenIn(written);
@@ -73,7 +74,8 @@ function toRewrite({ role, follow }: Rereading): Rewrite {
   if (role === 'mode') return exclusiveHolds((event) => read(event) === true);
   if (role === 'outcome') return indeterminate((event) => read(event) === true);
   return (event) => {
-    const [part, { key, value }] = [read(event), event];
+    const part = read(event);
+    const { key, value } = event;
     if (event.f !== 'txn') return { ...event, key: [key, part] };
     const parts = isTransaction(value)
       ? value.map(([f = null, own = null, ...rest]) => [f, [own, part], ...rest])

@@ -121,7 +121,8 @@ const isSetting = (operations: readonly WrittenOperation[], name: string): boole
   );
 
 /** Status codes fit in 32 bits, and one history has few different ones. */
-const [maxStatusCode, maxStatusCodes] = [2 ** 32, 32];
+const maxStatusCode = 2 ** 32;
+const maxStatusCodes = 32;
 
 /**
  * Whether the field holds version stamps: positive integers that are too large or too varied to be status codes. A read

@@ -88,7 +88,8 @@ async function tryLines(how: string, seed: number): Promise<string> {
     verdictOf(some, { model: dataType, initial, bytesAtOnce });
   const bytesAtOnce = pick(random, [2 ** 26, 600]);
   const what = `seed ${seed}, ${dataType} in ${format}`;
-  const [ordered, sorted] = [await judge(lines), await judge(moved)];
+  const ordered = await judge(lines);
+  const sorted = await judge(moved);
   must(sorted === ordered, () => `${what}: ${ordered} in order, and ${sorted} with lines ${how}`);
   if (format === 'jsonl') return ordered;
   const timed = await judge(moved.map((line) => line.replace(/:index \d+, |"index":\d+,/, '')));

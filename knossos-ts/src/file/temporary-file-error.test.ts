@@ -21,7 +21,8 @@ const lines = Array.from({ length: 100 }, (_, index) => {
 test('a missing folder for temporary files is named in every kind of check', async () => {
   const temporaryFolder = join(folder, 'missing');
   const options = { model: 'register', temporaryFolder } as const;
-  const [plain, compressed] = [join(folder, 'history.jsonl'), join(folder, 'history.jsonl.gz')];
+  const plain = join(folder, 'history.jsonl');
+  const compressed = join(folder, 'history.jsonl.gz');
   writeFileSync(plain, lines);
   writeFileSync(compressed, gzipSync(lines));
   const expected = new TemporaryFileError(

@@ -18,7 +18,8 @@ async function timedCheck(history: string, limit: number, kind?: 'models' | 'fif
   vi.spyOn(FieldClocks.prototype, 'add').mockImplementation(function (this: FieldClocks) {
     seconds = 10 * passes.add(this).size;
   });
-  const [path, options] = [writeFile('timed.edn', history), { workers: 0, budget: { milliseconds: limit * 1000 } }];
+  const path = writeFile('timed.edn', history);
+  const options = { workers: 0, budget: { milliseconds: limit * 1000 } };
   if (kind === 'models') {
     const analysis = await checkModelsFile(path, { ...options, models: ['linearizable'] });
     return { valid: overallVerdict(analysis), details: JSON.stringify([...analysis.verdicts]), seconds };

@@ -9,9 +9,11 @@ const seed = Number(process.env['KNOSSOS_SEED'] ?? Date.now() % 2 ** 31);
 
 /** Returns a concurrent history of correct reentrant locks, which may have names, count their acquires, and return tokens. */
 function lockHistory(random: Random): string {
-  const [names, counts] = [random() < 0.5 ? ['nil'] : ['"a"', '"b"'], random() < 0.5];
+  const names = random() < 0.5 ? ['nil'] : ['"a"', '"b"'];
+  const counts = random() < 0.5;
   const tokens = names.length > 1 && random() < 0.7 ? new Map<string, number>() : undefined;
-  const [shape, refusal] = [pick(random, ['N', '{:token N}']), tokens && random() < 0.5 ? '0' : 'false'];
+  const shape = pick(random, ['N', '{:token N}']);
+  const refusal = tokens && random() < 0.5 ? '0' : 'false';
   const locks = new Map<string, { readonly owner: number; readonly depth: number }>();
   const calls = new Map<number, { readonly f: string; readonly name: string; result?: string }>();
   let text = '';

@@ -116,7 +116,8 @@ export function reentrantLock(isNamed: boolean): Rewrite {
     if (isNested) return ignored(event);
     if (f !== 'acquire') return event;
     // After a nested release, the store may still consider the lock held, and then returns the same token again.
-    const [last, token] = [hold.token, tokenIn(value)];
+    const last = hold.token;
+    const token = tokenIn(value);
     hold.token = token;
     return hold.surplus > 0 && token !== undefined && token === last ? { ...event, value: true } : event;
   };
@@ -128,10 +129,12 @@ export function reentrantLock(isNamed: boolean): Rewrite {
  * called for every event, but only its answer for the invocation of an acquire counts.
  */
 export function exclusiveHolds(isShared: (event: ClientEvent) => boolean): (event: ClientEvent) => ClientEvent {
-  const [sharing, dropped] = [new Set<ValueKey>(), new Set<number>()];
+  const sharing = new Set<ValueKey>();
+  const dropped = new Set<number>();
   let hasShared = false;
   return (event) => {
-    const [{ process, type, f, key, value }, shares] = [event, isShared(event)];
+    const { process, type, f, key, value } = event;
+    const shares = isShared(event);
     const hold = valueKey([process, key]);
     if (type === 'invoke') {
       hasShared ||= f === 'acquire' && shares;

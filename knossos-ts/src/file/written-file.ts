@@ -80,7 +80,8 @@ function readPlainFile(
     reading = open(lenient);
   }
   if (reading.format === 'plume') throw new HistoryError('expected operations with names, found the format plume');
-  const [read, logs] = [[] as (readonly [position: number, event: WrittenEvent])[], new ConcatenationDetector()];
+  const read = [] as (readonly [position: number, event: WrittenEvent])[];
+  const logs = new ConcatenationDetector();
   for (const { index, time, process, type, value } of reading) {
     const all = value as EventFields;
     const { line } = all;

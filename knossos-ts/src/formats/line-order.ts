@@ -50,7 +50,8 @@ export class LineOrder {
     }
     const { time } = event;
     if (time < this.#last) {
-      const [written, before] = [writtenTime(event), this.#lastWritten];
+      const written = writtenTime(event);
+      const before = this.#lastWritten;
       const what = `Line ${line} has time ${written}, which is earlier than time ${before} on line ${this.#lastLine}`;
       this.disorder ??= { line, what };
       return;

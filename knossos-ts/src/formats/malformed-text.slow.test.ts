@@ -303,7 +303,8 @@ describe('an invocation without its required input', () => {
   );
 
   test('add is rejected if other adds have one', () => {
-    const [bare, one] = ['"f":"add"', '"f":"add","value":1'];
+    const bare = '"f":"add"';
+    const one = '"f":"add","value":1';
     expect(refusal(history(bare, one))).toBe(`Line 1: expected "value" to be the input of the add, ${remedy}`);
     expect(refusal(history(one, bare))).toBe(`Line 3: expected "value" to be the input of the add, ${remedy}`);
     expect(refusal(history(bare, bare))).toBe('4 events');

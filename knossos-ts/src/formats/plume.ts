@@ -96,7 +96,8 @@ const parseInteger = (digits: string): Value =>
 
 /** A read of null is written as a read of the initial value, 0. */
 function* formatPlume(events: Iterable<HistoryEvent>): Generator<string> {
-  let [committed, open] = [0, 0];
+  let committed = 0;
+  let open = 0;
   const zeros = new Set<'null read' | '0 written'>();
   for (const [{ process, type, f, value }, invocation] of withInvocations(events)) {
     if (process === 'nemesis') continue;

@@ -9,7 +9,8 @@ const patterns: readonly (readonly [string, (step: number) => number])[] = [
 ];
 
 test.each(patterns)('the table behaves like a Map for %s', (_, keyOf) => {
-  const [table, map] = [new IntTable(), new Map<number, number>()];
+  const table = new IntTable();
+  const map = new Map<number, number>();
   for (let step = 0; step < 3_000; step++) {
     table.set(keyOf(step), step);
     map.set(keyOf(step), step);

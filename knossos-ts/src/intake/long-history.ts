@@ -178,7 +178,8 @@ export class GroupedOperations {
     const sorted = order.subarray(0, count);
     sorted.sort();
     return Array.from(sorted, (code) => {
-      const [position, which] = [Math.floor(code / range), code % range];
+      const position = Math.floor(code / range);
+      const which = code % range;
       const number = members[which >> 1] as number;
       const key = keys.keyOf(number);
       return which % 2 === 0

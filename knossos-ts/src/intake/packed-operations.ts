@@ -99,7 +99,8 @@ export class PackedOperations {
   /** The index of the event at a position. */
   indexAt(position: number): number {
     if (this.#offsets.length === 0) return position;
-    let [low, high] = [0, this.#offsets.length];
+    let low = 0;
+    let high = this.#offsets.length;
     while (low < high) {
       const middle = (low + high) >>> 1;
       if ((this.#offsets[middle]?.from ?? 0) <= position) low = middle + 1;
@@ -140,7 +141,8 @@ export class PackedOperations {
   /** Rebuilds the invocation of an operation, given its position. */
   invocation(number: number, key: Value, position: number): HistoryEvent {
     const { f, invocationNode } = this.#kindOf(number);
-    const [index, process] = [this.indexAt(position), this.#processOf(number)];
+    const index = this.indexAt(position);
+    const process = this.#processOf(number);
     const time = this.#invokedAt.cells[number] as number;
     const value = this.#valueOf(this.#inputs.get(number));
     const event: HistoryEvent = { index, time, process, type: 'invoke', f, key, value };
@@ -150,7 +152,9 @@ export class PackedOperations {
   /** Rebuilds the completion of an operation, given its position. Requires `keepsEvents`. */
   completion(number: number, key: Value, position: number): HistoryEvent {
     const { f, node, error } = this.#kindOf(number);
-    const [index, process, type] = [this.indexAt(position), this.#processOf(number), this.#typeOf(number)];
+    const index = this.indexAt(position);
+    const process = this.#processOf(number);
+    const type = this.#typeOf(number);
     const time = this.#endOf(number);
     const value = this.#outputOf(number);
     // Each shape of event has its own object literal, because object spread would take five times as long.

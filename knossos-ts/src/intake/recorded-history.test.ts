@@ -14,7 +14,8 @@ function randomEvents(count: number): readonly HistoryEvent[] {
   let next = 10;
   const clients = Array.from({ length: next }, (_, process) => process);
   for (let index = 0; index < count; index++) {
-    const [position, time] = [Math.floor(random() * clients.length), index * 1000 + 1];
+    const position = Math.floor(random() * clients.length);
+    const time = index * 1000 + 1;
     const process = clients[position] as number;
     const invocation = open.get(process);
     if (index % 100 === 7) {
@@ -72,7 +73,8 @@ test('a long history has the same operations as an array of its events, in total
   expect([...operationsIn(long)]).toEqual(operations);
   expect(operationsIn(long)[700]).toEqual(operations[700]);
   expect([...operationsByKey(operationsIn(long))]).toEqual([...operationsByKey(operations)]);
-  const [packed, plain] = [keyedOperations(operationsIn(long)), keyedOperations(operations)];
+  const packed = keyedOperations(operationsIn(long));
+  const plain = keyedOperations(operations);
   for (const key of ['k3', 3, 'unknown']) expect(packed(key)).toEqual(plain(key));
   expect(nemesisEventsIn(long)).toEqual(nemesisEventsIn(events));
 });

@@ -83,7 +83,10 @@ class Bank implements KeyChecker {
     const what = this.#badBalance === undefined ? this.#problemIn(balances) : undefined;
     if (what !== undefined) this.#badBalance = { read: operation, what };
     const total = sumBalances(balances);
-    if (this.#total === undefined) [this.#total, this.#firstRead] = [total, operation];
+    if (this.#total === undefined) {
+      this.#total = total;
+      this.#firstRead = operation;
+    }
     if (total === this.#total) return;
     this.#wrongReads++;
     this.#wrong ??= { read: operation, total };
@@ -119,7 +122,8 @@ class Bank implements KeyChecker {
   }
 
   verdict(): Verdict {
-    const [bad, wrong] = [this.#badBalance, this.#wrong];
+    const bad = this.#badBalance;
+    const wrong = this.#wrong;
     if (bad !== undefined && (wrong === undefined || bad.read.returned <= wrong.read.returned))
       return violation('wrong-total', `${describeRead(bad.read)}, in which ${bad.what}.`, bad.read);
     if (wrong !== undefined) return this.#wrongTotal(wrong);

@@ -28,7 +28,9 @@ function analyze<Result extends EventualAnalysis>(
   operations: readonly Operation[],
   finalFrom: number | null,
 ): Result {
-  const [checker, rename, phase] = [createChecker(), renamer(vocabulary), finalPhaseAfter(finalFrom)];
+  const checker = createChecker();
+  const rename = renamer(vocabulary);
+  const phase = finalPhaseAfter(finalFrom);
   try {
     for (const operation of operations.map(rename)) if (Object.hasOwn(vocabulary, operation.f)) checker.add(operation);
   } catch (error) {

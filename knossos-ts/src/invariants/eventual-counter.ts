@@ -127,7 +127,8 @@ export class EventualCounter extends EventualChecker<CounterAnalysis> {
         lastAdd = add;
       } else optional.push(amount);
     }
-    const [value, allowed] = [valueOf(read), new PossibleSums(acknowledged, optional)];
+    const value = valueOf(read);
+    const allowed = new PossibleSums(acknowledged, optional);
     return { read, value, acknowledged, lastAdd, allowed, isAllowed: allowed.distance(value) === 0 };
   }
 

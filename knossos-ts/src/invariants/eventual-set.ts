@@ -159,7 +159,9 @@ export class EventualSet extends EventualChecker<SetAnalysis> {
   #findMissing(reads: readonly Operation[]): Comparison {
     const contents = new Map(reads.map((read) => [read, new Set(membersSeen(read).map((value) => valueKey(value)))]));
     const missing: MissingElement[] = [];
-    let [due, unchecked, isTested] = [0, 0, false];
+    let due = 0;
+    let unchecked = 0;
+    let isTested = false;
     for (const [key, element] of this.#elements) {
       const evidence = (read: Operation): Operation | undefined => this.#evidence(element, read);
       const later = reads.filter((read) => this.#initial.has(key) || evidence(read) !== undefined);

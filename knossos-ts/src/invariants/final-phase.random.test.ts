@@ -21,10 +21,13 @@ function validity(model: Model, events: readonly Event[]): boolean | 'unknown' {
  * outside a partition. If `isSlow`, pauses do not help either, and only the last read is sure to be complete.
  */
 function correctHistory(model: Model, isSlow: boolean, random: Random): Event[] {
-  const [unit, hasNodes] = [pick(random, [1e9, 1e6, 1e3, 1]), random() < 0.5];
+  const unit = pick(random, [1e9, 1e6, 1e3, 1]);
+  const hasNodes = random() < 0.5;
   const replicas = [new Set<number>(), new Set<number>(), new Set<number>()];
   const events: Event[] = [];
-  let [seconds, adds, isPartitioned] = [0, 0, false];
+  let seconds = 0;
+  let adds = 0;
+  let isPartitioned = false;
   const time = (): number => Math.round((seconds += 0.001) * unit);
   const gossip = (): void => {
     for (const add of replicas.flatMap((one) => [...one])) for (const one of replicas) one.add(add);

@@ -109,7 +109,8 @@ export abstract class EventualChecker<Analysis extends EventualAnalysis> extends
    */
   verdict(phase: FinalPhase, isInferred: boolean): Verdict {
     const last = this.select(phase, isInferred ? 'inferred' : 'declared');
-    const [{ verdict }, { unserved, retried }] = [this.analyzeReads(last), last.findUnserved()];
+    const { verdict } = this.analyzeReads(last);
+    const { unserved, retried } = last.findUnserved();
     this.#warning =
       retried &&
       `Process ${retried.process}'s final read is indeterminate, and the read of a new process was taken as its retry. To rule out that they ran on different nodes, record the node of each read.`;

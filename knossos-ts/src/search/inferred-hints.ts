@@ -16,7 +16,9 @@ import { buildPlan } from './plan.ts';
  * undefined if no function looks like a blind write, which overwrites any state.
  */
 export function inferHints(dataType: DataType<unknown>, { plan, states }: Shared): DataType<unknown> | undefined {
-  const [mutating, rejected, dependent] = [new Set<string>(), new Set<string>(), new Set<string>()];
+  const mutating = new Set<string>();
+  const rejected = new Set<string>();
+  const dependent = new Set<string>();
   const overwriting = new Set<string>();
   const results = new Map<number, number>();
   states.forEachTransition((state, operation, next) => {
@@ -61,8 +63,10 @@ export class SpeculativeSearch {
     try {
       while (!this.isDone && this.work < until) {
         const step = this.#steps.next();
-        if (step.done === true) [this.isDone, this.order] = [true, step.value];
-        else this.work += step.value;
+        if (step.done === true) {
+          this.isDone = true;
+          this.order = step.value;
+        } else this.work += step.value;
       }
     } catch {
       // The data type may throw because a wrong hint led to an unexpected state, so just end this search. If the error

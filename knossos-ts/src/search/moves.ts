@@ -46,7 +46,8 @@ export interface Shared {
 
 export function sharedFor(dataType: DataType<unknown>, plan: Plan): Shared {
   const meter = { work: 0 };
-  const [states, timeline] = [new States(dataType, plan, meter), new Timeline(plan, meter)];
+  const states = new States(dataType, plan, meter);
+  const timeline = new Timeline(plan, meter);
   const used = new UsedClasses(plan.classes.length);
   return { plan, overwrites: dataType.overwrites ?? false, meter, states, timeline, used };
 }

@@ -43,7 +43,8 @@ test('no other search starts while the plain search backtracks steadily', () => 
     for (let process = 0; process < 9; process++) script.ok(process, 'add');
   }
   script.does(0, 'read', null, -1);
-  const [alone, portfolio] = [plainSearch(script), searchFor(counter, pairOperations(script.events), true)];
+  const alone = plainSearch(script);
+  const portfolio = searchFor(counter, pairOperations(script.events), true);
 
   expect([alone.advance(1e6)?.legal, portfolio.advance(1e6)?.legal]).toEqual([false, false]);
   expect(portfolio.work).toBeLessThan(1.1 * alone.work);

@@ -21,7 +21,12 @@ import { reachedAt } from './plan.ts';
  * The fields of a node, which is identified by its offset. `event` is the first return event whose operation is not
  * linearized, and `hash` is a hash of the set of linearized operations.
  */
-const [parentAt, operationAt, stateAt, eventAt, hashAt, nodeLength] = [0, 1, 2, 3, 4, 5];
+const parentAt = 0;
+const operationAt = 1;
+const stateAt = 2;
+const eventAt = 3;
+const hashAt = 4;
+const nodeLength = 5;
 const root = nodeLength;
 
 export class PlainSearch implements Search {

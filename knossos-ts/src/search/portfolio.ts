@@ -130,7 +130,8 @@ export class PortfolioSearch implements Search {
 
   /** The complete search that has advanced further in the history. */
   get #further(): Search | undefined {
-    const [bestFirst, plain] = [this.#bestFirst, this.#plain];
+    const bestFirst = this.#bestFirst;
+    const plain = this.#plain;
     return (plain?.reached.events ?? -1) > (bestFirst?.reached.events ?? -1) ? plain : bestFirst;
   }
 }

@@ -125,7 +125,8 @@ export class Repair {
     const { returnOf } = moves.shared.plan;
     const path = this.#path;
     const event = configurations.get(configuration, Field.event);
-    let [step, reached] = [first, 0];
+    let step = first;
+    let reached = 0;
     for (; reached === 0 && step < path.length; step++) {
       const madeAt = configurations.get(path[step - 1] as number, Field.event);
       if (madeAt > event) break;

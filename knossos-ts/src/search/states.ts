@@ -11,7 +11,9 @@ import { Hint, type Plan } from './plan.ts';
 /** If a function has more state changes per no-op than this, `isNoOp` tests only a sample of its operations. */
 const changesPerNoOp = 16;
 /** The entries of `#tested`. */
-const [undecided, yes, no] = [0, 1, 2];
+const undecided = 0;
+const yes = 1;
+const no = 2;
 
 const { readOnly } = Hint;
 

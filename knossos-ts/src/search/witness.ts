@@ -19,7 +19,9 @@ export function reconstructOrder(moves: Moves, work: number): Operation[] | unde
   const order: number[] = [];
   const used: number[] = [];
   let waiting: number[] = [];
-  let [state, called, spent] = [states.initial, 0, 0];
+  let state = states.initial;
+  let called = 0;
+  let spent = 0;
   /** Appends to the order each waiting operation that fits at this position. */
   const place = (fits: (operation: number) => boolean): void => {
     spent += waiting.length + 1;

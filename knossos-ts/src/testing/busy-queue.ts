@@ -27,7 +27,9 @@ export function busyQueue(random: Random, { operations, clients, info, enqueues 
   const events: HistoryEvent[] = [];
   const open: (PendingOperation | undefined)[] = [];
   const processes = Array.from({ length: clients }, (_, client) => client);
-  let [invoked, written, busy] = [0, 0, 0];
+  let invoked = 0;
+  let written = 0;
+  let busy = 0;
   const emit = (client: number, type: HistoryEvent['type'], f: string, value: Value): void => {
     const process = processes[client] as number;
     events.push({ index: events.length, time: events.length * 25_000, process, type, f, key: null, value });
@@ -40,7 +42,8 @@ export function busyQueue(random: Random, { operations, clients, info, enqueues 
       const f = random() < enqueues ? 'enqueue' : 'dequeue';
       const next = { f, value: f === 'enqueue' ? ++written : null, isInfo: random() < info, isDone: false } as const;
       open[client] = { ...next };
-      [invoked, busy] = [invoked + 1, busy + 1];
+      invoked = invoked + 1;
+      busy = busy + 1;
       emit(client, 'invoke', f, next.value);
     } else if (!pending.isDone) {
       pending.isDone = true;

@@ -26,7 +26,9 @@ export function busyText(random: Random, { operations, clients, info, puts }: Te
   const events: HistoryEvent[] = [];
   const open: (PendingOperation | undefined)[] = [];
   const processes = Array.from({ length: clients }, (_, client) => client);
-  let [text, invoked, busy] = ['', 0, 0];
+  let text = '';
+  let invoked = 0;
+  let busy = 0;
   const emit = (client: number, type: HistoryEvent['type'], f: string, value: string | null): void => {
     const process = processes[client] as number;
     events.push({ index: events.length, time: events.length * 25_000, process, type, f, key: null, value });
@@ -40,7 +42,8 @@ export function busyText(random: Random, { operations, clients, info, puts }: Te
       const f = draw < 0.4 ? 'get' : draw < 0.4 + puts ? 'put' : 'append';
       open[client] = { f, input: `${invoked} `, isInfo: f !== 'get' && random() < info, seen: undefined };
       emit(client, 'invoke', f, f === 'get' ? null : `${invoked} `);
-      [invoked, busy] = [invoked + 1, busy + 1];
+      invoked = invoked + 1;
+      busy = busy + 1;
     } else if (pending.seen === undefined) {
       if (pending.f !== 'get' && !(pending.isInfo && random() < 0.5))
         text = pending.f === 'put' ? pending.input : text + pending.input;

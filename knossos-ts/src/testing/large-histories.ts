@@ -29,7 +29,8 @@ const inTransactions = (update: string, read: (values: number[]) => Value) => {
   const part = onOneKey(update, 'r', read);
   return (store: Store): Call => {
     const parts = Array.from({ length: 1 + below(store.random, 4) }, () => part(store));
-    const [asked, done] = [parts.map((one) => one.slice(0, 3)), parts.map(([f, key, a, b]) => [f, key, a ?? b])];
+    const asked = parts.map((one) => one.slice(0, 3));
+    const done = parts.map(([f, key, a, b]) => [f, key, a ?? b]);
     return ['txn', null, asked, done];
   };
 };
@@ -73,8 +74,10 @@ export interface Shape {
 
 export function largeHistory({ call, readsAll }: Workload, shape: Shape): HistoryEvent[] {
   const { operations, timing, hasHotKeys, timeouts, staleness } = shape;
-  const [random, state] = [seeded(shape.seed), new Map<number, number[]>()];
-  let [step, used] = [0, 0];
+  const random = seeded(shape.seed);
+  const state = new Map<number, number[]>();
+  let step = 0;
+  let used = 0;
   const store: Store = {
     random,
     values: (key) => state.get(key) ?? (state.set(key, []).get(key) as number[]),
@@ -88,7 +91,8 @@ export function largeHistory({ call, readsAll }: Workload, shape: Shape): Histor
     const client = timing === 'untimed' ? below(random, 10) : step % processes.length;
     const staleCall = random() < staleness ? call(stale) : undefined;
     const [f, key, input, output] = staleCall !== undefined && staleCall[3] !== null ? staleCall : call(store);
-    const [process, type] = [processes[client] as number, random() < timeouts ? 'info' : 'ok'] as const;
+    const process = processes[client] as number;
+    const type = random() < timeouts ? 'info' : 'ok';
     if (type === 'info') processes[client] = process + processes.length;
     const [middle, radius] =
       timing === 'untimed' ? [client * operations + step, 0.4] : [step, timing === 'busy' ? 4.9 : 1e3 * operations];

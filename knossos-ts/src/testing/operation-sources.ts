@@ -29,7 +29,8 @@ function registerOperations(
   const seen = (shape: (current: Value) => Value): Value[] => values.map(shape);
   return () => {
     const f = pick(random, functions);
-    const [input, from] = [pick(random, values), pick(random, values)];
+    const input = pick(random, values);
+    const from = pick(random, values);
     if (f === 'read') return { f, input: null, outputs: values };
     if (f === 'cas') {
       const outputs = [{ swapped: true }, { swapped: false }, ...seen((current) => ({ swapped: false, current }))];

@@ -28,8 +28,10 @@ interface Draft {
 /** Generates two to nine operations, sorted by invocation. */
 export function randomHistory(name: DataTypeName, random: Random): Drawn {
   const { initial, nextOperation } = operationSources[name](random);
-  const [span, honesty] = [2 + below(random, 13), pick(random, [2, 4, 8, 30])];
-  const [info, fail] = [pick(random, [0, 0.2, 0.4]), pick(random, [0, 0.05])];
+  const span = 2 + below(random, 13);
+  const honesty = pick(random, [2, 4, 8, 30]);
+  const info = pick(random, [0, 0.2, 0.4]);
+  const fail = pick(random, [0, 0.05]);
   const drafts = Array.from({ length: 2 + below(random, 8) }, (): Draft => {
     const called = below(random, span);
     const length = below(random, random() < 0.5 ? 3 : 9);

@@ -43,7 +43,8 @@ export function splitBrain(random: Random, load: SplitLoad): HistoryEvent[] {
       events.push({ index: events.length, time: events.length * 1e6, process, key: null, ...event });
     while (invoked < before + after) {
       const f = random() >= (invoked++ < before ? 2 / 3 : updates) ? 'read' : random() < 0.5 ? 'write' : 'cas';
-      const [from, to] = [below(random, values), below(random, values)];
+      const from = below(random, values);
+      const to = below(random, values);
       emit({ type: 'invoke', f, value: f === 'read' ? null : f === 'write' ? to : [from, to] });
       yield;
       const completion = apply(client, f, from, to);

@@ -18,7 +18,8 @@ interface Draft {
 }
 
 function drawDrafts(random: Random, functions: readonly string[], maxCount: number): Draft[] {
-  const [span, honesty] = [2 + below(random, 13), pick(random, [2, 3, 5, 12, 40])];
+  const span = 2 + below(random, 13);
+  const honesty = pick(random, [2, 3, 5, 12, 40]);
   const info = pick(random, [0, 0.15, 0.35]);
   const lengths = pick(random, [2, 4, 10]);
   return Array.from({ length: 2 + below(random, maxCount - 1) }, (): Draft => {

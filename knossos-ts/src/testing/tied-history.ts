@@ -27,7 +27,8 @@ export interface TiedHistory {
 export function tiedHistory(random: Random, names: readonly DataTypeName[] = tiedModels): TiedHistory {
   const name = pick(random, names);
   const { initial, operations } = randomHistory(name, random);
-  const [still, back] = [pick(random, [0.2, 0.5, 0.9]), pick(random, [0, 0.1])];
+  const still = pick(random, [0.2, 0.5, 0.9]);
+  const back = pick(random, [0, 0.1]);
   const ends = operations.flatMap((operation, process) => [
     { operation, process, at: operation.called, isEnd: false },
     ...(operation.returned === Infinity ? [] : [{ operation, process, at: operation.returned, isEnd: true }]),
@@ -56,7 +57,8 @@ export function tiedHistory(random: Random, names: readonly DataTypeName[] = tie
  */
 export function byTies({ events }: TiedHistory): Operation[] {
   const ties = new Map<number, number>();
-  let [tie, last] = [0, Number.NaN];
+  let tie = 0;
+  let last = Number.NaN;
   for (const [index, { process, time }] of events.entries()) {
     if (process === 'nemesis') continue;
     if (time !== last) tie++;

@@ -39,7 +39,9 @@ function manyKeys(random: Random, back: number): HistoryEvent[] {
     events.push({ index: events.length, time, process, type, f, key, value });
   };
   for (let round = 1; round <= 150; round++) {
-    const [key, isRead, isLate] = [below(random, 8), random() < 0.5, random() < 0.02];
+    const key = below(random, 8);
+    const isRead = random() < 0.5;
+    const isLate = random() < 0.02;
     emit(key, 'invoke', isRead ? 'read' : 'write', key, isRead ? null : round);
     const old = values[key] as number;
     if (!isRead) values[key] = round;
@@ -69,10 +71,8 @@ test(`checking a file in parts gives the same verdicts as checking it whole, inc
       const path = join(folder, `${run}.jsonl`);
       writeFileSync(path, events.map((event) => `${formatJsonLine(event)}\n`).join(''));
       const options = { model: 'register', initial: 0, workers: 0 } as const;
-      const [whole, parted] = [
-        await checkFile(path, options),
-        await checkFile(path, { ...options, bytesAtOnce: 6_000 }),
-      ];
+      const whole = await checkFile(path, options);
+      const parted = await checkFile(path, { ...options, bytesAtOnce: 6_000 });
       expect(parted.parts).toBeGreaterThan(1);
       const verdictsOf = ({ keys, tied }: typeof whole) => [tied, keys.map(({ key, verdict }) => [key, verdict.valid])];
       expect(verdictsOf(parted)).toEqual(verdictsOf(whole));
@@ -96,7 +96,8 @@ test(`a history that is linearizable with ties satisfies all weaker models (seed
     }
     const linearizable = verdicts.get('linearizable')?.valid;
     const options = { model: 'cas-register', initial } as const;
-    const [ordered, concurrent] = [checkSync(events, { ...options, ties: 'ordered' }), checkSync(events, options)];
+    const ordered = checkSync(events, { ...options, ties: 'ordered' });
+    const concurrent = checkSync(events, options);
     must(
       linearizable !== true || concurrent.verdict.valid === true,
       () => 'reported linearizable, but the check with concurrent ties disagrees',

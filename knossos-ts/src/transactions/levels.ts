@@ -53,7 +53,8 @@ export const levelAt = (rank: Rank): IsolationLevel =>
 
 /** Whether level `one` is at least as strong as level `other`. */
 export function impliesLevel(one: IsolationLevel, other: IsolationLevel): boolean {
-  const [stronger, weaker] = [rankOf.get(one), rankOf.get(other)];
+  const stronger = rankOf.get(one);
+  const weaker = rankOf.get(other);
   if (stronger === undefined || weaker === undefined) return false;
   return stronger.form >= weaker.form && stronger.base >= weaker.base;
 }

@@ -12,7 +12,8 @@ import { ViewState } from './view-state.ts';
 /** If the browser cannot unpack the operations, the fallback texts stay visible. */
 export async function showHistory(page: PageWindow): Promise<void> {
   const { document } = page;
-  const [root, fallback] = [document.querySelector('[data-operations]'), document.querySelector('[data-fallback]')];
+  const root = document.querySelector('[data-operations]');
+  const fallback = document.querySelector('[data-fallback]');
   if (root === null || fallback === null || typeof DecompressionStream === 'undefined') return;
   // Show the list right away, while it is still empty, so that the content below it shifts less when it fills.
   root.hidden = false;

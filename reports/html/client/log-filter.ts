@@ -7,7 +7,10 @@ const previewLength = 160;
 /** Filters a node log by text and node. Faults and the failure stay visible, for orientation. */
 export function enableLogFilter(document: PageDocument, root: PageElement): void {
   const part = (name: string): PageElement => root.querySelector(`[data-log-${name}]`) as PageElement;
-  const [search, node, whole, count] = [part('text'), part('node'), part('whole'), part('count')];
+  const search = part('text');
+  const node = part('node');
+  const whole = part('whole');
+  const count = part('count');
   const lines = [...root.querySelectorAll('[data-line]')].map((row) => {
     const cell = row.querySelector('td:last-child') as PageElement;
     return { row, cell, text: cell.textContent ?? '' };

@@ -35,7 +35,9 @@ export function applyQuery(search: string, state: ViewState): void {
     const index = names.findIndex((one) => one === query.get(name));
     return index === -1 ? null : index;
   };
-  const [from, to, wanted] = [number('from'), number('to'), number('process')];
+  const from = number('from');
+  const to = number('to');
+  const wanted = number('process');
   if (from !== null && to !== null && from < to) state.setRange({ from, to });
   const known: readonly Outcome[] = [...outcomes, ...(Object.keys(flags) as Outcome[])];
   state.setFilter({

@@ -30,7 +30,8 @@ const minSpan = { total: 1e7, perEvent: 100 } as const;
 
 export function chooseTimeAxis({ events, ties, analysis }: CheckedHistory): TimeAxis {
   const times = events.filter(isClient).map(({ time }) => time);
-  const [first = 0, span] = [times[0], (times.at(-1) ?? 0) - (times[0] ?? 0)];
+  const first = times[0] ?? 0;
+  const span = (times.at(-1) ?? 0) - (times[0] ?? 0);
   const isSorted = times.every((time, index) => time >= (times[index - 1] ?? time));
   if (isSorted && span >= Math.max(minSpan.total, times.length * minSpan.perEvent)) {
     const origin = first < 0 || first > span ? first : 0;
@@ -57,7 +58,8 @@ const isClient = ({ process }: HistoryEvent): boolean => process !== 'nemesis';
 
 /** Numbers the client events from 1. If `areTiesConcurrent`, consecutive events with one timestamp share a position. */
 function byPosition(events: readonly HistoryEvent[], areTiesConcurrent: boolean): readonly HistoryEvent[] {
-  let [position, last] = [0, NaN];
+  let position = 0;
+  let last = NaN;
   return events.map((event) => {
     if (!isClient(event)) return { ...event, time: (position + 0.5) * 1e9 };
     if (!areTiesConcurrent || event.time !== last) position++;

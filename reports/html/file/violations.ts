@@ -97,7 +97,8 @@ function draw(evidence: OperationEvidence, isUntimed: boolean): SceneWithNotes {
   const times = drawn.flatMap(({ type, invokedAt, completedAt }) =>
     type === 'info' ? invokedAt : [invokedAt, completedAt],
   );
-  const [from, to] = [Math.min(...times), Math.max(...times)];
+  const from = Math.min(...times);
+  const to = Math.max(...times);
   const lanes = operationLanes(evidence, to + (to - from) / 100, 'impossible');
   const arrows = buildArrows(evidence);
   const hidden = evidence.operations.length - drawn.length;

@@ -57,7 +57,8 @@ export function incidentContext(incident: Incident, run: RunReport, hint: string
 
 function formatIncidentTime(incident: Incident): string {
   const { window, deposed, count } = incident;
-  const [at, end] = [incidentTime(incident), formatTime(window.to)];
+  const at = incidentTime(incident);
+  const end = formatTime(window.to);
   if (at < window.to) return `stalled since ${formatTime(at)}, detected at ${end}`;
   if (count !== undefined) return `${pluralize(count, 'time')}, first at ${end}`;
   return `${deposed === undefined ? 'at' : 'detected at'} ${end}`;

@@ -76,7 +76,8 @@ const rolesIn = (roles: readonly RoleChange[], { from, to }: Interval): readonly
 const maxPollDelay = 2e9;
 
 function roleItems(node: string, run: RunReport, drawn: Interval): readonly Item[] {
-  const [roles, { fixedRoles, byzantine = [] }] = [visibleRoles(run), run];
+  const roles = visibleRoles(run);
+  const { fixedRoles, byzantine = [] } = run;
   const [fixedRole] = namesWith(node, fixedRoles);
   const own = rolesIn(
     roles.filter((change) => change.node === node),

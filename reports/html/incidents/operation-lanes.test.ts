@@ -7,7 +7,8 @@ function labels(keys: string): readonly string[] {
   const { operations } = writtenHistory(
     keys.split(' ').map((key, at) => ({ process: 0, f: 'write', key, input: at, from: at, to: at + 0.5 })),
   );
-  const [before, after] = [operations[0]!.id, operations.at(-1)!.id];
+  const before = operations[0]!.id;
+  const after = operations.at(-1)!.id;
   const reasons = [{ before, after, why: '', rule: 'session' }];
   const lanes = operationLanes({ operations, impossible: after, alsoImpossible: [], reasons }, 1e10, 'impossible');
   return lanes.flatMap(({ items }) => items.map(({ label }) => label));

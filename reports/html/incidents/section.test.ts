@@ -132,7 +132,8 @@ test("the summary labels the store's likely cause as a hint, escapes it, and sho
 });
 
 test('a long sentence is folded after a clause, and loses no text', () => {
-  const [start, rest] = [`${'one '.repeat(29)}two,`, `${'three '.repeat(30)}four.`];
+  const start = `${'one '.repeat(29)}two,`;
+  const rest = `${'three '.repeat(30)}four.`;
   const { run, history } = withIncident(stuck(), { sentence: `${start} ${rest}` });
   const [lede] = byClass(section({ run, history }), 'div', 'lede');
   expect([lede!.text.trim(), lede!.children[0]!.text.trim()]).toEqual([start, rest]);

@@ -45,7 +45,8 @@ export function findRepeatedSegments(messages: readonly TracedMessage[]): Readon
   const repeats = new Set<number>();
   for (const { id, from, to, type, fate, sentAt, segment } of messages) {
     if (segment === undefined) continue;
-    const [known, isCut] = [links.get(`${from} ${to}`), fate === 'cut' || fate === 'stalled'];
+    const known = links.get(`${from} ${to}`);
+    const isCut = fate === 'cut' || fate === 'stalled';
     const link = known?.isCut === isCut ? known : { isCut, sentAt: new Map<string, number>() };
     links.set(`${from} ${to}`, link);
     const kind = `${type} ${fate} ${segmentShape(segment)}`;

@@ -20,13 +20,11 @@ export function showRunning(page: ServedWindow): void {
     if (found === null) throw new Error(`The page has no element for "${name}".`);
     return found;
   };
-  const [tests, list, template, fresh, disconnected] = [
-    part('tests'),
-    part('list'),
-    part('test'),
-    part('new'),
-    part('disconnected'),
-  ];
+  const tests = part('tests');
+  const list = part('list');
+  const template = part('test');
+  const fresh = part('new');
+  const disconnected = part('disconnected');
   let shown: number | null = null;
   const show = (running: Running | null): void => {
     disconnected.hidden = running !== null;

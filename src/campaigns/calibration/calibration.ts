@@ -185,9 +185,11 @@ class LeaderIsolator {
 
   /** Must be called periodically. */
   poll(phase: 'setup' | 'main'): void {
-    const [{ nodes, world, faults }, { maxWait, isStore = false }] = [this.#cluster, this.#method];
+    const { nodes, world, faults } = this.#cluster;
+    const { maxWait, isStore = false } = this.#method;
     if (this.#isFinished) return;
-    const [waited, seen] = [world.now() - this.#since, [...this.#seen.values()]];
+    const waited = world.now() - this.#since;
+    const seen = [...this.#seen.values()];
     const isLeaderless = isStore && seen.length === nodes.length && !seen.some(hasLeadership);
     if (waited > maxWait || isLeaderless || this.#cluster.findings().length > 0) return this.#end();
     if (this.#isolated === null && waited > maxStartTime && !this.#mayHaveWriters)
@@ -213,7 +215,8 @@ class LeaderIsolator {
   }
 
   #advance(): void {
-    const [{ nodes, world }, failover] = [this.#cluster, this.#failover];
+    const { nodes, world } = this.#cluster;
+    const failover = this.#failover;
     const now = world.now();
     if (failover !== null) {
       if (!this.#watch.isOver(failover)) return;
@@ -243,7 +246,8 @@ class LeaderIsolator {
     if (this.#isolated !== null) faults.heal(this.#count, () => {});
     const cut = nodes.flatMap((other) => (other === node ? [] : [[node, other] as const, [other, node] as const]));
     faults.inject(++this.#count, { kind: 'partition', cut }, () => {});
-    [this.#isolated, this.#since] = [node, world.now()];
+    this.#isolated = node;
+    this.#since = world.now();
   }
 
   #end(): void {
@@ -271,7 +275,8 @@ export function findTimerPeriod(messages: readonly ObservedMessage[], nodes: rea
       ...(message.receivedAt === null ? [] : [{ at: message.receivedAt, isInput: true, message }]),
     ])
     .toSorted((one, other) => one.at - other.at || Number(other.isInput) - Number(one.isInput));
-  const [inputAt, sentAt] = [new Map<string, number>(), new Map<string, number>()];
+  const inputAt = new Map<string, number>();
+  const sentAt = new Map<string, number>();
   const periods: number[] = [];
   for (const { at, isInput, message } of events) {
     const { from, to, frame } = message;

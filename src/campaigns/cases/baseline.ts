@@ -94,7 +94,8 @@ export function drawExplored(setup: Setup): Settings {
 export async function runBaseline(setup: Setup, signal: AbortSignal): Promise<Baseline> {
   let baseline = await runAtPace(setup, valueSizes[0] ?? {}, signal);
   for (const smaller of valueSizes.slice(1)) {
-    const [{ outcome }, rejected] = [baseline.run.report, formatSettings(baseline.sizes).join(',')];
+    const { outcome } = baseline.run.report;
+    const rejected = formatSettings(baseline.sizes).join(',');
     if (outcome.exitCode === 0 || signal.aborted || !addsLargeValues(setup)) break;
     baseline = await runAtPace(setup, smaller, signal);
     if (baseline.run.report.outcome.exitCode === 0)

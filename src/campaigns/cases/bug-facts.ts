@@ -126,7 +126,8 @@ function findTrigger(
   // background. But if the clients' operations had already reached this call site before any admin function ran, treat
   // the clients as the trigger.
   const admin = faults.filter(({ kind, begunAt }) => kind === 'admin' && begunAt >= startedAt && begunAt <= hit.at);
-  const [first, last] = [admin[0], admin.at(-1)];
+  const first = admin[0];
+  const last = admin.at(-1);
   const isRoutine = calls.some(
     (one) => one.at > (served?.invokedAt ?? 0) && one.at < (first?.begunAt ?? 0) && isAtSite(one),
   );
@@ -136,7 +137,9 @@ function findTrigger(
 
 /** Builds the node's command again, with a folder and loopback addresses that work on any machine. */
 function describeStart({ system, plan }: Test, node: NodeId): NodeStart {
-  const [folder, options, { nodes }] = [`/tmp/data/${node}`, systemOptionsOf(plan), plan];
+  const folder = `/tmp/data/${node}`;
+  const options = systemOptionsOf(plan);
+  const { nodes } = plan;
   if (system.kind === 'program')
     return {
       node,

@@ -115,7 +115,8 @@ export function planCases(baseline: Baseline, keepsUnsynced: boolean): readonly 
     effect === 'kill' || effect === 'power' || effect === 'power-data'
       ? [baseline.nodes.length, ...targets.map((call) => states.get(call)?.[effect] ?? '').toSorted()].join(' ')
       : null;
-  const [hangs, isInAdminCall] = [listHangs(baseline), duringAdminCalls(baseline)];
+  const hangs = listHangs(baseline);
+  const isInAdminCall = duringAdminCalls(baseline);
   return sites.flatMap((ofSite) =>
     effects.flatMap(({ ranks, ...effect }) => {
       const isHang = effect.effect === 'power-hung';

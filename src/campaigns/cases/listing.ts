@@ -72,7 +72,8 @@ export async function runListing(
   const completed = (): Test => planTest({ ...setup, request: request() }, setup.request.seed);
   const test = completed();
   using grace = new GracePeriod(signal, test.system);
-  const [calls, messages] = [[] as ListedCall[], [] as SentMessage[]];
+  const calls = [] as ListedCall[];
+  const messages = [] as SentMessage[];
   // The clock restarts at the first call or message, to leave out one-time work such as compiling the supervisor.
   let startedAt = performance.now();
   const add = <T>(list: T[], item: T): void => {

@@ -13,7 +13,8 @@ import type { PlanRequest } from '../../run/plan/expand.ts';
 import { type Test, paceIn } from '../../run/plan/plan.ts';
 import { toDefinedStore } from '../../store-api/defined-store.ts';
 
-const [catalogue, chosen] = [programCatalogue('node', { path: '/node', args: [] }), simulated()];
+const catalogue = programCatalogue('node', { path: '/node', args: [] });
+const chosen = simulated();
 
 /** Expands the draws of many seeds, which also validates them. */
 function drawTests(more: Partial<PlanRequest> = {}): readonly Test[] {

@@ -30,7 +30,8 @@ export type Swarm = ((seed: number) => PlanRequest) & {
 };
 
 /** The limits of the timeout of a node program or a store, in seconds. */
-const [minPace, maxPace] = [0.05, 60];
+const minPace = 0.05;
+const maxPace = 60;
 
 /** The probability that a seed sets an option to one of its `alternatives`. */
 const alternativeProbability = 0.2;

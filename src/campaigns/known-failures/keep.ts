@@ -95,7 +95,9 @@ function suggestName({ tested, symptoms: [first] }: SavedSymptoms, entries: read
 
 /** Copies the script of the run in `runFolder` beside the entry. Returns the entry unchanged if that run has none. */
 export function withScript(entry: Entry, runFolder: string, measured?: MeasuredRecipe): Entry {
-  const [stored, report, folder] = [readStoredPlan(runFolder), readReport(runFolder), dirname(entry.path)];
+  const stored = readStoredPlan(runFolder);
+  const report = readReport(runFolder);
+  const folder = dirname(entry.path);
   const script = scriptIn(stored.plan);
   if (script === undefined || report?.outcome.exitCode !== 1) return entry;
   // Never overwrite an earlier script. It is a regression test again once the entry is fixed.

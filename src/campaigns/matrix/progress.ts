@@ -107,7 +107,8 @@ export type MatrixRecord = CommandRecord & { readonly matrix: MatrixProgress };
  * configuration has changed.
  */
 export function requireSameCells({ matrix, startedAt }: MatrixRecord, cells: readonly string[]): void {
-  const [stored, current] = [matrix.cells.map(upgradeTitle), cells.map(upgradeTitle)];
+  const stored = matrix.cells.map(upgradeTitle);
+  const current = cells.map(upgradeTitle);
   const removed = stored.find((cell) => !current.includes(cell));
   const added = current.find((cell) => !stored.includes(cell));
   // Cells are identified by index, so the counts must match too.

@@ -32,7 +32,8 @@ export function formatMatrix(
   record: Pick<CommandRecord, 'rows' | 'skipped' | 'gaps' | 'matrix'>,
   replayCommand: ReplayCommand,
 ): string {
-  const [rows, skipped] = [newFailuresFirst(record.rows), record.skipped];
+  const rows = newFailuresFirst(record.rows);
+  const skipped = record.skipped;
   const left = listNotRun(record);
   const failures = [...rows.filter(({ exitCode }) => exitCode !== 0), ...rows.filter(isExpectedFailure)];
   return [

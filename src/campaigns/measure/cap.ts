@@ -77,7 +77,8 @@ async function measureSubject(plan: MeasurePlan, subject: Subject): Promise<CapM
   const warmUp = seconds(capConditions.warmUp);
   const network = { delay: linkDelay, client: linkDelay, slow: 0, loss: 0, duplicate: 0 };
   const test = planRun(plan, subject, { network });
-  const [loaded, idle] = [await execute(plan, test), await execute(plan, withoutOperations(test))];
+  const loaded = await execute(plan, test);
+  const idle = await execute(plan, withoutOperations(test));
   const { nodes } = test.plan;
   const schedule = primaryCutOff(nodes, partitionFrom, partitionUntil);
   const partitioned: FinishedRun[] = [];

@@ -42,7 +42,8 @@ const every = (nth: number) => (seed: number) => (seed % nth === 0 ? violated : 
 const nothing = (): Tried => ({ buggy: [], blind: [], correct: [] });
 
 async function runBoard(targets: readonly BugTarget[], more: Partial<ScoreboardPlan> = {}) {
-  const [notes, saved]: [string[], (readonly Entry[])[]] = [[], []];
+  const notes: string[] = [];
+  const saved: (readonly Entry[])[] = [];
   const entries = await runScoreboard({
     targets,
     campaigns: 3,
@@ -167,7 +168,8 @@ describe('the scoreboard', () => {
   });
 
   it('resumes after an interruption without repeating work', async () => {
-    const [whole, again] = [nothing(), nothing()];
+    const whole = nothing();
+    const again = nothing();
     const controller = new AbortController();
     const first = await runBoard([target('blot', whole, every(7))], {
       signal: controller.signal,

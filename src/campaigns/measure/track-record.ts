@@ -160,7 +160,8 @@ function formatDetections({ kinds, found }: Score): string {
 function finiteMedian(numbers: readonly number[]): number | null {
   const sorted = numbers.toSorted((one, other) => one - other);
   const middle = Math.floor(sorted.length / 2);
-  const [low, high] = [sorted[sorted.length % 2 === 0 ? middle - 1 : middle], sorted[middle]];
+  const low = sorted[sorted.length % 2 === 0 ? middle - 1 : middle];
+  const high = sorted[middle];
   if (low === undefined || high === undefined || high === Infinity) return null;
   return (low + high) / 2;
 }

@@ -23,7 +23,8 @@ it('uses the copy of a matrix with the most progress, in any order', () => {
     const { record, ...one } = shard('a', 1, { command: 'matrix', matrix: { ...matrix, left } });
     return { ...one, store, record };
   };
-  const [before, after] = [copyWith('before', [1]), copyWith('after', [])];
+  const before = copyWith('before', [1]);
+  const after = copyWith('after', []);
   expect(groupShards([before, after])).toEqual(groupShards([after, before]));
   expect(groupShards([before, after])[0]?.shards).toEqual([after]);
 });
@@ -48,7 +49,8 @@ it('lists missing shards as ranges', () => {
 });
 
 it('lists unfinished shards and how to finish them', () => {
-  const [cells, seeds] = [shard('night/a', 1, { command: 'matrix' }), shard('b', 2)];
+  const cells = shard('night/a', 1, { command: 'matrix' });
+  const seeds = shard('b', 2);
   expect(describeGaps({ shards: [{ ...cells, left: '3 cells' }], missing: [2] })).toEqual([
     'Missing: shard 2 of 3 (matrix).',
     'Unfinished: shard 1/3 (matrix) in night/a, with 3 cells left. Resume it with: harness matrix --resume --store night/a',

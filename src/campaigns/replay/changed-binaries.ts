@@ -12,9 +12,11 @@ type Versions = RunReport['versions'];
  */
 export function findChangedBinaries(before: Versions, now: Versions): readonly string[] | null {
   if (before.binaries === undefined || now.binaries === undefined) return null;
-  const [original, current] = [byName(before.binaries), byName(now.binaries)];
+  const original = byName(before.binaries);
+  const current = byName(now.binaries);
   const files = [...new Set([...original.keys(), ...current.keys()])].flatMap((name) => {
-    const [old, fresh] = [original.get(name), current.get(name)];
+    const old = original.get(name);
+    const fresh = current.get(name);
     if (isAmong(old, now.binaries) && isAmong(fresh, before.binaries)) return [];
     if (old === undefined) return `${name} was not used by the recorded run`;
     if (fresh === undefined) return `${name} was used only by the recorded run`;

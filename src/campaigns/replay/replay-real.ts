@@ -94,7 +94,8 @@ export function summarizeReplay(
   failure: Failure | null,
 ): ReplaySummary {
   const countExits = (code: number): number => runs.filter(({ outcome }) => outcome.exitCode === code).length;
-  const [failed, undecided] = [countExits(1), countExits(2)];
+  const failed = countExits(1);
+  const undecided = countExits(2);
   const recurred = runs.filter((run) => run.recurred).length;
   const all = pluralize(runs.length, 'run');
   const counts = [

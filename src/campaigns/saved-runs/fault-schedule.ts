@@ -53,7 +53,8 @@ export function cutAfter(schedule: RecordedSchedule, failedAt: number): Recorded
 /** Shortens the periods before, between and after the faults. Faults keep their lengths and overlaps. */
 export function shortenIdleTime(schedule: RecordedSchedule): RecordedSchedule {
   if (schedule.faults.length === 0) return schedule;
-  let [saved, busyUntil] = [0, 0];
+  let saved = 0;
+  let busyUntil = 0;
   const faults = schedule.faults.map((fault) => {
     // A fault may be open-ended.
     const until = Math.min(fault.until, schedule.timeLimit);

@@ -150,7 +150,8 @@ describe('batchReport', () => {
   });
 
   it('does not pass if a seed failed after a refused call', () => {
-    const [reason, cause] = ['Refused.', { kind: 'refused-calls', calls: ['splice'], environment: 'local' }] as const;
+    const reason = 'Refused.';
+    const cause = { kind: 'refused-calls', calls: ['splice'], environment: 'local' } as const;
     const mixed = seeds(10, (seed) => (seed === 9 ? { kind: 'inconclusive', reasons: [reason], cause } : {}));
     expect(batchReport(addUp(mixed), 10, ['kill']).outcome).toEqual({
       kind: 'inconclusive',

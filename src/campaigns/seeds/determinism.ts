@@ -91,7 +91,8 @@ function reportLimit(one: SeedResult, other: SeedResult, limit: string, differen
 }
 
 async function describeDivergence(seed: number, first: SeedThread, second: SeedThread): Promise<string> {
-  const [one, other] = [await first.record(seed), await second.record(seed)];
+  const one = await first.record(seed);
+  const other = await second.record(seed);
   return (
     describeFirstDifference(one, other) ??
     'Two more runs produced identical steps, so the cause is intermittent and outside the simulation.'
@@ -114,7 +115,8 @@ export function describeFirstDifference(one: readonly Step[], other: readonly St
 /** Returns the index of the first step that differs, or null if there is none. */
 export function firstDifference(one: readonly Step[], other: readonly Step[]): number | null {
   for (let index = 0; index < Math.max(one.length, other.length); index++) {
-    const [left, right] = [one[index], other[index]];
+    const left = one[index];
+    const right = other[index];
     if (
       left?.at !== right?.at ||
       left?.who !== right?.who ||

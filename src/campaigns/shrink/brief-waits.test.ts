@@ -29,7 +29,8 @@ it('moves the calls that show a stall with the end of the recovery time', () => 
 it.each([1, 2])('a stall that needs %i faults to outlast the whole recovery time keeps as many', async (needed) => {
   let fullWaits = 0;
   const runner: RunTrial = async (request) => {
-    const [played, isFull] = [scriptIn(request.plan)!, request.plan.stallTime === seconds(60)];
+    const played = scriptIn(request.plan)!;
+    const isFull = request.plan.stallTime === seconds(60);
     fullWaits += Number(isFull);
     const lists = { calls: [], unconfirmed: [], roles: [], scenarios: [] };
     const details = { flatScript: null, trace: '', visibleAt: null, anomaly: undefined, rule: undefined };

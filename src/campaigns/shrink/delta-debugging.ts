@@ -54,7 +54,7 @@ export async function tryEach(
   search: Search,
   list: (best: Candidate) => readonly (() => Candidate | null)[],
 ): Promise<void> {
-  for (let [start, left] = [0, list(search.best).length]; left > 0; left--) {
+  for (let start = 0, left = list(search.best).length; left > 0; left--) {
     const index = await search.tryInOrder(lazily(list(search.best).slice(start), (edit) => edit()));
     if (index < 0) return;
     start += index;

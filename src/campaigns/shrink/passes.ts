@@ -245,7 +245,8 @@ async function mergeFaults(search: Search): Promise<void> {
 
 function mergePair(best: Candidate, first: InjectAction, second: InjectAction, kept: InjectAction): Candidate {
   const healedAt = healingTimes(best.script);
-  const [one = Infinity, other = Infinity] = [healedAt.get(first.id), healedAt.get(second.id)];
+  const one = healedAt.get(first.id) ?? Infinity;
+  const other = healedAt.get(second.id) ?? Infinity;
   const lastId = one > other ? first.id : second.id;
   return replaceActions(best, (action) => {
     if (action.type === 'call' || (action.id !== first.id && action.id !== second.id)) return [action];
@@ -268,7 +269,8 @@ const maxIncidentalParts = 12;
 export async function removeIncidentalCauses(search: Search): Promise<void> {
   for (let isSmaller = true; isSmaller;) {
     const { best } = search;
-    const [allFaults, allDisturbances] = [faults.list(best), disturbances.list(best)];
+    const allFaults = faults.list(best);
+    const allDisturbances = disturbances.list(best);
     if (allFaults.length + allDisturbances.length > maxIncidentalParts) return;
     const smaller = [
       ...allFaults.map((one) => removeFaults(best, [one])),

@@ -26,7 +26,8 @@ const name = (scenarios: readonly PlayedScenario[]): string => scenarios.map((on
 
 /** `fails` gets the indexes of a trial's scenarios, such as `45`. The budget covers `work` trials. */
 async function shorten(original: FailedTrial, fails: (scenarios: string) => boolean, work: number) {
-  const [tried, seeds] = [[] as string[], new Set<number>()];
+  const tried = [] as string[];
+  const seeds = new Set<number>();
   const runner: RunTrial = async ({ plan: { pattern, seed } }) => {
     const scenarios = (pattern.kind === 'failovers' && pattern.scenarios) || [];
     tried.push(name(scenarios));

@@ -20,7 +20,8 @@ export async function shortenScenarios(
   original: FailedTrial,
 ): Promise<FailedTrial> {
   const { pattern } = plan;
-  let [best, seed] = [original, plan.seed];
+  let best = original;
+  let seed = plan.seed;
   while (pattern.kind === 'failovers' && countFaults(best) > fewFaults) {
     const faults = countFaults(best);
     const requests = listExcerpts(best).map((scenarios, index) => ({
@@ -29,7 +30,8 @@ export async function shortenScenarios(
     }));
     const found = await trials.findFirst(requests, (failed) => countFaults(failed) < faults);
     if (found === null) break;
-    [best, seed] = [found.failed, found.request.plan.seed];
+    best = found.failed;
+    seed = found.request.plan.seed;
   }
   return best;
 }

@@ -94,7 +94,8 @@ test('inconclusive runs are no evidence', async () => {
 test.each([0.2, 0.5, 0.8])(
   'an innocent fault is rarely called needed if runs fail with probability %d',
   async (rate) => {
-    let [guilty, innocent] = [0, 0];
+    let guilty = 0;
+    let innocent = 0;
     for (let seed = 0; seed < 200; seed++) {
       const random = seeded(seed);
       const { needed } = await shrink((names) => names.includes('e') && random.chance(rate));

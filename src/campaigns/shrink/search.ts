@@ -53,7 +53,8 @@ export class Trials {
     const iterator = requests[Symbol.iterator]();
     const maxWork = this.limit * this.#budget.work;
     const started: { readonly request: Request; result: TrialResult }[] = [];
-    let [isFound, spent] = [false, this.work];
+    let isFound = false;
+    let spent = this.work;
     const serve = async (runner: RunTrial): Promise<void> => {
       while (!isFound && spent < maxWork && !this.isOver) {
         const next = iterator.next();

@@ -65,7 +65,8 @@ function examine({ folder, catalogue, report, failure, plan }: FailedRun): { fai
 }
 
 function describeTimeLimit(timeLimit: number, runSeconds: number): string {
-  const [limit, each] = [formatDuration(seconds(timeLimit)), formatDuration(seconds(runSeconds))];
+  const limit = formatDuration(seconds(timeLimit));
+  const each = formatDuration(seconds(runSeconds));
   const runs = pluralize(Math.floor(timeLimit / runSeconds), 'run');
   return `Time limit: ${limit} (--for), enough for about ${runs} of ${each}, or more as the runs get shorter.`;
 }

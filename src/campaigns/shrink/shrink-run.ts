@@ -197,7 +197,8 @@ async function search(
   const timer = setInterval(() => {
     if (smallest.getPlan !== undefined && smallest.isSaved !== true && performance.now() - savedAt >= checkpointMs) {
       checkpoint.save(smallest.getPlan());
-      [smallest.isSaved, savedAt] = [true, performance.now()];
+      smallest.isSaved = true;
+      savedAt = performance.now();
     }
     const progress = { ...state, used: Math.min(1, Math.max(workUsed, timeUsed())) };
     if (timeUsed() < 1) return observer.emit({ type: 'shrinking-progressed', progress });
@@ -221,7 +222,11 @@ async function search(
         timeUsed: work === Infinity ? timeUsed : () => Math.floor(timeUsed()),
         onWork: (used) => void (workUsed = Math.max(workUsed, used)),
       },
-      onProgress: (found, getPlan) => void ([state.size, smallest.getPlan, smallest.isSaved] = [found, getPlan, false]),
+      onProgress(found, getPlan) {
+        state.size = found;
+        smallest.getPlan = getPlan;
+        smallest.isSaved = false;
+      },
     });
     return { plan: shrunk, hasAbandonedTrials: abandon.signal.aborted, warnings: state.warnings ?? [] };
   } catch (error) {

@@ -54,7 +54,8 @@ export class Trials implements Disposable {
   /** Runs one trial. The folder of a failing run is kept only until a smaller run fails. */
   async run(schedule: RecordedSchedule, purpose: Purpose): Promise<Trial<FinishedRun>> {
     const { original, observer } = this.#settings;
-    const [start, mainPhase] = [performance.now(), inSeconds(schedule.timeLimit)];
+    const start = performance.now();
+    const mainPhase = inSeconds(schedule.timeLimit);
     const isTooLong = start + (mainPhase + this.#overhead) * 1000 > this.#deadline;
     const finished = isTooLong || this.#hasFailed || this.#signal.aborted ? null : await this.#execute(schedule);
     if (finished === null || this.#signal.aborted) return { kind: 'skipped' };

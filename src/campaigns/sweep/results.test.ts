@@ -209,10 +209,8 @@ test('a network sweep of an earlier release does not pass if it gave a whole con
 
 test('cases that are like an entry fail the sweep unless they are tolerated, and must leave enough tested', () => {
   const tolerated = { ...result('failed'), like: { name: 'hole', note: '', isTolerated: true } };
-  const [refused, untested] = [
-    { ...tolerated, like: { ...tolerated.like, isTolerated: false } },
-    { ...tolerated, isUntested: true as const },
-  ];
+  const refused = { ...tolerated, like: { ...tolerated.like, isTolerated: false } };
+  const untested = { ...tolerated, isUntested: true as const };
   const verdicts = [
     [tolerated],
     [refused],
@@ -301,7 +299,8 @@ describe('a sweep with unread connections', () => {
 });
 
 test("the harm of a gateway's error fails a sweep only with --fail-on gateway, and hides no other failure", () => {
-  const [harm, crash] = [atMessage('failed', { effect: 'gateway' }), atMessage('crashed', { effect: 'gateway' })];
+  const harm = atMessage('failed', { effect: 'gateway' });
+  const crash = atMessage('crashed', { effect: 'gateway' });
   expect([
     judgeMessages([harm]),
     judgeMessages([harm], { failOn: ['gateway'] }),

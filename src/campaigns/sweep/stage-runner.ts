@@ -57,7 +57,8 @@ export class StageRunner {
   /** The state of each stage that `run` has been given. */
   get stages(): readonly StageResult[] {
     return this.#plans.map((plan) => {
-      const [{ stage, cases, isSkipped }, planned] = [plan, this.#countPlanned(plan)];
+      const { stage, cases, isSkipped } = plan;
+      const planned = this.#countPlanned(plan);
       const left = cases.slice(this.cases.filter((one) => one.stage === stage && hasSite(one)).length);
       if (isSkipped || left.length === 0) return { stage, planned, status: isSkipped ? 'skipped' : 'complete' };
       const secondsLeft = this.#estimate({ ...plan, cases: left }).seconds;

@@ -36,7 +36,8 @@ export async function recordAttempt(
   { recipe, needsSuccess }: Script,
   adapter?: ScriptAdapter,
 ): Promise<Attempt> {
-  const [{ plan }, recorder] = [test, new ScriptRecorder(test.plan, adapter)];
+  const { plan } = test;
+  const recorder = new ScriptRecorder(test.plan, adapter);
   const report = await runUnsaved(test, settings, recorder);
   const script = { ...markFailed(recorder.script(), plan, recorder.roles), recipe, needsSuccess };
   return {

@@ -238,7 +238,8 @@ function renameScript(script: Script, rename: Renaming): Script {
   });
   const disturbances = script.disturbances.flatMap((one): readonly ScriptedDisturbance[] => {
     if (one.kind === 'clock-offset') return renameNodes([one.node], rename).map((node) => ({ ...one, node }));
-    const [from, to] = [rename(one.from), rename(one.to)];
+    const from = rename(one.from);
+    const to = rename(one.to);
     return from === null || to === null ? [] : [{ ...one, from, to }];
   });
   const draws = Object.entries(script.draws).flatMap(([name, entries]) => {

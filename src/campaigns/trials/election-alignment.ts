@@ -90,7 +90,8 @@ export class ElectionAlignment implements ScriptAdapter {
     const election = this.#expected.shift();
     if (election === undefined) return;
     this.#offset = this.#now() - election.at;
-    const [actual, part] = [this.#actualNodes, this.#plan.nodes.indexOf(election.node)];
+    const actual = this.#actualNodes;
+    const part = this.#plan.nodes.indexOf(election.node);
     const replaced = actual[part];
     if (this.#leader !== null && replaced !== undefined) {
       actual[actual.indexOf(this.#leader)] = replaced;

@@ -61,7 +61,8 @@ export async function searchNearby(
   signal: AbortSignal,
 ): Promise<NearbyResult> {
   const budget = budgets[test.system.kind];
-  let [tried, steps] = [0, 0];
+  let tried = 0;
+  let steps = 0;
   let passing: NearbySchedule | null = null;
   for (const schedule of nearbySchedules(test, script, budget.runs)) {
     if (steps >= budget.steps || signal.aborted) break;
@@ -119,7 +120,8 @@ function* nearbySchedules(
  * fills in the gaps, and favors factors near 1.
  */
 function listScales(max: number): readonly number[] {
-  const [from, to] = [8 * Math.log2(minScale), 8 * Math.log2(max)];
+  const from = 8 * Math.log2(minScale);
+  const to = 8 * Math.log2(max);
   const exponents = Array.from({ length: to - from + 1 }, (_, index) => from + index).filter((one) => one !== 0);
   return exponents.toSorted((one, other) => rank(one) - rank(other)).map((exponent) => 2 ** (exponent / 8));
 }

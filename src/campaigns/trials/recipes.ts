@@ -58,7 +58,7 @@ export const createSeedPlayer =
   };
 
 async function* playSeeds(recipe: Recipe, play: PlaySeed, budget: typeof budgets.measure) {
-  for (let [seed, work] = [budget.first, 0]; seed < budget.first + budget.seeds && work < budget.work; seed++) {
+  for (let seed = budget.first, work = 0; seed < budget.first + budget.seeds && work < budget.work; seed++) {
     const attempt = await play(recipe, seed);
     if (attempt === null) return;
     work += attempt.work;
@@ -142,7 +142,8 @@ export function describePasses(result: RecipeResult): string {
 }
 
 function compareWithRate(result: RecipeResult): string {
-  const [{ rate }, chance] = [result, missChance(result)];
+  const { rate } = result;
+  const chance = missChance(result);
   if (rate === undefined) return 'how often they failed on the buggy build is not known';
   if (rate.failures === 0)
     return `that shows little, because the buggy build also passed all ${formatCount(rate.seeds)}`;

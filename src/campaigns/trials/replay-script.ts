@@ -24,7 +24,9 @@ export async function replayScript(
   catalogue: Catalogue,
   signal: AbortSignal,
 ): Promise<ScriptReplay> {
-  const [script, environment, start] = [scriptIn(plan), simulation(), performance.now()];
+  const script = scriptIn(plan);
+  const environment = simulation();
+  const start = performance.now();
   invariant(script !== undefined, () => `${file} has no script`);
   const test = resolveScript(plan, script, catalogue, file);
   const settings = { environment, catalogue, signal };

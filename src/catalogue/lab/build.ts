@@ -67,7 +67,8 @@ export async function compileSolution(
       writeFileSync(join(scratch, `${index}.go`), text);
       return [path, join(scratch, `${index}.go`)] as const;
     });
-    const [overlay, output] = [join(scratch, 'overlay.json'), join(scratch, 'node')];
+    const overlay = join(scratch, 'overlay.json');
+    const output = join(scratch, 'node');
     writeFileSync(overlay, JSON.stringify({ Replace: Object.fromEntries(replacements) }));
     const flags = [...moduleFlags, ...extraFlags, '-buildvcs=false', '-overlay', overlay, '-o', output];
     const sources = replacements.flatMap(([path]) => (dirname(path).endsWith(adapterPackage) ? path : []));

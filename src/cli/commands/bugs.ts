@@ -81,7 +81,8 @@ export async function bugsCommand(flags: FlagValues, terminal: Terminal): Promis
     campaignSeconds: readCount(flags, 'campaign-seconds', defaultEffort.campaignSeconds, asSeconds),
     twinRuns: readCount(flags, 'control-runs', defaultEffort.twinRuns),
   };
-  const [store, output] = [readString(flags, 'store') ?? defaultResultsFolder, readString(flags, 'output')];
+  const store = readString(flags, 'store') ?? defaultResultsFolder;
+  const output = readString(flags, 'output');
   requireFolder(store, '--store');
   if (output !== undefined) requireFile(output, '--output');
   const path = join(store, 'bugs', 'scoreboard.json');

@@ -25,7 +25,9 @@ const createRun = (days: number): string =>
 
 describe('harness clean --runs', () => {
   test('deletes old runs except the newest, and reports the space freed', async () => {
-    const [first, second, third] = [createRun(20), createRun(16), createRun(15)];
+    const first = createRun(20);
+    const second = createRun(16);
+    const third = createRun(15);
     const given = ['clean', '--runs', '--older-than', '14d', '--store', store];
     expect(await run(...given, '--dry-run')).toEqual([
       0,
@@ -53,7 +55,9 @@ describe('harness clean --runs', () => {
   });
 
   test('keeps the run that the index links to, even if its row has a newer run', async () => {
-    const [shown, passed, last] = [createRun(20), createRun(16), createRun(15)];
+    const shown = createRun(20);
+    const passed = createRun(16);
+    const last = createRun(15);
     writeRecord(store, recordOf(1, [{ exitCode: 1, folder: shown, others: [passed, last] }]));
     expect(await run('clean', '--runs', '--older-than', '14d', '--store', store)).toEqual([
       0,

@@ -9,7 +9,8 @@ import { choosePlacement } from '../../frontend/placement.ts';
 
 /** Starts the control container if a command would, so the lines report what works rather than what should. */
 export async function describePlacements(options: BuildOptions): Promise<readonly string[]> {
-  const [programs, stores] = [await describe('program', options), await describe('store', options)];
+  const programs = await describe('program', options);
+  const stores = await describe('store', options);
   const lines =
     programs.text === stores.text
       ? [`Node programs, labs and stores ${stores.text}`]

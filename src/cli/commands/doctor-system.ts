@@ -162,7 +162,8 @@ async function runTrial(plan: () => Test, signal: AbortSignal): Promise<Trial> {
   const finished = await run({ ...settings, test: plan(), completed: plan, environment, signal });
   if (signal.aborted) throw new Interruption('Interrupted before there was a result.');
   const { report, warnings, folder } = finished;
-  const [hasPassed, failure] = [report.outcome.exitCode === 0, findEnvironmentFailure(report)];
+  const hasPassed = report.outcome.exitCode === 0;
+  const failure = findEnvironmentFailure(report);
   const reasons = report.outcome.reasons.slice(
     0,
     report.outcome.exitCode === 1 ? Math.min(1, report.findings.length) : maxReasons,

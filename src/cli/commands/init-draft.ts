@@ -63,7 +63,8 @@ const isFile = (path: string): boolean => statSync(path, { throwIfNoEntry: false
 
 /** Returns null if the folder has neither file. A Compose file takes precedence, because it describes the cluster. */
 export async function draftStore(): Promise<Draft | null> {
-  const [base, override] = [composeFiles.find(isFile), overrideFiles.find(isFile)];
+  const base = composeFiles.find(isFile);
+  const override = overrideFiles.find(isFile);
   if (base !== undefined) return await draftCompose(override === undefined ? [base] : [base, override]);
   const dockerfile = ['Dockerfile', 'dockerfile'].find(isFile);
   return dockerfile === undefined ? null : draftDockerfile(dockerfile);

@@ -88,7 +88,8 @@ async function findScriptedRun(
   terminal: Terminal,
 ): Promise<string> {
   // Shrinking moves the link `latest`.
-  const [folder, { plan }] = [realpathSync(path), readPlan(path)];
+  const folder = realpathSync(path);
+  const { plan } = readPlan(path);
   const isShrinkable = traitsOf(plan.environment).isDeterministic && readReport(path)?.outcome.exitCode === 1;
   if (plan.shrunk !== undefined || !isShrinkable) return folder;
   const shrunk = findShrunkRun(folder);

@@ -31,7 +31,8 @@ const nameVerdict = (row: RunSummary) => (isExpectedFailure(row) ? 'tolerated' :
 export async function runsCommand(flags: FlagValues, { print, note }: Terminal): Promise<number> {
   const store = readString(flags, 'store') ?? defaultResultsFolder;
   const json = flags['json'] === true;
-  const [system, verdict] = [readString(flags, 'system'), readString(flags, 'verdict')];
+  const system = readString(flags, 'system');
+  const verdict = readString(flags, 'verdict');
   if (verdict !== undefined && !verdicts.includes(verdict)) throw unknownName('verdict', verdict, verdicts);
   const limit = flags['limit'] === undefined && json ? Infinity : readCount(flags, 'limit', 20);
   const records = loadRecords({ store, history: readString(flags, 'past-results') });

@@ -16,7 +16,8 @@ const fetchText = (url: string): Promise<string> =>
 test('harness serve serves the results folder on localhost until it is interrupted', async () => {
   const store = mkdtempSync(join(tmpdir(), 'harness-serve-'));
   writeRecord(store, recordOf(1, [{ title: 'raft × pause' }]));
-  const [printed, notes]: [string[], string[]] = [[], []];
+  const printed: string[] = [];
+  const notes: string[] = [];
   const terminal = {
     print: (line: string): void => void printed.push(line),
     note: (line: string): void => void notes.push(line),

@@ -44,7 +44,8 @@ export const toExactSize = (size: number): SizeRange => ({ min: size, max: size,
 /** Whether a single message belongs to the site. */
 export function fitsSite(seen: UnreadSite, site: UnreadSite): boolean {
   const fitsSize = (name: SizeName): boolean => {
-    const [range, size] = [site.sizes[name], seen.sizes[name]?.typical ?? 0];
+    const range = site.sizes[name];
+    const size = seen.sizes[name]?.typical ?? 0;
     return range === undefined || (range.min <= size && size <= (range.max ?? Infinity));
   };
   const { cause = seen.cause } = site;

@@ -52,8 +52,10 @@ export function drawRing(nodes: readonly PlacedNode[], down: readonly string[] =
 
 /** An arrow bends away from the nodes that it skips. A node that points to itself gets a loop. */
 export function drawPointer(source: PlacedNode, target: PlacedNode, color: ShapeColor, isDashed = false): Shape {
-  const [from, to] = [polar(source.angle, ringRadius), polar(target.angle, ringRadius)];
-  const [dx, dy] = [to[0] - from[0], to[1] - from[1]];
+  const from = polar(source.angle, ringRadius);
+  const to = polar(target.angle, ringRadius);
+  const dx = to[0] - from[0];
+  const dy = to[1] - from[1];
   const bend = target.node === source.expected ? 0.07 : -maxBend / Math.hypot(dx, dy);
   const control = (along: number): Point =>
     source === target

@@ -127,7 +127,8 @@ const contextTls = ({ certificates, skipsVerification }: DockerContext, given: T
 });
 
 /** The default ports of an engine, with and without TLS. */
-const [securePort, plainPort] = ['2376', '2375'];
+const securePort = '2376';
+const plainPort = '2375';
 const defaultSocket = 'unix:///var/run/docker.sock';
 
 function parseEndpoint(

@@ -113,7 +113,9 @@ function chooseUser(
   { facts }: Engine,
   isAdmin: boolean,
 ): { user: string; groups: string[]; capabilities: string[]; prefix: string[] } {
-  const [uid, gid, groups] = [process.getuid?.(), process.getgid?.(), process.getgroups?.().map(String) ?? []];
+  const uid = process.getuid?.();
+  const gid = process.getgid?.();
+  const groups = process.getgroups?.().map(String) ?? [];
   const admin = isAdmin ? ['SYS_ADMIN'] : [];
   // A rootless engine and Docker Desktop for Linux map root to the user. Root needs SETFCAP to enter a user namespace.
   if (uid === 0 || facts.rootless || facts.endpoint.endsWith('/.docker/desktop/docker.sock'))

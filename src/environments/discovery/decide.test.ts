@@ -179,7 +179,8 @@ test('stops at a rejected login, and at another store unless a service may still
 });
 
 test('advises a job if the nodes share no data, unless one has run', () => {
-  const [nodes, more] = [[db('db1'), db('db2')], { groups: [['db1'], ['db2']], quietFor: 30 }];
+  const nodes = [db('db1'), db('db2')];
+  const more = { groups: [['db1'], ['db2']], quietFor: 30 };
   expect(outcome(nodes, more)).toContain('depends_on: [db1, db2]');
   expect(outcome([...nodes, service('init', 'db', [], { state: 'finished' })], more)).not.toContain('depends_on');
   expect(outcome([db('db1', { port: undefined })], { quietFor: 31 })).toMatch(/^wait: .* add it as a job/);

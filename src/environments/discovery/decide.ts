@@ -206,7 +206,8 @@ const roleTraits: readonly Trait[] = ['image', 'program', 'port'];
 
 /** Whether two services have all the given traits in common. One common program or listening port is enough. */
 function areAlike(one: ObservedMember, other: ObservedMember, ...traits: readonly Trait[]): boolean {
-  const [own, theirs] = [programsOf(one), programsOf(other)];
+  const own = programsOf(one);
+  const theirs = programsOf(other);
   const image = one.software === other.software;
   const common = {
     image,

@@ -37,7 +37,8 @@ const redirectTo =
 test.each([[['read', 'write']], [['enqueue', 'dequeue']]])(
   'groups servers by their data with %j',
   async (functions) => {
-    const [shared, cache] = [createStore(), createStore()];
+    const shared = createStore();
+    const cache = createStore();
     const page: Server = ({ type }) => ({ type: `${type}_ok`, value: 'a dashboard' });
     expect(await findGroups(functions, { a: shared, b: shared, c: shared, cache, page })).toBe('a,b,c cache');
   },

@@ -66,7 +66,8 @@ export class Markers {
       const named = [...nodes].flatMap((name) => targets.find(({ node }) => node === name) ?? []);
       if (named.length > 0) join([target, ...named]);
     }
-    const [placed, [largest]] = [groups.flat(), groups];
+    const placed = groups.flat();
+    const [largest] = groups;
     if (largest !== undefined)
       join([...largest, ...[...this.#redirects.keys()].filter((one) => !placed.includes(one))]);
     return groups;

@@ -7,7 +7,8 @@ export interface Sockets {
   readonly connections: readonly { readonly port: number; readonly peer: string; readonly peerPort: number }[];
 }
 
-const [connecting, listening] = ['02', '0A'];
+const connecting = '02';
+const listening = '0A';
 
 export function parseSockets(text: string): Sockets {
   const rows = [...text.matchAll(/^ *\d+: (\w+):(\w+) (\w+):(\w+) (\w+)/gm)].map(

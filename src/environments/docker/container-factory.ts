@@ -81,7 +81,8 @@ export class ContainerFactory implements NodeContainers {
   async #provide(node: NodeId, sidecar: Sidecar, incarnation: number): Promise<void> {
     const { parts, run, labels, assertions } = this.#context;
     const { limits } = parts;
-    const [existing, settings] = [this.#created.get(node), this.#launch.containerSettings(node, incarnation)];
+    const existing = this.#created.get(node);
+    const settings = this.#launch.containerSettings(node, incarnation);
     if (JSON.stringify(existing?.settings) === JSON.stringify(settings)) return;
     await existing?.container.remove({ force: true, v: true });
     const { volumes = {}, permissions, ...program } = settings;

@@ -168,7 +168,8 @@ function exit(
   code: number,
   { sent = [], state, memory, isSidecarRunning = true, isBuiltIn = true }: Ending = {},
 ): Promise<Exit> {
-  const [StartedAt, FinishedAt] = ['2026-01-01T00:00:00.5Z', '2026-01-01T00:00:09Z'];
+  const StartedAt = '2026-01-01T00:00:00.5Z';
+  const FinishedAt = '2026-01-01T00:00:09Z';
   const container = {
     id: 'c1',
     inspect: async () => ({ State: { StartedAt, FinishedAt, OOMKilled: false, ...state?.() } }),

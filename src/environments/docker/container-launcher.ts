@@ -284,7 +284,8 @@ async function findExternalSignal(
   try {
     // Query by the engine's own timestamps, because its clock may differ from ours. Extend the time range, because the
     // engine records a signal only after sending it.
-    const [since, until] = [Date.parse(StartedAt) / 1_000, (Date.parse(FinishedAt) + causeDelayMs) / 1_000];
+    const since = Date.parse(StartedAt) / 1_000;
+    const until = (Date.parse(FinishedAt) + causeDelayMs) / 1_000;
     const filters = { container: [container.id], event: ['kill'] };
     const events = (await docker.getEvents({ since, until, filters })) as unknown as Readable;
     const timer = setTimeout(() => events.destroy(), causeDelayMs + eventsTimeoutMs);

@@ -89,7 +89,8 @@ export class ContainerPlatform implements NodePlatform {
     setMaxListeners(0, this.#closed.signal);
     this.janitor = new Janitor();
     const { run, epoch, folder, janitor } = this;
-    const [labels, closed] = [this.#labels, this.#closed.signal];
+    const labels = this.#labels;
+    const closed = this.#closed.signal;
     const assertions = deployment.collectsAssertions === true ? new ContainerAssertions(run, epoch) : undefined;
     const network = (): RunNetwork => this.#network;
     this.#context = { deployment, parts, run, labels, epoch, folder, janitor, assertions, closed, network };

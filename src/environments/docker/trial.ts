@@ -68,7 +68,8 @@ export class Trial implements AsyncDisposable {
       this.#signal,
     );
     const stream = await abortable(execution.start({}), this.#signal);
-    const [output, stderr] = [new PassThrough(), new PassThrough()];
+    const output = new PassThrough();
+    const stderr = new PassThrough();
     this.#engine.docker.modem.demuxStream(stream, output, stderr);
     stream.on('end', () => (output.end(), stderr.end()));
     const outputs = await abortable(Promise.all([text(output), text(stderr)]), this.#signal);

@@ -55,7 +55,8 @@ function removeCgroup(cgroup: string): void {
 
 /** `prepareImage` fills a folder on the agent's PATH, which lacks /usr/sbin. */
 function startMachine(prepareImage: (folder: string) => void = () => {}, variables: object = {}) {
-  const [folder, root] = [mkdtempSync(join(tmpdir(), 'agent-')), mkdtempSync(join(hierarchy, 'harness-test-'))];
+  const folder = mkdtempSync(join(tmpdir(), 'agent-'));
+  const root = mkdtempSync(join(hierarchy, 'harness-test-'));
   for (const path of [join(folder, 'root'), join(folder, 'image'), join(root, 'agent')]) mkdirSync(path);
   prepareImage(join(folder, 'image'));
   const stream: Kubectl['stream'] = (args) => {
@@ -121,8 +122,10 @@ describe('with cgroup v2', needs(whyNoCgroups), () => {
 
   test('an empty cgroup, which the kernel freezes at once, confirms no pause', async () => {
     const { agent, startProcess } = startMachine();
-    const [exited, killed] = [newId(), newId()];
-    const [first, second] = [await startProcess(containerd(exited)), await startProcess(containerd(killed))];
+    const exited = newId();
+    const killed = newId();
+    const first = await startProcess(containerd(exited));
+    const second = await startProcess(containerd(killed));
     await agent.call('freeze', killed);
     // Unlike version 1, version 2 lets SIGKILL through to a frozen process.
     for (const { child } of [first, second]) await (child.kill('SIGKILL'), child);

@@ -103,7 +103,8 @@ export class Agent {
   async checkFirewall(): Promise<FirewallProblem | null> {
     const [missing, ...words] = (await this.call('firewall'))?.split(/\s+/) ?? [];
     if (!missing) return null;
-    const [machine, error] = [`the machine ${this.#machine}`, words.join(' ')];
+    const machine = `the machine ${this.#machine}`;
+    const error = words.join(' ');
     if (missing === 'xt_time')
       return {
         cause: `the kernel of ${machine} lacks the module xt_time, which makes the rules expire (${error})`,

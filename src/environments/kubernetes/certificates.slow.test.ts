@@ -20,8 +20,10 @@ function create(name: string, issuer?: string) {
   return { cert, key };
 }
 
-const [ca, peerCa] = [create('ca'), create('peers')];
-const [own, peer] = [create('own', 'ca'), create('peer', 'peers')];
+const ca = create('ca');
+const peerCa = create('peers');
+const own = create('own', 'ca');
+const peer = create('peer', 'peers');
 const pems = [peerCa.cert, peer.cert, peer.key, ca.cert, own.cert, own.key];
 
 async function detect(server: Server) {

@@ -80,7 +80,8 @@ const expand = (text: string, find: (name: string) => string | undefined): strin
 function listLogins(data: Data): readonly Login[] {
   const entries = Object.entries(data).filter(([, value]) => !isPem(value));
   const find = (pattern: RegExp): string | undefined => entries.find(([key]) => pattern.test(key))?.[1].trim();
-  const [user, database] = [find(/user(?:-?name)?$/i), find(/^(?:database|dbname)$/i)];
+  const user = find(/user(?:-?name)?$/i);
+  const database = find(/^(?:database|dbname)$/i);
   return entries
     .filter(([key, value]) => (isSecretName(key) || /^auth$/i.test(key)) && !value.trim().includes('\n'))
     .map(([, password]) => ({ password: password.trim(), ...(user && { user }), ...(database && { database }) }));

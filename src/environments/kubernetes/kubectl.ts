@@ -71,7 +71,8 @@ export class Kubectl {
     // Pass the kubeconfig's TLS server name explicitly, because kubectl ignores it when `--server` is given.
     this.#flags = [`--context=${context}`, `--tls-server-name=${name}`];
     const [, origin = '', prefix = ''] = /^((?:\w+:\/\/)?[^/]*)(.*?)\/*$/.exec(server) ?? [];
-    [this.#origin, this.#prefix] = [origin, prefix];
+    this.#origin = origin;
+    this.#prefix = prefix;
   }
 
   /** @throws UsageError if the context does not exist, or its login fails. */

@@ -36,7 +36,9 @@ test("a StatefulSet's pod is replaced only by one with its name", () => {
 });
 
 test("a Deployment's new pod replaces the one that is gone, once it is gone", () => {
-  const [first, second, next] = [replica('aaaaa'), replica('bbbbb'), replica('ccccc')];
+  const first = replica('aaaaa');
+  const second = replica('bbbbb');
+  const next = replica('ccccc');
   expect(follow([first, second], [first, second, next])['web-2']).toBe('web-7d9c-bbbbb');
   expect(follow([first, second], [first, second, next], [first, next])).toEqual({
     'web-1': 'web-7d9c-aaaaa',

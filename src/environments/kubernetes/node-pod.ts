@@ -95,7 +95,8 @@ export class NodePod {
   }
 
   async kill(): Promise<string> {
-    const [reached, id] = [await this.#prepare('kill'), this.#id];
+    const reached = await this.#prepare('kill');
+    const id = this.#id;
     if (reached === null || id === undefined) return 'was already down';
     // Thaw the container first, because with cgroup v1 a frozen process does not receive SIGKILL.
     if (this.#frozen.size > 0) await reached.agent.call('thaw', id);
@@ -144,7 +145,8 @@ export class NodePod {
    * not an error.
    */
   async resume(confirms: boolean): Promise<string> {
-    const [frozen, reached] = [this.#frozen, await this.reach()];
+    const frozen = this.#frozen;
+    const reached = await this.reach();
     if (frozen.size === 0 || reached === null) return 'was not frozen';
     const id = frozen.get(this.#container) ?? '';
     const state = confirms ? await reached.agent.call('frozen', id) : 'frozen';
@@ -171,7 +173,8 @@ export class NodePod {
    * @throws HarnessError if the fault would destroy the node's data.
    */
   async #prepare(fault: Disruption): ReturnType<Session['reach']> {
-    const [reached, id] = [await this.reach(), this.#id];
+    const reached = await this.reach();
+    const id = this.#id;
     const container = reached?.pod.spec.containers.find(({ name }) => name === this.#container);
     const { session } = this.#options;
     if (reached === null || id === undefined || container === undefined || session.record.target.allowDataLoss === true)
@@ -202,7 +205,8 @@ export class NodePod {
     };
     if (pod.metadata.uid !== this.#lastUid) {
       if (!this.#ended.has(this.#lastUid)) count('its pod was replaced', 'stop');
-      [this.#lastUid, this.#ids] = [pod.metadata.uid, new Map()];
+      this.#lastUid = pod.metadata.uid;
+      this.#ids = new Map();
     }
     for (const [name, id] of runningContainers(pod)) {
       const old = this.#ids.get(name) ?? id;

@@ -205,10 +205,8 @@ export class Partitions {
         target: { host, port: to.port },
       })),
       ...namespace.servicesOf(to.pod).flatMap((service) => {
-        const [[host], port] = [
-          serviceAddresses(service),
-          service.spec.ports?.find(({ protocol }) => protocol === 'TCP')?.port,
-        ];
+        const [host] = serviceAddresses(service);
+        const port = service.spec.ports?.find(({ protocol }) => protocol === 'TCP')?.port;
         return host === undefined || port === undefined || !leadsOnlyAcross(from, service)
           ? []
           : { from, title: `the Service ${service.metadata.name}`, target: { host, port } };

@@ -35,7 +35,9 @@ async function startRelay() {
 
 test('a stream that nobody reads holds up its own sender, and no other stream', async () => {
   const { open } = await startRelay();
-  const [slow, fast, data] = [open(), open(), randomBytes(32 * 2 ** 20)];
+  const slow = open();
+  const fast = open();
+  const data = randomBytes(32 * 2 ** 20);
   for (let at = 0; at < data.length; at += 2 ** 16) slow.write(data.subarray(at, at + 2 ** 16));
   slow.end();
 

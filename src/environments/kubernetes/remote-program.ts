@@ -91,7 +91,8 @@ export class RemoteProgram<C extends ProgramConnection> {
     stream.output.on('data', () => {
       deadline = performance.now() + maxSilenceMs;
       this.outages.totalMs += this.downForMs;
-      [this.#conversation, this.#lostAt] = [conversation, null];
+      this.#conversation = conversation;
+      this.#lostAt = null;
     });
     const beat = (): void => (performance.now() > deadline ? stream.stop() : conversation.heartbeat());
     const timer = setInterval(beat, heartbeatMs);

@@ -132,7 +132,8 @@ export class Session {
     entries: Parameters<Session['locate']>[0],
   ): Promise<string | null> {
     if (given.tearDown === undefined) return null;
-    const [system, nodes] = [this.gateway.adapt(given), await this.locate(entries)];
+    const system = this.gateway.adapt(given);
+    const nodes = await this.locate(entries);
     let why: string | null = 'no port of the store is known';
     for (const { name, host, port } of nodes) {
       const opened = system.connect(host, port, { node: name, nodes, options, run: this.record.run });

@@ -4,7 +4,8 @@ import { DelayLine } from './delay-line.ts';
 test('delays deliveries without reordering them', () => {
   vi.useFakeTimers();
   onTestFinished(() => void vi.useRealTimers());
-  const [line, start] = [new DelayLine(), performance.now()];
+  const line = new DelayLine();
+  const start = performance.now();
   const seen: string[] = [];
   for (const delay of [0, 30, 10, 0, 50])
     line.add(delay, 1, () => seen.push(`${delay} at ${performance.now() - start}`));

@@ -76,11 +76,13 @@ describe('a link proxy', () => {
   });
 
   test('drops frames and pings only in its own direction while it is cut', async () => {
-    const [n1, n2] = [await receiver('n1'), await receiver('n2')];
+    const n1 = await receiver('n1');
+    const n2 = await receiver('n2');
     const fates: [number, ProbeFate][] = [];
     const there = await proxy('n1>n2', 'n2', fates);
     await proxy('n2>n1', 'n1');
-    const [from1, from2] = [sender('n1>n2'), sender('n2>n1')];
+    const from1 = sender('n1>n2');
+    const from2 = sender('n2>n1');
     from1.socket.write('{"a":1}\n');
     await expect.poll(() => n2.received()).toBe('{"a":1}\n');
 

@@ -79,7 +79,8 @@ describe('owner files', () => {
   });
 
   test("let the next start kill a dead owner's processes, even stopped ones, and remove its folder", async () => {
-    const [one, other] = [sleeper(), sleeper()];
+    const one = sleeper();
+    const other = sleeper();
     process.kill(other.identity.pid, 'SIGSTOP');
     const folder = written({ processes: [one.identity, other.identity] });
     expect(reapDeadOwners(owners)).toEqual({ processes: 2, folders: [folder] });

@@ -171,7 +171,8 @@ export class ClockFaults implements FaultHandler {
   async #confirmSteady(node: NodeId, by: number, period: number, before: Sample): Promise<Result<string>> {
     const text = `${node}'s wall clock`;
     const seen: Sample[] = [];
-    let [home, away] = [0, 0];
+    let home = 0;
+    let away = 0;
     await poll(this.#timeoutMs, async () => {
       const sample = await this.#sample(node);
       seen.push(sample);

@@ -53,7 +53,8 @@ export class FirewalledLinks implements LinkObserver {
     send: (() => Promise<unknown>) | null,
     within: number,
   ): Promise<ProbeFate | null> {
-    const [sender, receiver] = [this.#lookUp(from), this.#lookUp(to)];
+    const sender = this.#lookUp(from);
+    const receiver = this.#lookUp(to);
     const port = this.#ports?.[0] ?? (await receiver.answering());
     const before = (await receiver.dropped())[sender.address] ?? 0;
     const [dialled] = await Promise.all([sender.dial(receiver.address, port, Math.min(within, 500)), send?.()]);

@@ -17,7 +17,8 @@ describe('the machine id', () => {
     ['is empty, as in Ubuntu images', ''],
     ['is not initialized yet', 'uninitialized\n'],
   ])('is not read from a file that %s', (_, text) => {
-    const [first, second] = [join(folder, 'first'), join(folder, 'second')];
+    const first = join(folder, 'first');
+    const second = join(folder, 'second');
     if (text !== null) writeFileSync(first, text);
     expect(machineId([first, second])).toBeNull();
     writeFileSync(second, `${id}\n`);

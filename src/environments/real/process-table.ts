@@ -172,7 +172,8 @@ interface Stat {
 
 function readStat(name: string): Stat | null {
   const fields = readProcStat(name) ?? [];
-  const [state, startedAt] = [fields[0], fields[19]];
+  const state = fields[0];
+  const startedAt = fields[19];
   return state && startedAt ? { state, startedAt, parent: Number(fields[1]) } : null;
 }
 

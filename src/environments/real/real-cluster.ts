@@ -202,7 +202,8 @@ export class RealCluster implements Cluster {
   async start(signal: AbortSignal): Promise<void> {
     await this.#platform.prepare(signal);
     signal.throwIfAborted();
-    const [system, { nodes, world }] = [this.#store, this];
+    const system = this.#store;
+    const { nodes, world } = this;
     const startNode = (name: NodeId): Promise<void> => this.#startNode(this.#nodes.get(name) as RealNode, signal);
     if (system === null) await Promise.all(nodes.map(startNode));
     else {
@@ -387,7 +388,8 @@ export class RealCluster implements Cluster {
         if (crash !== null) this.#observations.push(crash);
       },
       onExit: (ended, text, log) => {
-        const [at, circumstances] = [this.world.now(), this.faults.circumstancesOf(name)];
+        const at = this.world.now();
+        const circumstances = this.faults.circumstancesOf(name);
         const exit = { ...readExit(ended.signal ?? ended.code, log), circumstances };
         if (circumstances.length > 0) {
           // The fault's handler restarts the node in any case, but an external signal is no exit of the store.

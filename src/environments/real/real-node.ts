@@ -171,7 +171,9 @@ export class RealNode {
   async takeStacks(): Promise<string> {
     const incarnation = this.#current;
     if (incarnation?.takeStacks === undefined) return '';
-    [this.#closed, this.#current, this.#dying] = [true, null, incarnation];
+    this.#closed = true;
+    this.#current = null;
+    this.#dying = incarnation;
     const log = divertLog(this.#options.folder);
     const stacks = await incarnation.takeStacks(log.read);
     await this.close();
@@ -204,7 +206,8 @@ export class RealNode {
     await this.#awaitGone(this.#timeoutsMs.start);
     this.#state = 'changing';
     const incarnation = this.#options.launcher.launch(++this.#incarnations, this.#options.onStarted);
-    const [{ store, onEnded }, number] = [this.#options, this.#incarnations];
+    const { store, onEnded } = this.#options;
+    const number = this.#incarnations;
     void Promise.race([incarnation.exited, incarnation.ended ?? incarnation.exited]).then(() => onEnded?.(number));
     // Log the start now, before the program can write anything to the log.
     if (store !== undefined)

@@ -9,7 +9,8 @@ import { appendToLog } from './node-log.ts';
 import { SuspicionWatch } from './suspicion-watch.ts';
 import type { Observation } from '../../core/observed/observations.ts';
 
-const [n1, n2] = [nodeId('n1'), nodeId('n2')];
+const n1 = nodeId('n1');
+const n2 = nodeId('n2');
 
 /** Watches the log of n1 at 5 s, while incarnation 2 of n2 is alive. */
 function start() {

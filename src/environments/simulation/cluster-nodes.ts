@@ -100,9 +100,11 @@ export class ClusterNodes {
     const reach = (id: NodeId, client: ClientId): SimulatedNode | undefined =>
       homeOf !== undefined && network.isCut(homeOf(client), id) ? undefined : this.#nodes.get(id);
     const clients = new SimulatedClients(timeline, random.fork('clients'), reach, profile, hooks, this.#encode);
-    [this.network, this.#clients] = [network, clients];
+    this.network = network;
+    this.#clients = clients;
     this.programs = this.#createPrograms(deployment, options, { random, profile });
-    const [inputWaiter, triggers] = [new InputWaiter(), new TriggerDetector(random.fork('cues'))];
+    const inputWaiter = new InputWaiter();
+    const triggers = new TriggerDetector(random.fork('cues'));
     this.#triggers = triggers;
     const watchers = [this.inputs, inputWaiter, triggers, ...networkWatchers, ...(choices ? [this.roles] : [])];
     const world = createWorld(timeline, clients);
@@ -188,7 +190,8 @@ export class ClusterNodes {
     deployment: Deployment,
     parts: StoreFiles & Pick<ServersOptions, 'random' | 'watchers' | 'clock'>,
   ): Servers | undefined {
-    const [{ system }, logs] = [deployment, this.#logs];
+    const { system } = deployment;
+    const logs = this.#logs;
     if (system.kind !== 'store') return undefined;
     return new Servers({
       ...parts,
@@ -210,7 +213,8 @@ export class ClusterNodes {
   }
 
   #createNode(self: NodeId, deployment: Deployment, random: Random, watchers: readonly StepWatcher[]): SimulatedNode {
-    const [logs, program] = [this.#logs, this.programs ?? this.servers];
+    const logs = this.#logs;
+    const program = this.programs ?? this.servers;
     const rules = deployment.options.byzantine?.includes(self) === true ? undefined : this.rules;
     return new SimulatedNode({
       self,

@@ -65,7 +65,8 @@ export class SimulatedCluster implements Cluster, Diagnostics, Simulation {
   static async #prepare(first: Deployment, options: LoopOptions, signal: AbortSignal): Promise<PreparedFolders> {
     const unobserved = { ...options, observe: undefined, cutOff: undefined };
     await using cluster = await this.deploy(first, unobserved, signal);
-    const [servers, running] = [cluster.#nodes.servers as Servers, new Set(first.nodes)];
+    const servers = cluster.#nodes.servers as Servers;
+    const running = new Set(first.nodes);
     // Close the clients first, because a server may not shut down until its clients have disconnected.
     servers.control.close();
     for (const node of first.nodes) servers.faults.terminate(node, () => running.delete(node));

@@ -178,7 +178,8 @@ export class RunawayDetector {
   }
 
   #checkWindow(): Finding | null {
-    const [at, now] = [this.#timeline.now(), threadCpuMs()];
+    const at = this.#timeline.now();
+    const now = threadCpuMs();
     if (at - this.#window.at >= window.length) this.#window = { at, startMs: now, bytes: usedBytes(), ticks: 0 };
     const { startMs, bytes } = this.#window;
     const limitMs = this.#limitMs(window.factor, startMs, usedBytes() - bytes);

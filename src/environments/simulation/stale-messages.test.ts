@@ -7,7 +7,9 @@ import { StaleMessages } from './stale-messages.ts';
 
 /** Sends a reply to a node at time 0. The node then takes the roles, one per second. */
 function send(roles: readonly string[], { first = 'leader', dropsAll = false } = {}) {
-  const [timeline, from, to] = [new Timeline(), nodeId('n1'), nodeId('n2')];
+  const timeline = new Timeline();
+  const from = nodeId('n1');
+  const to = nodeId('n2');
   const random = { chance: () => true, unit: () => 0 } as never;
   const stale = new StaleMessages(timeline, random, { probability: 1, maxHold: seconds(9), normal: milliseconds(1) });
   const take = (role: string) => stale.onStep({ node: to, before: {}, after: { role } } as never);
@@ -38,7 +40,9 @@ test('a dropped message never arrives, and a script records its loss', () => {
 });
 
 test('votes are held ever less often while elections fail, and as often as at first once one has succeeded', () => {
-  const [from, to, probabilities] = [nodeId('n1'), nodeId('n2'), [] as number[]];
+  const from = nodeId('n1');
+  const to = nodeId('n2');
+  const probabilities = [] as number[];
   const random = { chance: (probability: number) => probabilities.push(probability) < 0 } as never;
   const settings = { probability: 0.4, maxHold: seconds(9), normal: milliseconds(1) };
   const stale = new StaleMessages(new Timeline(), random, settings);
@@ -51,7 +55,9 @@ test('votes are held ever less often while elections fail, and as often as at fi
 
 /** Sends a follower 300 appends and then a snapshot, and restarts it after a second. Returns what arrives by then. */
 function restartFollower(chance: (probability: number) => boolean) {
-  const [timeline, from, to] = [new Timeline(), nodeId('n1'), nodeId('n2')];
+  const timeline = new Timeline();
+  const from = nodeId('n1');
+  const to = nodeId('n2');
   const settings = { probability: 1, maxHold: seconds(9), normal: milliseconds(1) };
   const stale = new StaleMessages(timeline, { chance, unit: () => 0 } as never, settings);
   const result = { released: [] as string[], lost: [] as string[] };
@@ -75,7 +81,9 @@ test('only rare messages are lost', () => {
 });
 
 test('without any role, messages are held for a random time once the cluster has had time to elect a leader', () => {
-  const [timeline, from, to] = [new Timeline(), nodeId('n1'), nodeId('n2')];
+  const timeline = new Timeline();
+  const from = nodeId('n1');
+  const to = nodeId('n2');
   const random = { chance: (probability: number) => probability > 0.9, unit: () => 0.5 } as never;
   const stale = new StaleMessages(timeline, random, { probability: 1, maxHold: seconds(8), normal: milliseconds(1) });
   const arrivals: string[] = [];
@@ -93,7 +101,8 @@ test('without any role, messages are held for a random time once the cluster has
 });
 
 test('messages to and from a service are never held', () => {
-  const [node, service] = [nodeId('n1'), nodeId('lin-kv')];
+  const node = nodeId('n1');
+  const service = nodeId('lin-kv');
   const random = { chance: () => true, unit: () => 0.5 } as never;
   const settings = { probability: 1, maxHold: seconds(8), normal: milliseconds(1) };
   const stale = new StaleMessages(new Timeline(), random, settings);

@@ -80,7 +80,8 @@ class Watchdog {
     // evaluation, so it then ends just the task.
     this.#session?.post('Runtime.evaluate', { expression: this.#call('run') });
     Atomics.store(this.#flags.busy, 0, 0);
-    [hooks.run, hooks.check] = [() => {}, () => false];
+    hooks.run = () => {};
+    hooks.check = () => false;
     // Run the task directly if the inspector could not start it. That happens in a test runner's sandbox, whose globals
     // the inspector cannot see.
     if (!state.hasStarted) task();

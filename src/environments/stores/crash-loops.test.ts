@@ -88,7 +88,8 @@ test('a service may exit until its database listens, and for as long as the user
 });
 
 test('a service that is not a node ends the start only if a node depends on it', () => {
-  const [node, other] = [{ ...api, at: () => listening }, { at: () => 1 }];
+  const node = { ...api, at: () => listening };
+  const other = { at: () => 1 };
   const starts = [play({ node, other }), play({ node: { ...node, ...needs('other') }, other })];
   expect(starts.map(({ failedAt }) => failedAt)).toEqual([null, 31]);
 });

@@ -98,7 +98,8 @@ export class CrashLoops implements Disposable {
    */
   record(name: string, exit: StartExit): boolean {
     if (this.isClosed) return false;
-    const [at, last] = [this.#options.now(), this.#loops.get(name)];
+    const at = this.#options.now();
+    const last = this.#loops.get(name);
     this.#lastExits.set(name, exit);
     // A one-shot service has done its work, even if its policy runs it again.
     const isDone = exit.code === 0 && !this.#servesClients(this.#named(name));
@@ -128,7 +129,8 @@ export class CrashLoops implements Disposable {
       this.#services.flatMap((one, index) =>
         !this.isLooping(one.name) && test(one, activities[index] as Activity) ? one.name : [],
       );
-    const [now, listening] = [this.#options.now(), names((_, { kind }) => kind === 'listening')];
+    const now = this.#options.now();
+    const listening = names((_, { kind }) => kind === 'listening');
     this.#awaited = names((one, activity) => this.#isAwaited(one, activity));
     if (this.#awaited.length > 0 || listening.some((one) => this.#settled?.listening.includes(one) !== true)) {
       this.#settled = null;
@@ -140,7 +142,8 @@ export class CrashLoops implements Disposable {
   }
 
   isLooping(name: string): boolean {
-    const [loop, { now, isBackingOff }] = [this.#loops.get(name), this.#options];
+    const loop = this.#loops.get(name);
+    const { now, isBackingOff } = this.#options;
     if (this.isClosed || loop === undefined || loop.count < minExits) return false;
     return now() < loop.recoversAt || isBackingOff?.(name) === true;
   }
@@ -185,7 +188,8 @@ export class CrashLoops implements Disposable {
       const isOnlyCause = crash.lines.length === 1 && crash.lines[0]?.trim() === crash.cause;
       return isOnlyCause ? text.replace(/\n.*/s, '') : text;
     });
-    const [names, limit] = [looping.map(([name]) => name), inSeconds(this.#limit)];
+    const names = looping.map(([name]) => name);
+    const limit = inSeconds(this.#limit);
     const advice = names.some((name) => this.isOverdue(name))
       ? `${names.join(' and ')} ${names.length === 1 ? 'was' : 'were'} still exiting after ${limit} s. Fix the cause, or allow more time with startWithin or --timing start=${4 * limit}s.`
       : this.#awaited.length > 0

@@ -57,7 +57,8 @@ class FakeStore {
         },
         setMembers: async (node, wanted) => {
           this.asked.push(node);
-          const [side, members] = [this.#sides.get(node), wanted.map(({ name }) => name)];
+          const side = this.#sides.get(node);
+          const members = wanted.map(({ name }) => name);
           if (side === undefined || this.refuses) throw new Error('refused');
           if (startBeforeAdd && !members.every((one) => this.running.has(one))) throw new Error('a member is down');
           for (const one of side) this.views.set(one, members);

@@ -129,7 +129,8 @@ export class StoreMembership {
   }
 
   #answer(change: Promise<Result<string>>, done: Done<string>): void {
-    [this.#lastError, this.#lastPoll] = [null, null];
+    this.#lastError = null;
+    this.#lastPoll = null;
     void new Promise<Result<string>>((resolve) => {
       const timeOut = (): void => resolve(this.#fail(`timed out after ${timeoutMs / 1000} s`));
       const cancel = this.#parts.world.after(milliseconds(timeoutMs), timeOut, true);

@@ -212,7 +212,9 @@ export function explainStartFailure(
   system: StoreSystem,
   isSimulated = false,
 ): string {
-  const [{ name }, packages, project] = [system, packagesOf(system), projectOf(system)];
+  const { name } = system;
+  const packages = packagesOf(system);
+  const project = projectOf(system);
   const { node, problem, log } = failure;
   if (packages !== undefined && problem.kind === 'program-missing') {
     const program = findMissingProgram(log ?? '');

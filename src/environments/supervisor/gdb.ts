@@ -55,11 +55,13 @@ export const hasSymbols = (executable: string): boolean =>
 
 /** Returns the distance between a process's addresses and the linker's, by comparing the two entry points. */
 export function readLoadOffset(pid: number): number {
-  const [entryType, entryField] = [9n, 24];
+  const entryType = 9n;
+  const entryField = 24;
   const vector = readFileSync(`/proc/${pid}/auxv`);
   let at = 0;
   while (vector.readBigUInt64LE(at) !== entryType) at += 16;
-  const [linked, executable] = [Buffer.alloc(8), openSync(`/proc/${pid}/exe`, 'r')];
+  const linked = Buffer.alloc(8);
+  const executable = openSync(`/proc/${pid}/exe`, 'r');
   readSync(executable, linked, 0, linked.length, entryField);
   closeSync(executable);
   return Number(vector.readBigUInt64LE(at + 8) - linked.readBigUInt64LE());

@@ -158,7 +158,8 @@ export class NodeStopper implements ClusterDebugger {
     const { folder } = this.#request;
     const name = basename(readlinkSync(`/proc/${pid}/exe`));
     if (interpreter.test(name)) throw new UsageError(explainInterpreter(node, name));
-    const [core, executable] = [join(folder, `${node}.core`), join(folder, 'executable')];
+    const core = join(folder, `${node}.core`);
+    const executable = join(folder, 'executable');
     mkdirSync(folder, { recursive: true });
     copyFileSync(`/proc/${pid}/exe`, executable);
     writeCore(pid, thread, core);

@@ -9,7 +9,8 @@ import { launcherPid } from './supervised-process.ts';
 /** Positions in the result of `readProcStat`. */
 const field = { parent: 1, childrenUserTime: 13, childrenSystemTime: 14 } as const;
 const ticksPerSecond = 100;
-const [pollMs, maxPolls] = [5, 1000];
+const pollMs = 5;
+const maxPolls = 1000;
 
 /** Returns the sum of `ownCpuSeconds` and `supervisedCpuSeconds`. */
 export const totalCpuSeconds = async (): Promise<number> => (await supervisedCpuSeconds()) + ownCpuSeconds();

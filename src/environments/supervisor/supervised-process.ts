@@ -146,7 +146,8 @@ export class Supervisor {
     stepCount++;
     const sent = this.#startEvents === null ? input : [...this.#startEvents, ...input];
     this.#startEvents = null;
-    const [debug, stall] = [this.#debug, this.#stall];
+    const debug = this.#debug;
+    const stall = this.#stall;
     const response = this.#channel.exchange({ monotonic, wall, events: sent, answer, debug, stall });
     if (response === null) this.#end = { kind: 'unsupported', reason: 'its supervisor ended unexpectedly' };
     let events = response?.events ?? [];

@@ -405,7 +405,8 @@ test.each<[string, string, string]>([
 });
 
 test('a violation shows 64-bit offsets and stream ids as they were written', async () => {
-  const [low, high] = ['18014398509481985', '18014398509481987'];
+  const low = '18014398509481985';
+  const high = '18014398509481987';
   const large = csv(
     'op,key,value,result',
     `send,t,a,${low}`,

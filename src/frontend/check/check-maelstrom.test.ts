@@ -181,7 +181,8 @@ test("a claim may have Elle's name, and a pass names the lost commits", async ()
 });
 
 test('a final phase without flags is inferred, but not inside a partition', async () => {
-  const [add, read] = [operation(0, 'add', '1'), operation(1, 'read', 'nil', '[]')];
+  const add = operation(0, 'add', '1');
+  const read = operation(1, 'read', 'nil', '[]');
   const partition = nemesis('start-partition', ':one', '[:isolated {"n0" #{"n1"}, "n1" #{"n0"}}]');
   const { exitCode, outcome } = await check('g-set', [...add, ...read], {}, 2);
   expect([exitCode, outcome?.reasons.at(-1)]).toMatchInlineSnapshot(`
@@ -200,7 +201,8 @@ test.for([
 ] as const)(
   'in %s, an inferred final read proves no loss if a later read is complete',
   async ([name, f, ...values]) => {
-    const [stale, complete] = [operation(1, 'read', 'nil', values[0]), operation(2, 'read', 'nil', values[1])];
+    const stale = operation(1, 'read', 'nil', values[0]);
+    const complete = operation(2, 'read', 'nil', values[1]);
     const exitCodes: number[] = [];
     for (const reads of [
       [...stale, ...complete],

@@ -76,7 +76,8 @@ export async function printCheck(
 function mentionsSendAndPoll(path: string): boolean {
   const start = ignoreErrors(() => {
     if (!statSync(path).isFile()) return '';
-    const [file, bytes] = [openSync(path, 'r'), Buffer.alloc(2 ** 16)];
+    const file = openSync(path, 'r');
+    const bytes = Buffer.alloc(2 ** 16);
     try {
       return bytes.toString('latin1', 0, readSync(file, bytes));
     } finally {

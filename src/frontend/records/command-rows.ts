@@ -92,7 +92,8 @@ export class CommandRows {
   };
 
   #withKeep(row: RunSummary): RunSummary {
-    const [{ folder }, { store }] = [row.shrunk ?? row, this.#settings];
+    const { folder } = row.shrunk ?? row;
+    const { store } = this.#settings;
     if (folder === null || !hasNewFailure(row) || row.entry !== undefined) return row;
     const path = join(store, folder);
     // A planted bug is expected to fail, so it gets the command only if the user has named a folder.

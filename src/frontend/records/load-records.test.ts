@@ -22,7 +22,8 @@ function saveRun(run: RunReport, folder: string): void {
     JSON.stringify(run, (_, part: unknown) => (typeof part === 'bigint' ? String(part) : part)),
   );
 }
-const [first, second] = ['raft-register-partition/20261120T134502.123Z', 'raft-register-kill/20261121T134502.123Z'];
+const first = 'raft-register-partition/20261120T134502.123Z';
+const second = 'raft-register-kill/20261121T134502.123Z';
 
 const folders = (): readonly (string | null)[] =>
   loadRecords({ store }).flatMap(({ rows }) => rows.map(({ folder }) => folder));
@@ -63,7 +64,8 @@ test('invalid and incomplete reports are ignored', () => {
 
 test('past results are included, and a record in both folders counts once', () => {
   const history = join(store, 'history');
-  const [carried, both] = [recordOf(1, [{}]), recordOf(2, [{}])];
+  const carried = recordOf(1, [{}]);
+  const both = recordOf(2, [{}]);
   for (const record of [carried, both]) addPastResult(history, record);
   writeFileSync(join(history, '20270101T030000.000Z-0000.json'), '{"schema":1,"rows":[{}]}');
   writeRecord(store, both);

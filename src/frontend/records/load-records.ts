@@ -28,10 +28,8 @@ export function loadRecords({ store, history }: RecordSources, limit: number = I
   const saved = readRecords(store, limit);
   const past = history === undefined ? [] : readRecordsIn(history, limit);
   const all = new Map([...past, ...saved].map((record) => [record.id, record]));
-  const [synthetic, written] = [
-    [...all.values()].filter(isSynthetic),
-    [...all.values()].filter((record) => !isSynthetic(record)),
-  ];
+  const synthetic = [...all.values()].filter(isSynthetic);
+  const written = [...all.values()].filter((record) => !isSynthetic(record));
   // Drop a record that `backfillRecords` created if the run's command has since written its own record.
   const known = collectRunFolders(written);
   const stillNeeded = synthetic.filter(({ rows }) => !known.has(rows[0]?.folder ?? null));

@@ -65,7 +65,8 @@ export function applyVerdict(row: RunSummary, rechecked: RunSummary): RunSummary
   // Keep the shrunk run in the row only if the original run still fails.
   const shrunk = rechecked.exitCode === 1 ? row.shrunk : undefined;
   if (count === 1) return { ...rechecked, plan, repeat, startedAt, seconds, shrunk };
-  const [failedBefore, failsNow] = [row.exitCode === 1 ? 1 : 0, rechecked.exitCode === 1 ? 1 : 0];
+  const failedBefore = row.exitCode === 1 ? 1 : 0;
+  const failsNow = rechecked.exitCode === 1 ? 1 : 0;
   // If the saved run failed neither before nor now, keep the row unless the verdict got worse. A row can be
   // inconclusive overall even though each of its seeds passed.
   if (failedBefore + failsNow === 0 && rechecked.exitCode <= row.exitCode) return row;

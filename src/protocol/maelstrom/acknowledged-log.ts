@@ -58,7 +58,8 @@ export class AcknowledgedLog {
   /** A new leader may replace any uncommitted entry. */
   follow(term: number, isCommitted: (entry: LogPosition) => boolean): void {
     if (term <= this.#term) return;
-    [this.#term, this.#unanswered] = [term, []];
+    this.#term = term;
+    this.#unanswered = [];
     this.#entries = this.#entries.filter(isCommitted);
   }
 

@@ -110,7 +110,8 @@ function guessKind(types: readonly string[], fields: Fields, isReply: boolean): 
 }
 
 function readLastEntry(fields: Fields): Pick<RaftMessage, 'lastEntry'> {
-  const [index, term] = [pick(fields, names.lastIndex), pick(fields, names.lastTerm)];
+  const index = pick(fields, names.lastIndex);
+  const term = pick(fields, names.lastTerm);
   return typeof index === 'number' && typeof term === 'number' ? { lastEntry: { index, term } } : {};
 }
 

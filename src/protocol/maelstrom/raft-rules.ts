@@ -134,7 +134,8 @@ export class RaftRules {
     this.#raiseTerm(node, { term, by: kind === 'vote' ? 'voting in' : 'following in' });
     if (kind !== 'vote') return;
     this.#addVote(node, term, to);
-    const [own, other] = [log.last, candidacy?.term === term ? candidacy.lastEntry : undefined];
+    const own = log.last;
+    const other = candidacy?.term === term ? candidacy.lastEntry : undefined;
     if (own === undefined || other === undefined || own.heldIn >= term || !isBehind(other, own)) return;
     const removal = describeRemoval(own);
     const before = removal === undefined ? '' : ` before ${removal}`;
@@ -176,7 +177,8 @@ export class RaftRules {
     const before = known ?? state.beforeRestart;
     if (before === null || term >= before.term) return;
     this.#warnings.addRegression({ at: this.#now(), node, term: shown }, before, before === state.beforeRestart);
-    [state.durable, state.beforeRestart] = [null, null];
+    state.durable = null;
+    state.beforeRestart = null;
   }
 
   #raiseTerm(node: string, durable: DurableTerm): void {

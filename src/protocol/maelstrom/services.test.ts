@@ -14,11 +14,13 @@ const missing = { type: 'error', code: 20, text: 'key does not exist' };
 
 /** Returns the history of three senders that take turns at reading and writing two keys. */
 function randomHistory(service: string, seed: number): readonly HistoryEvent[] {
-  const [random, services] = [seeded(seed), new Services(seeded(seed))];
+  const random = seeded(seed);
+  const services = new Services(seeded(seed));
   return Array.from({ length: 150 }, (_, step): HistoryEvent[] => {
     // Process 2 is rarely chosen, so that it falls behind by more than the visible versions.
     const process = random.chance(0.02) ? 2 : random.below(2);
-    const [key, f] = [random.pick(['x', 'y']), random.pick(['read', 'write'])];
+    const key = random.pick(['x', 'y']);
+    const f = random.pick(['read', 'write']);
     const input = f === 'read' ? null : step;
     const reply = services.handle(service, `n${process}`, { type: f, key, value: input });
     const output = f === 'read' ? ((reply['value'] ?? null) as number | null) : input;

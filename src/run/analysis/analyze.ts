@@ -59,7 +59,8 @@ export async function analyze(
   given: CheckLimits,
   readLogs: ReadLogs = async () => {},
 ): Promise<RunReport> {
-  const [{ test }, checkStart] = [recording, performance.now()];
+  const { test } = recording;
+  const checkStart = performance.now();
   const facts = await establishFacts(recording, readLogs);
   const { operations, marks, faults, timeline } = facts;
   const limits = { ...given, milliseconds: Math.max(given.milliseconds, operations.length * timePerOperation) };
@@ -155,9 +156,11 @@ function measureImpact(
   findings: RunReport['findings'],
   { onlyClaims }: CheckLimits,
 ) {
-  const [{ nodes, operations, marks, timeline }, { system }] = [facts, test];
+  const { nodes, operations, marks, timeline } = facts;
+  const { system } = test;
   const faults = withReleases(facts.faults, timeline);
-  const [shards, end] = [new GroupHistory(marks), events.at(-1)?.time ?? 0];
+  const shards = new GroupHistory(marks);
+  const end = events.at(-1)?.time ?? 0;
   // The client of a workload with rounds waits for each fault to heal, so its pauses are no outages.
   const isMeasured = onlyClaims !== true && test.workload.hasRounds !== true;
   const services = !isMeasured ? [] : measureServices(operations, shards.divide(operations), marks, end);

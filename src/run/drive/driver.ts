@@ -117,7 +117,8 @@ class Driver {
 
   /** Extends the deadlines by the time for which the harness was paused. The main phase is not extended. */
   #extendDeadlines(): void {
-    const [run, pause] = [this.#run, this.#pauses.measure(this.#run.world.now())];
+    const run = this.#run;
+    const pause = this.#pauses.measure(this.#run.world.now());
     if (pause === 0 || run.phase === 'main') return;
     run.deadline = plus(run.deadline, pause);
     this.#phases.at(-1)?.extend(pause);

@@ -50,7 +50,8 @@ export class EventRecorder {
 
   /** Records the observations and findings since the last call. */
   report(): void {
-    const [observations, findings] = [this.#cluster.observations().slice(this.#polled), this.#cluster.findings()];
+    const observations = this.#cluster.observations().slice(this.#polled);
+    const findings = this.#cluster.findings();
     this.#polled += observations.length;
     this.record(observations);
     for (const finding of findings.slice(this.#findings)) this.#mark({ mark: 'finding', ...finding });

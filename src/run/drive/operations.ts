@@ -321,7 +321,8 @@ export class Operations {
     const open = this.#open.get(process);
     if (open === undefined) return;
     this.#open.delete(process);
-    const [now, { acknowledgment: outcome = given }] = [this.#options.world.now(), open];
+    const now = this.#options.world.now();
+    const { acknowledgment: outcome = given } = open;
     if (open.acknowledgment === undefined) this.#recordAll(process, open, outcome, node, now);
     if (outcome.type === 'info') {
       this.#clients.get(process)?.close();

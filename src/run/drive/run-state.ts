@@ -101,7 +101,9 @@ export class RunState {
 
   constructor(options: DriveOptions, safe: Guard, hooks: RunHooks) {
     const { test, cluster, journal, choices, recorder, director } = options;
-    const [guarded, world, { mark }] = [guardedFaults(cluster, safe), guardedWorld(cluster, safe), this];
+    const guarded = guardedFaults(cluster, safe);
+    const world = guardedWorld(cluster, safe);
+    const { mark } = this;
     const faults = options.omitsClockFaults ? withoutClockFaults(guarded, world) : guarded;
     this.test = test;
     this.cluster = cluster;
@@ -119,7 +121,8 @@ export class RunState {
     this.operations = this.#createOperations(choices, hooks);
     const schedule = createSchedule(test, cluster.nodes, this.watches.timing, (one) => recorder?.scenarios.push(one));
     const clients = this.operations;
-    const [stopsRemoved, finished] = [capabilitiesOf(test.system).stopsRemovedNodes, hooks.scheduleFinished];
+    const stopsRemoved = capabilitiesOf(test.system).stopsRemovedNodes;
+    const finished = hooks.scheduleFinished;
     this.injector = new FaultInjector({ schedule, world, faults, clients, stopsRemoved, finished, mark });
   }
 
@@ -215,7 +218,8 @@ export class RunState {
   }
 
   #createOperations(choices: Choices | undefined, { operationEnded }: RunHooks): Operations {
-    const [{ world }, { timing, violations, disks }] = [this, this.watches];
+    const { world } = this;
+    const { timing, violations, disks } = this.watches;
     const hooks: Parameters<typeof createOperations>[2] = {
       world,
       choices,

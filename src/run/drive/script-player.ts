@@ -98,7 +98,8 @@ export class ScriptPlayer implements Generator {
   #schedule(index: number): void {
     const entry = this.#entries[index];
     if (entry === undefined || this.#stopped) return;
-    const [adapter, sequencer] = [this.#adapter, this.#sequencer];
+    const adapter = this.#adapter;
+    const sequencer = this.#sequencer;
     const fire = (): void => {
       this.#perform(adapter === undefined || entry.type === 'end' ? entry : adapter.adapt(entry), index);
       this.#schedule(index + 1);

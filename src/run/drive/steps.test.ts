@@ -19,7 +19,9 @@ async function run({ kind = 'all', isRepeatable = true, behaviour = {}, assumes 
     plan: { ...base.plan, secondRecovery: kind as 'all' },
     workload: { ...base.workload, ...(isRepeatable && { hasRepeatableFinal: true as const }), ...workload },
   };
-  const [journal, cluster, recorder] = [new Journal(null), new FakeCluster(behaviour), new ScriptRecorder(test.plan)];
+  const journal = new Journal(null);
+  const cluster = new FakeCluster(behaviour);
+  const recorder = new ScriptRecorder(test.plan);
   await drive({ test, cluster, journal, recorder, signal: new AbortController().signal });
   const marks = marksOf(journal.events);
   const steps = marks.flatMap(({ mark }) =>

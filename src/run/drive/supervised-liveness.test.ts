@@ -103,7 +103,8 @@ test.each([
 ])(
   'with anyMajorityServes %s and a past %s, a store of five must serve with %d nodes down',
   (isDeclared, kind, down) => {
-    const [base, nodes] = [fakeTest({ nemesis: ['cut'] }), nodeNames(5)];
+    const base = fakeTest({ nemesis: ['cut'] });
+    const nodes = nodeNames(5);
     const system = { ...base.system, kind: 'store', anyMajorityServes: isDeclared } as System;
     const [claim] = withRequiredProgress(
       { ...base, system, plan: { ...base.plan, liveness: true } },

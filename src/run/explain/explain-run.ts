@@ -36,7 +36,8 @@ export async function explainRun(
   readLogs: ReadLogs,
 ): Promise<Explanation> {
   const findings = await quoteStuckNodes(test, judged, injected, readLogs);
-  const [shrunk, errors] = [findShrinkage(test.plan, facts.end?.trace?.hash), operationErrors(events, test.plan.nodes)];
+  const shrunk = findShrinkage(test.plan, facts.end?.trace?.hash);
+  const errors = operationErrors(events, test.plan.nodes);
   const failures = {
     ...facts,
     faults: withReleases(facts.faults, facts.timeline),

@@ -95,7 +95,8 @@ async function countLines(test: Test, period: StuckPeriod, read: ReadLogs): Prom
       (peer, index) => peer !== node && words.some((word) => word === peer || word === addresses[index]),
     );
     const isAboutDisabled = peers.length > 0 && peers.every((peer) => period.disabled.includes(peer));
-    const [template, last] = [templateOf(text), { at, text: text.slice(0, maxQuoteLength) }];
+    const template = templateOf(text);
+    const last = { at, text: text.slice(0, maxQuoteLength) };
     const tallies = templates.get(template) ?? [];
     templates.set(template, tallies);
     let tally = tallies.find((one) => one.node === node && one.isAboutDisabled === isAboutDisabled);
@@ -120,7 +121,8 @@ async function countLines(test: Test, period: StuckPeriod, read: ReadLogs): Prom
 function rankLines(templates: readonly (readonly Tally[])[], period: StuckPeriod): readonly Tally[] {
   const { from, to, stuck, healthy } = period;
   const ranked = templates.flatMap((tallies) => {
-    let [usual, elsewhere] = [0, 0];
+    let usual = 0;
+    let elsewhere = 0;
     for (const { node, before, during } of tallies) {
       if (stuck.includes(node) && healthy.length > 0) continue;
       // A single earlier line is not a repeat, and gives no rate.

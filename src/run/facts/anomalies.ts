@@ -10,7 +10,8 @@ import { findLaggingNodes, findLastReads, findStaleReads } from './stale-reads.t
 export const lostWrite = 'lost write';
 export const neverWritten = 'read of a value never written';
 export const staleRead = 'stale read';
-const [abortedRead, futureRead] = ['aborted read', 'read of a future write'];
+const abortedRead = 'aborted read';
+const futureRead = 'read of a future write';
 
 /** Whether the anomaly is an observed value that no earlier write can explain. */
 export const isUnfoundedRead = (anomaly = ''): boolean =>

@@ -91,7 +91,9 @@ function countLosses(
 ): (fault: LoggedFault, until: number) => number {
   const spans = new Spans(faults.map(({ begunAt, endedAt }) => ({ from: begunAt, to: endedAt ?? Infinity })));
   const unexplained = lost.filter(({ from, to }) => !spans.has(to, from));
-  const [starts, ends, others] = [sortEdges(lost, 'from'), sortEdges(lost, 'to'), sortEdges(unexplained, 'to')];
+  const starts = sortEdges(lost, 'from');
+  const ends = sortEdges(lost, 'to');
+  const others = sortEdges(unexplained, 'to');
   return ({ begunAt, endedAt }, until) =>
     countBefore(starts, endedAt ?? Infinity) -
     countBefore(ends, begunAt + 1) +

@@ -23,7 +23,8 @@ export function measureLatency(events: readonly HistoryEvent[], f: string, warmU
     .filter(({ type }) => type === 'ok')
     .map(({ invokedAt, completedAt }) => completedAt - invokedAt)
     .toSorted((one, other) => one - other);
-  const [median, p99] = [quantile(sorted, 0.5), quantile(sorted, 0.99)];
+  const median = quantile(sorted, 0.5);
+  const p99 = quantile(sorted, 0.99);
   if (median === null || p99 === null) return null;
   return { median: nanoseconds(median), p99: nanoseconds(p99), okFraction: sorted.length / calls.length };
 }

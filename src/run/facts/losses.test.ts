@@ -9,7 +9,8 @@ import { Aftermaths } from '../explain/incidents/extent.ts';
 import { assessLosses } from './losses.ts';
 import { findMissedWrites } from './missed-writes.ts';
 
-const [n1, n2] = [nodeId('n1'), nodeId('n2')];
+const n1 = nodeId('n1');
+const n2 = nodeId('n2');
 const kill = (id: number, at: number) => fault(id, { kind: 'kill', nodes: [n2] }, at, at + 1);
 
 function analyze(parts: readonly (readonly TimedEvent[])[], isFromDeposed = false) {

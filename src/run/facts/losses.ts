@@ -110,7 +110,8 @@ function findWipe(
   operations: readonly Operation[],
 ): Wipe | undefined {
   const harmed = new Set(lost.map(({ write }) => valueId(write.key)));
-  let [keys, emptyKeys] = [0, 0];
+  let keys = 0;
+  let emptyKeys = 0;
   for (const own of harmed.size < 2 ? [] : operationsByKey(operations)) {
     const old = new Set(own.filter((one) => hasWritten(one) && one.completedAt <= latest).map(valueWritten));
     old.delete(valueId(null));
@@ -120,7 +121,8 @@ function findWipe(
     if (later.some((one) => (one.completedAt >= loss.to || one === later.at(-1)) && showsOld(one))) return undefined;
     const isEmpty = (one: Operation): boolean =>
       effectsOf(one).readOnly && (one.output === null || (Array.isArray(one.output) && !showsOld(one)));
-    const [isHarmed, wasEmpty] = [harmed.has(valueId(own[0]?.key ?? null)), later.some(isEmpty)];
+    const isHarmed = harmed.has(valueId(own[0]?.key ?? null));
+    const wasEmpty = later.some(isEmpty);
     // Skip an empty key that has no write in `lost`. A delete or an earlier loss emptied it.
     if (isHarmed || !wasEmpty) keys++;
     if (isHarmed && wasEmpty) emptyKeys++;

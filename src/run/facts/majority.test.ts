@@ -6,7 +6,9 @@ import { GroupHistory } from './group-history.ts';
 import { withMajority } from './majority.ts';
 import { buildTimeline, withReleases } from './timeline.ts';
 
-const [n1, n2, n3] = [nodeId('n1'), nodeId('n2'), nodeId('n3')];
+const n1 = nodeId('n1');
+const n2 = nodeId('n2');
+const n3 = nodeId('n3');
 const nodes = [n1, n2, n3];
 
 /** Assesses an outage from 10 s to 20 s in a cluster that n1 leads. */

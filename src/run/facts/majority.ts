@@ -27,7 +27,8 @@ export interface MajorityInput extends RestartInput {
 export function withMajority(outage: Outage, servedAt: number, run: MajorityInput): Outage {
   // After a membership change, the plan's nodes no longer say what a majority is.
   if (run.faults.some(({ begin, begunAt }) => begin.fault.kind === 'membership' && begunAt < outage.to)) return outage;
-  const [majority, majorityLoss] = [findMajority(outage, run), findLoss(outage, servedAt, run)];
+  const majority = findMajority(outage, run);
+  const majorityLoss = findLoss(outage, servedAt, run);
   return {
     ...outage,
     ...(majority && { majority }),
@@ -43,7 +44,9 @@ const membersOf = (group: string | undefined, at: number, { nodes, shards }: Maj
  * a majority of all nodes, of each fixed role and of each affected group, because a store may need any of these.
  */
 function findMajority(outage: Outage, run: MajorityInput): Outage['majority'] {
-  const [{ from, group }, { nodes, roles, shards }, start] = [outage, run, startOf(outage)];
+  const { from, group } = outage;
+  const { nodes, roles, shards } = run;
+  const start = startOf(outage);
   const active = run.faults.flatMap(({ begin, begunAt, endedAt }) =>
     begunAt <= start && (endedAt ?? Infinity) > from ? begin.fault : [],
   );
@@ -104,7 +107,8 @@ function findLoss(outage: Outage, servedAt: number, run: MajorityInput): Outage[
     // Skip this fault if the store kept serving after it, and stopped only after a later fault.
     if (at < outage.from && id !== latest?.begin.id) continue;
     const active = activeAt(Math.max(at, outage.from));
-    const [own, others] = [effects.filter((one) => one.id === id), active.filter((one) => one.id !== id)];
+    const own = effects.filter((one) => one.id === id);
+    const others = active.filter((one) => one.id !== id);
     if (hasMajority(active) || !hasMajority(others)) continue;
     const helpers = hasMajority(own) ? others.filter(hitsMembers) : [];
     return { at, fault: id, otherFaults: [...new Set(helpers.map((one) => one.id))] };

@@ -23,7 +23,8 @@ export function findTiming(test: Test, marks: readonly MarkEvent[]): Timing {
  * returned unchanged, because an exact rerun needs the same plan.
  */
 export function asMeasured(test: Test, marks: readonly MarkEvent[]): Test {
-  const [found, timing] = [findMark(marks), findTiming(test, marks)];
+  const found = findMark(marks);
+  const timing = findTiming(test, marks);
   if (found === undefined || traitsOf(test.plan.environment).isDeterministic) return test;
   const plan = withTiming(test, timing);
   return isSlow(test, plan.timing ?? {}) ? { ...test, plan: { ...plan, timeLimit: found.timeLimit } } : test;

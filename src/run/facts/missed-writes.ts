@@ -37,7 +37,8 @@ export function findMissedWrites(
   faults: readonly LoggedFault[],
 ): MissedWrites {
   const historyOf = keyHistories(marks, keyedOperations(operations));
-  const [stale, lost]: [MissedWrite[], LostWrite[]] = [[], []];
+  const stale: MissedWrite[] = [];
+  const lost: LostWrite[] = [];
   const writes = groupBy(operations.filter(hasWritten), ({ node }) => node);
   for (const own of operationsByKey(operations)) {
     const missed = findStaleReads(own);
@@ -168,7 +169,8 @@ function findSuccessorReads(
   const times = new Map<string, number>();
   for (const { f, input } of operations.toReversed()) {
     if (f !== 'cas' || !Array.isArray(input)) continue;
-    const [from, to] = [valueId(input[0] ?? null), valueId(input[1] ?? null)];
+    const from = valueId(input[0] ?? null);
+    const to = valueId(input[1] ?? null);
     times.set(from, Math.max(times.get(from) ?? 0, times.get(to) ?? 0, lastReads.get(to)?.invokedAt ?? 0));
   }
   return times;
@@ -220,7 +222,8 @@ export function keyHistories(
   const peeks = sinceLastResume(marks).flatMap(({ mark }) =>
     mark.mark === 'peek' ? [[mark.node, mark.values] as const] : [],
   );
-  const [lastPeeks, diverged] = [[...new Map(peeks)], findDivergedFollowers(marks)];
+  const lastPeeks = [...new Map(peeks)];
+  const diverged = findDivergedFollowers(marks);
   return (key) => {
     const operations = operationsOn(key);
     const name = typeof key === 'string' ? key : valueId(key);

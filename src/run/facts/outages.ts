@@ -38,7 +38,8 @@ export interface GapOptions {
  * A gap with fewer than `minCalls` calls is trimmed to start after the clients' last pause. Only pauses longer than
  * `maxIdle` nanoseconds count.
  */
-const [minCalls, maxIdle] = [3, 5e8];
+const minCalls = 3;
+const maxIdle = 5e8;
 
 /** A store counts as failing once no call has succeeded for this many nanoseconds. */
 const minFailing = 1e9;
@@ -61,22 +62,22 @@ export function* listGaps(operations: readonly Operation[], options: GapOptions 
   const maxPause = isGroup ? Math.max(groupPause.min, groupPause.intervals * interval) : Infinity;
   // `started` counts the operations scanned so far. Their latest busy period lasts from `busySince` to `busyUntil`.
   // `mainUntil` is the latest completion of an operation invoked before the final reads.
-  let [since, lastInvoked, started, busySince, busyUntil, mainUntil] = [
-    -Infinity,
-    -Infinity,
-    0,
-    0,
-    -Infinity,
-    -Infinity,
-  ];
+  let since = -Infinity;
+  let lastInvoked = -Infinity;
+  let started = 0;
+  let busySince = 0;
+  let busyUntil = -Infinity;
+  let mainUntil = -Infinity;
   for (let index = 0; ; index++) {
     const until = successes[index]?.completedAt ?? Infinity;
-    let [first, start] = [started, busyUntil > since ? since : (operations[started]?.invokedAt ?? end)];
+    let first = started;
+    let start = busyUntil > since ? since : (operations[started]?.invokedAt ?? end);
     for (; started < operations.length && (operations[started] as Operation).invokedAt <= until; started++) {
       const { invokedAt, completedAt } = operations[started] as Operation;
       if (invokedAt - busyUntil > maxPause && invokedAt < finalAt && until < Infinity) {
         if (busyUntil > start) yield { from: start, to: busyUntil, since, until, lastInvoked };
-        [first, start] = [started, invokedAt];
+        first = started;
+        start = invokedAt;
       }
       if (invokedAt - busyUntil > maxIdle) busySince = invokedAt;
       busyUntil = Math.max(busyUntil, completedAt);
@@ -89,7 +90,8 @@ export function* listGaps(operations: readonly Operation[], options: GapOptions 
     // Stop at the first success of the final phase. Only failed reads are retried, so a later gap does not mean that
     // the whole cluster was down.
     if (until >= finalAt) return;
-    [since, lastInvoked] = [until, Math.max(lastInvoked, (successes[index] as Operation).invokedAt)];
+    since = until;
+    lastInvoked = Math.max(lastInvoked, (successes[index] as Operation).invokedAt);
   }
 }
 

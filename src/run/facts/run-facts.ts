@@ -38,7 +38,8 @@ export interface RunFacts extends HistoryFacts {
 
 /** @throws HistoryError if the history is malformed. */
 export function readHistoryFacts({ test, events }: Pick<Recording, 'test' | 'events'>): HistoryFacts {
-  const [operations, marks] = [operationsIn(events), marksOf(events)];
+  const operations = operationsIn(events);
+  const marks = marksOf(events);
   const faults = faultLog(marks);
   const clocks = readClocks(test, faults, events.at(-1)?.time ?? 0);
   return {

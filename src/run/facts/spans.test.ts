@@ -10,7 +10,8 @@ test('Spans.has agrees with a linear scan', () => {
   });
   const spans = new Spans(all);
   for (let count = 0; count < 2000; count++) {
-    const [before, after] = [random.below(1100), random.below(1100)];
+    const before = random.below(1100);
+    const after = random.below(1100);
     expect(spans.has(before, after)).toBe(all.some(({ from, to }) => from < before && to > after));
   }
   expect(new Spans([]).has(Infinity, 0)).toBe(false);

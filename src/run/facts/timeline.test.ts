@@ -7,7 +7,9 @@ import { watchRoles } from '../drive/watches/role-watch.ts';
 import { type TimedEvent, call, fault, mark, timedHistory } from '../testing/timed-history.ts';
 import { buildTimeline } from './timeline.ts';
 
-const [n1, n2, n3] = [nodeId('n1'), nodeId('n2'), nodeId('n3')];
+const n1 = nodeId('n1');
+const n2 = nodeId('n2');
+const n3 = nodeId('n3');
 const leader = (at: number, node: string) => mark(at, { mark: 'leader', node, term: null });
 
 /** Returns the roles as they are drawn, and the disruptions. `log` has the lines of n1. */

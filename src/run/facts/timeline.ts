@@ -56,7 +56,8 @@ export async function buildTimeline(input: TimelineInput): Promise<RunTimeline> 
   const [loggedBy, reportedBy] = [logged, reported].map((all) => groupBy(all, ({ node }) => node));
   const signs = groupBy([...polled.filter(({ role }) => role !== 'up'), ...resumes], ({ node }) => node);
   const perNode = nodes.map((node) => {
-    const [log, own] = [loggedBy?.get(node), faults.filter((fault) => hits(fault, node))];
+    const log = loggedBy?.get(node);
+    const own = faults.filter((fault) => hits(fault, node));
     const downtime = log && listDowntime(log);
     const answers = findAnswers(node, input.operations, signs.get(node) ?? []);
     const disruptions = own.flatMap((fault): Disruption[] => {
@@ -94,7 +95,8 @@ export function withReleases(faults: readonly LoggedFault[], { disruptions }: Ti
 
 /** Reads from the logs when each node changed its role, and when it resumed after a pause. */
 async function readStates(read: ReadLogs) {
-  const [logged, resumes]: [RoleChange[], Pick<RoleChange, 'at' | 'node'>[]] = [[], []];
+  const logged: RoleChange[] = [];
+  const resumes: Pick<RoleChange, 'at' | 'node'>[] = [];
   await read(({ at, node, role, text }) => {
     if (text === lifecycleTexts.resumed) resumes.push({ at, node });
     if (role !== undefined)

@@ -31,11 +31,9 @@ const dataLoss = /^(\S+) lost ([\d,]+ (?:unsynced|metadata) .*?) in (.*?)(?: and
 function readDataLoss(clause: string): readonly DataLoss[] {
   const [, node, amounts = '', files = '', others] = dataLoss.exec(clause) ?? [];
   if (node === undefined) return [];
-  const [bytes, metadataChanges, tornWrites] = [
-    readCount(/([\d,]+) unsynced/.exec(amounts)?.[1]),
-    readCount(/([\d,]+) metadata/.exec(amounts)?.[1]),
-    readCount(/([\d,]+) torn/.exec(amounts)?.[1]),
-  ];
+  const bytes = readCount(/([\d,]+) unsynced/.exec(amounts)?.[1]);
+  const metadataChanges = readCount(/([\d,]+) metadata/.exec(amounts)?.[1]);
+  const tornWrites = readCount(/([\d,]+) torn/.exec(amounts)?.[1]);
   const paths = files.split(', ');
   const fileCount = paths.length + readCount(others);
   return [{ kind: 'lost-data', node, bytes, metadataChanges, tornWrites, paths, fileCount }];

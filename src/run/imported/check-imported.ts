@@ -87,7 +87,8 @@ async function checkInOrder(
   { events: written, torn, unclearFields = [] }: WrittenFile,
   { milliseconds = defaultCheckLimits.milliseconds, ignoreFields = [] }: ImportOptions,
 ): Promise<RunReport> {
-  const [recorded, deadline] = [asRecorded(workload), performance.now() + milliseconds];
+  const recorded = asRecorded(workload);
+  const deadline = performance.now() + milliseconds;
   const check = ({ events, hasFinalFlags }: Converted): Promise<RunReport> => {
     const property = hasFinalFlags ? undefined : test.workload.property;
     return analyze(

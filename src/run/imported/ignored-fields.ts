@@ -51,7 +51,8 @@ async function passesWhenReread(
   { role, follow }: Rereading,
   { workload, check, deadline }: Recheck,
 ): Promise<boolean> {
-  const [read, indeterminate] = [follow(), new Set<WrittenEvent>()];
+  const read = follow();
+  const indeterminate = new Set<WrittenEvent>();
   const keys = written.map((event) => {
     const { process, type } = event;
     if (process === 'nemesis') return undefined;

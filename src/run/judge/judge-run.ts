@@ -63,7 +63,8 @@ export async function judgeRun(
   limits: CheckLimits,
   readLogs: ReadLogs,
 ): Promise<Judgment> {
-  const [{ test, events }, { plan }] = [recording, recording.test];
+  const { test, events } = recording;
+  const { plan } = recording.test;
   const { operations, marks, faults, end, isComplete, finalFrom } = facts;
   const { findings: recorded, ...setAside } = extractFindings(test, facts);
   const { stopsRemovedNodes, advice } = capabilitiesOf(test.system);

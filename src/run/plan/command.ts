@@ -34,7 +34,8 @@ import { usualWorkload } from './workload-support.ts';
 /** `program` is how the user invokes the harness, such as `./bin/harness`. */
 export function repeatCommand(test: Test, program: string, resultsFolder?: string): string {
   const store = resultsFolder === undefined ? [] : ['--store', quote(resultsFolder)];
-  const [{ timing }, seed] = [test.plan, scheduleIn(test.plan)?.seed ?? test.plan.seed];
+  const { timing } = test.plan;
+  const seed = scheduleIn(test.plan)?.seed ?? test.plan.seed;
   const times = timing === undefined ? [] : ['--timing', formatTiming(timing)];
   return [program, 'test', ...planFlags(test), ...times, '--seed', seed, ...store].join(' ');
 }

@@ -77,20 +77,25 @@ export function parseNetwork(values: Settings = {}): PlannedNetwork {
     const value = given.get(name);
     return value === undefined ? undefined : parse(name, value);
   };
-  const [delay, slowest] = [read('delay', parseRange), read('slow-max', parseTime)];
-  const [slowShare, loss, duplication] = [
-    read('slow', parseProbability),
-    read('loss', parseProbability),
-    read('duplicate', parseProbability),
-  ];
-  const [exponential, clientDelay] = [read('exponential', parseTime), read('client', parseTime)];
-  const [heldShare, longestHold] = [read('hold', parseProbability), read('hold-max', parseTime)];
-  const [staleShare, maxStale] = [read('stale', parseProbability), read('stale-max', parseTime)];
+  const delay = read('delay', parseRange);
+  const slowest = read('slow-max', parseTime);
+  const slowShare = read('slow', parseProbability);
+  const loss = read('loss', parseProbability);
+  const duplication = read('duplicate', parseProbability);
+  const exponential = read('exponential', parseTime);
+  const clientDelay = read('client', parseTime);
+  const heldShare = read('hold', parseProbability);
+  const longestHold = read('hold-max', parseTime);
+  const staleShare = read('stale', parseProbability);
+  const maxStale = read('stale-max', parseTime);
   const repairLoss = read('repair-loss', parseProbability) || undefined;
   const maxInitDelay = read('late-init', parseTime);
-  const [oldShare, oldest] = [read('late-duplicate', parseProbability), read('late-duplicate-max', parseTime)];
-  const [lateShare, latest] = [read('late-request', parseProbability), read('late-request-max', parseTime)];
-  const [echoShare, echoWithin] = [read('replay', parseProbability), read('replay-max-age', parseTime)];
+  const oldShare = read('late-duplicate', parseProbability);
+  const oldest = read('late-duplicate-max', parseTime);
+  const lateShare = read('late-request', parseProbability);
+  const latest = read('late-request-max', parseTime);
+  const echoShare = read('replay', parseProbability);
+  const echoWithin = read('replay-max-age', parseTime);
   for (const [part, max] of [
     ['hold', 'hold-max'],
     ['stale', 'stale-max'],
@@ -189,7 +194,8 @@ export function formatNetwork(network: PlannedNetwork): string {
 
 function parseRange(name: string, value: string): readonly [Duration, Duration] {
   const [, min = '', max = min] = /^([\d.]+)(?:-([\d.]+))?$/.exec(value) ?? [];
-  const [from, to] = [parseTime(name, min), parseTime(name, max)];
+  const from = parseTime(name, min);
+  const to = parseTime(name, max);
   if (from <= to) return [from, to];
   throw new UsageError(`--network ${name} must have the shorter time first; got "${value}". ${example}`);
 }

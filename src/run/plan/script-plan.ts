@@ -52,7 +52,8 @@ function checkCalls({ plan, system, workload }: Test, { actions }: Script): void
   const functions = [...new Set([...workload.functions(plan.workloadOptions), ...needed, ...supported])];
   for (const [index, action] of actions.entries()) {
     if (action.type !== 'call') continue;
-    const [name, f] = [`script.actions.${index}`, JSON.stringify(action.f.slice(0, 40))];
+    const name = `script.actions.${index}`;
+    const f = JSON.stringify(action.f.slice(0, 40));
     if (!functions.includes(action.f))
       throw new UsageError(`${name} calls ${f}, but the ${workload.name} workload has only ${functions.join(', ')}.`);
     if (workload.accepts?.(action) === false)

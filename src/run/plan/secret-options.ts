@@ -17,10 +17,12 @@ export const defaultMask = '(default)';
  * that is not set stays, because only a run needs the value; see `requireSecrets`.
  */
 export function readSecrets(system: System, given: OptionValues): Pick<RunPlan, 'systemOptions' | 'masks'> {
-  const [systemOptions, masks] = [{ ...given }, {} as Record<string, string>];
+  const systemOptions = { ...given };
+  const masks = {} as Record<string, string>;
   for (const { name, fallback, secret } of system.options) {
     if (secret !== true) continue;
-    const [variable, reference] = [process.env[secretVariable(name)] || undefined, secretReference(name)];
+    const variable = process.env[secretVariable(name)] || undefined;
+    const reference = secretReference(name);
     const stated = given[name] === defaultMask ? fallback : (given[name] ?? variable ?? fallback);
     const value = stated === reference ? (variable ?? reference) : String(stated);
     if (value !== reference) addSecrets([value]);

@@ -8,7 +8,8 @@ export const maxShards = 10_000;
 /** Parses `K/N`. Throws a UsageError that describes the accepted values. */
 export function parseShard(text: string): Shard {
   const [, first = '', second = ''] = /^(\d+)\/(\d+)$/.exec(text.trim()) ?? [];
-  const [index, count] = [Number(first), Number(second)];
+  const index = Number(first);
+  const count = Number(second);
   if (first !== '' && index === 0)
     throw new UsageError(
       `--shard counts from 1, so the first of ${count} is 1/${count}; got "${text}". ` +

@@ -24,7 +24,8 @@ export function defaultsForSystem(
   const defaults = defaultsOf(environment);
   const declared = failoverWithin === undefined ? 0 : inSeconds(failoverWithin);
   const deadlines = deadlinesOf(timing);
-  const [call, interval] = [inSeconds(deadlines.call), inSeconds(deadlines.interval)];
+  const call = inSeconds(deadlines.call);
+  const interval = inSeconds(deadlines.interval);
   const length = Math.max(defaults.timeLimit, 8 * declared, Math.min(maxDerivedLength, 4 * interval));
   const fitting = Math.floor(Math.min(maxDerivedLength, inSeconds(timeLimit)) / 3);
   return {

@@ -42,7 +42,8 @@ const filesIn = (folder: string): readonly string[] =>
   readdirSync(folder, { recursive: true, encoding: 'utf8' }).toSorted();
 
 test('runs that started in the same millisecond on two machines are both kept, and their records point to them', () => {
-  const [one, two] = [folderWithRun('one', 'first'), folderWithRun('two', 'second')];
+  const one = folderWithRun('one', 'first');
+  const two = folderWithRun('two', 'second');
   const before = filesIn(two);
   const all = resultsFolder('all');
   expect(copyResults(one, all)).toEqual(new Map());

@@ -37,7 +37,10 @@ const old = (more: Partial<OldRunCriteria> = {}): readonly string[] =>
   }).map(({ name }) => name);
 
 test('runs that started before the cutoff are old, except the newest of each plan', () => {
-  const [first, second, third, fourth] = [keep('a', 1), keep('a', 2), keep('a', 11), keep('b', 3)];
+  const first = keep('a', 1);
+  const second = keep('a', 2);
+  const third = keep('a', 11);
+  const fourth = keep('b', 3);
   expect(old()).toEqual([first, second]);
   expect(old({ includeNewest: true })).toEqual([first, second, fourth]);
   expect(old({ isRunning: ({ name }) => name === first })).toEqual([second]);
@@ -67,7 +70,8 @@ test('unrelated folders, symlinks and folders without a plan are not treated as 
 test('deleting a run repairs the latest links and does not follow symlinks', () => {
   const outside = join(resultsFolder, 'outside.txt');
   writeFileSync(outside, 'mine');
-  const [first, second] = [keep('a', 1), keep('b', 2)];
+  const first = keep('a', 1);
+  const second = keep('b', 2);
   const latest = keep('b', 3);
   symlinkSync(outside, join(resultsFolder, latest, 'link'));
   mkdirSync(join(resultsFolder, latest, 'nodes'));
@@ -103,8 +107,12 @@ test('a run and its shrunk run are kept or deleted together', () => {
       day(date),
       JSON.stringify({ schema: 1, plan: { system: 'a', shrunk: { from } } }),
     ).name;
-  const [first, second, newest] = [keep('a', 1), keep('a', 3), keep('a', 5)];
-  const [ofFirst, , ofNewest] = [shrink(first, 2), shrink(second, 11), shrink(newest, 6)];
+  const first = keep('a', 1);
+  const second = keep('a', 3);
+  const newest = keep('a', 5);
+  const ofFirst = shrink(first, 2);
+  shrink(second, 11);
+  const ofNewest = shrink(newest, 6);
   expect(old()).toEqual([first, ofFirst]);
   expect(old({ includeNewest: true })).toEqual([first, ofFirst, newest, ofNewest]);
 });

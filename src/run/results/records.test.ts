@@ -22,7 +22,8 @@ const record = (time: string): CommandRecord => ({
 
 test('records are read oldest first, and invalid files are skipped', () => {
   expect(readRecords(resultsFolder)).toEqual([]);
-  const [late, early] = [record('2026-11-21T02:00:00.000Z'), record('2026-11-20T02:00:00.000Z')];
+  const late = record('2026-11-21T02:00:00.000Z');
+  const early = record('2026-11-20T02:00:00.000Z');
   for (const one of [late, early]) writeRecord(resultsFolder, one);
   writeFileSync(join(resultsFolder, 'records', '0.json'), '{"schema":1,');
   writeFileSync(join(resultsFolder, 'records', '1.json'), '{"schema":2,"rows":[]}');

@@ -77,7 +77,8 @@ export function createRunFolder(
  * rename must not prevent the verdict.
  */
 export function renameRun(resultsFolder: string, run: RunFolder, name: string): RunFolder {
-  const [old, time] = [dirname(run.name), basename(run.name)];
+  const old = dirname(run.name);
+  const time = basename(run.name);
   const path = join(resultsFolder, name, time);
   try {
     makeFolder(join(resultsFolder, name));

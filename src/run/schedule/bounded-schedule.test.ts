@@ -41,7 +41,8 @@ function play(selections: readonly NemesisSelection[], assumes?: Assumptions): {
   const active = new Map<FaultId, Fault>();
   let now: Instant = instant(0);
   const alarm = { at: instant(0) };
-  let [worst, injected] = [0, 0];
+  let worst = 0;
+  let injected = 0;
   const effects: ScheduleEffects = {
     pauseClients: () => {},
     sendRequest: () => {},

@@ -72,7 +72,8 @@ test('some faults wait for a node input, start as soon as it occurs, and favor i
     const atFirst = faults.filter(({ targets }) => targets === nodes[0]).length;
     return { all: faults.length, fraction: atFirst / faults.length };
   };
-  const [never, soon] = [counts(null), counts(milliseconds(20))];
+  const never = counts(null);
+  const soon = counts(milliseconds(20));
   expect(soon.all).toBeGreaterThan(1.2 * never.all);
   expect(soon.fraction).toBeGreaterThan(never.fraction + 0.05);
 });

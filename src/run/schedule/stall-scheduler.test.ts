@@ -9,7 +9,8 @@ import type { Pacing, SchedulerContext } from './scheduler-context.ts';
 import { type StallPlan, StallScheduler } from './stall-scheduler.ts';
 import { nemesis } from './testing/schedule-run.ts';
 
-const [n1, n2] = [nodeId('n1'), nodeId('n2')];
+const n1 = nodeId('n1');
+const n2 = nodeId('n2');
 const thread = { call: 'log', text: 'elected', functions: [] } as const;
 const stall: ThreadStall = { kind: 'pause', nodes: [n1], thread };
 const id = 1;

@@ -128,7 +128,8 @@ export class StallScheduler extends FaultScheduler<Stage> {
     if (this.#sites !== undefined) return this.#sites.includes(identifyStallSite(thread));
     const { call, text } = thread;
     if (call === 'sync') return this.random.chance(syncProbability);
-    const [{ all, afterSync }, aim] = [this.#lines, this.#aim];
+    const { all, afterSync } = this.#lines;
+    const aim = this.#aim;
     const followsSync = now - (this.#syncedAt.get(node) ?? -Infinity) < times.afterSync * this.#pace;
     all.add(text);
     if (followsSync) afterSync.add(text);

@@ -147,7 +147,10 @@ export class ScriptRecorder implements Choices {
     const { delay, duplicates } = chosen;
     const stream = this.#stream(routeName(route));
     const at = this.#now();
-    if (stream.sentAt !== at) [stream.sentAt, stream.sent] = [at, 0];
+    if (stream.sentAt !== at) {
+      stream.sentAt = at;
+      stream.sent = 0;
+    }
     const index = stream.sent++;
     const isNormal = delay !== null && delay <= normal[1];
     if (isNormal) stream.entries.push(at, delay);

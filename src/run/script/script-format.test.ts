@@ -192,7 +192,8 @@ it('a membership fault that the system does not support is named', () => {
 });
 
 it('a script has no absolute paths, and still finds its program', () => {
-  const [interpreter, program] = [join(folder, 'interpreter'), join(folder, 'node.py')];
+  const interpreter = join(folder, 'interpreter');
+  const program = join(folder, 'node.py');
   for (const file of [interpreter, program]) writeFileSync(file, '');
   vi.stubEnv('PATH', folder);
   const source = { flag: 'bin', path: interpreter, args: ['-u', program], defaults: [] } as const;

@@ -13,7 +13,8 @@ import { type CallAction, type Script, type ScriptedDisturbance, maxTime } from 
 type Plan = Pick<RunPlan, 'nodes' | 'concurrency' | 'attemptTimeout' | 'operationTimeout'>;
 
 /** The limits of `--node-count` and `--concurrency`. */
-const [maxNodes, maxClients] = [99, 10_000];
+const maxNodes = 99;
+const maxClients = 10_000;
 const minStrobePeriod = milliseconds(1);
 /** Limits slow syncs, because a sync that is still in progress when its fault is healed delays the recovery. */
 const maxSync = seconds(1);
@@ -59,14 +60,17 @@ function findPlanProblem({ nodes, concurrency, attemptTimeout, operationTimeout 
   if (nodes.length > maxNodes || new Set(nodes).size < nodes.length || !nodes.every(isNodeName))
     return `plan.nodes must be at most ${maxNodes} distinct node names, such as n1 and n2`;
   if (concurrency > maxClients) return `plan.concurrency must be at most ${maxClients}`;
-  const [[min], [, max]] = [durationLimits['attempt-timeout'], durationLimits['operation-timeout']];
+  const [min] = durationLimits['attempt-timeout'];
+  const [, max] = durationLimits['operation-timeout'];
   if (seconds(min) <= attemptTimeout && attemptTimeout <= operationTimeout && operationTimeout <= seconds(max))
     return null;
   return `plan.attemptTimeout and plan.operationTimeout must be from ${min} s to ${max} s in nanoseconds, and in that order`;
 }
 
 function findActionProblem({ actions, end, ending }: Script, { nodes, concurrency }: Plan): string | null {
-  const [injected, active, added] = [new Set<number>(), new Set<number>(), new Set<string>()];
+  const injected = new Set<number>();
+  const active = new Set<number>();
+  const added = new Set<string>();
   return findIn('actions', actions, (action, index) => {
     if (action.at < (actions[index - 1]?.at ?? 0)) return 'is earlier than the action before it';
     if (action.at > end.at && (action.type !== 'call' || ending.kind !== 'liveness')) return 'comes after script.end';

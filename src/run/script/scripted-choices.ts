@@ -86,11 +86,14 @@ export class ScriptedChoices implements Choices {
     const waiting = this.#waiting.get(stream.name);
     if (waiting === undefined) return [];
     const index = stream.countMessage(now);
-    let [best, distance]: [MessageDisturbance | null, number] = [null, Math.min(this.#reach, stream.distance(now))];
+    let best: MessageDisturbance | null = null;
+    let distance: number = Math.min(this.#reach, stream.distance(now));
     for (const one of waiting) {
       if (one.at > now + maxEarly) break;
-      if (one.at === now ? (one.index ?? 0) === index : Math.abs(one.at - now) < distance)
-        [best, distance] = [one, Math.abs(one.at - now)];
+      if (one.at === now ? (one.index ?? 0) === index : Math.abs(one.at - now) < distance) {
+        best = one;
+        distance = Math.abs(one.at - now);
+      }
     }
     if (best === null) return [];
     const { at, index: bestIndex = 0 } = best;

@@ -38,7 +38,8 @@ export function fault(
   to: number,
   confirmed: number = from,
 ): readonly TimedEvent[] {
-  const [answer, nodes] = [{ id, kind: what.kind, held: true, text: '' }, 'nodes' in what ? what.nodes : []];
+  const answer = { id, kind: what.kind, held: true, text: '' };
+  const nodes = 'nodes' in what ? what.nodes : [];
   return [
     ...mark(from, {
       mark: 'begin',

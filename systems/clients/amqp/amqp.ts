@@ -120,7 +120,8 @@ const consumerPollMs = 50;
  */
 async function takeAll(session: AmqpSession, queue: string): Promise<readonly Json[]> {
   const { channel, end } = session;
-  const [messages, marker] = [[] as Message[], randomUUID()];
+  const messages = [] as Message[];
+  const marker = randomUUID();
   const arrived = new EventTarget();
   await channel.prefetch(maxPrefetch);
   const { consumerTag } = await channel.consume(queue, (message) => {

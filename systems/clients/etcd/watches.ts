@@ -55,7 +55,8 @@ async function watchKeys(connection: Etcd3, prefix: string, request: WatchReques
         if (request.progress) stream.write({ progress_request: {} });
       });
       // `0` is the character after `/`.
-      const [key, range_end] = [Buffer.from(`${prefix}/`), Buffer.from(`${prefix}0`)];
+      const key = Buffer.from(`${prefix}/`);
+      const range_end = Buffer.from(`${prefix}0`);
       stream.write({ create_request: { key, range_end, start_revision: request.from } });
     });
   } finally {

@@ -90,7 +90,8 @@ async function client(address: StoreAddress): Promise<NatsClient> {
   };
   const values = await buckets.open(bucket, { ...settings });
   const read = async (key: string): Promise<Json> => (await values.get(key))?.json() ?? null;
-  const [manager, stream] = [await streams.jetstreamManager(false), `KV_${bucket}`];
+  const manager = await streams.jetstreamManager(false);
+  const stream = `KV_${bucket}`;
   const config = { name: stream, subjects: [`$KV.${bucket}.>`], max_msgs_per_subject: 1 };
   return {
     connection,

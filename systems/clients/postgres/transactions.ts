@@ -29,7 +29,8 @@ const deadlockTimeout = {
 
 export function createTransactions(session: Session): Pick<Statements, 'begin'> & Required<Pick<StoreClient, 'txn'>> {
   const { connection, address, query } = session;
-  const [table, level] = [tableOf(address), isolationLevel(address)];
+  const table = tableOf(address);
+  const level = isolationLevel(address);
   let setsDeadlockTimeout: boolean | undefined;
   async function begin(): Promise<unknown> {
     setsDeadlockTimeout ??= (await optional(isDeclined, query(deadlockTimeout.test)))?.rowCount === 1;

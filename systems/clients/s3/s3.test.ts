@@ -12,7 +12,8 @@ async function connect(run: string, listener: RequestListener) {
   const server = createServer(listener).listen(0, '127.0.0.1');
   await once(server, 'listening');
   onTestFinished(() => server.close().closeAllConnections());
-  const [host, { port }] = ['127.0.0.1', server.address() as AddressInfo];
+  const host = '127.0.0.1';
+  const { port } = server.address() as AddressInfo;
   const environment = { MINIO_ROOT_USER: 'root', MINIO_ROOT_PASSWORD: 'from-the-service' };
   const address = { host, port, url: `http://${host}:${port}`, node: 'n1', run, options: {}, environment };
   return { address, own: await s3.client(address) };

@@ -196,7 +196,8 @@ async function honorsIfMatch({ api, bucket: Bucket }: S3Client): Promise<boolean
   return isHonored;
 }
 
-const [setupAttempts, setupPauseMs] = [25, 1_000];
+const setupAttempts = 25;
+const setupPauseMs = 1_000;
 
 /** Retries, because a gateway may list buckets before its storage nodes accept writes. */
 async function setup(own: S3Client, attempt: number = 1): Promise<void> {

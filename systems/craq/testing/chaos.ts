@@ -80,7 +80,8 @@ function checkPrefix(node: CraqNode, other: CraqNode): void {
   if (node.successor !== other.self || node.epoch !== other.epoch || !node.isReconciled || !other.isReconciled) return;
   const { last, committed } = other.store;
   for (let seq = committed + 1; seq <= Math.min(last, node.store.last); seq++) {
-    const [own, its] = [node.store.entryAt(seq), other.store.entryAt(seq)];
+    const own = node.store.entryAt(seq);
+    const its = other.store.entryAt(seq);
     invariant(
       own === null || own.epoch === its?.epoch,
       () => `Update propagation: ${node.self} holds ${JSON.stringify(own)}, and its successor ${JSON.stringify(its)}`,

@@ -118,7 +118,8 @@ class Invariants {
   #checkMonotonicity(node: RaftNode): void {
     const { log, self, lastApplied: applied } = node;
     for (let index = log.base + 1; index <= log.lastIndex; index++) {
-      const [before, term] = [log.termAt(index - 1) as number, log.at(index).term];
+      const before = log.termAt(index - 1) as number;
+      const term = log.at(index).term;
       invariant(
         before <= term,
         () => `${self} holds an entry of term ${term} at ${index}, after one of term ${before}`,

@@ -115,7 +115,8 @@ for (const [env, count] of Object.entries(counts).filter(([, size]) => size > 0)
         const { store = '' } = flags;
         for (const file of ['junit.xml', 'record.json']) rmSync(project.path(file), { force: true });
         const result = await project.inProcess('test', ...toWords(flags));
-        const [text, run] = [`${result.out}\n${result.err}`, findRun(store)];
+        const text = `${result.out}\n${result.err}`;
+        const run = findRun(store);
         expect(listProblems(flags, result.code, text, run !== undefined), `Output:\n${text}`).toEqual([]);
         if (result.code === refused) return;
         accepted.push(flags);

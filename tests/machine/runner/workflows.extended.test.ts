@@ -71,7 +71,8 @@ describe('on a stand-in for a runner', { ...needs(whyNoRunner), timeout: 2 * max
 
   test("the scripts of examples/ci/gitlab.yml pass in a user's project", async () => {
     const { '.harness': shared, 'harness-replay': replay, 'harness-nightly': nightly } = readGitlabTemplate();
-    const [repository, folder] = [await getProject(), '/builds/owner/repository'];
+    const repository = await getProject();
+    const folder = '/builds/owner/repository';
     await Runner.use('gitlab', async (runner) => {
       await execa('git', ['clone', '--quiet', '--no-local', repository, runner.path(folder)]);
       await runner.run('dind');

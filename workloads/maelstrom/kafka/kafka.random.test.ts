@@ -159,10 +159,12 @@ test('each client commits what it has polled before its next call, and polls fro
   for (const seed of seeds) {
     const pending = new Map<number, Offsets>();
     const positions = new Map<number, Offsets>();
-    const [actual, expected]: [Json[], Json[]] = [[], []];
+    const actual: Json[] = [];
+    const expected: Json[] = [];
     for (const { process, call, outcome, phase } of run(seed, new Broker(seed))) {
       if (outcome === null || phase === 'final') continue;
-      const [commit, from] = [pending.get(process), positions.get(process) ?? {}];
+      const commit = pending.get(process);
+      const from = positions.get(process) ?? {};
       pending.delete(process);
       if (commit !== undefined || call.f === 'poll' || call.f === 'commit_offsets') {
         actual.push([call.f, call.value]);

@@ -19,7 +19,8 @@ export interface CommandResult {
 }
 
 export async function run(args: readonly string[], input: string = ''): Promise<CommandResult> {
-  const [out, err]: [string[], string[]] = [[], []];
+  const out: string[] = [];
+  const err: string[] = [];
   const screen = {
     print: (text: string): void => void out.push(text),
     note: (text: string): void => void err.push(text),

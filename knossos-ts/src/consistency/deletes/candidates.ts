@@ -46,7 +46,8 @@ export class Candidates {
     const following = new Map<number, number[]>();
     for (const { id, process } of possible.toReversed()) {
       const later = following.get(process) ?? [];
-      const [read, outdated] = [this.#reads.get(id), outdatedAt.get(id)];
+      const read = this.#reads.get(id);
+      const outdated = outdatedAt.get(id);
       if (outdated !== undefined) following.set(process, [outdated, ...later.slice(0, lookahead - 1)]);
       if (read === undefined) continue;
       read.to = Math.min(read.to, ...later);

@@ -28,7 +28,8 @@ function anyOperation(random: Random, id: number): Operation {
     insert: [value(), pick(random, [{ inserted: true }, { inserted: false }])],
   }[f] ?? [value(), null];
   const output = type === 'ok' ? (result as Value) : null;
-  const [called, returned] = [id * 2, type === 'info' ? Infinity : id * 2 + 1];
+  const called = id * 2;
+  const returned = type === 'info' ? Infinity : id * 2 + 1;
   const key = pick(random, ['x', 'y', 1, [1]]);
   return {
     id,

@@ -16,7 +16,9 @@ function drawHistory(name: DataTypeName, random: Random): { initial: Value; hist
   const clients = [0, 1, 2].map((process) => ({ process, offset: below(random, 8) }));
   const calls: Operation[] = [];
   for (let step = 0; step < 9; step++) {
-    const [{ f, input, outputs }, client, key] = [nextOperation(), pick(random, clients), below(random, states.length)];
+    const { f, input, outputs } = nextOperation();
+    const client = pick(random, clients);
+    const key = below(random, states.length);
     if (f === 'txn') continue;
     const type = pick(random, ['ok', 'ok', 'ok', 'ok', 'ok', 'ok', 'info', 'info', 'fail'] as const);
     const called = step + client.offset;

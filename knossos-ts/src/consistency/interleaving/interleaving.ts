@@ -132,7 +132,8 @@ function replays(dataType: DataType<unknown>, order: Operations, operations: Ope
  * guarantee that.
  */
 function relax(dataType: DataType<unknown>, all: Operations, core: Operations): Operations {
-  const [kept, keys] = [new Set(core), new Set(core.map(({ key }) => valueKey(key)))];
+  const kept = new Set(core);
+  const keys = new Set(core.map(({ key }) => valueKey(key)));
   const firstUnused = core.reduce((min, { process }) => Math.min(min, process), 0) - 1;
   const others = all.filter(
     (one) => !kept.has(one) && keys.has(valueKey(one.key)) && dataType.readOnly?.(one) !== true,

@@ -93,7 +93,8 @@ describe('the staleness of a read', () => {
         .does(process, 'read', null, 1)
         .does(process, 'read', null, 2)
         .does(process, 'read', null, 1);
-    const [x, y] = [stale('x', 1).events, stale('y', 2).events];
+    const x = stale('x', 1).events;
+    const y = stale('y', 2).events;
     const events = x.flatMap((event, index) => [event, y[index] as HistoryEvent]);
     const operations = pairOperations(events.map((event, index) => ({ ...event, index })));
 
@@ -210,7 +211,8 @@ function overlapping(random: () => number): Operation[] {
       const isWrite = id === 0 || random() < 0.5;
       const f = isWrite ? 'write' : 'read';
       const output: Value = isWrite ? null : below(random, 3) * 2;
-      const [invokedAt, completedAt] = [called * 10, returned * 10];
+      const invokedAt = called * 10;
+      const completedAt = returned * 10;
       const common = { id, process: id, f, key: 'k', called, returned, invokedAt, completedAt };
       return { ...common, input: isWrite ? id + 1 : null, type: 'ok' as const, output };
     })

@@ -32,7 +32,8 @@ export function twoViews(random: Random): Operation[] {
   }
   return [...writes, ...reader].map(({ process, f, key, value }, number) => {
     const [input, output]: [Value, Value] = f === 'write' ? [value, null] : [null, value];
-    const [called, returned] = [2 * number, 2 * number + 1];
+    const called = 2 * number;
+    const returned = 2 * number + 1;
     const times = { called, returned, invokedAt: called, completedAt: returned };
     return { id: called, process, f, key, input, type: 'ok', output, ...times };
   });

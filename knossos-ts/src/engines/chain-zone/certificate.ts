@@ -323,7 +323,7 @@ function closestPair(zone: ChainZone, head: number, call: number, ret: number): 
     const distance = Math.abs(early.level - late.level);
     if (best === undefined || distance < Math.abs(best[0].level - best[1].level)) best = [early, late];
   };
-  for (let [value, level] = [head, 0]; ; level++) {
+  for (let value = head, level = 0; ; level++) {
     const writer = value === log.initial ? absent : (producer[value] as number);
     const [called, returned] = writer === absent ? [before, before] : [log.called[writer], log.returned[writer]];
     if ((readsReturned[value] as number) < call) early = { value, level, isRead: true };

@@ -304,7 +304,8 @@ export class Zones {
     yield;
     const { forward, first, last, heads } = this;
     for (let index = 1; index < forward.length; index++) {
-      const [one, other] = [forward[index - 1] as number, forward[index] as number];
+      const one = forward[index - 1] as number;
+      const other = forward[index] as number;
       if ((first[other] as number) >= (last[one] as number)) continue;
       return { kind: 'two-forward', one: heads[one] as number, other: heads[other] as number };
     }
@@ -319,7 +320,8 @@ export class Zones {
   /** Returns the index in `forward` of the last forward zone that starts before `position`, or -1 if there is none. */
   forwardBefore(position: number): number {
     const { forward, first } = this;
-    let [low, high] = [0, forward.length];
+    let low = 0;
+    let high = forward.length;
     while (low < high) {
       const middle = (low + high) >>> 1;
       if ((first[forward[middle] as number] as number) < position) low = middle + 1;
@@ -425,7 +427,8 @@ function markIgnored(log: RegisterLog, values: Uint8Array): Uint8Array {
   }
   const operations = new Uint8Array(size);
   for (let operation = 0; operation < size; operation++) {
-    const [seen, left] = [observed[operation] as number, produced[operation] as number];
+    const seen = observed[operation] as number;
+    const left = produced[operation] as number;
     if ((seen >= 0 && values[seen] === 1) || (left >= 0 && values[left] === 1)) operations[operation] = 1;
   }
   return operations;

@@ -59,7 +59,8 @@ export class FirstViolation implements Violation {
 
   #violated(): Violated {
     const { offender } = this.#proof;
-    const [to, next] = [this.#prefixes.endOfProof(offender), this.#prefixes.endOf(offender)];
+    const to = this.#prefixes.endOfProof(offender);
+    const next = this.#prefixes.endOf(offender);
     return to === next ? { to } : { to, next };
   }
 

@@ -45,7 +45,8 @@ export function verifyProof({ kind, operations, pivots, initial }: Proof): boole
 
 function isLostUpdate(blocks: Blocks, one: Operation | undefined, other: Operation | undefined): boolean {
   if (one === undefined || other === undefined || one === other) return false;
-  const [seen, same] = [observedValue(one), observedValue(other)];
+  const seen = observedValue(one);
+  const same = observedValue(other);
   if (seen === undefined || same === undefined || valueKey(seen) !== valueKey(same)) return false;
   if (producedValue(one) === undefined || producedValue(other) === undefined) return false;
   return blocks.isEffective(one) && blocks.isEffective(other);

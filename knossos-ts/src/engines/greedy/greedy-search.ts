@@ -73,7 +73,8 @@ export class GreedySearch {
     this.#depth = 0;
     this.#event = 0;
     let left = Math.max(workBudget.atLeast, this.#log.size * workBudget.perOperation);
-    let [furthest, leftAtFurthest] = [0, left];
+    let furthest = 0;
+    let leftAtFurthest = left;
     while (left > 0 && leftAtFurthest - left < maxWorkWithoutProgress) {
       const limit = Math.min(perPiece, left);
       linearization.inspected = 0;
@@ -85,7 +86,10 @@ export class GreedySearch {
         if (!this.#backtrack()) return false;
       }
       left -= events + linearization.inspected;
-      if (this.#event > furthest) [furthest, leftAtFurthest] = [this.#event, left];
+      if (this.#event > furthest) {
+        furthest = this.#event;
+        leftAtFurthest = left;
+      }
       yield;
     }
     return false;
@@ -219,7 +223,9 @@ export class EventList {
     }
     const { events } = this;
     const open = this.#open;
-    let [length, head, tail] = [0, 0, 0];
+    let length = 0;
+    let head = 0;
+    let tail = 0;
     let moves = 0;
     for (let operation = 0; operation < size; operation++) {
       const call = called[operation] as number;

@@ -94,7 +94,8 @@ export class InfoClasses {
    * cas is preferred, because a write is also useful in other states.
    */
   findUnobserved(state: number): number {
-    const [cas, write] = [this.#unobserved[state + 1] as number, this.#unobserved[0] as number];
+    const cas = this.#unobserved[state + 1] as number;
+    const write = this.#unobserved[0] as number;
     return cas !== absent && this.hasUnused(cas) ? cas : write !== absent && this.hasUnused(write) ? write : absent;
   }
 

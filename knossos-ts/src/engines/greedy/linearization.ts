@@ -231,7 +231,8 @@ export class PendingList {
   }
 
   remove(operation: number): void {
-    const [previous, next] = [this.#previous[operation] as number, this.next[operation] as number];
+    const previous = this.#previous[operation] as number;
+    const next = this.next[operation] as number;
     this.next[previous] = next;
     this.#previous[next] = previous;
   }

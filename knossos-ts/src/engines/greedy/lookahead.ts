@@ -70,11 +70,17 @@ export class Lookahead {
 
   #copy(log: RegisterLog): void {
     const { size, values } = log;
-    if (this.returned.length < size)
-      [this.returned, this.observed, this.holdsUntil] = [cellsOf(size), cellsOf(size), cellsOf(size)];
+    if (this.returned.length < size) {
+      this.returned = cellsOf(size);
+      this.observed = cellsOf(size);
+      this.holdsUntil = cellsOf(size);
+    }
     if (this.writer.length < values) {
-      [this.writer, this.successor, this.head] = [cellsOf(values), cellsOf(values), cellsOf(values)];
-      [this.lastRead, this.lastAbsence] = [cellsOf(values), cellsOf(values)];
+      this.writer = cellsOf(values);
+      this.successor = cellsOf(values);
+      this.head = cellsOf(values);
+      this.lastRead = cellsOf(values);
+      this.lastAbsence = cellsOf(values);
     }
     ({ size: this.size, values: this.values, called: this.called, produced: this.produced } = log);
     this.returned.set(log.returned.subarray(0, size));

@@ -39,7 +39,8 @@ export function* refute(
   if (violation !== undefined) return violation;
   // With lookahead, the search may have got stuck because of a later operation. Find the first prefix that it fails on.
   const prefixes = new LogPrefixes(log, slice);
-  let [low, high] = [0, ends.length - 1];
+  let low = 0;
+  let high = ends.length - 1;
   for (let step = 0; low < high; step = 2 * step + 1) {
     const end = Math.min(low + step, (low + high) >>> 1);
     prefixes.cut(prefixes.endOf(whole.indexOf(ends[end] as Operation)));

@@ -73,7 +73,8 @@ function resolveViolation(
     return { ...plain, other: operation(last === violation.read ? violation.longest : violation.read) };
   }
   if (violation.kind !== 'order') return plain;
-  const [late, early] = [operation(violation.late), operation(violation.early)];
+  const late = operation(violation.late);
+  const early = operation(violation.early);
   const offender = late.type === 'ok' ? late : early;
   const longest = late.f === 'append' && early.f === 'append' ? operation(violation.longest) : undefined;
   return { ...plain, offender, other: offender === late ? early : late, longest };

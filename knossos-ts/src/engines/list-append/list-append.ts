@@ -184,7 +184,8 @@ function readersByLength(
   for (const operation of members) {
     if (columns.kind.cells[operation] !== ListKind.read) continue;
     const length = columns.lists[operation]?.length ?? 0;
-    const [one, other] = [first[length] as number, last[length] as number];
+    const one = first[length] as number;
+    const other = last[length] as number;
     if (one < 0 || (returned[operation] as number) < (returned[one] as number)) first[length] = operation;
     if (other < 0 || (called[operation] as number) > (called[other] as number)) last[length] = operation;
   }

@@ -95,7 +95,8 @@ export class LogPrefixes {
   /** Counts the operations that were called at or before `position`. */
   #calledUntil(position: number): number {
     const { called } = this.#log;
-    let [low, high] = [0, this.#size];
+    let low = 0;
+    let high = this.#size;
     while (low < high) {
       const middle = (low + high) >>> 1;
       if ((called[middle] as number) <= position) low = middle + 1;

@@ -84,7 +84,8 @@ export class RegisterLog {
         this.produced[at] = absent;
         continue;
       }
-      const [seen, left] = [observed[index] as number, produced[index] as number];
+      const seen = observed[index] as number;
+      const left = produced[index] as number;
       this.returned[at] = kind === Kind.info ? never : (returned[index] as number);
       this.observed[at] = seen === noValue ? absent : this.numberOf(seen);
       this.produced[at] = kind === Kind.observer || left === noValue ? absent : this.numberOf(left);

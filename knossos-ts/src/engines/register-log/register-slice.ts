@@ -31,7 +31,8 @@ export function attemptOf(operation: Operation): {
   readonly expected: Value | undefined;
   readonly attempted: Value | undefined;
 } {
-  const [expected, attempted] = [expectedValue(operation), attemptedValue(operation)];
+  const expected = expectedValue(operation);
+  const attempted = attemptedValue(operation);
   const isIdle = attempted === undefined || (expected !== undefined && sameValue(expected, attempted));
   return isIdle ? { expected: undefined, attempted: undefined } : { expected, attempted };
 }

@@ -23,7 +23,8 @@ export function verifyShortage(
   const unlisted = mutators.filter((one) => !listed.has(one.id) && isValue(dataType.leaves?.(one)));
   let previousEnd = -Infinity;
   for (const change of changes) {
-    const [before, after] = [acknowledged.get(change.before), acknowledged.get(change.after)];
+    const before = acknowledged.get(change.before);
+    const after = acknowledged.get(change.after);
     if (before === undefined || after === undefined) return false;
     if (before.called <= previousEnd || after.called <= before.returned) return false;
     if (states.some((state) => isValue(dataType.step(state, before)))) return false;

@@ -18,7 +18,9 @@ const timeout = 1_800_000;
 /** Draws a history with repeated values, indeterminate operations and ties. Half of them are split brains. */
 function draw(random: Random): Drawn {
   if (random() < 0.5) return randomHistory(pick(random, ['cas-register', 'put-if-absent'] as const), random);
-  const [before, after, clients] = [3 + below(random, 4), 8 + below(random, 12), 2 + below(random, 2)];
+  const before = 3 + below(random, 4);
+  const after = 8 + below(random, 12);
+  const clients = 2 + below(random, 2);
   const load = { before, after, clients, values: 2 + below(random, 2), info: 0.7, updates: 0.15 };
   let time = 0;
   const events = splitBrain(random, load).map((event) => ({ ...event, time: (time += Number(random() < 0.9)) }));

@@ -38,10 +38,8 @@ test('a count lists the intervals and the possible writes', () => {
   `);
 });
 
-const [first, second] = [
-  { before: 2, after: 4 },
-  { before: 44, after: 46 },
-];
+const first = { before: 2, after: 4 };
+const second = { before: 44, after: 46 };
 
 test.for([
   ['a correct count', true, {}],

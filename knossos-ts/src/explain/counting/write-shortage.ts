@@ -78,7 +78,8 @@ function* findChanges(history: readonly Operation[]): Generator<void, ReadonlyMa
       if (left === undefined) continue;
       if (returned.called > (latest?.called ?? -Infinity)) {
         if (left !== latestValue) other = latest;
-        [latest, latestValue] = [returned, left];
+        latest = returned;
+        latestValue = left;
       } else if (left !== latestValue && returned.called > (other?.called ?? -Infinity)) other = returned;
     }
     const value = after.type === 'ok' ? keyOf(observedValue(after)) : undefined;
@@ -116,10 +117,13 @@ function* selectChanges(
   // The first `ended` chains end before the current change starts. `best` is the one with the largest deficit among
   // them.
   let best: Chain | undefined;
-  let [ended, called, indeterminate] = [0, 0, 0];
+  let ended = 0;
+  let called = 0;
+  let indeterminate = 0;
   for (const change of changes) {
     if (chains.length % perPiece === 0) yield;
-    const [start, end] = [change.before.called, change.after.returned];
+    const start = change.before.called;
+    const end = change.after.returned;
     while ((writers[called]?.called ?? Infinity) <= end) {
       const writer = writers[called++] as Operation;
       if (writer.type === 'info') indeterminate++;

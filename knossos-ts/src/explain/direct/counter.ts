@@ -72,7 +72,8 @@ interface PrefixSums {
 function prefixSums(changes: readonly Change[], isInclusive: boolean): PrefixSums {
   const sorted = changes.toSorted((one, other) => one.at - other.at);
   const sums: { readonly at: number; readonly up: Count; readonly down: Count }[] = [];
-  let [up, down]: [Count, Count] = [0, 0];
+  let up: Count = 0;
+  let down: Count = 0;
   for (const { at, amount } of sorted) {
     if (amount > 0) up = sum(up, amount);
     else down = sum(down, amount);

@@ -106,7 +106,8 @@ function findSurplus(
   const idle = others
     .filter((one) => !mayHaveHappened(one) || isRefusedAcquire(one))
     .toSorted((one, other) => one.returned - other.returned);
-  let [invoked, dropped] = [0, 0];
+  let invoked = 0;
+  let dropped = 0;
   for (const [index, subject] of done.entries()) {
     while ((others[invoked]?.called ?? Infinity) <= subject.returned) invoked++;
     while ((idle[dropped]?.returned ?? Infinity) < subject.returned) dropped++;

@@ -128,7 +128,10 @@ function isNeverEmpty(subject: Operation, entries: readonly ValueHistory[], take
   const moments = [subject.called, ...stays.map(({ to }) => to), ...calls]
     .filter((moment) => moment >= subject.called && moment <= subject.returned)
     .toSorted(ascending);
-  let [ins, outs, next, until] = [0, 0, 0, -Infinity];
+  let ins = 0;
+  let outs = 0;
+  let next = 0;
+  let until = -Infinity;
   return moments.every((moment) => {
     for (; (untaken[ins] ?? Infinity) < moment; ins++);
     for (; (calls[outs] ?? Infinity) <= moment; outs++);

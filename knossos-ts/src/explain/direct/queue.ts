@@ -154,8 +154,10 @@ function findReordering({ all, untaken }: Passages, suspected: Suspected): Direc
 }
 
 function describeReordering(slow: Passage, fast: Passage, untaken: readonly Passage[]): DirectViolation {
-  const [in2, subject] = [fast.enqueue, fast.dequeue as Operation];
-  const [one, other] = [showValue(slow.value), showValue(fast.value)];
+  const in2 = fast.enqueue;
+  const subject = fast.dequeue as Operation;
+  const one = showValue(slow.value);
+  const other = showValue(fast.value);
   const opening = `Process ${subject.process} ${phrase(subject, 'past', { words: queueWords })} out of order: `;
   if (slow.rank > 0) {
     const takers = takersBefore(slow.rank, untaken);

@@ -11,9 +11,21 @@ import type { LineScanner } from '../text/scanned-lines.ts';
 import { mayBeIncomplete } from './unprinted.ts';
 import { unlessMalformed } from '../../history/history-error.ts';
 
-const [lineEnd, carriageReturn, space, quote, hash, comma, semicolon] = [10, 13, 32, 34, 35, 44, 59] as const;
-const [openList, backslash, closeList, caret, openRecord, closeRecord] = [91, 92, 93, 94, 123, 125] as const;
-const [openSequence, closeSequence] = [40, 41] as const;
+const lineEnd = 10;
+const carriageReturn = 13;
+const space = 32;
+const quote = 34;
+const hash = 35;
+const comma = 44;
+const semicolon = 59;
+const openList = 91;
+const backslash = 92;
+const closeList = 93;
+const caret = 94;
+const openRecord = 123;
+const closeRecord = 125;
+const openSequence = 40;
+const closeSequence = 41;
 
 const types = [
   { written: word(':invoke'), name: 'invoke' },
@@ -26,7 +38,8 @@ const types = [
 const operation = [word('#jepsen.hist'), word('ory.Op')] as const;
 const nemesis = word(':nemesis');
 /** The bytes of `nil` as a little-endian integer, and a mask for three bytes. */
-const [nil, threeByteMask] = [0x6c696e, 0xffffff] as const;
+const nil = 0x6c696e;
+const threeByteMask = 0xffffff;
 
 /** Values nested deeper than this fall back to the general reader. */
 const maxDepth = 16;

@@ -281,7 +281,8 @@ class Reader {
 
   /** Reads an object as Clojure printed it up to 1.6: `#<Object java.lang.Object@1a2b>`. It may contain any text. */
   #unreadable(): string {
-    const [startLine, from] = [this.#line, this.#at + 1];
+    const startLine = this.#line;
+    const from = this.#at + 1;
     let depth = 0;
     do {
       const code = this.#text.charCodeAt(this.#at);
@@ -366,8 +367,13 @@ function parseRatio(token: string): Edn | undefined {
 }
 
 function gcd(one: bigint, other: bigint): bigint {
-  let [a, b] = [one, other];
-  while (b !== 0n) [a, b] = [b, a % b];
+  let a = one;
+  let b = other;
+  while (b !== 0n) {
+    const remainder = a % b;
+    a = b;
+    b = remainder;
+  }
   return a;
 }
 

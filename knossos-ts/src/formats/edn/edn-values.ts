@@ -47,7 +47,8 @@ function untagged({ tag: name, form }: Tagged): Value {
 
 /** Compares numbers by size and everything else by text; numbers come first. */
 function compareCanonically(one: Value, other: Value): number {
-  const [a, b] = [valueKey(one), valueKey(other)];
+  const a = valueKey(one);
+  const b = valueKey(other);
   if (typeof a === 'number' && typeof b === 'number') return a - b;
   if (typeof a !== typeof b) return typeof a === 'number' ? -1 : 1;
   return a < b ? -1 : Number(a > b);

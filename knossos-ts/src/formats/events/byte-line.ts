@@ -2,7 +2,11 @@
 import type { Value } from '../../history/operation.ts';
 import type { JepsenMap } from './jepsen-events.ts';
 
-const [space, quote, zero, backslash, closeList] = [32, 34, 48, 92, 93] as const;
+const space = 32;
+const quote = 34;
+const zero = 48;
+const backslash = 92;
+const closeList = 93;
 /** Numbers with more digits may not be exact as doubles. */
 const maxDigits = 15;
 
@@ -101,7 +105,8 @@ export interface Word {
 export function word(text: string): Word {
   const bytes = Buffer.from(text);
   const { length } = bytes;
-  const [middleAt, lastAt] = [Math.min(4, length - 4), length - 4];
+  const middleAt = Math.min(4, length - 4);
+  const lastAt = length - 4;
   return {
     length,
     first: bytes.readInt32LE(0),
@@ -122,7 +127,8 @@ export function findStringEnd(bytes: Buffer, from: number): number {
 }
 
 /** The cache has 2^`bits` slots, for texts of at most `maxLength` bytes. A collision evicts the earlier text. */
-const [bits, maxLength] = [12, 64];
+const bits = 12;
+const maxLength = 64;
 const slots = 2 ** bits;
 /** A slot holds the length of its text, followed by the bytes in groups of four. */
 const cellsPerSlot = 1 + maxLength / 4;

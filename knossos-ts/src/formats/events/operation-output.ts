@@ -27,7 +27,8 @@ export interface OperationRow {
 /** @throws HistoryError if the times do not give the order of the events, since these formats have no indices. */
 export function* toRows(events: Iterable<HistoryEvent>, format: FormatName): Generator<OperationRow> {
   const open = new Map<number, HistoryEvent>();
-  let [last, hasSessions] = [-Infinity, true];
+  let last = -Infinity;
+  let hasSessions = true;
   const rowOf = (process: number, invocation: HistoryEvent, completion?: HistoryEvent): OperationRow => ({
     client: hasSessions ? process : null,
     op: invocation.f,

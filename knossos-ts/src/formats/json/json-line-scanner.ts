@@ -7,8 +7,18 @@ import type { JepsenMap } from '../events/jepsen-events.ts';
 import { isTooDeep, readJson } from '../text/json-text.ts';
 import type { LineScanner } from '../text/scanned-lines.ts';
 
-const [lineEnd, carriageReturn, space, quote, comma, zero, nine] = [10, 13, 32, 34, 44, 48, 57] as const;
-const [openList, backslash, closeList, openRecord, closeRecord] = [91, 92, 93, 123, 125] as const;
+const lineEnd = 10;
+const carriageReturn = 13;
+const space = 32;
+const quote = 34;
+const comma = 44;
+const zero = 48;
+const nine = 57;
+const openList = 91;
+const backslash = 92;
+const closeList = 93;
+const openRecord = 123;
+const closeRecord = 125;
 
 const nullWord = word('null');
 const refused = [word('{"swapped"'), word(':false,"cur'), word('rent":')] as const;
@@ -172,7 +182,10 @@ const names = {
   error: named(',', 'error'),
   node: named(',', 'node'),
 } as const;
-const [invoke, ok, fail, info] = [word('"invoke"'), word('"ok"'), word('"fail"'), word('"info"')] as const;
+const invoke = word('"invoke"');
+const ok = word('"ok"');
+const fail = word('"fail"');
+const info = word('"info"');
 const nemesis = word('"nemesis"');
 
 /**

@@ -16,11 +16,15 @@ export interface Cut {
   readonly isAfterList: boolean;
 }
 
-const [newline, quote, hash, semicolon, less, greater, backslash] = [10, 34, 35, 59, 60, 62, 92];
-const [open, close] = [
-  [40, 91, 123],
-  [41, 93, 125],
-];
+const newline = 10;
+const quote = 34;
+const hash = 35;
+const semicolon = 59;
+const less = 60;
+const greater = 62;
+const backslash = 92;
+const open = [40, 91, 123];
+const close = [41, 93, 125];
 
 /** The role of each ASCII character; `nothing` for most. */
 const roles = new Uint8Array(128);

@@ -27,7 +27,9 @@ const trailing = /,\s*(?:[\]}]|$)/;
 const closes = /\s*(?:[\]}]|$)/y;
 
 function withoutTrailingCommas(text: string): string {
-  let [kept, start, isText] = ['', 0, false];
+  let kept = '';
+  let start = 0;
+  let isText = false;
   for (let at = 0; at < text.length; at++) {
     const char = text.charAt(at);
     if (char === '"') isText = !isText;

@@ -58,7 +58,8 @@ const workloads: { readonly [name in ReadInvariant]: Workload } = {
     update: 'transfer',
     initial: [2, 2, 0],
     apply: (balances, input) => {
-      const [from, to] = [(input + 3) % 3, (input + 4) % 3];
+      const from = (input + 3) % 3;
+      const to = (input + 4) % 3;
       return balances[from] === 0 ? balances : balances.map((one, at) => one + Number(at === to) - Number(at === from));
     },
     input: (input) => ({ from: (input + 3) % 3, to: (input + 4) % 3, amount: 1 }),
@@ -112,7 +113,8 @@ const workloads: { readonly [name in ReadInvariant]: Workload } = {
 function simulate({ initial, apply }: Workload, random: Random): Call[] {
   const states = [initial];
   const calls = Array.from({ length: 2 + below(random, 8) }, (_, process): Call => {
-    const [start, type] = [process * 2, pick(random, ['ok', 'ok', 'ok', 'ok', 'fail', 'info'] as const)];
+    const start = process * 2;
+    const type = pick(random, ['ok', 'ok', 'ok', 'ok', 'fail', 'info'] as const);
     // Calls start at even times, so an even `end` ties with the start of a later call.
     const end = start + 1 + below(random, 4);
     return {
@@ -175,7 +177,8 @@ function tryInvariant(name: ReadInvariant, random: Random): string {
   const isCorrect = random() < 0.3;
   if (!isCorrect) corrupt(calls, random);
   const events = eventsOf(workload, calls, random);
-  const [check, detector] = [new InvariantCheck(name, {}), new ModelDetector()];
+  const check = new InvariantCheck(name, {});
+  const detector = new ModelDetector();
   for (const event of events) {
     check.add(event);
     detector.add(event);

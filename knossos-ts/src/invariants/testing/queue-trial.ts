@@ -36,7 +36,8 @@ const eventsOf = (calls: readonly Call[]): readonly HistoryEvent[] =>
   calls.flatMap(({ f, type, values }, process) => {
     const input = f === 'enqueue' ? (values[0] ?? null) : null;
     const output: Value = type !== 'ok' || f === 'enqueue' ? null : f === 'drain' ? values : (values[0] ?? null);
-    const [index, fields] = [2 * process, { process, f, key: null }];
+    const index = 2 * process;
+    const fields = { process, f, key: null };
     return [
       { ...fields, index, time: index, type: 'invoke', value: input },
       { ...fields, index: index + 1, time: index + 1, type, value: output },
@@ -78,7 +79,8 @@ export function correctQueueHistory(random: Random): readonly HistoryEvent[] {
     const taken = f === 'dequeue' && takesEffect ? pick(random, [null, ...queued]) : null;
     if (f === 'enqueue' && takesEffect) queued.add(process);
     if (taken !== null && random() < 0.8) queued.delete(taken);
-    const [input, output] = [f === 'enqueue' ? process : null, f === 'drain' ? [...queued] : taken];
+    const input = f === 'enqueue' ? process : null;
+    const output = f === 'drain' ? [...queued] : taken;
     const fields = { process, f, key: null };
     return [
       { ...fields, time: 2 * process, type: 'invoke' as const, value: input },

@@ -28,9 +28,13 @@ export function findComponents(vertices: number, { start, to }: Successors): { o
   const low = new Int32Array(vertices);
   const next = start.slice(0, vertices);
   /** `open` is the stack of visited vertices that have no component yet. `path` is the depth-first search stack. */
-  const [open, path] = [new Int32Array(vertices), new Int32Array(vertices)];
+  const open = new Int32Array(vertices);
+  const path = new Int32Array(vertices);
   const sizes = new Int32Array(vertices);
-  let [visited, opened, depth, components] = [0, 0, 0, 0];
+  let visited = 0;
+  let opened = 0;
+  let depth = 0;
+  let components = 0;
   // Most edges lead to later vertices, so starting from the last vertex keeps the paths short.
   for (let root = vertices - 1; root >= 0; root--) {
     if (order[root] === 0) path[depth++] = root;

@@ -84,7 +84,8 @@ export function knownHistory(
 export function countInvokedBy(called: Int32Array, position: number, from: number): number {
   let step = 1;
   while (from + step < called.length && called[from + step]! <= position) step *= 2;
-  let [low, high] = [from + (step >> 1), Math.min(from + step, called.length)];
+  let low = from + (step >> 1);
+  let high = Math.min(from + step, called.length);
   while (high - low > 1) {
     const middle = (low + high) >> 1;
     if (called[middle]! <= position) low = middle;

@@ -121,7 +121,8 @@ export function explainCycle(found: readonly Step[], graph: VersionedGraph, sour
   const steps = [...found.slice(start), ...found.slice(0, start)];
   const operation = (transaction: number): Operation => transactions[transaction]!.operation;
   const links = steps.map((step): Link => {
-    const [first, second] = [transactions[step.from]!, transactions[step.to]!];
+    const first = transactions[step.from]!;
+    const second = transactions[step.to]!;
     const ordered = describeOrderEdge(step.kind, first.operation, second.operation);
     if (ordered !== undefined) return { ...ordered, first, second, version: null };
     const version = graph.causes[step.version]!;

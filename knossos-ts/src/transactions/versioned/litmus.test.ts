@@ -226,7 +226,8 @@ describe('cycles', () => {
   test('transactions that read from each other form G1c', () => {
     const see = (one: string, two: string): readonly Part[] => [...w(one, 0, one), seen(two, 1, two)];
     const { script, events } = new Bank();
-    const [one, other] = [see('alice', 'bob'), see('bob', 'alice')];
+    const one = see('alice', 'bob');
+    const other = see('bob', 'alice');
     script.invoke(1, 'txn', one).invoke(2, 'txn', other).ok(1, 'txn', committed(one)).ok(2, 'txn', committed(other));
     expect(found(events)).toMatchObject({ valid: none, anomaly: 'G1c', rules: ['wr', 'wr'], verified: true });
   });
@@ -354,7 +355,8 @@ test('a committed transaction that omits a read result makes the verdict unknown
     bank.script.does(2, 'txn', [r('alice'), r('bob')], committed(parts));
     return bank;
   };
-  const [alice, bob] = [seen('alice', 1, 'a1'), seen('bob', 0, null)];
+  const alice = seen('alice', 1, 'a1');
+  const bob = seen('bob', 0, null);
   expect(found(withResult(bob, alice).events)).toEqual({ valid: [true, true, true] });
   expect(found(withResult(alice).events)).toEqual({ valid: ['unknown', 'unknown', 'unknown'] });
   expect(found(withResult().events)).toEqual({ valid: ['unknown', 'unknown', 'unknown'] });

@@ -62,7 +62,8 @@ class Verifier {
   }
 
   holds({ from, to, rule }: TransactionEdge): boolean {
-    const [first, second] = [this.#find(from), this.#find(to)];
+    const first = this.#find(from);
+    const second = this.#find(to);
     if (first === undefined || second === undefined || first === second) return false;
     if (!this.#happened(first, []) || !this.#happened(second, [])) return false;
     if (rule === 'process') return first.process === second.process && first.called < second.called;
@@ -115,7 +116,8 @@ class Verifier {
       (other) =>
         other !== operation &&
         keysIn(other).some((key) => {
-          const [seen, writer] = [seenBy(other, key), toWriter(operation, key)];
+          const seen = seenBy(other, key);
+          const writer = toWriter(operation, key);
           if (seen === undefined || writer === undefined || !mayHaveWritten(writer, seen)) return false;
           return this.#saw(other, operation, key, now);
         }) &&
@@ -126,7 +128,8 @@ class Verifier {
   /** Whether both transactions saw the same version of the key, and the second overwrote it. */
   #missed(first: Operation, second: Operation, key: Value): boolean {
     if (writtenTo(second, key) === undefined) return false;
-    const [one, other] = [seenBy(first, key), seenBy(second, key)];
+    const one = seenBy(first, key);
+    const other = seenBy(second, key);
     if (one === undefined || other === undefined) return false;
     if (one.version !== undefined && one.version === other.version) return true;
     if (this.#sawInitial(one, key) && this.#sawInitial(other, key)) return true;

@@ -118,7 +118,8 @@ export class Drawing {
     if (look === 'impossible') group.setAttribute('data-marked', '');
     group.append(this.#element('rect', { x: left, y: top, width: right - left, height, rx: isRole(item) ? 2 : 4 }));
     if (look === 'impossible') {
-      const [x, y] = [Math.min((left + right) / 2, left + 13), top + height / 2];
+      const x = Math.min((left + right) / 2, left + 13);
+      const y = top + height / 2;
       group.append(this.#element('path', { class: 'cross', d: `M${x - 3.2} ${y - 3.2}l6.4 6.4m0-6.4l-6.4 6.4` }));
     }
     this.#tooltip(group, lines);

@@ -162,7 +162,8 @@ function axisInstants({ faults }: Scene, items: readonly Item[], maxWidth: numbe
 const placeHits = (fault: FaultBand, lanes: readonly PlacedLane[], axis: TimeAxis): PlacedFault['lanes'] =>
   fault.nodes.flatMap((held) => {
     const placed = lanes.find(({ lane }) => lane.kind === 'node' && lane.name === held.name);
-    const [from, to] = [Math.max(held.from, fault.from), Math.min(held.to, fault.to)];
+    const from = Math.max(held.from, fault.from);
+    const to = Math.min(held.to, fault.to);
     return placed === undefined || from > to ? [] : { ...placed, left: axis.x(from), right: axis.x(to) };
   });
 

@@ -52,8 +52,10 @@ export class TimeAxis {
   x(seconds: number): number {
     const after = this.#instants.findIndex((instant) => instant >= seconds);
     if (after === -1) return this.#positions.at(-1) ?? 0;
-    const [from = seconds, to = seconds] = [this.#instants[after - 1], this.#instants[after]];
-    const [start = 0, end = 0] = [this.#positions[Math.max(0, after - 1)], this.#positions[after]];
+    const from = this.#instants[after - 1] ?? seconds;
+    const to = this.#instants[after] ?? seconds;
+    const start = this.#positions[Math.max(0, after - 1)] ?? 0;
+    const end = this.#positions[after] ?? 0;
     return to === from ? end : start + ((end - start) * (seconds - from)) / (to - from);
   }
 }

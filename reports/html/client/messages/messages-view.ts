@@ -183,10 +183,8 @@ class MessagesView {
       this.#showState(sentence);
       // Scroll only the story's pane. On a narrow screen it does not scroll, and the page stays put.
       const story = this.#find('.story');
-      const [outer, inner] = [
-        story.getBoundingClientRect(),
-        this.#find(`[data-sentence="${sentence}"]`).getBoundingClientRect(),
-      ];
+      const outer = story.getBoundingClientRect();
+      const inner = this.#find(`[data-sentence="${sentence}"]`).getBoundingClientRect();
       story.scrollTop += Math.min(inner.top - outer.top, Math.max(0, inner.bottom - outer.bottom));
     }
     this.#showButtons();

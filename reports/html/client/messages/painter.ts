@@ -98,7 +98,8 @@ export class Painter {
   #faults(bars: Rows['bars']): readonly PageElement[] {
     const { left, right, laneWidth } = this.#picture.columns;
     const parts = bars.map(({ period, start, end }) => {
-      const [y, bottom] = [this.#y(start, 0), this.#y(end, this.#picture.height)];
+      const y = this.#y(start, 0);
+      const bottom = this.#y(end, this.#picture.height);
       const look = `outage ${period.color} ${this.#emphasis(period)}`;
       const shade = (kind: string, x: number, width: number): PageElement =>
         this.#element('rect', { class: `${look} ${kind}`, x, y, width, height: bottom - y });
@@ -154,7 +155,8 @@ export class Painter {
   }
 
   #course({ message, start, end }: Rows['arrows'][number]): Course {
-    const [x1, to] = [this.#x(message.lanes[0]), this.#x(message.lanes[1])];
+    const x1 = this.#x(message.lanes[0]);
+    const to = this.#x(message.lanes[1]);
     const y1 = this.#y(start, 0);
     const y2 = this.#y(end, y1 + Math.min(12, 5 + Math.abs(to - x1) / 40) * Math.min(1, this.#picture.zoom));
     // The arrow of a message that the network dropped ends before it reaches the recipient's lane.

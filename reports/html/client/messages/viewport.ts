@@ -92,11 +92,13 @@ export class Viewport {
     const { measured, rows } = this.#layout;
     const own = measured.flatMap(({ row }, index) => (row.sentences.includes(sentence) ? [index] : []));
     const anchor = rows.sentenceRows[sentence] ?? 0;
-    const [first = anchor, last = anchor] = [own[0], own.at(-1)];
+    const first = own[0] ?? anchor;
+    const last = own.at(-1) ?? anchor;
     const room = this.#height - 4 * margin;
     const fit = room / measured.slice(first, last + 1).reduce((sum, { height }) => sum + height, 0);
     this.#picture = this.#place(fit < minReadableZoom ? 1 : Math.min(1, fit), sentence);
-    const [top, bottom] = [this.rows[first]?.top ?? 0, this.rows[last]?.bottom ?? 0];
+    const top = this.rows[first]?.top ?? 0;
+    const bottom = this.rows[last]?.bottom ?? 0;
     this.#scrollTo(
       fit < minReadableZoom ? (this.rows[anchor]?.top ?? 0) - 3 * margin : (top + bottom - this.#height) / 2,
     );

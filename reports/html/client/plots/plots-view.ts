@@ -148,7 +148,8 @@ class PlotsView implements Plots {
     const [canvas] = this.#canvases;
     if (chart === undefined || canvas === undefined) return { spot: null, annotation: null, top: 0 };
     const { left, top } = canvas.getBoundingClientRect();
-    const [x, y] = [clientX - left, clientY - top];
+    const x = clientX - left;
+    const y = clientY - top;
     return {
       spot: findNearestPoint(chart, x, y),
       annotation: annotationAt(chart, this.#run, x, y),

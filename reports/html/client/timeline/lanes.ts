@@ -109,7 +109,8 @@ export function findOperation(layers: Layers, latency: Float64Array, time: numbe
   const nearest = layers.toReversed().map(({ operations, starts }) => {
     const after = lowerBound(starts, time);
     const end = (starts[after - 1] ?? -Infinity) + (latency[operations[after - 1] ?? -1] ?? 0);
-    const [toPrevious, toNext] = [Math.max(0, time - end), (starts[after] ?? Infinity) - time];
+    const toPrevious = Math.max(0, time - end);
+    const toNext = (starts[after] ?? Infinity) - time;
     const distance = Math.min(toPrevious, toNext);
     return { operation: operations[toPrevious <= toNext ? after - 1 : after] ?? null, distance };
   });

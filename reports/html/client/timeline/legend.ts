@@ -36,7 +36,8 @@ export function legendEntries(
 
 export const renderLegend = (page: PageWindow, entries: readonly Entry[], look: Appearance): readonly PageElement[] =>
   entries.map(([label, draw]) => {
-    const [item, canvas] = [page.document.createElement('li'), page.document.createElement('canvas')];
+    const item = page.document.createElement('li');
+    const canvas = page.document.createElement('canvas');
     canvas.setAttribute('aria-hidden', 'true');
     draw(new Brush(canvas, size, page.devicePixelRatio, look));
     item.append(canvas, label);

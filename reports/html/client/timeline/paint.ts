@@ -81,7 +81,8 @@ function paintAxis(brush: Brush, { geometry, run, lanes }: Frame): void {
   rule(statesTop, 'line');
   rule(axisTop, 'line');
   for (const [time, label] of timeTicks(geometry, run.isUntimed === true)) {
-    const [x, length] = [Math.round(geometry.x(time)), brush.width(label)];
+    const x = Math.round(geometry.x(time));
+    const length = brush.width(label);
     brush.rectangle({ left: x, top: axisTop, width: 1, height: 4 }, 'ink-3');
     brush.text(label, Math.min(x - length / 2, width - length), axisTop + 13, 'ink-3');
   }
@@ -174,7 +175,8 @@ const minPointDistance = 2;
 function paintOrder(brush: Brush, frame: Frame, placed: PlacedOrder): void {
   const { geometry } = frame;
   const { from, to, left, right, lanesTop, statesTop, axisTop } = geometry;
-  const [first, end] = [lowerBound(placed.times, from), lowerBound(placed.times, to)];
+  const first = lowerBound(placed.times, from);
+  const end = lowerBound(placed.times, to);
   const middle = (statesTop + axisTop) / 2 + 1;
   if ((end - first) * minPointDistance > right - left)
     brush.text('Zoom in to see points and states.', left + 4, middle, 'ink-3');
@@ -201,7 +203,8 @@ function paintStates(brush: Brush, frame: Frame, placed: PlacedOrder, first: num
   for (let step = first, next = first; step < end; step = next) {
     const state = order.state(step);
     while (next < end && order.state(next) === state) next++;
-    const [start, stop] = [times[step] as number, times[next] ?? placed.end?.time ?? geometry.to];
+    const start = times[step] as number;
+    const stop = times[next] ?? placed.end?.time ?? geometry.to;
     if (stop < geometry.from) continue;
     const box = boxOf(geometry, start, stop, statesTop + 4, axisTop - statesTop - 7);
     brush.rectangle({ ...box, width: Math.max(0.5, box.width - 1) }, 'ink-3', 0.16);
@@ -215,7 +218,8 @@ function paintStates(brush: Brush, frame: Frame, placed: PlacedOrder, first: num
 function paintPoint(brush: Brush, frame: Frame, { operations, times }: PlacedOrder, step: number): void {
   const index = operations[step] as number;
   const bar = barOf(frame, index);
-  const [x, y] = [frame.geometry.x(times[step] as number), bar.top + bar.height / 2];
+  const x = frame.geometry.x(times[step] as number);
+  const y = bar.top + bar.height / 2;
   const { invoked, latency } = frame.run.operations;
   const gaveUp = (invoked[index] as number) + (latency[index] as number);
   // An indeterminate operation may take effect after its client gave up. Draw a line from the end of its bar to its

@@ -33,7 +33,8 @@ function linearizableHistory(count: number): readonly WrittenOperation[] {
   const values = new Map<string, Value>();
   return Array.from({ length: count }, (_, process) => {
     const key = random.chance(0.5) ? 'x' : 'y';
-    const [from, to] = [process + 9.5 - random.below(9), process + 10.25 + random.below(9)];
+    const from = process + 9.5 - random.below(9);
+    const to = process + 10.25 + random.below(9);
     if (random.chance(0.5)) return { process, f: 'read', key, output: values.get(key) ?? null, from, to };
     values.set(key, process);
     const end = random.chance(0.2) ? ({ type: 'info', to: from + 0.25 } as const) : { to };

@@ -40,7 +40,8 @@ export function placeOrder(order: Order, columns: OperationColumns, axisEnd: num
   const end = last === undefined ? null : { operation: last, time: returned(last) };
   // A step must take effect before its own operation or any later step's operation returns. `deadlines` holds that time
   // for each step, and `sharing` counts the remaining steps with the same deadline.
-  const [deadlines, sharing] = [new Float64Array(order.length), new Uint32Array(order.length)];
+  const deadlines = new Float64Array(order.length);
+  const sharing = new Uint32Array(order.length);
   for (let step = order.length - 1; step >= 0; step--) {
     const index = operations[step] as number;
     const next = deadlines[step + 1] ?? end?.time ?? axisEnd;

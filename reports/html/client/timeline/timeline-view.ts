@@ -130,10 +130,13 @@ export class TimelineView implements Plots {
   /** Returns the interval of some operations with a margin, or null if there are none. */
   #spanOf(indexes: Iterable<number>): TimeSpan | null {
     const { invoked, latency } = this.#state.run.operations;
-    let [from, to] = [Infinity, -Infinity];
+    let from = Infinity;
+    let to = -Infinity;
     for (const index of indexes) {
-      const [start, length] = [invoked[index] as number, latency[index] as number];
-      [from, to] = [Math.min(from, start), Math.max(to, length === Infinity ? start : start + length)];
+      const start = invoked[index] as number;
+      const length = latency[index] as number;
+      from = Math.min(from, start);
+      to = Math.max(to, length === Infinity ? start : start + length);
     }
     return from > to ? null : zoom({ from, to }, 1.25);
   }

@@ -36,10 +36,12 @@ export const fullLaneHeight = 28;
 /** Lanes shrink to stay within this total height. */
 const maxLanesHeight = 680;
 
-const [statesHeight, axisHeight] = [26, 22];
+const statesHeight = 26;
+const axisHeight = 22;
 
 export function layOut(range: TimeSpan, width: number, lanes: number, annotations: readonly Row[]): Geometry {
-  const [left, right] = [margins.left + gutter, Math.max(width - margins.right, margins.left + gutter + 1)];
+  const left = margins.left + gutter;
+  const right = Math.max(width - margins.right, margins.left + gutter + 1);
   const lanesTop = annotations.length * rowHeight + 4;
   const laneHeight = Math.min(fullLaneHeight, maxLanesHeight / lanes);
   const statesTop = Math.ceil(lanesTop + lanes * laneHeight);

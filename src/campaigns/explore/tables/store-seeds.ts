@@ -309,7 +309,8 @@ function plain(drawFaults: DrawFaults): SeedKind['draw'] {
     // Quorum churn leaves no spare node to remove, or to give a failing disk.
     const isChurn = faults.pattern?.name === 'churn';
     // These nemeses are selected only by name, so most seeds use them. Kills are added to interrupt the admin calls.
-    const [nemesis, own] = [[...(faults.nemesis ?? [])], random.fork('operator')];
+    const nemesis = [...(faults.nemesis ?? [])];
+    const own = random.fork('operator');
     for (const group of [isChurn ? [] : membership, admin, corruption, admin.length > 0 ? kills : []])
       if (own.chance(0.8)) nemesis.push(...drawOneOf(group, nemesis, context, nodeCount, own));
     const hasDisk = widest.plan.nemeses.includes('disk') && survivalOf(widest) !== 'nothing';
@@ -342,7 +343,8 @@ const drawLoss = (random: Random): Settings =>
 /** Draws the clients, the network, and the options of the workload and of the store. */
 function drawLoad(context: SearchContext, keys: ReadonlyMap<string, number>, random: Random): Partial<PlanRequest> {
   const { base, widest } = context;
-  const [given, options] = [userSettings(base, widest), random.fork('store options')];
+  const given = userSettings(base, widest);
+  const options = random.fork('store options');
   // A read of all keys would exceed the length that the user allows.
   const shape = 'max-txn-length' in given.workload ? new Map([...keys, ['read-all-fraction', 0]]) : keys;
   return {

@@ -101,7 +101,8 @@ function divide<T extends Occurrence>(part: Part<T>, name: SizeName): readonly P
   if (name === 'previous' && cuts.length === 0) return [{ ...part, path: [...part.path, 0] }];
   const ranges = groupBy(sorted, (one) => cuts.filter((cut) => cut < sizeOf(one)).length);
   return Array.from(ranges, ([index, members]) => {
-    const [min, max] = [(cuts[index - 1] ?? -1) + 1, cuts[index]];
+    const min = (cuts[index - 1] ?? -1) + 1;
+    const max = cuts[index];
     const typical = sizeOf(members[Math.floor(members.length / 2)] as T);
     const range: SizeRange = { min, ...(max !== undefined && { max }), typical };
     return { members, sizes: { ...part.sizes, [name]: range }, path: [...part.path, index] };

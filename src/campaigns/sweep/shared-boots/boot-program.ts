@@ -143,7 +143,8 @@ export class BootProgram {
     const isComplete = (): boolean =>
       this.rounds - lastNew.rounds >= listing.rounds && this.occurrences.length - lastNew.messages >= listing.messages;
     while (!isComplete() && this.rounds * this.clients.functions.length < listing.maxCalls) {
-      const [size, from] = [known.size, this.occurrences.length];
+      const size = known.size;
+      const from = this.occurrences.length;
       yield* this.#attemptRound();
       for (const { site } of this.occurrences.slice(from)) known.add(site.id);
       if (known.size > size) lastNew = { rounds: this.rounds, messages: this.occurrences.length };
@@ -184,7 +185,8 @@ export class BootProgram {
    */
   *#attemptRound(): Steps {
     if (this.#roundsOnKey >= roundsPerKey) this.#replaceKeys();
-    const [first, steady] = [this.#select('first'), this.#select('steady')];
+    const first = this.#select('first');
+    const steady = this.#select('steady');
     const onNewKey = first.length > 0 || !this.#isWarm ? first : steady.filter(({ isDurable }) => !isDurable);
     const isFirst = this.#roundsOnKey === 0;
     const cases = isFirst ? onNewKey : [...first, ...steady];
@@ -204,7 +206,8 @@ export class BootProgram {
   /** Performs the steps until one of the cases gets its fault, and then completes that case. Returns whether one did. */
   *#attempt(moment: Moment, cases: readonly BootCase[], steps: Steps<unknown>): Steps<boolean> {
     const { faults } = this;
-    [this.#moment, faults.armed] = [moment, cases];
+    this.#moment = moment;
+    faults.armed = cases;
     const start = this.#controls.countSteps();
     for (const time of steps) {
       yield* until(() => faults.fired !== null, time);
@@ -212,7 +215,9 @@ export class BootProgram {
     }
     if (moment === 'first' || moment === 'steady') this.steps += this.#controls.countSteps() - start;
     const one = faults.fired;
-    [this.#moment, faults.armed, faults.fired] = [null, [], null];
+    this.#moment = null;
+    faults.armed = [];
+    faults.fired = null;
     this.#current = one;
     if (one === null) {
       // The search for the next message may take long, and the cases so far need no more than the final reads.
@@ -319,7 +324,8 @@ export class BootProgram {
 
   #record(one: BootCase, moments: readonly Moment[], check: Check): void {
     const last = this.records.at(-1);
-    const [from, to] = [last?.to ?? 0, this.#controls.journal.events.length];
+    const from = last?.to ?? 0;
+    const to = this.#controls.journal.events.length;
     this.records.push({ case: one, moments, from, to, faults: [last?.faults[1] ?? 0, this.faults.count], ...check });
     this.#pending.delete(one);
     this.#current = null;
@@ -340,7 +346,9 @@ export class BootProgram {
    * Otherwise a later fault could hide a loss, for example by restarting a worker that hangs.
    */
   *#awaitWork(from: number, deadline: Duration): Steps<Check> {
-    const [{ journal, test, countSteps }, { clients }, checks] = [this.#controls, this, this.#checks];
+    const { journal, test, countSteps } = this.#controls;
+    const { clients } = this;
+    const checks = this.#checks;
     const reads = clients.listFinalReads();
     let checkedFrom = 0;
     function* isDone(): Steps<boolean> {

@@ -9,7 +9,8 @@ import { call, heal, inject, kill, scriptOf } from '../../../run/testing/scripts
 import { caseAt, commit, select } from '../testing/fake-service.ts';
 import { CaseFaults } from './case-faults.ts';
 
-const [n1, n2] = [nodeId('n1'), nodeId('n2')];
+const n1 = nodeId('n1');
+const n2 = nodeId('n2');
 
 /** Starts a main phase at 1,000 ms. All times are in milliseconds. */
 function start() {
@@ -29,7 +30,8 @@ function start() {
 describe('an armed case', () => {
   it('gets its fault on the link of its message, and disarms the other cases', () => {
     const { faults, orders, send } = start();
-    const [other, one] = [caseAt({ ...commit, id: 'other' }), caseAt(commit, 'hold')];
+    const other = caseAt({ ...commit, id: 'other' });
+    const one = caseAt(commit, 'hold');
     faults.armed = [other, one, caseAt(commit)];
     send(2000, [select, commit]);
     send(2001, [commit]);
@@ -105,9 +107,13 @@ describe('the script of a boot', () => {
     faults.armed = [caseAt(commit)];
     send(2000, [commit]);
     const armedAt = instant(milliseconds(1700) + 1);
-    const [reset, fault] = [injectAt(milliseconds(1200)), injectAt(milliseconds(2000), 2)];
-    const [early, tied, late] = [call(milliseconds(1500), 'read'), call(armedAt, 'read'), call(armedAt + 1, 'write')];
-    const [healing, unknown] = [heal(milliseconds(2400), 2), injectAt(milliseconds(3000), 3)];
+    const reset = injectAt(milliseconds(1200));
+    const fault = injectAt(milliseconds(2000), 2);
+    const early = call(milliseconds(1500), 'read');
+    const tied = call(armedAt, 'read');
+    const late = call(armedAt + 1, 'write');
+    const healing = heal(milliseconds(2400), 2);
+    const unknown = injectAt(milliseconds(3000), 3);
     const script = scriptOf({ actions: [reset, early, tied, late, fault, healing, unknown] });
     expect(faults.armEarlier(script)).toEqual({
       ...script,

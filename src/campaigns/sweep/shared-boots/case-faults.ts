@@ -39,7 +39,8 @@ export class CaseFaults {
         (problem.effect !== 'kill' || hasNodeAsReceiver(message)),
     );
     if (one !== undefined && link !== null) {
-      [this.armed, this.fired] = [[], one];
+      this.armed = [];
+      this.fired = one;
       const problem = one.problem as MessageProblem;
       const previous = this.#recent.findLast((other) => other.sites.some((site) => isTarget(site, problem)));
       const from = Math.max(at - lead, this.#lastChangeAt, previous?.at ?? 0) + 1;

@@ -22,7 +22,8 @@ describe('waiting for a condition', () => {
 describe('performing steps', () => {
   /** Returns what happens when, in a main phase that is over at `overAt` milliseconds. */
   function play(overAt: number): readonly string[] {
-    const [world, events] = [new Timeline(), [] as string[]];
+    const world = new Timeline();
+    const events = [] as string[];
     const log = (text: string): void => void events.push(`${world.now() / 1e6} ${text}`);
     function* steps(): Steps {
       log('first step');

@@ -127,7 +127,8 @@ export class SerialClients implements Generator {
   }
 
   #send(choose: (context: GeneratorContext) => GeneratorStep | undefined): SentCall | null {
-    [this.#choose, this.#last] = [choose, null];
+    this.#choose = choose;
+    this.#last = null;
     this.#controls.poll();
     this.#choose = null;
     return this.#last;

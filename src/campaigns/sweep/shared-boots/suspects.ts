@@ -38,7 +38,8 @@ export async function findSuspects({ test, run, records }: Boot): Promise<Suspec
     if (name !== '') violations.set(record, name);
   }
   // A broken invariant ends the boot, so the boot's verdict is about its last case.
-  const [last, verdict] = [records.at(-1), nameViolated(report.models)];
+  const last = records.at(-1);
+  const verdict = nameViolated(report.models);
   if (sharesState && last?.hasSettled === false && verdict !== '') violations.set(last, verdict);
   const crashed = records.filter(({ faults }) =>
     report.faults.slice(...faults).some(({ effects = [] }) => effects.some(({ kind }) => kind === 'crashed')),
@@ -90,7 +91,8 @@ function separateCases(
 
 /** Returns an empty string if the events satisfy the claims. They must have one mark, which starts the final phase. */
 async function nameViolations(test: Test, events: readonly HistoryEvent[]): Promise<string> {
-  const [operations, finalFrom] = [operationsIn(events), events.findIndex(({ process }) => process === 'nemesis')];
+  const operations = operationsIn(events);
+  const finalFrom = events.findIndex(({ process }) => process === 'nemesis');
   const { property } = checkProperty({ property: claimedProperty(test) }, operations, finalFrom, false);
   const eventual = checkSettlement(test.workload, operations, true, finalFrom);
   return nameViolated(await modelReports({ test, events, faults: [], limits: trialLimits, property, ...eventual }));

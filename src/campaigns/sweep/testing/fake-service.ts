@@ -103,7 +103,9 @@ export class FakeService implements Cluster {
 
   constructor(deployment: Deployment, behavior: Behavior) {
     const clock = this.#clock.world;
-    [this.deployment, this.nodes, this.#behavior] = [deployment, deployment.nodes, behavior];
+    this.deployment = deployment;
+    this.nodes = deployment.nodes;
+    this.#behavior = behavior;
     this.virtualTime = behavior.countsSteps === true ? this.#clock.virtualTime : undefined;
     this.world = {
       ...clock,
@@ -202,7 +204,8 @@ export class FakeService implements Cluster {
     if (this.#armed === null) return null;
     const { fault, done } = this.#armed;
     const name = nameCase({ problem: fault.weather });
-    [this.#armed, this.#hasCrashed] = [null, false as boolean];
+    this.#armed = null;
+    this.#hasCrashed = false as boolean;
     this.hits.push(name);
     this.#behavior.onFault?.(name, this);
     const crash = this.#hasCrashed ? [{ kind: 'crashed', node } as const] : [];
@@ -269,7 +272,8 @@ export function fakeSetup({ workload = 'register', system, request, ...behavior 
     claims,
     ...system,
   };
-  const [boots, notes]: [FakeService[], string[]] = [[], []];
+  const boots: FakeService[] = [];
+  const notes: string[] = [];
   const standIn: Environment = {
     ...simulated().environment,
     deploy: async (deployment, signal) => {

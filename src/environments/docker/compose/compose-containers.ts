@@ -310,7 +310,8 @@ export class ComposeContainers implements NodeContainers {
     const record = ({ code, how }: StartExit): void => {
       const output = (ignoreErrors(() => log.readLines()) ?? []).join('\n').slice(-maxCrashLength);
       const exit = { ...readExit(code, output), circumstances: policyCircumstances(node !== null, this.#isReady) };
-      const [at, text] = [realClock(this.#context.epoch).monotonic(), withOutput(`${title} ${how}`, output)];
+      const at = realClock(this.#context.epoch).monotonic();
+      const text = withOutput(`${title} ${how}`, output);
       this.#exits.push({ kind: 'exit', node: node ?? name, at, text, exit });
     };
     const container = new ServiceContainer(

@@ -73,7 +73,8 @@ export async function copyToVolume(context: RunContext, volume: string, source: 
   });
   const isStale = async (): Promise<boolean> => {
     for (const [path, before] of hashes) {
-      const [name, hash] = [destination(path).base, createHash('sha256')];
+      const name = destination(path).base;
+      const hash = createHash('sha256');
       await readThroughEngine(context, { path, name, hash }, (archive) => archive.forEach(() => {}));
       if (hash.digest('hex') !== before.digest('hex')) return true;
     }
@@ -136,7 +137,9 @@ const isResultsFolder = (path: string): boolean =>
 
 /** Finds the time of the last change within a path, and the parts that this user cannot read. Enforces the limits. */
 function scan(root: string): { readonly lastChange: number; readonly unreadable: readonly string[] } {
-  let [lastChange, bytes, files] = [0, 0, 0];
+  let lastChange = 0;
+  let bytes = 0;
+  let files = 0;
   const visit = (path: string): readonly string[] => {
     const stats = lstatSync(path);
     if (stats.isDirectory() && isResultsFolder(path)) return [];

@@ -193,6 +193,7 @@ function findSubnet(model: Model, services: readonly ComposeService[]): string |
 }
 
 function contains(subnet: string, address: string): boolean {
-  const [outer, inner] = [parseRange(subnet), parseRange(address)];
+  const outer = parseRange(subnet);
+  const inner = parseRange(address);
   return outer !== null && inner !== null && outer.first <= inner.first && inner.last <= outer.last;
 }

@@ -173,7 +173,8 @@ export class ServiceContainer implements NodeLauncher {
   }
 
   #startError(exit: Exit): StoreStartError {
-    const [node, log] = [this.#title, readLog(this.#options.folder)];
+    const node = this.#title;
+    const log = readLog(this.#options.folder);
     const failure = { node, problem: classifyExit({ ...exit, how: describeHow(exit) }), log };
     const cause = describeLikelyCause(node, failure, { isCompose: true });
     return new StoreStartError(node, (cause === null ? '' : `${cause}\n`) + describeProblem(node, failure));

@@ -24,7 +24,8 @@ let posts: string[];
 let answerPull: (response: ServerResponse) => void;
 
 beforeEach(async () => {
-  [images, posts] = [new Map(), []];
+  images = new Map();
+  posts = [];
   answerPull = (response) => response.writeHead(500).end('{"message":"no basic auth credentials"}');
   server = createServer(({ method, url = '' }, response) => {
     const path = url.split('?', 1)[0] ?? '';
@@ -150,7 +151,8 @@ test('the advice names a command that reaches the same engine', () => {
 });
 
 test('the identity of an image is the same in both image stores, and changes with its layers and settings', async () => {
-  const [RootFS, Env] = [{ Layers: ['sha256:a', 'sha256:b'] }, ['PATH=/bin']];
+  const RootFS = { Layers: ['sha256:a', 'sha256:b'] };
+  const Env = ['PATH=/bin'];
   const Config = { Env, User: '', WorkingDir: '', Volumes: null, Image: 'sha256:parent' };
   images.set('classic', { Id: 'sha256:configuration', RootFS, Config });
   images.set('containerd', { Id: 'sha256:manifest', RootFS, Config: { Env } });

@@ -52,7 +52,8 @@ const cliName = ({ facts }: Engine): string => facts.product.toLowerCase();
 
 /** Returns advice for an image that could not be pulled. */
 export function pullAdvice(engine: Engine, reference: string, policy: PullPolicy): string {
-  const [program, { endpoint, isUnknownToDocker }] = [cliName(engine), engine.location];
+  const program = cliName(engine);
+  const { endpoint, isUnknownToDocker } = engine.location;
   const command = program === 'docker' && isUnknownToDocker === true ? `docker -H ${endpoint}` : program;
   const pulling =
     policy === 'never'

@@ -34,12 +34,14 @@ const acknowledgedBytes = 64 * 1024;
 export function multiplex(from: Readable, to: Writable, responder?: Responder): Multiplexer {
   const streams = new Map<number, { readonly stream: Duplex; receive(type: number, payload: Buffer): void }>();
   const send = (id: number, type: number, content: Buffer | string = ''): void => {
-    const [header, payload] = [Buffer.alloc(headerBytes), Buffer.from(content)];
+    const header = Buffer.alloc(headerBytes);
+    const payload = Buffer.from(content);
     header.writeUInt32BE(payload.length, header.writeUInt8(type, header.writeUInt32BE(id)));
     to.write(Buffer.concat([header, payload]));
   };
   const create = (id: number): Duplex => {
-    let [sent, received] = [0, 0];
+    let sent = 0;
+    let received = 0;
     let resume: (() => void) | null = null;
     const acknowledge = (): void => {
       if (received < acknowledgedBytes) return;
@@ -75,11 +77,13 @@ export function multiplex(from: Readable, to: Writable, responder?: Responder): 
     streams.set(id, { stream, receive });
     return stream;
   };
-  let [rest, lastId] = [Buffer.alloc(0), 0];
+  let rest = Buffer.alloc(0);
+  let lastId = 0;
   from.on('data', (chunk: Buffer) => {
     rest = Buffer.concat([rest, chunk]);
     while (rest.length >= headerBytes && rest.length >= headerBytes + rest.readUInt32BE(5)) {
-      const [id, type] = [rest.readUInt32BE(0), rest.readUInt8(4)];
+      const id = rest.readUInt32BE(0);
+      const type = rest.readUInt8(4);
       const payload = rest.subarray(headerBytes, headerBytes + rest.readUInt32BE(5));
       rest = rest.subarray(headerBytes + payload.length);
       if (type === types.open) responder?.onOpen(payload.toString(), create(id), () => send(id, types.accept));

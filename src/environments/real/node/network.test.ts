@@ -125,7 +125,8 @@ describe.each([
   test('replies to each client on its own connection, and drops replies to disconnected clients', async () => {
     const listen = { peers: await address('a'), clients: await address('ac') };
     const { network, clients } = await node(listen);
-    const [one, other] = [client(listen.clients), client(listen.clients)];
+    const one = client(listen.clients);
+    const other = client(listen.clients);
     const hello = (name: string): string => encodeFrame(name, 'n1', { type: 'hello' });
     one.socket.write(`${hello('c1')}\n`);
     other.socket.write(`${hello('c2')}\n${hello('c3')}\n`);
@@ -148,7 +149,8 @@ describe.each([
   ])('disconnects a client that sends %s, and keeps serving', async (_what, bytes) => {
     const listen = { peers: await address('a'), clients: await address('ac') };
     const { clients } = await node(listen);
-    const [bad, good] = [client(listen.clients), client(listen.clients)];
+    const bad = client(listen.clients);
+    const good = client(listen.clients);
     bad.socket.write(bytes);
     await expect.poll(() => bad.closed()).toBe(true);
     good.socket.write(`${encodeFrame('c1', 'n1', { type: 'hello' })}\n`);

@@ -35,7 +35,8 @@ describe('the stack of a disk call', needs(whyNoServers), () => {
     onTestFinished(() => rmSync(folder, { recursive: true }));
     const program = join(folder, 'program');
     execFileSync('cc', ['-O2', '-pthread', ...flags, '-x', 'c', '-', '-o', program], { input: source });
-    const [probed, sites] = [create(1), [] as CallSite[]];
+    const probed = create(1);
+    const sites = [] as CallSite[];
     probed.disk.watchCalls(({ site }) => {
       sites.push(site);
       return null;

@@ -56,7 +56,9 @@ describe('a call stack', () => {
   });
 
   it('tells a changed code path from a changed binary', () => {
-    const [first, path, binary] = [read('db save'), read('db compact'), read('db2 save')];
+    const first = read('db save');
+    const path = read('db compact');
+    const binary = read('db2 save');
     const same = [path, binary].map(({ stack, code }) => [stack === first.stack, code === first.code]);
     expect(same).toEqual([
       [false, true],

@@ -14,7 +14,8 @@ describe('a watched disk', needs(whyNoServers), () => {
   it('reports each call that changes it, and takes the same steps as an unwatched disk', () => {
     const script =
       'open 0 f7, write 0 a 5, pwrite 0 b 2 1, fsync 0, fallocate 0 9, ftruncate 0 3, mkdir d, mkdir d, rename f7 d/g, unlink none, unlink d/g, write 0 a 1, sync';
-    const [plain, watched] = [create(1), create(1)];
+    const plain = create(1);
+    const watched = create(1);
     const calls: DiskCall[] = [];
     watched.disk.watchCalls((call) => {
       calls.push(call);

@@ -75,7 +75,8 @@ export class CallWatch {
     const [numbers = '', ...texts] = question.toString().split('\0');
     const [kind = 0, requester = 0, size = 0, start = 0, end = 0] = numbers.split(' ').map(Number);
     const [path = '', target = ''] = texts.slice(0, 2).map((text) => text.slice('./'.length));
-    const [call = 'write', file] = [diskCallKinds[kind], generalizePath(path)];
+    const call = diskCallKinds[kind] ?? 'write';
+    const file = generalizePath(path);
     const site: CallSite = { call, file, ...readStack(texts[2] ?? ''), previous: this.#previous };
     this.#previous = `${call} ${file}`;
     const asked = { site, path, target, size, start, end };

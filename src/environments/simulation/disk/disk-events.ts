@@ -150,7 +150,9 @@ export function decodeDiskEvent({ number, bytes }: ResponseEvent): DiskEvent {
   const inode = bytes.readBigUInt64LE(0);
   if (kind === 'inode')
     return { kind, inode, number: Number(bytes.readBigUInt64LE(8)), status: Buffer.from(bytes.subarray(8)) };
-  const [oldSize, offset, length] = [bytes.readDoubleLE(8), bytes.readDoubleLE(16), bytes.readDoubleLE(24)];
+  const oldSize = bytes.readDoubleLE(8);
+  const offset = bytes.readDoubleLE(16);
+  const length = bytes.readDoubleLE(24);
   const value = bytes.readUInt32LE(32);
   const pathEnd = headerBytes + bytes.readUInt32LE(36);
   const path = bytes.toString('latin1', headerBytes, pathEnd);

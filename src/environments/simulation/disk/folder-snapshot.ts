@@ -47,7 +47,8 @@ export function takeSnapshot(folder: string, statusOf: (inode: bigint) => Buffer
   const firstNames = new Map<bigint, string>();
   let bytes = 0;
   const read = (path: string, real: Buffer, stats: fs.BigIntStats): Contents => {
-    const [first, size] = [firstNames.get(stats.ino), Number(stats.size)];
+    const first = firstNames.get(stats.ino);
+    const size = Number(stats.size);
     if (first !== undefined) return { kind: 'link', path: first };
     if (stats.isDirectory()) return { kind: 'directory' };
     if (stats.isSymbolicLink()) return { kind: 'symlink', target: fs.readlinkSync(real, 'buffer') };
@@ -80,7 +81,8 @@ export function takeSnapshot(folder: string, statusOf: (inode: bigint) => Buffer
  * hole fails, but overwriting allocated zeros succeeds.
  */
 function readChunks(path: Buffer, isSparse: boolean): Chunks {
-  const [bytes, chunks] = [fs.readFileSync(path), new Map<number, Buffer>()];
+  const bytes = fs.readFileSync(path);
+  const chunks = new Map<number, Buffer>();
   for (let offset = 0; offset < bytes.length; offset += zeros.length) {
     const chunk = bytes.subarray(offset, offset + zeros.length);
     const blank = zeros.subarray(0, chunk.length);
@@ -103,7 +105,8 @@ export function restoreSnapshot(
   const kept = new Set<string>();
   const wanted = new Map(snapshot.map((entry) => [entry.path, entry]));
   const keep = (path: string): boolean => {
-    const [real, entry] = [locate(folder, path), wanted.get(path)];
+    const real = locate(folder, path);
+    const entry = wanted.get(path);
     if (entry === undefined || !isInPlace(real, entry)) return false;
     for (const name of entry.contents.kind === 'directory' ? fs.readdirSync(real, 'latin1') : [])
       if (!keep(`${path}/${name}`)) removeEntry(folder, `.${path}/${name}`);

@@ -10,7 +10,8 @@ const blockBytes = 4096;
 
 function drawOperation(random: Random): string {
   const path = (): string => random.pick(['a', 'b', 'c', 'd/a', 'd/b', 'e/a']);
-  const [file, size] = [random.below(3), (): number => random.pick([0, 1, 300, 512, 1500, 4096, 5000])];
+  const file = random.below(3);
+  const size = (): number => random.pick([0, 1, 300, 512, 1500, 4096, 5000]);
   const data = `${String.fromCharCode(97 + random.below(26))} ${1 + size()}`;
   const writes = [
     `write ${file} ${data}`,
@@ -42,7 +43,8 @@ class Oracle {
 
   observe(probed: ProbedDisk, operation: string): void {
     const [name, descriptor = '', opened = ''] = operation.split(' ');
-    const [state, byInode] = [new Map<string, File>(), new Map<bigint, File>()];
+    const state = new Map<string, File>();
+    const byInode = new Map<bigint, File>();
     for (const [path, text] of Object.entries(probed.files())) {
       const inode = probed.inode(path);
       const file = byInode.get(inode) ?? this.#byInode.get(inode) ?? { versions: [] };
@@ -88,7 +90,9 @@ describe('a power loss', needs(whyNoServers), () => {
     const cases = 100;
     let losses = 0;
     for (let seed = 0; seed < cases; seed++) {
-      const [random, probed, oracle] = [seeded(seed), create(seed), new Oracle()];
+      const random = seeded(seed);
+      const probed = create(seed);
+      const oracle = new Oracle();
       const script = ['open 0 a', 'open 1 b', 'open 2 c'];
       for (let count = random.below(50); count > 0; count--)
         script.push(random.chance(0.08) ? `fsync ${random.below(3)}` : drawOperation(random));

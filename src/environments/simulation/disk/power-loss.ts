@@ -54,7 +54,8 @@ export function losePower(folder: string, changes: UnsyncedChanges, random: Rand
   const style = wanted === 'random' && random.chance(0.5) ? 'all' : wanted;
   const { length } = changes.journal;
   if (style !== 'all') changes.commit(style === 'random' ? random.below(length + 1) : length);
-  const [unsynced, uncommitted] = [changes.writtenBytes, changes.journal.length];
+  const unsynced = changes.writtenBytes;
+  const uncommitted = changes.journal.length;
   const rollback = new Rollback(folder, changes.files, changes.journal[0]?.position ?? Infinity);
   for (const entry of changes.journal.toReversed()) rollback.undoEntry(entry);
   for (const [inode, path] of listFiles(folder)) {
@@ -159,7 +160,8 @@ function readOldBlock(descriptor: number, start: number, writes: readonly Write[
   const block = Buffer.alloc(blockBytes);
   const length = readSync(descriptor, block, 0, blockBytes, start);
   for (const write of writes.toReversed()) {
-    const [from, to] = [Math.max(start, write.offset), Math.min(start + blockBytes, write.offset + write.length)];
+    const from = Math.max(start, write.offset);
+    const to = Math.min(start + blockBytes, write.offset + write.length);
     readDestroyed(write, from, to).copy(block, from - start);
   }
   return block.subarray(0, length);
@@ -344,7 +346,8 @@ function restoreContents(descriptor: number, { oldSize, destroyed }: Resize | Re
 
 /** Undoes a file's last write from the file offset `offset` onward. Returns the number of lost bytes. */
 function undoFrom(descriptor: number, write: Write, offset: number): number {
-  const [start, end] = [Math.max(offset, write.offset), write.offset + write.length];
+  const start = Math.max(offset, write.offset);
+  const end = write.offset + write.length;
   if (start < write.oldSize) restoreRange(descriptor, write, start, Math.min(end, write.oldSize));
   if (end > write.oldSize) ftruncateSync(descriptor, Math.max(write.oldSize, start > write.offset ? start : 0));
   return end - start;

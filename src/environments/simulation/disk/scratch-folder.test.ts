@@ -4,9 +4,11 @@ import { expect, onTestFinished, test } from 'vitest';
 import { ScratchFolder } from './scratch-folder.ts';
 
 test("saves the nodes' regular files in the run's folder before it is removed", () => {
-  const [scratch, results] = [new ScratchFolder(), new ScratchFolder()];
+  const scratch = new ScratchFolder();
+  const results = new ScratchFolder();
   onTestFinished(() => results.remove());
-  const [node, directory] = [scratch.subfolder('a'), results.subfolder('nodes')];
+  const node = scratch.subfolder('a');
+  const directory = results.subfolder('nodes');
   mkdirSync(join(node, 'logs'));
   writeFileSync(join(node, 'logs/server'), '');
   symlinkSync('logs', join(node, 'link'));

@@ -265,7 +265,8 @@ describe('the disk of a server', needs(whyNoServers), () => {
   ): string {
     const probed = create(1);
     probed.run(`open 0 f, open 1 f, write 0 a 5000, fsync 0, ${before}`);
-    const [heal, cached] = [probed.disk.fail('sync', () => {}), probed.files()];
+    const heal = probed.disk.fail('sync', () => {});
+    const cached = probed.files();
     expect([probed.run('fsync 0'), probed.files()]).toEqual([[-EIO], cached]);
     heal();
     expect(probed.run(`${after}, fsync 0`).filter((result) => result < 0)).toEqual([]);
@@ -329,7 +330,8 @@ describe('the disk of a server', needs(whyNoServers), () => {
   });
 
   it('warns of files outside the folder, and stops a server that writes a file of the machine', () => {
-    const [own, shared] = [mkdtempSync('/tmp/outside-'), mkdtempSync('/var/tmp/outside-')];
+    const own = mkdtempSync('/tmp/outside-');
+    const shared = mkdtempSync('/var/tmp/outside-');
     onTestFinished(() => [own, shared].forEach((folder) => rmSync(folder, { recursive: true })));
     const probed = create(1);
     probed.run(`open 0 f, write 0 a 1, fsync 0, open 1 /dev/null, write 1 a 1, open 2 ${own}/f, write 2 a 1`);

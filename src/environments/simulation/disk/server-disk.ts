@@ -236,7 +236,8 @@ export class ServerDisk {
    */
   finalObservations(): readonly Observation[] {
     const { outsidePath } = this.use.workload;
-    const [{ hadFault, sharedPath }, { node }] = [this.use, this.#options];
+    const { hadFault, sharedPath } = this.use;
+    const { node } = this.#options;
     const isNew = hadFault && outsidePath !== null && !this.#observed.has('outside-file');
     return [
       ...(isNew ? [this.#outsideFile(outsidePath, false)] : []),
@@ -336,7 +337,8 @@ export class ServerDisk {
    * otherwise see its files change in a way that no real disk can cause.
    */
   #assertDown(action: string): void {
-    const [{ node }, { size }] = [this.#options, this.#pending];
+    const { node } = this.#options;
+    const { size } = this.#pending;
     assertSimulation(
       this.#incarnation !== 'running',
       () => `${action} requires that ${node} is down, but it is running`,
@@ -414,7 +416,8 @@ export class ServerDisk {
  * touched the data, and so tested nothing.
  */
 export function findUnusedVolumes(disks: readonly ServerDisk[]): readonly Observation[] {
-  const [kind, uses] = ['unused-volumes' as const, disks.map(({ use }) => use)];
+  const kind = 'unused-volumes' as const;
+  const uses = disks.map(({ use }) => use);
   if (!uses.some(({ hadFault }) => hadFault)) return [];
   const isSynced = uses.some(({ wasWritten, wasSynced }) => wasWritten && wasSynced);
   const writes = isSynced ? uses.map(({ workload }) => workload) : uses;

@@ -142,7 +142,8 @@ export class UnsyncedChanges {
   }
 
   updateStatus({ inode, status }: Pick<InodeUpdate, 'inode' | 'status'>): void {
-    const [file, oldStatuses] = [this.#find(inode), this.journal.at(-1)?.oldStatuses];
+    const file = this.#find(inode);
+    const oldStatuses = this.journal.at(-1)?.oldStatuses;
     if (oldStatuses?.has(file) === false) oldStatuses.set(file, file.status);
     file.status = status;
   }

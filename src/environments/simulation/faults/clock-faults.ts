@@ -105,7 +105,8 @@ export class ClockFaults implements FaultHandler<ClockFault> {
       displacement = nanoseconds(displacement + step);
       next = timeline.after(period, toggle);
     };
-    const [baseOffset, since] = [this.#aheadWithoutBumps(node), timeline.now()];
+    const baseOffset = this.#aheadWithoutBumps(node);
+    const since = timeline.now();
     toggle();
     const stop = (): void => {
       next?.();
@@ -120,7 +121,8 @@ export class ClockFaults implements FaultHandler<ClockFault> {
       const wrong = steps.findIndex((step, index) => !isAbout(step, wanted(index)));
       const [first = 0, second = 0] = seen;
       const how = type === 'strobe' ? 'back and forth' : 'back repeatedly';
-      const [from, to] = [formatOffset(first), formatOffset(second)];
+      const from = formatOffset(first);
+      const to = formatOffset(second);
       const range = type === 'strobe' ? `between ${from} and ${to}` : `(first from ${from} to ${to})`;
       const value = `${node}'s wall clock jumps ${how} ${range}`;
       const error = `${node}'s wall clock does not jump ${how}: it was ${seen.map(formatOffset).join(', then ')}`;

@@ -128,7 +128,8 @@ export class SimulatedFaults implements Faults {
    * Returns the exit with its circumstances, and the id of the last fault that has affected a message.
    */
   exited(node: NodeId, exit: NodeExit): Pick<ObservationOf<'exit'>, 'exit' | 'fault'> & { readonly restarts: boolean } {
-    const [{ servers }, fault] = [this.#parts, this.#messages?.last];
+    const { servers } = this.#parts;
+    const fault = this.#messages?.last;
     const known: Circumstance[] = servers?.recoveries.isRecovering(node) === true ? ['restart'] : [];
     const restart = (...more: readonly Circumstance[]) => ({
       exit: withCircumstances(exit, ...known, ...more),

@@ -34,7 +34,9 @@ export class MessageFaults implements FaultHandler<MessageFault> {
   }
 
   inject(id: FaultId, { links, weather: problem }: MessageFault, done: Done<string>): void {
-    const [timeline, servers, { site, effect }] = [this.#timeline, this.#servers, problem];
+    const timeline = this.#timeline;
+    const servers = this.#servers;
+    const { site, effect } = problem;
     const confirm = (node: NodeId, details: string): void => {
       this.last = id;
       done(success(`${describeMessageProblem(problem)} (${details})`, [{ kind: 'affected-call', node }]));

@@ -16,7 +16,8 @@ const setupReply = (type: string, id: number) => line('c1000000000', { type, in_
 
 /** Starts a node whose program writes only what the test tells it to. */
 function start(hasTopology = false, maxInitDelay = seconds(0)) {
-  const [read, sent]: [string[], unknown[]] = [[], []];
+  const read: string[] = [];
+  const sent: unknown[] = [];
   let output: Partial<ProgramOutput> = {};
   const effects = { send: (...args: unknown[]) => sent.push(args), setTimer() {}, clearTimer() {} } as never;
   const checkReply = (_request: object, reply: object) => ('value' in reply ? null : 'the field "value" is missing');

@@ -156,7 +156,8 @@ export class ProgramNode implements Machine<ProtocolTypes> {
   /** If the program has received requests but sent nothing, returns the likely cause. Otherwise returns null. */
   findIgnoredRequests(): Observation | null {
     if (this.#hasReacted !== false || this.#setup.length > 0) return null;
-    const [node, isFlooding] = [this.#context.self, this.#options.stderr.isFull];
+    const node = this.#context.self;
+    const isFlooding = this.#options.stderr.isFull;
     return { kind: 'ignored-requests', node, partialLine: quoteLine(this.#partial), isFlooding };
   }
 

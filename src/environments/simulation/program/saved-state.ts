@@ -25,7 +25,8 @@ const limits = { time: seconds(1), steps: 1000 };
 export function restoresSavedState(restart: Restart): boolean {
   const { files, scratch } = restart;
   if (readdirSync(files).length === 0) return false;
-  const [directory, fresh] = [join(scratch, 'node'), join(scratch, 'fresh')];
+  const directory = join(scratch, 'node');
+  const fresh = join(scratch, 'fresh');
   mkdirSync(directory);
   runAlone(restart, directory);
   renameSync(directory, fresh);

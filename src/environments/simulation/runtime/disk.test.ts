@@ -41,7 +41,8 @@ test('a full disk rejects every write until space is freed, and a crash leaves n
   for (let seed = 1; seed <= 50; seed++) {
     const { disk, finish } = diskWith(seed, append);
     finish();
-    const [answers, triggered]: [unknown[], number[]] = [[], []];
+    const answers: unknown[] = [];
+    const triggered: number[] = [];
     const freeSpace = disk.fillUp(new Error('no space'), () => triggered.push(answers.length));
     for (const write of [append, { kind: 'replace', records: ['"x"'] } as const]) {
       disk.flush(write, (error) => answers.push(error?.message));
@@ -116,7 +117,8 @@ test('the longest active delay applies to writes and probes, and its end restore
     while (timeline.advance());
     return (timeline.now() - start) / 1e6;
   };
-  const [first, second] = [simulated.slow(milliseconds(50)), simulated.slow(milliseconds(20))];
+  const first = simulated.slow(milliseconds(50));
+  const second = simulated.slow(milliseconds(20));
   expect(took(() => flush())).toBe(50);
   first();
   expect(took(() => simulated.probe(() => {}))).toBe(20);

@@ -58,7 +58,10 @@ export class Causes<Host> {
   /** Records that the host has started to sync a file. Its reaction is then expected to go on after the sync. */
   startSync(host: Host): void {
     const receipt = this.#findReceipt(host);
-    if (receipt !== undefined) [receipt.at, receipt.reactedAt] = [this.#now(), undefined];
+    if (receipt !== undefined) {
+      receipt.at = this.#now();
+      receipt.reactedAt = undefined;
+    }
   }
 
   /** Starts to follow a connection that `caller` is opening now. */

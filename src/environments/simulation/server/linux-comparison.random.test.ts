@@ -41,7 +41,9 @@ function runNatively(args: readonly string[]): string {
 
 /** Returns the output. A refused call or an early end adds a line, and so is a difference. */
 function runSimulated(args: readonly string[], seed: number): string {
-  const [timeline, random, folder] = [new Timeline(), seeded(seed), mkdtempSync(join(root, 'simulated-'))];
+  const timeline = new Timeline();
+  const random = seeded(seed);
+  const folder = mkdtempSync(join(root, 'simulated-'));
   const host = { name: 'n1', address: '10.0.0.1', isNode: true };
   const send = (event: RequestEvent): void => program.send(event);
   const network = new SimulatedNetwork(timeline, random, reliableProfile, () => {});
@@ -61,7 +63,8 @@ function runSimulated(args: readonly string[], seed: number): string {
 const splitSequences = (output: string): readonly string[] => output.split(/^(?=seed )/m);
 
 function describeDifference(native: string, simulated: string): string {
-  const [expected, actual] = [native.split('\n'), simulated.split('\n')];
+  const expected = native.split('\n');
+  const actual = simulated.split('\n');
   const index = expected.findIndex((line, number) => line !== actual[number]);
   return [...expected.slice(0, index), `Linux:     ${expected[index]}`, `simulated: ${actual[index]}`].join('\n');
 }
@@ -81,7 +84,8 @@ describe('random system calls', needs(whyNoServers), () => {
     skip(kind === 'files' && statfsSync(root).type !== ext4, 'the simulated disk follows ext4');
     for (let first = firstSeed; first < firstSeed + sequencesPerKind; first += sequencesPerProcess) {
       const args = [kind, `${first}`, `${sequencesPerProcess}`];
-      const [native, simulated] = [splitSequences(runNatively(args)), splitSequences(runSimulated(args, first))];
+      const native = splitSequences(runNatively(args));
+      const simulated = splitSequences(runSimulated(args, first));
       const differences = simulated.flatMap((actual, index) => {
         let expected = native[index] ?? '';
         for (let run = 0; run < confirmations && expected !== actual; run++)

@@ -12,7 +12,8 @@ import { ScratchFolder } from '../disk/scratch-folder.ts';
 import { Streams } from './streams.ts';
 import { SupervisedHost } from './testing/supervised-host.ts';
 
-const [n1, n2] = ['n1', 'n2'] as [NodeId, NodeId];
+const n1 = 'n1' as NodeId;
+const n2 = 'n2' as NodeId;
 const clientHost = { name: n1, address: '10.0.0.1', isNode: true };
 const serverHost = { name: n2, address: '10.0.0.2', isNode: true };
 
@@ -34,7 +35,8 @@ type Fault = 'kill' | 'powerOff' | 'restart' | 'cutRequests' | 'cutReplies' | 'h
 
 /** Returns the lines of the client, then those of the server. The faults are keyed by their second. */
 function run(client: string, server: string, faults: Record<number, Fault>, profile = reliableProfile): string[] {
-  const [timeline, scratch] = [new Timeline(), new ScratchFolder()];
+  const timeline = new Timeline();
+  const scratch = new ScratchFolder();
   const network = new SimulatedNetwork(timeline, seeded(1), profile, () => {});
   const streams = new Streams({
     hosts: [clientHost, serverHost],
@@ -70,7 +72,8 @@ describe('a simulated network', needs(whyNoServers), () => {
   const write = "sleep(2); s.send(b'a')";
   const keepalive = `s.setsockopt(SOL_SOCKET, SO_KEEPALIVE, 1)
 for option in TCP_KEEPIDLE, TCP_KEEPINTVL, TCP_KEEPCNT: s.setsockopt(SOL_TCP, option, 5)`;
-  const [off, reboot] = [{ 1: 'powerOff' }, { 1: 'powerOff', 8: 'restart' }] as const;
+  const off = { 1: 'powerOff' } as const;
+  const reboot = { 1: 'powerOff', 8: 'restart' } as const;
 
   it.each([
     ['closes a connection at a kill', '', { 1: 'kill' }, ["1 b''"]],

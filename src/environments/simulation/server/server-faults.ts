@@ -21,7 +21,8 @@ export class ServerFaults {
 
   /** Stops the node gracefully, and reports the outcome as the end of the sentence "n2 ...". */
   terminate(node: NodeId, done: (outcome: string) => void): void {
-    const [{ timeline }, server] = [this.#parts, this.#parts.server(node)];
+    const { timeline } = this.#parts;
+    const server = this.#parts.server(node);
     const { machine } = server;
     if (machine === null) return done('was already down');
     let cancel: Cancel | undefined;

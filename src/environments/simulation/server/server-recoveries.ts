@@ -50,12 +50,16 @@ export class ServerRecoveries {
     exit: NodeExit,
     hasFaults: boolean,
   ): { readonly delay: Duration; readonly circumstances: readonly Circumstance[] } | null {
-    const [server, { project }] = [this.#parts.server(node), this.#parts];
+    const server = this.#parts.server(node);
+    const { project } = this.#parts;
     const { recovery } = server;
     this.#postponed.delete(node);
     if (recovery !== null)
       recovery.repeats = identifyExit(exit) === identifyExit(recovery.exit) ? (recovery.repeats ?? 0) + 1 : 1;
-    if (recovery !== null) [recovery.exits, recovery.exit] = [hasFaults ? 1 : recovery.exits + 1, exit];
+    if (recovery !== null) {
+      recovery.exits = hasFaults ? 1 : recovery.exits + 1;
+      recovery.exit = exit;
+    }
     if (server.failure !== null) project?.onExit(node, server.failure);
     const delay = project?.restartDelay(node, exit.status === 0, hasFaults || recovery !== null) ?? null;
     server.isRestarted = delay !== null || recovery !== null;
@@ -63,7 +67,8 @@ export class ServerRecoveries {
       return { delay, circumstances: policyCircumstances(true, project.isReady) };
     if (recovery === null) return null;
     const usual = seconds(Math.min(20, 1.5 ** (recovery.exits - 1)));
-    const [{ repeats = 0 }, timeLeft] = [recovery, this.#spacedUntil - this.#parts.timeline.now()];
+    const { repeats = 0 } = recovery;
+    const timeLeft = this.#spacedUntil - this.#parts.timeline.now();
     if (hasFaults || repeats < minRepeats || timeLeft <= 0) return { delay: usual, circumstances: [] };
     this.#postponed.add(node);
     return { delay: nanoseconds(Math.min(timeLeft, seconds(4 ** (repeats - 1)))), circumstances: [] };

@@ -348,7 +348,8 @@ export class Servers {
   }
 
   #onStatus(node: NodeId): void {
-    const [server, status] = [this.#server(node), this.status(node)];
+    const server = this.#server(node);
+    const status = this.status(node);
     this.recoveries.onStatus(node);
     const before = server.role;
     server.role = status.ok && status.value.role !== 'node' ? status.value : unknownRole;

@@ -9,7 +9,8 @@ import { Timeline } from '../runtime/timeline.ts';
 import type { StreamHost } from './host-links.ts';
 import { Streams } from './streams.ts';
 
-const [n1, n2] = ['n1', 'n2'] as [NodeId, NodeId];
+const n1 = 'n1' as NodeId;
+const n2 = 'n2' as NodeId;
 const caller: StreamHost = { name: n1, address: '10.0.0.1', isNode: true };
 const server: StreamHost = { name: n2, address: '10.0.0.2', isNode: true };
 const clients: StreamHost = { name: 'clients', address: '10.0.0.254', isNode: false };
@@ -42,7 +43,8 @@ function setUp(profile = reliableProfile, messages?: MessageObserver) {
     const until = timeline.now() + time;
     while (timeline.advance(until));
   };
-  const [a, b] = [boot(caller), boot(server)];
+  const a = boot(caller);
+  const b = boot(server);
   b.emit('listen', 3, '10.0.0.2 80');
   const connect = () => {
     a.emit('connect', 5, '10.0.0.2 80 10.0.0.1 40000');

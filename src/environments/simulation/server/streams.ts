@@ -214,7 +214,8 @@ export class Streams {
     const [address = '', port, sourceAddress, sourcePort] = event.data.toString('latin1', 0, headerEnd).split(' ');
     const to = this.#route(from, address);
     if (to === undefined) return;
-    const [isData, bytes] = [event.kind === eventKinds.datagram, event.data.subarray(headerEnd + 1)];
+    const isData = event.kind === eventKinds.datagram;
+    const bytes = event.data.subarray(headerEnd + 1);
     const packet = {
       type: isData ? 'data' : 'unreachable',
       port: Number(isData ? port : sourcePort),

@@ -5,7 +5,8 @@ import { TcpConversation } from './tcp-conversation.ts';
 
 /** Plays writes of the caller, which arrive at once, and replies, which are in a list. Returns the sites of each. */
 function play(...writes: (Buffer | string | [Buffer | string])[]) {
-  const [conversation, chain] = [new TcpConversation('api', 'db', new Map()), startTimerChain()];
+  const conversation = new TcpConversation('api', 'db', new Map());
+  const chain = startTimerChain();
   return writes.map((write) => {
     if (Array.isArray(write)) return conversation.reply(Buffer.from(write[0]), chain);
     const sites = conversation.request(Buffer.from(write as string), chain);
@@ -183,7 +184,8 @@ test.each([
 });
 
 test('only a write that starts an HTTP/1 reply without an error can be replaced by another reply', () => {
-  const [get, ok] = ['GET /a HTTP/1.1\r\n\r\n', 'HTTP/1.1 200 OK\r\nContent-Length: 1\r\n\r\n'];
+  const get = 'GET /a HTTP/1.1\r\n\r\n';
+  const ok = 'HTTP/1.1 200 OK\r\nContent-Length: 1\r\n\r\n';
   const sites = play(get.repeat(3), [ok], [`1${ok}1`], ['HTTP/1.1 404 Not Found\r\n\r\n']);
   expect(sites.flat().map(({ isHttpReply }) => isHttpReply)).toEqual([undefined, true, undefined, undefined]);
 });
@@ -216,7 +218,8 @@ describe('a write that no parser reads', () => {
   });
 
   test('may be a chunk of a reply, if it has another cause than the request and the head', () => {
-    const [conversation, watch] = [new TcpConversation('api', 'db', new Map()), startTimerChain()];
+    const conversation = new TcpConversation('api', 'db', new Map());
+    const watch = startTimerChain();
     conversation.request(Buffer.from('GET /watch HTTP/1.1\r\n\r\n'), watch);
     conversation.reply(Buffer.from('HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n'), watch);
     const chains: readonly Chain[] = [watch, { cause: { kind: 'call', f: 'put' } }];
@@ -231,7 +234,9 @@ describe('a write that no parser reads', () => {
 
   test('is named by its cause, its position among the messages of that cause, and its size', () => {
     const call = (): Chain => ({ cause: { kind: 'call', f: 'buy' } });
-    const [first, second, timer] = [call(), call(), startTimerChain()];
+    const first = call();
+    const second = call();
+    const timer = startTimerChain();
     const conversation = new TcpConversation('api', 'db', new Map(), first);
     const ask = (chain: Chain, size: number) => conversation.request(Buffer.alloc(size), chain);
     const reply = (chain: Chain, size: number) => conversation.reply(Buffer.alloc(size), chain);

@@ -100,7 +100,8 @@ export class TcpConversation {
     if (unread === null) return [];
     const [from, to] = this.#direction(side);
     const reply = side === 'caller' ? undefined : unread.replyNumber === undefined ? 'push' : 'plain';
-    const [id, request] = [hashUnreadSite({ from, to, reply }, unread), nameUnreadRequest(unread)];
+    const id = hashUnreadSite({ from, to, reply }, unread);
+    const request = nameUnreadRequest(unread);
     const role = chain.cause.kind === 'health-check' ? 'handshake' : 'durable';
     return [{ id, from, to, request, ...(reply && { reply }), unread, role }];
   }

@@ -201,7 +201,8 @@ export class TcpEnd {
   }
 
   #countRead(count: number): void {
-    const [read, { delivered }] = [(this.#bytes.read += count), this.#bytes];
+    const read = (this.#bytes.read += count);
+    const { delivered } = this.#bytes;
     assertSimulation(read <= delivered, () => `a socket has read ${read} bytes, but only ${delivered} were delivered`);
     this.#freeBuffer();
   }
@@ -223,7 +224,9 @@ export class TcpEnd {
   }
 
   #keepAlive(unanswered: number): void {
-    const [{ timeline, links }, { userTimeout, keepalive }, { host, peer }] = [this.#connection, this.#options, this];
+    const { timeline, links } = this.#connection;
+    const { userTimeout, keepalive } = this.#options;
+    const { host, peer } = this;
     const silence = timeline.now() - this.#heardAt;
     if (this.#stalledAt !== null || !this.isEstablished) return this.#keepAliveAfter(keepalive.idle, 0);
     if (silence < keepalive.idle) return this.#keepAliveAfter(keepalive.idle - silence, 0);
@@ -283,7 +286,8 @@ export class TcpEnd {
     transit?.delayed();
     if (reason === 'cut') transit?.stalled?.();
     if (this.#lost.push(segment) > 1) return;
-    const [{ timeline }, timeout] = [this.#connection, this.#retransmissionTimeout];
+    const { timeline } = this.#connection;
+    const timeout = this.#retransmissionTimeout;
     this.#stalledAt ??= timeline.now();
     this.#retransmissionTimeout = Math.min(maxRetransmissionTimeout, 2 * timeout);
     timeline.after(timeout as Duration, () => this.#retransmit());
@@ -304,7 +308,8 @@ export class TcpEnd {
   }
 
   #arrive(segment: Segment): void {
-    const [{ timeline, links, isRunning }, { peer }] = [this.#connection, this];
+    const { timeline, links, isRunning } = this.#connection;
+    const { peer } = this;
     const isAcknowledged = !links.isCut(peer.host, this.host);
     if (peer.#state === 'gone') return this.#bounce(segment);
     if (segment.type === 'connect' && !isAcknowledged) return this.#lose(segment, 'cut');
@@ -313,7 +318,8 @@ export class TcpEnd {
     if (segment.sequence > this.#delivered) return segment.transit?.delayed();
     for (let next; (next = this.#early.get(this.#delivered)) !== undefined;) {
       this.#early.delete(this.#delivered++);
-      const [delivered, { sent }] = [(this.#bytes.delivered += next.bytes.length), this.#bytes];
+      const delivered = (this.#bytes.delivered += next.bytes.length);
+      const { sent } = this.#bytes;
       assertSimulation(delivered <= sent, () => `${delivered} bytes were delivered, but only ${sent} were sent`);
       if (isRunning(peer.host)) next.transit?.handled();
       else next.transit?.dropped('down');

@@ -93,7 +93,8 @@ export class ThreadStalls {
       call === 'sync'
         ? { call, text: generalizePath(path), functions: readStack(stack).functions }
         : { call: 'log', text: generalizeLine(text), functions: [] };
-    const [site, now] = [identifyStallSite(thread), this.#timeline.now()];
+    const site = identifyStallSite(thread);
+    const now = this.#timeline.now();
     const previous = this.#reachedAt.get(`${node} ${site}`) ?? -Infinity;
     this.#reachedAt.set(`${node} ${site}`, now);
     const hold = (awaitedFrom: number): HeldThread => {
@@ -141,7 +142,8 @@ export class ThreadStalls {
     const cancel: Cancel = this.#timeline.after(siteTimeout, giveUp, false);
     stall.onReached = (held) => {
       cancel();
-      [stall.held, stall.onReached] = [held, undefined];
+      stall.held = held;
+      stall.onReached = undefined;
       this.#afterStep(() => confirm(held));
     };
   }
@@ -162,7 +164,9 @@ export class ThreadStalls {
   /** Must be called when a node has exited. Returns the circumstances of an exit during a stall, or shortly after one. */
   exited(node: NodeId, exit: NodeExit): readonly Circumstance[] {
     const stall = [...this.#stalls.values()].find(({ held }) => held?.node === node);
-    const [at, text, { message = '' }] = [this.#timeline.now(), summarizeExit(exit), exit];
+    const at = this.#timeline.now();
+    const text = summarizeExit(exit);
+    const { message = '' } = exit;
     if (stall === undefined && at >= (this.#releasedAt.get(node) ?? -Infinity) + shutdownTime) return [];
     const isIntended = this.#intendedExits.some((part) => message.includes(part));
     const circumstances: readonly Circumstance[] = isIntended ? ['thread-stall', 'intended'] : ['thread-stall'];

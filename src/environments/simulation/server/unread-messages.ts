@@ -45,12 +45,14 @@ export class UnreadMessages {
   }
 
   #describeNext(side: Side, chain: Chain, size: number): UnreadSite {
-    const [{ cause }, isConnecting] = [chain, chain === this.#opener];
+    const { cause } = chain;
+    const isConnecting = chain === this.#opener;
     const link = JSON.stringify([this.#names, side, isConnecting]);
     const links = progress.get(chain) ?? new Map();
     const { count = 0, size: previous = 0 } = links.get(link) ?? {};
     progress.set(chain, links.set(link, { count: count + 1, size }));
-    const [common, request] = [{ cause, ...(isConnecting && { isConnecting }) }, toExactSize(size)];
+    const common = { cause, ...(isConnecting && { isConnecting }) };
+    const request = toExactSize(size);
     // A worker that drains a queue sends the same request at many positions. The size of its previous message says
     // more: it tells the commit after a job from the commit after an empty poll.
     return count < maxPosition && (cause.kind !== 'timer' || isConnecting)

@@ -39,7 +39,8 @@ export function describeServers(runner: Runner): void {
       onTestFinished(() => rmSync(shared, { recursive: true }));
       writeFileSync(join(shared, 'installed'), 'a\n');
       const command = ['/bin/sh', '-c', 'cat "$0/installed" >>"$0.own"; cat "$0.own"', shared];
-      const [one, other] = [mkdtempSync(join(folder(), 'node-')), mkdtempSync(join(folder(), 'node-'))];
+      const one = mkdtempSync(join(folder(), 'node-'));
+      const other = mkdtempSync(join(folder(), 'node-'));
 
       const outputs = [one, one, other].map((directory) => run(command, { directory }).stdout);
 

@@ -100,7 +100,9 @@ export function describeTime({ probe, launcher, start, run }: Runner): void {
     });
 
     it('shows in each kind of clock', () => {
-      const [wall, monotonic, cpu] = ['1735689601.5', '1001.5', '0.0'];
+      const wall = '1735689601.5';
+      const monotonic = '1001.5';
+      const cpu = '0.0';
       const readings = [wall, wall, monotonic, cpu, cpu, monotonic, wall, monotonic, monotonic];
       expect(run([probe(), 'clocks'])).toEqual(exited(readings.join(' ')));
     });

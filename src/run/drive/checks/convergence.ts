@@ -136,7 +136,8 @@ export class ConvergenceCheck {
   /** Describes how the replicas differed in the last round. Null if they agreed, or if the run has no recovery time. */
   get difference(): ObservationOf<'differing-replicas'> | null {
     if (this.#options.test.plan.stallTime === undefined || this.#differences.length === 0) return null;
-    const [keys, nodes] = [this.#differences.map(({ key }) => key), listDissenters(this.#differences)];
+    const keys = this.#differences.map(({ key }) => key);
+    const nodes = listDissenters(this.#differences);
     return { kind: 'differing-replicas', keys, nodes, waited: this.#options.world.now() - this.#startedAt };
   }
 
@@ -144,7 +145,8 @@ export class ConvergenceCheck {
   get divergence(): { readonly text: string; readonly nodes?: readonly string[] } | null {
     const [first] = this.#stuck;
     if (first !== undefined) {
-      const [nodes, time] = [listDissenters(this.#stuck), formatElapsed(this.#maxDifferingTime ?? 0)];
+      const nodes = listDissenters(this.#stuck);
+      const time = formatElapsed(this.#maxDifferingTime ?? 0);
       const held = first.held.map(({ replica, value }) => `${replica} holds ${abbreviate(value)}`);
       const keys = pluralize(this.#stuck.length, 'key');
       const text = `${joinNames(nodes)} still differed on ${keys} ${time} after the last operation: for ${first.key}, ${joinNames(held)}.`;
@@ -160,7 +162,8 @@ export class ConvergenceCheck {
 
   /** Reports what could not be compared: keys for which no node reported a value, or nodes that never answered. */
   get omission(): Observation | null {
-    const [keys, nodes] = [this.#poller.unowned(), this.#silent];
+    const keys = this.#poller.unowned();
+    const nodes = this.#silent;
     if (keys.length > 0) return { kind: 'unowned-keys', count: keys.length, example: String(keys[0]) };
     return this.#maxDifferingTime === null || nodes.length === 0 ? null : { kind: 'uncompared-replicas', nodes };
   }
@@ -239,7 +242,8 @@ export interface ReplicaPoller {
 export function pollReplicas(options: PollOptions): ReplicaPoller {
   const { nodes, world, mark, done, backoff = false, kept = [] } = options;
   const catchingUp = new CatchingUp();
-  let [stopped, waits] = [false, 0];
+  let stopped = false;
+  let waits = 0;
   let cancel: Cancel | null = null;
   let latest: ReadonlyMap<NodeId, Values> = new Map();
   const unowned = (): readonly string[] => {
@@ -249,11 +253,14 @@ export function pollReplicas(options: PollOptions): ReplicaPoller {
   const startedAt = world.now();
   let { until, due = startedAt } = options;
   /** When the last finished round started, and a difference that it found. */
-  let [latestAt, difference]: [Instant, string | null] = [startedAt, null];
+  let latestAt: Instant = startedAt;
+  let difference: string | null = null;
   const poll = (round: number, previous: Values | null, roundAt = world.now()): void =>
     readReplicas(options, (answers) => {
       if (stopped) return;
-      [latest, latestAt, difference] = [answers, roundAt, describeDifference(answers)];
+      latest = answers;
+      latestAt = roundAt;
+      difference = describeDifference(answers);
       options.onRound?.(answers);
       for (const [node, values] of answers) {
         const time = mark({ mark: 'peek', round, node, values });
@@ -286,7 +293,10 @@ export function pollReplicas(options: PollOptions): ReplicaPoller {
     unowned,
     difference: () => (latest.size === nodes.length ? difference : null),
     isCatchingUp: (now) => now < until && (catchingUp.goesOn() || (latestAt < due && difference !== null)),
-    extend: (by) => void ([until, due] = [plus(until, by), plus(due, by)]),
+    extend(by) {
+      until = plus(until, by);
+      due = plus(due, by);
+    },
   };
 }
 

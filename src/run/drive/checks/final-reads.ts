@@ -39,7 +39,8 @@ const followerRetries = 2;
  * The final phase reads every key, and a long run has many. Each key beyond `baseKeys` extends the time limit by
  * `timePerKey`.
  */
-const [baseKeys, timePerKey] = [1_000, milliseconds(20)];
+const baseKeys = 1_000;
+const timePerKey = milliseconds(20);
 
 export class FinalReads {
   readonly #options: FinalReadsOptions;

@@ -53,7 +53,8 @@ export class GroupProgress {
     const grouped = groups.flatMap(([group]) => membersOf(group));
     this.unmet = groups.flatMap(([group, calls]) => {
       for (const { key } of calls) this.#owners.set(key, group);
-      const [members, key] = [membersOf(group).filter((node) => healthy.includes(node)), calls.at(-1)?.key];
+      const members = membersOf(group).filter((node) => healthy.includes(node));
+      const key = calls.at(-1)?.key;
       if (typeof key !== 'string') return [];
       const isEnforced = mustGroupServe(test, { members: membersOf(group), grouped, healthy });
       const common = { group, nodes: members.length > 0 ? members : healthy.slice(0, 1), key, isEnforced };

@@ -175,7 +175,9 @@ export class Tour {
     const { nodes, world, clients, injector, onRound } = this.#options;
     const previous = this.#round;
     this.#cut.push(leader);
-    [this.#roundStart, this.#servedAt, this.#readsEnd] = [world.now(), null, null];
+    this.#roundStart = world.now();
+    this.#servedAt = null;
+    this.#readsEnd = null;
     this.#round = new GivenLiveness(
       {
         ...this.#options,
@@ -207,7 +209,8 @@ export class Tour {
   /** Reports the stall of a round, with the nodes that may be stuck. */
   reportStall(finding: MarkOf<'finding'>): void {
     const { clients, watch, mark } = this.#options;
-    const [{ healthy }, cut] = [this.#round.plan, this.#cut.at(-1)];
+    const { healthy } = this.#round.plan;
+    const cut = this.#cut.at(-1);
     const leader = watch.leaderAmong(healthy);
     const report = (nodes: readonly NodeId[], what: string): void => {
       const down = others(this.#options.nodes, healthy);
@@ -224,7 +227,8 @@ export class Tour {
     if (leader === null) return report(healthy, `no leader was found among ${joinNames(healthy)}`);
     this.#stall = 'diagnosing';
     this.#compare(clients.keys, (differences) => {
-      const [followers, dissenters] = [others(healthy, [leader]), listDissenters(differences)];
+      const followers = others(healthy, [leader]);
+      const dissenters = listDissenters(differences);
       const lagging = followers.filter((node) => dissenters.includes(node) || this.#lagging.includes(node));
       if (lagging.length > 0) report(lagging, `${joinNames(lagging)} did not keep up with the leader ${leader}`);
       else report([leader, ...followers], `${leader} led ${joinNames(followers)}, but did not serve`);
@@ -235,7 +239,8 @@ export class Tour {
     keys: readonly string[],
     done: (differences: readonly Difference[], haveAllAnswered: boolean) => void,
   ): void {
-    const [{ test, faults }, nodes] = [this.#options, this.#members];
+    const { test, faults } = this.#options;
+    const nodes = this.#members;
     if (!canPeek(test.system)) return done([], false);
     readReplicas({ nodes, keys, faults, needsOwner: true }, (answers) =>
       done(findDifferences(answers), answers.size === nodes.length),

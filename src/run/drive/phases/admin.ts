@@ -23,7 +23,8 @@ export class AdminPhase extends RunPhase {
   #call([first, ...rest]: readonly { readonly name: string; readonly node: NodeId }[]): void {
     const { run } = this;
     if (first === undefined || run.phase === 'end') return this.go.next();
-    const [{ name, node }, id] = [first, run.nextFaultId];
+    const { name, node } = first;
+    const id = run.nextFaultId;
     const fault = { kind: 'admin', nodes: [node], name } as const;
     const call = { id, nemesis: 'admin', variant: name, targets: `${name} on ${node}`, nodes: [node], fault };
     injectAndMark(run, call, () => healAndMark(run, call, () => this.#call(rest)));

@@ -29,13 +29,16 @@ export class MainPhase extends RunPhase {
     });
     injector.start();
     if (player === null) this.endAfter(length);
-    const [poll, isOver] = [() => operations.poll(), () => this.run.phase !== 'main'];
+    const poll = () => operations.poll();
+    const isOver = () => this.run.phase !== 'main';
     const countSteps = (): number => cluster.virtualTime?.trace().events ?? 0;
     director?.direct({ test, world, injector, journal, countSteps, poll, isOver, endMain: this.go.next });
   }
 
   advance(): void {
-    const [{ run }, { world, watches }, { timeLimit }] = [this, this.run, this.run.test.plan];
+    const { run } = this;
+    const { world, watches } = this.run;
+    const { timeLimit } = this.run.test.plan;
     // A store that has turned out to be slow gets a longer phase. The length is 0 if the phase must end at once.
     const length = watches.timing?.mainLength(world.now()) ?? timeLimit;
     if (length === 0 || length > timeLimit) run.deadline = plus(run.enteredAt, length);

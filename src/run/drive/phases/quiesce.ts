@@ -70,7 +70,8 @@ export class QuiescePhase extends RunPhase {
   }
 
   #reportUnready(state: Readiness & { ready: false }): void {
-    const [{ run }, { unsettled, possibleLeaders, why }] = [this, state];
+    const { run } = this;
+    const { unsettled, possibleLeaders, why } = state;
     if (possibleLeaders !== undefined) {
       // Record an observation instead of a finding. The store may be healthy, with a leader that is not polled.
       const hint = ` The leader may be ${possibleLeaders.join(' or ')}, which gets only faults and is not polled. Give operations to every node that can lead.`;

@@ -11,7 +11,8 @@ export function watchRoles(record: (mark: Mark) => void): (node: NodeId, inspect
   const known = new Map<NodeId, string>();
   return (node, inspection) => {
     const role = inspection === null || inspection.role === 'node' ? 'up' : inspection.role;
-    const [term, leads] = [inspection?.term ?? null, inspection !== null && isLeading(inspection)];
+    const term = inspection?.term ?? null;
+    const leads = inspection !== null && isLeading(inspection);
     const id = `${role} ${term} ${leads}`;
     if (id !== (known.get(node) ?? 'up null false')) record({ mark: 'role', node, role, term, leads });
     known.set(node, id);

@@ -118,7 +118,8 @@ export class TermWatch {
     previous: NonNullable<Replica['current']>,
     next: { readonly term: number; readonly leads: boolean },
   ): void {
-    const [atLeast, atMost] = [Math.min(previous.term, next.term), Math.max(previous.term, next.term)];
+    const atLeast = Math.min(previous.term, next.term);
+    const atMost = Math.max(previous.term, next.term);
     if (atLeast < 1) return;
     const forgotten = previous.leads ? findForgotten(replica, atMost) : null;
     if (forgotten !== null) {

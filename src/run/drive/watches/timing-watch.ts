@@ -264,7 +264,8 @@ export class TimingWatch implements Pacing {
     if (mark.mark === 'phase' && mark.phase === 'resume') this.#finalAt = null;
     if (mark.mark === 'begin') this.#waitingNemeses.delete(mark.nemesis);
     if (mark.mark === 'begin' && mark.fault.kind !== 'admin' && !isThreadStall(mark.fault)) {
-      [this.#hasFaults, this.#healed] = [true, null];
+      this.#hasFaults = true;
+      this.#healed = null;
       this.#active.set(mark.id, mark.fault);
       this.#expectFailover(mark.id, now);
     }
@@ -317,7 +318,8 @@ export class TimingWatch implements Pacing {
     if (!this.#hasFaults && isOk) this.#servedProcesses.add(process);
     if (!isOk || effectsOf({ f, key, input, type: 'ok', output: outcome.value }).readOnly) return;
     this.#wroteAt = Math.max(this.#wroteAt, invokedAt);
-    const [failover, takeover] = [this.#failover, this.#takeover];
+    const failover = this.#failover;
+    const takeover = this.#takeover;
     if (
       takeover !== undefined &&
       takeover.writes > 0 &&
@@ -349,7 +351,8 @@ export class TimingWatch implements Pacing {
 
   /** Must be called on every tick. `isReady` says whether all nodes respond and agree on their leaders. */
   advance(now: Instant, isReady: () => boolean): void {
-    const [failover, healed] = [this.#failover, this.#healed];
+    const failover = this.#failover;
+    const healed = this.#healed;
     if (failover !== null && this.#leaders.isOver(failover)) this.#endFailover(failover, now);
     else if (failover !== null && now - failover.since >= this.#bound(maxFailoverWait)) {
       this.#failover = null;

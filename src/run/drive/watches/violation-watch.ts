@@ -133,7 +133,8 @@ export function stopEarlyRemarks(test: Test): readonly string[] {
 
 function createJudge(test: Test): Judge | null {
   const { workload } = test;
-  const [claimed, model] = [listWatched(test), keyType(workload)];
+  const claimed = listWatched(test);
+  const model = keyType(workload);
   if (claimed.length === 0) return null;
   if (claimed.includes('linearizable') && model !== undefined)
     return (events, limit) =>

@@ -106,7 +106,8 @@ export class Watches {
   }
 
   #declareLeaderless(writers: readonly NodeId[], group: string | undefined): void {
-    const [{ test, cluster, mark }, { leaderless }] = [this.#run, this.leaders];
+    const { test, cluster, mark } = this.#run;
+    const { leaderless } = this.leaders;
     if (leaderless.has(group)) return;
     leaderless.add(group);
     cluster.store?.declareLeaderless(group);

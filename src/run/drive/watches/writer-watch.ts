@@ -142,13 +142,18 @@ class SharingCheck {
   #cancel: Cancel = () => {};
 
   constructor(system: System, world: World, name: string, writers: readonly NodeId[], done: () => void) {
-    [this.#system, this.#world, this.#name, this.writers, this.#done] = [system, world, name, writers, done];
+    this.#system = system;
+    this.#world = world;
+    this.#name = name;
+    this.writers = writers;
+    this.#done = done;
     const pairs = writers.flatMap((writer) =>
       writers.flatMap((reader) => (reader === writer ? [] : { writer, reader })),
     );
     // Delay writes to the other nodes until each has read a write from the first node. They may not have joined the
     // cluster yet, and an early write could keep them from joining.
-    const [first, others] = [pairs.slice(0, writers.length - 1), pairs.slice(writers.length - 1)];
+    const first = pairs.slice(0, writers.length - 1);
+    const others = pairs.slice(writers.length - 1);
     this.#steps = [...first, ...first, ...others, ...others];
     this.#connection = world.connect(`harness-${name}` as ClientId, {
       reply: (attempt, body) => this.#onResult(attempt, body),

@@ -143,7 +143,8 @@ function describeExtent(
   aftermath: Aftermath | undefined,
   operations: readonly Operation[],
 ): Pick<Incident, 'extent' | 'splitBrain'> {
-  const [extent, splitBrain] = [aftermath && measureExtent(aftermath, operations), aftermath?.splitBrain];
+  const extent = aftermath && measureExtent(aftermath, operations);
+  const splitBrain = aftermath?.splitBrain;
   return { ...(extent && { extent }), ...(splitBrain && { splitBrain }) };
 }
 

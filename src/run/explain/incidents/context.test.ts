@@ -15,12 +15,10 @@ test('finds the active faults, or else faults that ended up to ten seconds earli
   const window = { from: 20 * second, to: 21 * second };
   const nearby = (...faults: readonly LoggedFault[]) =>
     findNearbyFaults(window, ['n1'], faults).map(({ begin }) => begin.targets);
-  const [old, earlier, recent, active] = [
-    cut('old', 1, 9),
-    cut('earlier', 9, 14),
-    cut('recent', 15, 19),
-    cut('active', 19, 30),
-  ];
+  const old = cut('old', 1, 9);
+  const earlier = cut('earlier', 9, 14);
+  const recent = cut('recent', 15, 19);
+  const active = cut('active', 19, 30);
   expect(nearby(old, earlier, recent, active)).toEqual(['active']);
   expect(nearby(old, earlier, recent)).toEqual(['recent']);
   expect(nearby(old, earlier)).toEqual(['earlier']);

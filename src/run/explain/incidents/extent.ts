@@ -139,7 +139,8 @@ function describeShard(
 export function measureExtent({ stale }: Aftermath, operations: readonly Operation[]): Extent | undefined {
   const [first, second] = stale;
   if (first === undefined || second === undefined) return undefined;
-  const [from, to] = [first.read.invokedAt, (stale.at(-1) as MissedWrite).read.completedAt];
+  const from = first.read.invokedAt;
+  const to = (stale.at(-1) as MissedWrite).read.completedAt;
   const keys = new Set(stale.map(({ read }) => valueId(read.key)));
   const isRead = (one: Operation): boolean =>
     one.type === 'ok' && one.invokedAt >= from && one.invokedAt <= to && keys.has(valueId(one.key));

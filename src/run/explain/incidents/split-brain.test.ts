@@ -15,7 +15,8 @@ function analyze(
 ) {
   const events = steps.split(', ').flatMap((step, at) => {
     const [node, f, text, key = 'k'] = step.split(' ') as [string, string, string, string?];
-    const [value, call] = [JSON.parse(text) as number, { process: at, f, key, node }];
+    const value = JSON.parse(text) as number;
+    const call = { process: at, f, key, node };
     return [
       {
         ...call,

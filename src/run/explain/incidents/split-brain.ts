@@ -29,7 +29,8 @@ export function findSplitBrain(stale: readonly MissedWrite[], input: SplitBrainI
   const byPair = groupBy(stale, ({ write, read }) => `${write.node} ${read.node}`);
   for (const missed of byPair.values()) {
     const [{ write, read }] = missed;
-    const [one = '', other = ''] = [write.node, read.node];
+    const one = write.node ?? '';
+    const other = read.node ?? '';
     const reverse = byPair.get(`${other} ${one}`);
     if (one >= other || reverse === undefined) continue;
     const period = findOverlap([missed, reverse].map((side) => [...new Set(side.map((it) => it.write.completedAt))]));

@@ -50,7 +50,8 @@ export function traceRequest(
   messages: readonly RecordedMessage[],
 ): RequestTrace | null {
   const evidence = incident !== undefined && 'operations' in incident.evidence ? incident.evidence : undefined;
-  const [all, calls] = [listMessageFaults(events), listCalls(events, evidence?.impossible)];
+  const all = listMessageFaults(events);
+  const calls = listCalls(events, evidence?.impossible);
   const failedAt = incident?.window.to ?? Infinity;
   const earlier = all?.filter(({ from }) => from <= failedAt) ?? [];
   const faults = (earlier.some(hasTarget) ? earlier.filter(hasTarget) : earlier).slice(-limits.faults);
@@ -173,7 +174,8 @@ function markKeySteps(steps: readonly RequestStep[], { affected, meanwhile, faul
  * services sent no request of their own in the final phase. A longer deadline is then unlikely to change the result.
  */
 export function isIdleBetweenCalls(events: readonly HistoryEvent[], messages: readonly RecordedMessage[]): boolean {
-  const [faults, calls] = [listMessageFaults(events), listCalls(events)];
+  const faults = listMessageFaults(events);
+  const calls = listCalls(events);
   const final = marksOf(events).find(({ mark }) => mark.mark === 'phase' && mark.phase === 'final');
   if (faults === null || final === undefined || messages.length >= maxRecordedMessages) return false;
   const busy = [...calls, ...listWaits(messages)].filter(({ to }) => to >= final.at);

@@ -27,7 +27,8 @@ export const parseStacks = (dump: string): readonly Thread[] =>
 
 /** `pattern` has a group for each field of a frame. `calls` are the library functions above the user's innermost frame. */
 function readFrames(text: string, pattern: RegExp): { frames: StackFrame[]; calls: string[] } {
-  const [frames, calls]: [StackFrame[], string[]] = [[], []];
+  const frames: StackFrame[] = [];
+  const calls: string[] = [];
   for (const { 0: whole, groups: { name = '', file = '', line } = {} } of text.matchAll(pattern)) {
     if (!isLibraryFrame(whole, name) && line !== undefined) frames.push({ function: name, file, line: Number(line) });
     else if (frames.length === 0) calls.push(name);
@@ -82,7 +83,8 @@ function parseJavaThread(text: string): Thread {
 /** Python prints no frame for a function in C, such as that of a lock, so the wait is read from the source line. */
 function parsePythonThread(text: string): Thread {
   const { frames, calls } = readFrames(text, /^\s*File "(?<file>.+)", line (?<line>\d+) in (?<name>.+)/gm);
-  const [{ file = '', line = 0 } = {}, call] = [frames[0], calls.at(-1)];
+  const { file = '', line = 0 } = frames[0] ?? {};
+  const call = calls.at(-1);
   const source = ignoreErrors(() => readFileSync(file, 'utf8').split('\n')[line - 1]) ?? '';
   const isLocking = /^\s*with\b[^(]*:|\.acquire\(/.test(source);
   const wait = call === 'put' ? waits.put : call === undefined ? '' : `in ${call}`;

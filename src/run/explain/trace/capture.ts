@@ -94,7 +94,8 @@ export async function captureMessages(
 
 function isSameUntil(original: readonly HistoryEvent[], repeated: readonly HistoryEvent[], until: number): boolean {
   for (let index = 0; ; index++) {
-    const [one, other] = [original[index], repeated[index]];
+    const one = original[index];
+    const other = repeated[index];
     if (one === undefined || one.time > until) return true;
     if (one.time !== other?.time || one.process !== other.process || one.type !== other.type) return false;
   }

@@ -157,7 +157,8 @@ async function traceFailure(
 export const formatMessages = ({ window, leftOut, messages, pictures = [], changes = [] }: CapturedMessages): string =>
   `{"window":${JSON.stringify(window)},"leftOut":${leftOut},"messages":[\n${messages.map((one) => JSON.stringify(one)).join(',\n')}\n],"changes":${JSON.stringify(changes)},"pictures":${JSON.stringify(pictures)}}\n`;
 
-const [text, number] = [v.string(), v.pipe(v.number(), v.finite())];
+const text = v.string();
+const number = v.pipe(v.number(), v.finite());
 const fileSchema = v.object({
   window: v.object({ from: number, to: number }),
   leftOut: number,

@@ -46,7 +46,8 @@ export function tellPass(input: PassInput): readonly StorySentence[] {
   if (example === undefined) return [];
   const { operation, request, reply, rounds } = example;
   const election = tellElection(input, causes, request.sentAt);
-  const [start, end] = [request.receivedAt ?? request.sentAt, stepOf(reply)];
+  const start = request.receivedAt ?? request.sentAt;
+  const end = stepOf(reply);
   const call = shorten(phrase({ ...operation, type: 'info', output: null }, 'keyed'), 120);
   const earlier = input.messages.find(
     ({ from, type, sentAt }) =>
@@ -190,7 +191,8 @@ const isAnswer = (round: Round, requests: Round): boolean =>
 
 function describeRound(round: Round, log: readonly LogLine[]): string {
   const first = round[0] as TracedMessage;
-  const [senders, recipients] = [round.map(({ from }) => from), round.map(({ to }) => to)];
+  const senders = round.map(({ from }) => from);
+  const recipients = round.map(({ to }) => to);
   const what = first.segment === undefined ? quoteType(round) : `data that contains ${first.segment.key}`;
   const isForwarded = round.length > 1 && senders.slice(1).every((sender, index) => sender === recipients[index]);
   if (isForwarded)

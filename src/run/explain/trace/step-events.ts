@@ -158,7 +158,8 @@ function findTakeovers(roles: readonly RoleChange[]): readonly RoleChange[] {
   const latest = new Map<string, RoleChange>();
   let leader: RoleChange | undefined;
   return roles.filter((change) => {
-    const [previous, former] = [latest.get(change.node), leader];
+    const previous = latest.get(change.node);
+    const former = leader;
     latest.set(change.node, change);
     if (!change.leads || (previous?.leads === true && former?.node === change.node)) return false;
     leader = change;

@@ -28,7 +28,8 @@ export interface RecordedStates {
 /** The characters of state that are kept for one node. Beyond that, its older states are dropped. */
 const maxCharacters = 2 ** 22;
 
-const [maxChanges, maxValueLength] = [3_000, 80];
+const maxChanges = 3_000;
+const maxValueLength = 80;
 
 export class StepRecorder implements RecordedStates {
   readonly changes: ValueChange[] = [];
@@ -117,7 +118,8 @@ export class StepRecorder implements RecordedStates {
 
   #addValue(step: Omit<ValueChange, 'value'>, current: Json | undefined): void {
     if (current === undefined || this.changes.length >= maxChanges) return;
-    const [id, value] = [`${step.node} ${step.key}`, shorten(valueId(current), maxValueLength)];
+    const id = `${step.node} ${step.key}`;
+    const value = shorten(valueId(current), maxValueLength);
     if (this.#values.get(id) !== value) this.changes.push({ ...step, value });
     this.#values.set(id, value);
   }

@@ -13,7 +13,9 @@ import { crashFocus } from './testing/focus.ts';
 import type { DataLoss } from '../../../core/observed/fault-effects.ts';
 
 const ms = 1e6;
-const [n1, n2, n3] = [nodeId('n1'), nodeId('n2'), nodeId('n3')];
+const n1 = nodeId('n1');
+const n2 = nodeId('n2');
+const n3 = nodeId('n3');
 
 const tell = (more: Partial<StorySources>): readonly StorySentence[] =>
   tellStory({

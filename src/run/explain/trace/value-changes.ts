@@ -13,7 +13,8 @@ export interface Reversion extends ValueChange {
 
 export function findReversions({ focus: { incident }, changes }: StorySources): readonly Reversion[] {
   const { evidence } = incident;
-  const [offending, missed] = [findOffending(evidence), findMissed(evidence)];
+  const offending = findOffending(evidence);
+  const missed = findMissed(evidence);
   const held = evidence.kind === 'replicas' ? evidence.held : [];
   const expected = missed === undefined ? held : [...effectsOf(missed).writes, ...effectsOf(missed).reads].slice(0, 1);
   const found = offending === undefined ? held : effectsOf(offending).reads;

@@ -19,7 +19,8 @@ import { styleOf } from './story-style.ts';
 
 export function writeEvents(sources: StorySources, isKeyLogged: boolean): readonly StoryEvent[] {
   const { evidence } = sources.focus.incident;
-  const [offending, missed] = [findOffending(evidence), findMissed(evidence)];
+  const offending = findOffending(evidence);
+  const missed = findMissed(evidence);
   if (offending === undefined) return divergenceEvent(sources);
   return [
     ...(missed === undefined ? [] : acknowledgmentEvent(missed, sources, isKeyLogged)),
@@ -63,7 +64,8 @@ function findRole(
 ): Pick<Server, 'role' | 'although'> {
   const { node = '', invokedAt } = operation;
   const role = roleAt(roles, node, at - logPrecision);
-  const [before, after] = [roleAt(roles, node, receivedAt - logPrecision), roleAt(roles, node, at + logPrecision)];
+  const before = roleAt(roles, node, receivedAt - logPrecision);
+  const after = roleAt(roles, node, at + logPrecision);
   if (
     !styleOf(focus).pollsRoles &&
     !effectsOf(operation).readOnly &&
@@ -286,7 +288,8 @@ function rejectionEvent(
   { messages, focus }: StorySources,
   isRelevant: boolean,
 ): readonly StoryEvent[] {
-  const [[first], response] = [copies, findResponse(write, messages)];
+  const [first] = copies;
+  const response = findResponse(write, messages);
   if (first === undefined || response?.type !== 'error') return [];
   return [
     {

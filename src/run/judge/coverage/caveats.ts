@@ -202,7 +202,9 @@ function findInvisibleDuplicates(operations: readonly Operation[]): readonly Cav
   const relevant = operations.filter(({ f, type }) =>
     f === 'increment' ? type !== 'fail' : f === 'count' && type === 'ok',
   );
-  let [visible, acknowledged, indeterminate] = [0, 0, 0];
+  let visible = 0;
+  let acknowledged = 0;
+  let indeterminate = 0;
   for (const own of groupBy(relevant, ({ key }) => valueId(key)).values()) {
     const increments = own.filter(({ f }) => f === 'increment');
     let sum = 0;

@@ -52,7 +52,8 @@ export function accountForChecks(
   run: Pick<InjectedRun, 'operations' | 'faults' | 'marks' | 'damaged'>,
   finalFrom: number,
 ): readonly CheckAccount[] {
-  const [{ plan }, observations] = [test, observationsIn(run.marks)];
+  const { plan } = test;
+  const observations = observationsIn(run.marks);
   const finalReads = { ...run, finalFrom, clients: plan, servers: servingNodes(test), corrupted: run.damaged };
   const members = plan.nodes.filter((node) => !listUnreturned(run.faults).includes(node));
   const hasLiveness = run.marks.some(({ mark }) => mark.mark === 'phase' && mark.phase === 'liveness');

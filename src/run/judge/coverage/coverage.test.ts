@@ -199,11 +199,9 @@ describe('coverage', () => {
   it('requires locks to be acquired, refused and released', () => {
     const unmetOf = (...steps: readonly Step[][]): readonly string[] =>
       unmet({ ...given(steps.flat()), functions: ['acquire', 'release'], nemeses: [] });
-    const [got, refused, released] = [
-      op(1, 'acquire', 'a', 4),
-      op(2, 'acquire', 'b', false),
-      op(1, 'release', 'a', true),
-    ];
+    const got = op(1, 'acquire', 'a', 4);
+    const refused = op(2, 'acquire', 'b', false);
+    const released = op(1, 'release', 'a', true);
 
     expect(unmetOf(got, refused, released)).toEqual([]);
     expect(unmetOf(refused, op(1, 'release', 'a', false))).toEqual([expect.stringMatching('No lock was acquired')]);
@@ -261,7 +259,8 @@ describe('coverage', () => {
       [3, 'invoke', 'write', 2],
       [3, 'fail', 'write', null],
     ];
-    const [once, twice] = [[...refused], [...refused, ...refused]];
+    const once = [...refused];
+    const twice = [...refused, ...refused];
     expect(
       unmet({ ...given([...fault, ...work, ...once]), finalFrom: Infinity }).filter((text) => text.startsWith('write')),
     ).toEqual([]);

@@ -261,7 +261,9 @@ function insertsConflicted({ ok, accepted: added }: FunctionTally): Coverage {
 function transactionsCommitted(operations: readonly Operation[]): Coverage {
   const name = 'transactions committed';
   const written = new Set<string>();
-  let [committed, refused, overwrites] = [0, 0, 0];
+  let committed = 0;
+  let refused = 0;
+  let overwrites = 0;
   for (const operation of operations) {
     if (effectsOf(operation).target !== 'transaction' || operation.type !== 'ok') continue;
     const keys = effectsOf(operation).writes.map(({ key }) => pairId(key, null));
@@ -362,7 +364,9 @@ function incrementsObserved({ aboveZero: grown }: FunctionTally): Coverage {
  */
 function locksChanged(acquire: FunctionTally, release: FunctionTally): Coverage {
   const name = 'locks changed owners';
-  const [acquired, refused, released] = [acquire.accepted, acquire.ok - acquire.accepted, release.accepted];
+  const acquired = acquire.accepted;
+  const refused = acquire.ok - acquire.accepted;
+  const released = release.accepted;
   if (acquired > 0 && refused > 0 && released > 0) {
     const text = `Locks were acquired ${times(acquired)}, refused ${times(refused)} and released ${times(released)}.`;
     return { name, met: true, text };

@@ -20,7 +20,8 @@ function remark(...marks: readonly (readonly [second: number, mark: Mark])[]): s
 }
 
 function during(fault: Fault, from: number, to: number): readonly (readonly [number, Mark])[] {
-  const [id, { kind }] = [from, fault];
+  const id = from;
+  const { kind } = fault;
   return [
     [from, { mark: 'begin', id, nemesis: kind, variant: 'primary', targets: 'n1', nodes: ['n1'], fault }],
     [from, { mark: 'begun', id, kind, held: true, text: '' }],

@@ -13,7 +13,8 @@ function check(
   { faults = [], ...more }: Partial<Omit<OutageInput, 'faults'>> & { faults?: Parameters<typeof logged>[] } = {},
 ): string | null {
   const operations = Array.from({ length: 20 * length }, (_, index) => {
-    const [f, at] = [index % 2 === 0 ? 'read' : 'write', index / 20];
+    const f = index % 2 === 0 ? 'read' : 'write';
+    const at = index / 20;
     const type = fails(f, at, index) ? 'fail' : 'ok';
     return { f, key: 'k', input: 1, type, invokedAt: at * 1e9, completedAt: at * 1e9 } as Operation;
   });

@@ -110,7 +110,8 @@ function findOutages(input: OutageInput, isGroup: boolean): readonly Outage[] {
 
 /** Returns the total fault-free time within `span`. `faults` must be sorted by start time. */
 function timeWithout(faults: readonly LoggedFault[], span: Span): number {
-  let [free, since] = [0, span.from];
+  let free = 0;
+  let since = span.from;
   for (const { begunAt, endedAt } of faults) {
     if (begunAt >= span.to) break;
     free += Math.max(0, begunAt - since);

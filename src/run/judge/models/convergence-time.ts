@@ -15,7 +15,8 @@ type WaitingPhase = 'final' | 'converge';
 function measurePhase(marks: readonly MarkEvent[], phase: WaitingPhase): number | undefined {
   const starts = marks.flatMap(({ at, mark }) => (mark.mark === 'phase' ? { at, phase: mark.phase } : []));
   const index = starts.findLastIndex((start) => start.phase === phase);
-  const [start, next] = [starts[index], starts[index + 1]];
+  const start = starts[index];
+  const next = starts[index + 1];
   return start && next && next.at - start.at;
 }
 

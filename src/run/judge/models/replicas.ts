@@ -132,7 +132,8 @@ export function checkReplicaCoverage(
 
 /** Returns the keys that must exist at the end: a write was acknowledged, and no operation may have written null. */
 export function findKeptKeys(operations: readonly Operation[], onlyRegisters = true): readonly string[] {
-  const [written, cleared] = [new Set<Value>(), new Set<Value>()];
+  const written = new Set<Value>();
+  const cleared = new Set<Value>();
   for (const operation of operations) {
     const effects = effectsOf(operation);
     if (onlyRegisters && effects.target !== 'register') continue;

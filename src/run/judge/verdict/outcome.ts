@@ -97,7 +97,8 @@ export interface Highlights {
 const minFinalOutage = 10e9;
 
 export function judge(input: OutcomeInput, highlights: Highlights = {}): Verdict {
-  const [{ findings, hasResults }, { openOutage }] = [input, highlights];
+  const { findings, hasResults } = input;
+  const { openOutage } = highlights;
   const decision = decide(input);
   const verdict = 'headline' in decision ? decision : { ...decision, headline: describeFailure(input, highlights) };
   const length = openOutage === undefined ? 0 : openOutage.to - openOutage.from;
@@ -114,8 +115,10 @@ const listViolated = (models: readonly ModelReport[]): readonly string[] =>
 
 /** Returns the headline of a run that has violated a claim, or that has a finding. */
 function describeFailure(input: OutcomeInput, highlights: Highlights): string {
-  const [{ subject, models, findings }, { anomaly, wiped, failedRestarts: down = [] }] = [input, highlights];
-  const [violated, groups] = [listViolated(models), groupFindings(findings)];
+  const { subject, models, findings } = input;
+  const { anomaly, wiped, failedRestarts: down = [] } = highlights;
+  const violated = listViolated(models);
+  const groups = groupFindings(findings);
   if (violated.length === 0) {
     const isOnlyStall = findings.every(({ kind }) => kind === 'liveness');
     const headline = `${subject} ${(isOnlyStall ? describeUnserved(input) : null) ?? `${summarizeFindings(groups)}.`}`;

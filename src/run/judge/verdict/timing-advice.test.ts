@@ -50,7 +50,8 @@ it('counts the time that a node has had from its own last fault', () => {
 });
 
 it('removes only the advice on timing from a run that lost a node', () => {
-  const [kept, remark] = [{ text: 'Check the client.' }, { kind: 'remark', text: 'Little was tested.' } as const];
+  const kept = { text: 'Check the client.' };
+  const remark = { kind: 'remark', text: 'Little was tested.' } as const;
   const verdict: Verdict = { ...inconclusive, reasons: [{ ...remark, advice: [runLonger(), kept] }] };
   expect(withLostNode(verdict).reasons).toEqual([{ ...remark, advice: [kept] }]);
   expect(withLostNode({ ...verdict, exitCode: 1 }).reasons).toEqual([]);

@@ -115,7 +115,8 @@ const lengthItems = ['faults happened', 'targets hit', 'cas swapped', 'reads obs
 /** Returns a plan with longer timeouts, recovery time or time limit. Returns null if more time would not help. */
 function planMoreTime({ test, operations, marks }: Inconclusive, unmet: readonly CoverageItem[]): RunPlan | null {
   const timing = findTiming(test, marks);
-  const [used, { recovery }] = [withTiming(test, timing), deadlinesOf(timing)];
+  const used = withTiming(test, timing);
+  const { recovery } = deadlinesOf(timing);
   const lacksRecovery = unmet.some(({ name }) => recoveryItems.includes(name));
   const lacksLength = unmet.some(({ name, f }) => lengthItems.includes(name) || f !== undefined);
   if (!lacksRecovery && !lacksLength) return null;

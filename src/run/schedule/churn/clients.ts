@@ -61,7 +61,8 @@ export class ChurnClients {
   /** Sends operations to nodes that have just been separated from the majority. */
   sendToMinority(effects: ClientEffects, nodes: readonly NodeId[]): void {
     const random = this.#random;
-    const [first, { hasLeaders }] = [random.pick(nodes), this.#cluster];
+    const first = random.pick(nodes);
+    const { hasLeaders } = this.#cluster;
     for (let left = 1 + random.below(this.#profile().maxMinorityWrites); left > 0; left--)
       effects.sendRequest(
         random.chance(0.7) ? first : random.pick(nodes),

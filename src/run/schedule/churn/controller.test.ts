@@ -43,7 +43,9 @@ function makeController(
   selected = withHooks,
   { nodes = nodeNames(3), style = shortFaultStyles.protocol } = {},
 ) {
-  let [now, faults, requests] = [instant(0), 0, [] as string[]];
+  let now = instant(0);
+  let faults = 0;
+  let requests = [] as string[];
   const effects: ScheduleEffects = {
     start: ignore,
     end: ignore,
@@ -81,7 +83,8 @@ function makeController(
     transitions: 100,
     preset,
   };
-  const [cluster, random] = [new ClusterView(nodes), seeded(seed)];
+  const cluster = new ClusterView(nodes);
+  const random = seeded(seed);
   for (const node of nodes) cluster.observe(node, node === n1 ? leader(1) : follower);
   if (preset !== undefined) cluster.recordRead(n2);
   const controller = new ChurnController(
@@ -102,7 +105,8 @@ function makeController(
     random,
   );
   const act = (at: Instant, action: () => void): readonly string[] => {
-    [now, requests] = [at, []];
+    now = at;
+    requests = [];
     action();
     return requests;
   };

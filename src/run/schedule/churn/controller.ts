@@ -156,7 +156,8 @@ export class ChurnController {
 
   /** Performs the next transition. `inspections` covers the nodes that have just responded. */
   advance(now: Instant, inspections: NemesisView['inspections'], effects: ScheduleEffects): void {
-    const [faults, random] = [this.#faults, this.#random];
+    const faults = this.#faults;
+    const random = this.#random;
     const isInScenario = this.#scenario.length > 0;
     this.#advanceScenario(this.#scenario);
     const state = this.#state(now, inspections);
@@ -192,7 +193,8 @@ export class ChurnController {
   }
 
   onTrigger(now: Instant, trigger: Trigger, effects: ScheduleEffects): void {
-    const [awaited, random] = [this.#awaited, this.#random];
+    const awaited = this.#awaited;
+    const random = this.#random;
     const drawDelay = (): Duration => (random.chance(0.5) ? noDelay : maxLatency.sync);
     if ((trigger.kind === 'setback' || trigger.kind === 'rarity') && this.#progress.at(now) === 'stuck') return;
     switch (trigger.kind) {
@@ -227,7 +229,8 @@ export class ChurnController {
   }
 
   onOperation(now: Instant, operation: CompletedOperation, effects: ScheduleEffects): void {
-    const [awaited, clients] = [this.#awaited, this.#clients];
+    const awaited = this.#awaited;
+    const clients = this.#clients;
     if (operation.result === 'read-ok') clients.maybeReadAgain(effects, operation);
     if (operation.result === 'read-ok' || operation.result === 'read-not-ok') return;
     if (operation.result === 'write-ok') {
@@ -297,7 +300,8 @@ export class ChurnController {
 
   /** Sends requests to nodes that have no majority. `deposed` is the leader if it has just been sidelined. */
   #exerciseMinority(now: Instant, deposed: NodeId | null, isInScenario: boolean, effects: ScheduleEffects): void {
-    const [{ sidelined }, random] = [this.#faults, this.#random];
+    const { sidelined } = this.#faults;
+    const random = this.#random;
     const minority = deposed === null ? (this.#cluster.hasLeaders ? [] : sidelined) : [deposed];
     if (minority.length > 0 && random.chance(this.#profile.minorityWrites))
       this.#clients.sendToMinority(effects, minority);
@@ -358,7 +362,9 @@ export class ChurnController {
   }
 
   #onLeaderElected(now: Instant, leader: NodeId, effects: ScheduleEffects): void {
-    const [awaited, profile, random] = [this.#awaited, this.#profile, this.#random];
+    const awaited = this.#awaited;
+    const profile = this.#profile;
+    const random = this.#random;
     if (awaited.kind === 'progress' && awaited.leaderIdles) return this.#awaitReply(now, leader);
     if (random.chance(profile.writeToNewLeader)) this.#clients.sendToNewLeader(effects, leader);
     else this.#nextBatchAt = afterPaces(now, 0.05 + 0.2 * random.unit(), this.#plan);

@@ -29,7 +29,8 @@ const runChurn = (seed: number, more: Partial<Parameters<typeof run>[0]> = {}, f
   });
 
 test('one of three nodes is sidelined at a time, usually a different node than before', () => {
-  let [same, all] = [0, 0];
+  let same = 0;
+  let all = 0;
   for (const seed of seeds) {
     const sidelined = runChurn(seed).faults.filter(({ variant }) => variant === 'sideline');
     for (const [index, { nodes, startAt }] of sidelined.entries()) {

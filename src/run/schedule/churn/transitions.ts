@@ -324,7 +324,9 @@ export class ChurnFaults {
     const { active, nodes } = this.#context;
     const slot = this.#slots.get('sideline');
     if (slot === undefined) return true;
-    const [fault, down, working] = [active.get(slot.id)?.fault, slot.nodes.length, nodes.length - slot.nodes.length];
+    const fault = active.get(slot.id)?.fault;
+    const down = slot.nodes.length;
+    const working = nodes.length - slot.nodes.length;
     if (fault === undefined || down >= working) return false;
     return fault.kind === 'partition' ? fault.cut.length === 2 * down * working : stoppedNodes(fault).length > 0;
   }

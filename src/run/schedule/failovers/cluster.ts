@@ -124,13 +124,16 @@ export class FailoverCluster {
     const planned = nodes.length === 0 ? null : (nemesis.churn?.sideline?.(nodes, this.moment.view, context) ?? null);
     const id = planned && this.inject(nemesis.name, 'sideline', { ...planned, nodes });
     this.bringBack();
-    [this.#sidelineFault, this.sidelined] = [id, planned === null ? [] : nodes];
+    this.#sidelineFault = id;
+    this.sidelined = planned === null ? [] : nodes;
   }
 
   bringBack(): void {
     if (this.#sidelineFault === null) return;
     this.heal(this.#sidelineFault);
-    [this.#sidelineFault, this.lagging, this.sidelined] = [null, this.sidelined, []];
+    this.#sidelineFault = null;
+    this.lagging = this.sidelined;
+    this.sidelined = [];
   }
 
   /** Injects a fault that lasts until `heal` is called. */
@@ -177,7 +180,9 @@ export class FailoverCluster {
   }
 
   #noteChange(): void {
-    [this.#changedAt, this.hasWritten, this.isStalled] = [this.now, false, false];
+    this.#changedAt = this.now;
+    this.hasWritten = false;
+    this.isStalled = false;
   }
 }
 

@@ -12,7 +12,9 @@ it('draws the same numbers as its source, so that recording does not change a ru
 });
 
 it.each([0, 7])('repeats the choices that follow three retries after %d retries', (retries) => {
-  const [first, second, draws] = [new ScenarioRandom(seeded(1)), new ScenarioRandom(seeded(2)), {}];
+  const first = new ScenarioRandom(seeded(1));
+  const second = new ScenarioRandom(seeded(2));
+  const draws = {};
   first.startScenario(draws);
   const recorded = choose(first, 3);
   second.startScenario({}, draws);

@@ -33,7 +33,8 @@ export class ScenarioRandom extends RandomBase {
 
   /** Adds the following draws to `recorded`. They return the numbers of `repeated` until those are used up. */
   startScenario(recorded: PlayedScenario['draws'], repeated: PlayedScenario['draws'] = {}): void {
-    [this.#recorded, this.#repeated] = [recorded, repeated];
+    this.#recorded = recorded;
+    this.#repeated = repeated;
   }
 
   unit(): number {

@@ -141,7 +141,8 @@ export class FailoverScheduler extends FaultScheduler<Stage> {
   override onThreadStall(now: Instant, { nodes, thread }: ThreadStall, effects: ScheduleEffects): void {
     if (this.stage === null) return;
     this.tracker.releaseAll(now, effects);
-    [this.#steps, this.#isUndisturbed] = [null, false];
+    this.#steps = null;
+    this.#isUndisturbed = false;
     this.#queued.unshift((cluster) => awaitThread(cluster, nodes));
     this.#played.at(-1)?.stalls.push(thread);
     this.#inspect(now, null, effects);
@@ -164,7 +165,8 @@ export class FailoverScheduler extends FaultScheduler<Stage> {
   override onTrigger(now: Instant, trigger: Trigger, effects: ScheduleEffects): void {
     const { stage } = this;
     if (trigger.kind !== 'counted' || stage?.kind !== 'waiting' || stage.wait.diskCalls === undefined) return;
-    const [{ nodes, count }, node] = [stage.wait.diskCalls, trigger.nodes[0] as NodeId];
+    const { nodes, count } = stage.wait.diskCalls;
+    const node = trigger.nodes[0] as NodeId;
     const diskCalls = stage.diskCalls + Number(nodes.includes(node));
     if (diskCalls >= count) return this.#inspect(now, node, effects);
     this.stage = { ...stage, diskCalls };

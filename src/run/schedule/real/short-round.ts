@@ -70,7 +70,10 @@ export class ShortRound {
 
   /** Like `Schedule.step`, but `inspected` inputs are the results of polling. The round stops by itself. */
   step(now: Instant, input: ScheduleInput, host: ScheduleEffects): void {
-    if (now > this.#runsFrom) [this.#clock, this.#runsFrom] = [instant(this.#clock + now - this.#runsFrom), now];
+    if (now > this.#runsFrom) {
+      this.#clock = instant(this.#clock + now - this.#runsFrom);
+      this.#runsFrom = now;
+    }
     const step = (next: ScheduleInput): void => this.#schedule.step(this.#clock, next, effects);
     const effects = this.#adaptEffects(now, host, step);
     if (input.kind === 'tick') this.#wakeAt = null;

@@ -49,10 +49,8 @@ test('verifying a proof materializes only the operations on its keys', () => {
 });
 
 test('a cycle is reported even if it takes the version orders of two keys to rule out snapshot isolation', () => {
-  const [x, y] = [
-    ['r', 'x', []],
-    ['r', 'y', [2]],
-  ] as const;
+  const x = ['r', 'x', []] as const;
+  const y = ['r', 'y', [2]] as const;
   const all: readonly Value[] = [
     [x, ['append', 'y', 1]],
     [

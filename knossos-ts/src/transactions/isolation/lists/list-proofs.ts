@@ -125,7 +125,8 @@ class ListSteps {
   }
 
   reasonOf(step: Step): Reason {
-    const [first, second] = [this.#operation(step.from), this.#operation(step.to)];
+    const first = this.#operation(step.from);
+    const second = this.#operation(step.to);
     const edge = describeOrderEdge(step.kind, first, second);
     if (edge !== undefined) return { edge, witness: missing, key: missing };
     const ends = { from: first.id, to: second.id };

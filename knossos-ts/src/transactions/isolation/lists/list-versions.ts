@@ -322,7 +322,8 @@ class ListOrder {
    */
   #indexAppends(key: number): void {
     const { value, owner, outcome } = this.#lists.columns;
-    let [lowest, highest] = [never, -never];
+    let lowest = never;
+    let highest = -never;
     const appends = this.appendsTo(key);
     for (const write of appends) {
       const code = value.cells[write] as number;

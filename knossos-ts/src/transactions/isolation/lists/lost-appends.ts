@@ -18,7 +18,9 @@ export function findLostAppends(
   { isOk, until }: KnownHistory,
   { order: { parts, position, agreed, isAmbiguous } }: ListVersions,
 ): LostAppends | undefined {
-  const [key, owner, isWrite] = [columns.key.cells, columns.owner.cells, columns.isWrite.cells];
+  const key = columns.key.cells;
+  const owner = columns.owner.cells;
+  const isWrite = columns.isWrite.cells;
   const lastReader = new Int32Array(columns.keys.length).fill(missing);
   for (let part = 0; part < parts; part++)
     if (isWrite[part] === 0 && isOk[owner[part]!] === 1) lastReader[key[part]!] = owner[part]!;

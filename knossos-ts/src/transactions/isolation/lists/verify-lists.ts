@@ -41,7 +41,8 @@ export class ListVerifier {
 
   /** Whether the edge follows from the operations. */
   holds({ from, to, rule }: TransactionEdge): boolean {
-    const [first, second] = [this.#shown.get(from), this.#shown.get(to)];
+    const first = this.#shown.get(from);
+    const second = this.#shown.get(to);
     if (first === undefined || second === undefined || first === second) return false;
     if (!this.#happened(first) || !this.#happened(second)) return false;
     if (rule === 'process') return first.process === second.process && first.called < second.called;
@@ -131,7 +132,8 @@ export class ListVerifier {
    * 2. `first` appended to the key, and a read by `first` missed an append by `second`.
    */
   #isReplaced(first: Operation, second: Operation, key: ValueKey, isMissed: boolean): boolean {
-    const [earlier, later] = [this.#ownedBy(first, key), this.#ownedBy(second, key)];
+    const earlier = this.#ownedBy(first, key);
+    const later = this.#ownedBy(second, key);
     if (isMissed && earlier.length > 0) return true;
     return this.#readsOf(key).some((list) =>
       earlier.some((one) =>

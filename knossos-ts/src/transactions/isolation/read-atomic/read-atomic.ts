@@ -149,7 +149,8 @@ class FracturedReadSearch {
   }
 
   #reportMissed(seen: Read, { key, value }: KeyedValue): IsolationAnomaly {
-    const [writer, reader] = [this.#input.operation(seen.writer), this.#input.operation(seen.reader)];
+    const writer = this.#input.operation(seen.writer);
+    const reader = this.#input.operation(seen.reader);
     const write = `${this.#input.isOfLists ? 'append' : 'write'} of ${showValue(value)} to ${showKey(key)}`;
     return this.#report(
       `${formatTransaction(reader)} read ${formatRead(seen)}, which ${formatTransaction(writer)} wrote, but missed its ${write}`,

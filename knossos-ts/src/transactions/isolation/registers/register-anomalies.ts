@@ -233,7 +233,9 @@ class RegisterCycles {
       for (const other of transactions.slice(index + 1)) {
         const shared = written(one).find((number) => written(other).includes(number));
         if (shared === undefined) continue;
-        const [first, second, name] = [this.#operation(one), this.#operation(other), showKey(keys[shared]!)];
+        const first = this.#operation(one);
+        const second = this.#operation(other);
+        const name = showKey(keys[shared]!);
         const forward = this.shortest(transactions, level, { first, second, key: name });
         const backward = forward && this.shortest(transactions, level, { first: second, second: first, key: name });
         if (forward !== undefined && backward !== undefined)
@@ -252,7 +254,8 @@ class RegisterCycles {
   ofWrites(members: readonly number[]): RegisterCycle {
     const { steps } = this.through(members);
     const edges = steps.flatMap(({ from, to }): readonly TransactionEdge[] => {
-      const [first, second] = [this.#operation(from), this.#operation(to)];
+      const first = this.#operation(from);
+      const second = this.#operation(to);
       const read = findOverwrittenRead(this.#sources, from, to);
       if (read !== undefined) {
         const why = `${the.second} read ${this.#seen(read)}, which ${the.first} wrote, and then overwrote it`;
@@ -272,7 +275,8 @@ class RegisterCycles {
 
   #direct(from: number, to: number, assumed: Assumption | undefined): TransactionEdge | undefined {
     const { owner } = this.#sources.registers.columns;
-    const [first, second] = [this.#operation(from), this.#operation(to)];
+    const first = this.#operation(from);
+    const second = this.#operation(to);
     const ends = { from: first.id, to: second.id };
     const read = this.#reads(to).find(({ source }) => source >= 0 && owner.cells[source] === from);
     if (read !== undefined)

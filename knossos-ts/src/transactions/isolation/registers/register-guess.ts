@@ -68,7 +68,9 @@ class Guess {
     const all = Int32Array.from(happened.keys()).filter((one) => happened[one] === 1);
     const byStart = countingSort(all, from, happened.length);
     const byEnd = countingSort(byStart, to, happened.length + 1);
-    let [started, ended, work] = [0, 0, 0];
+    let started = 0;
+    let ended = 0;
+    let work = 0;
     for (;;) {
       if ((work += this.#active.length) > workPerPoll) {
         if (isLate()) break;
@@ -130,7 +132,8 @@ class Guess {
   #canRun(transaction: number): boolean {
     const { registers, from } = this.#sources;
     const { key, firstPart } = registers.columns;
-    const [first, end] = [firstPart.cells[transaction]!, registers.columns.endOf(transaction)];
+    const first = firstPart.cells[transaction]!;
+    const end = registers.columns.endOf(transaction);
     for (let part = first; part < end; part++)
       if (from[part] !== nothing && this.#current[key.cells[part]!] !== from[part]) return false;
     for (let part = first; part < end; part++)
@@ -208,7 +211,10 @@ export function narrow(
   isLate: () => boolean,
 ): { readonly windows: Windows; readonly times: BlockTimes } {
   const windows = { from: Int32Array.from(until.keys()), to: until.slice() };
-  for (const one of free) [windows.from[one], windows.to[one]] = [0, never];
+  for (const one of free) {
+    windows.from[one] = 0;
+    windows.to[one] = never;
+  }
   const narrowing = new Narrowing(sources, blocks, windows);
   narrowing.run(isLate);
   return { windows, times: narrowing };
@@ -248,7 +254,8 @@ class Narrowing implements BlockTimes {
       for (let key = 0; key < this.#isChanged.length; key++) {
         if (this.#isChanged[key] === 0) continue;
         this.#isChanged[key] = 0;
-        const [firstBlock, end] = [first[key]!, first[key + 1]!];
+        const firstBlock = first[key]!;
+        const end = first[key + 1]!;
         this.#between(firstBlock, end);
         for (let block = firstBlock; block < end; block++) this.#inside(block);
       }
@@ -281,7 +288,8 @@ class Narrowing implements BlockTimes {
   #between(firstBlock: number, end: number): void {
     const { members, start, isFirst } = this.#blocks;
     for (let block = firstBlock; block < end; block++) {
-      let [earliest, latest] = [never, -1];
+      let earliest = never;
+      let latest = -1;
       for (let index = start[block]!; index < start[block + 1]!; index++) {
         earliest = Math.min(earliest, this.#to[members[index]!]!);
         latest = Math.max(latest, this.#from[members[index]!]!);
@@ -301,13 +309,19 @@ class Narrowing implements BlockTimes {
    */
   #pushStarts(firstBlock: number, end: number): void {
     const { members, start } = this.#blocks;
-    let [next, top, second, boundingBlock] = [firstBlock, -1, -1, -1];
+    let next = firstBlock;
+    let top = -1;
+    let second = -1;
+    let boundingBlock = -1;
     for (let index = firstBlock; index < end; index++) {
       const block = this.#byLate[index]!;
       for (; next < end && this.early[this.byEarly[next]!]! <= this.late[block]!; next++) {
         const late = this.late[this.byEarly[next]!]!;
-        if (late > top) [second, top, boundingBlock] = [top, late, this.byEarly[next]!];
-        else second = Math.max(second, late);
+        if (late > top) {
+          second = top;
+          top = late;
+          boundingBlock = this.byEarly[next]!;
+        } else second = Math.max(second, late);
       }
       const time = boundingBlock === block ? second : top;
       for (let at = start[block]!; at < start[block + 1]!; at++) this.#after(members[at]!, time);
@@ -317,13 +331,19 @@ class Narrowing implements BlockTimes {
   /** Moves each window end in a block back, so that it is no later than any window end in a following block. */
   #pushEnds(firstBlock: number, end: number): void {
     const { members, start } = this.#blocks;
-    let [next, low, second, boundingBlock] = [end - 1, never, never, -1];
+    let next = end - 1;
+    let low = never;
+    let second = never;
+    let boundingBlock = -1;
     for (let index = end - 1; index >= firstBlock; index--) {
       const block = this.byEarly[index]!;
       for (; next >= firstBlock && this.late[this.#byLate[next]!]! >= this.early[block]!; next--) {
         const earliest = this.#end[this.#byLate[next]!]!;
-        if (earliest < low) [second, low, boundingBlock] = [low, earliest, this.#byLate[next]!];
-        else second = Math.min(second, earliest);
+        if (earliest < low) {
+          second = low;
+          low = earliest;
+          boundingBlock = this.#byLate[next]!;
+        } else second = Math.min(second, earliest);
       }
       const time = boundingBlock === block ? second : low;
       for (let at = start[block]!; at < start[block + 1]!; at++) this.#before(members[at]!, time);

@@ -119,7 +119,8 @@ export function applyRepair(
     const lowest = positions[0]!;
     const old = writes.slice(lowest, positions.at(-1)! + 1);
     for (const [number, write] of sorted.entries()) {
-      const [from, to] = [graph.position[write]!, positions[number]!];
+      const from = graph.position[write]!;
+      const to = positions[number]!;
       writes[to] = write;
       if (from === to) continue;
       const passed = old.slice(Math.min(from, to) - lowest, Math.max(from, to) + 1 - lowest);

@@ -137,7 +137,8 @@ function findWrites({ columns, initial }: RegisterTransactions): WrittenValues {
   const isFailed = (part: number): boolean => outcome.cells[owner.cells[part]!] === Outcome.failed;
   for (let key = 0; key < keys.length; key++) {
     const parts = members.subarray(first[key], first[key + 1]);
-    let [lowest, highest] = [Infinity, -Infinity];
+    let lowest = Infinity;
+    let highest = -Infinity;
     for (const part of parts) {
       if (isWrite.cells[part] === 0) continue;
       lowest = Math.min(lowest, value.cells[part]!);

@@ -30,7 +30,9 @@ export function findWriteCycle(
   orders: number,
   isLate: () => boolean,
 ): readonly Step[] | undefined {
-  const [to, kind, over]: [number[], number[], number[]] = [[], [], []];
+  const to: number[] = [];
+  const kind: number[] = [];
+  const over: number[] = [];
   const { size, vertices, until, next } = graph;
   const overwrites: DependencyGraph = {
     size,
@@ -48,7 +50,9 @@ export function findWriteCycle(
       for (let edge = 0, edges = graph.edgesFrom(vertex, kinds); edge < edges; edge++) {
         const target = graph.to[edge]!;
         if (graph.kind[edge] === Dependency.wr && findOverwrittenRead(sources, vertex, target) === undefined) continue;
-        [to[kept], kind[kept], over[kept]] = [target, graph.kind[edge]!, graph.over[edge]!];
+        to[kept] = target;
+        kind[kept] = graph.kind[edge]!;
+        over[kept] = graph.over[edge]!;
         kept++;
       }
       return kept;

@@ -12,11 +12,14 @@ type Part = readonly ['r' | 'w', number, number];
 
 /** Returns the anomaly that rules out serializability, or `valid`. @throws Error when the check and brute force disagree. */
 export function tryPolygraph(random: Random): string {
-  const [writers, readers, keys] = [4 + below(random, 3), 4 + below(random, 3), 4 + below(random, 8)];
+  const writers = 4 + below(random, 3);
+  const readers = 4 + below(random, 3);
+  const keys = 4 + below(random, 8);
   const all = Array.from({ length: writers + readers }, (): Part[] => []);
   let value = 0;
   for (let key = 0; key < keys; key++) {
-    const [writer, reader] = [below(random, writers - 1), below(random, readers - 1)];
+    const writer = below(random, writers - 1);
+    const reader = below(random, readers - 1);
     const second = [writer + 1 + below(random, writers - 1 - writer), reader + 1 + below(random, readers - 1 - reader)];
     for (const [one, other] of [[writer, reader], second]) {
       all[one!]!.push(['w', key, ++value]);

@@ -27,7 +27,8 @@ export class ProbedDisk {
     this.#probe = probe;
     this.#folder = folder;
     const send = (event: RequestEvent): void => this.#send(event);
-    const [random, timeline] = [seeded(seed), this.timeline];
+    const random = seeded(seed);
+    const timeline = this.timeline;
     this.disk = new ServerDisk({ node: 'n1', folder, timeline, random, send, fileSystem, onActivity: () => {} });
   }
 

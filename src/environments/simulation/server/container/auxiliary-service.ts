@@ -98,7 +98,8 @@ export class AuxiliaryService {
 
   #step(): void {
     if (this.#running === null) return;
-    const [{ supervisor, sockets }, { timeline, log, onEnd }] = [this.#running, this.#options];
+    const { supervisor, sockets } = this.#running;
+    const { timeline, log, onEnd } = this.#options;
     const now = timeline.now();
     const { events, next, end } = supervisor.step({ monotonic: now, wall: now }, this.#inbox.splice(0));
     if (next !== null) this.#schedule(Math.max(1, next - now));

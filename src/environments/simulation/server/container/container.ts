@@ -150,7 +150,8 @@ export class Container {
   }
 
   #mount(mount: ComposeMount, use: MountUse | null, targets: readonly string[]): void {
-    const [{ root }, { target }] = [this, mount];
+    const { root } = this;
+    const { target } = mount;
     if (mount.kind === 'text') return root.mountText(target, mount.text, mount.mode ?? defaultTextMode);
     if (mount.kind === 'tmpfs') return void root.mountCopy(target, 'memory', null);
     const kind = mount.isReadOnly === true ? 'readOnly' : 'disk';

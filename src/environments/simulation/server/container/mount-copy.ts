@@ -91,7 +91,8 @@ export class MountCopy {
     if (this.#key === null) return;
     ignoreErrors(() => {
       // A copy that was handed over has left a link. A link that a server has made may lead anywhere.
-      const [path, { runFolder }] = [fs.realpathSync(this.#options.path), this.#options];
+      const path = fs.realpathSync(this.#options.path);
+      const { runFolder } = this.#options;
       if (!path.startsWith(`${runFolder}/`)) return;
       const parcel = fs.mkdtempSync(join(runFolder, 'copy-'));
       fs.writeFileSync(join(parcel, 'manifest.json'), JSON.stringify(this.#manifest));
@@ -107,7 +108,8 @@ export class MountCopy {
   }
 
   #takeFromCache(): Manifest | undefined {
-    const [key, { path, runFolder }] = [this.#key, this.#options];
+    const key = this.#key;
+    const { path, runFolder } = this.#options;
     if (key === null) return undefined;
     const parcel = join(runFolder, `copy-${randomUUID()}`);
     const cached = this.#listCaches().flatMap((cache) => fs.readdirSync(cache).map((name) => join(cache, name)));
@@ -145,7 +147,9 @@ export class MountCopy {
   }
 
   #updateFile({ name, status }: Entry): void {
-    const [from, to, { stamps }] = [this.#options.source + name, this.#options.path + name, this.#manifest];
+    const from = this.#options.source + name;
+    const to = this.#options.path + name;
+    const { stamps } = this.#manifest;
     const stamp = (): string => `${stampOf(status)} ${stampOf(findStatus(to))}`;
     if (stamps[name] !== undefined && stamps[name] === stamp()) return;
     remove(to);

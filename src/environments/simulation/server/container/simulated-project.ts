@@ -266,13 +266,15 @@ export class SimulatedProject {
 
   /** A service that fails for good makes the run inconclusive, because the nodes or the clients may need it. */
   #onEnd(member: Member, auxiliary: AuxiliaryService, end: ProgramEnd, output: string): void {
-    const [{ service, restarts }, { timeline, onFailure, onExit }] = [member, this.#options];
+    const { service, restarts } = member;
+    const { timeline, onFailure, onExit } = this.#options;
     const { kind, message: text, exit } = explainServerEnd(service.name as NodeId, end, output, true);
     const failure = toFailure(service.name as NodeId, end, output, true);
     if (failure !== null) this.#recordExit(member, failure);
     const isSuccess = end.kind === 'exit' && end.code === 0;
     const mayRestart = end.kind === 'exit' && !(isSuccess && this.#isJob(member));
-    const [at, circumstances] = [timeline.now(), policyCircumstances(false, this.isReady)];
+    const at = timeline.now();
+    const circumstances = policyCircumstances(false, this.isReady);
     const delay = mayRestart ? restarts.decide({ at, isSuccess, isExpected: isSuccess }) : null;
     if (delay !== null && exit !== undefined) {
       onExit({ kind: 'exit', node: service.name, at, text, exit: { ...exit, circumstances } });

@@ -27,7 +27,8 @@ export async function provideImages(
   signal: AbortSignal,
 ): Promise<StoreImages> {
   const images = new Map<string, UnpackedImage>();
-  const [project, packages = []] = [projectOf(system), packagesOf(system)];
+  const project = projectOf(system);
+  const packages = packagesOf(system) ?? [];
   if (project !== undefined) {
     const all = await requestImages({ project }, signal);
     return new Map(project.services.map(({ name }, index) => [name, all[index] as UnpackedImage]));

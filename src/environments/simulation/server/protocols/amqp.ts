@@ -57,11 +57,14 @@ interface Method {
 function* readMethod(incomplete: Map<number, { readonly method: Method; left: number }>): Parser<Method> {
   for (;;) {
     const header = yield 7;
-    const [type, channel, size] = [header[0], header.readUInt16BE(1), header.readUInt32BE(3)];
+    const type = header[0];
+    const channel = header.readUInt16BE(1);
+    const size = header.readUInt32BE(3);
     const payload = yield size + 1;
     if (type === 8) return { name: 'heartbeat', channel, args: payload };
     if (type === 1) {
-      const [group, number] = [payload.readUInt16BE(), payload.readUInt16BE(2)];
+      const group = payload.readUInt16BE();
+      const number = payload.readUInt16BE(2);
       const name = `${methods[group]?.[0] ?? group}.${methods[group]?.[number] ?? number}`;
       const method = { name, channel, args: payload.subarray(4) };
       if (!/\.(?:publish|return|deliver|get-ok)$/.test(name)) return method;

@@ -98,7 +98,9 @@ function nameCommand([first = '', ...args]: readonly string[]): string {
 
 const redis: MessageNames = {
   requests(bytes) {
-    const [text, commands, header] = [textOf(bytes), [] as string[][], /([*$])(\d+)\r\n/y];
+    const text = textOf(bytes);
+    const commands = [] as string[][];
+    const header = /([*$])(\d+)\r\n/y;
     for (let match; (match = header.exec(text)) !== null;) {
       const length = Number(match[2]);
       if (match[1] === '*') commands.push([]);
@@ -147,7 +149,8 @@ export class FirstIds {
     if (this.#names === undefined || startsTls(bytes)) this.#names = recognize(bytes);
     const requests = this.#names.requests(bytes).map((name) => {
       const previous = `${this.#wasEmpty ? 'an empty ' : ''}${this.#previous}`;
-      [this.#previous, this.#wasEmpty] = [name, false];
+      this.#previous = name;
+      this.#wasEmpty = false;
       return /^(?:commit|end|exec)$/i.test(name) && previous !== '' ? `${name} after ${previous}` : name;
     });
     this.#inFlight.push(requests);

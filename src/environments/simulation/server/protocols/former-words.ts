@@ -27,7 +27,8 @@ export const startsHttp2 = (bytes: Buffer): boolean => bytes.toString('latin1', 
 export function openByWords(hasGivenUp: boolean): Parsers {
   /** The requests that the server is assumed to be answering. They stay until new ones follow its reply. */
   const asked = new Map<string, Message>();
-  let [isAnswered, isOpaque] = [false, hasGivenUp];
+  let isAnswered = false;
+  let isOpaque = hasGivenUp;
   return {
     *requests() {
       for (;;) {

@@ -58,7 +58,8 @@ function* readHeaders(): Parser<Headers> {
  * is reported after its body, whose chunks are then no messages of their own.
  */
 function* readBody(headers: Headers, defaultLength: number, isDeferred = false): Parser<string> {
-  const [maxLength, mark] = [65_536, markBody(headers)];
+  const maxLength = 65_536;
+  const mark = markBody(headers);
   if (!headers.has('transfer-encoding')) {
     const length = Number(headers.get('content-length') ?? defaultLength);
     if (length === Infinity) yield* skipAll(mark);

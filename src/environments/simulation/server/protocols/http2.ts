@@ -53,7 +53,9 @@ interface Frame {
 
 function* readFrame(): Parser<Frame> {
   const header = yield 9;
-  const [size, type, flags] = [header.readUIntBE(0, 3), header.readUInt8(3), header.readUInt8(4)];
+  const size = header.readUIntBE(0, 3);
+  const type = header.readUInt8(3);
+  const flags = header.readUInt8(4);
   const payload = yield size;
   const mayPad = [frameTypes.data, frameTypes.headers, frameTypes.pushPromise].includes(type);
   const [start, end] = mayPad && (flags & frameFlags.padded) !== 0 ? [1, size - payload.readUInt8()] : [0, size];
@@ -165,7 +167,8 @@ class Http2 implements Parsers {
     if (stream.messages !== undefined) return nameGrpcFrame(side, frame, isEnd, stream.request, stream.messages[side]);
     if (stream.isDeferred === true && side === 'caller' && (isEnd || frame.type === frameTypes.data)) {
       const name = addOperation(stream.request.name, frame.body.toString('latin1', 0, 65_536));
-      [stream.request, stream.isDeferred] = [{ name, role: 'durable' }, false];
+      stream.request = { name, role: 'durable' };
+      stream.isDeferred = false;
       return [stream.request];
     }
     if (isOpening) return stream.isDeferred === true ? [] : [stream.request];
@@ -176,7 +179,8 @@ class Http2 implements Parsers {
   }
 
   #open(headers: Headers): Stream {
-    const [method, [path = '']] = [headers.get(':method') ?? '', (headers.get(':path') ?? '').split('?', 1)];
+    const method = headers.get(':method') ?? '';
+    const [path = ''] = (headers.get(':path') ?? '').split('?', 1);
     if (headers.get('content-type')?.startsWith('application/grpc') !== true) {
       const name = nameRequest(method, path, headers, this.#rules);
       return { request: { name, role: 'durable' }, isDeferred: awaitsBody(method, headers) };

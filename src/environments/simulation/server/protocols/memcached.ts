@@ -61,7 +61,8 @@ function* readBinaryReply(): Parser<readonly [ReplyKind, isNoop: boolean]> {
   for (;;) {
     const header = yield 24;
     yield header.readUInt32BE(8);
-    const [command, status] = [opcodes[header.readUInt8(1)], header.readUInt16BE(6)];
+    const command = opcodes[header.readUInt8(1)];
+    const status = header.readUInt16BE(6);
     // Statistics end with a packet that has no key. The statuses 1, 2 and 5 mean not found, exists and not stored.
     if (command !== 'stats' || header.readUInt16BE(2) === 0)
       return [status === 0 ? 'plain' : [1, 2, 5].includes(status) ? 'empty' : 'error', command === 'noop'];

@@ -153,7 +153,8 @@ class Mysql implements Parsers {
       // MariaDB reports progress as an error with the code 65535.
       if (next === undefined || (body[0] === headers.error && body.readUInt16LE(1) === 0xff_ff)) continue;
       const { request, command, sql = [] } = next;
-      let [kind, status]: readonly [ReplyKind, number?] = ['plain'];
+      let kind: ReplyKind = 'plain';
+      let status: number | undefined;
       if (body[0] === headers.error) kind = 'error';
       else if (command === commands.prepare) {
         remember(this.#statements, body.readInt32LE(1), sql);

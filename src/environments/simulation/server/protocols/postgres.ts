@@ -45,7 +45,8 @@ class Postgres implements Parsers {
     // The first messages have no type byte.
     while ((yield* readBody()).readInt16BE() === codes.special) this.#hasAskedForEncryption = true;
     let last = yield* this.#send(login, 'Z');
-    const [statements, portals] = [new Map<string, readonly string[]>(), new Map<string, readonly string[]>()];
+    const statements = new Map<string, readonly string[]>();
+    const portals = new Map<string, readonly string[]>();
     // A Parse or a Close gets a site only if it has a round trip of its own.
     let preparation: Message | null = null;
     for (let hasExecuted = false; ;) {
@@ -64,11 +65,13 @@ class Postgres implements Parsers {
       else if (type === 'B') remember(portals, first, statements.get(second) ?? ['EXECUTE ?']);
       else if (type === 'E') {
         last = yield* this.#send(this.#session.run(portals.get(first) ?? ['EXECUTE ?']), 'CIs');
-        [preparation, hasExecuted] = [null, true];
+        preparation = null;
+        hasExecuted = true;
       } else if (type === 'H' || type === 'S') {
         if (preparation !== null) last = yield* this.#send(preparation, '13');
         if (type === 'S') enqueue(this.#pending, { request: last, ends: 'Z' });
-        [preparation, hasExecuted] = [null, type === 'H' && hasExecuted];
+        preparation = null;
+        hasExecuted = type === 'H' && hasExecuted;
       }
     }
   }
@@ -80,7 +83,8 @@ class Postgres implements Parsers {
   }
 
   *replies(): Parser {
-    const [pending, { hideData, isFormer }] = [this.#pending, this.#rules];
+    const pending = this.#pending;
+    const { hideData, isFormer } = this.#rules;
     for (let kind: ReplyKind = 'plain'; ;) {
       const type = (yield 1).toString('latin1');
       if (this.#hasAskedForEncryption) {

@@ -58,7 +58,9 @@ export class Reader {
       this.#length += part.length;
       if (end > bytes.length) return messages;
       const piece = this.#parts.length === 1 ? (this.#parts[0] as Buffer) : Buffer.concat(this.#parts);
-      [at, this.#parts, this.#length] = [end, [], 0];
+      at = end;
+      this.#parts = [];
+      this.#length = 0;
       this.#step = this.#parser.next(piece);
     }
     return null;

@@ -49,10 +49,12 @@ interface Value {
 
 function* readValue(): Parser<Value> {
   const scalars: string[] = [];
-  let [outer, isEmpty] = ['', true];
+  let outer = '';
+  let isEmpty = true;
   for (let left = 1; left > 0; left--) {
     const line = yield* readLine();
-    const [type, size] = [line.charAt(0), Number(line.slice(1))];
+    const type = line.charAt(0);
+    const size = Number(line.slice(1));
     outer ||= type;
     // An attribute (`|`) is a map that precedes the actual value.
     if (/[*~>%|]/.test(type)) left += Math.max(0, size) * (/[%|]/.test(type) ? 2 : 1) + (type === '|' ? 1 : 0);

@@ -192,7 +192,9 @@ export class ChainSearch {
       if (this.#value[other >> 1] === other) continue;
       const free = literals.findIndex((literal, at) => at > 1 && !isFalse(literal));
       if (free >= 0) {
-        [literals[0], literals[1], literals[free]] = [other, literals[free]!, falsified];
+        literals[0] = other;
+        literals[1] = literals[free]!;
+        literals[free] = falsified;
         this.#watchers[literals[1]]!.push(clause);
         watchers[index] = watchers.at(-1)!;
         watchers.pop();
@@ -221,7 +223,9 @@ export class ChainSearch {
     const seen = new Set<number>();
     const earlier: number[] = [];
     const parents: Clause[] = [];
-    let [open, index, clause] = [0, this.#trail.length, conflict];
+    let open = 0;
+    let index = this.#trail.length;
+    let clause = conflict;
     for (;;) {
       parents.push(clause);
       for (const literal of clause.literals) {

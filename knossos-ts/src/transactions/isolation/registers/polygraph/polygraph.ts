@@ -110,7 +110,8 @@ export class Polygraph {
     const start = (index: number): number => windows.from[this.transactions[index]!]!;
     const end = (index: number): number => windows.to[this.transactions[index]!]!;
     const byEnd = [...this.transactions.keys()].toSorted((one, other) => end(one) - end(other));
-    let [vertices, ended] = [first, 0];
+    let vertices = first;
+    let ended = 0;
     for (const index of byEnd.toSorted((one, other) => start(one) - start(other))) {
       const hasEnded = (): boolean => ended < byEnd.length && end(byEnd[ended]!) <= start(index);
       if (hasEnded() && vertices++ > first) edges.push([vertices - 2, vertices - 1]);

@@ -66,14 +66,16 @@ export class Pruning {
     const words = this.#words;
     if (this.#closure.length === 0) this.#closure = new Int32Array(graph.vertices * words);
     const rows = this.#closure.fill(0);
-    const [depth, height] = [new Float64Array(graph.vertices), new Float64Array(graph.vertices)];
+    const depth = new Float64Array(graph.vertices);
+    const height = new Float64Array(graph.vertices);
     for (const vertex of order.toReversed()) {
       if (vertex % verticesPerPoll === verticesPerPoll - 1 && isExhausted()) return false;
       for (let edge = firstOut[vertex]!; edge >= 0; edge = nextOut[edge]!) {
         const target = to[edge]!;
         height[vertex] = Math.max(height[vertex]!, height[target]! + 1);
         if (this.#leads(vertex, target)) continue;
-        const [row, other] = [vertex * words, target * words];
+        const row = vertex * words;
+        const other = target * words;
         for (let word = 0; word < words; word++) rows[row + word]! |= rows[other + word]!;
         rows[row + (target >> 5)]! |= 1 << (target & 31);
         graph.work += words >> 3;
