@@ -39,7 +39,7 @@ export async function bundleMutated({ root, source, output }: Program, edits: re
     transform: { target: 'es2023' },
     resolve: { alias: { 'knossos-ts': join(root, 'knossos-ts/src/index.ts') } },
     // Protocols never load the code that exports images, which would pull in dockerode's native addons.
-    external: [/^node:/, /\/export-images\.ts$/],
+    external: [/^node:/, /\/engine-images\.ts$/],
     logLevel: 'silent',
     plugins: [{ name: 'mutation', load }],
     output: { file: output, format: 'es', codeSplitting: false },

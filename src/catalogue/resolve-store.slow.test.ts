@@ -130,6 +130,9 @@ test('says how to get Compose', async () => {
   // Vitest restores the variable only before the next test, which is after the next file has been loaded.
   onTestFinished(() => void vi.unstubAllEnvs());
   expect(await describe(project)).toMatchInlineSnapshot(
-    `"Docker Compose is not installed: neither "docker compose" nor "docker-compose" works. Install version 2 or newer: https://docs.docker.com/compose/install/"`,
+    `
+    "Docker Compose is not installed: neither "docker compose" nor "docker-compose" works. Install version 2 or newer: https://docs.docker.com/compose/install/
+    To simulate the store without Docker, run harness export on another machine, and set HARNESS_EXPORT to its file."
+  `,
   );
 });
