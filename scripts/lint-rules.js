@@ -6,7 +6,8 @@
  */
 
 /**
- * Returns the values of `[a, b] = [x, y]`, or null for any other assignment. An array with a spread is a real list.
+ * Returns the right-hand elements of `[a, b] = [x, y]`. Returns null for any other assignment, including one whose
+ * right side has a spread.
  * @param {Node} target
  * @param {Node | null | undefined} value
  * @returns {readonly (Node | null)[] | null}

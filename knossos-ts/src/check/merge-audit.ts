@@ -1,7 +1,7 @@
 /**
  * Guards against false violations from a custom data type whose `key` merges different states. The searches report each
- * pair of states that they merge. If the two states always had the same contents, `key` has hidden no order. Otherwise
- * the search is repeated without `key`.
+ * pair of states that they merge. If every pair had equal contents, merging cannot have pruned a valid linearization.
+ * Otherwise, a violation is confirmed by a second search that compares states by their contents.
  */
 import type { DataType } from '../data-types/data-type.ts';
 import type { Operation } from '../history/operation.ts';

@@ -1,6 +1,6 @@
 /**
- * Saves how far a search has come, so that `--resume` can continue it after its process was killed. Only the same build
- * of harness reads a checkpoint, so its format need not stay compatible.
+ * Saves how far a search has come, so that `--resume` can continue it after its process was killed. Another build of
+ * harness discards the checkpoint after comparing its `identity`, so the rest of the format may change.
  */
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,7 @@
-/** Identifies everything that determines the results of a search's seeds, so that only the same search is resumed. */
+/**
+ * Fingerprints the inputs of a search, so that `--resume` rejects the checkpoint of another search. The modules that the
+ * definition imports and this machine's shared libraries are not covered.
+ */
 import { createHash } from 'node:crypto';
 import type { Binary } from '../../report/run-report.ts';
 import type { Test } from '../../run/plan/plan.ts';
