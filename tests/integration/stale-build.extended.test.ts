@@ -15,7 +15,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, it } from 'vitest';
-import { commandLine } from '../../scripts/build/outputs.js';
+import { bundles, commandLine } from '../../scripts/build/outputs.js';
 import { root as harness } from '../layers/program.ts';
 
 const building = 'The sources have changed. Building...';
@@ -49,7 +49,7 @@ beforeAll(async () => {
   for (const path of ['bin', 'package.json', 'tsconfig.build.json'])
     cpSync(join(harness, 'knossos-ts', path), at(`knossos-ts/${path}`), { recursive: true });
   symlinkSync(join(harness, 'node_modules'), at('node_modules'));
-  for (const path of [...commandLine.sources, 'src/cli/check-file.ts']) write(path, word(path));
+  for (const path of [...commandLine.sources, ...bundles.map(({ source }) => source)]) write(path, word(path));
   write('src/main.ts', main);
   write('src/word.ts', word('first'));
   write('src/cli/node.ts', "import { word } from '../word.ts';\nconsole.log(word);\n");
