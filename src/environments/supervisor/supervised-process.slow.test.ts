@@ -1,4 +1,4 @@
-import { spawn } from 'node:child_process';
+import { spawn, spawnSync } from 'node:child_process';
 import { readFileSync, readdirSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';
 import { Worker } from 'node:worker_threads';
@@ -78,6 +78,16 @@ describe('a supervised program', needs(whyNoSupervisor), () => {
     console.log('started');
     setInterval(() => {}, 1000);
   })`;
+
+  it('does not inherit a descriptor that was open when harness started', () => {
+    const check = `import('${compiled.href}').then(({ startSupervised }) => {
+      const launch = { path: '/bin/bash', args: ['-c', '{ : <&200; } 2>/dev/null && echo open || echo closed'], directory: '/usr' };
+      const program = startSupervised(launch, { random: 1, pid: 0 });
+      process.stdout.write(program.step({ monotonic: 0, wall: 0 }, '').stdout);
+    })`;
+    const { stdout } = spawnSync('bash', ['-c', 'exec "$@" 200</dev/null', 'bash', process.execPath, '-e', check]);
+    expect(String(stdout)).toBe('closed\n');
+  });
 
   it('ends when its worker thread is terminated', async () => {
     const seconds = `2${process.pid}`;

@@ -15,9 +15,11 @@
 // channel.
 #include "session/session.h"
 
+#include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -62,7 +64,20 @@ static void serve_launches(void) {
   }
 }
 
+// Closes the descriptors that the user's shell has left open. A program would inherit them, so the steps of one that
+// lists its descriptors, as etcd does, would depend on how harness was started.
+static void close_inherited_descriptors(void) {
+  DIR *folder = opendir("/proc/self/fd");
+  if (folder == NULL) return;
+  for (const struct dirent *entry = NULL; (entry = readdir(folder)) != NULL;) {
+    int number = (int)strtol(entry->d_name, NULL, 10);
+    if (number > STDERR_FILENO && number != dirfd(folder)) close(number);
+  }
+  closedir(folder);
+}
+
 int main(void) {
+  close_inherited_descriptors();
   const char *cause = launch_check();
   if (cause != NULL) {
     puts(cause);
