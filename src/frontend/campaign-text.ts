@@ -1,7 +1,15 @@
 /** Formats the results of batches and explorations. */
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { printable } from 'knossos-ts';
-import { type Row, statusMark, formatVersion, shrinkageRow, explanationRows } from '../../reports/index.ts';
+import {
+  type Row,
+  bugReportFile,
+  statusMark,
+  formatVersion,
+  shrinkageRow,
+  explanationRows,
+} from '../../reports/index.ts';
 import type { Exploration } from '../campaigns/explore/exploration.ts';
 import type { BatchReport } from '../campaigns/seeds/batch.ts';
 import type { SavedSeed } from '../campaigns/seeds/save-run.ts';
@@ -194,9 +202,22 @@ function formatFailure(failure: SeedResult, details: ExplorationDetails, hasSumm
 /** Returns the explanation of a saved failure, and its links. */
 export function formatSavedFailure(saved: SavedFailure, runCommand: RunCommandFormat): readonly string[] {
   const explanation = saved.explanation?.map(([label, lines]) => field(label, lines.join('\n')));
-  return saved.shrunk === undefined
-    ? [...(explanation ?? []), ...formatLinks(saved.path, runCommand, saved.isUnfinished)]
-    : formatShrunkRun(saved.shrunk, explanation, runCommand);
+  const lines =
+    saved.shrunk === undefined
+      ? [...(explanation ?? []), ...formatLinks(saved.path, runCommand, saved.isUnfinished)]
+      : formatShrunkRun(saved.shrunk, explanation, runCommand);
+  return [...lines, ...formatBugReportPath(saved.shrunk?.path, saved.path)];
+}
+
+/**
+ * Returns a line with the path of the bug report for the store's maintainers, from the first of `runFolders` that
+ * contains a report. Returns no line if none does.
+ */
+export function formatBugReportPath(...runFolders: readonly (string | undefined)[]): readonly string[] {
+  const path = runFolders
+    .flatMap((folder) => (folder === undefined ? [] : join(folder, bugReportFile)))
+    .find(existsSync);
+  return path === undefined ? [] : [field('bug report', path)];
 }
 
 const formatShrunkRun = (

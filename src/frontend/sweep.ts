@@ -1,15 +1,6 @@
 /** Runs `harness sweep`, prints its events and its result, and records the result. */
 import { formatSettings } from '../core/options/settings.ts';
-import { existsSync } from 'node:fs';
-import { join } from 'node:path';
-import {
-  bugReportFile,
-  outcomeLabels,
-  requestRows,
-  statusMark,
-  summarizeRun,
-  withKnownRow,
-} from '../../reports/index.ts';
+import { outcomeLabels, requestRows, statusMark, summarizeRun, withKnownRow } from '../../reports/index.ts';
 import type { Observer } from '../campaigns/events.ts';
 import { judgeOnlyRun } from '../campaigns/known-verdict.ts';
 import { writeShardResult } from '../campaigns/merge/shard-result.ts';
@@ -42,6 +33,7 @@ import { formatShard } from '../run/plan/shard.ts';
 import {
   field,
   formatKeep,
+  formatBugReportPath,
   formatSavedFailure,
   formatVerdict,
   locateShrunkRun,
@@ -202,7 +194,6 @@ function formatResult(result: SweepResult, outcome: RunOutcome, { rows, terminal
     return [
       `${statusMark(outcome)} ${outcome.headline}`,
       ...[...failures].flatMap((one) => formatSavedFailure(one, runCommand)),
-      ...formatBugReportPath(shrunk.run.folder?.path, baseline.folder?.path),
     ].join('\n');
   }
   if (!result.hasBaselinePassed) {
@@ -222,7 +213,6 @@ function formatResult(result: SweepResult, outcome: RunOutcome, { rows, terminal
       first.outcome === 'failed' ? failure.explanation?.filter(([label]) => !omitted.includes(label)) : [];
     return [
       ...formatSavedFailure({ ...failure, explanation }, runCommand),
-      ...formatBugReportPath(failure.shrunk?.path, failure.path),
       ...formatKeep(
         failsSweep(first, results) ? first : {},
         first.like === undefined && failsSweep(first, results)
@@ -232,17 +222,6 @@ function formatResult(result: SweepResult, outcome: RunOutcome, { rows, terminal
     ];
   };
   return formatSweep(results, outcome, { seconds, verbose: terminal.verbose }, details);
-}
-
-/**
- * Returns a line with the path of the bug report for the store's maintainers, from the first of `runFolders` that
- * contains a report. Returns no line if none does.
- */
-export function formatBugReportPath(...runFolders: readonly (string | undefined)[]): readonly string[] {
-  const path = runFolders
-    .flatMap((folder) => (folder === undefined ? [] : join(folder, bugReportFile)))
-    .find(existsSync);
-  return path === undefined ? [] : [field('bug report', path)];
 }
 
 const needsSync = (one: CaseResult): boolean =>

@@ -44,6 +44,7 @@ it('a search shrinks a lost sort to a few commands, which fail again in a replay
     '1',
   );
   expect([code, out]).toEqual([1, expect.stringContaining('data changed (list items)')]);
+  expect(out).toMatch(/bug report +store\/\S+\/bug-report\.md/);
   const report = readFileSync(project.path('store/latest/bug-report.md'), 'utf8');
   const commands = report.match(/^(?:push|pop|sort|drop|rename)\b/gm) ?? [];
   expect(commands.length).toBeLessThanOrEqual(5);

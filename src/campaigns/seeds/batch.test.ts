@@ -249,7 +249,7 @@ describe('batchReport', () => {
       exitCode: 2,
       reasons: ['Only 3 of 5 seeds were run.'],
     });
-    expect(batchReport(addUp([]), 5, []).outcome.exitCode).toBe(2);
+    expect(batchReport(addUp([]), 0, []).outcome).toMatchObject({ exitCode: 2, reasons: ['No seed has finished.'] });
   });
 });
 

@@ -228,7 +228,7 @@ function findCoverageGaps(totals: SeedTotals, { requested: wanted, proven, concl
   for (const { declaration, complete, incomplete } of tallyChecks(totals))
     if (declaration !== undefined && (incomplete?.seeds ?? 0) > Math.max(1, complete))
       gaps.push(`Most checks of ${declaration} were abandoned.`);
-  const lowShare = explainLowShare(conclusiveShare, 'seeds');
+  const lowShare = count === 0 ? 'No seed has finished.' : explainLowShare(conclusiveShare, 'seeds');
   if (lowShare !== undefined) {
     gaps.push(lowShare);
     const [doubt] = doubts;

@@ -22,6 +22,7 @@ import { machineError, inResultsFolder } from '../../core/machine-error.ts';
 import {
   type SavedFailure,
   field,
+  formatBugReportPath,
   formatDetails,
   formatJson,
   formatKeep,
@@ -40,7 +41,7 @@ import { linkRuns } from '../../run/results/run-folders.ts';
 import { mergeFlags } from '../flag-definitions.ts';
 import { readString } from '../flag-values.ts';
 import { showMatrix } from './matrix.ts';
-import { formatBugReportPath, formatSweep, sweepRow } from '../../frontend/sweep.ts';
+import { formatSweep, sweepRow } from '../../frontend/sweep.ts';
 
 export async function mergeCommand(flags: FlagValues, terminal: Terminal): Promise<number> {
   const stores = parseInputs(flags['stores']);

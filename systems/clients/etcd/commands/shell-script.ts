@@ -62,7 +62,8 @@ export function writeScript({ nodes, options, steps }: CommandFailure<EtcdComman
   const snapshotCount = Number(options['snapshot-count'] ?? 0);
   return [
     '#!/bin/sh',
-    '# The steps run one after another, without their timing.',
+    '# The steps run one after another, without their timing. The script prints the data, but does not judge it.',
+    '# Member N listens on PORT + N for clients, and on PORT + 100 + N for its peers.',
     functions,
     `nodes='${nodes.join(' ')}' flags='${snapshotCount > 0 ? `--snapshot-count ${snapshotCount}` : ''}'`,
     'for node in $nodes; do start "$node"; done',
