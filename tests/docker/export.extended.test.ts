@@ -14,7 +14,7 @@ const containing = (text: string): string => expect.stringContaining(text) as st
 
 /** Copies files to another folder, in which harness uses the export and finds no engine. */
 function moveToRunner(project: TempProject, files: readonly string[]): TempProject {
-  const runner = new TempProject({ HARNESS_EXPORT: 'store.tar', DOCKER_HOST: 'unix:///none' });
+  const runner = new TempProject({ HARNESS_EXPORT: 'store.tar', DOCKER_HOST: 'unix:///none', CI: '' });
   for (const file of ['store.tar', ...files]) cpSync(project.path(file), runner.path(file));
   return runner;
 }
