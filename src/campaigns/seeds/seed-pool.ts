@@ -6,6 +6,7 @@ import { HarnessError, Interruption, UsageError } from '../../core/errors.ts';
 import { serveImages } from '../../environments/unpacked-images/image-provider.ts';
 import { ownCpuSeconds } from '../../environments/supervisor/supervised-cpu.ts';
 import { MachineError } from '../../core/machine-error.ts';
+import { programName } from '../installation.ts';
 import type { ScriptReplay } from '../trials/replay-script.ts';
 import { type DeterminismCheck, type SeedThread, runTwice, type Step } from './determinism.ts';
 import type { PlanRequest } from '../../run/plan/expand.ts';
@@ -149,7 +150,7 @@ export class JobThread<Request> {
   readonly #worker: Worker;
 
   constructor(program: URL, task: WorkerTask) {
-    const workerData = { ...task, imagePort: serveImages() };
+    const workerData = { ...task, program: programName(), imagePort: serveImages() };
     const resourceLimits = { maxYoungGenerationSizeMb };
     this.#worker = new Worker(program, { workerData, resourceLimits, transferList: [workerData.imagePort] });
   }

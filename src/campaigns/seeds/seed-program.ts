@@ -47,7 +47,8 @@ export interface ScriptJob {
 
 export type Job = SeedJob | TrialJob | ScriptJob;
 
-const { reason } = workerData as WorkerTask;
+// `program` is how the user started harness. It begins the commands that an error suggests.
+const { reason, program } = workerData as WorkerTask & { readonly program: string };
 const { signal } = new AbortController();
 const limits = { ...defaultCheckLimits, workers: 0, onlyClaims: true } as const;
 
@@ -60,7 +61,7 @@ async function runSeed({ request, record, needsHash = true, order }: SeedJob): P
   const plan = (): Test => expand(request, { ...environment, reason }, catalogue);
   const test = plan();
   const completed = (): Test => (capabilitiesOf(test.system).discoversOperations ? plan() : test);
-  const settings = { test, completed, environment, resultsFolder: null, version: '', program: '', limits, signal };
+  const settings = { test, completed, environment, resultsFolder: null, version: '', program, limits, signal };
   const finished = order
     ? await recordFirstRun(order, settings)
     : await run(needsHash ? settings : { ...settings, environment: seedEnvironment(test) });
