@@ -31,7 +31,8 @@ it('a search, a sweep, a replay and shrinking work from an export, under the nam
   expect(explored).toMatchObject({ code: 1, out: containing('stale read') });
   expect(explored.out).toContain(`Exploring ${basename(project.folder)} in simulation`);
   expect(await runner.harness('replay')).toMatchObject({ code: 1, out: containing('the same') });
-  expect(await runner.harness('shrink', '--for', '10s', '--jobs', '1')).toMatchObject({ code: 1 });
+  // The failure has recurred by the time of this line. A time limit could end before that on a slow machine.
+  expect(await runner.interrupted('Smallest so far', 'shrink', '--jobs', '1')).toMatchObject({ code: 1 });
   const swept = await runner.harness('sweep', 'disk', ...words('--stages 1 --for 1s --seed 1 --jobs 1 --no-shrink'));
   expect(swept.err).toContain('Using the images in store.tar');
   expect(swept.code).toBeLessThan(3);
