@@ -199,7 +199,7 @@ function formatFailure(failure: SeedResult, details: ExplorationDetails, hasSumm
   ];
 }
 
-/** Returns the explanation of a saved failure, and its links. */
+/** Returns the explanation of a saved failure, its links, and the path of its bug report, if it has one. */
 export function formatSavedFailure(saved: SavedFailure, runCommand: RunCommandFormat): readonly string[] {
   const explanation = saved.explanation?.map(([label, lines]) => field(label, lines.join('\n')));
   const lines =

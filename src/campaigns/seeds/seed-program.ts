@@ -47,7 +47,8 @@ export interface ScriptJob {
 
 export type Job = SeedJob | TrialJob | ScriptJob;
 
-// `program` is how the user started harness. It begins the commands that an error suggests.
+// `program` is the command that started harness, such as `npx harness`. Error messages use it as the prefix of the
+// commands that they suggest.
 const { reason, program } = workerData as WorkerTask & { readonly program: string };
 const { signal } = new AbortController();
 const limits = { ...defaultCheckLimits, workers: 0, onlyClaims: true } as const;

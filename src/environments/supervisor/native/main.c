@@ -64,8 +64,9 @@ static void serve_launches(void) {
   }
 }
 
-// Closes the descriptors that the user's shell has left open. A program would inherit them, so the steps of one that
-// lists its descriptors, as etcd does, would depend on how harness was started.
+// Closes every inherited descriptor except the standard streams. Otherwise, a descriptor that the user's shell left
+// open would reach the simulated programs. Some programs, such as etcd, list their descriptors, so a run would depend
+// on how harness was started.
 static void close_inherited_descriptors(void) {
   DIR *folder = opendir("/proc/self/fd");
   if (folder == NULL) return;
