@@ -1,10 +1,10 @@
 /** The explanations of simulated servers that die, hang or do not repeat. */
-import { existsSync } from 'node:fs';
+import { copyFileSync, existsSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { beforeEach, expect, it } from 'vitest';
 import { whyNoServers } from '../../src/environments/supervisor/testing/facilities.ts';
 import { doctor, projectWith, replaceText } from './simulated-stores.ts';
-import type { TempProject } from './temp-project.ts';
+import { TempProject } from './temp-project.ts';
 
 beforeEach(({ skip }) => skip(whyNoServers !== null, whyNoServers ?? ''));
 
@@ -27,6 +27,15 @@ print("\\x1b[31mpanic: boom\\x1b[0m" + "\\nframe" * 9000, flush=True); os.abort(
   const { err } = await project.inProcess(command, ...flags);
   expect(err).toMatch(/SIGABRT: panic: boom\n.*io_uring_setup.* 449 .*\/proc\/vmstat.*\/etc\/kv.conf.*--env local/s);
   expect(hasLog(project, findFolder(err))).toBe(true);
+});
+
+// A search of the workload `commands` measures no timeout first, so the start fails in the thread of a seed.
+it("a seed's failed start suggests a command that begins with the name of the program", async () => {
+  using project = new TempProject();
+  copyFileSync(new URL('../../examples/commands/lists.mjs', import.meta.url), project.path('lists.mjs'));
+  writeFileSync(project.path('server.mjs'), 'process.exit(3);');
+  const { err } = await project.harness('explore', '--system', './lists.mjs', '--seed', '1');
+  expect(err).toMatch(/fails there too: \S*harness test --system .* --env local/);
 });
 
 it('a server that hangs at startup is shown with its wait, and the definition is not blamed', async () => {
