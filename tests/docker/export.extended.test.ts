@@ -14,6 +14,7 @@ const containing = (text: string): string => expect.stringContaining(text) as st
 
 /** Copies files to another folder, in which harness uses the export and finds no engine. */
 function moveToRunner(project: TempProject, files: readonly string[]): TempProject {
+  // With `CI` set, harness would print less of its progress.
   const runner = new TempProject({ HARNESS_EXPORT: 'store.tar', DOCKER_HOST: 'unix:///none', CI: '' });
   for (const file of ['store.tar', ...files]) cpSync(project.path(file), runner.path(file));
   return runner;
@@ -31,7 +32,8 @@ it('a search, a sweep, a replay and shrinking work from an export, under the nam
   expect(explored).toMatchObject({ code: 1, out: containing('stale read') });
   expect(explored.out).toContain(`Exploring ${basename(project.folder)} in simulation`);
   expect(await runner.harness('replay')).toMatchObject({ code: 1, out: containing('the same') });
-  // The failure has recurred by the time of this line. A time limit could end before that on a slow machine.
+  // harness prints "Smallest so far" only after it has reproduced the failure, so the test interrupts it then. On a
+  // slow machine, a time limit could expire earlier.
   expect(await runner.interrupted('Smallest so far', 'shrink', '--jobs', '1')).toMatchObject({ code: 1 });
   const swept = await runner.harness('sweep', 'disk', ...words('--stages 1 --for 1s --seed 1 --jobs 1 --no-shrink'));
   expect(swept.err).toContain('Using the images in store.tar');

@@ -7,7 +7,7 @@ import { findProgram } from '../../src/environments/docker/images/host-programs.
 import { buildSupervisor } from '../../src/environments/supervisor/supervisor-build.ts';
 import { prepareNodeMount } from '../integration/mounted-node.ts';
 import { type StoreRun, replaceText, simulate } from '../integration/simulated-stores.ts';
-import { type CommandResult, TempProject } from '../integration/temp-project.ts';
+import { type CommandResult, TempProject, hangLimit } from '../integration/temp-project.ts';
 import { composeFlags, decidedFields } from './compose-example.ts';
 import { exampleImage } from './compose-images.ts';
 
@@ -43,7 +43,7 @@ class OrdinaryProject extends TempProject {
       HARNESS_BUILT: `${this.path('.tools/harness')}/`,
       TMPDIR: this.path('.tmp'),
     };
-    const options = { cwd: this.folder, reject: false, timeout: 280_000, extendEnv: false, env } as const;
+    const options = { cwd: this.folder, reject: false, timeout: hangLimit, extendEnv: false, env } as const;
     const { exitCode, stdout, stderr } = await execa('unshare', command, options);
     return { code: exitCode ?? -1, out: stdout, err: stderr };
   }

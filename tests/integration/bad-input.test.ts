@@ -4,7 +4,7 @@ import { catalogue, maelstromWorkloads } from '../../src/catalogue/built-in.ts';
 import { reporters } from '../../src/frontend/run-reports.ts';
 import { stores } from '../../systems/stores/index.ts';
 import { workloads } from '../../workloads/index.ts';
-import { TempProject, program } from './temp-project.ts';
+import { TempProject, hangLimit, program } from './temp-project.ts';
 import { execa } from 'execa';
 
 const project = new TempProject();
@@ -246,7 +246,7 @@ describe('a results folder that cannot be created', () => {
     const { exitCode, stderr } = await execa(process.execPath, words, {
       cwd: project.folder,
       reject: false,
-      timeout: 280_000,
+      timeout: hangLimit,
       killSignal: 'SIGKILL',
     });
     expect(stderr).toMatch(/Cannot store runs in \/proc\/store: .*Choose another folder with --store\.$/);

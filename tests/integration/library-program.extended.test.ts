@@ -6,7 +6,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { busyHistory } from '../../knossos-ts/src/testing/busy-history.ts';
 import { toEvents } from '../../knossos-ts/src/testing/to-events.ts';
 import { root } from '../layers/program.ts';
-import { TempProject } from './temp-project.ts';
+import { TempProject, hangLimit } from './temp-project.ts';
 
 const program = join(root, 'knossos-ts/bin/knossos-ts');
 
@@ -20,7 +20,7 @@ const run = async (words: readonly string[], node: readonly string[] = [], input
   execa(process.execPath, [...node, program, ...words], {
     cwd: project.folder,
     reject: false,
-    timeout: 280_000,
+    timeout: hangLimit,
     input,
     env: { TMPDIR: project.folder },
   });
@@ -133,7 +133,7 @@ it('reports a partial result when interrupted, and removes its temporary files',
   const running = execa(
     process.execPath,
     ['--max-old-space-size=32', program, 'check', path, '--model', 'cas-register'],
-    { cwd: project.folder, reject: false, timeout: 280_000, env: { TMPDIR: project.folder } },
+    { cwd: project.folder, reject: false, timeout: hangLimit, env: { TMPDIR: project.folder } },
   );
   const hasTempFiles = (): boolean => readdirSync(project.folder).some((name) => name.startsWith('knossos-'));
   await expect.poll(hasTempFiles, { interval: 10 }).toBe(true);

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { TempProject } from './temp-project.ts';
+import { TempProject, hangLimit } from './temp-project.ts';
 
 let project: TempProject;
 beforeAll(() => {
@@ -81,7 +81,7 @@ describe('a run on local processes', () => {
       {
         cwd: project.folder,
         reject: false,
-        timeout: 280_000,
+        timeout: hangLimit,
         env: { NO_COLOR: '1' },
       },
     );
@@ -107,7 +107,7 @@ describe('a run on local processes', () => {
     const running = execa(process.execPath, [program, ...words, '--time-limit', '60', '--store', 'killed'], {
       cwd: project.folder,
       reject: false,
-      timeout: 280_000,
+      timeout: hangLimit,
       env: { NO_COLOR: '1' },
     });
     const history = (): string => {

@@ -2,7 +2,7 @@
 import { mkdirSync } from 'node:fs';
 import { execa } from 'execa';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { TempProject, program } from './temp-project.ts';
+import { TempProject, hangLimit, program } from './temp-project.ts';
 
 let project: TempProject;
 beforeAll(() => {
@@ -23,7 +23,7 @@ async function runWithLimits({ openFiles, temporary }: Limits, ...words: readonl
     {
       cwd: project.folder,
       reject: false,
-      timeout: 280_000,
+      timeout: hangLimit,
       env: { NO_COLOR: '1', ...(temporary === undefined ? {} : { TMPDIR: temporary }) },
     },
   );

@@ -5,7 +5,7 @@ import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { runFolders } from '../../src/run/results/run-folders.ts';
 import type { CommandRecord } from '../../src/report/run-summary.ts';
-import { TempProject, program } from './temp-project.ts';
+import { TempProject, hangLimit, program } from './temp-project.ts';
 
 let project: TempProject;
 beforeAll(() => {
@@ -47,7 +47,7 @@ describe('an interrupted matrix', () => {
     const running = execa(process.execPath, [program, ...words(`${three} --store dead`)], {
       cwd: project.folder,
       reject: false,
-      timeout: 280_000,
+      timeout: hangLimit,
     });
     // The folder exists before the first record has its final name.
     await expect

@@ -4,7 +4,7 @@ import { basename, join } from 'node:path';
 import { execa, execaSync } from 'execa';
 import { buildSupervisor } from '../../src/environments/supervisor/supervisor-build.ts';
 import { prepareNodeMount } from './mounted-node.ts';
-import { type CommandResult, TempProject } from './temp-project.ts';
+import { type CommandResult, TempProject, hangLimit } from './temp-project.ts';
 
 export const whyNoSudo: string | null = process.getuid?.() === 0 ? null : "Only root can change a folder's owner.";
 
@@ -40,7 +40,7 @@ export class SudoProject extends TempProject {
       HARNESS_CONTROL_CONTAINER: 'never',
     };
     const command = ['--mount', 'sh', '-ec', script, 'sh', checkout, ...cli];
-    const options = { cwd: this.folder, reject: false, timeout: 280_000, env };
+    const options = { cwd: this.folder, reject: false, timeout: hangLimit, env };
     const { exitCode, stdout, stderr } = await execa('unshare', command, options);
     return { code: exitCode ?? -1, out: stdout, err: stderr };
   }

@@ -8,6 +8,12 @@ import { execa } from 'execa';
 export const program: string = fileURLToPath(new URL('../../bin/harness', import.meta.url));
 const compiledMain = new URL('../../dist/program/main.js', import.meta.url).href;
 
+/**
+ * The milliseconds after which a command counts as hung. The longest commands take about four minutes on a busy
+ * machine. The limit is below vitest's `testTimeout`, so that the failed test can still show the command's output.
+ */
+export const hangLimit = 840_000;
+
 export interface CommandResult {
   readonly code: number;
   readonly out: string;
@@ -39,7 +45,7 @@ export class TempProject implements Disposable {
     const { exitCode, stdout, stderr } = await execa(process.execPath, [program, ...words], {
       cwd: this.folder,
       reject: false,
-      timeout: 280_000,
+      timeout: hangLimit,
       env: this.#variables,
     });
     return remember(['harness', ...words], { code: exitCode ?? -1, out: stdout, err: stderr });
@@ -47,7 +53,7 @@ export class TempProject implements Disposable {
 
   /** Runs the CLI in a child process, and sends SIGINT, as Ctrl-C does, once `marker` appears in its output. */
   async interrupted(marker: string, ...words: readonly string[]): Promise<CommandResult> {
-    const options = { cwd: this.folder, reject: false, timeout: 280_000, env: this.#variables } as const;
+    const options = { cwd: this.folder, reject: false, timeout: hangLimit, env: this.#variables } as const;
     const running = execa(process.execPath, [program, ...words], options);
     let output = '';
     const listen = (chunk: Buffer): void => {

@@ -9,7 +9,7 @@ import { sampleSize } from '../../../knossos-ts/src/testing/sample-size.ts';
 import { needs } from '../../../src/environments/testing/needs.ts';
 import { noChoices } from '../../../src/frontend/options/flag.ts';
 import { testFlags } from '../../../src/frontend/options/run-flags.ts';
-import { type CommandResult, TempProject, program } from '../temp-project.ts';
+import { type CommandResult, TempProject, hangLimit, program } from '../temp-project.ts';
 import { type Combination, drawFlags, drawnFlags, mayFail, toWords, undrawnFlags } from './draw-flags.ts';
 
 const firstSeed = Number(process.env['FIRST_SEED'] ?? 1);
@@ -82,7 +82,7 @@ async function runUntilPlanned(words: readonly string[], store: string): Promise
   const running = execa(process.execPath, [program, ...words], {
     cwd: project.folder,
     reject: false,
-    timeout: 280_000,
+    timeout: hangLimit,
   });
   await expect.poll(() => running.exitCode !== null || findRun(store) !== undefined, { interval: 50 }).toBe(true);
   running.kill('SIGINT');
