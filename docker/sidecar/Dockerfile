@@ -1,4 +1,4 @@
-# The network sidecar image: the sidecar program on top of Node, iptables and tc.
+# The network sidecar image: the sidecar program on top of Node, iptables, ip and tc.
 ARG BASE
 FROM ${BASE}
 COPY packages/ /harness/node_modules/

@@ -19,5 +19,12 @@ export const listPartsOf = (syntax: CommandSyntax, command: Json): readonly Json
 export const listKindsIn = (syntax: CommandSyntax, command: Json): readonly string[] =>
   listPartsOf(syntax, command).map((part) => kindOfCommand(syntax, part));
 
+/** Puts a space around every word, so that a search for one text in another finds only whole words. */
+const joinWords = (text: string): string => ` ${text.match(/\w+/g)?.join(' ')} `;
+
+/** Whether the name of an object, such as a key or a table, occurs in a command. */
+export const namesObject = (command: Json, object: string): boolean =>
+  joinWords(JSON.stringify(command)).includes(joinWords(object));
+
 export const formatCommand = (syntax: CommandSyntax, command: Json): string =>
   syntax.format?.(command) ?? (typeof command === 'string' ? command : JSON.stringify(command));

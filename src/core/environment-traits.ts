@@ -27,14 +27,16 @@ const defaults = {
   restartsKilledNodes: false,
   /** Whether a node can start on one image and restart on another, as an upgrade from an image requires. */
   swapsImages: false,
+  /** Whether a node cannot change the files of this machine outside the run's folders. */
+  confinesNodes: false,
 };
 
 export type EnvironmentTraits = Readonly<typeof defaults>;
 
 const traits: { readonly [name: string]: EnvironmentTraits } = {
-  sim: { ...defaults, hasVirtualTime: true, isDeterministic: true, simulatesHardware: true },
+  sim: { ...defaults, hasVirtualTime: true, isDeterministic: true, simulatesHardware: true, confinesNodes: true },
   local: defaults,
-  docker: { ...defaults, swapsImages: true },
+  docker: { ...defaults, swapsImages: true, confinesNodes: true },
   attached: { ...defaults, startsCluster: false, hasNodeAccess: false },
   kubernetes: { ...defaults, startsCluster: false, restartsKilledNodes: true },
 } satisfies Record<EnvironmentName, EnvironmentTraits>;

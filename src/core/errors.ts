@@ -19,11 +19,14 @@ export const isUsageError = (error: unknown): error is UsageError =>
 
 /**
  * Marks an error as meaning that a node rejected every login that the client tried. The error's message must already be
- * free of secrets.
+ * free of secrets, and so must `denial`, which is the node's own reason.
  */
-export const asLoginRejection = (error: Error): Error => Object.assign(error, { isLoginRejection: true });
+export const asLoginRejection = (error: Error, denial: string): Error => Object.assign(error, { loginDenial: denial });
 
-export const isLoginRejection = (error: unknown): boolean => error instanceof Error && 'isLoginRejection' in error;
+export const findLoginDenial = (error: unknown): string | undefined =>
+  error instanceof Error && 'loginDenial' in error ? String(error.loginDenial) : undefined;
+
+export const isLoginRejection = (error: unknown): boolean => findLoginDenial(error) !== undefined;
 
 /**
  * The arguments are valid but incompatible. The requested fault or workload is not supported by the environment, its

@@ -1,7 +1,7 @@
 /**
  * Keeps credentials out of the output. The value of a secret option is replaced by the name of its environment variable
- * wherever options are formatted. Text from clients and servers passes through `redact`. Other text does not, because a
- * password such as `postgres` may also be a name.
+ * wherever options are formatted. Text from clients and servers passes through `redact`; for a store's client, that happens
+ * in `StoreConnection`. Other text does not, because a password such as `postgres` may also be a name.
  */
 
 import { ignoreErrors } from './errors.ts';
@@ -23,6 +23,8 @@ const minDistinctLength = 12;
 /** The secrets that this thread has seen, in each of their encodings. */
 const known = new Set<string>();
 let pattern: RegExp | null = null;
+/** Matches only the secrets that are too long to occur by chance. */
+let distinctPattern: RegExp | null = null;
 
 const toHex = (text: string, digits: number, prefix = ''): string =>
   text.replaceAll(/[^]/g, (unit) => prefix + unit.charCodeAt(0).toString(16).padStart(digits, '0'));
@@ -65,16 +67,51 @@ export function addSecrets(values: readonly (string | undefined)[]): void {
   for (const value of values)
     if (value !== undefined && value.trim() !== '') for (const text of listEncodings(value)) known.add(text);
   if (known.size === size) return;
-  const alternatives = [...known]
+  pattern = matchAny([...known]);
+  distinctPattern = matchAny([...known].filter(({ length }) => length >= minDistinctLength));
+}
+
+function matchAny(secrets: readonly string[]): RegExp | null {
+  const alternatives = secrets
     .toSorted((one, other) => other.length - one.length)
     .map((text) => {
       const escaped = text.replaceAll(/[^a-zA-Z0-9]/gu, matchSpellings);
       return text.length < minDistinctLength ? `(?<![a-zA-Z0-9])${escaped}(?![a-zA-Z0-9])` : escaped;
     });
-  pattern = new RegExp(alternatives.join('|'), 'g');
+  return secrets.length === 0 ? null : new RegExp(alternatives.join('|'), 'g');
 }
 
 export const redact = (text: string): string => (pattern === null ? text : text.replaceAll(pattern, '[redacted]'));
+
+/**
+ * Like `redact`, but leaves short secrets. Use it for data that a check computes with: if the password is `admin`, a
+ * user with that name must keep it, or the check would blame the store.
+ */
+export const redactDistinct = (text: string): string =>
+  distinctPattern === null ? text : text.replaceAll(distinctPattern, '[redacted]');
+
+export const hasDistinctSecrets = (): boolean => distinctPattern !== null;
+
+/** Deeper values are circular, and are rejected by the code that receives them. */
+const maxDepth = 200;
+
+/** Applies `redactText` to the strings and the keys of a JSON value. Returns the value itself if it has no secret. */
+export function redactValue<T>(value: T, redactText: typeof redact): T {
+  const visited = new Map<object, unknown>();
+  function visit(item: unknown, depth: number): unknown {
+    if (typeof item === 'string') return redactText(item);
+    if (typeof item !== 'object' || item === null || depth > maxDepth) return item;
+    const isPlain = Array.isArray(item) || [Object.prototype, null].includes(Object.getPrototypeOf(item) as null);
+    if (!isPlain || visited.has(item)) return visited.get(item) ?? item;
+    visited.set(item, item);
+    const entries = Object.entries(item);
+    const clean = entries.map(([key, inner]) => [redactText(key), visit(inner, depth + 1)] as const);
+    if (clean.some(([key, inner], at) => key !== entries[at]![0] || !Object.is(inner, entries[at]![1])))
+      visited.set(item, Array.isArray(item) ? clean.map(([, inner]) => inner) : Object.fromEntries(clean));
+    return visited.get(item);
+  }
+  return known.size === 0 ? value : (visit(value, 0) as T);
+}
 
 /** A shorter part of a secret reveals little, and occurs by chance. */
 const minCutLength = 4;

@@ -26,6 +26,11 @@ export interface CommandSyntax<Command = Json, Description = Json> {
    * or element, or its field `type`.
    */
   kindOf?(command: Command): string;
+  /**
+   * Lists the kinds that the generator can draw, so that `--set avoid` can refuse any other. harness finds them by
+   * trial draws, so this is needed only if the draws depend on the store's data.
+   */
+  kinds?(description: Description): Iterable<string>;
   /** Returns a command in the store's own syntax, for reports. Default: its JSON. */
   format?(command: Command): string;
   /** Returns simpler forms of a command, such as the parts of a transaction, which shrinking tries in its place. */
@@ -91,19 +96,30 @@ export type FileCommand = { readonly fileLine: string; readonly command: Json };
 export const isFileCommand = (value: unknown): value is FileCommand =>
   typeof value === 'object' && value !== null && Object.keys(value).toSorted().join() === 'command,fileLine';
 
+/** The name of an object before and after a command, such as `table users`. It is null while the object does not exist. */
+export type ObjectChange = readonly [before: string | null, after: string | null];
+
 export interface CommandFile {
   /** `session` is set if the command changes only its connection. It names the setting or object that it changes. `ends` names those that the command removes. */
   readonly commands: readonly {
     readonly value: FileCommand;
     readonly session?: string;
     readonly ends?: readonly string[];
+    readonly objects?: readonly ObjectChange[];
   }[];
   /** The lines and files that are not sent, each with its position. */
   readonly skipped: readonly string[];
+  /** The position of the first command that may reach outside its node, and why it may. Has no final period. */
+  readonly escape?: string | undefined;
 }
 
 /** The input of `describeCommands` in a run that sends a user's file. `commands` is their number. */
-export type FileSummary = { readonly commands: number; readonly skipped: readonly string[] };
+export type FileSummary = {
+  readonly commands: number;
+  readonly skipped: readonly string[];
+  /** The objects that the commands create and drop again, with the `fileLine` of both commands. Omitted if there are none. */
+  readonly dropped?: readonly { readonly object: string; readonly createdAt: string; readonly droppedAt: string }[];
+};
 
 /**
  * The result of `runCommand`. A rejected command is an `ok` operation too, because the store has answered it, and it may
@@ -148,6 +164,9 @@ export const maxDumpTime = ({ settlesFor, within }: DumpRequest): Duration =>
  */
 export type Digests = { readonly [object: string]: { readonly [facet: string]: string } | null };
 
+/** The value that a dump gives to a facet that the store has refused to return, such as the rows of a table. */
+export const unreadable: Json = { unreadable: true };
+
 /** A facet in which two dumps differ. */
 export type Difference = {
   readonly object: string;
@@ -157,6 +176,16 @@ export type Difference = {
   readonly facet?: string;
   /** The two values as JSON, shortened to the part that differs. Null for a missing object or facet. */
   readonly values: readonly [string | null, string | null];
+};
+
+/** A node that gave no dump. */
+export type Absence = {
+  readonly node: string;
+  readonly error: string;
+  /** Whether the node was down or said that it cannot serve. Otherwise it timed out, or the hook has failed. */
+  readonly isRefused: boolean;
+  /** Set if the node was up, and has answered with a refusal. */
+  readonly hasAnswered?: true;
 };
 
 /** The result of `readDump`. */
@@ -175,8 +204,8 @@ export type QuietPoint = {
   readonly nodes: readonly string[];
   /** The nodes that give no dumps by design. */
   readonly abstained: readonly string[];
-  /** The other nodes. `isRefused` means that the node was down or said that it cannot serve, so the hook is not at fault. */
-  readonly absent: readonly { readonly node: string; readonly error: string; readonly isRefused: boolean }[];
+  /** The other nodes. */
+  readonly absent: readonly Absence[];
   /** The number of replication groups that had at least two dumps to compare. */
   readonly groups: number;
   /** The dump of one node of each group. */
@@ -195,4 +224,6 @@ export type QuietPoint = {
   readonly internal?: { readonly node: string; readonly error: string };
   /** A clause that says what is wrong with a hook of the definition. */
   readonly mistake?: string;
+  /** Set if the mistake is a dump with too many objects. */
+  readonly isTooLarge?: true;
 };

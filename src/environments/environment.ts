@@ -120,6 +120,8 @@ export interface Deployment {
    * disks of their own.
    */
   readonly hasDiskFaults?: boolean;
+  /** Set if the workload deletes data, so that the start must fail unless the store is the run's own. */
+  readonly needsOwnData?: boolean;
   /** Whether the run injects clock faults. Applies only to stores run as local processes. */
   readonly hasClockFaults?: boolean;
   /** Set if the nodes of a store start on an old version. */

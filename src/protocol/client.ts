@@ -55,6 +55,8 @@ export interface ClientContext {
   readonly attemptTimeout: Duration;
   /** Timeout of the whole operation. */
   readonly operationTimeout: Duration;
+  /** Returns the most by which the clock faults so far can have moved a node's wall clock ahead. */
+  readonly clockLead?: (() => Duration) | undefined;
 }
 
 export interface ClientEffects {

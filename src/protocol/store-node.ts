@@ -49,6 +49,8 @@ export interface ConnectionContext {
    * cluster.
    */
   readonly addresses?: AddressMap;
+  /** Returns the data folder that harness has created for a node, as the node sees it. */
+  readonly folderOf?: (node: NodeId) => string | undefined;
   /** Called for each TCP connection that a JavaScript client of a Compose project opens. */
   readonly onConnect?: (endpoint: Endpoint) => void;
   /** Kubernetes only: returns the settings of the pod that clients reach at this endpoint. */

@@ -20,6 +20,7 @@ import type { Recording } from './facts/recording.ts';
 import { optionsWithByzantine } from './plan/byzantine.ts';
 import { boundedClocks } from './plan/clocks.ts';
 import { type Test, assumesNoFalseSuspicion, hasShortFaults, simulationSeed } from './plan/plan.ts';
+import { needsOwnData } from './plan/rounds.ts';
 import { listFaults, listStartFaults } from './plan/scheduled-faults.ts';
 import { givenTiming } from './plan/timing.ts';
 import { hashBinaries } from './results/binaries.ts';
@@ -51,6 +52,7 @@ function toDeployment(planned: Test, directory: string | null, choices: Choices 
         ({ nemesis, variants }) =>
           nemesis.needs.includes('disk') || variants.some(({ needs }) => needs === 'kill:power'),
       ) || listFaults(plan).some((fault) => fault.kind === 'disk' || crashOf(fault) === 'power'),
+    needsOwnData: needsOwnData(planned),
     hasMessageFaults: listFaults(plan).some(isMessageFault),
     hasThreadStalls: planned.selections.some(stallsThreads) || listFaults(plan).some(isThreadStall),
     startFaults: listStartFaults(plan),

@@ -7,6 +7,7 @@ import { StartupError, UnsupportedError, UsageError } from '../core/errors.ts';
 import { instant } from '../core/time.ts';
 import type { Environment, ObservedMessage } from '../environments/environment.ts';
 import { isMessageFault } from '../environments/faults.ts';
+import { ForeignDataError } from '../environments/real/own-data.ts';
 import { membersOf } from '../protocol/store-accessors.ts';
 import { capabilitiesOf } from '../protocol/system-capabilities.ts';
 import type { RunReport } from '../report/run-report.ts';
@@ -24,6 +25,7 @@ import { listFaults } from './plan/scheduled-faults.ts';
 import { requireSecrets } from './plan/secret-options.ts';
 import { record } from './record.ts';
 import { listLogFiles } from './history/node-logs.ts';
+import { redactLogs } from './results/redact-logs.ts';
 import type { RunFolder } from './results/run-folders.ts';
 import { RunFiles, commandOf } from './run-files.ts';
 import type { RunSettings } from './settings.ts';
@@ -59,9 +61,12 @@ export async function run(settings: RunSettings): Promise<FinishedRun> {
       saveError: saveError ?? finished.saveError,
     };
   } catch (error) {
-    files.applyKeepData(false);
+    // A node may have replicated the data of a store outside the run.
+    files.applyKeepData(error instanceof ForeignDataError);
     files.logError(error);
     throw withNextSteps(error, settings, files.folder);
+  } finally {
+    if (files.folder !== null && settings.test.system.kind === 'store') await redactLogs(files.folder.path);
   }
 }
 

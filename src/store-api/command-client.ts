@@ -2,6 +2,7 @@
  * The client state machine for the workload `commands`. It remembers the last quiet point, so that a report can show
  * what has changed, although the history has only digests.
  */
+import { UsageError } from '../core/errors.ts';
 import type { NodeId } from '../core/ids.ts';
 import type { Json } from '../core/json.ts';
 import type { Now } from '../core/time.ts';
@@ -17,8 +18,7 @@ import {
 } from '../core/store-commands.ts';
 import type { Outcome } from '../protocol/outcomes.ts';
 import type { CommandReply } from './commands/command-calls.ts';
-import type { CanonicalDump } from './commands/dumps.ts';
-import { QuietPointCall } from './commands/quiet-point.ts';
+import { type AgreedDump, QuietPointCall } from './commands/quiet-point.ts';
 import type { StoreDefinition } from './definition.ts';
 import { RoutingClient } from './routing-client.ts';
 
@@ -33,7 +33,7 @@ export class CommandClient implements ClientMachine {
   readonly #routing: RoutingClient;
   #call: Call | undefined;
   #quietPoint: QuietPointCall | undefined;
-  #expected: CanonicalDump | undefined;
+  #expected: AgreedDump | undefined;
   #lastServer: NodeId | undefined;
 
   constructor(context: ClientContext, servers: readonly NodeId[], idempotent: StoreDefinition['idempotent']) {
@@ -57,7 +57,7 @@ export class CommandClient implements ClientMachine {
   }
 
   #start(now: Now, call: Call): void {
-    const { random } = this.#context;
+    const { random, clockLead } = this.#context;
     if (this.#quietPoint !== undefined) this.#expected = this.#quietPoint.agreed;
     this.#call = call;
     this.#quietPoint = undefined;
@@ -69,7 +69,7 @@ export class CommandClient implements ClientMachine {
           : this.#lastServer;
     if (call.f !== readDump) return;
     this.#attempts.beginOperation();
-    const options = { nodes: this.#servers, attempts: this.#attempts, expected: this.#expected };
+    const options = { nodes: this.#servers, attempts: this.#attempts, expected: this.#expected, clockLead };
     this.#quietPoint = new QuietPointCall({ ...options, request: call.value as DumpRequest }, now.monotonic);
   }
 }
@@ -79,8 +79,10 @@ function mayHaveChanged(outcome: Outcome): boolean {
   return !keepsDump((outcome.value as CommandReply).result);
 }
 
+/** @throws UsageError if the command has locked the client out. */
 function withoutInspection(reply: Json): Outcome {
-  const { result, inspected } = reply as CommandReply;
+  const { result, inspected, lockout } = reply as CommandReply;
+  if (lockout !== undefined) throw new UsageError(lockout);
   return { type: 'ok', value: result, ...(inspected !== undefined && { unrecorded: inspected }) };
 }
 

@@ -3,7 +3,7 @@ import type { SystemOptions } from '../protocol/protocol.ts';
 import { UsageError } from '../core/errors.ts';
 import type { NodeId } from '../core/ids.ts';
 import type { Inspection } from '../core/inspection.ts';
-import { addSecrets, redact } from '../core/secrets.ts';
+import { addSecrets } from '../core/secrets.ts';
 import { seconds } from '../core/time.ts';
 import { commandFunctions } from '../core/store-commands.ts';
 import { isJobModel, isLogModel, isQueueModel } from '../protocol/guarantees.ts';
@@ -15,6 +15,7 @@ import { clientScope } from './address-translation.ts';
 import { AuxiliaryNodes } from './auxiliary-nodes.ts';
 import { CommandClient } from './command-client.ts';
 import { describeSupport, findCommands, hasOwnCommands } from './commands/command-calls.ts';
+import { describeUserData } from './commands/user-data.ts';
 import type { NodeSettings, StoreAddress, StoreClient, StoreDefinition, StoreNode } from './definition.ts';
 import { isRedirect } from './failures.ts';
 import { claimedModels, claimedSurvival, normalizeOptions } from './options.ts';
@@ -128,12 +129,18 @@ function listOperations<C extends StoreClient>(
 
 function adaptOwnChecks<C extends StoreClient>(
   store: StoreDefinition<C>,
-): Pick<StoreSystem, 'hasReady' | 'own' | 'commands'> {
+): Pick<StoreSystem, 'hasReady' | 'own' | 'commands' | 'findUserData'> {
   const { operations = {}, invariants } = store;
   const commands = describeSupport(store);
   return {
     hasReady: store.ready !== undefined || invariants !== undefined,
-    ...(commands && { commands }),
+    ...(commands && {
+      commands,
+      findUserData(opened) {
+        const connection = opened as StoreConnection<C>;
+        return connection.quote(() => describeUserData(store, connection.client, connection.address));
+      },
+    }),
     ...(invariants && { own: { operations, invariants } }),
   };
 }
@@ -341,7 +348,7 @@ function adaptVersion<C extends StoreClient>(store: StoreDefinition<C>): Pick<St
   return {
     async version(opened) {
       const connection = opened as StoreConnection<C>;
-      const version = await connection.run(async () => await store.version?.(connection.client, connection.address));
+      const version = await connection.quote(async () => await store.version?.(connection.client, connection.address));
       if (typeof version === 'string' && version.trim() !== '') return version.trim().replaceAll(/\s+/g, ' ');
       throw new TypeError(`version must return a non-empty string; got ${JSON.stringify(version)}`);
     },
@@ -353,8 +360,8 @@ function adaptRemarks<C extends StoreClient>(store: StoreDefinition<C>): Pick<St
   return {
     async nodeRemarks(opened) {
       const connection = opened as StoreConnection<C>;
-      const remarks = await connection.run(async () => await store.remarks?.(connection.client, connection.address));
-      return [remarks ?? []].flat().map(redact);
+      const remarks = await connection.quote(async () => await store.remarks?.(connection.client, connection.address));
+      return [remarks ?? []].flat();
     },
   };
 }
@@ -430,10 +437,14 @@ function memberSettings({ allMembers = [] }: MemberFields, member: string | unde
 function toStoreAddress(
   store: Pick<StoreDefinition, 'name' | 'roles' | 'options' | 'claim' | 'promise' | 'isolation'> & MemberFields,
   endpoint: Endpoint,
-  { node, nodes, options, run, log, addresses, settingsOf }: ConnectionContext,
+  { node, nodes, options, run, log, addresses, settingsOf, folderOf }: ConnectionContext,
 ): StoreAddress {
   const { role, service } = locateNode(store, node);
   const { values, claim } = options;
+  const withFolder = (name: NodeId): Pick<NodeSettings, 'folder'> => {
+    const folder = folderOf?.(name);
+    return folder === undefined ? {} : { folder };
+  };
   // Register the secrets for redaction here too. Planning a run registers them, but the clients of a simulated store
   // run in another process.
   const secrets = normalizeOptions(store.options).flatMap(({ name, secret }) =>
@@ -446,6 +457,7 @@ function toStoreAddress(
       ...withUrl(one),
       ...memberSettings(store, one.service),
       ...settingsOf?.(one),
+      ...withFolder(one.name),
     }));
   return {
     ...withUrl(endpoint),
@@ -459,6 +471,7 @@ function toStoreAddress(
     ...(service === undefined ? {} : { service }),
     ...(located === undefined ? {} : { nodes: located }),
     ...(log === undefined ? {} : { log }),
+    ...withFolder(node),
     ...(addresses === undefined ? {} : { addresses }),
   };
 }

@@ -54,13 +54,15 @@ export interface StoreNode {
 }
 
 /**
- * The settings of a node's Compose service or pod. harness always sets `environment` and `command`, though they may be
- * empty.
+ * How a node was started. `environment` and `command` are those of its Compose service or pod. harness always sets both,
+ * though they may be empty.
  */
 export interface NodeSettings extends PodCredentials {
   readonly environment?: { readonly [name: string]: string };
   /** The service's `entrypoint`, followed by its `command`. */
   readonly command?: readonly string[];
+  /** The data folder that harness has created for the node. A Compose service or a pod has none. */
+  readonly folder?: string;
 }
 
 /**

@@ -2,6 +2,7 @@
 import { isUsageError } from '../core/errors.ts';
 import type { Json } from '../core/json.ts';
 import { seeded } from '../core/random.ts';
+import { redact, redactDistinct, redactValue } from '../core/secrets.ts';
 import { formatUuid } from '../core/uuid.ts';
 import { commandFunctions } from '../core/store-commands.ts';
 import { codes } from '../protocol/outcomes.ts';
@@ -250,7 +251,8 @@ export class StoreConnection<C extends StoreClient = StoreClient> implements Nod
   readonly #pendingRejects = new Set<(error: unknown) => void>();
   readonly #scope: ConnectionScope;
   /** The operations, invariants and commands that the definition has besides the client's functions. */
-  own: OwnFunctions<C> & Pick<StoreDefinition<C>, 'status'> & CommandDefinition<C, StoreAddress> = {};
+  own: OwnFunctions<C> & Partial<Pick<StoreDefinition<C>, 'status' | 'client'>> & CommandDefinition<C, StoreAddress> =
+    {};
   #isLost = false;
   #isClosed = false;
 
@@ -328,14 +330,19 @@ export class StoreConnection<C extends StoreClient = StoreClient> implements Nod
         const groups = roles.flatMap(({ group }) => (group === undefined ? [] : String(group)));
         return { group: groups.toSorted().join(', '), leads: roles.some(({ leader }) => leader) };
       },
+      reconnect: async () => void (await (await this.own.client?.(address))?.close?.()),
+      quote: (code) => this.quote(code),
       checkResult: checkHttpStatus,
       isRejection: (error) => isRefused(error) && !isRedirect(error),
     };
   }
 
-  /** Runs code from the store definition. Also rejects if the client raises an uncaught error in the meantime. */
-  async run<T>(code: () => Promise<T>): Promise<T> {
-    return await new Promise<T>((resolve, reject) => {
+  /**
+   * Runs code from the store definition. Also rejects if the client raises an uncaught error in the meantime. Everything
+   * that a store or its client returns or throws passes through here, and loses its secrets.
+   */
+  async run<T>(code: () => Promise<T>, redactText: typeof redact = redactDistinct): Promise<T> {
+    const result = await new Promise<T>((resolve, reject) => {
       this.#pendingRejects.add(reject);
       isolated(
         (error) => this.#lose(error),
@@ -344,6 +351,12 @@ export class StoreConnection<C extends StoreClient = StoreClient> implements Nod
         .then(resolve, reject)
         .finally(() => this.#pendingRejects.delete(reject));
     }).catch(rethrowRedacted);
+    return redactValue(result, redactText);
+  }
+
+  /** Like `run`, for a result that is only shown, or compared with other such results. It loses short secrets too. */
+  quote<T>(code: () => Promise<T>): Promise<T> {
+    return this.run(code, redact);
   }
 
   /** Like `run`, but errors include `name`, the hook of the store definition that failed. */

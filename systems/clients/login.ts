@@ -73,7 +73,7 @@ export function authenticate<T>(method: Authentication<T>): (address: StoreAddre
     const change = method.adviseAddress?.(denial) ?? null;
     // Redis continues its error with a page of advice.
     const unwelcome = `${server} does not accept connections from harness's address (${reason.split('. ')[0]}). ${change}`;
-    if (change !== null) throw asLoginRejection(new Rejection(unwelcome));
+    if (change !== null) throw asLoginRejection(new Rejection(unwelcome), reason);
     const names = ['user', 'password', 'database'].filter((name) => name in address.options);
     const settings = names.map((name) => `${name}=${name === 'password' ? 'TEXT' : 'NAME'}`).join();
     // Suggest --secret only on Kubernetes, where `logins` is set. The flag is needed because an operator such as
@@ -87,7 +87,7 @@ export function authenticate<T>(method: Authentication<T>): (address: StoreAddre
     const caveat = method.addressCaveat === undefined ? '' : `. ${method.addressCaveat}`;
     const isAlone = acceptedIn === address.run && !accepted.has(address.url);
     const remedy = isAlone ? ' Another node has accepted it, so check the users of this one' : advice + orTls;
-    throw asLoginRejection(new Rejection(`${server} rejected the login (${reason}).${remedy}${caveat}`));
+    throw asLoginRejection(new Rejection(`${server} rejected the login (${reason}).${remedy}${caveat}`), reason);
   };
 }
 

@@ -1,10 +1,19 @@
 /** The workload `commands` in containers, and on a Compose project. */
+import { writeFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
+import { requireEngine } from '../../src/environments/container-engine/engine.ts';
 import { needs } from '../../src/environments/testing/needs.ts';
+import { startRedis } from '../fixtures/outside-redis.ts';
 import { lists, testCommands } from '../integration/own-commands.ts';
 import { TempProject } from '../integration/temp-project.ts';
 import { copyExample } from './compose-example.ts';
 import { whyNoEngine } from './engine.ts';
+
+function testProject(project: TempProject, services: object, nodes: string) {
+  writeFileSync(project.path('own.yaml'), JSON.stringify({ services }));
+  const flags = `--compose own.yaml --services ${nodes} --client redis --workload commands --env docker --seed 1`;
+  return project.harness('test', ...flags.split(' '), '--nemesis-interval', '0.5', '--set', 'rounds=3');
+}
 
 describe('the workload commands', needs(whyNoEngine), () => {
   it.each([
@@ -25,5 +34,34 @@ describe('the workload commands', needs(whyNoEngine), () => {
     const command = `test --compose compose.yaml --client etcd --env ${environment} --workload commands --seed 1`;
     const { code, out } = await project.harness(...command.split(' '), '--set', 'rounds=4,burst=40,avoid=kv/txn');
     expect([code, out]).toEqual([0, expect.stringMatching(/Comparisons: [1-9]/)]);
+  });
+
+  it('tests a Compose project that seeds its own data', async () => {
+    using project = await copyExample('redis-sentinel');
+    const image = '${REDIS_IMAGE}';
+    const services = {
+      db: {
+        image,
+        entrypoint: 'redis-server --protected-mode no --appendonly yes --dir /data'.split(' '),
+        volumes: ['/data'],
+      },
+      seed: { image, entrypoint: 'redis-cli -h db set seed 1'.split(' '), depends_on: ['db'], restart: 'on-failure' },
+    };
+    expect(await testProject(project, services, 'db:6379,seed:job')).toMatchObject({ code: 0 });
+  });
+
+  it('refuses a Compose project that forwards to a server with data on this machine', async () => {
+    const { docker } = await requireEngine();
+    const host = (await docker.getNetwork('bridge').inspect()).IPAM?.Config?.[0]?.Gateway ?? '';
+    await using outside = await startRedis(host);
+    await outside.send('set', 'customer', 'ada');
+    using project = await copyExample('kv');
+    const forward = `net.createServer((near) => stream.pipeline(near, net.connect(${outside.port}, '${host}'), near, () => {})).listen(6379)`;
+    const services = { db: { image: '${NODE_IMAGE}', entrypoint: ['node', '-e', forward] } };
+    expect(await testProject(project, services, 'db:6379')).toMatchObject({
+      code: 254,
+      err: expect.stringContaining('already has data (keys in database 0)'),
+    });
+    expect(await outside.send('get', 'customer')).toBe('ada');
   });
 });

@@ -2,11 +2,15 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { beforeEach, expect, it } from 'vitest';
 import { whyNoServers } from '../../src/environments/supervisor/testing/facilities.ts';
+import { ApiProject } from './api-project.ts';
 import { lists, testCommands } from './own-commands.ts';
 import { replaceText } from './simulated-stores.ts';
 import { TempProject } from './temp-project.ts';
 
 beforeEach(({ skip }) => skip(whyNoServers !== null, whyNoServers ?? ''));
+
+const read = (name: string): string =>
+  readFileSync(new URL(`../../examples/commands/${name}`, import.meta.url), 'utf8');
 
 it.each([
   ['local-sort', 'replicas differ (list items)'],
@@ -54,8 +58,7 @@ it('a search shrinks a lost sort to a few commands, which fail again in a replay
 
 it('a disk sweep finds a recovery that rewrites its log in place, and passes the original', async () => {
   using project = new TempProject();
-  for (const name of ['lists.mjs', 'server.mjs'])
-    writeFileSync(project.path(name), readFileSync(new URL(`../../examples/commands/${name}`, import.meta.url)));
+  for (const name of ['lists.mjs', 'server.mjs']) writeFileSync(project.path(name), read(name));
   const flags = 'sweep disk --system ./lists.mjs --workload commands --node-count 1 --seed 1 --stages 1 --no-shrink';
   const sweep = (site: string) => project.harness(...flags.split(' '), '--site', site);
   expect(await sweep('rename,write log')).toMatchObject({ code: 0, out: expect.not.stringContaining('no verdict') });
@@ -78,4 +81,18 @@ it.each(['redis', 'etcd'])('%s keeps its data across restarts and admin calls', 
   expect(new Set(report.faults.flatMap(({ nemesis, proof }) => (proof.held ? nemesis : [])))).toEqual(
     new Set(['stop', 'admin']),
   );
+});
+
+it.each([
+  ["generator: () => () => { throw new Error('oops'); },", '', "The generator of the store's commands failed: oops"],
+  ['generator: () => () => { for (;;); },', '', 'it did not return within 4 s'],
+  ['', 'srot', 'Unknown kind of command in --set avoid "srot". Did you mean sort?'],
+])('the field %j with avoid=%s is a usage error', async (generator, avoid, message) => {
+  const definition = read('lists.mjs').replace('    isAtomic:', `    ${generator}\n    isAtomic:`);
+  using project = new ApiProject({ 'store.mjs': definition, 'server.mjs': read('server.mjs') });
+  const flags = `test --system ./store.mjs --env local --node-count 1 --set avoid=${avoid || 'none'}`;
+  expect(await project.harness(...flags.split(' '))).toMatchObject({
+    code: 254,
+    err: expect.stringContaining(message),
+  });
 });

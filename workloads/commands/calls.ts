@@ -1,4 +1,5 @@
 /** Makes the calls of the workload `commands`, and keeps the state that the next round needs. */
+import { namesObject } from '../../src/core/command-syntax.ts';
 import { noKey } from '../../src/core/ids.ts';
 import type { Json } from '../../src/core/json.ts';
 import {
@@ -11,7 +12,7 @@ import {
   readDump,
   runCommand,
 } from '../../src/core/store-commands.ts';
-import { type Duration, seconds } from '../../src/core/time.ts';
+import { type Duration, inSeconds, nanoseconds, seconds } from '../../src/core/time.ts';
 import type { Call } from '../../src/protocol/client.ts';
 import type { Outcome } from '../../src/protocol/outcomes.ts';
 
@@ -24,7 +25,17 @@ const maxFirstWait = seconds(15);
 /** How often a call that must reach the store is tried, and the pause between two attempts. */
 export const retries: { readonly attempts: number; readonly pause: Duration } = { attempts: 20, pause: seconds(0.5) };
 
-export const dumpCall = (value: DumpRequest): Call => ({ f: readDump, key: noKey, value });
+/**
+ * After the data has changed without a command, further dumps show whether it keeps changing, as it does under another
+ * writer. In seconds, they go on for `short` if the commands have named the object, and otherwise for `long`, which
+ * outlasts a job that runs every minute. The pauses double up to `maxPause`.
+ */
+const idleWatch = { short: 7, long: 63, maxPause: 16 };
+
+/** With this many changes between idle dumps, the changes are taken for the work of another writer. */
+export const minIdleChanges = 2;
+
+const dumpCall = (value: DumpRequest): Call => ({ f: readDump, key: noKey, value });
 
 /** Whether the run can go on after a quiet point. Otherwise every later one would only wait for its deadline. */
 export function isUsable(outcome: Outcome): boolean {
@@ -48,6 +59,8 @@ export class Calls {
   /** Whether no command has been sent since the latest dump. */
   isAfterDump = false;
   readonly #request: DumpRequest;
+  readonly #sent: Json[] = [];
+  #hasWatched = false;
 
   constructor(request: DumpRequest) {
     this.#request = request;
@@ -66,6 +79,7 @@ export class Calls {
   *send(command: Json): Steps<Outcome> {
     const outcome = yield { f: runCommand, key: noKey, value: command };
     this.isAfterDump = false;
+    this.#sent.push(command);
     if (outcome.type === 'ok' && outcome.unrecorded !== undefined) this.inspected = outcome.unrecorded;
     return outcome;
   }
@@ -74,12 +88,31 @@ export class Calls {
   *dump(request: Partial<DumpRequest>): Steps<boolean> {
     const outcome = yield dumpCall({ ...this.#request, ...request });
     this.isAfterDump = true;
-    if (outcome.type === 'ok') {
-      const { digests, groups } = outcome.value as QuietPoint;
-      this.names = Object.keys(digests);
-      this.hasReplicas = groups > 0;
+    if (outcome.type !== 'ok') return false;
+    const { digests, groups, changes, end } = outcome.value as QuietPoint;
+    this.names = Object.keys(digests);
+    this.hasReplicas = groups > 0;
+    // A quiet point that has reached its deadline has already seen the data stay the same for a long time.
+    if (!isUsable(outcome) || changes.length === 0 || end === 'deadline' || this.#hasWatched) return isUsable(outcome);
+    this.#hasWatched = true;
+    const isNamed = changes.every(({ object }) => this.#sent.some((command) => namesObject(command, object)));
+    const long = Math.min(idleWatch.long, inSeconds(nanoseconds(this.#request.within)));
+    return yield* this.#watchIdle(isNamed ? idleWatch.short : Math.max(idleWatch.short, long));
+  }
+
+  /** Takes dumps for `time` seconds, and longer once one has changed. Returns whether the run can go on. */
+  *#watchIdle(time: number): Steps<boolean> {
+    let limit = time;
+    let changed = 0;
+    for (let waited = 0; waited < limit && changed < minIdleChanges;) {
+      const pause = Math.min(waited + 1, idleWatch.maxPause);
+      waited += pause;
+      yield seconds(pause);
+      const outcome = yield dumpCall(this.#request);
+      if (outcome.type !== 'ok' || !isUsable(outcome)) return false;
+      if ((outcome.value as QuietPoint).changes.length > 0 && changed++ === 0) limit = Math.max(limit, 3 * waited);
     }
-    return isUsable(outcome);
+    return changed < minIdleChanges;
   }
 
   dumpEmptyStore(): Steps<boolean> {

@@ -1,5 +1,6 @@
 import type { Operation } from 'knossos-ts';
 import { describe, expect, test } from 'vitest';
+import type { PropertyViolation } from '../../src/generators/workload.ts';
 import { judgeCommands } from './verdict.ts';
 
 const second = 1e9;
@@ -246,6 +247,23 @@ describe("a user's file", () => {
     ]);
   });
 
+  test('names an object that was dropped before any fault', () => {
+    const dropped = [
+      { object: 'table t', createdAt: 'a.sql:1', droppedAt: 'a.sql:2' },
+      { object: 'table u', createdAt: 'a.sql:1', droppedAt: 'a.sql:3' },
+    ];
+    const described = { ...summary, input: { commands: 3, skipped: [], dropped } };
+    const steps = [described, dump('[]'), line(1), line(2), dump('[1]'), stop(), dump('[1]'), line(3)];
+    expect(judge(steps, { isScript: false }).figures?.lines.at(-1)).toBe(
+      'Dropped before any fault could test them: table t (a.sql:1).',
+    );
+  });
+
+  test('that has too many keys is to be shortened', () => {
+    const tooLarge = dump('[]', { mistake: 'dump is too large', isTooLarge: true });
+    expect(() => judgeFile(line(1), tooLarge)).toThrow("The store's dump is too large. Shorten the file.");
+  });
+
   test.each([
     [
       'rejected 2 of the 3 commands in the file, first at a.sql:1',
@@ -255,5 +273,69 @@ describe("a user's file", () => {
     ['the one at a.sql:2 had no reply', [line(1), line(2, { ...timedOut, seconds: 15 })]],
   ])('is inconclusive with "%s"', (text, steps) => {
     expect(judgeFile(...steps)).toMatchObject({ valid: 'unknown', summary: expect.stringContaining(text) });
+  });
+});
+
+describe('another writer', () => {
+  const again = dump('[3]', { changes: [{ ...difference, values: ['[2]', '[3]'] }] });
+
+  test('is suggested if the data keeps changing between idle dumps', () => {
+    expect(judge([...start, stop(), changed, again, changed])).toMatchObject({
+      valid: 'unknown',
+      summary: expect.stringMatching(/kept changing.*list a.*Another writer/),
+    });
+  });
+
+  test('is no excuse for data that changes at every fault', () => {
+    expect(judge([...start, stop(), changed, dump('[2]'), stop(), again, stop(), changed]).valid).toBe(false);
+  });
+});
+
+describe('a node that answers, but refuses its dump', () => {
+  const absent = [{ node: 'n1', error: 'no column "size"', isRefused: true, hasAnswered: true }];
+  const refused = dump('[1]', { end: 'deadline', nodes: [], absent });
+  const texts = ['push a 1', 'drop column size', 'push a 2'];
+
+  test('is blamed with the command that fits its error, and not with an earlier fault', () => {
+    const commands = texts.map((input) => command('accepted', { input }));
+    const { violation } = judge([...start, stop(), dump('[1]'), ...commands, refused]) as {
+      violation: PropertyViolation;
+    };
+    expect(violation.sentence).toMatch(/no column "size".*“drop column size”/);
+    expect(violation.others).toMatchObject([{ input: 'drop column size' }]);
+  });
+
+  test("is not blamed for a command of a user's file", () => {
+    const commands = texts.map((text, line) =>
+      command('accepted', { input: { fileLine: `a:${line}`, command: text } }),
+    );
+    expect(judge([...start, ...commands, refused])).toMatchObject({
+      valid: 'unknown',
+      summary: expect.stringMatching(/drop column size.*no column "size"/),
+    });
+    expect(judge([...start, ...commands, dump('[1]'), stop(), refused]).valid).toBe(false);
+  });
+});
+
+describe('what a dump has skipped', () => {
+  const unread = { type: '"table"', rows: '{"unreadable":true}' };
+  const judgeDigests = (digests: object) => judge([dump('', { digests }), stop(), dump('', { digests })]);
+
+  test('is listed by a pass', () => {
+    const { valid, figures } = judgeDigests({ t: unread, u: { ...unread, rows: '[]' }, lock: null });
+    expect([valid, figures?.lines.slice(2)]).toEqual([
+      true,
+      [
+        'Objects that were skipped, because they were about to expire: lock.',
+        'Facets that were skipped, because the store refused to return them: rows of t.',
+      ],
+    ]);
+  });
+
+  test('makes the run inconclusive if no table was readable', () => {
+    expect(judgeDigests({ t: unread })).toMatchObject({
+      valid: 'unknown',
+      summary: expect.stringContaining('rows of every object'),
+    });
   });
 });

@@ -3,7 +3,6 @@
  * must not change, and all replicas must have the same data. `rounds.ts` generates the calls, and `rules.ts` judges them.
  */
 import { seconds } from '../../src/core/time.ts';
-import type { Generator } from '../../src/generators/generator.ts';
 import type { Workload, WorkloadPlan } from '../../src/generators/workload.ts';
 import {
   type CommandSupport,
@@ -14,8 +13,7 @@ import {
   runCommand,
 } from '../../src/core/store-commands.ts';
 import { deadlineOf } from '../deadline.ts';
-import { dumpCall, isUsable } from './calls.ts';
-import { type RoundsPlan, playBurst, playRounds } from './rounds.ts';
+import { type RoundsPlan, playBurst, playLastQuietPoint, playRounds } from './rounds.ts';
 import { judgeCommands } from './verdict.ts';
 
 /** The default of the option `deadline`, in seconds. A service may finish its work long after it has replied. */
@@ -30,7 +28,9 @@ const planRounds = (support: CommandSupport, plan: WorkloadPlan): RoundsPlan => 
   support,
   rounds: Number(plan.values['rounds']),
   maxBurst: Number(plan.values['burst']),
-  avoided: String(plan.values['avoid']).split('+').filter(Boolean),
+  avoided: String(plan.values['avoid'])
+    .split('+')
+    .filter((kind) => kind !== '' && kind !== 'none'),
   file: plan.values['file'] ? support.readFile(String(plan.values['file'])) : undefined,
   dump: dumpRequest(plan),
 });
@@ -59,6 +59,12 @@ const create = (support: CommandSupport): Workload => ({
       summary: 'A file or a folder with your own commands, which are sent in order instead of random ones.',
       fallback: '',
     },
+    {
+      name: 'disposable',
+      summary:
+        'Send the commands even if the store already has data that harness has not created. They destroy that data.',
+      fallback: false,
+    },
   ],
   forSystem: (system) => create((system.kind === 'service' ? system.commands : undefined) ?? support),
   functions: () => [runCommand, readDump],
@@ -78,27 +84,13 @@ const create = (support: CommandSupport): Workload => ({
   },
   generator: (plan) => playRounds(planRounds(support, plan)),
   beforeRestart: (plan) => playBurst(planRounds(support, plan)),
-  final: (plan) => lastQuietPoint({ ...dumpRequest(plan), ...(support.hasVerify && { verifies: true }) }),
+  final: (plan) => playLastQuietPoint({ support, dump: dumpRequest(plan) }),
 });
 
 function isDumpRequest(value: unknown): boolean {
   const { settlesFor, within } = (value ?? {}) as Partial<Record<keyof DumpRequest, unknown>>;
   return [settlesFor, within].every((time) => typeof time === 'number' && time >= 0);
 }
-
-/** Takes the final quiet point, unless an earlier one has failed to settle. That one already decides the verdict. */
-const lastQuietPoint = (request: DumpRequest): Generator => ({
-  next: ({ free }) => ({
-    kind: 'call',
-    process: free[0]!.process,
-    call: dumpCall(request),
-    rest: { next: () => ({ kind: 'done' }) },
-  }),
-  update(event) {
-    const isFutile = event.kind === 'complete' && event.call.f === readDump && !isUsable(event.outcome);
-    return isFutile ? { next: () => ({ kind: 'done' }) } : this;
-  },
-});
 
 export const commands: Workload = create({
   syntax: { generator: () => () => null },

@@ -12,6 +12,7 @@ import {
   runCommand,
 } from '../../src/core/store-commands.ts';
 import { formatElapsed } from '../../src/core/time-format.ts';
+import type { PastFault } from '../../src/generators/workload.ts';
 import { resultOf } from './rules.ts';
 
 export interface FileAccount {
@@ -29,6 +30,7 @@ export function accountForFile(
   syntax: CommandSyntax,
   operations: readonly Operation[],
   hasChangedDump: boolean,
+  faults: readonly PastFault[],
 ): FileAccount | undefined {
   const summary = operations.find(({ f }) => f === describeCommands)?.input as FileSummary | null | undefined;
   if (summary === undefined || summary === null) return undefined;
@@ -49,6 +51,7 @@ export function accountForFile(
     ...rejections.slice(0, maxListed).map((text) => `Rejected at ${text}`),
     ...(unlisted > 0 ? [`The history has the other ${pluralize(unlisted, 'rejection')}.`] : []),
     ...describeSkipped(summary.skipped),
+    ...describeUntested(summary, answered, faults),
   ];
   const isTooMany = 2 * rejections.length > summary.commands || (rejections.length > 0 && !hasChangedDump);
   const idle = hasChangedDump ? undefined : 'no command in the file changed the data that is compared';
@@ -59,6 +62,23 @@ export function accountForFile(
 function describeSkipped(skipped: readonly string[]): readonly string[] {
   const more = skipped.length > maxListed ? `, and ${formatCount(skipped.length - maxListed)} more` : '';
   return skipped.length === 0 ? [] : [`Not sent: ${skipped.slice(0, maxListed).join(', ')}${more}.`];
+}
+
+/** Names the objects that the file has dropped before any fault could test them. */
+function describeUntested(
+  { dropped = [] }: FileSummary,
+  answered: ReadonlyMap<string, readonly Operation[]>,
+  faults: readonly PastFault[],
+): readonly string[] {
+  const untested = dropped.flatMap(({ object, createdAt, droppedAt }) => {
+    const from = answered.get(createdAt)?.[0]?.invokedAt ?? Infinity;
+    const to = answered.get(droppedAt)?.[0]?.invokedAt;
+    const isTested = to === undefined || faults.some(({ begunAt }) => begunAt > from && begunAt < to);
+    return isTested ? [] : `${object} (${createdAt})`;
+  });
+  return untested.length === 0 || faults.length === 0
+    ? []
+    : [`Dropped before any fault could test them: ${untested.join(', ')}.`];
 }
 
 function findUnsent(last: Operation | undefined, answered: number, { commands }: FileSummary): string | undefined {

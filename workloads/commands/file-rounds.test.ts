@@ -4,7 +4,7 @@ import type { CommandSupport, DumpRequest, FileCommand } from '../../src/core/st
 import type { Outcome } from '../../src/protocol/outcomes.ts';
 import { playFile } from './file-rounds.ts';
 
-const point = { end: 'agreed', absent: [], differences: [], digests: {}, groups: 0 };
+const point = { end: 'agreed', absent: [], differences: [], changes: [], digests: {}, groups: 0 };
 const error = { code: null, text: 'down' };
 
 /** A command such as `a=1` sets up the connection. Returns the commands that were sent, and `|` for each fault. */
@@ -12,7 +12,8 @@ function play(texts: readonly string[], rounds: number, outcomes: Outcome[] = []
   const commands = texts.map((command) => ({
     value: { fileLine: 'a:1', command },
     ...(command.includes('=') && { session: command.charAt(0) }),
-    ...(command.startsWith('-') && { ends: [command.slice(1)] }),
+    ...(command.startsWith('-') && { ends: [command.slice(1)], objects: [[command.slice(1), null] as const] }),
+    ...(command.startsWith('+') && { objects: [[null, command.slice(1)] as const] }),
   }));
   const plan = { support: {} as CommandSupport, rounds, dump: { settlesFor: 0, within: 0 } };
   const steps = playFile({ commands, skipped: [] }, plan, seeded(1));
@@ -43,4 +44,8 @@ test('a command that has reached no node is repeated, and one without a reply en
     { type: 'info', error },
   ] as Outcome[];
   expect(play(['x', 'y', 'z'], 1, outcomes)).toBe('x x y');
+});
+
+test('a fault precedes the drop of an object that the file has created', () => {
+  expect(play(['+a', '+b', 'x', '-b', '-a', '+c', '-c'], 1)).toBe('+a +b x | -b -a +c | -c |');
 });

@@ -1,10 +1,11 @@
 /**
- * Generates the rounds that send a user's own commands. The seed decides where the file is cut into bursts. No command is
+ * Generates the rounds that send a user's own commands. No command is
  * sent during a fault, because one with an unknown outcome could leave the later ones without their tables.
  */
 import type { Random } from '../../src/core/random.ts';
 import type { CommandFile, CommandSupport, DumpRequest, FileCommand } from '../../src/core/store-commands.ts';
 import { Calls, type Steps, hasInternalError, retries } from './calls.ts';
+import { drawEnds, listLifetimes } from './file-cuts.ts';
 
 interface FilePlan {
   readonly support: CommandSupport;
@@ -14,11 +15,18 @@ interface FilePlan {
 
 export function* playFile({ commands, skipped }: CommandFile, plan: FilePlan, random: Random): Steps {
   const calls = new Calls(plan.dump);
-  if ((yield* calls.describe({ commands: commands.length, skipped })) === undefined) return;
+  const lifetimes = listLifetimes(commands);
+  const dropped = lifetimes.map((one) => ({
+    object: one.object,
+    createdAt: commands[one.created]!.value.fileLine,
+    droppedAt: commands[one.dropped]!.value.fileLine,
+  }));
+  const summary = { commands: commands.length, skipped, ...(dropped.length > 0 && { dropped }) };
+  if ((yield* calls.describe(summary)) === undefined) return;
   if (!(yield* calls.dumpEmptyStore())) return;
   const session = new Map<string, FileCommand>();
   let start = 0;
-  for (const end of drawEnds(commands.length, plan.rounds, random.fork('cuts'))) {
+  for (const end of drawEnds(commands.length, lifetimes, plan.rounds, random.fork('cuts'))) {
     // The fault of the previous round may have replaced the connection.
     if (end > start) for (const value of session.values()) if (!(yield* deliver(calls, value))) return;
     for (const { value, session: name, ends = [] } of commands.slice(start, end)) {
@@ -33,16 +41,6 @@ export function* playFile({ commands, skipped }: CommandFile, plan: FilePlan, ra
     if (!(yield* calls.dump({ event: 'quiet' }))) return;
     if (!(yield* calls.dump(plan.support.hasVerify ? { verifies: true } : {}))) return;
   }
-}
-
-/**
- * Returns for each round how many commands have been sent at its end. If the file has fewer commands than the run has
- * rounds, the remaining rounds only inject their faults.
- */
-function drawEnds(count: number, rounds: number, random: Random): readonly number[] {
-  const cuts = random.shuffle(Array.from({ length: count - 1 }, (_, index) => index + 1)).slice(0, rounds - 1);
-  const ends = cuts.toSorted((one, other) => one - other);
-  return Array.from({ length: rounds }, (_, round) => ends[round] ?? count);
 }
 
 /** Repeats a command until it has reached the store. Returns whether the next command may follow. */

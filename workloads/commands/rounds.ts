@@ -7,6 +7,7 @@ import { listKindsIn } from '../../src/core/command-syntax.ts';
 import { UsageError, messageOf } from '../../src/core/errors.ts';
 import type { Json } from '../../src/core/json.ts';
 import { type Random, logUniform } from '../../src/core/random.ts';
+import { unknownName } from '../../src/core/suggest.ts';
 import { type Duration, type Instant, nanoseconds, plus, seconds } from '../../src/core/time.ts';
 import type { Generator as CallGenerator, GeneratorStep } from '../../src/generators/generator.ts';
 import {
@@ -16,9 +17,11 @@ import {
   type CommandSyntax,
   type DumpRequest,
   keepsDump,
+  readDump,
 } from '../../src/core/store-commands.ts';
+import type { Call } from '../../src/protocol/client.ts';
 import type { Outcome } from '../../src/protocol/outcomes.ts';
-import { Calls, type Steps, hasInternalError } from './calls.ts';
+import { Calls, type Steps, hasInternalError, isUsable } from './calls.ts';
 import { playFile } from './file-rounds.ts';
 
 export interface RoundsPlan {
@@ -77,6 +80,7 @@ class Rounds {
     const description = yield* this.#calls.describe(null);
     if (description === undefined) return false;
     this.#draw = blameDefinition(() => this.#plan.support.syntax.generator(this.#random.fork('commands'), description));
+    requireKnownKinds(this.#plan, description);
     return true;
   }
 
@@ -144,12 +148,31 @@ class Rounds {
     const { avoided, support } = this.#plan;
     const { names, inspected } = this.#calls;
     for (let draws = 0; draws < maxDraws; draws++) {
-      const value = blameDefinition(() => JSON.parse(JSON.stringify(this.#draw(names, inspected))) as Json);
+      const value = blameDefinition(() => toJson(this.#draw(names, inspected)));
       if (avoided.length === 0 || !listKindsIn(support.syntax, value).some((kind) => avoided.includes(kind)))
         return value;
     }
     return undefined;
   }
+}
+
+function toJson(command: unknown): Json {
+  const text = JSON.stringify(command) as string | undefined;
+  if (text === undefined) throw new TypeError(`a draw returned ${String(command)}`);
+  return JSON.parse(text) as Json;
+}
+
+/** @throws UsageError if the option `avoid` names a kind of command that the generator never draws. */
+function requireKnownKinds({ avoided, support }: RoundsPlan, description: Json): void {
+  const known = new Set<string>();
+  const findUnknown = (): string | undefined => avoided.find((kind) => !known.has(kind));
+  if (avoided.length === 0) return;
+  blameDefinition(() => {
+    for (const kind of support.syntax.kinds?.(description) ?? [])
+      if (known.add(kind) && findUnknown() === undefined) return;
+  });
+  const unknown = findUnknown();
+  if (unknown !== undefined && known.size > 0) throw unknownName('kind of command in --set avoid', unknown, [...known]);
 }
 
 function blameDefinition<T>(draw: () => T): T {
@@ -171,11 +194,25 @@ export const playRounds = (plan: RoundsPlan): CallGenerator =>
 export const playBurst = (plan: RoundsPlan): CallGenerator =>
   toGenerator((random) => new Rounds(plan, random.fork(`burst ${random.unit()}`)).playBurst());
 
+/** Returns the generator of the last quiet point. It takes none if an earlier one has already ended the run. */
+export function playLastQuietPoint({ support, dump }: Pick<RoundsPlan, 'support' | 'dump'>): CallGenerator {
+  let isFutile = false;
+  return toGenerator(
+    function* () {
+      if (!isFutile) yield* new Calls(dump).dump(support.hasVerify ? { verifies: true } : {});
+    },
+    (call, outcome) => void (isFutile ||= call.f === readDump && !isUsable(outcome)),
+  );
+}
+
 /**
  * Unlike other generators, this one has state, because each call depends on the outcome of the previous one, and so does
  * the definition's own generator. It ignores a nemesis's request for an immediate call.
  */
-function toGenerator(start: (random: Random) => Steps): CallGenerator {
+function toGenerator(
+  start: (random: Random) => Steps,
+  onCompleted?: (call: Call, outcome: Outcome) => void,
+): CallGenerator {
   let steps: Steps | undefined;
   let outcome: Outcome = { type: 'ok', value: null };
   let isBusy = false;
@@ -196,7 +233,9 @@ function toGenerator(start: (random: Random) => Steps): CallGenerator {
     },
     update(event) {
       isBusy = event.kind === 'invoke';
-      if (event.kind === 'complete') outcome = event.outcome;
+      if (event.kind !== 'complete') return generator;
+      outcome = event.outcome;
+      onCompleted?.(event.call, outcome);
       return generator;
     },
   };

@@ -22,6 +22,8 @@ import {
   readDump,
   runCommand,
 } from '../../src/core/store-commands.ts';
+import { minIdleChanges } from './calls.ts';
+import { findLikelyCommand } from './refusals.ts';
 
 export type Breach = { readonly offending: Operation } & (
   | {
@@ -33,7 +35,9 @@ export type Breach = { readonly offending: Operation } & (
       readonly commands: readonly Operation[];
     }
   | { readonly rule: 'replicas'; readonly difference: QuietPoint['differences'][number] }
-  | { readonly rule: 'verify' | 'absent' | 'internal'; readonly node: string; readonly text: string }
+  | { readonly rule: 'verify' | 'internal'; readonly node: string; readonly text: string }
+  /** `command` is set if the node has refused its dump after some commands, and without a fault. It is the likely cause. */
+  | { readonly rule: 'absent'; readonly node: string; readonly text: string; readonly command: Operation | undefined }
   | { readonly rule: 'unanswered' }
 );
 
@@ -43,6 +47,10 @@ export interface Ruling {
   readonly counts: Comparisons;
   /** The first quiet point at which the cluster did not settle, although no rule blames the store for that. */
   readonly unsettled: Operation | undefined;
+  /** The command of a user's file that is the likely cause, if the nodes refuse their dumps at that quiet point. */
+  readonly breakingCommand: Operation | undefined;
+  /** One of the changes, if the data has kept changing without a command or a fault. No change is a breach then. */
+  readonly foreignChange: Difference | undefined;
   /** The commands that a healthy store did not answer in time, but that may rightly take that long. */
   readonly slow: readonly Operation[];
 }
@@ -66,11 +74,19 @@ export function applyRules(operations: readonly Operation[], run: RunContext, sy
     else if (operation.f === readDump && operation.type === 'ok' && isAlone) judge.addDump(operation);
     if (operation.type !== 'info') busyUntil = Math.max(busyUntil, operation.returned);
   }
-  return judge;
+  const { breaches, counts, unsettled, breakingCommand, slow, idleChanges } = judge;
+  const foreignChange = idleChanges.length >= minIdleChanges ? idleChanges.at(-1) : undefined;
+  const ownBreaches = breaches.filter(
+    ({ rule }) => foreignChange === undefined || (rule !== 'stable' && rule !== 'rejected'),
+  );
+  return { breaches: ownBreaches, counts, unsettled, breakingCommand, foreignChange, slow };
 }
 
-class Judge implements Ruling {
+class Judge {
   readonly breaches: Breach[] = [];
+  /** One change for each pair of different dumps between which there was neither a command nor a fault. */
+  readonly idleChanges: Difference[] = [];
+  breakingCommand: Operation | undefined;
   readonly counts = { stable: 0, idle: 0, replicas: 0, rejected: 0, verify: 0, skipped: 0 };
   unsettled: Operation | undefined;
   readonly slow: Operation[] = [];
@@ -144,8 +160,17 @@ class Judge implements Ruling {
     const served = this.#previous === undefined ? [] : pointOf(this.#previous).nodes;
     const refusing = absent.find(({ node, isRefused }) => isRefused && served.includes(node));
     // The other nodes may be unable to serve without a node that is allowed to stay down.
-    if (refusing === undefined || absent.some(({ node }) => this.#run.mayStayDown(node))) this.unsettled ??= dump;
-    else this.breaches.push({ rule: 'absent', offending: dump, node: refusing.node, text: refusing.error });
+    if (refusing === undefined || absent.some(({ node }) => this.#run.mayStayDown(node)))
+      return void (this.unsettled ??= dump);
+    const hadFault = this.#faultsIn(this.#previous?.completedAt ?? 0, dump.completedAt).length > 0;
+    const command = findLikelyCommand(refusing.hasAnswered && !hadFault ? this.#commands : [], refusing.error);
+    // A user's file may rightly drop what the dump reads. It then does so on every node.
+    if (command === undefined || !isFileCommand(command.input) || pointOf(dump).nodes.length > 0)
+      this.breaches.push({ rule: 'absent', offending: dump, node: refusing.node, text: refusing.error, command });
+    else if (this.unsettled === undefined) {
+      this.unsettled = dump;
+      this.breakingCommand = command;
+    }
   }
 
   #compareWithPrevious(dump: Operation): void {
@@ -159,6 +184,7 @@ class Judge implements Ruling {
     if (this.#lingering.length > 0 || isUnconfirmed) return void this.counts.skipped++;
     const rule = faults.length === 0 && commands.length > 0 ? 'rejected' : 'stable';
     this.counts[faults.length + commands.length === 0 ? 'idle' : rule]++;
+    if (faults.length + commands.length === 0) this.idleChanges.push(...changes.slice(0, 1));
     for (const difference of changes)
       this.breaches.push({ rule, offending: dump, difference, previous, faults, commands });
   }

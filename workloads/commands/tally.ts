@@ -1,6 +1,6 @@
 /** Counts the commands of a run by kind, and notes which kinds came just before its failure. */
 import type { Operation } from 'knossos-ts';
-import { kindOfCommand, listKindsIn, listPartsOf } from '../../src/core/command-syntax.ts';
+import { kindOfCommand, listKindsIn, listPartsOf, namesObject } from '../../src/core/command-syntax.ts';
 import type { CommandTally } from '../../src/core/command-tally.ts';
 import { groupBy } from '../../src/core/group-by.ts';
 import type { Json } from '../../src/core/json.ts';
@@ -35,16 +35,14 @@ function listBursts(operations: readonly Operation[]): readonly (readonly Operat
 function listEvident(breach: Breach | undefined, burst: readonly Operation[]): readonly Operation[] {
   if (breach === undefined) return burst.filter(({ type }) => type === 'info').slice(-1);
   if (breach.rule === 'rejected') return breach.commands;
+  if (breach.rule === 'absent' && breach.command !== undefined) return [breach.command];
   return breach.offending.f === runCommand ? [breach.offending] : [];
 }
-
-/** Puts a space around every word, so that a search for one text in another finds only whole words. */
-const joinWords = (text: string): string => ` ${text.match(/\w+/g)?.join(' ')} `;
 
 /** Returns the kinds of the commands that name an object. Of a batch, only the parts that name it count. */
 function listKindsNaming(syntax: CommandSyntax, burst: readonly Operation[], object: string): readonly string[] {
   const parts = burst.flatMap(({ input }) => listPartsOf(syntax, input as Json));
-  const naming = parts.filter((part) => joinWords(JSON.stringify(part)).includes(joinWords(object)));
+  const naming = parts.filter((part) => namesObject(part, object));
   return [...new Set(naming.map((part) => kindOfCommand(syntax, part)))];
 }
 

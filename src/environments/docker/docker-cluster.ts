@@ -31,6 +31,8 @@ import { ComposeContainers } from './compose/compose-containers.ts';
 import { serviceAddress } from './compose/run-model.ts';
 import type { NodeContainers, RunContext } from './node-containers.ts';
 import { createSidecar } from './create-sidecar.ts';
+import { isolateNetwork } from './isolate-network.ts';
+import { volume } from './launch.ts';
 import { type Labels, runLabels, currentOwner, removeRun, temporaryFolder } from '../container-engine/leftovers.ts';
 import { type RunNetwork, createNetwork, isOwnAddress } from './network.ts';
 import { PacketFaults } from '../real/packet-faults.ts';
@@ -121,6 +123,14 @@ export class ContainerPlatform implements NodePlatform {
 
   addressOf(node: NodeId): Address {
     return this.#addresses.get(node) ?? { kind: 'tcp', host: '127.0.0.1', port: 1 };
+  }
+
+  folderOf(): string | undefined {
+    return this.project === undefined ? volume : undefined;
+  }
+
+  isolate(): Promise<boolean> {
+    return isolateNetwork(this.#context);
   }
 
   /** Available once the node is startable. */

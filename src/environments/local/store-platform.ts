@@ -58,6 +58,8 @@ export class StorePlatform extends LocalPlatform {
   };
   /** Each node's current folder, and the paths in it that were written from `files`. */
   readonly #folders = new Map<NodeId, { readonly content: string; readonly provided: readonly string[] }>();
+  /** Each node's first folder. The folders with which it rejoins lie in that one. */
+  readonly #roots = new Map<NodeId, string>();
   readonly #roster: Roster;
   readonly members: NonNullable<NodePlatform['members']>;
   readonly #failures: string[] = [];
@@ -92,10 +94,15 @@ export class StorePlatform extends LocalPlatform {
     return { kind: 'tcp', host: this.#hostOf(node), port: this.#ports.get(node)?.client ?? 1 };
   }
 
+  folderOf(node: NodeId): string | undefined {
+    return this.#roots.get(node);
+  }
+
   createLauncher(self: NodeId, folder: string): ProcessLauncher {
     const { options } = this.deployment;
     // The path must be absolute, because some programs change their working directory.
     const root = resolve(folder, 'data');
+    this.#roots.set(self, root);
     const namespace = this.#network?.nodes.get(self);
     const group = this.#hasDisks ? this.#createGroup(self) : null;
     if (this.#hasDisks && namespace !== undefined)

@@ -19,6 +19,7 @@ import { ClientConnections } from './client-connections.ts';
 import { Control } from '../stores/control.ts';
 import { explainExit } from './exit.ts';
 import { readCrash } from './node-log.ts';
+import { OwnDataCheck } from './own-data.ts';
 import { bypassProxy } from './proxy-bypass.ts';
 import { type FaultHandler, type RealParts, RealFaults } from './real-faults.ts';
 import { type NodeLauncher, RealNode, type RealNodeOptions, defaultTimeoutsMs } from './real-node.ts';
@@ -75,6 +76,10 @@ export interface NodePlatform {
   readonly power?: RealParts['power'];
   /** Damages one of the store's files on a node, and returns the evidence. The node must be down. */
   corrupt?(node: NodeId, corruption: Corruption): Promise<string>;
+  /** Returns the data folder that harness has created for a store's node, as the node sees it. */
+  folderOf?(node: NodeId): string | undefined;
+  /** Cuts all nodes off from everything outside the run, for the rest of the run. Resolves to false if it cannot. */
+  isolate?(): Promise<boolean>;
   /** Called before any node is started. */
   prepare(signal: AbortSignal): Promise<void>;
   /** Resolves when the node can be started. If absent, all nodes can be started once `prepare` has resolved. */
@@ -109,6 +114,7 @@ export class RealCluster implements Cluster {
   /** The system under test, if it is a store. Null for protocol systems. */
   readonly #store: StoreSystem | null;
   readonly #control: Control;
+  readonly #needsOwnData: boolean;
   readonly #permanent: PermanentErrors | null;
   readonly #admin: AdminCalls;
   readonly #restartHook: RestartHook;
@@ -142,6 +148,7 @@ export class RealCluster implements Cluster {
     this.#platform = platform;
     this.#store = deployment.system.kind === 'store' ? deployment.system : null;
     this.nodes = deployment.nodes;
+    this.#needsOwnData = deployment.needsOwnData === true;
     const { system } = deployment;
     const addressOf = (node: NodeId): Address => platform.addressOf(node);
     const isPending = async (): Promise<boolean> => (await platform.project?.isStarting()) === true;
@@ -157,6 +164,7 @@ export class RealCluster implements Cluster {
               run: platform.epoch.toString(36),
               log: join(deployment.directory ?? platform.folder, 'client.log'),
               ...this.#locations,
+              folderOf: (node) => platform.folderOf?.(node),
               onConnect: (endpoint) => this.#connections.add(endpoint),
             }),
             (error) => (this.#usageError ??= error),
@@ -211,13 +219,23 @@ export class RealCluster implements Cluster {
       const hasFailed = (): boolean =>
         ofKind(this.observations(), 'environment-error').length + this.#findings.length > 0;
       const first = system.startFirst ?? [];
-      const start = { system, nodes, first, world, control: this.#control, startNode, hasFailed };
+      const guard = this.#needsOwnData ? this.#checkOwnData() : undefined;
+      const start = { system, nodes, first, world, control: this.#control, startNode, hasFailed, guard };
       await startStore(start, signal).catch((error: unknown) => {
         throw error instanceof UsageError ? (this.#platform.project?.explainFailedStart(error) ?? error) : error;
       });
       this.#restartHook.enable(system);
     }
     this.#platform.afterStart?.();
+  }
+
+  #checkOwnData(): OwnDataCheck {
+    return new OwnDataCheck({
+      // A mistake in the definition reaches the control connection only as text.
+      findUserData: (node) =>
+        this.#control.findUserData(node).catch((error: Error) => Promise.reject(this.#usageError ?? error)),
+      isolate: this.#platform.isolate?.bind(this.#platform),
+    });
   }
 
   /** Resolves all addresses before the first client connects, because a client may be redirected to any node. */

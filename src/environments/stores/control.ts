@@ -3,6 +3,7 @@ import { clauseOf } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
 import { type Inspection, withoutLeaders } from '../../core/inspection.ts';
 import type { Json } from '../../core/json.ts';
+import { pollTimeout } from '../../core/store-commands.ts';
 import { type Cancel, type Instant, inMilliseconds, milliseconds } from '../../core/time.ts';
 import type { Attempt } from '../../protocol/client.ts';
 import type { NodeAddresses } from '../../protocol/store-node.ts';
@@ -99,6 +100,12 @@ export class Control {
   /** Runs the setup function of a store, which prepares the store for its clients. */
   async setUp(node: NodeId, withinMs: number): Promise<void> {
     await this.#request(node, { type: 'harness/set-up' }, withinMs);
+  }
+
+  /** Returns a phrase for the data of users that a store's node serves, or null if it has none. */
+  async findUserData(node: NodeId): Promise<string | null> {
+    const { data } = await this.#request(node, { type: 'harness/user-data' }, inMilliseconds(pollTimeout));
+    return data as string | null;
   }
 
   /** Runs the function that removes the run's data from a store. */

@@ -19,7 +19,7 @@ async function serve(respond: (request: string) => string): Promise<Endpoint> {
 }
 
 const redis = () => "-ERR wrong number of arguments for 'get' command\r\n";
-const rejected = asLoginRejection(new Error('db rejected the login.'));
+const rejected = asLoginRejection(new Error('db rejected the login.'), 'wrong password');
 
 interface Scenario {
   readonly start?: Duration;

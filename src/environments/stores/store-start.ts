@@ -69,6 +69,13 @@ export class StoreStartError extends UsageError {
   }
 }
 
+/** Checks the nodes that serve clients, and rejects if the start must not go on. */
+export interface SetupGuard {
+  /** Receives only the nodes that are ready without the setup. */
+  beforeSetUp(nodes: readonly NodeId[]): Promise<void>;
+  afterSetUp(nodes: readonly NodeId[]): Promise<void>;
+}
+
 export interface StoreStart {
   readonly system: StoreSystem;
   readonly nodes: readonly NodeId[];
@@ -85,11 +92,12 @@ export interface StoreStart {
    * failure.
    */
   readonly hasFailed?: () => boolean;
+  readonly guard?: SetupGuard | undefined;
 }
 
 /** Starts the nodes, runs the setup once they are ready, and then waits until each of them reports its status. */
 export async function startStore(start: StoreStart, signal: AbortSignal): Promise<void> {
-  const { system, nodes, first, control, world } = start;
+  const { system, nodes, first, control, world, guard } = start;
   const startedAt = world.now();
   const startNode = async (node: NodeId): Promise<void> => {
     using _ = waitingFor(() => describeWait(system, node, 'to become ready', control.unready.get(node)));
@@ -101,10 +109,15 @@ export async function startStore(start: StoreStart, signal: AbortSignal): Promis
   }
   const starts = new Map(nodes.filter((node) => !first.includes(node)).map((node) => [node, startNode(node)]));
   const early = nodes.filter((node) => system.needsSetUp?.(node) !== true);
-  const prepared = Promise.all(early.flatMap((node) => starts.get(node) ?? [])).then(() => setUp(start, early[0]));
+  const serves = (node: NodeId): boolean => system.servesClients?.(node) ?? true;
+  const prepared = Promise.all(early.flatMap((node) => starts.get(node) ?? [])).then(async () => {
+    if (guard !== undefined && start.hasFailed?.() !== true) await guard.beforeSetUp(early.filter(serves));
+    await setUp(start, early[0]);
+  });
   await Promise.all([prepared, ...starts.values()]);
   world.timing?.record('start', world.now() - startedAt);
   if (system.inspectsAfterSetUp === true) for (const node of nodes) await awaitStatus(start, node, signal);
+  if (guard !== undefined && start.hasFailed?.() !== true) await guard.afterSetUp(nodes.filter(serves));
 }
 
 const maxReasonLength = 400;

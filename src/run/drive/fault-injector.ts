@@ -10,9 +10,9 @@ import { strictestAssumptions } from '../plan/assumptions.ts';
 import { judgesLastMajority } from './supervised-liveness.ts';
 import type { NodeId } from '../../core/ids.ts';
 import { seeded } from '../../core/random.ts';
-import { since, type Cancel, type Instant, nanoseconds } from '../../core/time.ts';
+import { since, type Cancel, type Duration, type Instant, nanoseconds } from '../../core/time.ts';
 import type { World } from '../../environments/environment.ts';
-import type { Result, Faults, MembershipFault } from '../../environments/faults.ts';
+import type { ClockSkew, Result, Faults, MembershipFault } from '../../environments/faults.ts';
 import type { ChurnOptions } from '../schedule/churn/scheduler.ts';
 import { type FailoverOptions, lastScenarioPaces } from '../schedule/failovers/plan.ts';
 import type { FaultChange, FaultRecord, ScheduleEffects } from '../schedule/fault-record.ts';
@@ -68,6 +68,8 @@ export class FaultInjector {
   readonly #options: FaultInjectorOptions;
   readonly #effects: ScheduleEffects;
   readonly #active = new Map<number, FaultRecord>();
+  /** The skews of all clock faults so far. */
+  readonly #skews: ClockSkew[] = [];
   #unhealed = 0;
   #cancelWake: Cancel = () => {};
   #closed = false;
@@ -124,6 +126,13 @@ export class FaultInjector {
     return this.#active.size === 0 && this.#unhealed === 0;
   }
 
+  /** The most by which the clock faults so far can have moved a node's wall clock ahead. */
+  get clockLead(): Duration {
+    const now = this.#options.world.now();
+    const leads = this.#skews.map((skew) => Math.abs(skew.type === 'drift' ? skew.rate * now : skew.by));
+    return nanoseconds(Math.ceil(leads.reduce((sum, lead) => sum + lead, 0)));
+  }
+
   /** Whether a disk fault is still waiting for a node to write. */
   get awaitsWrite(): boolean {
     return this.active.some(({ fault, startedAt }) => fault.kind === 'disk' && startedAt === null);
@@ -174,6 +183,7 @@ export class FaultInjector {
   #record(change: FaultChange, record: FaultRecord): void {
     const { id, nemesis, variant, targets, nodes, fault } = record;
     this.#active.set(id, record);
+    if (change === 'begin' && fault.kind === 'clock') this.#skews.push(fault.skew);
     if (change === 'begin') return this.#options.mark({ mark: 'begin', id, nemesis, variant, targets, nodes, fault });
     const { kind } = fault;
     if (kind === 'corrupt') for (const node of fault.nodes) this.exempt.add(node);

@@ -4,7 +4,7 @@
  * timeout is completed here as `info`, with a finding.
  */
 import { type Choices, chosenStream } from '../../core/choices.ts';
-import { messageOf } from '../../core/errors.ts';
+import { isUsageError, messageOf } from '../../core/errors.ts';
 import { type NodeId, type ProcessId, noKey } from '../../core/ids.ts';
 import type { Observation } from '../../core/observed/observations.ts';
 import { seeded } from '../../core/random.ts';
@@ -85,7 +85,8 @@ export function createOperations(
   hooks: Pick<
     OperationsOptions,
     'world' | 'choices' | 'append' | 'called' | 'finding' | 'observe' | 'ended' | 'timeouts'
-  >,
+  > &
+    Pick<ClientContext, 'clockLead'>,
   main?: Generator,
 ): Operations {
   const { plan, system, workload } = test;
@@ -110,6 +111,7 @@ export function createOperations(
       options: systemOptionsOf(plan),
       attemptTimeout: plan.attemptTimeout,
       operationTimeout: plan.operationTimeout,
+      clockLead: hooks.clockLead,
     },
     maxLateSweeps,
   });
@@ -432,6 +434,8 @@ export class ClientProcess {
     try {
       this.#machine.step(now, input, effects);
     } catch (error) {
+      // Completing an operation asks the generator for the next one, which reports a mistake in the definition this way.
+      if (isUsageError(error)) throw error;
       this.#listener.misbehaved(
         `The client threw an exception while handling the ${input.kind} event: ${messageOf(error)}`,
       );

@@ -227,6 +227,7 @@ export class RunState {
       called: (process, call) => this.recorder?.call(this.#position(), process, call),
       finding: (text) => this.addFinding('client', '', text),
       observe: (observation) => this.observe(observation),
+      clockLead: () => this.injector.clockLead,
       timeouts: this.test.workload.hasRounds ? (call) => roundTimeouts(this.test, call) : timing?.timeouts.bind(timing),
       ended: (operation) => {
         // A quiet point consists of many requests and pauses, so it says nothing about the store's latency.

@@ -29,6 +29,10 @@ export function roundDefaults(
   };
 }
 
+/** Whether the store must be shown to be the run's own, because the user has not declared its data disposable. */
+export const needsOwnData = ({ plan, workload }: Test): boolean =>
+  workload.hasRounds === true && plan.workloadOptions['disposable'] !== true;
+
 export function validateRounds({ plan, system, workload }: Test): void {
   if (workload.hasRounds !== true) return;
   const subject = `The workload ${workload.name}`;
@@ -48,5 +52,7 @@ export function validateRounds({ plan, system, workload }: Test): void {
     throw new UsageError(`${subject} times its own faults. Remove --fault-pattern.`);
   // Report a mistake in the user's file before the nodes start. A script has its own copy of the commands.
   const file = String(plan.workloadOptions['file'] ?? '');
-  if (file !== '' && !hasFixedFaults(plan)) system.commands.readFile(file);
+  const { escape } = file === '' || hasFixedFaults(plan) ? {} : system.commands.readFile(file);
+  if (escape !== undefined && !traitsOf(plan.environment).confinesNodes)
+    throw new UsageError(`${escape}. Remove the statement, or confine the nodes with --env sim or --env docker.`);
 }

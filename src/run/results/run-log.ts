@@ -1,6 +1,7 @@
 /** Writes harness.log: a timestamped log of the phases and faults of a run, and of any error that ended it. */
 import { appendFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { printableLines } from 'knossos-ts';
 import { ignoreErrors } from '../../core/errors.ts';
 import type { Progress } from '../drive/progress.ts';
 
@@ -15,8 +16,10 @@ export const silentLog: RunLog = { write: () => {}, follow: () => {} };
 /** `folder` is called for every line, because a run may be renamed. */
 export function fileLog(folder: () => string): RunLog {
   const write = (text: string): void => {
+    // The text may quote a store. CI systems read a line that starts with `::` as a command, even if it is indented.
+    const entry = printableLines(text).replaceAll('\n', '\n| ');
     // The disk may be full or the folder deleted. The journal reports that, so ignore the error here.
-    ignoreErrors(() => appendFileSync(join(folder(), 'harness.log'), `${new Date().toISOString()} ${text}\n`));
+    ignoreErrors(() => appendFileSync(join(folder(), 'harness.log'), `${new Date().toISOString()} ${entry}\n`));
   };
   let last = '';
   return {

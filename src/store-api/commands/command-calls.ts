@@ -1,13 +1,22 @@
 /** Calls the hooks of the workload `commands` on one connection. */
-import { messageOf } from '../../core/errors.ts';
+import { formatCommand } from '../../core/command-syntax.ts';
+import { findLoginDenial, messageOf } from '../../core/errors.ts';
 import type { Json } from '../../core/json.ts';
 import type { Random } from '../../core/random.ts';
 import { formatUuid } from '../../core/uuid.ts';
-import { type CommandResult, type CommandSupport, describeCommands, runCommand } from '../../core/store-commands.ts';
+import {
+  type CommandResult,
+  type CommandSupport,
+  describeCommands,
+  isFileCommand,
+  readDump,
+  runCommand,
+} from '../../core/store-commands.ts';
 import type { RequestBody, ResponseBody } from '../../protocol/wire.ts';
 import type { CommandFields, CommandHooks } from './command-fields.ts';
 import { createFileReader, withFileCommands } from './command-file.ts';
-import { type CanonicalDump, InvalidDump, canonicalize } from './dumps.ts';
+import { type CanonicalDump, InvalidDump, TooManyObjects, canonicalize } from './dumps.ts';
+import { guardGenerator } from './generator-calls.ts';
 
 /** The fields of a definition that the workload uses. */
 export interface CommandDefinition<C, Address> extends CommandFields<C, Address> {
@@ -25,10 +34,11 @@ export type NodeDump =
   | { readonly objects: CanonicalDump; readonly position?: Json; readonly group: string; readonly leads: boolean }
   | { readonly abstains: true }
   | { readonly error: string; readonly isRefused: false; readonly isInternal: true }
-  | { readonly mistake: string };
+  | { readonly error: string; readonly isRefused: true; readonly hasAnswered: true }
+  | { readonly mistake: string; readonly isTooLarge?: true };
 
-/** A node's reply to a command. Only `result` goes into the history. */
-export type CommandReply = { readonly result: CommandResult; readonly inspected?: Json };
+/** A node's reply to a command. Only `result` goes into the history. `lockout` is a message that ends the run. */
+export type CommandReply = { readonly result: CommandResult; readonly inspected?: Json; readonly lockout?: string };
 
 type ServiceCommand = { readonly type: string; readonly input: Json; readonly id: string };
 
@@ -67,7 +77,7 @@ export function describeSupport<C, Address>(store: CommandDefinition<C, Address>
   const syntax = findCommands(store);
   return (
     syntax && {
-      syntax,
+      syntax: guardGenerator(syntax),
       isService: usesOperations(store),
       hasPosition: store.position !== undefined,
       hasAtomicCommands: syntax.isAtomic !== undefined,
@@ -83,6 +93,10 @@ export interface CommandConnection<C, Address> {
   readonly address: Address;
   /** Returns the node's replication group, which is empty if the store has only one, and whether the node leads it. */
   readonly findGroup: () => Promise<{ readonly group: string; readonly leads: boolean }>;
+  /** Opens and closes another connection to the node. */
+  readonly reconnect: () => Promise<void>;
+  /** Runs a hook whose result is shown in reports, and removes all secrets from that result. */
+  readonly quote: <T>(code: () => Promise<T>) => Promise<T>;
   /** Throws if a result is an unsuccessful HTTP response. */
   readonly checkResult: (result: unknown) => void;
   /** Whether an error is the store's rejection of a command, and not a redirect or a lost connection. */
@@ -91,6 +105,13 @@ export interface CommandConnection<C, Address> {
 
 const maxErrorLength = 120;
 const maxInternalErrorLength = 400;
+
+/** Removes the secrets first, because a secret that was cut in two would not be found. */
+const quoteError = async (
+  { quote }: Pick<CommandConnection<unknown, unknown>, 'quote'>,
+  error: unknown,
+  maxLength: number,
+): Promise<string> => (await quote(async () => messageOf(error))).slice(0, maxLength);
 
 /** Answers a request of one of the `commandFunctions`. */
 export async function callCommandHook<C, Address>(
@@ -104,10 +125,13 @@ export async function callCommandHook<C, Address>(
   if (type === describeCommands) return reply((await hooks.describe?.(client, address)) ?? null);
   try {
     if (type === runCommand) return reply(await runAndInspect(hooks, connection, value));
-    return reply(value === 'verify' ? await verify(store, connection) : await dump(store, connection));
+    return reply(await connection.quote<Json>(() => (value === 'verify' ? verify : dump)(store, connection)));
   } catch (error) {
-    if (hooks.isInternalError?.(error) !== true) throw error;
-    const text = messageOf(error).slice(0, maxInternalErrorLength);
+    const isInternal = hooks.isInternalError?.(error) === true;
+    const isRefusedDump = type === readDump && value === null && connection.isRejection(error);
+    if (!isInternal && !isRefusedDump) throw error;
+    const text = await quoteError(connection, error, maxInternalErrorLength);
+    if (!isInternal) return reply({ error: text, isRefused: true, hasAnswered: true });
     if (type === runCommand) return reply({ result: { rejected: text, isAtomic: false, isInternal: true } });
     return reply(value === 'verify' ? { problem: text } : { error: text, isRefused: false, isInternal: true });
   }
@@ -128,6 +152,8 @@ async function runAndInspect<C, Address>(
   command: Json,
 ): Promise<CommandReply> {
   const result = await run(hooks, connection, command);
+  const lockout = await findLockout(hooks, connection, command);
+  if (lockout !== undefined) return { result, lockout };
   // The outcome of the command is known, and an ordinary error of the inspection must not replace it.
   const inspected = await hooks.inspect?.(connection.client, command).catch((error: unknown) => {
     if (hooks.isInternalError?.(error) === true) throw error;
@@ -135,11 +161,29 @@ async function runAndInspect<C, Address>(
   return inspected === undefined ? { result } : { result, inspected };
 }
 
+const accountWords = /password|login|role|user|grant|revoke/i;
+
+/**
+ * Returns a message if a command of a user's file has made the store reject the client's login. The open connections
+ * would hide that until the next restart, which would then be blamed.
+ */
+async function findLockout<C, Address>(
+  hooks: CommandHooks<C, Address>,
+  { reconnect }: CommandConnection<C, Address>,
+  command: Json,
+): Promise<string | undefined> {
+  if (!isFileCommand(command) || !accountWords.test(JSON.stringify(command.command))) return undefined;
+  const denial = await reconnect().then(() => undefined, findLoginDenial);
+  const quoted = formatCommand(hooks, command).slice(0, maxErrorLength);
+  return denial && `After “${quoted}”, the store rejects harness's own login: ${denial}. Remove that command.`;
+}
+
 async function run<C, Address>(
   hooks: CommandHooks<C, Address>,
-  { client, address, checkResult, isRejection }: CommandConnection<C, Address>,
+  connection: CommandConnection<C, Address>,
   command: Json,
 ): Promise<CommandResult> {
+  const { client, address, checkResult, isRejection } = connection;
   const isNeutral = hooks.isNeutral?.(command) === true;
   try {
     checkResult(await hooks.run(client, command, address));
@@ -147,7 +191,7 @@ async function run<C, Address>(
   } catch (error) {
     if (!isRejection(error) || hooks.isInternalError?.(error) === true) throw error;
     const isAtomic = isNeutral || hooks.isAtomic?.(command) === true;
-    return { rejected: messageOf(error).slice(0, maxErrorLength), isAtomic };
+    return { rejected: await quoteError(connection, error, maxErrorLength), isAtomic };
   }
 }
 
@@ -163,7 +207,7 @@ async function dump<C, Address>(
     const objects = canonicalize(found, store.mayDiffer ?? {});
     return { objects, ...(position !== undefined && { position }), ...(await findGroup()) };
   } catch (error) {
-    if (error instanceof InvalidDump) return { mistake: `dump ${error.message}` };
-    throw error;
+    if (!(error instanceof InvalidDump)) throw error;
+    return { mistake: `dump ${error.message}`, ...(error instanceof TooManyObjects && { isTooLarge: true }) };
   }
 }

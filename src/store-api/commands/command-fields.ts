@@ -1,11 +1,12 @@
 /** The fields with which a store's definition supports the workload `commands`. */
 import type { Json } from '../../core/json.ts';
-import type { CommandSyntax } from '../../core/store-commands.ts';
+import type { CommandSyntax, ObjectChange } from '../../core/store-commands.ts';
 
 /**
  * The logical data of one node, by object and facet. An object is a key, a table or a user, and a facet is a part of it,
- * such as `rows` or `expiry`. The facet `type` names the kind of object in reports. Give null for an object that may
- * expire during the run. Lists are compared in order, so sort a list whose order has no meaning.
+ * such as `rows` or `expiry`. The facet `type` names the kind of object in reports. The facet `expiresIn` is the number of
+ * seconds after which the object, or a part of it, expires. It is not compared, and neither is the object once that time
+ * is near. Give null for an object that may expire at any time. Lists are compared in order, so sort a list whose order has no meaning.
  */
 export type Dump = { readonly [object: string]: { readonly [facet: string]: Json | undefined } | null };
 
@@ -54,6 +55,10 @@ export type FileEntry<Command = Json> = { readonly line: number } & (
       readonly session?: string;
       /** The names in `session` whose objects this command removes, so that they are not created again. */
       readonly ends?: readonly string[];
+      /** The objects that the command creates, drops or renames, so that a fault can test each before it is dropped. */
+      readonly objects?: readonly ObjectChange[];
+      /** Why the command may reach outside its node. If so, the file is refused where the nodes are not confined. */
+      readonly escape?: string;
     }
   /** A short form of a line that is not sent. A pass lists it. */
   | { readonly skipped: string }
@@ -81,6 +86,11 @@ export interface CommandFields<C, Address> {
    * no dumps by design, such as an arbiter.
    */
   dump?(client: C, address: Address): Promise<Dump | null>;
+  /**
+   * Describes the data of users in all databases that the commands can reach, such as `2 keys`, without quoting it. Returns
+   * nothing if there is none, or if it lies in `address.folder`. Default: the objects in the dump that are not empty.
+   */
+  findUserData?(client: C, address: Address): Promise<string | undefined>;
   /** Runs the store's own integrity check on this node. Returns the problem that it found, or nothing. */
   verify?(client: C, address: Address): Promise<string | undefined | void>;
   /**

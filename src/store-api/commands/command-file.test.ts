@@ -60,3 +60,36 @@ test('a missing file and a huge one are refused', () => {
   expect(() => read(folder)).toThrow('more than 16 MiB');
   expect(() => read(join(folder, 'b.sql'))).toThrow('does not exist');
 });
+
+test.each([
+  [
+    'Flyway',
+    'afterMigrate R__b R__a late/V1.10__c V1_2__b V1__a U1__a afterEachMigrate beforeClean',
+    'V1__a afterEachMigrate V1_2__b afterEachMigrate late/V1.10__c afterEachMigrate R__a afterEachMigrate R__b afterEachMigrate afterMigrate',
+  ],
+  ['Flyway with a baseline', 'V1__a V2__b B2__all V3__c', 'B2__all V3__c'],
+  [
+    'Diesel',
+    '2019-04-02-101500_b/up 20160105093000_a/up 20160105093000_a/down',
+    '20160105093000_a/up 2019-04-02-101500_b/up',
+  ],
+  ['Postgrator', '001.do.a 001.undo.a', '001.do.a'],
+  [
+    'Sqitch',
+    'deploy/beds deploy/plots deploy/plots@v1 revert/beds verify/beds',
+    'deploy/plots@v1 deploy/beds deploy/plots',
+  ],
+])('a folder of %s is read in the order of that tool', (tool, names, expected) => {
+  const files = Object.fromEntries(names.split(' ').map((name) => [`${name}.sql`, 'x']));
+  const plan = '%project=a\n\nplots 2026\nbeds [plots] 2026\n@v1 2026\nplots [plots@v1] 2026\n';
+  const sent = list(save({ ...files, ...(tool === 'Sqitch' && { 'sqitch.plan': plan }) }));
+  expect(sent.map((line) => line.split('.sql')[0]).join(' ')).toBe(expected);
+});
+
+test('the search path does not outlast a file of Flyway', () => {
+  expect(list(save({ 'V1__a.sql': 'SET search_path = a', 'V2__b.sql': 'x' }))).toEqual([
+    'V1__a.sql:1 SET search_path = a',
+    'V1__a.sql:2 RESET search_path',
+    'V2__b.sql:1 x',
+  ]);
+});

@@ -1,20 +1,20 @@
 /** Reads a user's own commands from a file or a folder. The definition's hook `parse` knows their syntax. */
-import { readFileSync, readdirSync, statSync } from 'node:fs';
+import { existsSync, readFileSync, readdirSync, statSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { formatCommand, kindOfCommand, listPartsOf } from '../../core/command-syntax.ts';
 import { UsageError, isUsageError, messageOf } from '../../core/errors.ts';
 import { pluralize } from '../../core/format.ts';
 import type { Json } from '../../core/json.ts';
+import { redactDistinct, redactValue } from '../../core/secrets.ts';
 import { type CommandFile, isFileCommand } from '../../core/store-commands.ts';
 import type { CommandHooks } from './command-fields.ts';
+import { compareNames } from './migrations/file-order.ts';
+import { type MigrationTool, migrationTools } from './migrations/tools.ts';
 
 type Parser = Pick<CommandHooks<unknown, unknown>, 'parse' | 'fileSuffix'>;
 
 /** The history records every command, and each run of a search reads them again. */
 const maxBytes = 16 * 2 ** 20;
-
-/** The names that migration tools give to the files that undo a migration. The last form is Flyway's. */
-const undoFile = /(?:^|[._-])(?:down|undo|rollback)\.\w+$|^U\d[\d._]*__/i;
 
 /** Returns a function that reads each path only once. */
 export function createFileReader(parser: Parser): (path: string) => CommandFile {
@@ -32,46 +32,74 @@ export function createFileReader(parser: Parser): (path: string) => CommandFile 
 function readCommands(parser: Parser, path: string): CommandFile {
   if (parser.parse === undefined)
     throw new UsageError('This store cannot read commands from a file. Add commands.parse to its definition.');
-  const { files, undoing } = listFiles(path, parser.fileSuffix ?? '');
+  const { files, tool, ...listing } = listFiles(path, parser.fileSuffix ?? '');
   if (files.reduce((sum, file) => sum + statSync(file.path).size, 0) > maxBytes)
     throw new UsageError(`${path} has more than 16 MiB of commands. Leave out some of the data.`);
   const commands: CommandFile['commands'][number][] = [];
-  const skipped = undoing === 0 ? [] : [pluralize(undoing, 'down migration')];
+  const skipped = [...listing.skipped];
+  // A line may have several commands, and a tool may run a file several times.
+  const counts = new Map<string, number>();
+  let firstEscape: string | undefined;
   for (const file of files) {
-    const commandsByLine = new Map<number, number>();
-    for (const { line, ...entry } of parser.parse(readText(file.path))) {
+    for (const { line, ...entry } of parser.parse(readMigration(file.path, tool))) {
       if ('problem' in entry) throw new UsageError(`${file.path}, line ${line}: ${entry.problem}.`);
       if ('skipped' in entry) {
         skipped.push(`${entry.skipped} (${file.name}:${line})`);
         continue;
       }
-      const count = commandsByLine.set(line, (commandsByLine.get(line) ?? 0) + 1).get(line);
-      const fileLine = `${file.name}:${line}${count === 1 ? '' : ` #${count}`}`;
-      const { command, ...session } = entry;
-      commands.push({ value: { fileLine, command }, ...session });
+      const position = `${file.name}:${line}`;
+      const count = counts.set(position, (counts.get(position) ?? 0) + 1).get(position);
+      const fileLine = count === 1 ? position : `${position} #${count}`;
+      const { command, escape, ...effects } = entry;
+      if (escape !== undefined) firstEscape ??= `${file.path}, line ${line}: ${escape}`;
+      // The history records each command as it is sent, so the store does not get the secret either.
+      commands.push({ value: { fileLine, command: redactValue(command, redactDistinct) }, ...effects });
     }
   }
   if (commands.length === 0) throw new UsageError(`${path} has no command that could be sent.`);
-  return { commands, skipped };
+  return { commands, skipped, escape: firstEscape };
 }
 
-/** Lists a folder and its subfolders in the order of their names, in which 2 comes before 10. */
-function listFiles(path: string, suffix: string) {
+interface Listing {
+  /** The files to send, in order. */
+  readonly files: readonly { readonly path: string; readonly name: string }[];
+  /** Phrases for the other files. */
+  readonly skipped: readonly string[];
+  readonly tool?: MigrationTool | undefined;
+}
+
+/** Lists a folder and its subfolders in the order of its migration tool, or else in the order of their names. */
+function listFiles(path: string, suffix: string): Listing {
   const stats = statSync(path, { throwIfNoEntry: false });
   if (stats === undefined)
     throw new UsageError(`${path} does not exist. Give a file or a folder with --set file=PATH.`);
-  if (stats.isFile()) return { files: [{ path, name: basename(path) }], undoing: 0 };
+  if (stats.isFile()) return { files: [{ path, name: basename(path) }], skipped: [] };
   if (!stats.isDirectory())
     throw new UsageError(`${path} is neither a file nor a folder. Save the commands in a file.`);
-  const names = readdirSync(path, { recursive: true, encoding: 'utf8' })
+  const all = readdirSync(path, { recursive: true, encoding: 'utf8' })
     .filter((name) => name.toLowerCase().endsWith(suffix) && !/(?:^|\/)\./.test(name))
     .filter((name) => statSync(join(path, name)).isFile())
-    .toSorted(new Intl.Collator('en', { numeric: true }).compare);
-  if (names.length === 0) throw new UsageError(`${path} has no ${suffix === '' ? '' : `${suffix} `}file.`);
-  const files = names
-    .filter((name) => !undoFile.test(basename(name)))
-    .map((name) => ({ path: join(path, name), name }));
-  return { files, undoing: names.length - files.length };
+    .toSorted(compareNames);
+  if (all.length === 0) throw new UsageError(`${path} has no ${suffix === '' ? '' : `${suffix} `}file.`);
+  const names = all.filter((name) => !migrationTools.some(({ undoFile }) => undoFile?.test(name)));
+  const read = (name: string): string | undefined =>
+    existsSync(join(path, name)) ? readText(join(path, name)) : undefined;
+  const { tool, order = names } =
+    migrationTools.map((one) => ({ tool: one, order: one.arrange?.({ names, read }) })).find((one) => one.order) ?? {};
+  const unused = names.length - new Set(order).size;
+  const skipped = [
+    ...(all.length === names.length ? [] : [pluralize(all.length - names.length, 'down migration')]),
+    ...(unused === 0 ? [] : [`${pluralize(unused, 'file')} that ${tool?.name} does not run on a new database`]),
+  ];
+  return { files: order.map((name) => ({ path: join(path, name), name })), skipped, tool };
+}
+
+/** Returns the text of a file, and after it the statements with which its tool restores the connection's settings. */
+function readMigration(path: string, tool: MigrationTool | undefined): string {
+  const text = readText(path);
+  const restoring =
+    tool?.restores?.flatMap(([change, statement]) => (change.test(text) ? `;${statement};\n` : [])) ?? [];
+  return text + restoring.join('');
 }
 
 /** Reads UTF-8 or UTF-16, with any line ends. Commands start with ASCII, so a zero byte reveals UTF-16 without a mark. */

@@ -1,5 +1,6 @@
 /** Brings the result of a `dump` hook into a canonical form, and compares two dumps. */
 import { createHash } from 'node:crypto';
+import { redactCut } from '../../core/secrets.ts';
 import type { Difference, Digests } from '../../core/store-commands.ts';
 
 /** A dump in which each facet is its canonical JSON. */
@@ -16,6 +17,11 @@ const shown = { before: 60, after: 120 };
 
 /** Thrown for a result that the user must fix in the definition. The message is a clause that follows `dump`. */
 export class InvalidDump extends Error {}
+
+export class TooManyObjects extends InvalidDump {}
+
+/** The facet with the seconds for which an object lives on. It changes all the time, so it is never compared. */
+const lifetime = 'expiresIn';
 
 const hash = (text: string): string => createHash('sha1').update(text).digest('base64url').slice(0, 10);
 
@@ -34,7 +40,7 @@ const maxDepth = 100;
 function toCanonical(value: unknown, place: string, depth = 0): string {
   if (depth > maxDepth) throw new InvalidDump(`must return JSON, but ${place} is circular or nested too deeply`);
   if (typeof value === 'string' && value.length > maxStringLength)
-    return JSON.stringify(`${value.slice(0, 16)}... (${value.length} characters, hash ${hash(value)})`);
+    return JSON.stringify(`${redactCut(value.slice(0, 16))}... (${value.length} characters, hash ${hash(value)})`);
   if (value === null || typeof value === 'string' || typeof value === 'boolean' || Number.isFinite(value))
     return JSON.stringify(value);
   if (Array.isArray(value)) return `[${value.map((item) => toCanonical(item ?? null, place, depth + 1)).join()}]`;
@@ -58,7 +64,7 @@ export function canonicalize(dump: unknown, mayDiffer: object): CanonicalDump {
   if (!isRecord(dump)) throw new InvalidDump(`${shape}, but returned ${describeValue(dump)}`);
   const objects = sortedEntries(dump);
   if (objects.length > maxObjects)
-    throw new InvalidDump(`returned ${objects.length} objects, and the limit is ${maxObjects}. Draw fewer names`);
+    throw new TooManyObjects(`returned ${objects.length} objects, and the limit is ${maxObjects}`);
   let length = 0;
   return Object.fromEntries(
     objects.map(([name, facets]) => {
@@ -80,11 +86,16 @@ export function canonicalize(dump: unknown, mayDiffer: object): CanonicalDump {
 const mapValues = <In, Out>(record: Readonly<Record<string, In>>, change: (value: In) => Out): Record<string, Out> =>
   Object.fromEntries(Object.entries(record).map(([name, value]) => [name, change(value)]));
 
+/** Replaces each object that may expire within this many seconds by null. */
+export const withoutExpiring = (dump: CanonicalDump, within: number): CanonicalDump =>
+  mapValues(dump, (facets) => (Number(facets?.[lifetime]) <= within ? null : facets));
+
+const withoutLifetime = ({ [lifetime]: _, ...facets }: NonNullable<CanonicalDump[string]>): typeof facets => facets;
+
+const toDigest = (text: string): string => (text.length > maxDigestLength ? `#${hash(text)}` : text);
+
 export const toDigests = (dump: CanonicalDump): Digests =>
-  mapValues(
-    dump,
-    (facets) => facets && mapValues(facets, (text) => (text.length > maxDigestLength ? `#${hash(text)}` : text)),
-  );
+  mapValues(dump, (facets) => facets && mapValues(withoutLifetime(facets), toDigest));
 
 /** Returns the first facet in which each object differs, for at most `limit` objects. */
 export function compareDumps(one: CanonicalDump, other: CanonicalDump, limit: number): Difference[] {
@@ -106,12 +117,16 @@ function compareObjects(one: Facets, other: Facets): Omit<Difference, 'object'> 
   const type = typeText === undefined ? {} : { type: String(JSON.parse(typeText)) };
   if (one === undefined || other === undefined)
     return { ...type, values: excerpt(formatObject(one), formatObject(other)) };
-  const facet = ['type', ...Object.keys(one), ...Object.keys(other)].find((name) => one[name] !== other[name]);
+  const facet = ['type', ...Object.keys(one), ...Object.keys(other)].find(
+    (name) => name !== lifetime && one[name] !== other[name],
+  );
   return facet === undefined ? undefined : { ...type, facet, values: excerpt(one[facet], other[facet]) };
 }
 
 function formatObject(facets: Readonly<Record<string, string>> | undefined): string | undefined {
-  const fields = Object.entries(facets ?? {}).map(([facet, text]) => `${JSON.stringify(facet)}:${text}`);
+  const fields = Object.entries(withoutLifetime(facets ?? {})).map(
+    ([facet, text]) => `${JSON.stringify(facet)}:${text}`,
+  );
   return facets && `{${fields.join()}}`;
 }
 

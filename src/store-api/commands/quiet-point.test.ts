@@ -8,11 +8,14 @@ const dump = { objects: {}, position: 0, group: '', leads: true };
 const internal = { error: 'cache lookup failed', isRefused: false, isInternal: true };
 
 /** Takes a quiet point on one node, which gives its answers in turn and then repeats the last one. */
-function poll(answers: readonly object[]): unknown {
+function poll(answers: readonly object[], options = {}): unknown {
   const attempts = new Attempts();
   attempts.beginOperation();
   const request = { settlesFor: seconds(0.02), within: seconds(60) };
-  const call = new QuietPointCall({ request, nodes: nodeNames(1), attempts, expected: undefined }, instant(0));
+  const call = new QuietPointCall(
+    { request, nodes: nodeNames(1), attempts, expected: undefined, ...options },
+    instant(0),
+  );
   const state = { now: 0, pause: 0, attempt: undefined as unknown, result: undefined as unknown };
   const effects = {
     setTimer: (_: string, time: number) => (state.pause = time),
@@ -36,4 +39,26 @@ test('an internal error that goes away is not reported', () => {
 
 test('an internal error that persists ends the quiet point', () => {
   expect(poll([internal])).toMatchObject({ end: 'unsettled', internal: { node: 'n1', error: internal.error } });
+});
+
+test.each([
+  ['is missed if it had an hour to live', 3600, 0, ['session']],
+  ['may be gone once its time has passed', 50, 0, []],
+  ['may be gone after a clock has jumped past its time', 3600, 3600, []],
+])('an object %s', (_, expiresIn, lead, missed) => {
+  const expected = { objects: { session: { value: '1', expiresIn: String(expiresIn) } }, askedAt: -seconds(60) };
+  expect(poll([dump], { expected, clockLead: () => seconds(lead) })).toMatchObject({
+    changes: missed.map((object) => ({ object })),
+    digests: missed.length > 0 ? {} : { session: null },
+  });
+});
+
+test('the remaining time of an object is no change, and an object that is about to expire is not compared', () => {
+  const answer = (left: number) => ({
+    ...dump,
+    objects: { session: { value: '1', expiresIn: String(left) }, lock: { value: String(left), expiresIn: '2' } },
+  });
+  expect(poll([answer(90), answer(89), answer(88)])).toEqual(
+    expect.objectContaining({ end: 'agreed', since: 0, digests: { session: { value: '1' }, lock: null } }),
+  );
 });

@@ -5,10 +5,11 @@
 import { groupBy } from '../../core/group-by.ts';
 import type { NodeId } from '../../core/ids.ts';
 import type { Json } from '../../core/json.ts';
-import { type Instant, milliseconds, nanoseconds, seconds } from '../../core/time.ts';
+import { type Duration, type Instant, inSeconds, milliseconds, nanoseconds, seconds } from '../../core/time.ts';
 import type { Attempts } from '../../protocol/attempts.ts';
 import type { Attempt, ClientEffects, ClientInput } from '../../protocol/client.ts';
 import {
+  type Absence,
   type Difference,
   type DumpRequest,
   type QuietPoint,
@@ -17,7 +18,7 @@ import {
 } from '../../core/store-commands.ts';
 import { classifyCode } from '../../protocol/outcomes.ts';
 import type { NodeDump } from './command-calls.ts';
-import { type CanonicalDump, compareDumps, toDigests } from './dumps.ts';
+import { type CanonicalDump, compareDumps, toDigests, withoutExpiring } from './dumps.ts';
 
 /** How long unexpected dumps must persist although the replicas report the same position, and how long an internal error must. */
 const confirmationTime = seconds(1);
@@ -26,8 +27,10 @@ const pauses = { min: milliseconds(20), max: seconds(5) };
 /** Unexpected dumps count as final at the deadline only if they have not changed for this fraction of the wait. */
 const minStableFraction = 1 / 3;
 const maxDifferences = 5;
+/** An object that expires within this time may be gone before the other nodes, or the next poll, have read it. */
+const minLifetime = pollTimeout + pauses.max;
 
-type Failure = Omit<QuietPoint['absent'][number], 'node'>;
+type Failure = Omit<Absence, 'node'>;
 type Answer = NodeDump | Failure | { readonly problem: string | null };
 type Dumped = Extract<NodeDump, { readonly objects: unknown }> & { readonly node: NodeId };
 
@@ -40,23 +43,32 @@ interface Poll extends Pick<QuietPoint, 'nodes' | 'abstained' | 'absent' | 'grou
   readonly isCaughtUp: boolean | undefined;
 }
 
+/** The objects on which all nodes have agreed, and when the nodes were asked for them. */
+export interface AgreedDump {
+  readonly objects: CanonicalDump;
+  readonly askedAt: Instant;
+}
+
 export interface QuietPointOptions {
   readonly request: DumpRequest;
   readonly nodes: readonly NodeId[];
   readonly attempts: Attempts;
   /** The dump of the previous quiet point, if no command can have changed it since. */
-  readonly expected: CanonicalDump | undefined;
+  readonly expected: AgreedDump | undefined;
+  /** Returns the most by which a fault may have moved a node's clock ahead, which makes objects expire early. */
+  readonly clockLead?: (() => Duration) | undefined;
 }
 
 export class QuietPointCall {
   /** The dump on which all nodes have agreed. Set when the call ends. */
-  agreed: CanonicalDump | undefined;
+  agreed: AgreedDump | undefined;
   readonly #options: QuietPointOptions;
   readonly #startedAt: Instant;
   readonly #pending = new Map<Attempt, NodeId>();
   #answers = new Map<NodeId, Answer>();
   #last: Poll | undefined;
   #since: Instant;
+  #askedAt: Instant;
   /** When the replicas were first seen to have caught up since their dumps last changed. */
   #caughtUpAt: Instant | undefined;
   #changing: Difference | undefined;
@@ -70,12 +82,15 @@ export class QuietPointCall {
     this.#options = options;
     this.#startedAt = now;
     this.#since = now;
+    this.#askedAt = now;
   }
 
   step(now: Instant, input: ClientInput, effects: ClientEffects): void {
     if (this.#isDone) return;
-    if (input.kind === 'invoke' || (input.kind === 'timer' && this.#pending.size === 0))
+    if (input.kind === 'invoke' || (input.kind === 'timer' && this.#pending.size === 0)) {
+      this.#askedAt = now;
       return this.#ask(this.#options.nodes, null, effects);
+    }
     if (input.kind === 'timer') {
       for (const node of this.#pending.values())
         this.#answers.set(node, { error: 'no response in time', isRefused: false });
@@ -99,7 +114,8 @@ export class QuietPointCall {
   }
 
   #judgePoll(now: Instant, effects: ClientEffects): void {
-    const { request, expected, nodes } = this.#options;
+    const { request, nodes } = this.#options;
+    const expected = this.#findExpected(now);
     const poll = comparePoll(nodes, this.#answers);
     const isRepeated = this.#follow(now, poll);
     const isAgreed = poll.absent.length === 0 && poll.differences.length === 0;
@@ -118,12 +134,13 @@ export class QuietPointCall {
       since: this.#since,
       end,
       ...compared,
-      digests: toDigests(objects),
+      // The judge compares the digests too, and must know which objects may have expired.
+      digests: toDigests({ ...objects, ...listExpired(this.#options.expected?.objects, expected) }),
       changes,
       ...changing,
       ...error,
     };
-    if (isAgreed && end !== 'unsettled') this.agreed = objects;
+    if (isAgreed && end !== 'unsettled') this.agreed = { objects, askedAt: this.#askedAt };
     if (request.verifies !== true || end !== 'agreed' || dumps.length === 0) return this.#end(result, effects);
     this.#result = result;
     this.#ask(
@@ -131,6 +148,13 @@ export class QuietPointCall {
       'verify',
       effects,
     );
+  }
+
+  /** Returns the previous dump, without the objects that may have expired since then on some node's clock. */
+  #findExpected(now: Instant): CanonicalDump | undefined {
+    const { expected, clockLead } = this.#options;
+    if (expected === undefined) return undefined;
+    return withoutExpiring(expected.objects, inSeconds(nanoseconds(now - expected.askedAt + (clockLead?.() ?? 0))));
   }
 
   /** Compares a poll with the previous one. Returns whether every node has given the same answer. */
@@ -167,7 +191,7 @@ export class QuietPointCall {
     return !isExpected && hasSettled && stableFor >= minStableFraction * within ? 'deadline' : 'unsettled';
   }
 
-  #findMistake(): Pick<QuietPoint, 'mistake'> {
+  #findMistake(): Pick<QuietPoint, 'mistake' | 'isTooLarge'> {
     return [...this.#answers.values()].find((answer) => 'mistake' in answer) ?? {};
   }
 
@@ -209,12 +233,18 @@ function readAnswer(input: Extract<ClientInput, { readonly attempt: Attempt }>):
   return { error: typeof text === 'string' ? text : 'an error', isRefused: classifyCode(Number(code)) === 'definite' };
 }
 
+/** Returns a null for each object that the previous dump has, and that is no longer expected. */
+const listExpired = (previous: CanonicalDump = {}, expected: CanonicalDump = {}): CanonicalDump =>
+  Object.fromEntries(Object.entries(expected).filter(([name, facets]) => facets === null && previous[name] !== null));
+
 const haveSamePosition = (members: readonly Dumped[]): boolean =>
   new Set(members.map(({ position }) => JSON.stringify(position))).size === 1;
 
 function comparePoll(nodes: readonly NodeId[], answers: ReadonlyMap<NodeId, Answer>): Poll {
   const all = nodes.map((node) => ({ node, ...(answers.get(node) as Answer) }));
-  const dumps = all.filter((one): one is Dumped => 'objects' in one);
+  const dumps = all
+    .filter((one): one is Dumped => 'objects' in one)
+    .map((one) => ({ ...one, objects: withoutExpiring(one.objects, inSeconds(nanoseconds(minLifetime))) }));
   // The leader's dump comes first, because reports show the others as deviations from it.
   const leadersFirst = dumps.toSorted((one, other) => Number(other.leads) - Number(one.leads));
   const groups = [...groupBy(leadersFirst, ({ group }) => group).values()];

@@ -58,6 +58,15 @@ function reject(error: unknown): never {
   throw new Refused(messageOf(error), { cause: error });
 }
 
+/** Class 58 has the errors of the operating system, such as a missing file of a table. */
+const isFileError = (error: unknown): boolean => error !== undefined && codeOf(error).startsWith('58');
+
+/** A read has no outcome that could be unknown, so a server that cannot read its own files has answered. */
+function rejectRead(error: unknown): never {
+  if (isFileError(error)) throw new Refused(messageOf(error), { cause: error });
+  return reject(error);
+}
+
 /** The methods with which the library's connection sends the rows of `COPY ... FROM STDIN`. Its types omit them. */
 interface CopyConnection {
   sendCopyFromChunk(chunk: Buffer): void;
@@ -87,10 +96,14 @@ async function query(own: CommandClient, sql: string): Promise<readonly never[]>
 
 async function read(own: CommandClient, text: string): Promise<readonly Json[][]> {
   const reader = await own.reader.get();
-  return (await reader.query<Json[]>({ text, rowMode: 'array' }).catch(reject)).rows;
+  return (await reader.query<Json[]>({ text, rowMode: 'array' }).catch(rejectRead)).rows;
 }
 
-const fields = sqlCommands<CommandClient>({ dialect, query, read });
+const fields = sqlCommands<CommandClient>({
+  dialect: { ...dialect, isInternalError: (error) => dialect.isInternalError(error) || isFileError(error.cause) },
+  query,
+  read,
+});
 
 export const postgresCommands: SqlFields<CommandClient> = {
   ...fields,

@@ -146,7 +146,7 @@ async function client(address: StoreAddress): Promise<RedisClient> {
     ...connection,
     role,
     async forEachNode(action) {
-      for (const node of listAddresses(address)) await withClient(client(node), (other) => action(other, node.node));
+      for (const node of listAddresses(address)) await withClient(client(node), (other) => action(other, node));
     },
     call,
     peek: async (key) => decode(await readLocal('get', key)),

@@ -15,6 +15,8 @@ export type SqlCommand = {
    * goes straight to its end, because some errors abort it, and the next statements would then commit by themselves.
    */
   readonly continues?: true;
+  /** Set if a user has written the statements. */
+  readonly isFromFile?: true;
 };
 
 export const listStatements = ({ begin = [], statements, end = [] }: SqlCommand): readonly string[] => [
@@ -45,8 +47,10 @@ function kindOfStatement(statement: string): string {
 export const kindOf = ({ begin, statements }: SqlCommand): string =>
   begin === undefined ? kindOfStatement(statements[0] ?? '') : 'transaction';
 
-export const listParts = ({ begin, statements }: SqlCommand): readonly SqlCommand[] =>
-  begin === undefined && statements.length === 1 ? [] : statements.map((one) => ({ statements: [one] }));
+export const listParts = ({ begin, statements, isFromFile }: SqlCommand): readonly SqlCommand[] =>
+  begin === undefined && statements.length === 1
+    ? []
+    : statements.map((one) => ({ statements: [one], ...(isFromFile && { isFromFile }) }));
 
 /**
  * Sends a command, and throws its first rejection. An internal error takes precedence, and ends the command at once.

@@ -60,12 +60,20 @@ test('each entry has its line, and a statement that sets up the connection has a
   const text =
     '-- A title\n\nSET search_path = a;\n\\d t\nSET synchronous_commit = off;\nCREATE TEMP TABLE T (a int); SET LOCAL a = 1; DROP TABLE u, pg_temp.t';
   expect(parse('postgres', `${text}\n-- +goose Down\nDROP TABLE t;`)).toEqual([
-    { line: 3, command: { statements: ['SET search_path = a'] }, session: 'setting search_path' },
+    { line: 3, command: { statements: ['SET search_path = a'], isFromFile: true }, session: 'setting search_path' },
     { line: 4, skipped: '\\d' },
     { line: 5, skipped: 'SET synchronous_commit = off' },
-    { line: 6, command: { statements: ['CREATE TEMP TABLE T (a int)'] }, session: 'table t' },
-    { line: 6, command: { statements: ['SET LOCAL a = 1'] } },
-    { line: 6, command: { statements: ['DROP TABLE u, pg_temp.t'] }, ends: ['table u', 'table t'] },
+    { line: 6, command: { statements: ['CREATE TEMP TABLE T (a int)'], isFromFile: true }, session: 'table t' },
+    { line: 6, command: { statements: ['SET LOCAL a = 1'], isFromFile: true } },
+    {
+      line: 6,
+      command: { statements: ['DROP TABLE u, pg_temp.t'], isFromFile: true },
+      ends: ['table u', 'table t'],
+      objects: [
+        ['table u', null],
+        ['table pg_temp.t', null],
+      ],
+    },
     { line: 7, skipped: 'the down migration' },
   ]);
 });
@@ -103,4 +111,52 @@ test.each<[Name, string]>([
   ['postgres', 'CREATE TABLE t (dblink_id int)'],
 ])('%s sends %s', (name, statement) => {
   expect(split(name, statement)).toEqual([statement]);
+});
+
+test('a value that the database stores is no setting of the connection', () => {
+  const text = 'PRAGMA user_version = 1; PRAGMA main.application_id = 2; PRAGMA foreign_keys = on';
+  expect(parse('sqlite', text).map((entry) => 'session' in entry && entry.session)).toEqual([
+    false,
+    false,
+    'setting foreign_keys',
+  ]);
+});
+
+test('the objects that a statement creates, renames and drops are named alike', () => {
+  const text = `CREATE UNLOGGED TABLE IF NOT EXISTS public."T" (a int); ALTER TABLE t ADD COLUMN b int, ADD CONSTRAINT c CHECK (b > 0), DROP a;
+    ALTER TABLE t RENAME TO u; DROP TABLE IF EXISTS u CASCADE`;
+  expect(parse('postgres', text).flatMap((entry) => ('objects' in entry ? entry.objects : []))).toEqual([
+    [null, 'table t'],
+    [null, 'column t.b'],
+    ['column t.a', null],
+    ['table t', 'table u'],
+    ['table u', null],
+  ]);
+});
+
+test.each<[Name, string, boolean]>([
+  ['postgres', "DO $$ BEGIN EXECUTE format('COPY %I TO %L', 't', p); END $$", true],
+  ['postgres', "DO $$ BEGIN EXECUTE 'CO' || 'PY t TO ' || quote_literal(p); END $$", true],
+  ['postgres', 'DO $a$ BEGIN EXECUTE format($b$COPY t FROM %1$L$b$, p); END $a$', true],
+  ['postgres', "DO $$ BEGIN EXECUTE 'ALTER ' || 'SYSTEM SET a = 1'; END $$", true],
+  ['mysql', "SET @a = concat('SELECT 1 INTO ', 'OUTFILE ', quote(@path))", true],
+  ['postgres', "DO $$ BEGIN EXECUTE format('CREATE TABLE %I (LIKE t)', 'copy'); END $$", false],
+  ['postgres', 'CREATE TRIGGER copy_to AFTER INSERT ON t EXECUTE FUNCTION f()', false],
+])('in %s, the dynamic SQL of %s may reach outside its node: %s', (name, text, escapes) => {
+  expect(parse(name, text).map((entry) => 'escape' in entry)).toEqual([escapes]);
+});
+
+test.each<[Name, string]>([
+  ['postgres', "ALTER ROLE app ENCRYPTED PASSWORD 'SECRET'"],
+  ['postgres', "CREATE USER app PASSWORD 'a''SECRET' VALID UNTIL 'infinity'"],
+  ['postgres', 'CREATE ROLE app PASSWORD $p$SECRET$p$'],
+  ['postgres', "DO $$ BEGIN EXECUTE 'CREATE ROLE app PASSWORD ''SECRET'''; END $$"],
+  ['mysql', "CREATE USER 'a'@'%' IDENTIFIED BY 'SECRET', b IDENTIFIED WITH mysql_native_password BY \"SECRET\""],
+  ['mysql', "SET PASSWORD FOR 'a'@'%' = PASSWORD('SECRET')"],
+])('in %s, the password of %s is replaced', (name, text) => {
+  expect(split(name, text)).toEqual([text.replaceAll(/(?:a'')?SECRET/g, 'Redacted-by-harness-1')]);
+});
+
+test('a column named password keeps its value', () => {
+  expect(split('postgres', "UPDATE users SET password = 'a'")).toEqual(["UPDATE users SET password = 'a'"]);
 });

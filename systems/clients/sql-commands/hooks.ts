@@ -1,8 +1,11 @@
 /** The hooks of the workload `commands` for any SQL engine. */
+import { joinNames } from '../../../src/core/format.ts';
 import type { Json } from '../../../src/core/json.ts';
 import type { CommandFields, CommandHooks } from '../../../src/store-api/commands/command-fields.ts';
+import { sampleKinds } from '../../../src/store-api/commands/generator-calls.ts';
+import { isInNodeFolder } from '../../../src/store-api/commands/user-data.ts';
 import type { StoreAddress } from '../../../src/store-api/definition.ts';
-import { isRedirect, isRefused } from '../../../src/store-api/failures.ts';
+import { Refused, isRedirect, isRefused } from '../../../src/store-api/failures.ts';
 import { type SqlCommand, format, kindOf, listParts, runSql } from './command.ts';
 import type { Query, Reader, SqlDialect } from './dialect.ts';
 import { parseSql } from './file.ts';
@@ -31,7 +34,12 @@ export type SqlFields<C> = CommandFields<C, StoreAddress> &
 
 const changesSchema = /^(?:CREATE|ALTER|DROP|RENAME)\b/;
 
-/** Returns the fields `commands`, `dump`, `verify` and `mayDiffer` of a store's definition. */
+async function findUserData(dialect: SqlDialect, reader: Reader, address: StoreAddress): Promise<string | undefined> {
+  const { found = [], path } = (await dialect.surveyData?.(reader)) ?? {};
+  return found.length === 0 || isInNodeFolder(address, path) ? undefined : joinNames(found);
+}
+
+/** Returns the fields `commands`, `dump`, `verify`, `findUserData` and `mayDiffer` of a store's definition. */
 export function sqlCommands<C>(engine: SqlEngine<C>): SqlFields<C> {
   const { dialect, ordinaryErrors } = engine;
   const isInternalError = (error: unknown): boolean =>
@@ -66,7 +74,13 @@ export function sqlCommands<C>(engine: SqlEngine<C>): SqlFields<C> {
       statements.some((sql) => changesSchema.test(sql))
         ? toTables(await dialect.listColumns(readerOf(client)))
         : undefined,
-    run: (client, command) => runSql(command, (sql) => engine.query(client, sql), isInternalError),
+    run(client, command) {
+      const classify = (error: unknown): never => {
+        const isRejection = command.isFromFile && isRefused(error) && dialect.mayBeRejection?.(error);
+        throw isRejection === true ? new Refused(error.message) : error;
+      };
+      return runSql(command, (sql) => engine.query(client, sql).catch(classify), isInternalError);
+    },
     isAtomic: ({ statements }) => statements.length === 1,
     isNeutral: ({ isNeutral }) => isNeutral === true,
     dumpsAround: ({ isChecked }) => isChecked === true,
@@ -74,6 +88,7 @@ export function sqlCommands<C>(engine: SqlEngine<C>): SqlFields<C> {
     // The time of a statement depends on the size of its tables, on triggers, and on settings such as a tiny cache.
     mayBeSlow: true,
     kindOf,
+    kinds: () => sampleKinds(commands, null, [{ name: 't0', columns: ['i0', 't1'] }]),
     format,
     parts: listParts,
     simplify: (command) => simplify(command, dialect.lexicon),
@@ -85,6 +100,7 @@ export function sqlCommands<C>(engine: SqlEngine<C>): SqlFields<C> {
     commands,
     dump: (client) => dialect.dump(readerOf(client)),
     ...(dialect.verify && { verify }),
+    ...(dialect.surveyData && { findUserData: (client, address) => findUserData(dialect, readerOf(client), address) }),
     mayDiffer: dialect.mayDiffer ?? {},
   };
 }

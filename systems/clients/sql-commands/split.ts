@@ -13,6 +13,8 @@ export type Piece = { readonly line: number; readonly text: string } & (
   | { readonly type: 'meta' | 'unclosed' }
 );
 
+export type Statement = Extract<Piece, { readonly type: 'statement' }>;
+
 const restOfLine = /[^\n]*/y;
 const delimiterCommand = /delimiter[ \t]+\S+[^\n]*/iy;
 /** A backslash and a g send the statement, as a semicolon does. */
@@ -36,7 +38,7 @@ function countBlocks(text: string, [beforeLast, last]: readonly [string, string]
 }
 
 /** The tokens of one statement so far. */
-class Statement {
+class OpenStatement {
   readonly line: number;
   readonly #tokens: Token[] = [];
   #firstWord: string | undefined;
@@ -68,7 +70,7 @@ class Statement {
     this.#previous = [this.#previous[1], text];
   }
 
-  toPiece(): Extract<Piece, { readonly type: 'statement' }> {
+  toPiece(): Statement {
     const tokens = this.#tokens.slice(0, this.#tokens.findLastIndex(({ type }) => !isBlank(type)) + 1);
     const join = (textOf: (token: Token) => string): string =>
       tokens
@@ -97,11 +99,12 @@ class Splitter {
   readonly #text: string;
   readonly #lexicon: Lexicon;
   #at = 0;
-  #line = 1;
+  #line: number;
   #delimiter = ';';
-  #statement: Statement | undefined;
+  #statement: OpenStatement | undefined;
 
-  constructor(text: string, lexicon: Lexicon) {
+  constructor(text: string, lexicon: Lexicon, firstLine: number) {
+    this.#line = firstLine;
     this.#text = text;
     this.#lexicon = lexicon;
   }
@@ -134,7 +137,7 @@ class Splitter {
     const token = readToken(this.#text, this.#at, this.#lexicon);
     this.#take(token.text);
     if (token.type === 'unclosed') return { type: 'unclosed', line, text: token.text };
-    if (!isBlank(token.type) || !isBetween) (this.#statement ??= new Statement(line)).add(token);
+    if (!isBlank(token.type) || !isBetween) (this.#statement ??= new OpenStatement(line)).add(token);
     return undefined;
   }
 
@@ -160,4 +163,5 @@ class Splitter {
 }
 
 /** The text of `COPY ... FROM STDIN` is the statement and a semicolon on one line, then its rows, and then the line `\.`. */
-export const splitSql = (text: string, lexicon: Lexicon): Iterable<Piece> => new Splitter(text, lexicon).split();
+export const splitSql = (text: string, lexicon: Lexicon, firstLine = 1): Iterable<Piece> =>
+  new Splitter(text, lexicon, firstLine).split();

@@ -78,7 +78,7 @@ async function promote(own: RedisClient, { node, nodes = [] }: StoreAddress): Pr
     await waitUntil('the failover', async () => (await askPrimary()) !== old, since);
     const primary = (await askPrimary()).split(':');
     // Sentinel would demote the old primary only after about ten seconds, and the writes of that time would be lost.
-    await own.forEachNode(async ({ server }, name) => {
+    await own.forEachNode(async ({ server }, { node: name }) => {
       if (nodes.find((one) => one.name === name)?.client !== old) return;
       await server.call('replicaof', ...primary);
       await server.config('REWRITE');

@@ -155,7 +155,7 @@ async function externalBuiltins(): Promise<readonly ContextEntry[]> {
 }
 
 /** The shell is included because it runs try-tools.sh during the build, and is useful for inspecting a sidecar. */
-const tools = ['tc', 'sh'] as const;
+const tools = ['tc', 'ip', 'sh'] as const;
 const tables = ['nft', 'legacy'].flatMap((kind) => ['', '-restore', '-save'].map((part) => `iptables-${kind}${part}`));
 /** The program names used by old versions of iptables, and by distributions that ship only one variant. */
 const plainTables = ['iptables', 'iptables-restore', 'iptables-save'];

@@ -123,6 +123,7 @@ class ClientHost {
   readonly #nodes: readonly NodeId[];
   readonly #world: RealWorld;
   readonly #connections = new Map<ClientId, ClientConnection>();
+  readonly #folders = new Map<NodeId, string>();
   #operations: readonly string[];
 
   constructor(system: StoreSystem, settings: HostSettings) {
@@ -146,10 +147,11 @@ class ClientHost {
         (service, port) => ({ host: servers[project.services.indexOf(service)] ?? '', port }),
       );
     const locations = locateNodes(described, addressOf, aliases);
+    const folderOf = (node: NodeId): string | undefined => this.#folders.get(node);
     const channels = storeChannels(
       system,
       addressOf,
-      () => ({ options: settings.options, run: 'sim', log: '/dev/stderr', ...locations }),
+      () => ({ options: settings.options, run: 'sim', log: '/dev/stderr', ...locations, folderOf }),
       (error) => emit({ kind: 'mistake', error: error.message }),
       this.#nodes,
     );
@@ -165,6 +167,7 @@ class ClientHost {
   }
 
   #launch({ node: self, life, folder: directory = nodeFolder, joined, upgradeFrom }: LaunchRequest): HostAnswer {
+    this.#folders.set(self, directory);
     try {
       const launch = launchNode(this.#system, {
         self,

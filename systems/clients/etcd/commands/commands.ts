@@ -1,5 +1,6 @@
 /** The hooks of the workload `commands` for etcd. */
 import type { Etcd3, IHashKVResponse } from 'etcd3';
+import { pluralize } from '../../../../src/core/format.ts';
 import type { CommandFields } from '../../../../src/store-api/commands/command-fields.ts';
 import type { StoreAddress } from '../../../../src/store-api/definition.ts';
 import { Redirect, Refused } from '../../../../src/store-api/failures.ts';
@@ -7,6 +8,7 @@ import { dumpMember } from './dump.ts';
 import { generator } from './generator.ts';
 import { type Body, type EtcdCommand, encodeBody, hasRevision, senders, simplify } from './requests.ts';
 import { writeScript } from './shell-script.ts';
+import { readStoredLeases } from './stored-leases.ts';
 
 interface Client {
   readonly connection: Etcd3;
@@ -45,7 +47,10 @@ const hashKeys = (connection: Etcd3): Promise<IHashKVResponse> =>
   );
 
 /** Compares etcd's own hash of the keys and their history with that of another member. */
-async function verify({ connection, open }: Client, { node, nodes = [] }: StoreAddress): Promise<string | undefined> {
+async function compareHashes(
+  { connection, open }: Client,
+  { node, nodes = [] }: StoreAddress,
+): Promise<string | undefined> {
   const own = await hashKeys(connection);
   const peer = nodes.find(({ name }) => name !== node);
   if (peer === undefined) return undefined;
@@ -56,6 +61,31 @@ async function verify({ connection, open }: Client, { node, nodes = [] }: StoreA
   return isComparable && own.hash !== expected.hash
     ? `its HashKV at revision ${own.header.revision} is ${own.hash}, but that of ${peer.name} is ${expected.hash}`
     : undefined;
+}
+
+/** Compares the leases that a member has stored with the leader's, which are the ones in every dump. */
+async function compareLeases({ connection }: Client): Promise<string | undefined> {
+  const { leases } = await connection.leaseClient.leaseLeases();
+  if (leases.length === 0) return undefined;
+  const stored = await readStoredLeases(connection);
+  for (const { ID } of leases) {
+    const { grantedTTL, TTL } = await connection.leaseClient.leaseTimeToLive({ ID });
+    // The TTL is -1 for a lease that has ended in the meantime.
+    if (TTL !== '-1' && stored.get(ID) !== grantedTTL)
+      return `its database has ${stored.has(ID) ? `the TTL ${stored.get(ID)}` : 'no entry'} for the lease ${ID}, but the leader has the TTL ${grantedTTL}`;
+  }
+  return undefined;
+}
+
+/** The user root exists on every cluster with authentication, and the generator never names it. */
+async function findUserData({ connection }: Client): Promise<string | undefined> {
+  const zero = Buffer.of(0);
+  const { count } = await connection.kv.range({ key: zero, range_end: zero, count_only: true });
+  if (Number(count) > 0) return pluralize(Number(count), 'key');
+  const { leases } = await connection.leaseClient.leaseLeases();
+  if (leases.length > 0) return pluralize(leases.length, 'lease');
+  const users = (await connection.auth.userList()).users.filter((name) => name !== 'root');
+  return users.length > 0 ? pluralize(users.length, 'user') : undefined;
 }
 
 export const etcdCommands: Required<Omit<CommandFields<Client, StoreAddress>, 'mayDiffer'>> = {
@@ -69,6 +99,7 @@ export const etcdCommands: Required<Omit<CommandFields<Client, StoreAddress>, 'm
     onlyIfNamed: true,
   },
   dump: ({ connection }) => dumpMember(connection),
-  verify,
+  findUserData,
+  verify: async (own, address) => (await compareHashes(own, address)) ?? (await compareLeases(own)),
   position: async ({ connection }) => (await connection.maintenance.status()).raftAppliedIndex,
 };

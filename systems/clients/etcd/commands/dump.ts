@@ -40,6 +40,7 @@ const readPast = ({ kv }: Etcd3, revision: number): Promise<Dump[string]> =>
     .range({ ...allKeys, keys_only: true, revision })
     .then(listVersions, (error: Error) => (error.message.includes('compacted') ? null : Promise.reject(error)));
 
+/** Only the list is the member's own. The rest comes from the leader, so `verify` also reads the member's database. */
 async function readLeases({ leaseClient }: Etcd3): Promise<readonly Entry[]> {
   const { leases } = await leaseClient.leaseLeases();
   const entries = leases.map(async ({ ID }): Promise<Entry> => {

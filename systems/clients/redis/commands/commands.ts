@@ -1,14 +1,16 @@
 /** The hooks of the workload `commands` for Redis, Valkey and Kvrocks. */
 import { UsageError } from '../../../../src/core/errors.ts';
+import { joinNames } from '../../../../src/core/format.ts';
 import type { CommandFields } from '../../../../src/store-api/commands/command-fields.ts';
+import { isInNodeFolder } from '../../../../src/store-api/commands/user-data.ts';
 import type { StoreAddress } from '../../../../src/store-api/definition.ts';
 import { Redirect, Refused } from '../../../../src/store-api/failures.ts';
 import { type Connection, askInfo, classify } from '../connection.ts';
-import { describeServer } from './description.ts';
-import { dumpKeys, mayDiffer } from './dump.ts';
+import { type ServerDescription, describeServer, hasOwnConfiguration } from './description.ts';
+import { dumpServer, listDatabases, mayDiffer, readFunctions } from './dump.ts';
 import { parse } from './file.ts';
 import { generator } from './generator.ts';
-import { askerOf, encode } from './replies.ts';
+import { askerOf, encode, fieldsOf, textOf } from './replies.ts';
 import { writeScript } from './shell-script.ts';
 import {
   type RedisCommand,
@@ -27,7 +29,7 @@ export interface CommandClient extends Connection {
   /** Returns null if the server does not reveal its role. */
   role(): Promise<{ readonly isReplica: boolean; readonly primary?: string } | null>;
   /** Runs `action` on a new connection to each node, one after another. */
-  forEachNode(action: (connection: Connection, node: string) => Promise<unknown>): Promise<void>;
+  forEachNode(action: (connection: Connection, address: StoreAddress) => Promise<unknown>): Promise<void>;
 }
 
 const digits = Array.from({ length: 20_000 }, (_, index) => index + 1).join('');
@@ -51,11 +53,17 @@ function reject(error: Error): never {
 }
 
 /** A value that the server rejects is skipped, because the generator only guesses the range of each setting. */
-const applySettings = (own: CommandClient, command: Settings): Promise<void> =>
-  own.forEachNode(async ({ server }) => {
+async function applySettings(own: CommandClient, command: Settings): Promise<void> {
+  // The description has come from one node, and a replay has none, so ask every node before any of them changes.
+  await own.forEachNode(async ({ server }, address) => {
+    if (!(await hasOwnConfiguration(askerOf(server), address)))
+      throw new Refused(`the configuration file of ${address.node} is not in its folder`);
+  });
+  await own.forEachNode(async ({ server }) => {
     for (const words of toWire(command)) await askerOf(server)(...words);
     await server.config('REWRITE');
   });
+}
 
 async function run(own: CommandClient, command: RedisCommand): Promise<void> {
   if (isWords(command)) return void (await own.server.callBuffer(...encode(await expand(own, command))).catch(reject));
@@ -79,18 +87,33 @@ async function askReplication({ server }: Connection): ReturnType<typeof askInfo
   return info;
 }
 
+/** Asks only questions that are cheap for a large server. `FLUSHALL` empties every database, so all of them count. */
+async function findUserData({ server }: Connection, address: StoreAddress): Promise<string | undefined> {
+  const ask = askerOf(server);
+  const databases = new Set(await listDatabases(ask));
+  // Kvrocks reports an old number of keys in INFO, and an account may not be allowed to send that command.
+  const key = await ask('RANDOMKEY');
+  if (key !== null && typeof key !== 'string') throw new Error(`RANDOMKEY failed: ${textOf(key)}`);
+  if (key !== null) databases.add('0');
+  const found = [...databases].map((number) => `keys in database ${number}`);
+  if ((await readFunctions(ask)).length > 0) found.push('functions');
+  const isOwn = found.length === 0 || isInNodeFolder(address, fieldsOf(await ask('CONFIG', 'GET', 'dir'))['dir']);
+  return isOwn ? undefined : joinNames(found);
+}
+
 export const redisCommands: Required<CommandFields<CommandClient, StoreAddress>> = {
   commands: {
-    async describe({ server, isCluster }, { options }) {
+    async describe({ server, isCluster }, address) {
       if (isCluster)
         throw new UsageError('The workload commands does not support Redis Cluster, because its commands span slots');
-      return await describeServer(askerOf(server), String(options['commandDocs'] ?? ''));
+      return await describeServer(askerOf(server), address);
     },
     generator,
     run,
     // Redis promises no rollback of a transaction or a script.
     isAtomic: isWords,
     kindOf,
+    kinds: ({ commands }: ServerDescription) => commands.map(({ name }) => name.replace(/\|.*/, '').toUpperCase()),
     format,
     simplify,
     script: writeScript,
@@ -98,7 +121,8 @@ export const redisCommands: Required<CommandFields<CommandClient, StoreAddress>>
     fileSuffix: '.redis',
     onlyIfNamed: true,
   },
-  dump: ({ server }) => dumpKeys(askerOf(server)).catch(classify),
+  dump: ({ server }) => dumpServer(askerOf(server)).catch(classify),
+  findUserData: (own, address) => findUserData(own, address).catch(classify),
   async position(own) {
     const info = await askReplication(own);
     return [info['master_replid'] ?? null, info['slave_repl_offset'] ?? info['master_repl_offset'] ?? null];

@@ -2,6 +2,8 @@
 import { readFile } from 'node:fs/promises';
 import { UsageError, messageOf } from '../../../../src/core/errors.ts';
 import type { Json } from '../../../../src/core/json.ts';
+import { isInNodeFolder } from '../../../../src/store-api/commands/user-data.ts';
+import type { StoreAddress } from '../../../../src/store-api/definition.ts';
 import { type Ask, fieldsOf, itemsOf, pairsOf, textOf } from './replies.ts';
 
 /** An argument as `COMMAND DOCS` describes it. */
@@ -94,11 +96,18 @@ function describeCommand(name: string, arity: number, docs: Docs): CommandDescri
   return { name, group: family, arity, arguments: all === undefined ? null : itemsOf(all).map(toArgument) };
 }
 
+/** Whether the file that `CONFIG REWRITE` would overwrite is the run's own, and not one of the user's. */
+export async function hasOwnConfiguration(ask: Ask, address: StoreAddress): Promise<boolean> {
+  const [, file] = /^config_file:([^\r\n]*)/m.exec(textOf(await ask('INFO', 'server'))) ?? [];
+  return isInNodeFolder(address, file && Buffer.from(file, 'latin1').toString());
+}
+
 /**
  * Returns the server's safe write commands and settings. It runs `CONFIG REWRITE` to test whether settings survive a
- * restart. `docsFile` is empty, or names a file with another server's reply to `COMMAND DOCS`.
+ * restart. The option `commandDocs` may name a file with another server's reply to `COMMAND DOCS`.
  */
-export async function describeServer(ask: Ask, docsFile: string): Promise<ServerDescription> {
+export async function describeServer(ask: Ask, address: StoreAddress): Promise<ServerDescription> {
+  const docsFile = String(address.options['commandDocs'] ?? '');
   const docs: Docs = new Map(listDocs(docsFile === '' ? await ask('COMMAND', 'DOCS') : await readDocs(docsFile)));
   const writes = itemsOf(await ask('COMMAND'))
     .flatMap((entry) => [entry, ...itemsOf(itemsOf(entry)[9])])
@@ -121,7 +130,7 @@ export async function describeServer(ask: Ask, docsFile: string): Promise<Server
     .filter(({ isSafe, command }) => !isSafe && command.name !== 'eval')
     .map(({ command }) => command.name.replace(/(?<=\.).*|\|.*/, '*').toUpperCase());
   // A setting that a restart would undo could make two nodes, or two incarnations, encode the same command differently.
-  const keepsSettings = (await ask('CONFIG', 'REWRITE')) === 'OK';
+  const keepsSettings = (await hasOwnConfiguration(ask, address)) && (await ask('CONFIG', 'REWRITE')) === 'OK';
   const settings = (keepsSettings ? pairsOf(await ask('CONFIG', 'GET', '*')) : [])
     .filter(([name]) => safeSettings.test(name) && !accessSettings.test(name))
     .map(([name, value]) => [name, textOf(value)] as const)
@@ -131,7 +140,9 @@ export async function describeServer(ask: Ask, docsFile: string): Promise<Server
     settings: Object.fromEntries(settings),
     omitted: [
       ...new Set(omitted),
-      ...(keepsSettings ? [] : ['CONFIG SET (the server cannot rewrite its configuration file)']),
+      ...(keepsSettings
+        ? []
+        : ["CONFIG SET (the server has no configuration file in the node's folder that it can rewrite)"]),
     ],
   };
 }

@@ -5,12 +5,14 @@ import { type Ask, fieldsOf, itemsOf, pairsOf, textOf } from './replies.ts';
 
 type Facets = Readonly<Record<string, Json | undefined>>;
 
-/** Reads one key. Null means that a part of it may expire during the run. */
-type Reader = (ask: Ask, key: string) => Promise<Facets | null>;
+/** Reads one key. If a part of the key expires, the result has the facet `expiresIn`. */
+type Reader = (ask: Ask, key: string) => Promise<Facets>;
 
-/** Anything that expires within a day is left out, which is far more than a run and its clock faults take. */
-const expiresSoon = (time: Json | undefined): boolean =>
-  typeof time === 'number' && time >= 0 && time < Date.now() + 86_400_000;
+/** Converts replies to `PTTL` or `HPTTL` to the seconds until the first expiry. -1 means never, and -2 means gone. */
+function findLifetime(replies: readonly Json[]): number | undefined {
+  const times = replies.flatMap((time) => (typeof time === 'number' && time !== -1 ? Math.max(0, time) / 1000 : []));
+  return times.length === 0 ? undefined : times.reduce((first, time) => Math.min(first, time));
+}
 
 const sorted = (items: readonly Json[]): Json => items.toSorted((one, other) => (textOf(one) < textOf(other) ? -1 : 1));
 
@@ -33,8 +35,11 @@ const readSet: Reader = async (ask, key) => {
 const readHash: Reader = async (ask, key) => {
   const [reply, length] = await Promise.all([ask('HGETALL', key), ask('HLEN', key)]);
   const fields = pairsOf(reply).toSorted(([one], [other]) => (one < other ? -1 : 1));
-  const expiries = itemsOf(await ask('HPEXPIRETIME', key, 'FIELDS', fields.length, ...fields.map(([name]) => name)));
-  return expiries.some(expiresSoon) ? null : { fields, length, 'field-expiries': expiries };
+  const askFields = async (command: string): Promise<readonly Json[]> =>
+    itemsOf(await ask(command, key, 'FIELDS', fields.length, ...fields.map(([name]) => name)));
+  const expiries = await askFields('HPEXPIRETIME');
+  const expiresIn = expiries.some((time) => time !== -1) ? findLifetime(await askFields('HPTTL')) : undefined;
+  return { fields, length, 'field-expiries': expiries, expiresIn };
 };
 
 const readStream: Reader = async (ask, key) => {
@@ -94,22 +99,55 @@ const readers: ReadonlyMap<string, Reader> = new Map([
   ['hyperloglog', calls({ count: ['PFCOUNT'] })],
 ]);
 
-export async function dumpKeys(ask: Ask): Promise<Dump> {
+type Entry = readonly [name: string, facets: Dump[string]];
+
+async function readKey(ask: Ask, key: string): Promise<Dump[string]> {
+  const [type, expiry] = await Promise.all([ask('TYPE', key).then(textOf), ask('PEXPIRETIME', key)]);
+  // The remaining time is measured on the node's own clock. A server before Redis 7 tells only that, and no `expiry`.
+  const expiresIn = expiry === -1 ? undefined : findLifetime([await ask('PTTL', key)]);
+  if (type === 'none') return null;
+  const facets = await readers.get(type)?.(ask, key);
+  if (facets === undefined) return { type, expiresIn };
+  const lifetimes = [expiresIn, facets['expiresIn']].filter((time) => typeof time === 'number');
+  return { ...facets, type, expiry, expiresIn: lifetimes.length === 0 ? undefined : Math.min(...lifetimes) };
+}
+
+async function readKeys(ask: Ask, suffix: string): Promise<readonly Entry[]> {
   const keys = await ask('KEYS', '*');
   if (!Array.isArray(keys)) throw new Error(`KEYS failed: ${textOf(keys)}`);
-  const objects = itemsOf(keys)
-    .map(textOf)
-    .map(async (key) => {
-      const [type, expiry] = await Promise.all([ask('TYPE', key).then(textOf), ask('PEXPIRETIME', key)]);
-      // A server before Redis 7 tells only the remaining time, which cannot be compared.
-      const hasUnknownExpiry = typeof expiry !== 'number' && (await ask('PTTL', key)) !== -1;
-      if (type === 'none' || expiresSoon(expiry) || hasUnknownExpiry) return [key, null] as const;
-      const read = readers.get(type);
-      if (read === undefined) return [key, { type }] as const;
-      const facets = await read(ask, key);
-      return [key, facets && { ...facets, type, expiry }] as const;
-    });
-  return Object.fromEntries(await Promise.all(objects));
+  return await Promise.all(
+    itemsOf(keys).map(async (key): Promise<Entry> => [textOf(key) + suffix, await readKey(ask, textOf(key))]),
+  );
+}
+
+/** Returns the numbers of the databases that have keys, as far as the server tells them. */
+export const listDatabases = async (ask: Ask): Promise<readonly string[]> =>
+  Array.from(textOf(await ask('INFO', 'keyspace')).matchAll(/^db(\d+):keys=[1-9]/gm), ([, number = '']) => number);
+
+/** A server before Redis 7 has no functions, and declines the request. */
+export const readFunctions = async (ask: Ask): Promise<readonly Entry[]> =>
+  itemsOf(await ask('FUNCTION', 'LIST', 'WITHCODE'))
+    .map(fieldsOf)
+    .map(({ library_name: name, library_code: code }) => [`library ${textOf(name)}`, { type: 'function', code }]);
+
+export async function dumpServer(ask: Ask): Promise<Dump> {
+  const [keys, functions, databases, indexes] = await Promise.all([
+    readKeys(ask, ''),
+    readFunctions(ask),
+    listDatabases(ask),
+    ask('FT._LIST'),
+  ]);
+  const entries = [
+    ...keys,
+    ...functions,
+    ...itemsOf(indexes).map((name): Entry => [`index ${textOf(name)}`, { type: 'search' }]),
+  ];
+  // A script, or COPY with the option DB, can write to another database.
+  for (const database of databases.filter((number) => number !== '0')) {
+    if ((await ask('SELECT', database)) !== 'OK') continue;
+    entries.push(...(await readKeys(ask, ` (database ${database})`).finally(() => ask('SELECT', 0))));
+  }
+  return Object.fromEntries(entries);
 }
 
 const relativeTime = 'It is a time relative to the present.';

@@ -8,7 +8,7 @@ const refusals: readonly (readonly [RegExp, string])[] = [
     /^(?:migrate|replicaof|slaveof|failover|cluster|sentinel|module|debug|config|shutdown|acl|p?sync|replconf)$/,
     'can reach another host, load code, or reconfigure the server',
   ],
-  [/^(?:select|swapdb|move)$/, 'uses another database, but only database 0 is compared'],
+  [/^(?:select|swapdb|move)$/, 'uses another database, but all commands share a connection to database 0'],
   [
     /^(?:[ps]?subscribe|monitor|hello|auth|client|quit|exit|reset|connect|watch)$/,
     'changes the connection, which harness also needs for the dumps',

@@ -14,12 +14,16 @@ const replies = {
     ['zremrangebylex', 4, ['write']],
   ],
   'COMMAND DOCS': ['newset', ['group', 'string', 'arguments', [key, ['name', 'count', 'type', 'integer']]]],
+  'INFO server': 'config_file:/run/n1/redis.conf\r\n',
   'CONFIG REWRITE': 'OK',
   'CONFIG GET *': ['dir', '/data', 'appendfsync', 'always', 'maxmemory', '0', 'hash-max-listpack-entries', '128'],
 };
 
 const describeWith = (changes = {}) =>
-  describeServer(async (...words) => ({ ...replies, ...changes })[words.join(' ')] ?? null, '');
+  describeServer(async (...words) => ({ ...replies, ...changes })[words.join(' ')] ?? null, {
+    options: {},
+    folder: '/run/n1',
+  } as never);
 
 const drawAll = (description: ServerDescription) =>
   Array.from({ length: 50 }, (_, seed) => generator(seeded(seed), description))
@@ -60,4 +64,11 @@ test('no key is deleted before a newer dump has seen it', async () => {
   const draw = generator(seeded(1), await describeWith());
   const names = ['hash0'];
   expect(Array.from({ length: 1000 }, () => draw(names)).flatMap(toWire)).not.toContainEqual(['DEL', 'hash0']);
+});
+
+test("a configuration file outside the node's folder is not rewritten, and no setting is drawn", async () => {
+  const sent: string[] = [];
+  const ask = async (...words: unknown[]) => (sent.push(words.join(' ')), replies[words.join(' ') as never] ?? null);
+  const { settings } = await describeServer(ask, { options: {}, folder: '/run/n2' } as never);
+  expect([settings, sent.includes('CONFIG REWRITE')]).toEqual([{}, false]);
 });

@@ -1,7 +1,8 @@
 /** The dialect of DuckDB. It has no savepoints, and no integrity check. */
+import { pluralize } from '../../../../src/core/format.ts';
 import type { Dump } from '../../../../src/store-api/commands/command-fields.ts';
 import { type Reader, type SqlDialect, extendGrammar } from '../dialect.ts';
-import { collectFacets, readRows } from '../dumps.ts';
+import { collectFacets, readCatalogs, readRows } from '../dumps.ts';
 import { commonGrammar, postgresLikeGrammar, richTypeGrammar } from './common-grammar.ts';
 
 const grammar = extendGrammar(commonGrammar, postgresLikeGrammar, richTypeGrammar, {
@@ -45,6 +46,16 @@ const schemaQuery = [
   select('sequences', 'sequence_name', 'sequence', 'min_value, max_value, increment_by, cycle'),
 ].join(' UNION ALL ');
 
+const selectOwn = (source: string, value: string): string =>
+  `SELECT '${source}', concat_ws(' ', schema_name, ${value}) FROM duckdb_${source}()
+    WHERE database_name = current_database() AND NOT internal`;
+
+const catalogQueries = {
+  'duckdb_schemas()': selectOwn('schemas', 'comment'),
+  'duckdb_types()': selectOwn('types', 'type_name, logical_type, labels'),
+  'duckdb_functions()': selectOwn('functions', 'function_name, parameters, macro_definition'),
+};
+
 async function dump(reader: Reader): Promise<Dump> {
   const objects = collectFacets(await reader.read(schemaQuery));
   for (const [name, facets] of Object.entries(objects).filter(([, { type }]) => type === 'table')) {
@@ -52,7 +63,7 @@ async function dump(reader: Reader): Promise<Dump> {
     const checksum = `SELECT count(*), sum(hash(whole_row::VARCHAR)) ${from}`;
     facets['rows'] = await readRows(reader, `SELECT whole_row::VARCHAR ${from}`, checksum);
   }
-  return objects;
+  return { ...objects, ...(await readCatalogs(reader, catalogQueries)) };
 }
 
 export const duckdb: SqlDialect = {
@@ -60,12 +71,18 @@ export const duckdb: SqlDialect = {
   lexicon: { family: 'postgres', metaPrefix: '.' },
   unsafe:
     /^(?:attach|(?:force )?install|load|copy|(?:export|import) database)\b|\b(?:read_\w+|\w+_scan|glob) ?\(|\b(?:from|join) '|\bcreate [a-z ]{0,30}secret\b/i,
+  dynamic: /\bquery(?:_table)? ?\(|\bjson_execute_serialized_sql\b/i,
   listColumns: ({ read }) =>
     read(
       `SELECT ${nameOf('table_name')}, column_name FROM duckdb_columns() WHERE table_oid IN (SELECT table_oid FROM duckdb_tables())
        ORDER BY 1, column_index`,
     ),
   dump,
+  async surveyData({ read }) {
+    const { length } = Object.keys(collectFacets(await read(schemaQuery)));
+    const [[path] = []] = await read('SELECT path FROM duckdb_databases() WHERE database_name = current_database()');
+    return { found: length === 0 ? [] : [`${pluralize(length, 'object')} in its database`], path };
+  },
   // Only the start of a message counts, because the rest may be a user's text.
   isInternalError: ({ message }) =>
     /^(?:\w+ Error: Failed to commit: )?(?:(?:INTERNAL|FATAL|Serialization) Error|IO Error: Corrupt)/i.test(message),

@@ -1,4 +1,6 @@
 /** The dialect of MySQL and MariaDB. Each of them rejects the few templates that are meant for the other. */
+import { pluralize } from '../../../../src/core/format.ts';
+import { unreadable } from '../../../../src/core/store-commands.ts';
 import type { Dump } from '../../../../src/store-api/commands/command-fields.ts';
 import { isRefused } from '../../../../src/store-api/failures.ts';
 import { type Reader, type SqlDialect, extendGrammar } from '../dialect.ts';
@@ -79,6 +81,7 @@ const schemaQueries = [
   select('views', 'table_schema', 'table_name', 'schema', 'view_definition'),
   select('triggers', 'trigger_schema', 'event_object_table', 'triggers', "concat(trigger_name, ' ', action_statement)"),
   select('routines', 'routine_schema', 'routine_name', 'routine', 'routine_definition'),
+  `SELECT 'databases', 'names', schema_name FROM information_schema.schemata WHERE ${isOwn('schema_name', 'schema_name')}`,
 ];
 
 async function dump(reader: Reader): Promise<Dump> {
@@ -94,11 +97,23 @@ async function dump(reader: Reader): Promise<Dump> {
     if (facets['type'] !== 'table') continue;
     const schema = (await reader.tryRead(`SHOW CREATE TABLE ${name}`))?.[0]?.[1] as string | undefined;
     // No rollback restores the counter of a table, and it differs between replicas.
-    facets['schema'] = schema?.replace(/ AUTO_INCREMENT=\d+/, '').split('\n') ?? 'unreadable';
+    facets['schema'] = schema?.replace(/ AUTO_INCREMENT=\d+/, '').split('\n') ?? unreadable;
     facets['rows'] = await readRows(reader, query);
   }
   return objects;
 }
+
+const count = (source: string, schema: string, name: string): string =>
+  `(SELECT count(*) FROM information_schema.${source} WHERE ${isOwn(schema, name)})`;
+
+const surveyData: NonNullable<SqlDialect['surveyData']> = async ({ read, tryRead }) => {
+  const tables = count('tables', 'table_schema', 'table_name');
+  const total = Number(
+    (await read(`SELECT ${tables} + ${count('routines', 'routine_schema', 'routine_name')}`))[0]?.[0],
+  );
+  const found = total === 0 ? [] : [`${pluralize(total, 'object')} in its databases`];
+  return { found, path: (await tryRead('SELECT @@datadir'))?.[0]?.[0] };
+};
 
 async function verify({ read }: Reader): Promise<string | undefined> {
   const names = (await read(tablesQuery)).flatMap(([name, , type]) => (type === 'table' ? (name as string) : []));
@@ -124,6 +139,8 @@ export const mysql: SqlDialect = {
   lexicon: { family: 'mysql', metaPrefix: '\\' },
   unsafe:
     /\binto (?:outfile|dumpfile)\b|\bload (?:data|xml) (?:\w+ ){0,2}infile\b|\bload_file\b|\bsoname\b|\binstall (?:plugin|component)\b|\bchange (?:master|replication)\b|\b(?:start|stop|reset) (?:slave|replica|master|group_replication)\b|\bcreate server\b|\bengine\W{1,3}(?:federated|connect|spider|s3|sphinx)|\b(?:data|index) directory\W{1,3}'|^(?:shutdown|restart|clone|system|kill)\b|^set (?:.{0,500}, ?)?(?:@@)?(?:global|persist(?:_only)?)\b/i,
+  // A statement may be built in a variable long before PREPARE reads it.
+  dynamic: /\b(?:prepare|execute immediate)\b|^set @|\binto @|:=/i,
   // These settings keep writes from the replicas, and an event writes in the background.
   skipped:
     /^set .{0,500}\b(?:sql_log_bin|wsrep_on|gtid_purged) ?:?=|^create (?:or replace )?(?:definer ?= ?\S+ )?event\b/i,
@@ -131,10 +148,21 @@ export const mysql: SqlDialect = {
     read(`SELECT ${nameOf('table_schema', 'table_name')}, column_name FROM information_schema.columns
       WHERE table_schema = database() AND table_name NOT REGEXP '^v[0-9]$' ORDER BY table_name, ordinal_position`),
   dump,
+  surveyData,
   verify,
   isInternalError: ({ cause }) => internalErrors.has((cause as { readonly errno?: unknown } | undefined)?.errno),
   mayDiffer: {
+    'account.grants': 'Each node may have accounts of its own, and MariaDB keeps them in tables without transactions.',
     'nontransactional table.rows': 'A crash may empty or damage a table of an engine such as MEMORY or MyISAM.',
   },
-  shell: { command: 'mysql --force test' },
+  shell: {
+    command: 'mysql',
+    server: {
+      strictFlags: '--batch --skip-column-names --skip-force',
+      lenientFlags: '--force',
+      use: 'USE',
+      sharedNames:
+        "SELECT schema_name AS name FROM information_schema.schemata WHERE schema_name <> 'information_schema' UNION SELECT user FROM mysql.user WHERE user <> '' UNION SELECT 'current_user' UNION SELECT 'password'",
+    },
+  },
 };

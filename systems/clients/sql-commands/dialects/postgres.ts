@@ -1,8 +1,7 @@
 /** The dialect of PostgreSQL. */
-import type { Dump } from '../../../../src/store-api/commands/command-fields.ts';
 import { type Reader, type SqlDialect, extendGrammar } from '../dialect.ts';
-import { collectFacets, readRows } from '../dumps.ts';
 import { commonGrammar, postgresLikeGrammar, richTypeGrammar, savepointGrammar } from './common-grammar.ts';
+import { dump, relations, surveyData } from './postgres-dump.ts';
 
 const grammar = extendGrammar(commonGrammar, postgresLikeGrammar, richTypeGrammar, savepointGrammar, {
   setting: [
@@ -63,51 +62,6 @@ const grammar = extendGrammar(commonGrammar, postgresLikeGrammar, richTypeGramma
   'type.j': ['JSONB', 'JSONB', 'JSONB'],
 });
 
-/** Selects the relations that users have made. The names that start with harness_ are harness's own. */
-const relations = `
-  spaces AS (SELECT oid, nspname FROM pg_namespace WHERE nspname !~ '^(pg_|harness_|information_schema$)'),
-  relations AS (
-    SELECT c.oid AS id, c.oid::regclass::text AS name, c.* FROM pg_class c
-    WHERE relnamespace IN (SELECT oid FROM spaces) AND relkind NOT IN ('i', 'I') AND relname !~ '^harness_')`;
-
-/**
- * An index that is not valid is left out, because a rejected CREATE INDEX CONCURRENTLY leaves one behind. So is the
- * current value of a sequence, which no rollback restores, and which a crash advances.
- */
-const schemaQuery = `WITH ${relations}
-  SELECT name, 'type', CASE relpersistence WHEN 'u' THEN 'unlogged ' ELSE '' END || CASE relkind
-    WHEN 'r' THEN 'table' WHEN 'p' THEN 'partitioned table' WHEN 'm' THEN 'materialized view' WHEN 'v' THEN 'view'
-    WHEN 'S' THEN 'sequence' ELSE 'relation' END FROM relations
-  UNION ALL SELECT name, 'schema', concat_ws(' ', reloptions, relacl, pg_get_expr(relpartbound, id),
-    obj_description(id, 'pg_class'), CASE WHEN relkind IN ('v', 'm') THEN pg_get_viewdef(id) END) FROM relations
-  UNION ALL SELECT name, 'columns', concat_ws(' ', attnum, attname, format_type(atttypid, atttypmod),
-    CASE WHEN attnotnull THEN 'NOT NULL' END, pg_get_expr(adbin, adrelid))
-    FROM relations JOIN pg_attribute ON attrelid = id LEFT JOIN pg_attrdef ON adrelid = id AND adnum = attnum
-    WHERE attnum > 0 AND NOT attisdropped AND relkind <> 'S'
-  UNION ALL SELECT name, 'indexes', pg_get_indexdef(indexrelid) FROM relations JOIN pg_index ON indrelid = id WHERE indisvalid
-  UNION ALL SELECT name, 'constraints', conname || ' ' || pg_get_constraintdef(c.oid)
-    FROM relations JOIN pg_constraint c ON conrelid = id
-  UNION ALL SELECT name, 'triggers', pg_get_triggerdef(t.oid) FROM relations JOIN pg_trigger t ON tgrelid = id
-    WHERE NOT tgisinternal
-  UNION ALL SELECT name, 'parents', inhparent::regclass::text FROM relations JOIN pg_inherits ON inhrelid = id
-  UNION ALL SELECT name, 'sequence', concat_ws(' ', seqstart, seqincrement, seqmax, seqcycle)
-    FROM relations JOIN pg_sequence ON seqrelid = id
-  UNION ALL SELECT 'schema ' || nspname, 'functions', p.oid::regprocedure || ' ' || left(md5(prosrc), 8)
-    FROM spaces s JOIN pg_proc p ON pronamespace = s.oid
-  UNION ALL SELECT 'schema ' || nspname, 'enums', concat_ws(' ', typname, enumsortorder, enumlabel)
-    FROM spaces s JOIN pg_type t ON typnamespace = s.oid JOIN pg_enum ON enumtypid = t.oid`;
-
-async function dump(reader: Reader): Promise<Dump> {
-  const objects = collectFacets(await reader.read(schemaQuery));
-  for (const [name, facets] of Object.entries(objects)) {
-    if (!['table', 'unlogged table', 'materialized view'].includes(facets['type'] as string)) continue;
-    const rows = `SELECT ROW(x.*)::text AS whole FROM ONLY ${name} x`;
-    const checksum = `SELECT count(*), sum(hashtextextended(whole, 0)) FROM (${rows}) AS rows`;
-    facets['rows'] = await readRows(reader, rows, checksum);
-  }
-  return objects;
-}
-
 /** Runs amcheck. It reports a broken index as an internal error, and has checked tables only since PostgreSQL 14. */
 async function verify({ read, tryRead }: Reader): Promise<string | undefined> {
   // OFFSET 0 keeps the planner from calling a function before it has filtered the relations.
@@ -127,21 +81,35 @@ async function verify({ read, tryRead }: Reader): Promise<string | undefined> {
  */
 const ordinaryErrors = /tuple concurrently|could not find suitable unique index/i;
 
+const codeOf = ({ cause }: Error): string => String((cause as { readonly code?: unknown } | undefined)?.code);
+
 export const postgres: SqlDialect = {
   grammar,
   lexicon: { family: 'postgres', metaPrefix: '\\' },
   unsafe:
     /\bcopy\b[^;]{0,2000}?\b(?:from|to) (?:program\b|e?'|\$)|\bextension (?:if not exists )?"?(?:dblink|\w+_fdw)\b|\b(?:dblink\w*|lo_(?:im|ex)port|pg_(?:read_\w*file|file_(?:write|rename|unlink)|promote|terminate_backend)) ?\(|\b(?:create|alter) (?:server|subscription|tablespace)\b|\balter system\b|^load\b|\blanguage ['"]?(?:c|pl\w*u|plsh)\b/i,
+  dynamic: /\bexecute\b|_to_xml/i,
   skipped:
     /^(?:set|alter (?:database|role|user) \S+ set) (?:session |local )?synchronous_commit\b|^select \S*set_config ?\('synchronous_commit'/i,
   listColumns: ({ read }) =>
     read(`WITH ${relations} SELECT name, attname FROM relations JOIN pg_attribute ON attrelid = id
       WHERE relkind IN ('r', 'p') AND attnum > 0 AND NOT attisdropped ORDER BY name, attnum`),
   dump,
+  surveyData,
   preparation: ['CREATE SCHEMA harness_checks', 'CREATE EXTENSION amcheck SCHEMA harness_checks'],
   verify,
-  isInternalError: ({ message, cause }) =>
-    String((cause as { readonly code?: unknown } | undefined)?.code).startsWith('XX') && !ordinaryErrors.test(message),
+  isInternalError: (error) => codeOf(error).startsWith('XX') && !ordinaryErrors.test(error.message),
+  // XX000 is the default code of an error, which extensions such as hstore also raise for bad input.
+  mayBeRejection: (error) => codeOf(error) === 'XX000',
   mayDiffer: { 'unlogged table.rows': 'An unlogged table is not replicated, and a crash empties it.' },
-  shell: { command: 'psql' },
+  shell: {
+    command: 'psql',
+    server: {
+      strictFlags: '-X -q -At -v ON_ERROR_STOP=1',
+      lenientFlags: '-X',
+      use: '\\connect',
+      sharedNames:
+        "SELECT datname AS name FROM pg_database UNION SELECT rolname FROM pg_roles UNION VALUES ('current_user'), ('session_user'), ('current_role'), ('owned')",
+    },
+  },
 };

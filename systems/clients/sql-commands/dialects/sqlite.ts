@@ -1,4 +1,5 @@
 /** The dialects of SQLite and of Turso, which reimplements it. */
+import { pluralize } from '../../../../src/core/format.ts';
 import type { Dump } from '../../../../src/store-api/commands/command-fields.ts';
 import { type Grammar, type Reader, type SqlDialect, extendGrammar } from '../dialect.ts';
 import { collectFacets, quoteName, readRows } from '../dumps.ts';
@@ -135,6 +136,11 @@ async function dump(reader: Reader): Promise<Dump> {
   );
   for (const name of entries.filter(hasRows).map(({ table }) => nameObject(table)))
     objects[name]!['rows'] = await readRows(reader, `SELECT * FROM main.${name}`);
+  // Migration tools keep their version in the header of the file.
+  for (const field of ['user_version', 'application_id']) {
+    const value = (await reader.tryRead(`PRAGMA main.${field}`))?.[0]?.[0] ?? 0;
+    if (Number(value) !== 0) objects[field] = { type: 'header field', value };
+  }
   return objects;
 }
 
@@ -158,6 +164,11 @@ export const sqlite: SqlDialect = {
     return rows;
   },
   dump,
+  async surveyData(reader) {
+    const { length } = await listSchema(reader);
+    const [[, , file] = []] = (await reader.tryRead('PRAGMA database_list')) ?? [];
+    return { found: length === 0 ? [] : [`${pluralize(length, 'object')} in its database`], path: file };
+  },
   async verify({ read }) {
     const problems = ((await read('PRAGMA integrity_check')).flat() as string[]).join('; ');
     return problems === 'ok' ? undefined : problems;

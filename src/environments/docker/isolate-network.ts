@@ -1,0 +1,40 @@
+/** Cuts the running containers of a run off from everything outside it. */
+import { readdirSync } from 'node:fs';
+import { ignoreErrors } from '../../core/errors.ts';
+import type { ComposeMount } from '../../protocol/compose-project.ts';
+import { projectOf } from '../../protocol/store-accessors.ts';
+import { confinement } from './container-streams.ts';
+import type { RunContext } from './node-containers.ts';
+
+/** A read-only bind mount is not copied, so a Unix socket in it leads to a server on this machine. */
+const hasSocket = (mount: ComposeMount): boolean =>
+  mount.kind === 'bind' &&
+  mount.isReadOnly &&
+  ignoreErrors(() => readdirSync(mount.source, { withFileTypes: true }).some((entry) => entry.isSocket())) === true;
+
+/**
+ * Removes the default route of every container in the run's network, which also stalls its open connections to other
+ * hosts. An internal network would not do: it can only be chosen before the start, during which a project may download
+ * packages, and with older engines it still reaches this machine. Resolves to false if a way out remains.
+ */
+export async function isolateNetwork({ deployment, parts, labels, network }: RunContext): Promise<boolean> {
+  if (projectOf(deployment.system)?.services.some(({ mounts }) => mounts.some(hasSocket))) return false;
+  const { docker } = parts.engine;
+  const { Containers: members = {} } = await docker.getNetwork(network().name).inspect();
+  const results = Object.keys(members).map(async (id) => {
+    const helper = await docker.createContainer({
+      Image: parts.images.holder,
+      Entrypoint: ['ip', 'route', 'flush', 'exact', '0/0'],
+      Labels: labels,
+      HostConfig: { ...confinement(['NET_ADMIN']), NetworkMode: `container:${id}` },
+    });
+    try {
+      await helper.start();
+      return ((await helper.wait()) as { readonly StatusCode: number }).StatusCode === 0;
+    } finally {
+      await helper.remove({ force: true });
+    }
+  });
+  const settled = await Promise.allSettled(results);
+  return settled.length > 0 && settled.every((result) => result.status === 'fulfilled' && result.value);
+}

@@ -1,0 +1,81 @@
+/**
+ * Keeps a workload that deletes data away from a store that is not the run's own. harness has started the nodes, but a node
+ * may only forward to a server outside the run, as a connection pooler does, or may have opened a user's data folder.
+ *
+ * The store is the run's own if it has no data of users before the definition's `setup`, or if it still serves its data
+ * once the nodes are cut off from everything outside the run. A simulation needs no such check, because its nodes are
+ * always cut off.
+ */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { UsageError, clauseOf } from '../../core/errors.ts';
+import type { NodeId } from '../../core/ids.ts';
+import type { SetupGuard } from '../stores/store-start.ts';
+
+/** The store may have data that the run has not created. */
+export class ForeignDataError extends UsageError {}
+
+export interface OwnDataParts {
+  /** Resolves to a phrase such as `2 keys`, or to null if the node has no data of users. */
+  readonly findUserData: (node: NodeId) => Promise<string | null>;
+  /** Cuts all nodes off from everything outside the run, and resolves to false if that has failed. */
+  readonly isolate: (() => Promise<boolean>) | undefined;
+  /** A node that has not answered is asked again after each of these pauses. It may still be syncing. */
+  readonly pausesMs?: readonly number[];
+}
+
+type Finding = { readonly node: NodeId } & ({ readonly data: string } | { readonly error: string });
+
+export class OwnDataCheck implements SetupGuard {
+  readonly #parts: OwnDataParts;
+  /** The nodes that had no data of users. */
+  readonly #cleared = new Set<NodeId>();
+  #isIsolated = false;
+
+  constructor(parts: OwnDataParts) {
+    this.#parts = parts;
+  }
+
+  /** A dump may fail until the setup has created its tables, so an error only postpones the decision. */
+  async beforeSetUp(nodes: readonly NodeId[]): Promise<void> {
+    const findings = await this.#survey(nodes);
+    const holder = findings.find((one) => 'data' in one);
+    if (holder !== undefined) await this.#requireIsolation(holder);
+  }
+
+  async afterSetUp(nodes: readonly NodeId[]): Promise<void> {
+    const [finding] = this.#isIsolated ? [] : await this.#survey(nodes.filter((node) => !this.#cleared.has(node)));
+    if (finding !== undefined) await this.#requireIsolation(finding);
+  }
+
+  async #requireIsolation(finding: Finding): Promise<void> {
+    this.#isIsolated = (await this.#parts.isolate?.()) === true && !('error' in (await this.#ask(finding.node)));
+    if (this.#isIsolated) return;
+    const reason =
+      'data' in finding
+        ? `${finding.node} already has data (${finding.data}), and harness cannot show that this run has created it`
+        : `harness cannot tell whether ${finding.node} already has data (${finding.error})`;
+    throw new ForeignDataError(
+      `No command was sent, because the workload deletes data and changes settings: ${reason}. If a node forwards to a server outside the run, or uses a folder of yours, give it a new one. If the data may be destroyed, add --set disposable=true.`,
+    );
+  }
+
+  /** Returns a finding for each node that has data or has not answered. */
+  async #survey(nodes: readonly NodeId[]): Promise<readonly Finding[]> {
+    const answers = await Promise.all(nodes.map((node) => this.#ask(node)));
+    for (const answer of answers) if (!('data' in answer || 'error' in answer)) this.#cleared.add(answer.node);
+    return answers.filter((answer): answer is Finding => !this.#cleared.has(answer.node));
+  }
+
+  async #ask(node: NodeId): Promise<Finding | { readonly node: NodeId }> {
+    const { findUserData, pausesMs = [200, 500, 1000] } = this.#parts;
+    for (let attempt = 0; ; attempt++)
+      try {
+        const data = await findUserData(node);
+        return data === null ? { node } : { node, data };
+      } catch (error) {
+        if (error instanceof UsageError) throw error;
+        if (attempt === pausesMs.length) return { node, error: clauseOf(error) };
+        await sleep(pausesMs[attempt]);
+      }
+  }
+}

@@ -1,0 +1,114 @@
+/** Reads all data of a PostgreSQL database. No query returns an OID, because those differ between logical replicas. */
+import { pluralize } from '../../../../src/core/format.ts';
+import type { Dump } from '../../../../src/store-api/commands/command-fields.ts';
+import type { Reader, SqlDialect } from '../dialect.ts';
+import { collectFacets, readCatalogs, readRows } from '../dumps.ts';
+
+/** The condition on the name of a schema that users have made. The names that start with harness_ are harness's own. */
+const ownSpace = "!~ '^(pg_|harness_|information_schema$)'";
+
+/** Selects the relations that users have made. */
+export const relations: string = `
+  spaces AS (SELECT oid, nspname FROM pg_namespace WHERE nspname ${ownSpace}),
+  relations AS (
+    SELECT c.oid AS id, c.oid::regclass::text AS name, c.* FROM pg_class c
+    WHERE relnamespace IN (SELECT oid FROM spaces) AND relkind NOT IN ('i', 'I') AND relname !~ '^harness_')`;
+
+/**
+ * An index that is not valid is left out, because a rejected CREATE INDEX CONCURRENTLY leaves one behind. So is the
+ * current value of a sequence, which no rollback restores, and which a crash advances.
+ */
+const schemaQuery = `WITH ${relations}
+  SELECT name, 'type', CASE relpersistence WHEN 'u' THEN 'unlogged ' ELSE '' END || CASE relkind
+    WHEN 'r' THEN 'table' WHEN 'p' THEN 'partitioned table' WHEN 'm' THEN 'materialized view' WHEN 'v' THEN 'view'
+    WHEN 'S' THEN 'sequence' ELSE 'relation' END FROM relations
+  UNION ALL SELECT name, 'schema', concat_ws(' ', reloptions, relacl, pg_get_expr(relpartbound, id),
+    obj_description(id, 'pg_class'), CASE WHEN relkind IN ('v', 'm') THEN pg_get_viewdef(id) END) FROM relations
+  UNION ALL SELECT name, 'columns', concat_ws(' ', attnum, attname, format_type(atttypid, atttypmod),
+    CASE WHEN attnotnull THEN 'NOT NULL' END, pg_get_expr(adbin, adrelid))
+    FROM relations JOIN pg_attribute ON attrelid = id LEFT JOIN pg_attrdef ON adrelid = id AND adnum = attnum
+    WHERE attnum > 0 AND NOT attisdropped AND relkind <> 'S'
+  UNION ALL SELECT name, 'indexes', pg_get_indexdef(indexrelid) FROM relations JOIN pg_index ON indrelid = id WHERE indisvalid
+  UNION ALL SELECT name, 'constraints', conname || ' ' || pg_get_constraintdef(c.oid)
+    FROM relations JOIN pg_constraint c ON conrelid = id
+  UNION ALL SELECT name, 'triggers', pg_get_triggerdef(t.oid) FROM relations JOIN pg_trigger t ON tgrelid = id
+    WHERE NOT tgisinternal
+  UNION ALL SELECT name, 'parents', inhparent::regclass::text FROM relations JOIN pg_inherits ON inhrelid = id
+  UNION ALL SELECT name, 'sequence', concat_ws(' ', seqstart, seqincrement, seqmax, seqcycle)
+    FROM relations JOIN pg_sequence ON seqrelid = id
+  UNION ALL SELECT 'schema ' || nspname, 'functions', p.oid::regprocedure || ' ' || left(md5(prosrc), 8)
+    FROM spaces s JOIN pg_proc p ON pronamespace = s.oid
+  UNION ALL SELECT 'schema ' || nspname, 'enums', concat_ws(' ', typname, enumsortorder, enumlabel)
+    FROM spaces s JOIN pg_type t ON typnamespace = s.oid JOIN pg_enum ON enumtypid = t.oid`;
+
+/** Objects with a lower OID belong to the installation. */
+const firstUserOid = 16_384;
+
+/** Each query returns the facets of one catalog, and their values. A store that only speaks the protocol may lack their catalogs. */
+const catalogQueries = {
+  pg_roles: `SELECT 'attributes', concat_ws(' ', rolname, rolsuper, rolinherit, rolcreaterole, rolcreatedb, rolcanlogin,
+      rolreplication, rolconnlimit, rolvaliduntil, rolbypassrls) FROM pg_roles WHERE oid >= ${firstUserOid}
+    UNION ALL SELECT 'members', concat_ws(' ', roleid::regrole, member::regrole, admin_option) FROM pg_auth_members
+      WHERE member >= ${firstUserOid}
+    UNION ALL SELECT 'settings', concat_ws(' ', setrole::regrole, datname, setconfig)
+      FROM pg_db_role_setting LEFT JOIN pg_database d ON d.oid = setdatabase
+    UNION ALL SELECT 'default privileges', concat_ws(' ', defaclrole::regrole, defaclnamespace::regnamespace,
+      defaclobjtype, defaclacl) FROM pg_default_acl`,
+  pg_database: `SELECT 'definitions', concat_ws(' ', datname, datdba::regrole, datacl, datconnlimit)
+    FROM pg_database WHERE oid >= ${firstUserOid}`,
+  pg_policies: `SELECT 'definitions', concat_ws(' ', schemaname, tablename, policyname, permissive, roles, cmd, qual,
+      with_check) FROM pg_policies WHERE schemaname ${ownSpace}
+    UNION ALL SELECT 'tables', concat_ws(' ', oid::regclass, relforcerowsecurity) FROM pg_class
+      WHERE relrowsecurity AND relpersistence <> 't'`,
+  // The OID is the name of a large object.
+  pg_largeobject: `SELECT 'contents', concat_ws(' ', oid, lomowner::regrole, lomacl, md5(lo_get(oid)))
+    FROM pg_largeobject_metadata`,
+  pg_catalog: `WITH ${relations}
+    SELECT 'owners', name || ' ' || relowner::regrole FROM relations
+    UNION ALL SELECT 'column privileges', concat_ws(' ', name, attname, attacl)
+      FROM relations JOIN pg_attribute ON attrelid = id WHERE attacl IS NOT NULL AND NOT attisdropped
+    UNION ALL SELECT 'schemas', concat_ws(' ', nspname, nspowner::regrole, nspacl) FROM pg_namespace
+      WHERE nspname ${ownSpace}
+    UNION ALL SELECT 'functions', concat_ws(' ', p.oid::regprocedure, proowner::regrole, proacl,
+      left(md5(pg_get_functiondef(p.oid)), 8)) FROM spaces s JOIN pg_proc p ON pronamespace = s.oid
+      WHERE p.oid NOT IN (SELECT aggfnoid FROM pg_aggregate)
+    UNION ALL SELECT 'domains', concat_ws(' ', t.oid::regtype, format_type(typbasetype, typtypmod), typnotnull,
+      typdefault, pg_get_constraintdef(c.oid)) FROM spaces s JOIN pg_type t ON typnamespace = s.oid
+      LEFT JOIN pg_constraint c ON contypid = t.oid WHERE typtype = 'd'
+    UNION ALL SELECT 'rules', definition FROM pg_rules WHERE schemaname ${ownSpace}
+    UNION ALL SELECT 'comments', identity || ' ' || description
+      FROM (SELECT * FROM pg_description WHERE objoid >= ${firstUserOid} OFFSET 0) AS comments,
+      pg_identify_object(classoid, objoid, objsubid) WHERE identity !~ 'pg_temp|harness_|^amcheck$'`,
+  // This finds every other kind of object by its name, such as an extension, an operator or an event trigger.
+  pg_depend: `SELECT type, identity FROM (
+      SELECT classid, objid FROM pg_depend WHERE objid >= ${firstUserOid} AND classid NOT IN
+        ('pg_class'::regclass, 'pg_attrdef'::regclass, 'pg_constraint'::regclass, 'pg_trigger'::regclass, 'pg_proc'::regclass)
+      GROUP BY classid, objid HAVING bool_and(deptype <> 'i') OFFSET 0) AS objects,
+    pg_identify_object(classid, objid, 0) WHERE identity !~ 'pg_temp|harness_|^amcheck$'`,
+};
+
+/** Another database counts even if it is empty, because only a new connection could look inside. */
+export const surveyData: NonNullable<SqlDialect['surveyData']> = async ({ read, tryRead }) => {
+  const [[objects, databases] = []] = await read(`WITH ${relations} SELECT
+    (SELECT count(*) FROM relations WHERE id NOT IN (SELECT objid FROM pg_depend WHERE deptype = 'e'))
+      + (SELECT count(*) FROM pg_proc WHERE pronamespace IN (SELECT oid FROM spaces)
+        AND oid NOT IN (SELECT objid FROM pg_depend WHERE deptype = 'e'))
+      + (SELECT count(*) FROM pg_largeobject_metadata),
+    (SELECT count(*) FROM pg_database WHERE NOT datistemplate AND datname <> current_database())`);
+  const found = [
+    ...(Number(objects) === 0 ? [] : [`${pluralize(Number(objects), 'object')} in its database`]),
+    ...(Number(databases) === 0 ? [] : [pluralize(Number(databases), 'other database')]),
+  ];
+  return { found, path: (await tryRead('SHOW data_directory'))?.[0]?.[0] };
+};
+
+export async function dump(reader: Reader): Promise<Dump> {
+  const objects = collectFacets(await reader.read(schemaQuery));
+  for (const [name, facets] of Object.entries(objects)) {
+    if (!['table', 'unlogged table', 'materialized view'].includes(facets['type'] as string)) continue;
+    const rows = `SELECT ROW(x.*)::text AS whole FROM ONLY ${name} x`;
+    const checksum = `SELECT count(*), sum(hashtextextended(whole, 0)) FROM (${rows}) AS rows`;
+    facets['rows'] = await readRows(reader, rows, checksum);
+  }
+  return { ...objects, ...(await readCatalogs(reader, catalogQueries)) };
+}

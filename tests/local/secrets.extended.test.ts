@@ -1,0 +1,26 @@
+/** No workload writes a secret to the console or to a file. */
+import { readFileSync, readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it, vi } from 'vitest';
+import { workloads } from '../../workloads/index.ts';
+import { ApiProject } from '../integration/api-project.ts';
+
+const secret = 'marked-0123456789-secret';
+const store = readFileSync(new URL('../fixtures/leaky-store.mjs.txt', import.meta.url), 'utf8');
+
+it.each(Object.keys(workloads))('the workload %s', async (workload) => {
+  vi.stubEnv('HARNESS_PASSWORD', secret);
+  using project = new ApiProject({ 'store.mjs': store });
+  const flags = `test --system ./store.mjs --workload ${workload} --env local --nemesis none --seed 1 --keep-data always`;
+  const limits = `--recovery-time 1 ${workload === 'commands' ? '--set burst=300,rounds=5,deadline=0' : '--time-limit 1'}`;
+  const { out, err } = await project.harness(...`${flags} ${limits}`.split(' '));
+  const files = readdirSync(project.path('store'), { recursive: true, withFileTypes: true }).filter((one) =>
+    one.isFile(),
+  );
+  const texts = Object.fromEntries(
+    files.map(({ parentPath, name }) => [name, readFileSync(join(parentPath, name), 'utf8')]),
+  );
+  expect(texts['history.jsonl']).toContain('[redacted]');
+  const leaking = Object.entries({ ...texts, out, err }).filter(([, text]) => text.includes(secret.slice(0, 8)));
+  expect(leaking.map(([name]) => name)).toEqual([]);
+});

@@ -1,0 +1,96 @@
+/** Lists what a run has not sent or not compared, so that a pass does not claim more than it has tested. */
+import type { Operation } from 'knossos-ts';
+import { kindOfCommand } from '../../src/core/command-syntax.ts';
+import { formatCount, joinNames } from '../../src/core/format.ts';
+import { groupBy } from '../../src/core/group-by.ts';
+import type { Json } from '../../src/core/json.ts';
+import {
+  type CommandSupport,
+  describeCommands,
+  isFileCommand,
+  isRejected,
+  runCommand,
+  unreadable,
+} from '../../src/core/store-commands.ts';
+import { shorten } from './breach-text.ts';
+import { pointOf, resultOf } from './rules.ts';
+
+/** With fewer calls, a kind of command may have been rejected by chance. */
+const minRejections = 10;
+
+/** Returns the kinds of command that the store has never accepted, each with its last reason. */
+function listAlwaysRejected(syntax: CommandSupport['syntax'], operations: readonly Operation[]): readonly string[] {
+  const answered = operations.filter(({ f, type }) => f === runCommand && type === 'ok');
+  return [...groupBy(answered, ({ input }) => kindOfCommand(syntax, input as Json))].flatMap(([kind, calls]) => {
+    const reasons = calls.map(resultOf).flatMap((result) => (isRejected(result) ? result.rejected : []));
+    return reasons.length === calls.length && calls.length >= minRejections ? `${kind} (${reasons.at(-1)})` : [];
+  });
+}
+
+/** Adds the objects of the last dump to a name of the form `type.facet`. A user will want to know which of their own those are. */
+function withObjects(name: string, dumps: readonly Operation[]): string {
+  const type = JSON.stringify(name.split('.', 1)[0]);
+  const objects = dumps.slice(-1).flatMap((dump) => Object.entries(pointOf(dump).digests));
+  const names = objects.flatMap(([object, facets]) => (facets?.['type'] === type ? object : []));
+  return names.length === 0 ? name : `${name} (of ${shorten(joinNames(names))})`;
+}
+
+export function describeOmissions(
+  { syntax, mayDiffer }: CommandSupport,
+  operations: readonly Operation[],
+  dumps: readonly Operation[],
+): string[] {
+  const isFile = operations.some(({ input }) => isFileCommand(input));
+  // The description concerns only the generator.
+  const description = isFile ? undefined : operations.find(({ f, type }) => f === describeCommands && type === 'ok');
+  const objects = dumps.flatMap((dump) => Object.values(pointOf(dump).digests));
+  const lists = {
+    'Commands that are never sent': (description?.output as { readonly omitted?: string[] } | undefined)?.omitted ?? [],
+    'Commands that were always rejected': listAlwaysRejected(syntax, operations),
+    'Types whose contents the dump does not read': objects.flatMap((facets) =>
+      facets?.['type']?.startsWith('"') === true && Object.keys(facets).length === 1 ? facets['type'].slice(1, -1) : [],
+    ),
+    'Facets that are not compared': Object.keys(mayDiffer).map((name) => (isFile ? withObjects(name, dumps) : name)),
+    'Objects that were skipped, because they were about to expire': countNames(
+      dumps.flatMap((dump) =>
+        Object.entries(pointOf(dump).digests).flatMap(([name, facets]) => (facets === null ? name : [])),
+      ),
+    ),
+    'Facets that were skipped, because the store refused to return them': countNames(
+      listFacets(dumps).flatMap(({ object, facet, isRead }) => (isRead ? [] : `${facet} of ${object}`)),
+    ),
+    'Nodes that give no dump': dumps.flatMap((dump) => pointOf(dump).abstained),
+  };
+  return Object.entries(lists).flatMap(([title, items]) =>
+    items.length === 0 ? [] : `${title}: ${[...new Set(items)].join(', ')}.`,
+  );
+}
+
+const maxCounted = 5;
+
+/** Returns the first names, and the number of the others. */
+function countNames(names: readonly string[]): readonly string[] {
+  const distinct = [...new Set(names)];
+  const more = distinct.length - maxCounted;
+  return [...distinct.slice(0, maxCounted).map(shorten), ...(more > 0 ? [`and ${formatCount(more)} more`] : [])];
+}
+
+const unreadableDigest = JSON.stringify(unreadable);
+
+/** Lists every facet of every dump, and whether the store has returned it. */
+const listFacets = (dumps: readonly Operation[]) =>
+  dumps
+    .flatMap((dump) => Object.entries(pointOf(dump).digests))
+    .flatMap(([object, facets]) =>
+      Object.entries(facets ?? {}).map(([facet, digest]) => ({ object, facet, isRead: digest !== unreadableDigest })),
+    );
+
+/** Returns a clause if the store has refused to return some facet, such as `rows`, of every object that has it. */
+export function findUnreadFacet(dumps: readonly Operation[]): string | undefined {
+  const byFacet = [...groupBy(listFacets(dumps), ({ facet }) => facet).values()];
+  const [unread] = byFacet.find((all) => all.every(({ isRead }) => !isRead)) ?? [];
+  return (
+    unread &&
+    `the store refused to return the ${unread.facet} of every object, such as ${shorten(unread.object)}. Check that the client's user may read them`
+  );
+}
