@@ -53,10 +53,9 @@ export const maxLatency = 500;
 /** Plans the calibration run. Its seed is fixed, so that all shards of a campaign get the same result. */
 export function planCalibration(setup: Setup, nodeCount: number, timeLimit = 60): Test {
   const { system, source, workload, set, claim } = setup.request;
-  return planTest(
-    { ...setup, request: { system, source, workload, set, claim, seed: 1, nodeCount, rate: 2, timeLimit } },
-    1,
-  );
+  // The calibration injects its own faults, so it must not get the default nemeses of a workload.
+  const request = { system, source, workload, set, claim, seed: 1, nodeCount, rate: 2, timeLimit, nemesis: ['none'] };
+  return planTest({ ...setup, request }, 1);
 }
 
 interface Method {
