@@ -38,7 +38,12 @@ import {
   singleSeedCommand,
   singleSiteCommand,
 } from './options/work-flags.ts';
-import { type ExploreRecording, fullCommandOf, recordExploration } from './records/record-exploration.ts';
+import {
+  type ExploreRecording,
+  fullCommandOf,
+  recordExploration,
+  recordOpenShard,
+} from './records/record-exploration.ts';
 import { withNodes } from './nodes.ts';
 import { placeProgram, placeSystems } from './placement.ts';
 import { createCommandRows } from './records/row-reporters.ts';
@@ -155,7 +160,8 @@ async function observe(view: View, signal: AbortSignal): Promise<Observer<Explor
         );
       } else if (event.type === 'attempt-started') {
         if (!event.isResumed && shard !== undefined) supersedeShard(store, shard, view.workFlags);
-      } else if (event.type === 'judged') printVerdict(view, event);
+      } else if (event.type === 'failure-saved') recordOpenShard(view, event.result);
+      else if (event.type === 'judged') printVerdict(view, event);
       else show(event);
     },
     writeReports(run, role) {

@@ -23,12 +23,14 @@ import { identifyCase } from '../campaigns/sweep/case-outcome.ts';
 import type { PlannedCase } from '../campaigns/sweep/stages.ts';
 import { type SweepEvent, type SweepResult, sweep } from '../campaigns/sweep/sweep.ts';
 import { describeMembers } from '../catalogue/resolve-store.ts';
+import { ignoreErrors } from '../core/errors.ts';
 import { formatCount, pluralize } from '../core/format.ts';
 import { formatRunTime } from '../core/time-format.ts';
 import { distinctSymptoms } from '../report/failure-symptom.ts';
 import { hasNewFailure } from '../report/known-failures.ts';
 import type { RunOutcome } from '../report/run-report.ts';
 import type { RunSummary } from '../report/run-summary.ts';
+import type { FinishedRun } from '../run/finish.ts';
 import { formatShard } from '../run/plan/shard.ts';
 import {
   field,
@@ -65,15 +67,12 @@ export async function showSweep(given: SweepArguments, terminal: Terminal, invoc
 }
 
 async function runSweep(view: View, signal: AbortSignal): Promise<Result> {
-  const { options, definitions, terminal, rows, workFlags } = view;
+  const { options, definitions, terminal, rows } = view;
   const { shard } = options;
   const result = await sweep(options, definitions, await observe(view), signal);
-  const { setup, results, baseline, saved, shrunk, seconds, listed } = result;
+  const { setup, results, saved, shrunk, seconds, listed } = result;
   if (listed !== undefined) return showList(listed, view);
   const outcome = judge(result, options);
-  const repeat = sweepCommandLine(workFlags, { seed: setup.request.seed, shard: shard && formatShard(shard) });
-  // The row of a pass must not show the violation that a gateway's error has caused.
-  const worst = saved.find(({ first }) => first.effect !== 'gateway');
   if (options.json === true) {
     const runs = locateRunsBySite(result);
     const shrunkRun = locateShrunkRun(setup.store, shrunk?.summary) ?? null;
@@ -87,28 +86,59 @@ async function runSweep(view: View, signal: AbortSignal): Promise<Result> {
         `Site ${first.siteId} had another result when it was saved. The simulation cannot repeat this run exactly.`,
       );
   }
-  const shown =
-    (outcome.exitCode === 1 ? saved.find(({ first }) => failsSweep(first, results)) : worst)?.run ?? baseline;
-  const own = summarizeRun(shown.report, shown.folder?.name ?? null);
-  const row = { ...own, title: `${own.system}, sweep`, plan: `sweep ${own.system}`, repeat, seconds };
-  rows.add(sweepRow(shrunk === null ? row : { ...row, shrunk: shrunk.summary }, results, outcome));
+  const row = summarize(view, result, outcome);
+  rows.add(row);
   rows.setJsonDetails({ sweep: results });
   if (shard !== undefined) {
-    const none = { wanted: 0, keepGoing: true, checksDeterminism: false, totals: emptyTotals, commands: {} };
     // A shard may also have no cases because there are more shards than cases.
     const hasStarted = results.planned > 0 || (result.hasBaselinePassed && !signal.aborted);
-    const neverWorked = hasStarted ? undefined : outcome;
-    writeShardResult(setup.store, rows.id, {
-      schema: 1,
-      asked: workFlags,
-      seconds,
-      ...none,
-      neverWorked,
-      sweep: results,
-    });
+    writeResult(view, result, hasStarted ? undefined : outcome);
   }
   const record = await rows.end(outcome.exitCode, (whole) => (shard === undefined ? whole : { ...whole, shard }));
-  return { ...runResult(recordedOutcome(outcome, record), shrunk?.run ?? shown, setup.store), repeatCommand: repeat };
+  const run = shrunk?.run ?? chooseShownRun(result, outcome);
+  return { ...runResult(recordedOutcome(outcome, record), run, setup.store), repeatCommand: row.repeat };
+}
+
+/** Records the result of a shard so far, so that `merge` shows its findings even if the shard is killed. */
+function recordOpenShard(view: View, result: SweepResult): void {
+  const { shard } = view.options;
+  if (shard === undefined) return;
+  const outcome = judge(result, view.options);
+  // If the result still cannot be written when the shard ends, the error is reported then.
+  ignoreErrors(() => {
+    writeResult(view, result);
+    view.rows.save(outcome.exitCode, (whole) => ({ ...whole, rows: [summarize(view, result, outcome)], shard }));
+  });
+}
+
+function writeResult(
+  { rows, workFlags }: View,
+  { setup, seconds, results }: SweepResult,
+  neverWorked?: RunOutcome,
+): void {
+  const none = { wanted: 0, keepGoing: true, checksDeterminism: false, totals: emptyTotals, commands: {} };
+  writeShardResult(setup.store, rows.id, {
+    schema: 1,
+    asked: workFlags,
+    seconds,
+    ...none,
+    neverWorked,
+    sweep: results,
+  });
+}
+
+/** Returns the run that stands for the sweep. For a pass, it must not be the violation that a gateway's error has caused. */
+const chooseShownRun = ({ saved, results, baseline }: SweepResult, { exitCode }: RunOutcome): FinishedRun =>
+  saved.find(({ first }) => (exitCode === 1 ? failsSweep(first, results) : first.effect !== 'gateway'))?.run ??
+  baseline;
+
+function summarize({ options: { shard }, workFlags }: View, result: SweepResult, outcome: RunOutcome): RunSummary {
+  const { setup, results, shrunk, seconds } = result;
+  const repeat = sweepCommandLine(workFlags, { seed: setup.request.seed, shard: shard && formatShard(shard) });
+  const shown = chooseShownRun(result, outcome);
+  const own = summarizeRun(shown.report, shown.folder?.name ?? null);
+  const row = { ...own, title: `${own.system}, sweep`, plan: `sweep ${own.system}`, repeat, seconds };
+  return sweepRow(shrunk === null ? row : { ...row, shrunk: shrunk.summary }, results, outcome);
 }
 
 /** Returns the folder of a saved run for each site with a failure. The sites of one finding share their run. */
@@ -158,7 +188,8 @@ function judge({ baseline, hasBaselinePassed, results, setup }: SweepResult, { k
   return { ...outcome, headline };
 }
 
-async function observe({ options, definitions, terminal, rows }: View): Promise<Observer<SweepEvent>> {
+async function observe(view: View): Promise<Observer<SweepEvent>> {
+  const { options, definitions, terminal, rows } = view;
   const { json } = options;
   const announce = json === true ? terminal.note : (text: string) => rows.print(text);
   const show = await showEvents(terminal, { progressEvery: rows.progressEvery });
@@ -178,7 +209,8 @@ async function observe({ options, definitions, terminal, rows }: View): Promise<
           ...campaignRemarks(event.test),
         ])
           announce(line);
-      } else if (isStageEvent(event)) progress.show(event);
+      } else if (event.type === 'finding-saved') recordOpenShard(view, event.result);
+      else if (isStageEvent(event)) progress.show(event);
       else show(event);
     },
     writeReports: (run, role) => showSeed({ terminal, json, reports: definitions.config.reports }, null, run, role),

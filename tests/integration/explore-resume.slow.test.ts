@@ -29,6 +29,24 @@ it('a killed shard continues, and ends with the result of an uninterrupted one',
   expect(withoutTimes(resumed.out)).toEqual(withoutTimes(expected.out));
 });
 
+it('runs and merge show the failure of a shard that was killed while it kept going', async () => {
+  using project = new TempProject();
+  const flags = words('--bug stale-read --for 1h --keep-going --shard 1/1 --store shard');
+  const killed = execa(process.execPath, [program, ...flags], { cwd: project.folder, reject: false });
+  const listRows = async (): Promise<unknown> => (await project.inProcess('runs', '--json', '--store', 'shard')).out;
+  await expect
+    .poll(listRows, { interval: 200, timeout: 120_000 })
+    .toContain('"violated"')
+    .finally(() => killed.kill('SIGKILL'));
+  await killed;
+
+  expect(await project.inProcess('merge', 'shard')).toMatchObject({
+    code: 1,
+    out: expect.stringMatching(/Seed \d+: Raft with the bug stale-read violated/) as string,
+    err: expect.stringContaining('Unfinished: shard 1/1') as string,
+  });
+});
+
 it('a search that has stopped at a failure runs no further seed, and saves that failure again', async () => {
   using project = new TempProject();
   const first = await project.inProcess(...words('--bug stale-read --seeds 40 --resume'));

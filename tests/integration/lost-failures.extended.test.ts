@@ -21,13 +21,13 @@ it('a failing seed is printed and saved while the search goes on, and survives S
   using project = new TempProject();
   configure(project, '');
   const { running } = start(project, `explore --keep-going --seeds 1000000000 ${small}`);
-  await waitFor(() => existsSync(project.path('store/latest/test.json')));
+  await waitFor(() => existsSync(project.path('store/latest/index.html')));
   running.kill('SIGKILL');
 
   expect((await running).stderr).toMatch(
     /^Seed \d+ failed: Lonely violated linearizability.*\n {2}To repeat it: .* explore /m,
   );
-  expect((await project.inProcess('replay')).code).toBe(1);
+  for (const command of ['check', 'replay']) expect((await project.inProcess(command, 'store/latest')).code).toBe(1);
 });
 
 it.each(['explore', 'test --env sim'])('SIGTERM during the rerun of %s keeps the failure', async (command) => {

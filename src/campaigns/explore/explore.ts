@@ -79,6 +79,8 @@ export type ExploreEvent =
   | { readonly type: 'cases-listed'; readonly cases: CrashCases }
   /** The seeds are about to run. `isResumed` says whether they continue those of an earlier attempt. */
   | { readonly type: 'attempt-started'; readonly isResumed: boolean }
+  /** A failure is on disk. `result` is what the search would report if it ended now. */
+  | { readonly type: 'failure-saved'; readonly result: ExploreResult }
   /** The verdict is known. Saving the failures and shrinking the first one come next. */
   | {
       readonly type: 'judged';
@@ -132,14 +134,21 @@ export async function explore(
   if (!signal.aborted) observer.emit({ type: 'attempt-started', isResumed: search.state.work.totals.count > 0 });
   await using pool = new SeedPool(search.setup.chosen.reason, options.jobs ?? availableParallelism());
   const result = await runSearch(search, pool, observer, signal);
-  const shrunk = willShrink(options, result.report) ? await shrinkFirst(search, result.saved, pool, signal) : null;
-  const { range, preparation } = search;
+  if (!willShrink(options, result.report)) return result;
+  observer.emit({ type: 'failure-saved', result });
+  return { ...result, shrunk: await shrinkFirst(search, result.saved, pool, signal) };
+}
+
+type SeedsResult = CampaignResult<Exploration> & Pick<ExploreResult, 'cpuSeconds' | 'coveredCases' | 'isOutOfTime'>;
+
+function completeResult(search: Search, result: SeedsResult): ExploreResult {
+  const { setup, range, preparation } = search;
   return {
     ...result,
     range,
     setup,
     testFor: planSeed(search),
-    shrunk,
+    shrunk: null,
     rotation: search.rotation,
     cases: search.cases,
     avoidedCommands: new AvoidedCommands(search.state.memory.avoidance).omitted,
@@ -307,6 +316,11 @@ async function runSearch(search: Search, pool: SeedPool, { emit }: Observer<Expl
       seeds.stopsIfFutile === true && isFutile(totals) && totals.count < seeds.count
         ? judgeFutile(totals, preparation)
         : judgeSeeds(search, totals, isCutShort(totals)),
+    onSaved: (result) => {
+      const { seedSeconds: seconds, cpuSeconds } = readTimes();
+      const own = { ...result, seconds, cpuSeconds, coveredCases, isOutOfTime: false };
+      emit({ type: 'failure-saved', result: completeResult(search, own) });
+    },
     onVerdict: (report) => {
       checkpoint?.flush();
       times = readTimes();
@@ -317,7 +331,8 @@ async function runSearch(search: Search, pool: SeedPool, { emit }: Observer<Expl
   };
   const result = await runCampaign(setup, campaign, pool, signal);
   const isOutOfTime = seeds.isOutOfTime?.() === true && !isCutShort(result.totals);
-  return { ...result, seconds: times.seedSeconds, cpuSeconds: times.cpuSeconds, coveredCases, isOutOfTime };
+  const { seedSeconds: seconds, cpuSeconds } = times;
+  return completeResult(search, { ...result, seconds, cpuSeconds, coveredCases, isOutOfTime });
 }
 
 /** One failure per symptom is saved, up to this many. A store's own commands often show many unrelated bugs. */

@@ -8,21 +8,18 @@ import { MachineError } from '../../core/machine-error.ts';
 import { waitingFor } from '../../core/waits.ts';
 import type { PlanRequest } from '../../run/plan/expand.ts';
 import { faultNemesisNames } from '../../run/plan/plan.ts';
-import { discardRun } from '../../run/results/old-runs.ts';
-import type { RunFolder } from '../../run/results/run-folders.ts';
 import { note } from '../events.ts';
 import { withLikeness } from '../known-verdict.ts';
 import type { DeterminismCheck } from './determinism.ts';
-import { GracePeriod } from '../grace-period.ts';
 import { type Setup, planTest, runTest, savingSettings } from '../run-test.ts';
 import type { BatchReport } from './batch.ts';
 import { FoundFailures } from './found-failures.ts';
 import { type Seeds, runSeeds } from './run-seeds.ts';
-import { type SavedSeed, requireSameFailure, saveRun } from './save-run.ts';
+import { type SavedSeed, requireSameFailure } from './save-run.ts';
 import type { RunnerOptions, SeedPool } from './seed-pool.ts';
-import { type SeedResult, isFailing, isNewFailure, seedResult } from '../seed-result.ts';
+import { type SeedResult, isFailing, isNewFailure, isRunaway, seedResult } from '../seed-result.ts';
 import { FirstRuns } from './first-runs.ts';
-import { type SeedTotals, listExamples } from './seed-totals.ts';
+import { type SeedTotals, emptyTotals, listExamples, mergeTotals, toTotals } from './seed-totals.ts';
 
 export interface Campaign<Report extends BatchReport> extends Pick<RunnerOptions, 'runSeed'> {
   readonly seeds: Seeds;
@@ -36,6 +33,11 @@ export interface Campaign<Report extends BatchReport> extends Pick<RunnerOptions
   readonly savesFirstRuns?: boolean;
   /** `totals` includes the result. */
   readonly onResult?: (result: SeedResult, totals: SeedTotals) => void;
+  /**
+   * Simulation only: receives the result so far whenever a failure has been saved before the end. Like the result of an
+   * interrupted campaign, it includes the failure even if lower seeds have not finished.
+   */
+  readonly onSaved?: (result: CampaignResult<Report>) => void;
   /**
    * Receives the verdict before simulated runs are saved, so that an error in saving cannot hide it. Without this
    * callback, the first failing seed is emitted at that time.
@@ -68,28 +70,43 @@ export async function runCampaign<Report extends BatchReport>(
   const { count, isOutOfTime, earlier } = campaign.seeds;
   const left = count - (earlier?.count ?? 0);
   emit({ type: 'seeds-started', count: isOutOfTime === undefined ? left : null, isSimulated: pool !== null });
+  let counted = earlier ?? emptyTotals;
   const onResult = (result: SeedResult, totals: SeedTotals): void => {
+    counted = totals;
     emit({ type: 'seed-finished', result });
     campaign.onResult?.(result, totals);
+  };
+  const elapsed = (): number => (performance.now() - start) / 1000;
+  const onSaved = (all: readonly SavedSeed[]): void => {
+    const saved = all.filter(isConfirmed).toSorted((one, other) => one.result.seed - other.result.seed);
+    if (saved.length === 0) return;
+    const ahead = saved.filter(({ result }) => counted.count === 0 || result.seed > counted.last);
+    const totals = ahead.reduce((sum, { result }) => mergeTotals(sum, toTotals(result)), counted);
+    const folders = saved.flatMap(({ run, unfinished }) => (run?.folder ?? unfinished)?.name ?? []);
+    campaign.onSaved?.({ report: campaign.judge(totals), totals, startedAt, seconds: elapsed(), saved, folders });
   };
   let awaited = 'the simulated seeds to finish';
   using _ = waitingFor(() => (pool === null ? null : awaited), 'run');
   using firstRuns = campaign.savesFirstRuns === true ? new FirstRuns(setup.store, savingSettings(setup)) : undefined;
+  await using found = new FoundFailures(setup, { requestFor: campaign.requestFor, firstRuns, onSaved }, signal);
   const { totals, save } =
     pool === null
       ? await runOnRealNodes(setup, { ...campaign, onResult }, signal)
-      : await runSimulated(setup, { ...campaign, onResult, firstRuns }, pool, signal);
-  const seconds = (performance.now() - start) / 1000;
+      : await runSimulated(setup, { ...campaign, onResult, firstRuns, found }, pool, signal);
+  const seconds = elapsed();
   const report = campaign.judge(totals);
   campaign.onVerdict?.(report, seconds);
   awaited = 'the reports to be saved';
   return { report, totals, startedAt, seconds, ...(await save()) };
 }
 
-type SeedOptions = Omit<Campaign<BatchReport>, 'judge' | 'onVerdict'> & {
+/** A runaway may have exceeded its limit by chance, so it counts only once it has failed again. */
+const isConfirmed = ({ result, run }: SavedSeed): boolean =>
+  run === null ? !isRunaway(result) : run.report.outcome.exitCode === 1;
+
+type SeedOptions = Omit<Campaign<BatchReport>, 'judge' | 'onSaved' | 'onVerdict'> & {
   readonly onResult: (result: SeedResult, totals: SeedTotals) => void;
   readonly onVerdict?: unknown;
-  readonly firstRuns?: FirstRuns | undefined;
 };
 
 interface FinishedSeeds {
@@ -107,7 +124,7 @@ const overtimePollMs = 100;
 /** Simulated runs are deterministic, so a run that was not recorded is saved by running its seed again. */
 async function runSimulated(
   setup: Setup,
-  campaign: SeedOptions,
+  { found, ...campaign }: SeedOptions & { readonly firstRuns: FirstRuns | undefined; readonly found: FoundFailures },
   pool: Pick<SeedPool, 'runners'>,
   signal: AbortSignal,
 ): Promise<FinishedSeeds> {
@@ -117,7 +134,6 @@ async function runSimulated(
     campaign.firstRuns?.prune(result);
     campaign.onResult(result, totals);
   };
-  const found = new FoundFailures(setup, (seed) => ({ ...campaign.requestFor(seed), seed }));
   const overdue = new AbortController();
   const timer = setInterval(() => {
     const hasResult = first !== null || (campaign.seeds.earlier?.count ?? 0) > 0;
@@ -142,40 +158,13 @@ async function runSimulated(
   ).finally(() => clearInterval(timer));
   const [failing] = totals.failures;
   if (failing !== undefined && campaign.onVerdict === undefined) found.emit(failing);
-  const selected = withExamples(campaign.selectSeedsToSave(totals, first), totals);
-  const folders = found.keep(selected.map(({ seed }) => seed));
-  return { totals, save: () => saveSeeds(setup, campaign, { selected, folders, failing }, signal) };
-}
-
-interface Selection {
-  readonly selected: readonly SeedResult[];
-  /** The folders that already have the plans of the selected seeds. */
-  readonly folders: ReadonlyMap<number, RunFolder>;
-  readonly failing: SeedResult | undefined;
-}
-
-async function saveSeeds(
-  setup: Setup,
-  { requestFor, firstRuns }: SeedOptions,
-  { selected, folders, failing }: Selection,
-  signal: AbortSignal,
-): ReturnType<FinishedSeeds['save']> {
-  if (selected[0] === undefined) return { saved: [], folders: [] };
-  const requestOf = (seed: number): PlanRequest => ({ ...requestFor(seed), seed });
-  const first = selected[0].seed;
-  using grace = new GracePeriod(signal, planTest({ ...setup, request: requestOf(first) }, first).system);
-  const saved: SavedSeed[] = [];
-  for (const result of selected) {
-    const { seed } = result;
-    const role = seed === failing?.seed ? 'first-failure' : 'seed';
-    const own = { result, request: requestOf(seed), folder: folders.get(seed), role, firstRuns } as const;
-    const { unfinished, ...one } = await saveRun(setup, own, grace);
-    // A plan without a report is worth keeping only for a failure.
-    if (unfinished !== undefined && !isFailing(result)) discardRun(setup.store, unfinished);
-    saved.push(unfinished !== undefined && isFailing(result) ? { ...one, unfinished } : one);
-  }
-  for (const { result, run } of saved) requireSameFailure(result, run?.report.outcome.exitCode);
-  return { saved, folders: saved.flatMap(({ run }) => run?.folder?.name ?? []) };
+  found.select(withExamples(campaign.selectSeedsToSave(totals, first), totals));
+  const save: FinishedSeeds['save'] = async () => {
+    const saved = await found.saveSelected(failing?.seed);
+    for (const { result, run } of saved) requireSameFailure(result, run?.report.outcome.exitCode);
+    return { saved, folders: saved.flatMap(({ run }) => run?.folder?.name ?? []) };
+  };
+  return { totals, save };
 }
 
 /** Adds one seed for each known failure. The first seed of the result explains the verdict. */

@@ -2,7 +2,7 @@
  * Saves the first run of a store's seed, so that a failure need not run again for its report. A worker thread records each
  * seed in a temporary folder, and deletes it unless the seed fails. The campaign keeps only a few failures.
  */
-import { readFileSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { deserialize, serialize } from 'node:v8';
 import { ignoreErrors } from '../../core/errors.ts';
@@ -81,6 +81,11 @@ export class FirstRuns extends ScratchRuns {
   prune(result: SeedResult): void {
     if (isWorthKeeping(result, this.#kept)) this.#kept.add(identifyGroup(result));
     else removeFolder(this.orderFor(result.seed).path);
+  }
+
+  /** Whether the first run of the seed is still in the temporary folder. */
+  has(seed: number): boolean {
+    return existsSync(join(this.orderFor(seed).path, resultFile));
   }
 
   /** Moves the first run of the seed into `folder`. Returns null if that run was not kept. */

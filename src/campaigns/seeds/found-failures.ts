@@ -1,21 +1,22 @@
 /**
- * Emits and saves the failing seeds of a simulated campaign as soon as they are found. Confirming a seed, waiting for
- * lower seeds and building a report can take minutes, and the process may be killed in that time.
+ * Saves the runs of a simulated campaign. A failure is emitted and saved as soon as it is found, because the campaign may
+ * go on for hours, and the process may be killed in that time.
  */
+import { ignoreErrors } from '../../core/errors.ts';
 import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
 import type { PlanRequest } from '../../run/plan/expand.ts';
 import type { Test } from '../../run/plan/plan.ts';
 import { discardRun } from '../../run/results/old-runs.ts';
 import type { RunFolder } from '../../run/results/run-folders.ts';
+import { GracePeriod } from '../grace-period.ts';
 import { type Setup, planTest } from '../run-test.ts';
 import { identifyGroup } from './failure-groups.ts';
+import type { FirstRuns } from './first-runs.ts';
 import { isOnlyExit } from './run-seeds.ts';
-import { saveOnlyPlan } from './save-run.ts';
-import type { SeedResult } from '../seed-result.ts';
+import { type SavedSeed, saveOnlyPlan, saveRun } from './save-run.ts';
+import { type SeedResult, isFailing } from '../seed-result.ts';
 
 const maxEmitted = 20;
-/** The number of plans that are saved before the campaign ends. `keep` then selects the final ones. */
-const maxEarlyPlans = 3;
 
 /**
  * The delay before a failing seed of a protocol is emitted. It avoids printing the failure twice: the campaign usually
@@ -23,18 +24,40 @@ const maxEarlyPlans = 3;
  */
 const protocolDelayMs = 2_000;
 
-export class FoundFailures {
+export interface SavingOptions {
+  readonly requestFor: (seed: number) => PlanRequest;
+  readonly firstRuns: FirstRuns | undefined;
+  /** Receives all failures so far, whenever the plan or the report of one has been written. It stops at `select`. */
+  readonly onSaved: (saved: readonly SavedSeed[]) => void;
+}
+
+interface Saving {
+  /** Undefined if the plan could not be written. */
+  readonly folder: RunFolder | undefined;
+  /** It has no run until `done` resolves. */
+  saved: SavedSeed;
+  done?: Promise<void>;
+}
+
+export class FoundFailures implements AsyncDisposable {
   readonly #setup: Setup;
-  readonly #requestFor: (seed: number) => PlanRequest;
+  readonly #options: SavingOptions;
+  readonly #signal: AbortSignal;
   /** The first failure with each symptom. */
   readonly #found = new Map<string, SeedResult>();
   readonly #emitted = new Set<number>();
-  readonly #folders = new Map<number, RunFolder>();
+  readonly #savings = new Map<number, Saving>();
+  /** The queue of the seeds that must run again to be saved. They run one at a time, in this thread. */
+  #reruns = Promise.resolve();
+  /** Null until the campaign has selected the seeds that it keeps. */
+  #selected: readonly SeedResult[] | null = null;
+  #grace: GracePeriod | undefined;
   #timer: NodeJS.Timeout | undefined;
 
-  constructor(setup: Setup, requestFor: (seed: number) => PlanRequest) {
+  constructor(setup: Setup, options: SavingOptions, signal: AbortSignal) {
     this.#setup = setup;
-    this.#requestFor = requestFor;
+    this.#options = options;
+    this.#signal = signal;
   }
 
   add(result: SeedResult): void {
@@ -57,16 +80,45 @@ export class FoundFailures {
     this.#setup.observer.emit({ type: 'failure-found', result, test: this.#testFor(seed) });
   }
 
-  /**
-   * Called when the campaign ends. Saves the plan of each of `seeds` if possible, and returns their folders. Removes
-   * the folders of all other seeds.
-   */
-  keep(seeds: readonly number[]): ReadonlyMap<number, RunFolder> {
+  /** Called when the seeds have ended, with the results whose runs are kept. Writes their plans at once. */
+  select(results: readonly SeedResult[]): void {
     clearTimeout(this.#timer);
-    for (const seed of seeds) this.#save(seed);
-    for (const [seed, folder] of this.#folders) if (!seeds.includes(seed)) discardRun(this.#setup.store, folder);
-    return this.#folders;
+    this.#selected = results;
+    for (const result of results) this.#savePlan(result);
   }
+
+  /** Saves the selected runs, and removes all others. The seed `featured` explains the verdict, so it gets every report. */
+  async saveSelected(featured: number | undefined): Promise<readonly SavedSeed[]> {
+    const { store, observer } = this.#setup;
+    const saved: SavedSeed[] = [];
+    for (const result of this.#selected ?? []) {
+      const saving = this.#savePlan(result);
+      const role = result.seed === featured ? 'first-failure' : 'seed';
+      const lacksReports = saving.done !== undefined && role !== 'seed';
+      await (saving.done ??= this.#saveRun(saving, role));
+      const { unfinished, ...one } = { ...saving.saved, result };
+      if (lacksReports && one.run !== null) await observer.writeReports(one.run, role);
+      // A plan without a report is worth keeping only for a failure.
+      if (unfinished !== undefined && !isFailing(result)) discardRun(store, unfinished);
+      saved.push(unfinished !== undefined && isFailing(result) ? { ...one, unfinished } : one);
+    }
+    for (const [seed, { folder, done }] of this.#savings) {
+      await done;
+      if (folder !== undefined && !this.#isWanted(seed)) discardRun(store, folder);
+    }
+    return saved;
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    clearTimeout(this.#timer);
+    this.#selected ??= [];
+    for (const { done } of this.#savings.values()) await done;
+    this.#grace?.[Symbol.dispose]();
+  }
+
+  #isWanted = (seed: number): boolean => this.#selected?.some((result) => result.seed === seed) ?? true;
+
+  #requestFor = (seed: number): PlanRequest => ({ ...this.#options.requestFor(seed), seed });
 
   #testFor(seed: number): Test {
     return planTest({ ...this.#setup, request: this.#requestFor(seed) }, seed);
@@ -75,17 +127,38 @@ export class FoundFailures {
   #flush(): void {
     this.#timer = undefined;
     for (const result of this.#found.values()) {
+      const saving = this.#savePlan(result);
       this.emit(result);
-      if (this.#folders.size < maxEarlyPlans) this.#save(result.seed);
+      // Without a folder, the run is saved only at the end, which reports the error.
+      if (saving.folder !== undefined) saving.done ??= this.#saveRun(saving, 'seed').then(() => this.#announce());
     }
+    this.#announce();
   }
 
-  #save(seed: number): void {
-    if (this.#folders.has(seed)) return;
-    try {
-      this.#folders.set(seed, saveOnlyPlan(this.#setup, this.#requestFor(seed)));
-    } catch {
-      // Ignore the error. Saving the whole run will hit the same error later, and report it.
-    }
+  #announce(): void {
+    if (this.#selected === null) this.#options.onSaved(Array.from(this.#savings.values(), ({ saved }) => saved));
+  }
+
+  #savePlan(result: SeedResult): Saving {
+    const known = this.#savings.get(result.seed);
+    if (known !== undefined) return known;
+    // Ignore an error. Saving the whole run will hit the same error later, and report it.
+    const folder = ignoreErrors(() => saveOnlyPlan(this.#setup, this.#requestFor(result.seed))) ?? undefined;
+    const saving = { folder, saved: { result, run: null, error: null, ...(folder && { unfinished: folder }) } };
+    this.#savings.set(result.seed, saving);
+    return saving;
+  }
+
+  #saveRun(saving: Saving, role: 'first-failure' | 'seed'): Promise<void> {
+    const { firstRuns } = this.#options;
+    const { result } = saving.saved;
+    const grace = (this.#grace ??= new GracePeriod(this.#signal, this.#testFor(result.seed).system));
+    const one = { result, request: this.#requestFor(result.seed), folder: saving.folder, role, firstRuns };
+    const save = async (): Promise<void> => {
+      if (this.#isWanted(result.seed)) saving.saved = await saveRun(this.#setup, one, grace);
+    };
+    return saving.folder !== undefined && firstRuns?.has(result.seed) === true
+      ? save()
+      : (this.#reruns = this.#reruns.then(save));
   }
 }

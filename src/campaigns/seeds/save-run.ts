@@ -1,6 +1,6 @@
 /**
- * Saves the run of one seed or case of a batch. A batch writes no results while it runs, so a run is saved by repeating
- * it, unless its first run was recorded.
+ * Saves the run of one seed or case of a batch. A worker thread writes no results, so a run is saved by repeating it,
+ * unless its first run was recorded.
  */
 import { HarnessError, Interruption, messageOf } from '../../core/errors.ts';
 import type { FinishedRun } from '../../run/finish.ts';

@@ -34,6 +34,7 @@ export interface SavedCase extends SavedSeed {
 export class SavedFindings implements AsyncDisposable {
   readonly #setup: Setup;
   readonly #signal: AbortSignal;
+  readonly #onSaved: () => void;
   readonly #saved = new Map<string, SavedCase>();
   /**
    * The queue of pending saves, as a chain of promises. Saving a case means running it again, so the cases are saved
@@ -41,7 +42,9 @@ export class SavedFindings implements AsyncDisposable {
    */
   #saving = Promise.resolve();
 
-  constructor(setup: Setup, signal: AbortSignal) {
+  /** `onSaved` is called whenever the reports of a case have been written. */
+  constructor(setup: Setup, signal: AbortSignal, onSaved: () => void) {
+    this.#onSaved = onSaved;
     this.#setup = setup;
     this.#signal = signal;
   }
@@ -66,6 +69,7 @@ export class SavedFindings implements AsyncDisposable {
     const { first, request, folder } = saved;
     using grace = new GracePeriod(this.#signal, planTest({ ...this.#setup, request }, request.seed).system);
     this.#saved.set(identifyFinding(first), { first, request, folder, ...(await saveRun(this.#setup, saved, grace)) });
+    this.#onSaved();
   }
 
   /** Waits until the reports of all cases so far are written. */

@@ -26,7 +26,7 @@ import { type ShrunkFailure, shrinkFailure } from '../shrink/shrink-failure.ts';
 import { requireFolder } from '../writable.ts';
 import { type SavedCase, SavedFindings, saveSymptoms } from './findings.ts';
 import { type FirstRun, runFirst } from './first-run.ts';
-import { type SweepResults, findUnread } from './results.ts';
+import { type CaseResult, type StageResult, type SweepResults, findUnread } from './results.ts';
 import { failOnInRuns } from './case-outcome.ts';
 import { type StageEvent, StageRunner, secondsSince } from './stage-runner.ts';
 import { stageNumbers } from '../cases/case-order.ts';
@@ -34,6 +34,8 @@ import type { PlannedCase } from './stages.ts';
 
 export type SweepEvent =
   | StageEvent
+  /** A finding is on disk. `result` has the stages that have ended, and the saved cases of the current one. */
+  | { readonly type: 'finding-saved'; readonly result: SweepResult }
   /** `explored` has the options of the system that the seed has drawn. */
   | { readonly type: 'planned'; readonly test: Test; readonly explored: Settings };
 
@@ -84,8 +86,30 @@ export async function sweep(
   }
   const jobs = Math.min(options.jobs ?? Infinity, availableParallelism());
   await using pool = new SeedPool(setup.chosen.reason, jobs);
-  await using findings = new SavedFindings(setup, signal);
   const { failOn, shard, site, skipSite } = options;
+  const about = {
+    listId,
+    selectsSites: (site ?? skipSite) !== undefined,
+    shard,
+    failOn,
+    tested: setup.comparison?.tested,
+  };
+  const toResult = (results: SweepResults): SweepResult => ({
+    ...common,
+    results: { ...results, ...about },
+    saved: findings.list(),
+    shrunk: null,
+    seconds: secondsSince(start),
+  });
+  await using findings: SavedFindings = new SavedFindings(setup, signal, () => {
+    const ahead = findings
+      .list()
+      .flatMap(({ first: one }) => (runner.cases.some(({ folder }) => folder === one.folder) ? [] : one));
+    observer.emit({
+      type: 'finding-saved',
+      result: toResult(sumUp([...runner.cases, ...ahead], runner.stages, false)),
+    });
+  });
   const running = { setup, pool, jobs, findings, observer, failOn, isOutOfTime, signal };
   const runner = new StageRunner({ ...running, first: first.boot });
   const goesOn = await runner.run(plans, first.planLaterStages !== undefined);
@@ -102,24 +126,22 @@ export async function sweep(
       return { stage, planned: 0, status } as const;
     }),
   ];
-  const results = {
-    cases: runner.cases,
-    planned: stages.reduce((sum, { status, planned }) => sum + (status === 'skipped' ? 0 : planned), 0),
-    isOutOfTime: isOutOfTime?.() === true,
-    stages,
-    listId,
-    selectsSites: (site ?? skipSite) !== undefined,
-    shard,
-    failOn,
-    tested: setup.comparison?.tested,
-    unread: findUnread(runner.cases),
-  };
+  const results = sumUp(runner.cases, stages, isOutOfTime?.() === true);
   await findings.finish();
-  saveSymptoms(results, setup.store);
-  const seconds = secondsSince(start);
-  const shrunk = options.shrink === false ? null : await findings.shrinkFirst(pool, results);
-  return { ...common, results, saved: findings.list(), shrunk, seconds };
+  const result = toResult(results);
+  saveSymptoms(result.results, setup.store);
+  if (options.shrink === false || result.saved.length === 0) return result;
+  observer.emit({ type: 'finding-saved', result });
+  return { ...result, shrunk: await findings.shrinkFirst(pool, result.results) };
 }
+
+const sumUp = (cases: readonly CaseResult[], stages: readonly StageResult[], isOutOfTime: boolean): SweepResults => ({
+  cases,
+  planned: stages.reduce((sum, { status, planned }) => sum + (status === 'skipped' ? 0 : planned), 0),
+  isOutOfTime,
+  stages,
+  unread: findUnread(cases),
+});
 
 /** Saves a baseline that has not passed. */
 async function reportBaseline(

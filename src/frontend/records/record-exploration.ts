@@ -6,7 +6,7 @@ import type { ExploreOptions } from '../../campaigns/options.ts';
 import { identifyTest, planTest } from '../../campaigns/run-test.ts';
 import { representativeSeed } from '../../campaigns/seeds/batch.ts';
 import { campaignRow, savedRunRow } from '../../campaigns/seeds/campaign-row.ts';
-import { messageOf } from '../../core/errors.ts';
+import { ignoreErrors, messageOf } from '../../core/errors.ts';
 import type { RunSummary } from '../../report/run-summary.ts';
 import { repeatCommand } from '../../run/plan/command.ts';
 import { formatShard } from '../../run/plan/shard.ts';
@@ -49,6 +49,18 @@ export async function recordExploration(recording: ExploreRecording, result: Exp
   return { ...runResult(recordedOutcome(report.outcome, record), run, setup.store), repeatCommand: repeat };
 }
 
+/** Records the result of a shard so far, so that `merge` shows its failures even if the shard is killed. */
+export function recordOpenShard(recording: ExploreRecording, result: ExploreResult): void {
+  const { options, rows } = recording;
+  const { shard } = options;
+  if (shard === undefined) return;
+  // If the result still cannot be written when the shard ends, the error is reported then.
+  ignoreErrors(() => {
+    writeResult(recording, result);
+    rows.save(result.report.outcome.exitCode, (whole) => ({ ...whole, rows: [summarize(recording, result)], shard }));
+  });
+}
+
 function summarize(
   { options: { shard, for: budget }, workFlags }: ExploreRecording,
   result: ExploreResult,
@@ -69,27 +81,31 @@ function summarize(
 }
 
 /** A write error is reported rather than thrown, so that the shard still shows its verdict. */
-function saveShardResult({ options, rows, workFlags }: ExploreRecording, result: ExploreResult): void {
-  const { totals, seconds, isOutOfTime } = result;
+function saveShardResult(recording: ExploreRecording, result: ExploreResult): void {
   try {
-    writeShardResult(result.setup.store, rows.id, {
-      schema: 1,
-      asked: workFlags,
-      wanted: result.range.wanted,
-      keepGoing: options.keepGoing === true,
-      ...(options.failOn?.includes('unreached') === true && { needsReach: true }),
-      checksDeterminism: (options.checkDeterminism ?? 0) > 0,
-      neverWorked: result.neverWorked?.report.outcome,
-      seconds,
-      totals,
-      isOutOfTime,
-      systemHash: result.systemHash,
-      commands: Object.fromEntries(totals.failures.map(({ seed }) => [seed, fullCommandOf(result)(seed)])),
-    });
+    writeResult(recording, result);
   } catch (error) {
-    rows.lose(
+    recording.rows.lose(
       'result of this shard',
       `${messageOf(error)} Without the saved result, harness merge cannot use this shard.`,
     );
   }
+}
+
+function writeResult({ options, rows, workFlags }: ExploreRecording, result: ExploreResult): void {
+  const { totals, seconds, isOutOfTime } = result;
+  writeShardResult(result.setup.store, rows.id, {
+    schema: 1,
+    asked: workFlags,
+    wanted: result.range.wanted,
+    keepGoing: options.keepGoing === true,
+    ...(options.failOn?.includes('unreached') === true && { needsReach: true }),
+    checksDeterminism: (options.checkDeterminism ?? 0) > 0,
+    neverWorked: result.neverWorked?.report.outcome,
+    seconds,
+    totals,
+    isOutOfTime,
+    systemHash: result.systemHash,
+    commands: Object.fromEntries(totals.failures.map(({ seed }) => [seed, fullCommandOf(result)(seed)])),
+  });
 }
