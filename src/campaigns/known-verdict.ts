@@ -11,6 +11,11 @@ export interface Tested {
   readonly workload: string;
   /** The options that differ from their defaults, such as `reads=lease`. Those that a search draws are not listed. */
   readonly options: string;
+  /**
+   * The folder of each option that names a file, because `options` has only the file's name. An option that an entry does
+   * not list here matches a file in any folder. Older entries list none.
+   */
+  readonly folders?: { readonly [option: string]: string } | undefined;
 }
 
 export interface Comparison {

@@ -5,8 +5,9 @@ import { afterAll, expect, it } from 'vitest';
 import { secretReference } from '../../core/secrets.ts';
 import { type Entry, readEntries } from './entries.ts';
 import { planEntry, writeEntry } from './keep.ts';
-import { appliesTo, findLike, toTested } from './open-entries.ts';
+import { findLike } from './open-entries.ts';
 import { judgeEntry } from './replay-entry.ts';
+import { appliesTo, toTested } from './tested.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'harness-entries-'));
 afterAll(() => rmSync(root, { recursive: true }));
@@ -95,7 +96,29 @@ it.each([
   expect(replays.map((replay) => judgeEntry(own, replay))).toEqual(statuses);
 });
 
-it('what was tested has no secret and no folder of the machine', () => {
+it('an entry applies only to a file in the same folder, unless it was stored without folders', () => {
+  const inFolder = (folder: string) => toTested(tested, `config=${folder}package.json`);
+  const kept = (folder: string) => {
+    const failures = folderWith({});
+    writeEntry(planEntry(failures, { tested: inFolder(folder), symptoms: content.symptoms }, { name: 'a' }));
+    return readEntries(failures)[0] as Entry;
+  };
+  const older = { tested: [{ ...tested, options: 'config=package.json' }] };
+  const covered = (entry: Pick<Entry, 'tested'>) =>
+    ['/etc/safe/', '/etc/unsafe/', '', `${process.cwd()}/`].map((folder) => appliesTo(entry, inFolder(folder)));
+
+  expect([kept('/etc/safe/'), kept(''), older].map(covered)).toEqual([
+    [true, false, false, false],
+    [false, false, true, true],
+    [true, true, true, true],
+  ]);
+});
+
+it('a folder of the project is the same in every checkout', () => {
+  expect(toTested(tested, `config=${process.cwd()}/conf/safe/kv.conf`).folders).toEqual({ config: 'conf/safe' });
+});
+
+it('the tested options have no secret and no folder', () => {
   const set = `binary=/opt/ci/17/db, password=${secretReference('password')}, url=pg://app:hunter2@db/x, keys=3`;
   expect(toTested(tested, set).options).toMatchInlineSnapshot(`"binary=db, url=pg://app:[redacted]@db/x, keys=3"`);
 });

@@ -54,7 +54,12 @@ const symptomSchema: v.GenericSchema<unknown, FailureSymptom> = v.variant('kind'
 ]);
 
 const symptoms = v.array(symptomSchema);
-const tested = v.strictObject({ system: text, workload: text, options: v.optional(v.string(), '') });
+const tested = v.strictObject({
+  system: text,
+  workload: text,
+  options: v.optional(v.string(), ''),
+  folders: v.optional(v.record(v.string(), text)),
+});
 
 export const savedSymptomsSchema: v.GenericSchema<unknown, SavedSymptoms> = v.object({ tested, symptoms });
 

@@ -13,7 +13,7 @@ import { type SavedSymptoms, failureFile } from '../failure-file.ts';
 import { programName } from '../installation.ts';
 import { readReport } from '../saved-runs/saved-run.ts';
 import { type Entry, readEntries, savedSymptomsSchema, scriptPathOf } from './entries.ts';
-import { appliesTo, toTested } from './open-entries.ts';
+import { appliesTo, toTested } from './tested.ts';
 import * as v from 'valibot';
 import { hideCredentials } from '../../core/hide-credentials.ts';
 import { secretReference } from '../../core/secrets.ts';

@@ -2,8 +2,6 @@
 import { printable } from 'knossos-ts';
 import { messageOf } from '../../core/errors.ts';
 import { withPeriod } from '../../core/format.ts';
-import { hideCredentials } from '../../core/hide-credentials.ts';
-import { secretReference } from '../../core/secrets.ts';
 import { waitingFor } from '../../core/waits.ts';
 import { findLimitation } from '../../environments/supervisor/limitations.ts';
 import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
@@ -24,26 +22,7 @@ import { type Setup, planTest } from '../run-test.ts';
 import { drawsWorkloads, listDrawnOptions } from '../searches.ts';
 import { type Entry, readEntries, scriptPathOf } from './entries.ts';
 import { type EntryStatus, judgeEntry, replayInThread } from './replay-entry.ts';
-
-/**
- * `set` lists the options that differ from their defaults. The result omits secrets and the folders of absolute paths,
- * so that an entry can be committed, and applies on any machine.
- */
-export function toTested({ system, workload }: Omit<Tested, 'options'>, set: string): Tested {
-  const options = set.split(', ').filter((one) => !one.endsWith(`=${secretReference(one.split('=', 1).join())}`));
-  return {
-    system,
-    workload,
-    options: options.map((one) => hideCredentials(one.replace(/=\/.*\/(?=.)/, '='))).join(', '),
-  };
-}
-
-const listSettings = ({ options }: Tested): readonly string[] => options.split(',').flatMap((one) => one.trim() || []);
-
-const nameOf = (setting: string): string => setting.replace(/^(?:system|workload)\./, '').replace(/=.*/s, '');
-
-const identify = (tested: Tested): string =>
-  JSON.stringify([tested.system, tested.workload, listSettings(tested).toSorted()]);
+import { appliesTo, listSettings, nameOf, toTested } from './tested.ts';
 
 /**
  * Removes the options that a search of a store draws, unless the user has set them. An entry has such options if it was kept
@@ -67,9 +46,6 @@ const onlyCrashesAndStalls = <Own extends Entry>(entry: Own): Own => ({
     (one) => one.kind === 'finding' && [...exitFindings, 'liveness'].includes(one.finding),
   ),
 });
-
-export const appliesTo = (entry: Pick<Entry, 'tested'>, tested: Tested): boolean =>
-  entry.tested.some((one) => identify(one) === identify(tested));
 
 /** An open entry. `refusal` says why it cannot tolerate failures. */
 export interface CheckedEntry extends Entry {

@@ -66,7 +66,10 @@ export async function keepCommand(flags: FlagValues, terminal: Terminal): Promis
   terminal.print(
     [
       `${isNew ? 'Added' : 'Updated'} the open entry ${entry.name} in ${entry.path}.`,
-      field('tested', printable(Object.values(found.tested).filter(Boolean).join(', '))),
+      field(
+        'tested',
+        printable([found.tested.system, found.tested.workload, found.tested.options].filter(Boolean).join(', ')),
+      ),
       field('symptoms', entry.symptoms.map((one) => printable(describeSymptom(one))).join('\n')),
       field(
         'script',

@@ -1,0 +1,56 @@
+/** Describes what a command tests in terms that hold in any checkout, and decides whether an entry applies to it. */
+import { existsSync } from 'node:fs';
+import { homedir } from 'node:os';
+import { dirname, join, relative, sep } from 'node:path';
+import { hideCredentials } from '../../core/hide-credentials.ts';
+import { secretReference } from '../../core/secrets.ts';
+import type { Tested } from '../known-verdict.ts';
+
+const absoluteFolder = /(?<==)\/.*\/(?=.)/;
+
+/** `set` lists the options that differ from their defaults. The result omits secrets, so that an entry can be committed. */
+export function toTested({ system, workload }: Omit<Tested, 'options'>, set: string): Tested {
+  const settings = set.split(', ').filter((one) => !one.endsWith(`=${secretReference(one.split('=', 1).join())}`));
+  const folders = settings.flatMap((setting) => {
+    const folder = findFolder(setting);
+    return folder === undefined ? [] : [[nameOf(setting), hideCredentials(folder)] as const];
+  });
+  return {
+    system,
+    workload,
+    options: settings.map((one) => hideCredentials(one.replace(absoluteFolder, ''))).join(', '),
+    ...(folders.length > 0 && { folders: Object.fromEntries(folders) }),
+  };
+}
+
+/** Returns the folder of the file that a setting names, unless it is a relative path that includes its folder. */
+function findFolder(setting: string): string | undefined {
+  const value = setting.replace(/^[^=]*=/, '');
+  const [folder] = absoluteFolder.exec(setting) ?? [];
+  if (folder === undefined) return !value.includes('/') && existsSync(value) ? '.' : undefined;
+  if (contains(findCheckout(process.cwd()) ?? '.', folder)) return relative('.', folder) || '.';
+  return contains(homedir(), folder) ? join('~', relative(homedir(), folder)) : folder.slice(0, -1);
+}
+
+const contains = (folder: string, path: string): boolean => relative(folder, path).split(sep)[0] !== '..';
+
+function findCheckout(folder: string): string | undefined {
+  if (existsSync(join(folder, '.git'))) return folder;
+  return dirname(folder) === folder ? undefined : findCheckout(dirname(folder));
+}
+
+export const listSettings = ({ options }: Tested): readonly string[] =>
+  options.split(',').flatMap((one) => one.trim() || []);
+
+export const nameOf = (setting: string): string => setting.replace(/^(?:system|workload)\./, '').replace(/=.*/s, '');
+
+const identify = (tested: Tested): string =>
+  JSON.stringify([tested.system, tested.workload, listSettings(tested).toSorted()]);
+
+const hasSameFolders = (known: Tested, { folders = {} }: Tested): boolean =>
+  listSettings(known)
+    .map(nameOf)
+    .every((name) => (known.folders?.[name] ?? folders[name]) === folders[name]);
+
+export const appliesTo = (entry: { readonly tested: readonly Tested[] }, tested: Tested): boolean =>
+  entry.tested.some((one) => identify(one) === identify(tested) && hasSameFolders(one, tested));
