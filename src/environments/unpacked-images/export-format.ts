@@ -23,6 +23,33 @@ export interface ExportManifest {
   /** Missing for a store that has no Compose files. */
   readonly project?: ExportedProject | undefined;
   readonly images: readonly ExportedImage[];
+  /** Missing in older exports. */
+  readonly sources?: readonly HashedSources[] | undefined;
+}
+
+/** The files and the variables from which some of the images, and their project, were made. */
+export interface HashedSources {
+  /** The results of `listImageUses` for those images. */
+  readonly uses: readonly string[];
+  readonly files: readonly HashedFiles[];
+  /** The hash of each variable's value, or null if it had none. */
+  readonly variables: { readonly [name: string]: string | null };
+}
+
+/** A file, or some files of a folder. */
+export interface HashedFiles {
+  /** Relative to the project's folder, or to the folder of a definition's `build`. It is absolute if `host` is set. */
+  readonly path: string;
+  /** The only machine on which the path means the same files. */
+  readonly host?: string | undefined;
+  /** The lines of the .dockerignore that applies to the folder. */
+  readonly ignored?: readonly string[] | undefined;
+  /** If set, only the files that match one of these patterns count. */
+  readonly copied?: readonly string[] | undefined;
+  /** The hash of each file, by its path within the folder. A single file has the empty path. */
+  readonly hashes: readonly (readonly [path: string, hash: string])[];
+  /** Where new files and folders may appear without being a difference. */
+  readonly growth: 'nowhere' | 'top' | 'anywhere';
 }
 
 export interface ExportedProject extends Pick<ComposeProject, 'services' | 'subnet'> {
@@ -77,6 +104,15 @@ const serviceFields = v.object({
   mounts: v.array(v.object({ target: innerPath, name: v.nullish(fileName), subpath: v.optional(innerPath) })),
 });
 
+const hashedFiles = v.object({
+  path: v.string(),
+  host: v.optional(v.string()),
+  ignored: v.optional(strings),
+  copied: v.optional(strings),
+  hashes: v.array(v.tuple([v.string(), sha256])),
+  growth: v.picklist(['nowhere', 'top', 'anywhere']),
+});
+
 export const manifestSchema: v.GenericSchema<unknown, ExportManifest> = v.object({
   schema: v.literal(1, 'expected 1; a newer version of harness may have written this file'),
   createdAt: v.pipe(v.string(), v.isoTimestamp()),
@@ -90,6 +126,11 @@ export const manifestSchema: v.GenericSchema<unknown, ExportManifest> = v.object
       entries: v.optional(strings),
       mounts: v.array(v.object({ source: v.string(), blob: v.nullable(sha256), name: fileName })),
     }),
+  ),
+  sources: v.optional(
+    v.array(
+      v.object({ uses: strings, files: v.array(hashedFiles), variables: v.record(v.string(), v.nullable(sha256)) }),
+    ),
   ),
   images: v.array(
     v.object({

@@ -1,7 +1,8 @@
 /** Writes exports from a fake engine, and reads them back. */
 import * as fs from 'node:fs';
+import { execFileSync } from 'node:child_process';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { create, extract } from 'tar';
 import { beforeEach, expect, it, vi } from 'vitest';
 import type { ComposeMount, ComposeProject, ComposeService } from '../../protocol/compose-project.ts';
@@ -41,9 +42,13 @@ const image: ImageDescription = {
 const ignore = (): void => {};
 const bind = (source: string): ComposeMount => ({ kind: 'bind', source, target: '/mounted', isReadOnly: true });
 
-async function exportProject(file: string, mounts: readonly ComposeMount[] = []): Promise<ComposeProject> {
+async function exportProject(
+  file: string,
+  mounts: readonly ComposeMount[] = [],
+  db: object = {},
+): Promise<ComposeProject> {
   const services = ['db-1', 'db-2'].map((name) => ({ name, service: 'db', mounts }) as ComposeService);
-  const model = { secrets: 'of the build' };
+  const model = { services: { db }, secrets: { token: { content: 'of the build' } } };
   const project = { files: [at('project/compose.yaml')], services, skipped: [], subnet: null, model };
   await writeExport({
     file,
@@ -101,6 +106,87 @@ it('a changed Compose file is refused, but other line ends are not', async () =>
   await expect(readExportedProject(at('store.tar'), files)).resolves.toMatchObject({ files });
   fs.appendFileSync(at('project/compose.yaml'), '  cache:\r\n');
   await expect(readExportedProject(at('store.tar'), files)).rejects.toThrow('not exported from the current content');
+});
+
+function write(files: { readonly [path: string]: string }): void {
+  for (const [path, text] of Object.entries(files)) {
+    fs.mkdirSync(dirname(at('project', path)), { recursive: true });
+    fs.writeFileSync(at('project', path), text);
+  }
+}
+
+/** Exports a project with every kind of source, and moves it to another folder. Resolves to the error of using it there. */
+async function useAfter(change: () => void): Promise<string | undefined> {
+  write({
+    'compose.yaml': `
+      include: [more/cache.yaml]
+      services:
+        db:
+          extends: { file: base.yaml, service: base }
+          env_file: [{ path: db.env }]
+          environment: [PASSED, 'MODE=\${MODE:-safe}', 'LEVEL=$LEVEL', 'OWN=$$LITERAL', 'DIR=$PWD']`,
+    'more/cache.yaml': 'services: { cache: { env_file: cache.env } }',
+    Dockerfile:
+      'FROM base\nCOPY --chown=1 src ./server.* /app/\nCOPY --from=other client.mjs /\nRUN --mount=source=lock x',
+    '.dockerignore': '**/*.log',
+    '.env': 'LEVEL=1',
+    ...Object.fromEntries(
+      'base.yaml db.env more/cache.env src/a.c server.c lock client.mjs rw.conf data/log'
+        .split(' ')
+        .map((name) => [name, '# 1\n']),
+    ),
+    'rw.db': '\0',
+  });
+  vi.stubEnv('PASSED', '1');
+  const writable = ['rw.conf', 'rw.db', 'data'].map((name) => ({ ...bind(at('project', name)), isReadOnly: false }));
+  await exportProject(at('store.tar'), [bind(at('project/conf')), ...writable], { build: { context: at('project') } });
+  change();
+  fs.renameSync(at('project'), at('checkout'));
+  const project = await readExportedProject(at('store.tar'), [at('checkout/compose.yaml')]);
+  const archives = await exportedImages(at('store.tar'), ignore);
+  return await archives.describe({ project }).then(() => undefined, String);
+}
+
+it.each(
+  'base.yaml db.env more/cache.yaml more/cache.env conf/db.conf conf/new.conf rw.conf Dockerfile src/a.c src/new/b.c server.c lock'.split(
+    ' ',
+  ),
+)('an export is refused after %s was written', async (name) => {
+  expect(await useAfter(() => write({ [name]: '# 2\n' }))).toContain(`checkout/${name}. Run harness export again`);
+});
+
+it.each([
+  ['PASSED', () => vi.stubEnv('PASSED', '2')],
+  ['MODE', () => vi.stubEnv('MODE', 'unsafe')],
+  ['LEVEL', () => write({ '.env': 'LEVEL=2' })],
+])('an export is refused after the variable %s has changed', async (name, change) => {
+  expect(await useAfter(change)).toContain(`the current content of the variable ${name}.`);
+});
+
+it('absent files, unset variables, data, line ends and files outside the image are no differences', async () => {
+  const error = await useAfter(() => {
+    for (const name of ['db.env', 'conf', 'server.c']) fs.rmSync(at('project', name), { recursive: true });
+    write({ '.env': 'OTHER=2', 'data/log': '2', 'data/new': '2', 'rw.db': '\0\0', 'src/a.c': '# 1\r\n' });
+    write({ 'client.mjs': '2', 'src/debug.log': '2', 'src/node_modules/a': '2' });
+    vi.stubEnv('PASSED', undefined);
+    for (const name of ['LITERAL', 'PWD']) vi.stubEnv(name, '2');
+  });
+  expect(error).toBeUndefined();
+});
+
+it('in a writable folder, a file that Git tracks is a source', async () => {
+  write({ 'data/init.sql': '1' });
+  for (const words of [['init'], ['add', 'data']]) execFileSync('git', words, { cwd: at('project'), stdio: 'ignore' });
+  expect(await useAfter(() => write({ 'data/log': '2', 'data/init.sql': '2' }))).toContain('data/init.sql.');
+});
+
+it('an export without a record of its sources still opens', async () => {
+  const project = await exportProject(at('store.tar'));
+  await extract({ cwd: at('image'), file: at('store.tar') });
+  const manifest = { ...(await readManifest(at('store.tar'))), sources: undefined };
+  fs.writeFileSync(at('image/harness.json'), JSON.stringify(manifest));
+  await create({ cwd: at('image'), file: at('store.tar') }, ['harness.json', 'blobs']);
+  expect(await unpack(at('store.tar'), project)).toHaveLength(2);
 });
 
 it('an image that the export lacks is named', async () => {

@@ -23,6 +23,7 @@ import {
   manifestName,
   manifestSchema,
 } from './export-format.ts';
+import { findChangedSource } from './export-sources.ts';
 import { cacheImage } from './image-cache.ts';
 import { unpackRoot } from './unpack.ts';
 import type { ImageArchives } from './unpacked-image.ts';
@@ -30,6 +31,11 @@ import type { ImageArchives } from './unpacked-image.ts';
 const maxManifestBytes = 2 ** 26;
 
 const exportAgain = 'Run harness export again on a machine with Docker';
+
+const outdated = (file: string, source: string): UsageError =>
+  new UsageError(
+    `${file} was not exported from the current content of ${source}. ${exportAgain}, or unset ${exportVariable}.`,
+  );
 
 /** @throws UsageError if the file is missing or is no export. */
 export async function readManifest(file: string): Promise<ExportManifest> {
@@ -55,9 +61,9 @@ export async function readManifest(file: string): Promise<ExportManifest> {
   }
 }
 
-/** Returns the export's replacement for the container engine. */
+/** Returns the export's replacement for the container engine. It refuses an image whose sources have changed. */
 export async function exportedImages(file: string, progress: (line: string) => void): Promise<ImageArchives> {
-  const { images, architecture, createdAt } = await readManifest(file);
+  const { images, architecture, createdAt, sources = [] } = await readManifest(file);
   if (architecture !== process.arch)
     throw new UnsupportedError(
       `${file} has images for ${architecture}, but this machine is ${process.arch}. Export the store on a machine like this one.`,
@@ -70,7 +76,13 @@ export async function exportedImages(file: string, progress: (line: string) => v
     throw new UsageError(`${file} has no image for ${use}, but only for ${others}. ${exportAgain}, with this store.`);
   };
   return {
-    describe: async (request) => listImageUses(request).map((use) => find(use).description),
+    async describe(request) {
+      const uses = listImageUses(request);
+      const own = sources.find((one) => one.uses.some((use) => uses.includes(use)));
+      const changed = own && findChangedSource(own, request, file);
+      if (changed !== undefined) throw outdated(file, changed);
+      return uses.map((use) => find(use).description);
+    },
     read({ digest }) {
       const { blob } = images.find(({ description }) => description.digest === digest) as ExportedImage;
       return readBlob(file, blob);
@@ -86,12 +98,8 @@ export async function exportedImages(file: string, progress: (line: string) => v
 export async function readExportedProject(file: string, files: readonly string[]): Promise<ComposeProject> {
   requireComposeFiles(files);
   const { project } = await readManifest(file);
-  if (project?.filesHash !== hashComposeFiles(files)) {
-    const title = files.map((one) => relative('.', one)).join(' and ');
-    throw new UsageError(
-      `${file} was not exported from the current content of ${title}. ${exportAgain}, or unset ${exportVariable}.`,
-    );
-  }
+  if (project?.filesHash !== hashComposeFiles(files))
+    throw outdated(file, files.map((one) => relative('.', one)).join(' and '));
   const copies = await unpackMounts(file, project);
   const relocate = (mount: ComposeMount): ComposeMount =>
     mount.kind === 'bind' ? { ...mount, source: copies.get(mount.source) ?? mount.source } : mount;

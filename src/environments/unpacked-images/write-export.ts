@@ -19,6 +19,8 @@ import {
   listImageUses,
   manifestName,
 } from './export-format.ts';
+import { hashSources } from './export-sources.ts';
+import { listSources } from './list-sources.ts';
 import type { ImageArchives, ImageDescription, ImageRequest } from './unpacked-image.ts';
 
 export interface ExportOrder {
@@ -57,6 +59,8 @@ export async function writeExport(order: ExportOrder): Promise<ExportManifest> {
       schema: 1,
       createdAt: new Date().toISOString(),
       architecture,
+      // The sources come before the build, so that a change during the build counts as a later one.
+      sources: await Promise.all(order.requests.map(async (one) => hashSources(await listSources(one), one, file))),
       images: await addImages(folder, order),
       project: project && {
         name,
