@@ -1,7 +1,7 @@
 # The image for the pods of kubernetes.yaml. Copy this file into your project, which has harness in its package.json, as
-# Dockerfile.harness, and Dockerfile.dockerignore as Dockerfile.harness.dockerignore. Then run:
+# Dockerfile.harness. Copy build-image.sh too, and run:
 #   npx harness export store.tar --compose compose.yaml --client ./client.mjs
-#   DOCKER_BUILDKIT=1 docker build -f Dockerfile.harness -t registry.example.com/harness .
+#   sh build-image.sh registry.example.com/harness
 # The image contains the export, and so any secrets of your store. Keep it in a private registry.
 
 # Use the version of Node with which you will replay failures, because the clients' steps depend on it.

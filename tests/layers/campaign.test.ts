@@ -1,6 +1,7 @@
 /** Tests the examples of docs/guides/nightly-search.md and docs/guides/ci.md, without a cluster. */
 import { existsSync, mkdirSync, readFileSync, readdirSync, symlinkSync, utimesSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
+import dockerignore from '@balena/dockerignore';
 import { execa } from 'execa';
 import { CronJob } from 'kubernetes-models/batch/v1/CronJob';
 import { PersistentVolumeClaim } from 'kubernetes-models/v1/PersistentVolumeClaim';
@@ -38,6 +39,33 @@ it('the Job has one pod for each shard, and all pods mount the claim', () => {
   expect(container.env).toContainEqual({ name: 'SHARDS', value: String(job.completions) });
   for (const { volumes } of [job.template.spec, resultsPod.spec])
     expect(volumes[0].persistentVolumeClaim.claimName).toBe(claim.metadata.name);
+});
+
+it("the image omits what the project's .dockerignore files exclude, except for the files of the search", async () => {
+  using project = new TempProject();
+  const files = {
+    'Dockerfile.harness': '',
+    '.dockerignore': '.npmrc\n*.tar\n*.yaml\nlib\n*.pem',
+    'api/.dockerignore': '# keys\r\n/token\r\n!../key.pem\r\n',
+    docker: '#!/bin/sh\ncat "$3.dockerignore"',
+  };
+  for (const [name, text] of Object.entries(files)) {
+    mkdirSync(dirname(project.path(name)), { recursive: true });
+    writeFileSync(project.path(name), text, { mode: 0o755 });
+  }
+  const script = join(root, 'examples/campaign/build-image.sh');
+  const env = { PATH: `${project.folder}:/usr/bin:/bin` };
+
+  const { stdout } = await execa('sh', [script, 'image', 'lib/login.mjs'], { cwd: project.folder, env });
+
+  const kept = ['store.tar', 'compose.yaml', 'lib/login.mjs', 'api/server.mjs'];
+  const omitted = ['.npmrc', 'key.pem', 'other.tar', 'lib/other.mjs', 'api/token', 'api/.env'];
+  expect(
+    dockerignore
+      .default()
+      .add(stdout)
+      .filter([...kept, ...omitted]),
+  ).toEqual(kept);
 });
 
 /** Runs the pod of one of two shards, with a shell script in place of harness and the project as its volume. */
