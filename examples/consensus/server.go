@@ -14,11 +14,13 @@ import (
 	"log"
 	"net"
 	"os"
+	"os/signal"
 	"path/filepath"
 	"runtime"
 	"strconv"
 	"strings"
 	"sync"
+	"syscall"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -288,11 +290,17 @@ func main() {
 	s := start(config, *dir, *peer, *peers)
 	listener, err := net.Listen("tcp", *client)
 	check(err)
-	for {
-		conn, err := listener.Accept()
-		check(err)
-		go s.serve(conn)
-	}
+	term := make(chan os.Signal, 1)
+	signal.Notify(term, syscall.SIGTERM)
+	go func() {
+		for {
+			conn, err := listener.Accept()
+			check(err)
+			go s.serve(conn)
+		}
+	}()
+	<-term
+	check(s.raft.Shutdown().Error())
 }
 
 // The situations that a search should reach.

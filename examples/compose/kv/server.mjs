@@ -39,3 +39,5 @@ createServer((request, response) => {
       (error) => response.writeHead(503).end(error.message),
     );
 }).listen(8080, '0.0.0.0');
+// Every write is synchronous, so the server can exit at any time. As a container's first process, it would ignore SIGTERM.
+process.on('SIGTERM', () => process.exit());

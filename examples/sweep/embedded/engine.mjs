@@ -26,11 +26,8 @@ export const defineEngine = ({ program, ...fields }) =>
     ...fields,
   });
 
-/** For the script of a bug report: the servers crash when they are stopped, and close the database when they reopen it. */
-function asShellStep(step) {
-  if (step.nemesis === 'stop') return { ...step, nemesis: 'kill' };
-  return step.variant === 'reopen' ? { ...step, nemesis: 'stop' } : step;
-}
+/** For the script of a bug report: reopening the database has the same effect as a stop. */
+const asShellStep = (step) => (step.variant === 'reopen' ? { ...step, nemesis: 'stop' } : step);
 
 export function defineSqlEngine({ dialect, ordinaryErrors, ...fields }) {
   const { commands, ...hooks } = sqlCommands({

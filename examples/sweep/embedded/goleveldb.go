@@ -6,6 +6,8 @@ import (
 	"log"
 	"net/http"
 	"os"
+	"os/signal"
+	"syscall"
 
 	"github.com/syndtr/goleveldb/leveldb"
 	"github.com/syndtr/goleveldb/leveldb/opt"
@@ -47,5 +49,11 @@ func main() {
 			w.Write(body)
 		}
 	})
-	log.Fatal(http.ListenAndServe(os.Args[2]+":"+os.Args[3], nil))
+	term := make(chan os.Signal, 1)
+	signal.Notify(term, syscall.SIGTERM)
+	go func() { log.Fatal(http.ListenAndServe(os.Args[2]+":"+os.Args[3], nil)) }()
+	<-term
+	if err := db.Close(); err != nil {
+		log.Fatal(err)
+	}
 }

@@ -32,3 +32,5 @@ void put(const string &key, const string &value) {
 }
 
 void compact() { db->CompactRange(nullptr, nullptr); }
+
+void stop() { delete db; }

@@ -1,5 +1,5 @@
 // The server for engines from npm: node server.mjs ENGINE FOLDER HOST PORT
-// It has no handler for SIGTERM, so to the engine every stop is a crash. POST /reopen closes the database cleanly.
+// SIGTERM and POST /reopen close the database cleanly.
 import { createHash } from 'node:crypto';
 import { createServer } from 'node:http';
 import { text } from 'node:stream/consumers';
@@ -76,15 +76,19 @@ function toCell(value) {
 
 const [name, folder, host, port] = process.argv.slice(2);
 
-/** Exits with the first line of the error if the database does not open. harness tells failures apart by that line. */
+/** Exits with the first line of the error, by which harness tells failures apart. */
+function fail(error) {
+  console.error(`Error: ${error.message.split('\n', 1)[0]}`);
+  process.exit(1);
+}
+
 async function open(earlier) {
   try {
     earlier?.close();
     const opened = await engines[name](`${folder}/db`);
     return 'sql' in opened ? withKeys(opened) : opened;
   } catch (error) {
-    console.error(`Error: ${error.message.split('\n', 1)[0]}`);
-    return process.exit(1);
+    return fail(error);
   }
 }
 
@@ -116,4 +120,10 @@ async function answer(request, response) {
   }
 }
 
+function stop() {
+  engine.close?.();
+  process.exit();
+}
+
+process.on('SIGTERM', () => (previous = previous.then(stop).catch(fail)));
 createServer((request, response) => void answer(request, response)).listen(Number(port), host);

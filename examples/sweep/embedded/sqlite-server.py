@@ -1,11 +1,12 @@
 """The server for SQLite: python3 sqlite-server.py FOLDER HOST PORT
 
-It answers as server.mjs does, and it too has no handler for SIGTERM.
+It answers and stops as server.mjs does.
 """
 import hashlib
 import json
 import math
 import os
+import signal
 import sqlite3
 import sys
 import threading
@@ -48,6 +49,12 @@ def reopen():
         os._exit(1)
 
 
+def stop(*_):
+    with lock:
+        db.close()
+        os._exit(0)
+
+
 def call(method, path, body):
     if method == 'POST' and path in ('sql', 'read'):
         return json.dumps([[to_cell(value) for value in row] for row in db.execute(body).fetchall()])
@@ -83,5 +90,6 @@ class Handler(StreamRequestHandler):
         self.wfile.write(f'HTTP/1.1 {status}\r\nContent-Length: {len(data)}\r\n\r\n'.encode() + data)
 
 
+signal.signal(signal.SIGTERM, stop)
 ThreadingTCPServer.allow_reuse_address = True
 ThreadingTCPServer((host, int(port)), Handler).serve_forever()

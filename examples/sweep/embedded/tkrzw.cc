@@ -46,3 +46,5 @@ void compact() {
   std::lock_guard guard(lock);
   check(db.RebuildAdvanced(params, /*skip_broken_records=*/false, /*sync_hard=*/true));
 }
+
+void stop() { check(db.Close()); }

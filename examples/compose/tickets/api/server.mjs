@@ -21,7 +21,7 @@ async function buy(seat, order) {
   return true;
 }
 
-createServer(async (request, response) => {
+const server = createServer(async (request, response) => {
   const [, table, order] = request.url.split('/');
   try {
     if (request.method === 'GET') response.end(JSON.stringify(await redis.hgetall(table)));
@@ -31,3 +31,9 @@ createServer(async (request, response) => {
     response.writeHead(500).end(error.message);
   }
 }).listen(8080);
+
+// Finish the open requests before exiting.
+process.on('SIGTERM', () => {
+  server.close(() => process.exit());
+  setInterval(() => server.closeIdleConnections(), 10);
+});

@@ -14,7 +14,7 @@ async function credit(wallet, amount, id = randomUUID()) {
   return await redis.eval(creditOnce, 2, wallet, `credit:${id}`, amount);
 }
 
-createServer(async (request, response) => {
+const server = createServer(async (request, response) => {
   const wallet = `wallet:${request.url.split('/')[2]}`;
   try {
     const isRead = request.method === 'GET';
@@ -24,3 +24,9 @@ createServer(async (request, response) => {
     response.writeHead(500).end(error.message);
   }
 }).listen(8080);
+
+// Finish the open requests before exiting.
+process.on('SIGTERM', () => {
+  server.close(() => process.exit());
+  setInterval(() => server.closeIdleConnections(), 10);
+});
