@@ -132,13 +132,10 @@ async function chooseLocal(reason: string, limits: Partial<NodeLimits>): Promise
 }
 
 async function chooseDocker(engine: Engine, reason: string, limits: Partial<NodeLimits>): Promise<EnvironmentChoice> {
-  const {
-    dockerFaultKinds,
-    dockerLimitations: dockerLacks,
-    openDocker,
-  } = await import('../environments/docker/docker.ts');
+  const { openDocker } = await import('../environments/docker/docker.ts');
+  const { dockerFaultSupport } = await import('../environments/docker/docker-limitations.ts');
   const open: EnvironmentChoice['open'] = (options) => openDocker(engine, nodeProgram, { ...options, limits });
-  return { name: 'docker', faults: dockerFaultKinds, limitations: dockerLacks, reason, open };
+  return { name: 'docker', ...dockerFaultSupport, reason, open };
 }
 
 function toChoice(environment: Environment, reason: string, limits: Partial<NodeLimits>): EnvironmentChoice {

@@ -3,6 +3,7 @@
  * trying each fault, because containers may be denied features that the kernel has.
  */
 import type { EnvironmentName } from '../core/environment-traits.ts';
+import { capitalize, withPeriod } from '../core/format.ts';
 
 export interface Capabilities {
   readonly environment: EnvironmentName;
@@ -36,6 +37,10 @@ export const unsupported = (fault: string, seen: string, advice: string): FaultS
   seen,
   advice,
 });
+
+/** Returns the text with which a run refuses the fault, so that it gives the same reason as `harness doctor`. */
+export const explainUnsupported = ({ seen, advice }: FaultSupport): string =>
+  `${withPeriod(capitalize(seen))} ${advice}`;
 
 /** Returns the capabilities of an environment that cannot run nodes. */
 export const unusable = (

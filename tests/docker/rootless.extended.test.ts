@@ -27,7 +27,7 @@ describe('a rootless engine', needs(whyNoEngine), () => {
     const path = (engine as Engine).facts.endpoint.replace('unix://', '');
     await using proxy = await splittingProxy(path, (head) => head.replace('/pause', '/unpause'));
     const select = await openRootless(await requireEngine({ variables: { DOCKER_HOST: proxy.host } }));
-    expect(() => select('pause')).toThrow(/cannot pause.*\n.*paused/);
+    expect(() => select('pause')).toThrow(/cannot pause containers: .*paused/s);
     expect(select('all')).toContain('kill');
     expect(select('all')).not.toContain('pause');
   });

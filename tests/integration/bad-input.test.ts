@@ -128,7 +128,7 @@ describe('bad arguments', () => {
     ],
     [
       ['test', '--env', 'local', '--system', 'raft', '--nemesis', 'clock'],
-      'The environment local cannot change the clocks of raft. Use --env docker or --env sim.',
+      'Built-in systems have no clock faults on local processes. For those, use --env docker or --env sim.',
     ],
     [
       test('--system raft --nemesis none,kill'),

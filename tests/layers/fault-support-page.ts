@@ -5,7 +5,7 @@ import { UsageError } from '../../src/core/errors.ts';
 import { listLimitations } from '../../src/environments/kubernetes/kubernetes.ts';
 import { podFaultKinds } from '../../src/environments/kubernetes/pod-faults.ts';
 import { scriptedKinds } from '../../src/environments/attached/fault-script.ts';
-import { dockerFaultKinds, dockerLimitations } from '../../src/environments/docker/docker.ts';
+import { dockerFaultSupport } from '../../src/environments/docker/docker-limitations.ts';
 import { localFaultSupport } from '../../src/environments/local/local.ts';
 import { simulation } from '../../src/environments/simulation/simulation.ts';
 import type { Catalogue } from '../../src/run/plan/catalogue.ts';
@@ -16,7 +16,7 @@ import { regenerateCommand } from './reference-page.ts';
 const reason = 'the page is being generated';
 const sim = { ...simulation(), reason };
 const local = { name: 'local', ...localFaultSupport, reason } as const;
-const docker = { name: 'docker', faults: dockerFaultKinds, limitations: dockerLimitations, reason } as const;
+const docker = { name: 'docker', ...dockerFaultSupport, reason } as const;
 const kubernetes = {
   name: 'kubernetes',
   faults: podFaultKinds,
@@ -25,33 +25,35 @@ const kubernetes = {
 } as const;
 const attached = { name: 'attached', faults: new Set(scriptedKinds), limitations: new Map(), reason } as const;
 
-const kinds: readonly (readonly [title: string, parts: Catalogue, environments: readonly EnvironmentChoice[]])[] = [
+export const kinds: readonly (readonly [
+  title: string,
+  parts: Catalogue,
+  environments: readonly EnvironmentChoice[],
+])[] = [
   ['protocol', catalogue, [sim, local, docker]],
   ['node program', programCatalogue('program', { path: '', args: [] }), [sim, local]],
   ['store', { ...catalogue, systems: stores }, [sim, local, docker, kubernetes, attached]],
 ];
 
-/** Whether some system of the catalogue accepts the fault. Uses the same validation as a real run. */
+/** Returns why a run refuses the fault, or null if it accepts it. */
+export function findRefusal(
+  nemesis: string,
+  system: string,
+  parts: Catalogue,
+  environment: EnvironmentChoice,
+): string | null {
+  const workload = parts.systems[system]?.kind === 'program' ? 'lin-kv' : undefined;
+  try {
+    expand({ system, nemesis: [nemesis], seed: 1, upgradeFrom: '/old', workload }, environment, parts);
+    return null;
+  } catch (error) {
+    if (error instanceof UsageError) return error.message;
+    throw error;
+  }
+}
+
 const isPossible = (nemesis: string, parts: Catalogue, environment: EnvironmentChoice): boolean =>
-  Object.values(parts.systems).some(({ name: system, kind }) => {
-    try {
-      expand(
-        {
-          system,
-          nemesis: [nemesis],
-          seed: 1,
-          upgradeFrom: '/old',
-          workload: kind === 'program' ? 'lin-kv' : undefined,
-        },
-        environment,
-        parts,
-      );
-      return true;
-    } catch (error) {
-      if (error instanceof UsageError) return false;
-      throw error;
-    }
-  });
+  Object.keys(parts.systems).some((system) => findRefusal(nemesis, system, parts, environment) === null);
 
 const listSupport = (nemesis: string): readonly string[] =>
   kinds.map(([, parts, environments]) => {

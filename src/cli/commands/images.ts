@@ -1,4 +1,6 @@
 /** `harness images`: builds the images of the docker environment before the first run needs them. */
+import { explainUnsupported } from '../../environments/capabilities.ts';
+import { noFaketime } from '../../environments/docker/docker-limitations.ts';
 import { UsageError } from '../../core/errors.ts';
 import { requireEngine } from '../../environments/container-engine/engine.ts';
 import { imageSizes, ensureImages } from '../../environments/docker/images/images.ts';
@@ -30,6 +32,6 @@ export async function imagesCommand(flags: FlagValues, { print, note }: Terminal
   const seconds = Number(((performance.now() - start) / 1000).toPrecision(3));
   print(`Built the images from ${images.origin} in ${seconds} s.`);
   for (const { role, name, bytes } of sizes) print(`  ${role.padEnd(8)}${name}  ${Math.round(bytes / 1e6)} MB`);
-  if (images.faketime === null) print('  The images lack libfaketime, so the clock nemesis is not available.');
+  if (images.faketime === null) print(`  ${explainUnsupported(noFaketime)}`);
   return 0;
 }

@@ -7,6 +7,15 @@ import { type Capabilities, type FaultSupport, supported, unsupported, unusable 
 import { dial } from '../real/tcp-probes.ts';
 import { engineMessage } from '../container-engine/engine-failure.ts';
 import { type Engine, type EngineFacts, probeEngine, abortable, pauseAdvice } from '../container-engine/engine.ts';
+import {
+  disciplines,
+  noDiscipline,
+  noDiskFaults,
+  noFaketime,
+  noPacketLoss,
+  noPause,
+  noPowerLoss,
+} from './docker-limitations.ts';
 import { type Images, ensureImages } from './images/images.ts';
 import type { PullPolicy } from './images/pull-policy.ts';
 import { reapDeadRuns } from '../container-engine/leftovers.ts';
@@ -74,14 +83,12 @@ async function tryFaults(trial: Trial, facts: EngineFacts, images: Images): Prom
     await tryClock(trial, images),
     supported('membership', 'only for systems that support membership changes'),
     ...(await tryShaping(trial)),
-    unsupported('packets:loss', 'TCP masks lost, duplicated and reordered packets', simulationAdvice),
-    unsupported('power', "containers share the disk of the engine's host", diskAdvice),
-    unsupported('disk', 'disk faults are not implemented for containers', diskAdvice),
+    noPacketLoss,
+    noPowerLoss,
+    noDiskFaults,
   ];
 }
 
-const diskAdvice = 'Use --env sim. A store also gets its own disks with --env local, which needs root on Linux.';
-const simulationAdvice = 'Use --env sim.';
 const restartAdvice = "Check docker info and the engine's log. Restarting the engine often helps.";
 
 async function explainSilence(trial: Trial): Promise<string> {
@@ -178,7 +185,7 @@ async function tryPause(trial: Trial, facts: EngineFacts): Promise<FaultSupport>
       return unsupported('pause', 'a paused node did not respond after it was resumed', advice);
     return supported('pause', 'a paused node stopped responding, and responded again once resumed');
   } catch (error) {
-    return unsupported('pause', engineMessage(error), advice);
+    return noPause(error, facts);
   }
 }
 
@@ -186,12 +193,7 @@ async function tryPause(trial: Trial, facts: EngineFacts): Promise<FaultSupport>
 const jumpMs = 60_000;
 
 async function tryClock(trial: Trial, images: Images): Promise<FaultSupport> {
-  if (images.faketime === null)
-    return unsupported(
-      'clock',
-      'the images lack libfaketime',
-      'Install it on this machine (Debian: sudo apt-get install libfaketime) and run harness images again.',
-    );
+  if (images.faketime === null) return noFaketime;
   const before = await trial.request();
   const bumped = await trial.request(`clock +${jumpMs / 1000}s x1.0`);
   const healed = await trial.request('clock +0s x1.0');
@@ -210,21 +212,15 @@ const faketimeAdvice =
   'The libfaketime in these images does not work with their version of Node. Choose another base with harness images --base IMAGE.';
 
 async function tryShaping(trial: Trial): Promise<readonly FaultSupport[]> {
-  const attempt = async (fault: string, discipline: string, name: string): Promise<FaultSupport> => {
+  const attempt = async (type: keyof typeof disciplines, discipline: string): Promise<FaultSupport> => {
     const added = await trial.execute(['tc', 'qdisc', 'add', 'dev', 'lo', 'root', ...discipline.split(' ')]);
-    if (added.code !== 0) return unsupported(fault, `tc: ${formatError(added)}`, moduleAdvice(name));
+    const missing = noDiscipline(type);
+    if (added.code !== 0) return { ...missing, seen: `${missing.seen} (tc: ${formatError(added)})` };
     await trial.execute(['tc', 'qdisc', 'del', 'dev', 'lo', 'root']);
-    return supported(fault, `the kernel supports the ${name} queueing discipline`);
+    return supported(missing.fault, `the kernel supports the ${disciplines[type]} queueing discipline`);
   };
-  return [
-    await attempt('packets:delay', 'netem delay 1ms', 'netem'),
-    await attempt('packets:rate', 'handle 1: htb default 0', 'htb'),
-  ];
+  return [await attempt('delay', 'netem delay 1ms'), await attempt('rate', 'handle 1: htb default 0')];
 }
-
-const moduleAdvice = (name: string): string =>
-  `The engine's kernel lacks sch_${name}. Run "sudo modprobe sch_${name}" on its host. Some distributions ship it in ` +
-  'a separate package (Ubuntu: linux-modules-extra-$(uname -r), Fedora: kernel-modules-extra). Otherwise omit this fault or use --env sim.';
 
 const formatError = ({ code, stderr, output }: CommandResult): string =>
   (stderr || output || `exit code ${code}`).replaceAll(/\s*\n\s*/g, ' ');

@@ -3,22 +3,19 @@ import { posix, relative, sep } from 'node:path';
 import { UnsupportedError, UsageError, clauseOf } from '../../core/errors.ts';
 import { MachineError } from '../../core/machine-error.ts';
 import { projectOf } from '../../protocol/store-accessors.ts';
-import type { Environment, Limitations } from '../environment.ts';
-import type { FaultKind } from '../faults.ts';
+import type { Environment } from '../environment.ts';
 import { compiledPath } from '../os/compiled-path.ts';
 import { requireOpenFiles } from '../real/open-files.ts';
 import { startCluster } from '../real/real-cluster.ts';
-import { basicFaultKinds } from '../real/real-faults.ts';
 import { discover } from './discover.ts';
 import { confinement, attachedStdio } from './container-streams.ts';
 import { DockerCluster } from './docker-cluster.ts';
-import { engineMessage } from '../container-engine/engine-failure.ts';
-import { awaitEngine, type Engine, pauseAdvice, whyNoLimit } from '../container-engine/engine.ts';
+import { awaitEngine, type Engine, whyNoLimit } from '../container-engine/engine.ts';
 import { type ImageOptions, ensureImages, type Images } from './images/images.ts';
 import { packageRoot } from './images/package-root.ts';
 import { resolvePullPolicy } from './images/pull-policy.ts';
 import { runLabels, currentOwner, reapDeadRuns, removeRun } from '../container-engine/leftovers.ts';
-import { packetLimitations } from './packet-limitations.ts';
+import { type MachineSupport, listDockerFaults, noPause } from './docker-limitations.ts';
 import type { DockerParts, NodeLimits, Reach } from './parts.ts';
 import type { SidecarCapabilities } from './sidecar/protocol.ts';
 import { sidecarEntrypoint, Sidecar } from './sidecar/sidecar.ts';
@@ -32,12 +29,6 @@ export interface DockerOptions extends Omit<ImageOptions, 'program'> {
    */
   readonly tryPackets?: boolean;
 }
-
-/** The fault kinds that containers may support. Actual support is known only after the images are built. */
-export const dockerFaultKinds: ReadonlySet<FaultKind> = new Set<FaultKind>([...basicFaultKinds, 'clock', 'packets']);
-
-/** Faults that containers cannot inject, whatever the kernel supports. */
-export const dockerLimitations: Limitations = packetLimitations(null);
 
 /**
  * Opens the Docker environment. `nodeProgram` is the program that each node runs, such as node-bundle.js; a source path
@@ -56,17 +47,8 @@ export async function openDocker(engine: Engine, nodeProgram: URL, options: Dock
   // A rootless engine does not report whether it can pause containers, so try it.
   const needsTrial = options.tryPackets === true || engine.facts.rootless;
   const capabilities = needsTrial ? await detectCapabilities(engine, images) : null;
-  const canShape = capabilities !== null && (capabilities.rate || capabilities.delay);
-  const faults = new Set<FaultKind>([
-    ...basicFaultKinds,
-    ...(images.faketime === null ? [] : ['clock' as const]),
-    ...(canShape ? ['packets' as const] : []),
-  ]);
-  const limitations = new Map(packetLimitations(capabilities));
-  if (capabilities !== null && capabilities.whyNoPause !== null) {
-    faults.delete('pause');
-    limitations.set('pause', capabilities.whyNoPause);
-  }
+  const hasFaketime = images.faketime !== null;
+  const support = listDockerFaults({ hasFaketime, shaping: capabilities, noPause: capabilities?.noPause ?? null });
   const limits = { memory, cpus };
   const parts: DockerParts = {
     engine,
@@ -74,14 +56,13 @@ export async function openDocker(engine: Engine, nodeProgram: URL, options: Dock
     pull,
     program: posix.join('/harness', program),
     limits,
-    faults,
+    faults: support.faults,
     reach: options.reach,
     progress: options.progress ?? (() => undefined),
   };
   return {
     name: 'docker',
-    faults,
-    limitations,
+    ...support,
     deploy: async (deployment, signal) => {
       // Each client may connect to every node. The engine needs a few connections per container.
       requireOpenFiles(((deployment.clients ?? 0) + 6) * deployment.nodes.length + 30);
@@ -113,10 +94,7 @@ function withPermissionAdvice(error: unknown): unknown {
   return new UsageError(`${error.message}\n${advice}`, { cause: error });
 }
 
-interface EngineCapabilities extends SidecarCapabilities {
-  /** Explains in whole sentences why the engine cannot pause containers. Null if it can. */
-  readonly whyNoPause: string | null;
-}
+type EngineCapabilities = SidecarCapabilities & Pick<MachineSupport, 'noPause'>;
 
 /** Detects whether the engine supports packet faults and pauses, using a temporary network sidecar. */
 async function detectCapabilities({ docker, facts }: Engine, images: Images): Promise<EngineCapabilities> {
@@ -137,12 +115,11 @@ async function detectCapabilities({ docker, facts }: Engine, images: Images): Pr
       throw new MachineError(`${clauseOf(cause)}. ${advice}`, { cause });
     });
     const container = docker.getContainer(sidecar.id);
-    const whyNoPause = await container.pause().then(
+    const refusal = await container.pause().then(
       () => container.unpause().then(() => null),
-      (error: unknown) =>
-        `The engine cannot pause containers. ${pauseAdvice(facts)}\nIts error: ${engineMessage(error)}`,
+      (error: unknown) => noPause(error, facts),
     );
-    return { ...capabilities, whyNoPause };
+    return { ...capabilities, noPause: refusal };
   } finally {
     await removeRun(docker, run);
   }

@@ -9,7 +9,7 @@ import { nodeId } from '../../core/ids.ts';
 import { type FaultSupport, type Capabilities, supported, unsupported, unusable } from '../capabilities.ts';
 import { whyNoIoLimits } from './io-group.ts';
 import { whyNoNamespaces, whyNoShaping } from './namespace-network.ts';
-import { whyNoClockFaults } from './node-clock.ts';
+import { noBuiltInClocks, whyNoClockFaults } from './node-clock.ts';
 import { whyNoDiskFaults } from './node-disk.ts';
 import { socketFolder } from './local-platform.ts';
 
@@ -50,13 +50,12 @@ export async function localCapabilities(): Promise<Capabilities> {
 }
 
 function packetSupport(): readonly FaultSupport[] {
+  const noDelay = whyNoShaping('delay');
   const noRate = whyNoShaping('rate');
   return [
     supported(
       'packets:delay',
-      whyNoShaping('delay') === null
-        ? 'for built-in systems and stores'
-        : 'only for built-in systems; stores need root and netem',
+      noDelay === null ? 'for built-in systems and stores' : `only for built-in systems. ${noDelay}`,
     ),
     noRate === null
       ? supported('packets:rate', 'only for stores')
@@ -67,12 +66,8 @@ function packetSupport(): readonly FaultSupport[] {
 function clockSupport(): FaultSupport {
   const reason = whyNoClockFaults();
   if (reason !== null)
-    return unsupported(
-      'clock',
-      'not available for local processes on this machine',
-      `${reason} For built-in systems, use --env docker or sim.`,
-    );
-  return supported('clock', 'only for stores that work with libfaketime; use --env docker or sim for built-in systems');
+    return unsupported('clock', 'not available for local processes on this machine', `${reason} ${noBuiltInClocks}`);
+  return supported('clock', `only for stores that work with libfaketime. ${noBuiltInClocks}`);
 }
 
 /**

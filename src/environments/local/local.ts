@@ -8,7 +8,7 @@ import { basicFaultKinds } from '../real/real-faults.ts';
 import { whyNoIoLimits } from './io-group.ts';
 import type { LocalPlatform } from './local-platform.ts';
 import { whyNoNamespaces, whyNoShaping } from './namespace-network.ts';
-import { whyNoClockFaults } from './node-clock.ts';
+import { noBuiltInClocks, whyNoClockFaults } from './node-clock.ts';
 import { whyNoDiskFaults } from './node-disk.ts';
 import { reapDeadOwners } from './owners.ts';
 import { deployPrograms } from './program-cluster.ts';
@@ -58,8 +58,9 @@ export const localFaultSupport: Pick<Environment, 'faults' | 'storeFaults' | 'li
   protocolLimitations: new Map([
     [
       'packets:rate',
-      'On local processes, only stores support packets:rate. Choose packets:delay, or use --env docker or --env sim.',
+      'On local processes, only stores support packets:rate. Choose packets:delay, or use --env docker.',
     ],
+    ['clock', noBuiltInClocks],
   ]),
 };
 

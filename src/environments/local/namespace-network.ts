@@ -60,7 +60,7 @@ export function whyNoShaping(type: 'delay' | 'rate'): string | null {
   if (!shapingReasons.has(type)) {
     const discipline = type === 'delay' ? 'netem' : 'htb';
     const { status } = spawnSync('unshare', ['--net', 'tc', 'qdisc', 'add', 'dev', 'lo', 'root', discipline]);
-    const text = `For a store, packets:${type} needs tc and the kernel's ${discipline}. Install iproute2 and run "modprobe sch_${discipline}", or use ${type === 'delay' ? 'packets:rate or ' : ''}--env sim.`;
+    const text = `For a store, packets:${type} needs tc and the kernel's ${discipline}. Install iproute2 and run "modprobe sch_${discipline}", or use ${type === 'delay' ? 'packets:rate or --env sim' : 'another fault'}.`;
     shapingReasons.set(type, status === 0 ? null : text);
   }
   return shapingReasons.get(type) ?? null;

@@ -6,6 +6,9 @@ import type { SkewedClock } from '../real/clock-faults.ts';
 import { measureClockOffset, ClockFile, clockVariables, findFaketime } from '../real/faketime.ts';
 import { whyNoNamespaces } from './namespace-network.ts';
 
+export const noBuiltInClocks =
+  'Built-in systems have no clock faults on local processes. For those, use --env docker or --env sim.';
+
 /** Explains in whole sentences why clock faults are unavailable, and what to do. Returns null if they work. */
 export function whyNoClockFaults(): string | null {
   const reason = whyNoNamespaces('sim');

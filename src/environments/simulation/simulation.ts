@@ -5,7 +5,7 @@ import { type Duration, plus } from '../../core/time.ts';
 import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
 import { requireSupervisor, startSupervised } from '../supervisor/supervised-process.ts';
 import type { StepObserver } from './runtime/timeline.ts';
-import { type Capabilities, supported, unsupported } from '../capabilities.ts';
+import { type Capabilities, explainUnsupported, supported, unsupported } from '../capabilities.ts';
 import type { Environment } from '../environment.ts';
 import { SimulatedCluster } from './cluster.ts';
 import { simulatedFaultKinds } from './faults/faults.ts';
@@ -44,6 +44,8 @@ export interface SimulationOptions {
   readonly wallShift?: Duration;
 }
 
+const noRateLimit = unsupported('packets:rate', 'the simulation cannot limit bandwidth', 'Use --env docker.');
+
 export const simulation = ({
   yieldEvery = defaultYieldEvery,
   stormLimit = defaultStormLimit,
@@ -56,7 +58,7 @@ export const simulation = ({
 }: SimulationOptions = {}): Environment => ({
   name: 'sim',
   faults: simulatedFaultKinds,
-  limitations: new Map([['packets:rate', 'The simulation cannot limit bandwidth. Use --env docker for packets:rate.']]),
+  limitations: new Map([['packets:rate', explainUnsupported(noRateLimit)]]),
   deploy: async (deployment, signal) => {
     if (capabilitiesOf(deployment.system).isSupervised) requireSupervisor();
     const launcher: ProgramLauncher = {
@@ -85,8 +87,5 @@ export const simulatedCapabilities = (): Capabilities => ({
   summary: 'Networks, clocks and disks are simulated. The reference systems need nothing else.',
   advice: null,
   facts: [],
-  faults: [
-    ...[...simulatedFaultKinds, 'power'].map((kind) => supported(kind, 'simulated')),
-    unsupported('packets:rate', 'the simulation cannot limit bandwidth', 'Use --env docker.'),
-  ],
+  faults: [...[...simulatedFaultKinds, 'power'].map((kind) => supported(kind, 'simulated')), noRateLimit],
 });

@@ -43,11 +43,12 @@ export function faultSupport(system: System, environment: EnvironmentFaults): Ne
   const { simulatesHardware, hasNodeAccess, startsCluster } = traitsOf(name);
   const { faults, limitations } = faultsByKind[system.kind].support(system, environment);
   const { advice, isSupervised } = capabilitiesOf(system);
+  const inSimulation = simulatesHardware ? '' : ', with --env sim';
   if (!simulatesHardware || !isSupervised)
     for (const variant of ['disk:call', 'disk:nearly-full'] as const)
-      limitations.set(variant, `${variant} works only for stores and node programs, with --env sim.`);
+      limitations.set(variant, `${variant} works only for stores and node programs${inSimulation}.`);
   if (!simulatesHardware || system.kind !== 'store')
-    limitations.set('pause:thread', 'pause:thread works only for stores, with --env sim.');
+    limitations.set('pause:thread', `pause:thread works only for stores${inSimulation}.`);
   if (!hasNodeAccess || system.kind !== 'store')
     for (const variant of ['kill:graceful', 'kill:upgrade'] as const)
       limitations.set(variant, 'Graceful stops and upgrades work only for stores that harness starts. Use kill.');
@@ -64,8 +65,6 @@ export function faultSupport(system: System, environment: EnvironmentFaults): Ne
 }
 
 const noCorruption = 'disk:corrupt works only for stores that harness starts. Choose another fault.';
-const noPowerLoss =
-  'Power loss is supported only for stores, with --env sim, or as root with --env local. For other systems in simulation, kill already discards unsynced writes.';
 const noSmallSteps = 'Clock steps within an error bound are too small to confirm on real nodes. Use --env sim.';
 const noTransfer = ({ name }: System): string =>
   `The system ${name} does not support leadership transfer. Choose another membership variant.`;
@@ -74,15 +73,13 @@ function protocolSupport(
   system: System,
   { name, faults, limitations, protocolLimitations = new Map() }: EnvironmentFaults,
 ): Support {
-  const all = new Map(limitations).set('kill:power', noPowerLoss).set('corrupt', noCorruption);
-  for (const [fault, reason] of protocolLimitations) all.set(fault, reason);
-  if (!faults.has('disk')) all.set('disk', `The disks of ${system.name} can fail only in simulation. Use --env sim.`);
-  if (!faults.has('clock') && !all.has('clock'))
-    all.set(
-      'clock',
-      `The environment ${name} cannot change the clocks of ${system.name}. Use --env docker or --env sim.`,
-    );
-  if (!traitsOf(name).simulatesHardware) all.set('clock:within-bound', noSmallSteps);
+  const { simulatesHardware } = traitsOf(name);
+  const noPowerLoss = `Power loss is supported only for stores. Use kill${simulatesHardware ? ', which discards unsynced writes in simulation' : ' with --env sim, where it discards unsynced writes'}.`;
+  const all = new Map([...(limitations ?? []), ...protocolLimitations]);
+  all.set('kill:power', noPowerLoss).set('corrupt', noCorruption);
+  if (!faults.has('disk') && !all.has('disk'))
+    all.set('disk', `The disks of ${system.name} can fail only in simulation. Use --env sim.`);
+  if (!simulatesHardware) all.set('clock:within-bound', noSmallSteps);
   if (system.membership?.transfer === undefined) all.set('membership:transfer', noTransfer(system));
   return { faults, limitations: all };
 }
@@ -114,20 +111,20 @@ function storeSupport(system: StoreSystem, environment: EnvironmentFaults): Supp
     'partition:one-way',
     'On real nodes, stores do not support one-way partitions. Choose another partition, or use --env sim.',
   );
+  // The environment's own reason comes first, because it knows what this machine lacks.
+  const refuse = (fault: Fault, reason: string): void => void all.set(fault, all.get(fault) ?? reason);
+  const elsewhere = 'only with --env sim, or as root with --env local';
   // A power loss needs the same control over the nodes' disks as a disk fault.
-  if (storeFaults?.has('disk') !== true) all.set('kill:power', noPowerLoss);
-  if (!all.has('disk') && storeFaults?.has('disk') !== true)
-    all.set(
-      'disk',
-      'Disk faults of stores, except for disk:corrupt, are supported only with --env sim, or as root with --env local.',
-    );
+  if (storeFaults?.has('disk') !== true) {
+    refuse('kill:power', `Power loss is supported ${elsewhere}.`);
+    refuse('disk', `Disk faults of stores, except for disk:corrupt, are supported ${elsewhere}.`);
+  }
   if (system.clock === undefined)
-    all.set(
+    refuse(
       'clock',
       `The clocks of ${system.name} cannot be changed on real nodes, where clock faults need a program that works with libfaketime and a store definition that reports the time (clock). Use --env sim.`,
     );
-  else if (storeFaults?.has('clock') !== true)
-    all.set('clock', 'Clock faults of stores are supported only with --env sim, or as root with --env local.');
+  else if (storeFaults?.has('clock') !== true) refuse('clock', `Clock faults of stores are supported ${elsewhere}.`);
   all.set('clock:within-bound', noSmallSteps).set('membership:transfer', noTransfer(system));
   return { faults: [...faults, ...(storeFaults ?? [])], limitations: all };
 }

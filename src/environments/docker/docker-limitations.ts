@@ -1,0 +1,92 @@
+/** The faults that containers cannot inject. `harness doctor` and the refusal of a run both take their reasons from here. */
+import { type FaultSupport, explainUnsupported, unsupported } from '../capabilities.ts';
+import { engineMessage } from '../container-engine/engine-failure.ts';
+import { type EngineFacts, pauseAdvice } from '../container-engine/engine.ts';
+import type { Environment } from '../environment.ts';
+import type { FaultKind, FaultVariant } from '../faults.ts';
+import { basicFaultKinds } from '../real/real-faults.ts';
+
+const simulationAdvice = 'Use --env sim.';
+const diskAdvice = `${simulationAdvice} A store also gets its own disks with --env local, which needs root on Linux.`;
+
+export const noPacketLoss: FaultSupport = unsupported(
+  'packets:loss',
+  'TCP masks lost, duplicated and reordered packets',
+  simulationAdvice,
+);
+
+export const noPowerLoss: FaultSupport = unsupported(
+  'power',
+  "containers share the disk of the engine's host",
+  diskAdvice,
+);
+
+export const noDiskFaults: FaultSupport = unsupported(
+  'disk',
+  'disk faults are not implemented for containers',
+  diskAdvice,
+);
+
+export const noFaketime: FaultSupport = unsupported(
+  'clock',
+  'the images lack libfaketime, which clock faults need',
+  'Install it on this machine (Debian: sudo apt-get install libfaketime) and run harness images again.',
+);
+
+/** The queueing discipline of the kernel that each packet fault needs. */
+export const disciplines = { delay: 'netem', rate: 'htb' } as const;
+
+export const noDiscipline = (type: keyof typeof disciplines): FaultSupport =>
+  unsupported(
+    `packets:${type}`,
+    `the engine's kernel lacks ${disciplines[type]}, which packets:${type} needs`,
+    `Run "sudo modprobe sch_${disciplines[type]}" on its host. Some distributions ship it in a separate package (Ubuntu: ` +
+      `linux-modules-extra-$(uname -r), Fedora: kernel-modules-extra). Otherwise omit this fault${type === 'delay' ? ' or use --env sim' : ''}.`,
+  );
+
+export const noPause = (error: unknown, facts: EngineFacts): FaultSupport =>
+  unsupported('pause', `the engine cannot pause containers: ${engineMessage(error)}`, pauseAdvice(facts));
+
+/** What the images and the engine of this machine support. */
+export interface MachineSupport {
+  readonly hasFaketime: boolean;
+  /** Null if the kernel was not checked. The environment then offers no packet faults. */
+  readonly shaping: { readonly [Type in keyof typeof disciplines]: boolean } | null;
+  /** Null if containers can be paused, or if that was not checked. */
+  readonly noPause: FaultSupport | null;
+}
+
+export type DockerFaultSupport = Required<Pick<Environment, 'faults' | 'limitations' | 'protocolLimitations'>>;
+
+export function listDockerFaults({ hasFaketime, shaping, noPause: pause }: MachineSupport): DockerFaultSupport {
+  const limitations = new Map<FaultKind | FaultVariant, string>([
+    ['packets:loss', explainUnsupported(noPacketLoss)],
+    ['packets:duplicate', explainUnsupported(noPacketLoss)],
+    ['packets:reorder', explainUnsupported(noPacketLoss)],
+    ['packets:hold', `Containers cannot hold packets and release them later. ${simulationAdvice}`],
+    ['kill:power', explainUnsupported(noPowerLoss)],
+    ['disk', explainUnsupported(noDiskFaults)],
+  ]);
+  const missing = (['delay', 'rate'] as const).filter((type) => shaping?.[type] === false);
+  for (const type of missing) limitations.set(`packets:${type}`, explainUnsupported(noDiscipline(type)));
+  if (missing.length === 2) limitations.set('packets', missing.map(noDiscipline).map(explainUnsupported).join(' '));
+  if (pause !== null) limitations.set('pause', explainUnsupported(pause));
+  const kinds: readonly FaultKind[] = [
+    ...basicFaultKinds,
+    ...(hasFaketime ? ['clock' as const] : []),
+    ...(shaping === null ? [] : ['packets' as const]),
+  ];
+  return {
+    faults: new Set(kinds.filter((kind) => !limitations.has(kind))),
+    limitations,
+    // A store has no clock faults in containers, even with libfaketime.
+    protocolLimitations: new Map(hasFaketime ? [] : [['clock', explainUnsupported(noFaketime)]]),
+  };
+}
+
+/** The faults that containers support on a machine with all prerequisites. */
+export const dockerFaultSupport: DockerFaultSupport = listDockerFaults({
+  hasFaketime: true,
+  shaping: { delay: true, rate: true },
+  noPause: null,
+});
