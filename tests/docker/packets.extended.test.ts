@@ -112,7 +112,7 @@ describe('packets between containers', needs(whyNoEngine), () => {
     );
     expect({ code, out }).toEqual({ code: 254, out: '' });
     expect(err).toContain(`packets:${name}`);
-    expect(err).toContain('Use --env sim instead.');
+    expect(err).toContain('Use --env sim.');
   });
 
   test('injecting an unsupported packet fault fails with the reason', async () => {

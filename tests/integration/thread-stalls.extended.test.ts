@@ -93,6 +93,6 @@ it('refuses the fault for a system that is not a simulated store', async () => {
   expect(
     await project.inProcess('test', '--system', 'raft', '--env', 'sim', '--nemesis', 'pause:thread'),
   ).toMatchObject({
-    err: expect.stringContaining('pause:thread works only for stores, with --env sim.'),
+    err: expect.stringContaining('pause:thread works only for stores.'),
   });
 });

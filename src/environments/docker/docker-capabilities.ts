@@ -12,7 +12,7 @@ import {
   noDiscipline,
   noDiskFaults,
   noFaketime,
-  noPacketLoss,
+  maskedByTcp,
   noPause,
   noPowerLoss,
 } from './docker-limitations.ts';
@@ -83,7 +83,7 @@ async function tryFaults(trial: Trial, facts: EngineFacts, images: Images): Prom
     await tryClock(trial, images),
     supported('membership', 'only for systems that support membership changes'),
     ...(await tryShaping(trial)),
-    noPacketLoss,
+    maskedByTcp('loss'),
     noPowerLoss,
     noDiskFaults,
   ];

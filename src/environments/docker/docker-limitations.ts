@@ -9,11 +9,12 @@ import { basicFaultKinds } from '../real/real-faults.ts';
 const simulationAdvice = 'Use --env sim.';
 const diskAdvice = `${simulationAdvice} A store also gets its own disks with --env local, which needs root on Linux.`;
 
-export const noPacketLoss: FaultSupport = unsupported(
-  'packets:loss',
-  'TCP masks lost, duplicated and reordered packets',
-  simulationAdvice,
-);
+export const maskedByTcp = (type: 'loss' | 'duplicate' | 'reorder'): FaultSupport =>
+  unsupported(
+    `packets:${type}`,
+    `TCP masks faults on individual packets, so containers do not support packets:${type}`,
+    simulationAdvice,
+  );
 
 export const noPowerLoss: FaultSupport = unsupported(
   'power',
@@ -60,10 +61,13 @@ export type DockerFaultSupport = Required<Pick<Environment, 'faults' | 'limitati
 
 export function listDockerFaults({ hasFaketime, shaping, noPause: pause }: MachineSupport): DockerFaultSupport {
   const limitations = new Map<FaultKind | FaultVariant, string>([
-    ['packets:loss', explainUnsupported(noPacketLoss)],
-    ['packets:duplicate', explainUnsupported(noPacketLoss)],
-    ['packets:reorder', explainUnsupported(noPacketLoss)],
-    ['packets:hold', `Containers cannot hold packets and release them later. ${simulationAdvice}`],
+    ...(['loss', 'duplicate', 'reorder'] as const).map(
+      (type) => [`packets:${type}`, explainUnsupported(maskedByTcp(type))] as const,
+    ),
+    [
+      'packets:hold',
+      `Containers cannot hold packets and release them later, so they do not support packets:hold. ${simulationAdvice}`,
+    ],
     ['kill:power', explainUnsupported(noPowerLoss)],
     ['disk', explainUnsupported(noDiskFaults)],
   ]);

@@ -37,7 +37,7 @@ export function findChangedSource(hashed: HashedSources, request: ImageRequest, 
 
 /** Returns null for a variable that is unset or empty. Like Compose, this prefers the environment to the file .env. */
 function hashVariable(name: string, base: string): string | null {
-  const fromFile = ignoreErrors(() => parseEnv(readFileSync(join(base, '.env'), 'utf8')) as NodeJS.Dict<string>);
+  const fromFile = ignoreErrors(() => parseEnv(readFileSync(join(base, '.env'), 'utf8')));
   const value = process.env[name] ?? fromFile?.[name] ?? '';
   return value === '' ? null : createHash('sha256').update(value).digest('hex');
 }
