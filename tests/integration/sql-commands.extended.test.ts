@@ -99,5 +99,5 @@ it('a failure shrinks inside its statements, and its report has a script for the
   const { code } = await explore(project, '--nemesis stop --set file=a.sql,rounds=1');
   expect(code).toBe(1);
   const report = readFileSync(project.path('store/latest/bug-report.md'), 'utf8');
-  expect(report).toContain("run_and_kill <<'SQL'\nCREATE TABLE t (a);\nINSERT INTO t (a) VALUES (7);\n");
+  expect(report).toContain("run <<'SQL'\nCREATE TABLE t (a);\nINSERT INTO t (a) VALUES (7);\n");
 });

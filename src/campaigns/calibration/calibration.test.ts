@@ -1,6 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import type { ObservedMessage } from '../../environments/environment.ts';
-import { findFirstTimeout, findTimerPeriod } from './calibration.ts';
+import { stores } from '../../../systems/stores/index.ts';
+import { catalogue } from '../../catalogue/built-in.ts';
+import { simulated } from '../environments.ts';
+import { findFirstTimeout, findTimerPeriod, planCalibration } from './calibration.ts';
 
 let nextId = 0;
 
@@ -47,4 +50,15 @@ describe('findFirstTimeout', () => {
 
   it('is the silence before the first message between nodes', () => expect(first(200)).toBe(450e6));
   it('is unknown if that message follows a request', () => expect(first(449)).toBeNull());
+});
+
+it('a calibration run of one second can be planned for the workload commands, which has default nemeses', () => {
+  const request = { system: 'etcd', workload: 'commands', seed: 1 };
+  const observer = { emit: () => {}, writeReports: async () => {} };
+  const { plan } = planCalibration(
+    { request, chosen: simulated(), catalogue: { ...catalogue, systems: stores }, store: '', observer },
+    3,
+    1,
+  );
+  expect(plan.nemeses).toEqual(['none']);
 });

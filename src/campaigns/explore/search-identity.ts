@@ -1,8 +1,9 @@
 /**
- * Fingerprints the inputs of a search, so that `--resume` rejects the checkpoint of another search. The modules that the
- * definition imports and this machine's shared libraries are not covered.
+ * Fingerprints the inputs of a search, so that `--resume` rejects the checkpoint of another search. Installed packages
+ * and this machine's shared libraries are not covered.
  */
 import { createHash } from 'node:crypto';
+import { projectOf } from '../../protocol/store-accessors.ts';
 import type { Binary } from '../../report/run-report.ts';
 import type { Test } from '../../run/plan/plan.ts';
 import { hashBinaries } from '../../run/results/binaries.ts';
@@ -13,6 +14,7 @@ import { GracePeriod } from '../grace-period.ts';
 import type { Preparation } from '../kinds/kind.ts';
 import { readEntries } from '../known-failures/entries.ts';
 import { type Setup, planTest, unsavedRun } from '../run-test.ts';
+import { listDefiningFiles } from './defining-files.ts';
 
 /** The parts of an identity, each with the message to print if it has changed. The first changed part is reported. */
 const changes = {
@@ -38,9 +40,11 @@ interface Given {
 
 export async function identifySearch(setup: Setup, given: Given, signal: AbortSignal): Promise<SearchIdentity> {
   const { flags, failures, preparation } = given;
-  const { source } = setup.request;
-  const files = await hashBinaries(
-    [source?.executable ?? source?.path, source?.config, source?.args].flat().filter((path) => path !== undefined),
+  const files = await hashBinaries(listDefiningFiles(setup.request));
+  // Variables can change a Compose project without a change of its files.
+  const { services = [] } = projectOf(planTest(setup, setup.request.seed).system) ?? {};
+  const settings = services.map(({ entrypoint, command, environment }) =>
+    JSON.stringify([entrypoint, command, environment]),
   );
   const started = await listStartedBinaries({ ...setup, request: preparation?.request ?? setup.request }, signal);
   const hashes = [...files, ...started].map(({ sha256, content = sha256 }) => content);
@@ -48,7 +52,9 @@ export async function identifySearch(setup: Setup, given: Given, signal: AbortSi
     flags,
     harness: `${hashBuiltCode()} ${process.version}`,
     // Paths are left out, because the project may be in another folder now.
-    system: createHash('sha256').update(hashes.toSorted().join()).digest('hex'),
+    system: createHash('sha256')
+      .update([...hashes.toSorted(), ...settings].join())
+      .digest('hex'),
     failures: JSON.stringify(failures === undefined ? [] : readEntries(failures)),
     calibration: JSON.stringify(preparation?.measured ?? null),
   };

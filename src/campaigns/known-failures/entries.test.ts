@@ -104,8 +104,8 @@ it('an entry applies only to a file in the same folder, unless it was stored wit
     return readEntries(failures)[0] as Entry;
   };
   const older = { tested: [{ ...tested, options: 'config=package.json' }] };
-  const covered = (entry: Pick<Entry, 'tested'>) =>
-    ['/etc/safe/', '/etc/unsafe/', '', `${process.cwd()}/`].map((folder) => appliesTo(entry, inFolder(folder)));
+  const covered = (known: Pick<Entry, 'tested'>) =>
+    ['/etc/safe/', '/etc/unsafe/', '', `${process.cwd()}/`].map((folder) => appliesTo(known, inFolder(folder)));
 
   expect([kept('/etc/safe/'), kept(''), older].map(covered)).toEqual([
     [true, false, false, false],

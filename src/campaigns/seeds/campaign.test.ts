@@ -1,3 +1,4 @@
+import { EventEmitter, once } from 'node:events';
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -47,11 +48,10 @@ it('saves and counts a failure while a lower seed still runs, and removes it if 
   const request = { system: 'raft', bug: 'stale-read', nemesis: ['partition'], timeLimit: 8, seed: 2 };
   let early: CampaignResult<BatchReport> | undefined;
   let hasHistory = false;
-  let release = (): void => {};
-  const released = new Promise<void>((resolve) => (release = resolve));
+  const saving = new EventEmitter();
   const runners: SeedPool['runners'] = (_requestFor, _check, options) => {
     const run = async (seed: number) => {
-      if (seed === 2) await released;
+      if (seed === 2) await once(saving, 'saved');
       const result = fakeSeedResult(seed, { kind: 'violated' });
       options?.onFailure?.(result);
       // This ends the delay with which the failure of a protocol is saved.
@@ -74,7 +74,7 @@ it('saves and counts a failure while a lower seed still runs, and removes it if 
         if (result.saved[0]?.run == null) return;
         early = result;
         hasHistory = existsSync(join(store, 'latest/history.jsonl'));
-        release();
+        saving.emit('saved');
       },
       selectSeedsToSave: ({ failures }) => failures.slice(0, 1),
     },

@@ -30,7 +30,7 @@ import { type CaseResult, type StageResult, type SweepResults, findUnread } from
 import { failOnInRuns } from './case-outcome.ts';
 import { type StageEvent, StageRunner, secondsSince } from './stage-runner.ts';
 import { stageNumbers } from '../cases/case-order.ts';
-import type { PlannedCase } from './stages.ts';
+import type { PlannedCase, StagePlan } from './stages.ts';
 
 export type SweepEvent =
   | StageEvent
@@ -112,20 +112,7 @@ export async function sweep(
   });
   const running = { setup, pool, jobs, findings, observer, failOn, isOutOfTime, signal };
   const runner = new StageRunner({ ...running, first: first.boot });
-  const goesOn = await runner.run(plans, first.planLaterStages !== undefined);
-  // If Ctrl-C arrives while nodes are starting, the run throws. Ignore that error, so that the results are reported.
-  const onError = (error: unknown): undefined => (signal.aborted ? undefined : runner.reportError(error));
-  const later = goesOn ? await first.planLaterStages?.().catch(onError) : undefined;
-  if (later !== undefined && !signal.aborted) await runner.run(later, false);
-  // The later stages of a network sweep have no list of cases unless they have started.
-  const unlisted = first.boot === null || (later !== undefined && !signal.aborted) ? [] : stageNumbers.slice(1);
-  const stages = [
-    ...runner.stages,
-    ...unlisted.map((stage) => {
-      const status = stage > (options.stages ?? Infinity) ? 'skipped' : 'incomplete';
-      return { stage, planned: 0, status } as const;
-    }),
-  ];
+  const stages = await runStages(runner, first, { plans, lastStage: options.stages ?? Infinity }, signal);
   const results = sumUp(runner.cases, stages, isOutOfTime?.() === true);
   await findings.finish();
   const result = toResult(results);
@@ -133,6 +120,29 @@ export async function sweep(
   if (options.shrink === false || result.saved.length === 0) return result;
   observer.emit({ type: 'finding-saved', result });
   return { ...result, shrunk: await findings.shrinkFirst(pool, result.results) };
+}
+
+/** Runs the stages in `plans` and then any later ones. Resolves to the state of every stage. */
+async function runStages(
+  runner: StageRunner,
+  first: FirstRun,
+  { plans, lastStage }: { readonly plans: readonly StagePlan[]; readonly lastStage: number },
+  signal: AbortSignal,
+): Promise<readonly StageResult[]> {
+  const goesOn = await runner.run(plans, first.planLaterStages !== undefined);
+  // If Ctrl-C arrives while nodes are starting, the run throws. Ignore that error, so that the results are reported.
+  const onError = (error: unknown): undefined => (signal.aborted ? undefined : runner.reportError(error));
+  const later = goesOn ? await first.planLaterStages?.().catch(onError) : undefined;
+  if (later !== undefined && !signal.aborted) await runner.run(later, false);
+  // The later stages of a network sweep have no list of cases unless they have started.
+  const unlisted = first.boot === null || (later !== undefined && !signal.aborted) ? [] : stageNumbers.slice(1);
+  return [
+    ...runner.stages,
+    ...unlisted.map((stage) => {
+      const status = stage > lastStage ? 'skipped' : 'incomplete';
+      return { stage, planned: 0, status } as const;
+    }),
+  ];
 }
 
 const sumUp = (cases: readonly CaseResult[], stages: readonly StageResult[], isOutOfTime: boolean): SweepResults => ({
