@@ -86,7 +86,7 @@ function parseSingleForm(text: string): Edn | undefined {
 }
 
 export function writeEdn(value: Value): string {
-  if (value === null) return 'nil';
+  if (value === null || value === undefined) return 'nil';
   if (typeof value === 'string') return oneKeyword.test(value) ? value : JSON.stringify(value);
   if (typeof value === 'number' || typeof value === 'bigint') return writeJson(value);
   if (typeof value !== 'object') return String(value);

@@ -117,3 +117,12 @@ test('lines with keys from other programs may lack indices and times', () => {
     [3, 'x', 1],
   ]);
 });
+
+test('writes JSON for a value with undefined parts, and reads the undefined fields of version 1.1 as absent', () => {
+  const value = { a: undefined, list: [undefined, { text: '"b":undefined', c: undefined }] };
+  const event = { index: 0, time: 1, process: 'nemesis', type: 'info', f: 'note', key: null, value };
+  const line = formatJsonLine(event as unknown as HistoryEvent);
+  expect(line).toBe(JSON.stringify(event));
+  const old = line.replace('{"list"', '{"a":undefined,"list"').replace('"}]', '","c":undefined}]');
+  expect(parseJsonLines(old)).toEqual({ events: [JSON.parse(line)], torn: false });
+});

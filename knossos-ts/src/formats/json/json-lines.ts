@@ -120,7 +120,7 @@ export class JsonLinesReader implements EventReader, LineReader<HistoryEvent> {
   *end(): Generator<HistoryEvent> {
     const last = this.#lines.end();
     if (last === undefined || isBlank(last)) return;
-    if (readLooseJson(last) === undefined) this.torn = notJson(last, this.line);
+    if (readLine(last) === undefined) this.torn = notJson(last, this.line);
     else yield this.#event(last);
   }
 
@@ -130,11 +130,19 @@ export class JsonLinesReader implements EventReader, LineReader<HistoryEvent> {
 
   #event(text: string): HistoryEvent {
     const { line } = this;
-    const parsed = readLooseJson(text);
+    const parsed = readLine(text);
     if (parsed === undefined || !isRecord(parsed.value)) throw notJson(text, line);
     return this.#events.event(parsed.value, line, text);
   }
 }
+
+/** Matches a string. If the string names a field that is `undefined`, the group has the rest of that field. */
+const stringOrUndefinedField = /"[^"\\]*(?:\\.[^"\\]*)*"(:undefined,?)?/g;
+
+/** Version 1.1 wrote a missing field of a value as `"name":undefined`, so such a field counts as absent. */
+const readLine = (line: string): ReturnType<typeof readLooseJson> =>
+  readLooseJson(line) ??
+  readLooseJson(line.replaceAll(stringOrUndefinedField, (text, rest?: string) => (rest === undefined ? text : '')));
 
 /** Event lines start with a brace, so the slower `trim` is rarely needed. */
 const isBlank = (line: string): boolean => !line.startsWith('{') && line.trim() === '';

@@ -72,13 +72,18 @@ export function writtenNumber(text: string, field: string, value: unknown, isRou
   return written?.includes('.') === true ? written : value;
 }
 
-/** Writes integers of any size as plain digits, and floats with a point or an exponent. */
+/**
+ * Writes integers of any size as plain digits, and floats with a point or an exponent. As in `JSON.stringify`, a field
+ * that is undefined is left out, and any other undefined value becomes null.
+ */
 export function writeJson(value: Value): string {
   if (typeof value === 'number') return writeNumber(value);
   if (typeof value === 'bigint') return String(value);
-  if (typeof value !== 'object' || value === null) return JSON.stringify(value);
-  if (Array.isArray(value)) return `[${(value as readonly Value[]).map(writeJson).join(',')}]`;
-  const fields = Object.entries(value).map(([name, field]) => `${JSON.stringify(name)}:${writeJson(field)}`);
+  if (typeof value !== 'object' || value === null) return JSON.stringify(value) ?? 'null';
+  if (Array.isArray(value)) return `[${Array.from(value as readonly Value[], writeJson).join(',')}]`;
+  const fields = Object.entries(value)
+    .filter(([, field]) => field !== undefined)
+    .map(([name, field]) => `${JSON.stringify(name)}:${writeJson(field)}`);
   return `{${fields.join(',')}}`;
 }
 
