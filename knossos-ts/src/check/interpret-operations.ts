@@ -122,27 +122,26 @@ export class WrongType {
    * unsupported operation.
    */
   reasonFor(violated: KeyHistory): string | undefined {
+    // An update may need its result to be readable, as when only the result names the owner of a lock.
     const isUpdate = (one: Operation): boolean =>
-      this.#problemWith(one) === undefined && this.#dataType.readOnly?.(pending(one)) !== true;
+      (this.#problemWith(pending(one)) === undefined || (one.type === 'ok' && this.#problemWith(one) === undefined)) &&
+      this.#dataType.readOnly?.(pending(one)) !== true;
     for (const operation of firstOperations([violated])) if (isUpdate(operation)) return undefined;
     return (this.#reason ??= { why: this.#firstProblem() }).why;
   }
 
   #firstProblem(): string | undefined {
     for (const operation of firstOperations(this.#keys)) {
-      const problem = this.#problemWith(operation);
+      const problem = this.#problemWith(pending(operation));
       if (problem !== undefined) return problem;
     }
     return undefined;
   }
 
-  /**
-   * Returns the error message if the data type does not support the operation. Only the invocation is examined, so this
-   * also works for failed operations.
-   */
+  /** Returns the error message if the data type does not support the operation. Pass a failed one as pending. */
   #problemWith(operation: Operation): string | undefined {
     try {
-      this.#dataType.reader?.([operation])(pending(operation));
+      this.#dataType.reader?.([operation])(operation);
       return undefined;
     } catch (error) {
       return error instanceof Error ? error.message : String(error);

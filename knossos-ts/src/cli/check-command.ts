@@ -117,7 +117,9 @@ export async function checkCommand(path: string, flags: CheckFlags, context: Che
   const { verdict, model } = analysis;
   return {
     exitCode: toExitCode(verdict.valid),
-    output: isJson ? analysisJson(analysis) : analysisText(analysis, { model, ...optional('width', width) }),
+    output: isJson
+      ? analysisJson(analysis)
+      : analysisText(analysis, { model, hasInitial: flags.init !== undefined, ...optional('width', width) }),
     notes: [...readingNotes(analysis, verdict.valid === true, ties), ...advice],
     analysis,
     verdict,

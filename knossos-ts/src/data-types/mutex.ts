@@ -59,7 +59,10 @@ function read(operation: Operation): Operation {
   const did = sameValue(output, input) ? true : (reported ?? (holds(output, input) ? true : undefined));
   // A refused release reveals nothing: the lock was either free or held by another process.
   if (f === 'release') return did === false ? failed(operation) : operation;
-  if (did === undefined) throw malformed(operation, 'the result of an acquire', 'null, true or false', output);
+  if (did === undefined) {
+    const hint = input === null && typeof output === 'string' ? ' (if it names the owner, use --model owned-lock)' : '';
+    throw malformed(operation, 'the result of an acquire', `null, true or false${hint}`, output);
+  }
   return did === output ? operation : { ...operation, output: did };
 }
 

@@ -2,7 +2,7 @@
  * A lock with owners. The input of each operation names the owner. Only one owner holds the lock at a time, and only
  * that owner can release it. An acquire may return a fencing token, which must be greater than all earlier tokens. An
  * acquire that returned false did not get the lock. Such a refusal is legal even while the lock is free, since a store
- * may give up for other reasons.
+ * may give up for other reasons. If an operation has no input, a text in its result names the owner.
  */
 import { tokenIn, tookEffect, type Token } from '../history/results.ts';
 import type { Operation, Value } from '../history/operation.ts';
@@ -57,8 +57,14 @@ function step(state: OwnedLock, operation: Operation): OwnedLock | Rejection {
 
 const describeOwner = (owner: Value): string => (owner === null ? 'free' : `held by ${showValue(owner)}`);
 
+/** Whether a result can be the name of an owner, because it is a text that reports neither success nor refusal. */
+export const namesOwner = (output: Value): boolean =>
+  typeof output === 'string' && tookEffect(output, 'acquired') === undefined;
+
 function read(operation: Operation): Operation {
   const { f, type, input, output } = operation;
+  if (input === null && type === 'fail') return operation;
+  if (input === null && namesOwner(output)) return read({ ...operation, input: output });
   if (f !== 'acquire' && f !== 'release') throw unknownFunction(operation, 'An owned lock', 'acquire and release');
   const name = f === 'acquire' ? 'an acquire' : 'a release';
   if (input === null) throw malformed(operation, `the input of ${name}`, 'the owner', input);

@@ -174,6 +174,8 @@ async function findInOwnedLock(
     const keys = hasZero ? await rechecks.rewritten(() => numericStatuses({ zero: true, one })) : undefined;
     return keys && violationsOn(keys);
   }
+  // A text that was taken for an owner may also be a refusal.
+  if (usages.lock.hasOwnersInResults) return [];
   const find = (zero: boolean) =>
     findInLock(analysis, usages, rechecks, (isNamed) => {
       const owners = releaseByToken();

@@ -162,7 +162,7 @@ async function readAndCheck(
 ): Promise<ModelsFileAnalysis> {
   const events: HistoryEvent[] = [];
   const seen = new ObservationTracker();
-  const initial = new InitialReadFinder(options.initial);
+  const initial = new InitialReadFinder((options.initial ?? null) !== null);
   const rename = renamer(vocabularies[options.dataType ?? 'key-value']);
   let stream: TransactionStream | undefined;
   let isBeforeWrites = true;

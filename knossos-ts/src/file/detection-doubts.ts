@@ -67,6 +67,8 @@ function otherSemantics(offending: Operation, others: readonly Operation[], dete
 function tokenDoubt({ f, input, output }: Operation, { model, lock }: Detected): string | undefined {
   if (model !== 'owned-lock')
     return lock.answersOk ? 'If an acquire that returned null was refused, record false' : undefined;
+  if (lock.hasOwnersInResults)
+    return 'The results were read as the owners; if one of them means that the call was refused, record it as false';
   if (f === 'acquire' && output === 1 && !lock.hasOtherTokens)
     return 'If a result of 1 means success and is no fencing token, record it as true, and 0 as false';
   return f === 'release' && lock.hasUnmatchedRelease && tokenIn(input) !== undefined

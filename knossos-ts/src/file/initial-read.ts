@@ -1,11 +1,10 @@
 /**
- * Finds a read that suggests that the assumed initial value is wrong. Such a read violates every model, and the usual
+ * Finds a read that suggests that the initial value is not null. Such a read violates every model, and the usual
  * cause is a missing `--init`. Events are examined while the file is read, because the check of consistency models does
  * not keep transactions in memory.
  */
 import { isRead } from '../consistency/convergence/final-values.ts';
 import { withAliases } from '../data-types/function-names.ts';
-import { initialOf } from '../data-types/key-value.ts';
 import { strictEffectsOf, type KeyedValue } from '../data-types/effects.ts';
 import { FirstWrites } from '../explain/recording-mistakes.ts';
 import { reportsNotFound } from '../history/results.ts';
@@ -26,7 +25,6 @@ export interface InitialRead {
 }
 
 export class InitialReadFinder {
-  readonly #assumed: Value;
   readonly #invocations = new Map<number, HistoryEvent>();
   readonly #writes = new FirstWrites();
   /** The keys with an update that does not say which value it writes, such as an increment or a dequeue. */
@@ -34,16 +32,16 @@ export class InitialReadFinder {
   #events = 0;
   #hasIncrements = false;
   #found: { readonly operation: Operation; readonly seen: KeyedValue } | undefined;
-  /** Whether some read has confirmed the assumed initial value, which rules out a different value. */
-  #isRefuted = false;
+  /** Whether the user has specified the initial value, or a read has confirmed the default of null. */
+  #isKnown: boolean;
 
-  constructor(assumed: Value = null) {
-    this.#assumed = assumed;
+  constructor(isSpecified: boolean) {
+    this.#isKnown = isSpecified;
   }
 
   add(event: HistoryEvent): void {
     const { process, type } = event;
-    if (process === 'nemesis' || this.#isRefuted) return;
+    if (process === 'nemesis' || this.#isKnown) return;
     try {
       if (this.#events++ >= maxEvents) {
         if (this.#found !== undefined && type === 'invoke' && event.f === 'txn') this.#addLate(event, this.#found.seen);
@@ -57,10 +55,10 @@ export class InitialReadFinder {
   }
 
   summary(): { readonly initialRead?: InitialRead } {
-    if (this.#found === undefined || this.#isRefuted) return {};
+    if (this.#found === undefined || this.#isKnown) return {};
     const { operation, seen } = this.#found;
     // A counter starts at 0 by default, so a read of 0 needs no other initial value.
-    if (this.#hasIncrements && seen.value === 0 && this.#assumed === null) return {};
+    if (this.#hasIncrements && seen.value === 0) return {};
     return this.#writes.isInitialRead(operation, seen) ? { initialRead: { process: operation.process, ...seen } } : {};
   }
 
@@ -82,7 +80,7 @@ export class InitialReadFinder {
     const operation = operationFrom(invocation, completion);
     for (const seen of strictEffectsOf(operation).reads) {
       if (this.#changed.has(valueKey(seen.key)) || !this.#writes.isInitialRead(operation, seen)) continue;
-      if (sameValue(seen.value, initialOf(this.#assumed)(seen.key))) this.#isRefuted = true;
+      if (seen.value === null) this.#isKnown = true;
       else if (typeof seen.value !== 'object' && !reportsNotFound(seen.value)) this.#found ??= { operation, seen };
     }
     for (const written of strictEffectsOf(operation).attempts) this.#writes.add(operation, written);

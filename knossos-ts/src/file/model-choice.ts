@@ -163,15 +163,17 @@ const fitsText = ({ of }: View): boolean =>
   (of('append').inputs !== 0 || (of('get').results & ~of('put').inputs & kind.emptyText) !== 0);
 
 /**
- * Whether the history fits `owned-lock`: its acquires name an owner and return fencing tokens.
+ * Whether the history fits `owned-lock`: its acquires name an owner and return fencing tokens, or they have no argument
+ * and return the owner.
  *
  * If the token is a field of a record, the history fits `mutex` too. In that case, this function returns false if a
  * release has an argument that no acquire had. The arguments may then be request ids instead of owners, as in Jepsen's
  * Hazelcast tests.
  */
 const fitsOwnedLock = ({ of, lock }: View): boolean =>
-  (of('acquire').inputs & kind.null) === 0 &&
-  ((of('acquire').results & kind.number) !== 0 || (lock.tokenField !== undefined && !lock.hasUnmatchedRelease));
+  lock.hasOwnersInResults ||
+  ((of('acquire').inputs & kind.null) === 0 &&
+    ((of('acquire').results & kind.number) !== 0 || (lock.tokenField !== undefined && !lock.hasUnmatchedRelease)));
 
 /**
  * Whether the history fits a counter: it has adds, and its reads return numbers. If only numbers are added, reads may

@@ -19,15 +19,18 @@ export interface TextOptions {
   readonly model: string;
   /** Width of the terminal in columns. Default 100. */
   readonly width?: number;
+  /** Whether the user has specified the initial value. The text then does not suggest another one. Default false. */
+  readonly hasInitial?: boolean;
 }
 
 /** Formats an analysis as several lines, without a final newline. The first line is the verdict. */
-export function analysisText(analysis: Analysis | FileAnalysis, { model, width = 100 }: TextOptions): string {
+export function analysisText(analysis: Analysis | FileAnalysis, options: TextOptions): string {
+  const { model } = options;
   const { verdict, summary, keys } = analysis;
   const ignored = 'ignoredFields' in analysis ? analysis.ignoredFields : undefined;
   return [
     `${isInvariant(model) ? 'valid' : 'linearizable'} as ${model}: ${verdict.valid} (${summary})${ignored === undefined ? '' : `, ignoring ${describeFields(ignored)}`}`,
-    ...(verdict.valid === false ? counterexampleText(verdict.counterexample, width) : []),
+    ...(verdict.valid === false ? counterexampleText(verdict.counterexample, options) : []),
     ...(verdict.valid === 'unknown' && verdict.detail !== summary ? [explainUndecided(keys) ?? verdict.detail] : []),
     ...keyLines(keys),
     ...witnessLines(keys),
@@ -37,10 +40,10 @@ export function analysisText(analysis: Analysis | FileAnalysis, { model, width =
     .join('\n');
 }
 
-function counterexampleText(counterexample: Counterexample, width: number): string[] {
+function counterexampleText(counterexample: Counterexample, options: TextOptions): string[] {
   const { sentence, operations, order, rejected, forced, alternatives, verified, shortage } = counterexample;
   // Show only the timeline if the reason for the rejection repeats the sentence, as it does for a violated invariant.
-  if (rejected.why === sentence) return timelineText(counterexample, width);
+  if (rejected.why === sentence) return timelineText(counterexample, options);
   if (shortage !== undefined) return shortageText(counterexample, shortage);
   if (operations.length > maxDrawn) {
     return [
@@ -65,7 +68,7 @@ function counterexampleText(counterexample: Counterexample, width: number): stri
       ? 'An independent check confirms that there is no legal order.'
       : 'The counterexample is too large for an independent check.',
   ];
-  return [...timelineText(counterexample, width), ...reasons.map((reason) => `- ${reason}`), ''];
+  return [...timelineText(counterexample, options), ...reasons.map((reason) => `- ${reason}`), ''];
 }
 
 const numbered = (lines: readonly string[]): string[] => [
@@ -102,10 +105,10 @@ function shortageText(
 }
 
 /** Formats the sentence, the hints and the timeline. */
-const timelineText = (counterexample: Counterexample, width: number): string[] => [
+const timelineText = (counterexample: Counterexample, { width = 100, hasInitial = false }: TextOptions): string[] => [
   counterexample.sentence,
   ...anomalyText(counterexample),
-  ...recordingHints(counterexample),
+  ...recordingHints(counterexample, hasInitial),
   '',
   ...drawLanes(counterexample.operations, counterexample.impossible, width - 2).map((line) => `  ${line}`.trimEnd()),
   '',
@@ -117,8 +120,8 @@ const anomalyText = ({ anomaly }: Counterexample): string[] =>
     : [`Anomaly: ${anomaly.name}, which rules out ${anomaly.level}. Use --models all to see which levels hold.`];
 
 /** Returns hints about recording mistakes that would explain the violation. */
-const recordingHints = ({ initial, failed }: Counterexample): string[] => [
-  ...(initial === undefined ? [] : [initialValueHint(initial)]),
+const recordingHints = ({ initial, failed }: Counterexample, hasInitial: boolean): string[] => [
+  ...(initial === undefined || hasInitial ? [] : [initialValueHint(initial)]),
   ...(failed === undefined
     ? []
     : [

@@ -1,11 +1,14 @@
 /** Looks for a violation in a transactional history by checking each key separately, which takes linear time. */
 import type { DataType } from '../../data-types/data-type.ts';
 import type { Part } from '../../data-types/parts.ts';
+import { observedValue, producedValue } from '../../data-types/register-values.ts';
 import { explainFirst, explainDirectViolation } from '../../explain/explain.ts';
 import { firstImpossible } from '../../explain/first-impossible.ts';
 import type { Operation, Value } from '../../history/operation.ts';
 import { knownAt } from '../../history/prefix.ts';
+import { sameValue, showKey, showValue } from '../../history/value.ts';
 import type { Counterexample, EngineName } from '../../verdict.ts';
+import { capitalize } from '../../wording.ts';
 import { toRegisterSlice } from '../register-log/register-slice.ts';
 import { RegisterJudge } from '../chain-zone/judge.ts';
 import { registerFunctions } from '../register-log/register-columns.ts';
@@ -113,7 +116,33 @@ function inTransactions(
   }
   const subject = parts.get(sources[found.impossible] as Operation) as Operation;
   const operations = [...parts.values()];
-  const counterexample = explainDirectViolation(dataType, key, { ...found, operations, subject }, operations);
+  const { brief: _, ...unworded } = found;
+  const hasProjectedCas = found.operations.some(({ id, f }) => f === 'cas' && sources[id]?.f === 'txn');
+  const worded = hasProjectedCas ? { ...unworded, sentence: describeTransactions(key, found, sources) } : found;
+  const counterexample = explainDirectViolation(dataType, key, { ...worded, operations, subject }, operations);
   const cut = found.cut?.map((id) => (sources[id] as Operation).id);
   return { ...counterexample, verified: found.verified, ...(cut === undefined ? {} : { cut }) };
+}
+
+/**
+ * Words a violation among projected operations in terms of the history. A transaction that reads a key and then writes
+ * it is projected to a cas, so the register's own sentence would name an operation that never ran.
+ */
+function describeTransactions(key: Value, found: Counterexample, sources: readonly Operation[]): string {
+  const name = ({ id }: Operation): string => {
+    const source = sources[id] as Operation;
+    return `process ${source.process}'s ${source.f === 'txn' ? 'transaction' : source.f} #${source.id}`;
+  };
+  const subject = found.operations.find(({ id }) => id === found.impossible) as Operation;
+  const seen = observedValue(subject);
+  const who = capitalize(name(subject));
+  if (seen === undefined) return `${who} fits no order of the operations on key ${showKey(key)}.`;
+  const read = `read ${showValue(seen)} from key ${showKey(key)}`;
+  const rival = found.operations.find(
+    (one) => one !== subject && one.f === 'cas' && sameValue(observedValue(one) ?? null, seen),
+  );
+  if (found.kind !== 'lost-update' || rival === undefined)
+    return `${who} ${read}, and no order of the operations on that key explains that.`;
+  const written = [rival, subject].map((one) => showValue(producedValue(one) ?? null)).join(' and ');
+  return `${capitalize(name(rival))} and ${name(subject)} both ${read} and then wrote to it (${written}), so one update was lost.`;
 }
