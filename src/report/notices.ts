@@ -110,7 +110,11 @@ const table = {
   'unread-assertions': {
     effect: 'excused',
     event: 'assertions that harness could not read',
-    find: (run: NoticeFacts): Sightings => observed(run, 'unread-assertions'),
+    // Apart from a line that was cut off, unread assertions make a run inconclusive. Only runs of version 1.1 pass with them.
+    find: (run: NoticeFacts): Sightings => [
+      ...observed(run, 'cut-assertion'),
+      ...(run.isPlainPass === true ? observed(run, 'unread-assertions') : []),
+    ],
   },
   'clock-delay': {
     effect: 'excused',

@@ -114,7 +114,7 @@ const cases: Record<Excuse['kind'], Case> = {
     system: { survives: () => 'nothing' },
     fault: kill('n3'),
   },
-  'unread-assertions': observing({ kind: 'unread-assertions', node: n3, because: 'unfinished-line' }),
+  'unread-assertions': observing({ kind: 'cut-assertion', node: n3 }),
   status: {
     behaviour: {
       inspect: (node, now) => ({
@@ -156,6 +156,19 @@ describe.each(Object.entries(cases))('a run with the excuse %s', (kind, given) =
   it('does not pass if its final reads fail', async () => {
     expect((await runCase(given, { refuses: () => true })).outcome.exitCode).not.toBe(0);
   });
+});
+
+it.each([
+  { because: 'malformed', count: 1, problem: 'it is not one JSON object', example: 'oops' },
+  { because: 'flood', limit: 2 ** 26 },
+  { because: 'native-library' },
+] as const)('a run with unread assertions is inconclusive: $because', async (why) => {
+  const { outcome, excuses } = await runCase(observing({ kind: 'unread-assertions', node: n3, ...why }));
+  expect([outcome.kind, outcome.reasons, excuses]).toEqual([
+    'inconclusive',
+    [expect.stringMatching(/^n3 /)],
+    undefined,
+  ]);
 });
 
 describe('a store that never serves again after a clock fault', () => {

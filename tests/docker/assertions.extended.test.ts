@@ -37,14 +37,15 @@ describe('assertions in containers', needs(whyNoEngine), () => {
       ]);
     });
 
-    it('have a notice if the image has the library that takes them instead', options, async () => {
+    it('make the run inconclusive if the image has the library that takes them instead', options, async () => {
       using project = await composeProject();
       const dockerfile = 'ARG NODE_IMAGE\nFROM $NODE_IMAGE\nCOPY sdk.mjs /usr/lib/libvoidstar.so\n';
       writeFileSync(project.path('Dockerfile'), dockerfile);
       replaceText(project, 'compose.yaml', 'image: ${NODE_IMAGE}', 'build: { context: ., args: [NODE_IMAGE] }');
       replaceText(project, 'compose.yaml', 'first-life', 'silent');
-      const { excuses } = await testJson(project, `${composeFlags} --env ${environment}`);
-      expect(excuses).toEqual([{ kind: 'unread-assertions', text: expect.stringMatching(/^n1 has .*libvoidstar/) }]);
+      const { outcome } = await testJson(project, `${composeFlags} --env ${environment}`);
+      expect(outcome.kind).toBe('inconclusive');
+      expect(outcome.reasons).toContainEqual(expect.stringMatching(/^n1 has .*libvoidstar/));
     });
   });
 });

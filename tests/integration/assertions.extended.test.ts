@@ -35,11 +35,11 @@ describe('in simulation', needs(whyNoServers), () => {
     });
   });
 
-  it('a malformed line is counted, and does not fail the run', async () => {
+  it('a malformed line is counted, and makes the run inconclusive', async () => {
     using project = assertingProject();
     const { outcome } = await testJson(project, `${short} --env sim --set mode=garbage`);
     expect(outcome).toMatchObject({
-      exitCode: 0,
+      exitCode: 2,
       reasons: [expect.stringMatching(/^n1 wrote 1 malformed line.*oops/)],
     });
   });

@@ -29,6 +29,7 @@ const texts: { readonly [Kind in Observation['kind']]: (observation: Observation
     `${node} ${type === 'unreachable' ? 'reached the unreachable' : 'failed the assertion'} "${message}"${position === undefined ? '' : ` at ${position}`}.${details === undefined ? '' : `\n${details}`}`,
   properties: ({ properties }) => `The program has ${pluralize(properties.length, 'assertion')}.`,
   'unread-assertions': describeUnread,
+  'cut-assertion': ({ node }) => `${node} went down while it was writing an assertion, so that line was ignored.`,
   'repeated-call': ({ process, f, node, when }) =>
     `Process ${process} repeated its ${f} with the same id, ${when}, at ${node}.`,
   'ended-attempt': ({ process, attempt, node, error }) =>
@@ -126,7 +127,7 @@ function describeUnread(unread: ObservationOf<'unread-assertions'>): string {
   if (unread.because === 'lost-connection') return `The container engine did not deliver all assertions of ${node}.`;
   return unread.because === 'unfinished-line'
     ? `The assertions of ${node} end in the middle of a line. End each with a newline, and do not buffer them.`
-    : `${node} has /usr/lib/libvoidstar.so, so its SDK gives the assertions to that library instead of harness. Test a build without the library.`;
+    : `${node} has /usr/lib/libvoidstar.so, so its SDK gives the assertions to that library instead of harness. Test a build without the library, or add --no-assertions.`;
 }
 
 function describeVolumeUse(unused: ObservationOf<'unused-volumes'>): string {

@@ -121,6 +121,8 @@ type NodeObservation =
       | { readonly because: 'flood'; readonly limit: number }
       | { readonly because: 'unfinished-line' | 'native-library' | 'many-failures' | 'lost-connection' }
     ))
+  /** A process of a node or another service has ended in the middle of writing an assertion, and was started again. */
+  | { readonly kind: 'cut-assertion'; readonly node: string }
   /** A client sent a call of an idempotent function again, with the same id, to `node`. */
   | {
       readonly kind: 'repeated-call';

@@ -32,6 +32,15 @@ it('reads the file before a restart erases it', () => {
   expect(text()).toBe('first\nother one\n');
 });
 
+it('passes on a line without a newline that a restart erases', () => {
+  const { path, files, restart, text } = follow();
+  writeFileSync(path, 'first');
+  restart();
+  writeFileSync(path, 'other one\n');
+  files.finish();
+  expect(text()).toBe('firstother one\n');
+});
+
 it('joins a line of a large file that was read while it was being written', () => {
   const { path, files, restart, text } = follow();
   writeFileSync(path, `${'same\n'.repeat(100_000)}la`);

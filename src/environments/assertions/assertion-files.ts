@@ -13,7 +13,7 @@ const pollIntervalMs = 20;
 const maxRereadBytes = 2 ** 18;
 const maxReadBytes = 2 ** 24;
 
-/** Receives whole lines, and the milliseconds since the file's last change. */
+/** Receives lines, which lack a newline only if it was never written, and the milliseconds since the file's last change. */
 export type AssertionReceiver = (text: string, ageMs: number) => void;
 
 class FollowedFile {
@@ -24,7 +24,7 @@ class FollowedFile {
   #version = '';
   /** The end of the last whole line that was read. */
   #offset = 0;
-  #unfinished = '';
+  #unfinished: Buffer = Buffer.alloc(0);
   #passedBytes = 0;
 
   constructor(path: string, receive: AssertionReceiver) {
@@ -42,10 +42,12 @@ class FollowedFile {
     // A line that fills the whole buffer is passed on in parts, which count as malformed.
     const end = bytes.lastIndexOf('\n') + 1 || (bytes.length === maxReadBytes ? maxReadBytes : 0);
     this.#offset = start + end;
-    this.#unfinished = bytes.toString('utf8', end);
+    // A new process may have truncated the file before the last line of the previous one got its newline.
+    const erased = bytes.includes(this.#unfinished) ? '' : this.#unfinished.toString();
+    this.#unfinished = Buffer.from(bytes.subarray(end));
     if (bytes.length < maxReadBytes) this.#version = version;
     const lines = bytes.toString('utf8', 0, end).split('\n');
-    const text = lines.flatMap((line) => (line === '' || !this.#remember(line) ? [] : `${line}\n`)).join('');
+    const text = erased + lines.flatMap((line) => (line === '' || !this.#remember(line) ? [] : `${line}\n`)).join('');
     this.#passedBytes += Buffer.byteLength(text);
     if (text !== '') this.#receive(text, Math.max(0, Date.now() - status.mtimeMs));
     return this.#version !== version;
@@ -56,7 +58,7 @@ class FollowedFile {
     for (let left = maxAssertionBytes / maxReadBytes; left > 0 && this.read();) left--;
     const unfinished = this.#unfinished;
     this.read();
-    if (unfinished !== '' && unfinished === this.#unfinished) this.#receive(unfinished, 0);
+    if (unfinished.length > 0 && unfinished.equals(this.#unfinished)) this.#receive(unfinished.toString(), 0);
   }
 
   /** Returns whether the line is new. */

@@ -28,10 +28,22 @@ export const splitMessages = (line: string): readonly string[] =>
     .map((part) => part.replaceAll('\0', '').trim())
     .filter((part) => part !== '');
 
+const stringsAndNumbers = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*|[+-]?\b(?:nan|inf|infinity)\b/gi;
+
+/**
+ * Turns the numbers that `JSON.parse` would refuse or round into strings. Python writes `NaN` and `Infinity`, C++ writes
+ * `nan` and `inf`, and an id may be a 64-bit integer.
+ */
+const quoteNumbers = (line: string): string =>
+  line.replaceAll(stringsAndNumbers, (token) => (/^(?:-?\d{16,}|[+-]?[a-z]+)$/i.test(token) ? `"${token}"` : token));
+
 function parse(line: string): Fields | null {
-  const whole: unknown = ignoreErrors(() => JSON.parse(line));
+  const whole: unknown = ignoreErrors(() => JSON.parse(line)) ?? ignoreErrors(() => JSON.parse(quoteNumbers(line)));
   return isObject(whole) && !Array.isArray(whole) ? whole : null;
 }
+
+/** Whether a text is the start of a message whose end is missing. */
+export const isUnfinished = (text: string): boolean => text.startsWith('{') && parse(text) === null;
 
 /** Returns null for a valid line without an assertion, such as an event or guidance. */
 export function parseAssertionLine(line: string): AssertionLine | Malformed | null {
@@ -82,14 +94,10 @@ function readPosition(location: unknown): string | undefined {
 }
 
 const maxDetailsLength = 2000;
-const stringsAndNumbers = /"(?:[^"\\]|\\.)*"|-?\d[\d.eE+-]*/g;
-
-/** JavaScript would round a 64-bit integer, such as an id, so this turns it into a string. */
-const keepDigits = (token: string): string => (/^-?\d{16,}$/.test(token) ? `"${token}"` : token);
 
 /** Returns the `details` of an assertion as JSON, or undefined if it has none. */
 export function readDetails(line: string): string | undefined {
-  const exact = ignoreErrors(() => line.replaceAll(stringsAndNumbers, keepDigits)) ?? line;
+  const exact = ignoreErrors(() => quoteNumbers(line)) ?? line;
   const fields = parse(exact)?.['antithesis_assert'];
   const text = redact((isObject(fields) && ignoreErrors(() => JSON.stringify(fields['details']))) || 'null');
   if (text === 'null' || text === '{}') return undefined;

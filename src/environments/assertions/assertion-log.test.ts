@@ -17,7 +17,7 @@ function read(...chunks: readonly string[]) {
   for (const chunk of chunks) receive(Buffer.from(chunk));
   const final = log.finalObservations();
   return {
-    failures,
+    failures: [...failures, ...ofKind(final, 'failed-assertion')],
     unread: ofKind(final, 'unread-assertions'),
     properties: ofKind(final, 'properties')[0]?.properties,
   };
@@ -89,8 +89,22 @@ describe('the log of assertions', () => {
     expect([failures, unread]).toMatchObject([[], [{ because: 'malformed', count: 4, example: 'oops' }]]);
   });
 
-  it('reports a last line without a newline', () => {
-    expect(read(line().trimEnd()).unread).toMatchObject([{ because: 'unfinished-line' }]);
+  it('reads the numbers that JSON lacks', () => {
+    const text = line({ details: 0 }).replace(
+      ':0',
+      ':{"a":NaN,"b":[Infinity,-Infinity,-nan,inf,1e3],"c":"NaN \\" inf"}',
+    );
+    const details = '{"a":"NaN","b":["Infinity","-Infinity","-nan","inf",1000],"c":"NaN \\" inf"}';
+    expect(read(text)).toMatchObject({ failures: [{ details }], unread: [] });
+  });
+
+  it('reads a last line without a newline, and reports one that is incomplete', () => {
+    expect(read(line().trimEnd())).toMatchObject({ failures: [{ id: 'a' }], unread: [] });
+    expect(read(line().slice(0, 40)).unread).toMatchObject([{ because: 'unfinished-line' }]);
+  });
+
+  it('excuses a line that was cut off, if the next process appends to it', () => {
+    expect(read(line().slice(0, 40), line())).toMatchObject({ failures: [{ id: 'a' }], unread: [] });
   });
 
   it('stops reading at a flood', () => {
@@ -107,7 +121,8 @@ describe('the log of assertions', () => {
     );
     log.open('n1')(Buffer.from('{"antithesis_as'));
     const receive = log.open('n1');
-    for (now = 0; now < seconds(2); now += seconds(0.25)) receive(Buffer.from(line()));
-    expect([times, ofKind(log.finalObservations(), 'unread-assertions')]).toEqual([[0, seconds(1)], []]);
+    for (now = 0; now < seconds(30); now += seconds(0.25)) receive(Buffer.from(line()));
+    expect(times).toEqual(Array.from({ length: 30 }, (_, index) => seconds(index)));
+    expect(log.finalObservations().map(({ kind }) => kind)).toEqual(['properties', 'cut-assertion']);
   });
 });

@@ -7,6 +7,7 @@ import { Lines, decodeLines } from '../lines.ts';
 import {
   type AssertionLine,
   type Malformed,
+  isUnfinished,
   parseAssertionLine,
   readDetails,
   splitMessages,
@@ -17,29 +18,34 @@ import { maxAssertionBytes } from './assertion-output.ts';
  * The SDKs report only the first failure of each process, but a program without one may report every evaluation. A
  * node's repeats are worth keeping if they are far apart, because a fault may excuse only some of them.
  */
-const repeats = { gap: seconds(1), most: 20 };
+const minRepeatGap = seconds(1);
 
 /** The most failures that a run records. */
 const maxFailures = 1000;
 
 interface Writer {
   /** The unfinished line of the current incarnation. */
-  lines: Lines;
-  isInLine: boolean;
+  readonly lines: Lines;
+  /** When the last bytes were written. */
+  writtenAt: number;
+  /** Whether the end of a process has cut off a line. */
+  hasCutLine?: true;
   bytes: number;
   malformed: number;
   /** The first malformed line. */
   first?: Malformed & { readonly example: string };
   hasNativeLibrary?: true;
   /** Why harness has missed some of the lines, apart from a flood. */
-  gap?: 'many-failures' | 'lost-connection';
-  /** For each id, how many failures of the current incarnation were recorded, and when the last one was. */
-  readonly failures: Map<string, { readonly count: number; readonly at: number }>;
+  gap?: 'many-failures' | 'lost-connection' | 'unfinished-line';
+  /** For each id, the time of the last recorded failure of the current incarnation. */
+  readonly failedAt: Map<string, number>;
 }
 
 export class AssertionLog {
   readonly #now: () => number;
   readonly #onFailure: (failure: Observation) => void;
+  /** The failures in the lines that had no newline when the run ended. */
+  readonly #lastFailures: Observation[] = [];
   readonly #writers = new Map<string, Writer>();
   readonly #properties = new Map<string, Property>();
   #failures = 0;
@@ -51,8 +57,11 @@ export class AssertionLog {
 
   /** Returns the function that receives the output of a new incarnation. */
   open(node: string): (bytes: Buffer) => void {
-    // A kill may have cut off the last line of the previous incarnation.
-    Object.assign(this.#writer(node), { lines: new Lines(Infinity), isInLine: false, failures: new Map() });
+    const writer = this.#writer(node);
+    const { failures, isCut } = this.#readRest(node, writer);
+    for (const failure of failures) this.#onFailure(failure);
+    if (isCut) writer.hasCutLine = true;
+    writer.failedAt.clear();
     return (bytes) => this.add(node, bytes);
   }
 
@@ -62,9 +71,9 @@ export class AssertionLog {
     const allowed = bytes.subarray(0, Math.max(0, maxAssertionBytes - writer.bytes));
     writer.bytes += bytes.length;
     if (allowed.length === 0) return;
-    writer.isInLine = allowed.at(-1) !== '\n'.charCodeAt(0);
-    const at = Math.max(0, Math.round(this.#now() - age));
-    for (const line of decodeLines(writer.lines.push(allowed) ?? Buffer.alloc(0))) this.#read(node, writer, line, at);
+    writer.writtenAt = Math.max(0, Math.round(this.#now() - age));
+    for (const line of decodeLines(writer.lines.push(allowed) ?? Buffer.alloc(0)))
+      for (const failure of this.#read(node, writer, line)) this.#onFailure(failure);
   }
 
   /** Records that the node has the library that takes its assertions in place of the file. */
@@ -77,32 +86,64 @@ export class AssertionLog {
     this.#writer(node).gap = 'lost-connection';
   }
 
-  /** Lists the properties, and what could not be read. Empty if no program has written anything. */
+  /**
+   * Reads the lines that have no newline yet, and lists their failures, the properties, and what could not be read. Empty
+   * if no program has written anything.
+   */
   finalObservations(): readonly Observation[] {
+    for (const [node, writer] of this.#writers) {
+      const { failures, isCut } = this.#readRest(node, writer);
+      this.#lastFailures.push(...failures);
+      if (isCut && writer.bytes <= maxAssertionBytes) writer.gap ??= 'unfinished-line';
+    }
     const properties = [...this.#properties.values()];
     return [
+      ...this.#lastFailures,
       ...(properties.length === 0 ? [] : [{ kind: 'properties', properties } as const]),
       ...[...this.#writers].flatMap(([node, writer]) => listUnread(node, writer)),
     ];
   }
 
-  #read(node: string, writer: Writer, line: string, at: number): void {
+  /** Reads the text after the last newline. `isCut` is set if it ends in the middle of a message. */
+  #readRest(node: string, writer: Writer): { readonly failures: readonly Observation[]; readonly isCut: boolean } {
+    const parts = splitMessages(writer.lines.push(Buffer.from('\n'))?.toString() ?? '');
+    const isCut = isUnfinished(parts.at(-1) ?? '');
+    return { failures: this.#readParts(node, writer, isCut ? parts.slice(0, -1) : parts), isCut };
+  }
+
+  /**
+   * Reads the messages of one line. If an unfinished one is followed by another, its process has ended while writing it,
+   * and the next process has appended to the same file.
+   */
+  #readParts(node: string, writer: Writer, parts: readonly string[]): readonly Observation[] {
+    return parts.flatMap((part, index) => {
+      if (index === parts.length - 1 || !isUnfinished(part)) return this.#read(node, writer, part);
+      writer.hasCutLine = true;
+      return [];
+    });
+  }
+
+  /** Returns the failures in a line. */
+  #read(node: string, writer: Writer, line: string): readonly Observation[] {
     const assertion = line.trim() === '' ? null : parseAssertionLine(line);
-    if (assertion === null) return;
+    if (assertion === null) return [];
     if ('problem' in assertion) {
       const parts = splitMessages(line);
-      if (parts[0] !== line) return parts.forEach((part) => this.#read(node, writer, part, at));
+      if (parts[0] !== line) return this.#readParts(node, writer, parts);
       writer.malformed++;
       writer.first ??= { ...assertion, example: quoteLine(line) };
-      return;
+      return [];
     }
     this.#count(assertion);
     const { event, ...failed } = assertion;
-    const { count = 0, at: lastAt = -Infinity } = writer.failures.get(failed.id) ?? {};
-    if (event !== 'failed' || count >= repeats.most || at - lastAt < repeats.gap) return;
-    if (++this.#failures > maxFailures) return void (writer.gap = 'many-failures');
-    writer.failures.set(failed.id, { count: count + 1, at });
-    this.#onFailure({ kind: 'failed-assertion', node, at, ...failed, details: readDetails(line) });
+    const at = writer.writtenAt;
+    if (event !== 'failed' || at - (writer.failedAt.get(failed.id) ?? -Infinity) < minRepeatGap) return [];
+    if (++this.#failures > maxFailures) {
+      writer.gap = 'many-failures';
+      return [];
+    }
+    writer.failedAt.set(failed.id, at);
+    return [{ kind: 'failed-assertion', node, at, ...failed, details: readDetails(line) }];
   }
 
   #count({ id, type, position, event }: AssertionLine): void {
@@ -121,10 +162,10 @@ export class AssertionLog {
   #writer(node: string): Writer {
     const writer = this.#writers.get(node) ?? {
       lines: new Lines(Infinity),
-      isInLine: false,
+      writtenAt: 0,
       bytes: 0,
       malformed: 0,
-      failures: new Map(),
+      failedAt: new Map(),
     };
     this.#writers.set(node, writer);
     return writer;
@@ -132,7 +173,7 @@ export class AssertionLog {
 }
 
 function listUnread(node: string, writer: Writer): readonly Observation[] {
-  const { bytes, isInLine, malformed: count, first, hasNativeLibrary, gap } = writer;
+  const { bytes, hasCutLine, malformed: count, first, hasNativeLibrary, gap } = writer;
   const kind = 'unread-assertions';
   const isFlood = bytes > maxAssertionBytes;
   return [
@@ -141,6 +182,6 @@ function listUnread(node: string, writer: Writer): readonly Observation[] {
     ...(isFlood ? [{ kind, node, because: 'flood', limit: maxAssertionBytes } as const] : []),
     ...(first === undefined ? [] : [{ kind, node, because: 'malformed', count, ...first } as const]),
     ...(gap === undefined ? [] : [{ kind, node, because: gap } as const]),
-    ...(isInLine && !isFlood ? [{ kind, node, because: 'unfinished-line' } as const] : []),
+    ...(hasCutLine ? [{ kind: 'cut-assertion', node } as const] : []),
   ];
 }

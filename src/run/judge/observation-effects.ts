@@ -37,6 +37,7 @@ const effects: { readonly [Kind in Observation['kind']]: Effect } = {
   'undecided-liveness': 'incomplete',
 
   'unused-volumes': 'gap',
+  'unread-assertions': 'gap',
 
   'store-remark': 'remark',
   'pod-restarts': 'remark',
@@ -76,7 +77,7 @@ const effects: { readonly [Kind in Observation['kind']]: Effect } = {
   'assertion-after-stall': 'evidence',
   'failed-assertion': 'evidence',
   properties: 'evidence',
-  'unread-assertions': 'evidence',
+  'cut-assertion': 'evidence',
 };
 
 export const effectOf = ({ kind }: Observation): Effect => effects[kind];

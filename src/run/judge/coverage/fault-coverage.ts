@@ -41,10 +41,14 @@ export interface FaultCoverageInput {
 
 export const isMembershipChange = ({ begin }: LoggedFault): boolean => begin.fault.kind === 'membership';
 
-export function checkFaultCoverage(input: FaultCoverageInput): readonly Coverage[] {
-  const gaps = input.marks
+/** Lists what the environment could not test, such as assertions that it could not read. */
+export const listEnvironmentGaps = (marks: FaultCoverageInput['marks']): readonly Coverage[] =>
+  marks
     .flatMap(({ mark }) => (mark.mark === 'phase' ? (mark.coverageGaps ?? []) : []))
     .map((text) => ({ name: 'environment', met: false, text }));
+
+export function checkFaultCoverage(input: FaultCoverageInput): readonly Coverage[] {
+  const gaps = listEnvironmentGaps(input.marks);
   if (input.nemeses.length === 0) return gaps;
   const required = input.faults.filter((fault) => input.mayRefuseMembership !== true || !isMembershipChange(fault));
   const chosen = { ...input, faults: input.faults.filter(({ isOfSecondRecovery }) => isOfSecondRecovery !== true) };

@@ -6,11 +6,11 @@ import { findTiming } from '../../facts/measured-timing.ts';
 import { withRoundAdvice } from '../../../report/reasons.ts';
 import { byzantineNodes } from '../../plan/byzantine.ts';
 import { primaryTargets } from '../../plan/plan.ts';
-import type { MarkOf } from '../../history/marks.ts';
+import { type MarkOf, observationsIn } from '../../history/marks.ts';
 import { type Coverage, finalReadsItem, memoryItem, servedItem } from './coverage-item.ts';
 import { checkByzantineCoverage, checkCoverage, finalReadsServed } from './coverage.ts';
 import { GroupHistory } from '../../facts/group-history.ts';
-import { type InjectedRun, isMembershipChange } from './fault-coverage.ts';
+import { type InjectedRun, isMembershipChange, listEnvironmentGaps } from './fault-coverage.ts';
 import { checkOutages } from './outage-coverage.ts';
 import {
   type Recording,
@@ -62,7 +62,11 @@ export function findCoverage(
     // A script needs no final reads, unless only they can show that the system has come back from an excused stall.
     const hasStalled = marks.some(({ mark }) => mark.mark === 'finding' && mark.kind === 'liveness');
     const served = mayPass && hasStalled ? [finalReadsServed(finalReads)] : [];
-    return [...checkScriptCoverage(script, operations, required, end, events), ...served, ...fix];
+    // A script may be too short to use the volumes, so of the environment's gaps only unread assertions count.
+    const unread = observationsIn(marks).some(({ kind }) => kind === 'unread-assertions')
+      ? listEnvironmentGaps(marks)
+      : [];
+    return [...checkScriptCoverage(script, operations, required, end, events), ...unread, ...served, ...fix];
   }
   const probing = ['final', 'resume', ...(plan.stallTime === undefined ? [] : ['liveness'])];
   const common = checkCoverage({
