@@ -69,11 +69,18 @@ const maxAnswerTime = seconds(60);
 
 const isProxyVariable = (name: string): boolean => /_proxy$/i.test(name);
 
+interface Caller {
+  readonly receiver: ClientReceiver;
+  /** The node of each unanswered attempt. A client may call several nodes at once. */
+  readonly nodes: Map<number, string>;
+  endCall: () => void;
+}
+
 export class StoreClients {
   readonly #options: StoreClientsOptions;
   readonly #supervisor: Supervisor;
   readonly #sockets: Sockets;
-  readonly #receivers = new Map<ClientId, { readonly receiver: ClientReceiver; node: string; endCall: () => void }>();
+  readonly #receivers = new Map<ClientId, Caller>();
   readonly #decoders = [new StringDecoder(), new StringDecoder()] as const;
   readonly #log = new ProgramLog();
   #inbox: RequestEvent[] = [];
@@ -129,11 +136,11 @@ export class StoreClients {
   }
 
   connect(client: ClientId, receiver: ClientReceiver): ClientConnection {
-    const entry = { receiver, node: '', endCall: (): void => {} };
+    const entry: Caller = { receiver, nodes: new Map(), endCall: () => {} };
     this.#receivers.set(client, entry);
     return {
       request: (attempt, node, body) => {
-        entry.node = node;
+        entry.nodes.set(attempt, node);
         const { streams, host } = this.#options;
         entry.endCall();
         entry.endCall = streams.causes.start(
@@ -233,11 +240,13 @@ export class StoreClients {
     const entry = this.#receivers.get(client);
     if (entry === undefined) return;
     entry.endCall();
+    const asked = entry.nodes.get(attempt) ?? '';
+    entry.nodes.delete(attempt);
     // Leave out the fields that were added to the status later, so that the traces of stored runs stay the same.
     const text = JSON.stringify(outcome).replace(/,"memberId":"[^"]*"|,"unasked":true/, '');
     this.#options.timeline.trace(client, outcome.kind, text);
     if (outcome.kind === 'undeliverable') return entry.receiver.undeliverable(attempt, outcome.when, outcome.why);
-    const from = (outcome.body['answered_by'] as string | undefined) ?? entry.node;
+    const from = (outcome.body['answered_by'] as string | undefined) ?? asked;
     this.#observe(client, from, client, withField(outcome.body, { in_reply_to: attempt }));
     entry.receiver.reply(attempt, outcome.body);
   }
