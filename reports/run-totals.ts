@@ -1,7 +1,7 @@
 /** The sentences about the whole run that a summary gives besides its first incident. None is escaped. */
 import { formatCount, joinNames, pluralize, withPeriod } from '../src/core/format.ts';
 import { formatElapsed } from '../src/core/time-format.ts';
-import type { Incident } from '../src/report/incident.ts';
+import { type Incident, nameAnomaly } from '../src/report/incident.ts';
 import { isSameOutage, lengthOf, nearly, overlap, startOf, weightOf } from '../src/report/outages.ts';
 import type { FaultReport, Losses, Outage, Outages, RunReport } from '../src/report/run-report.ts';
 import { describeFailure, quoteFaults } from './failure-summary.ts';
@@ -196,20 +196,14 @@ export function describeOtherIncidents(run: RunReport): string | undefined {
 }
 
 function nameIncident(incident: Incident): string {
-  const {
-    anomaly = incident.models.length === 0 ? 'failure' : 'violation',
-    nodes,
-    promised,
-    lostWrites,
-    splitBrain,
-    evidence,
-  } = incident;
+  const { nodes, promised, lostWrites, splitBrain, evidence } = incident;
   if (splitBrain !== undefined)
     return `split brain of ${joinNames(splitBrain.sides.map(({ node }) => node))} from ${formatElapsed(splitBrain.from)} to ${formatElapsed(splitBrain.to)}`;
   if (lostWrites?.between !== undefined) {
     const [from, to] = [lostWrites.between.from, lostWrites.between.to].map((time) => formatElapsed(time));
     return `at least ${pluralize(lostWrites.count, 'write')} lost ${from === to ? `at ${to}` : `between ${from} and ${to}`}`;
   }
+  const anomaly = nameAnomaly(incident) ?? (incident.models.length === 0 ? 'failure' : 'violation');
   const where = nodes.length === 0 ? '' : ` on ${nodes.slice(0, maxListed).join(', ')}`;
   const id = evidence.kind === 'crash' && evidence.assertion !== undefined ? ` "${evidence.assertion}"` : '';
   return `${anomaly}${id}${promised ? '' : ' (which no claim forbids)'}${where} at ${formatElapsed(incidentTime(incident))}`;

@@ -240,6 +240,18 @@ export interface Reason {
 export const isInferred = ({ rule }: Reason): boolean =>
   ['seen-before-source', 'read-before-overwrite', 'list-order', 'not-in-list'].includes(rule);
 
+/**
+ * Returns the name of an incident's anomaly for a reader. `Incident.anomaly` classifies the offending operation by real
+ * time, which some models ignore. If the cycle of such a model needs several reads, none of them is wrong alone, and the
+ * sentence describes a disagreement. The exception is a cycle of two updates that replaced the same value.
+ */
+export function nameAnomaly({ anomaly, evidence }: Pick<Incident, 'anomaly' | 'evidence'>): string | undefined {
+  if (evidence.kind !== 'cycle' || evidence.ignoresTime !== true) return anomaly;
+  const cycle = evidence.reasons.filter(({ isInCycle }) => isInCycle === true);
+  const isLostUpdate = cycle.length === 2 && cycle.some(({ rule }) => rule === 'read-before-overwrite');
+  return cycle.filter(isInferred).length > 1 && !isLostUpdate ? 'conflicting orders of writes' : anomaly;
+}
+
 /** A line of a node's log. */
 export interface LogLine {
   /** Nanoseconds since the start of the run. */

@@ -2,7 +2,7 @@
 import type { HistoryEvent } from 'knossos-ts';
 import { formatTime } from '../../../src/core/time-format.ts';
 import { capitalize, pluralize } from '../../../src/core/format.ts';
-import { type Incident, keyEvidence } from '../../../src/report/incident.ts';
+import { type Incident, keyEvidence, nameAnomaly } from '../../../src/report/incident.ts';
 import { modelNoun } from '../../../src/report/labels.ts';
 import type { RunReport } from '../../../src/report/run-report.ts';
 import { describeFailure, findCause } from '../../failure-summary.ts';
@@ -57,7 +57,8 @@ export const foldedIncident = (title: string, summary: string, sentence: string,
 
 /** Formats a title such as `Stale read on n1 at 18.94 s (5 keys)`. */
 function formatTitle(incident: Incident): string {
-  const { window, nodes, keys, keyCount, models, evidence, anomaly, count } = incident;
+  const { window, nodes, keys, keyCount, models, evidence, count } = incident;
+  const anomaly = nameAnomaly(incident);
   const [key] = keys;
   const where = nodes.length > 3 ? `${nodes.length} nodes` : nodes.map((node) => clip(node, 40)).join(', ');
   const what = keyCount > 1 ? pluralize(keyCount, 'key') : key === undefined ? '' : `key ${formatKey(key, 40)}`;

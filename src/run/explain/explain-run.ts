@@ -1,6 +1,5 @@
 /** Explains the failures that the judge has found. Nothing here changes whether a run passes. */
-import { staleRead } from '../facts/anomalies.ts';
-import { type Incident, isInferred } from '../../report/incident.ts';
+import { type Incident, nameAnomaly } from '../../report/incident.ts';
 import type { RunReport } from '../../report/run-report.ts';
 import { readClocks, withClockOffsets } from '../facts/clock-error.ts';
 import { type MissedWrites, findMissedWrites } from '../facts/missed-writes.ts';
@@ -121,16 +120,9 @@ export const findAnomaly = (incidents: readonly Incident[]): string | undefined 
 const findViolation = (incidents: readonly Incident[]): Incident | undefined =>
   incidents.find((one) => one.promised && one.models.length > 0);
 
-/**
- * A model that ignores real time allows a read to be stale, unless its own process has seen something newer. If the
- * cycle needs several reads, none of them is wrong alone, so the headline must not blame a stale read.
- */
 function nameForHeadline(incidents: readonly Incident[]): string | undefined {
-  const { anomaly, evidence } = findViolation(incidents) ?? {};
-  if (evidence?.kind !== 'cycle' || evidence.ignoresTime !== true || (anomaly ?? staleRead) !== staleRead)
-    return anomaly;
-  const reads = evidence.reasons.filter((reason) => reason.isInCycle === true && isInferred(reason));
-  return reads.length > 1 ? 'conflicting orders of writes' : anomaly;
+  const violation = findViolation(incidents);
+  return violation && nameAnomaly(violation);
 }
 
 /**
