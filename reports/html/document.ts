@@ -6,6 +6,7 @@
 import { createHash } from 'node:crypto';
 import { capitalize } from '../../src/core/format.ts';
 import { type Content, type Markup, html, scriptElement, styleElement } from './markup.ts';
+import { linkInResults } from './results-link.ts';
 
 export interface PageContent {
   readonly title: string;
@@ -17,6 +18,8 @@ export interface PageContent {
   readonly isServed?: boolean;
   /** The text of the skip link for keyboard users. */
   readonly skipLink: string;
+  /** The run's path in the results folder, if the page belongs to a run. The logo then links to the index of all runs. */
+  readonly runName?: string;
   /** The breadcrumb next to the logo. */
   readonly breadcrumb: string;
   /** The main content. Each `<section>` in it that has an id gets a navigation link. */
@@ -44,7 +47,7 @@ export function renderDocument(page: PageContent): string {
         <a class="sr" href="#main">${page.skipLink}</a>
         <header class="top">
           <div class="wrap">
-            <a class="brand" href="#main">${logo}harness</a>
+            ${brand(page)}
             <span class="crumb">${page.breadcrumb}</span>
             <nav aria-label="Sections">${sectionLinks(page.main)}</nav>
           </div>
@@ -69,6 +72,11 @@ const sectionLinks = (main: Markup): readonly Markup[] =>
     const title = /\sdata-nav="([\w -]+)"/.exec(tag)?.[1] ?? capitalize(id.replaceAll('-', ' '));
     return html`<a href="#${id}">${title}</a>`;
   });
+
+const brand = ({ runName }: PageContent): Markup =>
+  runName === undefined
+    ? html`<span class="brand">${logo}harness</span>`
+    : html`<a class="brand" title="All runs" ${linkInResults(runName, 'index.html')}>${logo}harness</a>`;
 
 const hash = (asset: string): string => `'sha256-${createHash('sha256').update(asset).digest('base64')}'`;
 

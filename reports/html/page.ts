@@ -34,6 +34,7 @@ export function page(run: RunReport, history: readonly HistoryEvent[]): string {
     stylesheet,
     script: pageScript,
     skipLink: 'Skip to the verdict',
+    runName: run.name,
     breadcrumb: `${system} · ${plan.workload}`,
     main: html`${verdictSection(run, history)} ${commandStepsSection(run)} ${requestSection(run)} ${ringSection(run)}
     ${getMessageNotes(run).map((note) => html`<p class="sub">${note}</p>`)} ${stacksSection(run)}

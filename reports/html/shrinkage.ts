@@ -9,6 +9,7 @@ import { describeAnomalyChange, formatSizes, shrunkTo } from '../shrinkage.ts';
 import { type Content, html } from './markup.ts';
 import { actorName } from './messages/build-diagram.ts';
 import { isInFolder } from './paths.ts';
+import { linkInResults } from './results-link.ts';
 
 const maxDisturbances = 30;
 
@@ -18,7 +19,7 @@ export function shrinkageNote({ name, plan, shrunk }: RunReport): Content {
   const [before, after] = formatSizes(shrunk);
   const original =
     from !== null && isInFolder(from)
-      ? html`<a href="${'../'.repeat(name.split('/').length)}${from}/index.html">the original run</a>`
+      ? html`<a ${linkInResults(name, `${from}/index.html`)}>the original run</a>`
       : 'the original run';
   const needed = neededDisturbances.slice(0, maxDisturbances).map((one) => describeDisturbance(one, plan.nodes));
   const left = neededDisturbances.length - needed.length;

@@ -9,7 +9,7 @@ const brief = (make: typeof valid): readonly string[] => briefText(summarizeRun(
 
 test('the row of a shrunk run states the cause instead of listing the needed faults', () => {
   const row = summarizeRun(shrunkViolation().run);
-  expect(formatSentence(row)).toMatch(/\) The failure needs a partition that cuts n1 and n2 off from n3, n4 and n5\.$/);
+  expect(formatSentence(row)).toMatch(/\. The failure needs a partition that cuts n1 and n2 off from n3, n4 and n5\.$/);
   expect(row.during).not.toContain('partition');
   expect(summarizeRun(violated().run)).not.toHaveProperty('cause');
 });
@@ -47,7 +47,7 @@ test('a failure takes five lines: verdict, sentence, circumstances, command and 
   expect(brief(violated)).toMatchInlineSnapshot(`
     [
       "✗ raft × partition,kill,pause   linearizability violated",
-      "  Process 7 read 41 from key 17 at node n1, which a partition had cut off, 431 ms after process 3’s write of 42 was acknowledged. (first of 21 failures)",
+      "  Process 7 read 41 from key 17 at node n1, which a partition had cut off, 431 ms after process 3’s write of 42 was acknowledged. (first of 2 failures)",
       "  during: partition n1 (primary) n2 | n3 n4 n5; n3 is the leader (since 18.45 s), n1 still acts as leader",
       "  repeat: harness test --system raft --nemesis partition,kill,pause --time-limit 60 --env local --seed 42",
       "  report: reports/raft-register-partition+kill+pause/20261120T134502.123Z/index.html",

@@ -43,7 +43,7 @@ export function summarizeRun(run: RunReport, folder: string | null = run.name): 
     sentence: sentence && serviceNamer(run)(sentence),
     ...(first?.cause === undefined ? {} : { cause: first.cause }),
     ...(run.symptoms && { symptoms: run.symptoms }),
-    failures: first === undefined ? 0 : incidents.reduce((sum, { keyCount }) => sum + Math.max(1, keyCount), 0),
+    failures: incidents.length,
     during: first === undefined ? null : describeCircumstances(first, run),
     folder,
     holds: run.consistency?.holds ?? run.models.flatMap(({ model, valid }) => (valid === true ? [model] : [])),

@@ -214,6 +214,9 @@ test('a row with a shrunk run shows the context of that run only', () => {
 });
 
 test('the headline counts the plans that fail with a planted bug', () => {
+  expect(headline(read([recordOf(1, [broken, { ...cells[1], exitCode: 1 }])]))).toBe(
+    'raft × kill fails. 1 more test fails with a planted bug.',
+  );
   const missed = { ...cells[1], bug: 'no-fsync', exitCode: 2, kind: 'valid' } as const;
   expect(headline(read([recordOf(1, [broken, missed])]))).toBe(
     '1 test fails with a planted bug, and 1 test did not find the planted bug.',

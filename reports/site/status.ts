@@ -116,18 +116,19 @@ function buildHeadline(
   const open = latest.filter(({ tone }) => tone === 'open');
   const recovered = latest.filter(({ change }) => change.verdict.kind === 'recovered');
   const [first] = fresh.length > 0 ? fresh : failing;
+  const found = latest.filter(({ tone }) => tone === 'found').length;
   if (first !== undefined) {
+    const planted = found === 0 ? '' : ` ${pluralize(found, 'more test fails', 'more tests fail')} with a planted bug.`;
     if (failing.length === 1)
-      return { tone: 'bad', headline: `${first.row.title} ${fresh.length === 1 ? 'fails' : 'still fails'}.` };
+      return { tone: 'bad', headline: `${first.row.title} ${fresh.length === 1 ? 'fails' : 'still fails'}.${planted}` };
     const isNew =
       fresh.length === 0
         ? 'none of them new'
         : fresh.length === failing.length
           ? 'all of them new'
           : `${fresh.length} of them new`;
-    return { tone: 'bad', headline: `${failing.length} tests fail, ${isNew}.` };
+    return { tone: 'bad', headline: `${failing.length} tests fail, ${isNew}.${planted}` };
   }
-  const found = latest.filter(({ tone }) => tone === 'found').length;
   const known = latest.filter(({ row }) => isExpectedFailure(row)).length;
   const failures =
     found === 0

@@ -62,7 +62,7 @@ export interface RunSummary {
   readonly keep?: string | undefined;
   /** Set in the rows of `replay FOLDER`. `brief` then says how the entry's replay ended. */
   readonly entry?: { readonly note: string; readonly stillFails: boolean };
-  /** The number of failures. `sentence` describes the first. */
+  /** The number of incidents of a run, or of failed seeds. `sentence` describes the first. */
   readonly failures: number;
   /**
    * The faults and leaders at the time of the first incident, such as `partition n3 | n1 n2; n1 is the leader`. Null if

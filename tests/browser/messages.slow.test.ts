@@ -12,6 +12,13 @@ function withKeyStep(): ReturnType<typeof traced> {
   return { run: { ...run, messageTrace: { ...trace, story } }, history };
 }
 
+function withPicture(): ReturnType<typeof traced> {
+  const { run, history } = traced();
+  const trace = run.messageTrace!;
+  const pictures = [{ at: trace.story[0]!.at, picture: { caption: 'The logs', height: 400, shapes: [] } }];
+  return { run: { ...run, messageTrace: { ...trace, pictures } }, history };
+}
+
 let pages: Pages;
 
 const content = (page: Page): Promise<string> => page.locator('#messages [data-content]').innerText();
@@ -28,10 +35,18 @@ const isInView = (page: Page, selector: string): Promise<boolean> =>
 
 describe('the message diagram', needs(whyNoBrowser), () => {
   beforeAll(async () => {
-    pages = await Pages.open({ traced, withKeyStep, busy: () => traced(0.5) });
+    pages = await Pages.open({ traced, withKeyStep, withPicture, busy: () => traced(0.5) });
   });
   afterAll(async () => {
     await pages?.[Symbol.asyncDispose]();
+  });
+
+  test('comes into view on a phone when a step is selected', async () => {
+    const { page } = await pages.visit('withPicture');
+    await page.setViewportSize({ width: 390, height: 700 });
+    await page.locator('[data-sentence="0"]').first().click();
+    await expect.poll(async () => (await page.locator('[data-viewport]').boundingBox())?.y).toBeLessThan(350);
+    await page.close();
   });
 
   test('opens at the first step, and filters by level of detail and by type', async () => {

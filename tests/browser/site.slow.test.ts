@@ -1,8 +1,8 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { once } from 'node:events';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { page as pageOfRun } from '../../reports/html/page.ts';
@@ -60,7 +60,8 @@ describe('the index page of a results folder', needs(whyNoBrowser), () => {
     store = mkdtempSync(join(tmpdir(), 'harness-site-'));
     mkdirSync(join(store, folder), { recursive: true });
     const { run, history } = violated();
-    writeFileSync(join(store, folder, 'index.html'), pageOfRun(run, history));
+    writeFileSync(join(store, folder, 'index.html'), pageOfRun({ ...run, name: folder }, history));
+    for (const parent of ['', dirname(folder)]) symlinkSync(join(store, folder), join(store, parent, 'latest'));
     writeFileSync(join(store, 'index.html'), content(false));
     browser = await Browser.launch(executable ?? '');
   });
@@ -91,6 +92,23 @@ describe('the index page of a results folder', needs(whyNoBrowser), () => {
     await page.getByLabel('Verdict').selectOption('');
     await page.getByLabel('Search').fill('pause');
     expect(await shown.allInnerTexts()).toEqual([expect.stringContaining('quorum × pause')]);
+    await page.close();
+  });
+
+  test('applies the filter that the browser restores after Back', async () => {
+    const { page } = await browser.visit(pathToFileURL(join(store, 'index.html')).href);
+    await page.getByLabel('Verdict').selectOption('Failed');
+    await page.locator('[data-result]:visible a').first().click();
+    await expect.poll(() => page.title()).toMatch(/^Invalid/);
+    await page.goBack();
+    await expect.poll(() => page.locator('[data-shown]').innerText()).toBe('2 of 15');
+    await page.close();
+  });
+
+  test.each([folder, 'latest', `${dirname(folder)}/latest`])('is linked from the page in %s', async (path) => {
+    const { page } = await browser.visit(pathToFileURL(join(store, path, 'index.html')).href);
+    await page.getByTitle('All runs').click();
+    await expect.poll(() => page.url()).toBe(pathToFileURL(join(store, 'index.html')).href);
     await page.close();
   });
 

@@ -27,7 +27,7 @@ export interface PageElement {
   remove(): void;
   setPointerCapture(pointer: number): void;
   focus(options?: { readonly preventScroll: boolean }): void;
-  scrollIntoView(options: { readonly block: 'nearest' }): void;
+  scrollIntoView(options: { readonly block: 'nearest' | 'start' }): void;
   addEventListener(type: string, listener: (event: PageEvent) => void): void;
   /** Present on canvas elements only. */
   getContext?(kind: '2d'): CanvasContext;

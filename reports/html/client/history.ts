@@ -6,7 +6,7 @@ import { OperationsView } from './operations/operations-view.ts';
 import { showPlots } from './plots/plots-view.ts';
 import { TimelineView } from './timeline/timeline-view.ts';
 import type { HistoryOutline } from './timeline/timeline.ts';
-import { keepInAddress } from './view-address.ts';
+import { keepInAddress, revealQuery } from './view-address.ts';
 import { ViewState } from './view-state.ts';
 
 /** If the browser cannot unpack the operations, the fallback texts stay visible. */
@@ -28,4 +28,5 @@ export async function showHistory(page: PageWindow): Promise<void> {
   showPlots(page, state);
   new TimelineView(page, root, state, outline, orders).start();
   new OperationsView(page, root, state, outline.file).start();
+  revealQuery(page, state);
 }

@@ -5,6 +5,7 @@ import { followLinks } from './go-to.ts';
 import { showHistory } from './history.ts';
 import { IncidentView } from './incident-view.ts';
 import { showMessages } from './messages/messages-view.ts';
+import { correctResultsLinks } from './results-links.ts';
 import { applyTheme } from './theme.ts';
 
 /** Initializes the page: theme, tooltips, Copy buttons, incidents, operations and plots. */
@@ -21,6 +22,7 @@ export class Page {
     const page = this.#page;
     applyTheme(page);
     enableCopyButtons(page);
+    correctResultsLinks(page);
     const tooltip: Tooltip = (element, lines) => this.#addTooltip(element, lines);
     const roots = [...page.document.querySelectorAll('[data-incident]')];
     const views = roots.map((root) => new IncidentView(page, root, tooltip));

@@ -4,23 +4,37 @@
  */
 import { flags, outcomes } from '../../operations/columns.ts';
 import type { PageWindow } from './dom.ts';
+import { parseOperationId } from './go-to.ts';
 import type { Outcome } from './operation-filter.ts';
 import { type ViewState, debounce } from './view-state.ts';
 
 /** Applies the URL to the state, and then updates the URL whenever the state changes. */
 export function keepInAddress(page: PageWindow, state: ViewState): void {
   applyQuery(page.location.search, state);
+  let hasNewFilter = false;
   const write = (): void => {
     const { pathname, search, hash } = page.location;
     const query = formatQuery(search, state);
-    if (query !== search) page.history.replaceState(null, '', `${pathname}${query}${hash}`);
+    // A link to another section would keep the reader of a copied URL from seeing the filtered history.
+    const fragment = hasNewFilter && parseOperationId(hash) === null && hash !== '#operations' ? '' : hash;
+    hasNewFilter = false;
+    if (query !== search) page.history.replaceState(null, '', `${pathname}${query}${fragment}`);
   };
   const writeSoon = debounce(page, write);
   state.subscribe((change) => {
+    hasNewFilter ||= change === 'filter';
     if (change !== 'selection') writeSoon();
   });
   // Back and Forward restore an earlier query without changing the view, so rewrite the query to match the view.
   page.addEventListener('popstate', writeSoon);
+}
+
+/** Scrolls to the section that the query applies to, unless the URL has a fragment. Call it once the views are drawn. */
+export function revealQuery({ document, location }: PageWindow, { filter, range, whole }: ViewState): void {
+  const isFiltered = Object.values(filter).some((value) => value !== null && value !== '');
+  if (location.hash !== '' || (!isFiltered && range === whole)) return;
+  const plots = isFiltered ? null : document.querySelector('#plots');
+  (plots ?? document.querySelector('#operations'))?.scrollIntoView({ block: 'start' });
 }
 
 /** Applies a query. Values that are malformed, or that name nothing in the history, are ignored. */

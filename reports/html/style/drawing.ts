@@ -199,10 +199,8 @@ export const drawingStyle: string = css`
   .order-figure .drawing svg {
     width: auto;
   }
-  @media print, (min-width: 900px) {
-    .order-figure .scaled svg {
-      max-width: 100%;
-    }
+  .order-figure .scaled svg {
+    max-width: 100%;
   }
   .order-figure .box rect {
     fill: color-mix(in srgb, var(--c) 14%, var(--card));

@@ -63,7 +63,7 @@ test('each run is a log group, and runs that did not pass are annotated', async 
     [
       'error',
       'title=raft × partition,kill,pause: linearizability violated',
-      'Process 7 read 41 from key 17 at node n1, which a partition had cut off, 431 ms after process 3’s write of 42 was acknowledged. (first of 21 failures)',
+      'Process 7 read 41 from key 17 at node n1, which a partition had cut off, 431 ms after process 3’s write of 42 was acknowledged. (first of 2 failures)',
     ],
     [
       'warning',
@@ -160,7 +160,7 @@ test('the summary has a table of all runs and the details of each failure', asyn
 
     #### ✗ raft (bug x) × partition: linearizability violated
 
-    Process 7 read 41 from key 17 at node n1, which a partition had cut off, 431 ms after process 3’s write of 42 was acknowledged. (first of 21 failures)
+    Process 7 read 41 from key 17 at node n1, which a partition had cut off, 431 ms after process 3’s write of 42 was acknowledged. (first of 2 failures)
 
     During: partition n1 (primary) n2 &#124; n3 n4 n5; n3 is the leader (since 18.45 s), n1 still acts as leader
 

@@ -1,4 +1,4 @@
-import type { PageDocument, PageElement } from '../../html/client/dom.ts';
+import type { PageElement, PageWindow } from '../../html/client/dom.ts';
 
 /** The selected filters. An empty string matches everything. */
 export interface Choice {
@@ -24,7 +24,8 @@ export function matches(choice: Choice, { system, nemesis, result }: ResultData,
 }
 
 /** Shows the filter controls, and hides the results that do not match. */
-export function filterResults(document: PageDocument): void {
+export function filterResults(page: PageWindow): void {
+  const { document } = page;
   const bar = document.querySelector('[data-filter]');
   if (bar === null) return;
   const controls = [...bar.querySelectorAll('[data-choice]')];
@@ -47,6 +48,8 @@ export function filterResults(document: PageDocument): void {
     if (shown !== null) shown.textContent = isAll ? '' : `${visible.length} of ${results.length}`;
   };
   for (const control of controls) control.addEventListener('input', update);
+  // After Back, the browser restores the values of the controls later than this script runs, and without an input event.
+  page.addEventListener('pageshow', update);
   bar.hidden = false;
   update();
 }

@@ -8,5 +8,5 @@ declare const window: ServedWindow;
 
 applyTheme(window);
 enableCopyButtons(window);
-filterResults(window.document);
+filterResults(window);
 showRunning(window);

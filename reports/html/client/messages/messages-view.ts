@@ -85,10 +85,7 @@ class MessagesView {
       this.#select(Number(index) === this.#selected ? null : Number(index), true);
       if (this.#selected === null) return;
       this.#inspectSentence(this.#selected);
-      // On a narrow screen, scrolling to the diagram would skip the picture of the state.
-      (this.#root.querySelector('[data-for-step]:not([hidden])') ?? this.#find('[data-diagram]')).scrollIntoView({
-        block: 'nearest',
-      });
+      this.#find('[data-diagram]').scrollIntoView({ block: 'nearest' });
     });
   }
 
