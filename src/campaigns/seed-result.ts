@@ -18,7 +18,7 @@ export interface SeedResult {
   readonly reasons: readonly string[];
   /** The main cause of the outcome in structured form: the first finding of a failed run, or else the first reason. */
   readonly cause?: VerdictReason | undefined;
-  readonly counts: { readonly ok: number; readonly fail: number; readonly info: number };
+  readonly counts: Pick<RunReport['counts'], 'ok' | 'fail' | 'info' | 'rejected'>;
   readonly figures: Figures;
   readonly leaderChanges: number;
   /** The nemeses of the run that inject faults. */
@@ -146,7 +146,7 @@ export function seedResult(
     proven[nemesis] = (proven[nemesis] ?? 0) + 1;
     provenVariants[name] = (provenVariants[name] ?? 0) + 1;
   }
-  const { ok, fail, info } = counts;
+  const { ok, fail, info, rejected } = counts;
   // The workload commands can always decide its claim, unless the run has tested too little.
   const undecided =
     outcome.kind === 'inconclusive' && report.commandTally === undefined
@@ -163,7 +163,7 @@ export function seedResult(
     // notes, which did not cause the failure.
     reasons: outcome.exitCode === 1 ? outcome.reasons.slice(0, findings.length) : outcome.reasons,
     cause: outcome.exitCode === 1 && findings.length === 0 ? undefined : reasonData[0],
-    counts: { ok, fail, info },
+    counts: { ok, fail, info, ...(rejected !== undefined && { rejected }) },
     figures: computeFigures(report),
     leaderChanges: leaderChanges ?? 0,
     nemeses,

@@ -22,7 +22,7 @@ export interface BatchReport {
   /** The number of seeds by kind of outcome. */
   readonly kinds: { readonly [kind in RunOutcome['kind']]: number };
   readonly conclusiveShare: number;
-  readonly counts: { readonly ok: number; readonly fail: number; readonly info: number };
+  readonly counts: SeedResult['counts'];
   readonly leaderChanges: number;
   readonly proven: { readonly [nemesis: string]: number };
   /** The number of simulated steps, summed over all seeds. */
