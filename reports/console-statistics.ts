@@ -15,6 +15,7 @@ import { notableModels } from './notable-models.ts';
 import { describeTotalLoss } from './run-totals.ts';
 import { shrinkageLines, shrinkageRow } from './shrinkage.ts';
 import {
+  countSuccesses,
   describeBugDefaults,
   describeDelta,
   describeProperties,
@@ -23,6 +24,7 @@ import {
   formatRequirement,
   faultName,
   formatVersion,
+  listOutcomes,
 } from './wording.ts';
 import {
   type Paint,
@@ -119,14 +121,14 @@ function stalenessLines({ staleness, losses }: RunReport): readonly string[] {
 }
 
 function operationLines({ plan, counts, functions, durations, timing, leaderChanges }: RunReport): readonly string[] {
-  const split = `${formatCount(counts.ok)} ok, ${formatCount(counts.fail)} fail, ${formatCount(counts.info)} info`;
+  const split = listOutcomes(counts).join(', ');
   const each = functions
-    .map(({ f, operations, ok }) => `${sanitize(f)} ${formatCount(ok)} of ${formatCount(operations)} ok`)
+    .map((one) => `${sanitize(one.f)} ${formatCount(countSuccesses(one))} of ${formatCount(one.operations)} ok`)
     .join(', ');
   const leaders = leaderChanges === null ? '' : `; ${pluralize(leaderChanges, 'leader change')}`;
   const took = `ran for ${formatDuration(durations.run * 1e9)}${traitsOf(plan.environment).hasVirtualTime ? ' of virtual time' : ''}, checked in ${formatDuration(durations.check * 1e9)}${leaders}`;
   return [
-    `${formatCount(counts.operations)} total: ${split}; ${formatCount(counts.okDuringFaults)} ok during faults`,
+    `${formatCount(counts.operations)} total: ${split}; ${formatCount(counts.okDuringFaults)} served during faults`,
     ...(each === '' ? [] : [each]),
     took,
     ...(timing === undefined ? [] : [`store timing: ${describeTiming(timing)}`]),

@@ -30,10 +30,10 @@ test('with --verbose, prints a violation, from the verdict to the repeat command
 
       models      ✗ linearizable  violated (claimed): 21 of 51 keys are not linearizable
                   ✓ sequential    holds (not claimed): one order explains all 51 keys
-      operations  9,787 total: 8,182 ok, 1,547 fail, 58 info; 3,615 ok during faults
+      operations  9,787 total: 8,182 ok, 1,547 fail, 58 info; 3,615 served during faults
                   read 4,410 of 4,893 ok, write 2,360 of 2,936 ok, cas 1,412 of 1,958 ok
                   ran for 60.0 s, checked in 90.0 ms; 4 leader changes
-      faults      3 injected, all confirmed and healed: 1 partition, 1 kill, 1 pause
+      faults      3 injected, all confirmed and healed: partition once, kill once, pause once
       incident    Process 7 read 41 from key 17 at node n1, which a partition had cut off, 431 ms after process 3’s write of 42 was acknowledged.
                   at 18.94 s on n1, during partition n1 (primary) n2 | n3 n4 n5
                   also affects 19 other keys
@@ -100,7 +100,7 @@ test('overlapping faults with the same targets are named once', () => {
 
 test('an inconclusive run says what is missing and what to do about it', () => {
   expect(summaryText(inconclusive().run, plain)).toContain(`
-  faults      2 injected, 1 confirmed, 1 healed: 1 partition, 1 kill
+  faults      2 injected, 1 confirmed, 1 healed: partition once, kill once
               ? kill n2 n5: no probe answered within 2 s
   coverage    2 of 4 requirements not met
               ? cas: no cas swapped; raise --time-limit or the fraction of cas
@@ -216,7 +216,7 @@ describe('without --verbose', () => {
   test('a pass says what was tested, and which stronger model does not hold', () => {
     expect(summaryText(weakerClaim().run, brief)).toMatchInlineSnapshot(`
       "✓ Raft passed: the history is sequentially consistent.
-        tested      5 nodes, 8,182 of 9,787 operations ok, 4 leader changes; faults: 3 injected, all confirmed and healed: 1 partition, 1 kill, 1 pause
+        tested      5 nodes, 8,182 of 9,787 operations ok, 4 leader changes; faults: 3 injected, all confirmed and healed: partition once, kill once, pause once
         note        All 51 keys have an order that explains them. 3,615 operations succeeded while a fault was active. The history violates linearizability, which is not claimed.
         report      store/raft-register-partition+kill+pause/20261120T134502.123Z/index.html"
     `);
@@ -229,7 +229,7 @@ describe('without --verbose', () => {
       "? Inconclusive: the second fault was never confirmed.
         why         no cas swapped; raise --time-limit or the fraction of cas
                     kill n2 n5 was never confirmed: no probe answered within 2 s
-        tested      5 nodes, 8,182 of 9,787 operations ok, 4 leader changes; faults: 2 injected, 1 confirmed, 1 healed: 1 partition, 1 kill; ? kill n2 n5: no probe answered within 2 s
+        tested      5 nodes, 8,182 of 9,787 operations ok, 4 leader changes; faults: 2 injected, 1 confirmed, 1 healed: partition once, kill once; ? kill n2 n5: no probe answered within 2 s
         models      ✓ linearizable  holds (claimed): 51 of 51 keys are linearizable
         errors      1,361 fail: connect ECONNREFUSED <address>
         report      store/raft-register-partition+kill+pause/20261120T134502.123Z/index.html

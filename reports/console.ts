@@ -26,6 +26,8 @@ import {
   claimStatus,
   formatVersion,
   serviceNamer,
+  countSuccesses,
+  describeRejected,
 } from './wording.ts';
 import { detailRows } from './console-statistics.ts';
 import {
@@ -259,7 +261,10 @@ function describeTested(run: RunReport, paint: Paint): string {
   const { plan, counts, versions, byzantine, faults } = run;
   const version = formatVersion({ system: plan.system, version: versions.store });
   const nodes = `${pluralize(plan.nodes.length, 'node')}${byzantine === undefined ? '' : ` (${byzantine.length} Byzantine)`}`;
-  const operations = `${formatCount(counts.ok)} of ${pluralize(counts.operations, 'operation')} ok`;
+  const operations = [
+    `${formatCount(countSuccesses(counts))} of ${pluralize(counts.operations, 'operation')} ok`,
+    ...describeRejected(counts),
+  ].join(', ');
   const changes = describeLeaderChanges(run);
   const injected = faults.length === 0 ? 'no faults' : `faults: ${faultLines(run, paint).join('; ')}`;
   return `${version && `${version}, `}${nodes}, ${operations}${changes && `, ${changes}`}; ${injected}`;

@@ -185,7 +185,7 @@ test('formats an operation with its result', () => {
 });
 
 test('a tally counts names in the order of their first appearance', () => {
-  expect(tally(['kill', 'partition', 'kill'])).toBe('2 kill, 1 partition');
+  expect(tally(['kill', 'partition', 'kill'])).toBe('kill 2 times, partition once');
 });
 
 test('describes every kind of Delta-atomicity result', () => {

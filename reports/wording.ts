@@ -6,6 +6,7 @@ import { capitalize, formatCount, formatPercentFloor, pluralize } from '../src/c
 import { unmarkNumbers } from '../src/core/json.ts';
 import { listUnreached } from '../src/core/observed/assertions.ts';
 import type {
+  Counts,
   DeltaReport,
   FaultReport,
   Losses,
@@ -111,11 +112,28 @@ export const faultName = ({
 }: Pick<FaultReport, 'nemesis' | 'kind' | 'targets' | 'label' | 'nodes'>): string =>
   nemesis === 'liveness' ? `${kind} ${nodes.join(' ')}, in the liveness phase` : `${nemesis} ${label}`;
 
-/** Counts names in order of first appearance: `2 partition, 3 kill`. */
+/** Returns the number of operations that succeeded. The history also records a rejected command as `ok`. */
+export const countSuccesses = ({ ok, rejected = 0 }: Pick<Counts, 'ok' | 'rejected'>): number => ok - rejected;
+
+/** Returns `57 rejected`, or nothing if no command was rejected. */
+export const describeRejected = ({ rejected }: Pick<Counts, 'rejected'>): readonly string[] =>
+  rejected === undefined ? [] : [`${formatCount(rejected)} rejected`];
+
+/** Lists the number of operations by outcome: `14 ok`, `57 rejected`, `0 fail` and `0 info`. */
+export const listOutcomes = (counts: Pick<Counts, 'ok' | 'rejected' | 'fail' | 'info'>): readonly string[] => [
+  `${formatCount(countSuccesses(counts))} ok`,
+  ...describeRejected(counts),
+  `${formatCount(counts.fail)} fail`,
+  `${formatCount(counts.info)} info`,
+];
+
+/** Counts names in order of first appearance: `partition once, kill 3 times`. */
 export function tally(names: readonly string[]): string {
   const counts = new Map<string, number>();
   for (const name of names) counts.set(name, (counts.get(name) ?? 0) + 1);
-  return [...counts].map(([name, times]) => `${formatCount(times)} ${name}`).join(', ');
+  return [...counts]
+    .map(([name, times]) => `${name} ${times === 1 ? 'once' : `${formatCount(times)} times`}`)
+    .join(', ');
 }
 
 /**

@@ -15,7 +15,7 @@ export interface Measurement {
 
 const colors = ['#0072b2', '#d55e00'];
 
-function buildSeries([percent, rows]: [number, readonly Measurement[]], index: number): ChartDataset<'scatter'>[] {
+function buildSeries([percent, rows]: [number, readonly Measurement[]], index: number): ChartDataset[] {
   const color = colors[index] ?? 'black';
   const line = {
     borderColor: color,

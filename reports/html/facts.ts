@@ -4,13 +4,12 @@ import { formatDuration } from '../../src/core/time-format.ts';
 import { upgradeSettings } from '../../src/core/options/aliases.ts';
 import { formatCount, formatPercent, pluralize } from '../../src/core/format.ts';
 import type { RunReport } from '../../src/report/run-report.ts';
-import { formatAvailability, formatRequirement } from '../wording.ts';
+import { countSuccesses, formatAvailability, formatRequirement, listOutcomes } from '../wording.ts';
 import { type Content, type Markup, html } from './markup.ts';
 import { describeTiming } from '../../src/report/labels.ts';
 
 export function facts(run: RunReport): Markup {
   const { plan, counts, durations, faults, coverage, versions, leaderChanges, trace } = run;
-  const during = faults.reduce((sum, { during: { ok, fail, info } }) => sum + ok + fail + info, 0);
   const met = coverage.filter((item) => item.met).length;
   const settings = Object.entries(plan.workloadOptions).map(([name, value]) =>
     upgradeSettings(`${name}=${value}`, plan),
@@ -18,12 +17,12 @@ export function facts(run: RunReport): Markup {
   const bug = plan.bug === null ? 'no planted bug' : `planted bug ${plan.bug}`;
   const version = versions.store === undefined ? null : `version ${versions.store ?? 'unknown'}`;
   return html`<dl class="facts">
-    ${fact('Operations', formatCount(counts.operations), `${formatCount(counts.ok)} ok · ${formatCount(counts.fail)} fail · ${formatCount(counts.info)} info`)}
+    ${fact('Operations', formatCount(counts.operations), listOutcomes(counts).join(' · '))}
     ${fact('System', plan.system, `${version ?? bug} · ${plan.environment}, ${pluralize(plan.nodes.length, 'node')}`)}
     ${fact(traitsOf(plan.environment).hasVirtualTime ? 'Virtual time' : 'Duration', formatDuration(durations.run * 1e9), `setup ${formatDuration(durations.setup * 1e9)} · checked in ${formatDuration(durations.check * 1e9)}`)}
     ${fact('Seed', String(plan.seed), `harness ${versions.harness} · Node ${versions.node}`)}
     ${fact('Workload', plan.workload, settings.join(' · ') || pluralize(plan.concurrency, 'client'))}
-    ${fact('Succeeded during faults', during === 0 ? '–' : formatCount(counts.okDuringFaults), during === 0 ? (faults.length === 0 ? 'no fault was active' : 'no operation ran during a fault') : `${formatPercent(counts.ok, counts.operations)} of all operations succeeded`)}
+    ${fact('Served during faults', faults.length === 0 ? '–' : formatCount(counts.okDuringFaults), faults.length === 0 ? 'no fault was active' : `${formatPercent(countSuccesses(counts), counts.operations)} of all operations succeeded`)}
     ${fact('Coverage', `${met} of ${coverage.length} met`, 'requirements for a conclusive run')}
     ${fact('Leader changes', leaderChanges === null ? '–' : formatCount(leaderChanges), trace === null ? '' : `trace ${trace.hash.slice(0, 12)} of ${pluralize(trace.events, 'event')}`)}
     ${messageFacts(run)} ${availabilityFact(run)} ${binariesFact(run)}
@@ -65,7 +64,7 @@ function messageFacts({ messages }: RunReport): Content {
 function availabilityFact({ availability, counts }: RunReport): Content {
   if (availability === undefined) return null;
   const { okFraction, required } = availability;
-  const succeeded = `${formatCount(counts.ok)} of ${pluralize(counts.operations, 'call')} succeeded`;
+  const succeeded = `${formatCount(counts.ok)} of ${pluralize(counts.operations, 'call')} ${counts.rejected === undefined ? 'succeeded' : 'were answered'}`;
   return fact(
     'Availability',
     formatAvailability(okFraction),

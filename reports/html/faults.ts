@@ -81,7 +81,7 @@ function confirmationsFold(run: RunReport): Markup {
   );
 }
 
-/** Returns a line such as `40 kill, 30 partition; 2 not confirmed`. */
+/** Returns a line such as `kill 40 times, partition 30 times; 2 not confirmed`. */
 function summarize(all: readonly FaultReport[]): string {
   const unconfirmed = all.filter(({ proof }) => !proof.held).length;
   const unhealed = all.filter(({ healed }) => !healed.held).length;

@@ -6,6 +6,7 @@ import { type HistoryEvent, operationsIn } from 'knossos-ts';
 import { formatCount, pluralize } from '../../src/core/format.ts';
 import type { RunReport } from '../../src/report/run-report.ts';
 import { getIncidents } from '../incidents.ts';
+import { flags } from '../operations/columns.ts';
 import { type OrderSource, packOrders, runOrderSource } from '../operations/find-orders.ts';
 import { type Fitted, type Budget, type Window, fit } from '../operations/fit.ts';
 import type { WholeRun } from '../operations/run-operations.ts';
@@ -110,13 +111,17 @@ function card(shown: ShownHistory, packed: string, { characters }: Budget): Mark
     </p>
     <p class="card empty print-only">The list of operations is not printed. ${elsewhere}</p>
     <div class="card operations noprint" data-operations hidden>
-      ${filters(tones.stale !== null)} ${timeline} ${rows(all)} ${marks(tones)}
+      ${filters(
+        tones.stale !== null,
+        all.operations.marked.some((one) => (one & flags.rejected) !== 0),
+      )}
+      ${timeline} ${rows(all)} ${marks(tones)}
     </div>
     ${dataElement('data-history-outline', outline)} ${packedElement('data-run', packed)}
     ${packedElement('data-orders', packOrders(orders, orderCharacters + Math.min(characters - packed.length, 1e6)))}`;
 }
 
-const filters = (hasStale: boolean): Markup =>
+const filters = (hasStale: boolean, hasRejected: boolean): Markup =>
   html`<div class="filters" role="search" aria-label="Filter operations">
     <input class="field" type="search" data-field="text" aria-label="Search" placeholder="Search key, value, error" />
     <select class="field" data-field="process" aria-label="Process">
@@ -131,6 +136,7 @@ const filters = (hasStale: boolean): Markup =>
     <span class="switch" role="group" aria-label="Outcome" data-group="outcome">
       <button type="button" value="">Any</button>
       <button type="button" value="ok">ok</button>
+      ${hasRejected && html`<button type="button" value="rejected">rejected</button>`}
       <button type="button" value="fail">failed</button>
       <button type="button" value="info">indeterminate</button>
       ${hasStale && html`<button type="button" value="stale">stale</button>`}
@@ -168,7 +174,16 @@ const timeline = html`<div class="timeline" data-timeline>
 
 const rows = ({ concurrency, isUntimed }: WholeRun): Markup => {
   const [time, latency] = isUntimed === true ? ['Position', 'Length'] : ['Time (s)', 'Latency'];
-  const columns = [time, `Clients 0–${concurrency - 1}`, 'Process', 'Node', 'Key', 'Operation', latency, 'Outcome'];
+  const columns = [
+    time,
+    concurrency === 1 ? 'Client' : `Clients 0–${concurrency - 1}`,
+    'Process',
+    'Node',
+    'Key',
+    'Operation',
+    latency,
+    'Outcome',
+  ];
   return html`<div class="rows" role="grid" tabindex="0" aria-label="Operations" data-list>
       <div class="titles" role="row" aria-rowindex="1" data-head>
         ${columns.map((title) => html`<span role="columnheader">${title}</span>`)}

@@ -188,7 +188,7 @@ describe('the faults', () => {
     const root = read({ run: { ...run, faults }, history });
     const folded = named(root, 'details').filter(({ attributes }) => attributes.get('data-fold') === 'Faults');
     expect(folded.map((details) => textOf(named(details, 'summary')[0]!))).toEqual([
-      'Faults 10 partition, 10 kill; 10 not confirmed; 10 not healed',
+      'Faults partition 10 times, kill 10 times; 10 not confirmed; 10 not healed',
     ]);
   });
 
@@ -246,7 +246,7 @@ describe('hostile values', () => {
     for (const attack of attacks.slice(0, 5)) expect(whole).toContain(attack);
   });
 
-  test('cannot make a link that leaves the folder of the run', () => {
+  test('cannot make a link that leaves the folder of the run, apart from that to the index', () => {
     const { run, history } = valid();
     const paths = [
       'javascript:alert(1)',
@@ -259,7 +259,7 @@ describe('hostile values', () => {
     ];
     const root = read({ run: { ...run, files: paths.map((path) => ({ path, summary: '' })) }, history });
     const links = named(root, 'a').map(({ attributes }) => attributes.get('href') ?? '');
-    expect(links.filter((href) => !href.startsWith('#'))).toEqual(['nodes/n1/node.log']);
+    expect(links.filter((href) => !href.startsWith('#'))).toEqual(['../../index.html', 'nodes/n1/node.log']);
   });
 
   test('cannot inflate the page', () => {

@@ -24,8 +24,8 @@ test('each plot has a title and a caption, and the menu lists every incident and
   `);
   expect(texts(root, 'option')).toEqual([
     'Zoom to…',
-    '17.95 s: 20 keys',
-    '33.10 s: key 23',
+    '18.94 s: 20 keys',
+    '38.62 s: key 23',
     '18.06 s: partition n1 (primary) n2 | n3 n4 n5',
     '33.12 s: kill n2 n5',
     '43.14 s: pause n3 (primary)',

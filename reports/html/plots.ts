@@ -1,9 +1,10 @@
 /** The plots section. The page script draws the plots from the operations that the page embeds for its list. */
 import { formatTime } from '../../src/core/time-format.ts';
 import type { RunReport } from '../../src/report/run-report.ts';
+import { getIncidents, incidentTime } from '../incidents.ts';
 import type { RunOperations } from '../operations/run-operations.ts';
 import { latencyCaption, quantilesCaption, rateCaption } from '../plots/captions.ts';
-import { type Outline, type PlottedRun, type TimeSpan, plottedRun } from '../plots/plotted-run.ts';
+import { type Outline, type PlottedRun, type TimeSpan, incidentSpan, plottedRun } from '../plots/plotted-run.ts';
 import { quantilesIn, ratesIn } from '../plots/summary.ts';
 import { clip } from '../wording.ts';
 import { type Markup, dataElement, html } from './markup.ts';
@@ -26,12 +27,13 @@ export function plotsSection(run: RunReport, all: RunOperations): Markup | false
         <h2 id="plots-title">Latency and throughput</h2>
         <p>
           Color shows the operation type; shape shows the outcome.
+          ${run.counts.rejected !== undefined && 'The plots count a rejected command as successful, because the store has answered it.'}
           <span class="noprint">Drag across the plots to zoom, and click a point to see its operation.</span>
         </p>
       </div>
     </div>
     <div class="card plots" data-plots hidden>
-      ${controls(plotted)}
+      ${controls(run, plotted)}
       <div
         class="track"
         data-track
@@ -64,15 +66,20 @@ const figure = (name: string, title: string, caption: string): Markup =>
 /** Limits each group of the zoom menu to a usable length. */
 const maxOptions = 200;
 
-const options = (all: readonly (TimeSpan & { readonly name: string })[]): readonly Markup[] =>
+const options = (all: readonly (TimeSpan & { readonly at: number; readonly name: string })[]): readonly Markup[] =>
   all
     .slice(0, maxOptions)
     .map(
-      ({ from, to, name }) => html`<option value="${from} ${to}">${formatTime(from * 1e9)}: ${clip(name, 60)}</option>`,
+      ({ from, to, at, name }) =>
+        html`<option value="${from} ${to}">${formatTime(at * 1e9)}: ${clip(name, 60)}</option>`,
     );
 
-function controls({ incidents, faults, end }: PlottedRun): Markup {
-  const active = faults.map(({ from, to, name }) => ({ from, to: to ?? end, name }));
+/** The menu lists each incident at the time that the rest of the report gives for it. */
+function controls(run: RunReport, { faults, end }: PlottedRun): Markup {
+  const incidents = getIncidents(run)
+    .map((incident) => ({ ...incidentSpan(incident), at: incidentTime(incident) / 1e9 }))
+    .toSorted((one, other) => one.at - other.at);
+  const active = faults.map(({ from, to, name }) => ({ from, to: to ?? end, at: from, name }));
   return html`<div class="zoom noprint">
     <select class="field" data-zoom-to aria-label="Zoom to">
       <option value="">Zoom to…</option>

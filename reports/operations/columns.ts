@@ -3,6 +3,7 @@
  * same columns, so code that reads them runs both in Node and in the browser.
  */
 import { type Operation, type Value, printable } from 'knossos-ts';
+import { findRejection } from '../../src/core/store-commands.ts';
 import { formatOperation, clip, formatValue, formatKey, isTransaction } from '../wording.ts';
 
 /** Each column has one entry per operation, in invocation order. */
@@ -26,7 +27,7 @@ export interface OperationColumns {
   readonly marked: Uint8Array;
   /** Formats the operation with its result: `write 42` or `cas 3→4 found 7`. */
   readonly text: (index: number) => string;
-  /** Returns the error of a failed or indeterminate operation, or '' if there is none. */
+  /** Returns the error of a failed, indeterminate or rejected operation, or '' if there is none. */
   readonly error: (index: number) => string;
 }
 
@@ -38,10 +39,14 @@ export interface NamedColumn {
 
 export const outcomes = ['ok', 'fail', 'info'] as const;
 
-export const flags = { impossible: 1, stale: 2 } as const;
+/** `rejected` is a command that the store has answered with an error. Its outcome in the history is `ok`. */
+export const flags = { impossible: 1, stale: 2, rejected: 4 } as const;
 
-/** For each flag, the ids of the operations that have it. */
-export type Marks = { readonly [flag in keyof typeof flags]: ReadonlySet<number> };
+/** Whether a bit mask of `flags` marks an incorrect response. */
+export const isAnomalous = (marked: number): boolean => (marked & (flags.impossible | flags.stale)) !== 0;
+
+/** The ids of the operations that are impossible or stale. */
+export type Marks = Readonly<Record<'impossible' | 'stale', ReadonlySet<number>>>;
 
 /**
  * Converts operations to columns. `operations` must be in invocation order, as returned by `pairOperations`, and
@@ -65,7 +70,10 @@ export function toColumns(
     invoked[index] = invokedAt / 1e9;
     latency[index] = (completedAt - invokedAt) / 1e9;
     type[index] = outcomes.indexOf(operation.type);
-    marked[index] = (marks.impossible.has(id) ? flags.impossible : 0) + (marks.stale.has(id) ? flags.stale : 0);
+    marked[index] =
+      (marks.impossible.has(id) ? flags.impossible : 0) +
+      (marks.stale.has(id) ? flags.stale : 0) +
+      (findRejection(operation) === undefined ? 0 : flags.rejected);
     f.add(operation.f);
     index++;
   }
@@ -100,7 +108,10 @@ export function toColumns(
       const operation = operations[position] as Operation;
       return formatOperation(operation, isTransaction(operation) ? maxTransactionLength : maxValueLength);
     },
-    error: (position) => clip(printable(errors.get((operations[position] as Operation).id) ?? ''), 200),
+    error(position) {
+      const operation = operations[position] as Operation;
+      return clip(printable(errors.get(operation.id) ?? findRejection(operation) ?? ''), 200);
+    },
   };
 }
 

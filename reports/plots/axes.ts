@@ -1,7 +1,8 @@
 /** The axes of the plots: a shared time axis and a logarithmic latency axis. */
 import type { Scale, ScaleOptions, Tick } from 'chart.js';
 import type { OperationColumns } from '../operations/columns.ts';
-import { type Appearance, colour, tickStyle } from './appearance.ts';
+import { clip } from '../wording.ts';
+import { type Appearance, colour, smallFont, tickStyle } from './appearance.ts';
 import type { TimeSpan } from './plotted-run.ts';
 
 /**
@@ -75,6 +76,16 @@ export const latencyAxis = ({ lowest, highest }: LatencyRange, look: Appearance)
 
 export function fitGutter(axis: Scale): void {
   axis.width = gutter;
+}
+
+/** Shortens a label of a vertical axis until it fits into the gutter. */
+export function fitLabel({ ctx }: Scale, label: string, look: Appearance): string {
+  ctx.save();
+  ctx.font = smallFont(look);
+  let length = label.length;
+  while (length > 1 && ctx.measureText(clip(label, length)).width > gutter) length--;
+  ctx.restore();
+  return clip(label, length);
 }
 
 /** Formats a latency tick, such as `20 ms`. */

@@ -4,6 +4,7 @@ import { quantile } from '../../src/core/quantile.ts';
 import { formatPercent, pluralize } from '../../src/core/format.ts';
 import type { FaultReport, RunReport } from '../../src/report/run-report.ts';
 import { type OperationColumns, outcomes } from '../operations/columns.ts';
+import { lowerBound } from '../operations/lower-bound.ts';
 import type { FaultSpan } from '../operations/run-operations.ts';
 import { plottedFunctions } from './appearance.ts';
 import type { PlottedRun } from './plotted-run.ts';
@@ -30,11 +31,14 @@ export function latencyCaption({ operations }: PlottedRun): string {
   return `Median latency: ${medians.join(', ')}.${end}`;
 }
 
-/** Returns a caption such as `p99 latency: 5.00 ms without faults, 3.30 s during faults.` */
+/**
+ * Returns a caption such as `p99 latency: 5.00 ms without faults, 3.30 s during faults.` As in the plot, an operation
+ * belongs to the time of its invocation.
+ */
 export function quantilesCaption({ operations, faults }: PlottedRun): string {
-  const isFaulty = faultDetector(faults);
+  const duringFaults = findDuringFaults(operations.invoked, faults);
   const p99 = (wanted: boolean): string | null => {
-    const part = successes(operations, (at) => isFaulty(operations.invoked[at] as number) === wanted);
+    const part = successes(operations, (at) => duringFaults[at] === Number(wanted));
     const time = quantile(part, 0.99);
     return time === null ? null : formatDuration(time * 1e9);
   };
@@ -92,16 +96,11 @@ function sortedValues(
   return wanted;
 }
 
-/** Returns a function that reports whether a fault was active at a time. It must be called with ascending times. */
-function faultDetector(faults: readonly FaultSpan[]): (time: number) => boolean {
-  let next = 0;
-  let until = -Infinity;
-  return (time) => {
-    for (let fault = faults[next]; fault !== undefined && fault.from <= time; fault = faults[++next]) {
-      until = Math.max(until, fault.to ?? Infinity);
-    }
-    return time < until;
-  };
+/** Returns 1 for each of the sorted times at which a fault was active, and 0 for the others. */
+function findDuringFaults(times: Float64Array, faults: readonly FaultSpan[]): Uint8Array {
+  const found = new Uint8Array(times.length);
+  for (const { from, to } of faults) found.fill(1, lowerBound(times, from), lowerBound(times, to ?? Infinity));
+  return found;
 }
 
 const faultPhrases: { readonly [kind: string]: string | undefined } = {
@@ -125,12 +124,12 @@ interface Worst {
   readonly all: number;
 }
 
-/** Returns the kind of fault with the lowest success rate for writes. */
+/** Returns the kind of fault with the lowest success rate for writes, from the figures in the table of faults. */
 function worstKind(faults: readonly FaultReport[]): Worst | null {
   const kinds = [...new Set(faults.map(({ kind }) => kind))].map((kind): Worst => {
     const writes = faults
       .filter((fault) => fault.kind === kind)
-      .map(({ served, writes: known }) => served?.writes ?? known);
+      .map(({ impact, served, writes: known }) => (impact?.served ?? served)?.writes ?? known);
     const sum = (of: 'ok' | 'all'): number => writes.reduce((total, one) => total + one[of], 0);
     return { when: faultPhrases[kind] ?? `during ${kind} faults`, ok: sum('ok'), all: sum('all') };
   });

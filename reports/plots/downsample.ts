@@ -3,7 +3,7 @@
  * cell. Marked operations and operations near incidents are always drawn. Unsuccessful operations are all drawn too,
  * unless there are too many.
  */
-import { type OperationColumns, outcomes } from '../operations/columns.ts';
+import { type OperationColumns, isAnomalous, outcomes } from '../operations/columns.ts';
 import { lowerBound } from '../operations/lower-bound.ts';
 import type { PlottedRun, TimeSpan } from './plotted-run.ts';
 
@@ -64,7 +64,7 @@ function mustDraw(
   end: number,
   few: number,
 ): Uint8Array {
-  const required = marked.slice(start, end);
+  const required = marked.subarray(start, end).map((one) => Number(isAnomalous(one)));
   for (const { to } of incidents) {
     const first = lowerBound(invoked, to - incidentMargin);
     const last = lowerBound(invoked, to + incidentMargin);

@@ -43,7 +43,7 @@ export interface Summary {
   readonly latencies: readonly (readonly (number | null)[])[];
 }
 
-/** The interval from the last correct state to the first incorrect one. */
+/** The interval from the last correct state to the first incorrect one. A crash or a failed assertion is an instant. */
 export interface IncidentSpan extends TimeSpan {
   /** A short label, such as `key 17` or `n2 crashed`. */
   readonly name: string;
@@ -63,19 +63,20 @@ export function findEnd({ operations, faults }: RunOperations): number {
   return Math.floor(end * 1e3 + 1) / 1e3;
 }
 
-export function buildOutline(run: RunReport, all: RunOperations): Outline {
-  const incidents = getIncidents(run).map((incident) => ({
-    from: incident.window.from / 1e9,
-    to: incident.window.to / 1e9,
-    name: incidentLabel(incident),
-  }));
-  return {
-    end: findEnd(all),
-    incidents: incidents.toSorted((one, other) => one.from - other.from),
-    total: all.operations.length,
-    summary: null,
-  };
-}
+export const buildOutline = (run: RunReport, all: RunOperations): Outline => ({
+  end: findEnd(all),
+  incidents: getIncidents(run)
+    .map(incidentSpan)
+    .toSorted((one, other) => one.from - other.from),
+  total: all.operations.length,
+  summary: null,
+});
+
+export const incidentSpan = (incident: Incident): IncidentSpan => ({
+  from: incident.window[incident.evidence.kind === 'crash' ? 'to' : 'from'] / 1e9,
+  to: incident.window.to / 1e9,
+  name: incidentLabel(incident),
+});
 
 function incidentLabel({ evidence, keys, keyCount, nodes }: Incident): string {
   const [key = null] = keys;

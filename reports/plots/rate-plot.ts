@@ -1,8 +1,7 @@
 /** The plot of operations per second by type and outcome, with the availability of each type below it. */
 import type { ScaleOptions } from 'chart.js';
 import { outcomes } from '../operations/columns.ts';
-import { clip } from '../wording.ts';
-import { fitGutter } from './axes.ts';
+import { fitGutter, fitLabel } from './axes.ts';
 import { type Contents, type LegendEntry, type Plot, type View, plot } from './frame.ts';
 import {
   type Appearance,
@@ -82,7 +81,10 @@ const availabilityAxis = ({ name }: PlottedFunction, look: Appearance): ScaleOpt
   afterBuildTicks: (axis) => {
     axis.ticks = [{ value: 0.5 }];
   },
-  ticks: { ...tickStyle(look), callback: () => clip(name, 10) },
+  afterTickToLabelConversion: (axis) => {
+    for (const tick of axis.ticks) tick.label = fitLabel(axis, name, look);
+  },
+  ticks: tickStyle(look),
 });
 
 function rates({ edges, completed }: Rates, one: PlottedFunction, look: Appearance): Contents['datasets'] {

@@ -132,6 +132,10 @@ export type Rejection = { readonly rejected: string; readonly isAtomic: boolean;
 
 export const isRejected = (result: CommandResult): result is Rejection => typeof result === 'object';
 
+/** Returns the store's error if an operation is a command that it has rejected. */
+export const findRejection = ({ f, output }: { readonly f: string; readonly output: unknown }): string | undefined =>
+  f === runCommand ? (output as Partial<Rejection> | null)?.rejected : undefined;
+
 /** Whether the dump must be the same as before the command. */
 export const keepsDump = (result: CommandResult): boolean =>
   isRejected(result) ? result.isAtomic : result === 'neutral';

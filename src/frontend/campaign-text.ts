@@ -5,6 +5,8 @@ import { printable } from 'knossos-ts';
 import {
   type Row,
   bugReportFile,
+  countSuccesses,
+  listOutcomes,
   statusMark,
   formatVersion,
   shrinkageRow,
@@ -290,10 +292,7 @@ function formatStatistics(
     field('seeds', `${formatCount(seeds)} (${first} to ${last}): ${formatOutcomes(report)}`),
     field('conclusive', `${formatPercentFloor(conclusiveShare)} of the seeds`),
     ...extra.seeds,
-    field(
-      'operations',
-      `${formatCount(counts.ok)} ok, ${formatCount(counts.fail)} fail, ${formatCount(counts.info)} info`,
-    ),
+    field('operations', listOutcomes(counts).join(', ')),
     ...extra.faults,
     field('leaders', pluralize(leaderChanges, 'change')),
     field('speed', `${formatSeedRate(seeds / seconds)}${eventRate}, ${formatDuration(seconds * 1e9)} in total`),
@@ -338,11 +337,11 @@ export const formatSeedRate = (perSecond: number): string => `${perSecond.toFixe
 const countSeeds = ({ kinds }: BatchReport): number => Object.values(kinds).reduce((sum, seeds) => sum + seeds, 0);
 
 /** For example `97.1% of 5,852 operations succeeded`. */
-function formatSuccessRate({ counts: { ok, fail, info } }: BatchReport): string {
-  const total = ok + fail + info;
+function formatSuccessRate({ counts }: BatchReport): string {
+  const total = counts.ok + counts.fail + counts.info;
   return total === 0
     ? 'no operations'
-    : `${formatPercentFloor(ok / total)} of ${pluralize(total, 'operation')} succeeded`;
+    : `${formatPercentFloor(countSuccesses(counts) / total)} of ${pluralize(total, 'operation')} succeeded`;
 }
 
 /** For example `11 valid, 1 violated`. */

@@ -1,11 +1,11 @@
 /**
  * Shows the progress of a run or of shrinking: as a block that updates in place on a terminal, otherwise as a line every few seconds.
  */
-import { formatRunSize } from '../../reports/index.ts';
+import { formatRunSize, listOutcomes } from '../../reports/index.ts';
 import type { ShrinkProgress } from '../campaigns/events.ts';
 import { phaseText } from '../campaigns/running-tests.ts';
 import { type SeedResult, isFailing } from '../campaigns/seed-result.ts';
-import { pluralize } from '../core/format.ts';
+import { formatCount, pluralize } from '../core/format.ts';
 import type { Progress } from '../run/drive/progress.ts';
 import { formatSeedRate } from './campaign-text.ts';
 import { breakSilence } from './silence.ts';
@@ -81,7 +81,7 @@ async function createView<State>(
 
 export const progressLine = ({ counts, active, outage, ...rest }: Progress): string =>
   [
-    `${counts.ok + counts.fail + counts.info} operations (${counts.ok} ok, ${counts.fail} fail, ${counts.info} info)`,
+    `${formatCount(counts.ok + counts.fail + counts.info)} operations (${listOutcomes(counts).join(', ')})`,
     active.length === 0 ? 'no fault' : active.join('; '),
     ...(outage === undefined ? [] : [outage.text]),
     phaseText({ ...rest, outage }),
@@ -91,7 +91,7 @@ const progressBlock = (progress: Progress): string => {
   const { counts, active, outage } = progress;
   return [
     `  ${phaseText(progress)}`,
-    `  operations  ${counts.ok} ok, ${counts.fail} fail, ${counts.info} info`,
+    `  operations  ${listOutcomes(counts).join(', ')}`,
     `  fault       ${active.length === 0 ? 'none' : active.join('; ')}`,
     ...(outage === undefined ? [] : [`  outage      ${outage.text}`]),
   ].join('\n');

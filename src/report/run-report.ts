@@ -452,8 +452,13 @@ export interface Counts {
   readonly ok: number;
   readonly fail: number;
   readonly info: number;
-  /** Operations that were invoked and returned ok while a fault was active. */
+  /**
+   * Operations that returned ok while a fault was active. These are the operations in `FaultImpact.served`, but each
+   * counts once, even if faults overlap.
+   */
   readonly okDuringFaults: number;
+  /** The `ok` operations that are commands which the store has rejected. Missing if there are none, and in older reports. */
+  readonly rejected?: number;
 }
 
 /** The messages that were sent, whether or not they arrived. */

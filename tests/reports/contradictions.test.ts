@@ -151,6 +151,28 @@ const changes: readonly (readonly [title: string, expected: RegExp, change: Chan
     changeLoss(() => ({ between: { from: second, to: 2 * second } })),
   ],
   ['a loss counts for no fault', /^lost writes: .* counts for fault/, changeImpact({ lostWrites: 0 })],
+  [
+    'the total during faults differs from the table',
+    /^served: counts.okDuringFaults/,
+    ({ counts }) => ({ counts: { ...counts, okDuringFaults: counts.okDuringFaults - 1 } }),
+  ],
+  [
+    'a fault has calls from outside its time',
+    /^confirmed time: during.ok/,
+    ({ faults }) => ({ faults: faults.map((one) => ({ ...one, during: { ...one.during, ok: one.during.ok + 9 } })) }),
+  ],
+  [
+    'a recovery is too fast',
+    /^confirmed time: the recovery time/,
+    ({ faults }) => ({ faults: faults.map((one) => ({ ...one, writes: { ...one.writes, againAfter: 1 } })) }),
+  ],
+  ['a leader change is missing', /^run figures: leaderChanges/, () => ({ leaderChanges: 0 })],
+  [
+    'stale reads are missing',
+    /^run figures: staleness.stale/,
+    ({ staleness }) => (staleness ? { staleness: { ...staleness, stale: 0 } } : {}),
+  ],
+  ['a success counts as rejected', /^rejections: /, ({ counts }) => ({ counts: { ...counts, rejected: 1 } })],
 ];
 
 const shardChanges: typeof changes = [

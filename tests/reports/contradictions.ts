@@ -9,6 +9,8 @@ import { listFaultRows } from '../../reports/fault-impact.ts';
 import type { Interval, RoleChange } from '../../src/report/incident.ts';
 import type { LongestOutages, Outage } from '../../src/report/run-report.ts';
 import { visibleRoles } from '../../src/report/timeline.ts';
+import { type Found, countIn, expectRange, isWithin, overlaps, period, seconds, sum } from './comparisons.ts';
+import { figureChecks } from './figures.ts';
 import {
   type Call,
   type Facts,
@@ -24,22 +26,8 @@ import {
   shownValue,
 } from './recorded-facts.ts';
 
-/** Descriptions of contradictions. */
-type Found = Iterable<string>;
-
-const seconds = (time: number): string => `${(time / 1e9).toFixed(6)} s`;
-const period = ({ from, to }: Interval): string => `from ${seconds(from)} to ${seconds(to)}`;
 const describe = (call: Call): string => `${call.f} ${call.id} (${period(call)})`;
-const sum = (numbers: readonly number[]): number => numbers.reduce((total, one) => total + one, 0);
-const countIn = (calls: readonly Call[], test: (call: Call) => boolean): number => calls.filter(test).length;
-const isWithin = (inner: Interval, outer: Interval): boolean => outer.from <= inner.from && inner.to < outer.to;
-const overlaps = (one: Interval, other: Interval): boolean => one.from < other.to && other.from < one.to;
 const trimmed = ({ from, to }: Interval): Interval => ({ from: from + logPrecision, to: to - logPrecision });
-
-function* expectRange(name: string, reported: number, min: number, max: number = min): Found {
-  if (reported >= min && reported <= max) return;
-  yield `${name} is ${reported}, but should be ${min === max ? min : `between ${min} and ${max}`}`;
-}
 
 /** Returns the periods in which a node is drawn in each role. */
 function drawnRoles({ report }: Facts, node: string): readonly (RoleChange & Interval)[] {
@@ -452,6 +440,7 @@ const checks = {
   'fault groups': checkFaultGroups,
   outages: checkOutages,
   'lost writes': checkLostWrites,
+  ...figureChecks,
 };
 
 /** Returns everything in a report that its run contradicts. Each entry starts with the name of its check. */

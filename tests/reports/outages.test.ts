@@ -15,7 +15,7 @@ it('reports the outage of one shard of Redis Cluster, although the other shards 
     `"  outage      The longest outage lasted 8.4 s: no operation of shard3 succeeded from 39.6 s to 48 s. It started during “kill n3 (primary of shard3)”."`,
   );
   expect(rateCaption((await recheckFixture('redis-cluster-shards')).report)).toMatchInlineSnapshot(
-    `"56.4% of writes succeeded while nodes were killed. The longest stall of all groups at once lasted 864 ms, starting at 47.14 s."`,
+    `"56.2% of writes succeeded while nodes were killed. The longest stall of all groups at once lasted 864 ms, starting at 47.14 s."`,
   );
 });
 

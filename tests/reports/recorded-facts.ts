@@ -1,11 +1,12 @@
 /**
- * The facts of a run that its history and node logs record directly. This file and contradictions.ts must not import
+ * The facts of a run that its history and node logs record directly. This file and the checks must not import
  * the code that judges or explains a run, or they would repeat its mistakes.
  */
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { HistoryEvent } from 'knossos-ts';
 import type { LogLine } from '../../src/core/logs/log-lines.ts';
+import type { TracedMessage } from '../../src/report/message-trace.ts';
 import type { RunReport } from '../../src/report/run-report.ts';
 import { type MarkEvent, type MarkOf, marksOf } from '../../src/run/history/marks.ts';
 import { createLogReader } from '../../src/run/history/node-logs.ts';
@@ -18,6 +19,8 @@ export interface RecordedRun {
   readonly history: readonly HistoryEvent[];
   /** The lines in which the nodes logged their roles. Empty if the run has no logs. */
   readonly roleLines: readonly LogLine[];
+  /** The messages of the run's diagram, if it has one. */
+  readonly messages?: readonly TracedMessage[];
 }
 
 /** Combines a report with the history and the logs in a run's folder. */
@@ -28,7 +31,9 @@ export async function readRun(report: RunReport, folder: string): Promise<Record
   await readLogs((line) => {
     if (line.role !== undefined) roleLines.push(line);
   });
-  return { report, history: lines.map((line) => JSON.parse(line) as HistoryEvent), roleLines };
+  const trace = join(folder, 'messages.json');
+  const { messages = [] } = (existsSync(trace) ? JSON.parse(readFileSync(trace, 'utf8')) : {}) as Partial<RecordedRun>;
+  return { report, history: lines.map((line) => JSON.parse(line) as HistoryEvent), roleLines, messages };
 }
 
 /** An invocation and its completion. A call that never completed has the type `info`, and lasts forever. */

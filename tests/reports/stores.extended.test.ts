@@ -1,4 +1,5 @@
 /** The reports of simulated stores agree with their histories under random faults. Needs the stores' servers. */
+import { join } from 'node:path';
 import { beforeEach, expect, it } from 'vitest';
 import { whyNoServers } from '../../src/environments/supervisor/testing/facilities.ts';
 import { simulate } from '../integration/simulated-stores.ts';
@@ -16,4 +17,14 @@ it.each([
   const { report } = await simulate(project, `--system ${flags} --rate 30`);
   expect(report.faults).not.toEqual([]);
   expect(findContradictions(await readRun(report, project.path('store', report.name)))).toEqual([]);
+});
+
+it('a run of commands, which has rejections and calls two nodes at once', async () => {
+  using project = new TempProject();
+  const store = join(import.meta.dirname, '../../examples/commands/lists.mjs');
+  const { report } = await simulate(project, `--system ${store} --set mistake=unlogged-sort,rounds=3 --seed 1`);
+  const run = await readRun(report, project.path('store', report.name));
+  expect(report.counts.rejected).toBeGreaterThan(0);
+  expect(run.messages?.map(({ type }) => type)).toContain('readDump_ok');
+  expect(findContradictions(run)).toEqual([]);
 });

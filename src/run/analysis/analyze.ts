@@ -106,7 +106,7 @@ export async function analyze(
     ...readCounters(recording, marks, operations),
     ...reportTiming(test, marks),
     ...judgment.figures,
-    ...countOperations(operations, faults),
+    ...countOperations(operations, impact.faults),
     faults: reportFaults(test, faults, { ...impact, operations, marks, missed }, limits),
     findings,
     ...(setAside.refusedToStart.length > 0 && { refusedToStart: setAside.refusedToStart }),

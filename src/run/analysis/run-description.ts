@@ -3,6 +3,7 @@ import type { Operation } from 'knossos-ts';
 import { storedOptions } from '../../core/options/aliases.ts';
 import { inSeconds, nanoseconds } from '../../core/time.ts';
 import { membersOf } from '../../protocol/store-accessors.ts';
+import { findRejection } from '../../core/store-commands.ts';
 import type { Counts, FunctionReport, RunPlanSummary, RunReport } from '../../report/run-report.ts';
 import type { RunConditions } from '../facts/run-facts.ts';
 import { byzantineNodes } from '../plan/byzantine.ts';
@@ -12,7 +13,8 @@ import type { RunPlan, Test } from '../plan/plan.ts';
 import { type MarkEvent, warningsIn } from '../history/marks.ts';
 import { okFraction } from '../judge/availability-target.ts';
 import { findBoundaryModels } from '../judge/models/consistency.ts';
-import { type LoggedFault, withinAnyFault } from '../facts/fault-log.ts';
+import type { LoggedFault } from '../facts/fault-log.ts';
+import { Spans } from '../facts/spans.ts';
 import { GroupHistory } from '../facts/group-history.ts';
 import { countMessages } from '../facts/message-counts.ts';
 import type { CheckLimits } from '../judge/models/model-reports.ts';
@@ -118,6 +120,7 @@ export function describeCluster(
   };
 }
 
+/** The `endedAt` of each fault must be the time at which it stopped affecting its last node. */
 export function countOperations(
   operations: readonly Operation[],
   faults: readonly LoggedFault[],
@@ -125,19 +128,25 @@ export function countOperations(
   const none = { operations: 0, ok: 0, fail: 0, info: 0 };
   const counts = { ...none, okDuringFaults: 0 };
   const functions = new Map<string, typeof none>();
-  const isDuringFault = withinAnyFault(faults);
+  const faulty = new Spans(faults.map(({ begunAt, endedAt }) => ({ from: begunAt, to: endedAt ?? Infinity })));
+  const rejections = new Map<string, number>();
   for (const operation of operations) {
-    const { f, type } = operation;
+    const { f, type, completedAt } = operation;
     let own = functions.get(f);
     if (own === undefined) functions.set(f, (own = { ...none }));
     own.operations++;
     own[type]++;
     counts.operations++;
     counts[type]++;
-    if (type === 'ok' && isDuringFault(operation)) counts.okDuringFaults++;
+    if (type === 'ok' && faulty.has(completedAt, completedAt)) counts.okDuringFaults++;
+    if (findRejection(operation) !== undefined) rejections.set(f, (rejections.get(f) ?? 0) + 1);
   }
   const names = [...functions.keys()].toSorted();
-  return { counts, functions: names.map((f) => ({ f, ...(functions.get(f) ?? none) })) };
+  const rejected = (count = 0): Pick<Counts, 'rejected'> => (count === 0 ? {} : { rejected: count });
+  return {
+    counts: { ...counts, ...rejected([...rejections.values()].reduce((sum, count) => sum + count, 0)) },
+    functions: names.map((f) => ({ f, ...(functions.get(f) ?? none), ...rejected(rejections.get(f)) })),
+  };
 }
 
 const summarizePlan = (plan: RunPlan, setByBug: readonly string[]): RunPlanSummary => ({

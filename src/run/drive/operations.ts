@@ -9,6 +9,7 @@ import { type NodeId, type ProcessId, noKey } from '../../core/ids.ts';
 import type { Observation } from '../../core/observed/observations.ts';
 import { seeded } from '../../core/random.ts';
 import { Serial } from '../../core/serial.ts';
+import { findRejection } from '../../core/store-commands.ts';
 import { type Cancel, type Instant, inMilliseconds, since, type Now } from '../../core/time.ts';
 import type { World, ClientConnection } from '../../environments/environment.ts';
 import { rate } from '../../generators/combinators.ts';
@@ -129,7 +130,7 @@ export class Operations {
    */
   readonly #recordedAs = new Map<ProcessId, ProcessId[]>();
   readonly #effects: InterpreterEffects;
-  readonly counts: { ok: number; fail: number; info: number } = { ok: 0, fail: 0, info: 0 };
+  readonly counts: { ok: number; fail: number; info: number; rejected?: number } = { ok: 0, fail: 0, info: 0 };
   readonly #repeats: Repeats;
   readonly #keys = new Set<string>();
   #cancelWake: Cancel = () => {};
@@ -356,6 +357,8 @@ export class Operations {
     const { process, call, outcome, node } = ended;
     const { f, key, value } = call;
     this.counts[outcome.type]++;
+    if (outcome.type === 'ok' && findRejection({ f, output: outcome.value }) !== undefined)
+      this.counts.rejected = (this.counts.rejected ?? 0) + 1;
     const entry: JournalEntry =
       outcome.type === 'ok'
         ? { time, process, type: 'ok', f, key: historyKey(key), value: outcome.value }

@@ -4,7 +4,7 @@ import type { Phase } from '../history/phase.ts';
 /** A snapshot of a running test, for the console and the log. */
 export interface Progress {
   readonly phase: Phase;
-  readonly counts: { readonly ok: number; readonly fail: number; readonly info: number };
+  readonly counts: { readonly ok: number; readonly fail: number; readonly info: number; readonly rejected?: number };
   /** Descriptions of the active faults, such as `partition n3 | n1 n2 n4 n5`. */
   readonly active: readonly string[];
   /** Seconds remaining in the main phase. Infinity if a director ends that phase. */

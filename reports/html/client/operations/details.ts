@@ -46,6 +46,7 @@ export function displayOutcome({ type, marked }: OperationColumns, index: number
   const flagged = marked[index] as number;
   if ((flagged & flags.impossible) !== 0) return { mark: 'impossible', label: 'impossible' };
   if ((flagged & flags.stale) !== 0) return { mark: 'stale', label: 'stale' };
+  if ((flagged & flags.rejected) !== 0) return { mark: 'fail', label: 'rejected' };
   return { mark: outcome, label: outcomeNames[outcome] };
 }
 

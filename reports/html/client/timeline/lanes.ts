@@ -1,5 +1,5 @@
 /** Assigns processes to lanes, and finds the operations of a lane that are in view. */
-import { type OperationColumns, outcomes } from '../../../operations/columns.ts';
+import { type OperationColumns, isAnomalous, outcomes } from '../../../operations/columns.ts';
 import { lowerBound } from '../../../operations/lower-bound.ts';
 import type { TimeSpan } from '../../../plots/plotted-run.ts';
 
@@ -74,7 +74,7 @@ export function fillLanes(columns: OperationColumns, lanes: Lanes, matching: Uin
     const layers = all[lanes.ofProcess.get(process[index] as number) as number]!;
     add(layers[0], index);
     if (type[index] !== ok) add(layers[1], index);
-    if (marked[index] !== 0) add(layers[2], index);
+    if (isAnomalous(marked[index] as number)) add(layers[2], index);
   }
   return all;
 }

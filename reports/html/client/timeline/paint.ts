@@ -1,6 +1,6 @@
 /** Paints one frame of the history view. The work is bounded by the size of the view, whatever the history's length. */
 import type { Color } from '../../../colors.ts';
-import { flags, outcomes } from '../../../operations/columns.ts';
+import { flags, isAnomalous, outcomes } from '../../../operations/columns.ts';
 import { lowerBound } from '../../../operations/lower-bound.ts';
 import type { RunOperations } from '../../../operations/run-operations.ts';
 import { type Row, barColour, maxConcurrent, rowHeight } from '../../../plots/annotations.ts';
@@ -147,11 +147,11 @@ function paintLane(brush: Brush, frame: Frame, layers: Layers, lane: number): vo
       const y = hasLabels ? box.top - 7.5 : box.top;
       if (layer === 2) brush.flag(box.left + 1, y, isImpossible);
       if (layer !== 0 || !hasLabels) return;
-      const x = box.left + (marked[index] === 0 ? 0 : 8);
+      const x = box.left + (isAnomalous(marked[index] as number) ? 8 : 0);
       const room = Math.min(geometry.x(next), geometry.right + 8) - x - 6;
       if (room >= minLabelWidth * (frame.hasKeys ? 1.6 : 1))
         brush.text(
-          `${keyPrefix(frame, index)}${text(index)}${suffixes[outcome]}`,
+          `${keyPrefix(frame, index)}${text(index)}${marked[index] === flags.rejected ? ' (rejected)' : suffixes[outcome]}`,
           x,
           y,
           isImpossible ? 'bad' : 'ink-2',
