@@ -17,10 +17,13 @@ export const shorten = (text: string): string =>
 
 const nameObject = ({ object, type }: Difference): string => `the ${type ?? 'object'} ${shorten(object)}`;
 
+const nameObjectFacet = (facet: string, { object, type }: Difference): string =>
+  `the facet “${facet}” of the ${type ?? 'object'} “${shorten(object)}”`;
+
 export function describeChange(difference: Difference): string {
   const { facet, values } = difference;
   if (facet !== undefined)
-    return `the facet ${facet} of ${nameObject(difference)} changed from ${values[0] ?? 'nothing'} to ${values[1] ?? 'nothing'}`;
+    return `${nameObjectFacet(facet, difference)} changed from ${values[0] ?? 'nothing'} to ${values[1] ?? 'nothing'}`;
   return values[1] === null
     ? `${nameObject(difference)} disappeared. It was ${values[0]}`
     : `${nameObject(difference)} appeared as ${values[1]}`;
@@ -28,7 +31,7 @@ export function describeChange(difference: Difference): string {
 
 export function describeDivergence(difference: QuietPoint['differences'][number]): string {
   const { facet, values, nodes } = difference;
-  const subject = `${facet === undefined ? '' : `the facet ${facet} of `}${nameObject(difference)}`;
+  const subject = facet === undefined ? nameObject(difference) : nameObjectFacet(facet, difference);
   return `${subject} is ${values[0] ?? 'missing'} on ${nodes[0]} and ${values[1] ?? 'missing'} on ${nodes[1]}`;
 }
 
