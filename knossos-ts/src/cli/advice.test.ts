@@ -40,7 +40,8 @@ test.each([
     2,
   ],
 ])('a lock whose results name the owners %s', async (_, history, flags, exitCode) => {
-  const { code, out } = await run(['check', '-', ...flags], history);
+  const { code, out, err } = await run(['check', '-', ...flags], history);
+  expect(err).not.toContain('not checked');
   expect([code, out]).toEqual([exitCode, expect.stringMatching(/^linearizable as owned-lock/)]);
 });
 

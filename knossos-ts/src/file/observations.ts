@@ -205,7 +205,8 @@ export class ResultTracker {
   }
 
   #addResult({ index, f, value: input }: HistoryEvent, result: Value): void {
-    const isEcho = sameValue(result, input);
+    // Without an argument, an owned lock takes the owner from the result.
+    const isEcho = sameValue(result, input) || (this.#model === 'owned-lock' && input === null);
     const isCount =
       this.#model === 'counter' && typeof result !== 'object' && tookEffect(result, 'added') === undefined;
     const isPresence = this.#model === 'set' && typeof result === 'boolean';
