@@ -28,7 +28,9 @@ test('a correct store passes under kills and pauses, and all faults are healed a
     '--verbose',
   );
   expect(out).toContain('kill, pause. Skipped: clock');
-  expect(out).toMatch(/faults +(\d+) injected, (?:all )?confirmed and healed: \d+ kill, \d+ pause/);
+  expect(out).toMatch(
+    /faults +(\d+) injected, (?:all )?confirmed and healed: kill (?:once|\d+ times), pause (?:once|\d+ times)/,
+  );
   // On a busy machine, the store measures as slow, and the command repeats those times.
   expect(out).toMatch(
     /repeat .* --nodes 127\.0\.0\.1:\d+,\S+ --fault-script \.\/faults\.sh (--timing \S+ )?--seed 1$/m,

@@ -25,7 +25,7 @@ test('a plain log has five lines per failure and one per pass, and the JUnit fil
   expect(code).toBe(1);
   const lines = out.split('\n');
   const first = lines.findIndex((line) => line.startsWith('✗'));
-  expect(lines[first + 1]).toBe(`  ${message} (first of 4 failures)`);
+  expect(lines[first + 1]).toBe(`  ${message}`);
   expect(lines.slice(first, first + 5).map((line) => /^ *\S+/.exec(line)?.[0])).toEqual([
     '✗',
     '  While',
@@ -36,7 +36,7 @@ test('a plain log has five lines per failure and one per pass, and the JUnit fil
   expect(lines).toContainEqual(
     expect.stringMatching(/^✓ quorum × partition {3}linearizability holds, [\d,]+ operations$/),
   );
-  expect(junit).toContain(`<failure message="${message} (first of 4 failures)" type="linearizability violated">`);
+  expect(junit).toContain(`<failure message="${message}" type="linearizability violated">`);
 });
 
 test('on GitHub, the annotation, the job summary and the JUnit file have the same message', async () => {
@@ -44,7 +44,7 @@ test('on GitHub, the annotation, the job summary and the JUnit file have the sam
   const { code, out, message, junit } = await runMatrix(project);
   expect(code).toBe(1);
   const errors = parseWorkflowCommands(out).filter(({ command }) => command === 'error');
-  expect(errors.map(({ data }) => data.split('\n')[0])).toEqual([`${message} (first of 4 failures)`]);
+  expect(errors.map(({ data }) => data.split('\n')[0])).toEqual([message]);
   for (const text of [readFileSync(project.path('summary.md'), 'utf8'), junit]) expect(text).toContain(message);
 });
 
