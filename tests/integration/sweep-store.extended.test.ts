@@ -1,12 +1,14 @@
 /** The commands around `sweep disk`, on a small store in C. */
 import { execFileSync } from 'node:child_process';
 import { readFileSync, readdirSync } from 'node:fs';
+import { execa } from 'execa';
 import { beforeEach, expect, it } from 'vitest';
 import type { DiskResult, SweepResults } from '../../src/campaigns/sweep/results.ts';
 import { whyNoServers } from '../../src/environments/supervisor/testing/facilities.ts';
+import { readRecords } from '../../src/run/results/records.ts';
 import { replaceText } from './simulated-stores.ts';
 import { smallStores } from './small-stores.ts';
-import type { TempProject } from './temp-project.ts';
+import { type TempProject, program } from './temp-project.ts';
 
 beforeEach(({ skip }) => skip(whyNoServers !== null, whyNoServers ?? ''));
 
@@ -44,6 +46,24 @@ it('leads with the call, and shrinks to a script that finds its site in another 
   const replayed = await project.harness('replay', `${folder}/script.json`, '--keep-data', 'never');
   const files = readdirSync(project.path('store/latest/nodes/n1'), { recursive: true, encoding: 'utf8' });
   expect([replayed.code, files.filter((path) => path.startsWith('data/'))]).toEqual([1, []]);
+});
+
+it('merge shows the finding of a shard that was killed', async () => {
+  using project = smallStores(name);
+  const words = `sweep disk --system ${name} --seed 1 --set mistake=true --site truncate --shard 1/1 --store shard`;
+  const killed = execa(process.execPath, [program, ...words.split(' ')], { cwd: project.folder, reject: false });
+  const hasFailed = (): boolean => readRecords(project.path('shard')).some(({ exitCode }) => exitCode === 1);
+  await expect
+    .poll(hasFailed, { timeout: 200_000 })
+    .toBe(true)
+    .finally(() => killed.kill('SIGKILL'));
+  await killed;
+
+  expect(readRecords(project.path('shard'))).toMatchObject([{ isOpen: true }]);
+  expect(await project.harness('merge', 'shard')).toMatchObject({
+    code: 1,
+    out: expect.stringContaining('harness replay'),
+  });
 });
 
 it('runs each case in exactly one shard, and merges the shards of both spellings into one verdict', async () => {
