@@ -78,12 +78,15 @@ export function fitGutter(axis: Scale): void {
   axis.width = gutter;
 }
 
+/** The distance in pixels that chart.js keeps between a label and its axis. */
+const labelPadding = 3;
+
 /** Shortens a label of a vertical axis until it fits into the gutter. */
 export function fitLabel({ ctx }: Scale, label: string, look: Appearance): string {
   ctx.save();
   ctx.font = smallFont(look);
   let length = label.length;
-  while (length > 1 && ctx.measureText(clip(label, length)).width > gutter) length--;
+  while (length > 1 && ctx.measureText(clip(label, length)).width > gutter - labelPadding) length--;
   ctx.restore();
   return clip(label, length);
 }
