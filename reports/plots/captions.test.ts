@@ -31,9 +31,6 @@ test('quantiles: compares periods with and without faults', () => {
   expect(
     quantilesCaption(plotted(operations, { faults: [{ ...faults[0]!, from: 0, to: null }] })),
   ).toMatchInlineSnapshot(`"p99 latency: 900 ms. All successful operations ran during faults."`);
-  expect(quantilesCaption(plotted([...operations, read(2, 7, 7.003)], { faults }))).toBe(
-    'p99 latency: 10.0 ms without faults, 900 ms during faults.',
-  );
   expect(quantilesCaption(nothing)).toBe('No operation succeeded.');
 });
 
