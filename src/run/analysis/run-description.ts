@@ -120,16 +120,17 @@ export function describeCluster(
   };
 }
 
+type Tally = Record<'operations' | Operation['type'], number> & { rejected?: number };
+
 /** The `endedAt` of each fault must be the time at which it stopped affecting its last node. */
 export function countOperations(
   operations: readonly Operation[],
   faults: readonly LoggedFault[],
 ): { readonly counts: Counts; readonly functions: readonly FunctionReport[] } {
-  const none = { operations: 0, ok: 0, fail: 0, info: 0 };
+  const none: Tally = { operations: 0, ok: 0, fail: 0, info: 0 };
   const counts = { ...none, okDuringFaults: 0 };
-  const functions = new Map<string, typeof none>();
+  const functions = new Map<string, Tally>();
   const faulty = new Spans(faults.map(({ begunAt, endedAt }) => ({ from: begunAt, to: endedAt ?? Infinity })));
-  const rejections = new Map<string, number>();
   for (const operation of operations) {
     const { f, type, completedAt } = operation;
     let own = functions.get(f);
@@ -139,14 +140,10 @@ export function countOperations(
     counts.operations++;
     counts[type]++;
     if (type === 'ok' && faulty.has(completedAt, completedAt)) counts.okDuringFaults++;
-    if (findRejection(operation) !== undefined) rejections.set(f, (rejections.get(f) ?? 0) + 1);
+    if (findRejection(operation) !== undefined) for (const one of [own, counts]) one.rejected = (one.rejected ?? 0) + 1;
   }
   const names = [...functions.keys()].toSorted();
-  const rejected = (count = 0): Pick<Counts, 'rejected'> => (count === 0 ? {} : { rejected: count });
-  return {
-    counts: { ...counts, ...rejected([...rejections.values()].reduce((sum, count) => sum + count, 0)) },
-    functions: names.map((f) => ({ f, ...(functions.get(f) ?? none), ...rejected(rejections.get(f)) })),
-  };
+  return { counts, functions: names.map((f) => ({ f, ...(functions.get(f) ?? none) })) };
 }
 
 const summarizePlan = (plan: RunPlan, setByBug: readonly string[]): RunPlanSummary => ({
