@@ -259,8 +259,11 @@ interface StoreAccess {
   connect(host: string, port: number, context: ConnectionContext): Promise<NodeConnection>;
   /** Returns the node's view of its own role. Rejects if the node is not serving. */
   inspect(connection: NodeConnection): Promise<Inspection>;
-  /** Describes the data of users that the node serves, such as `2 keys`. Resolves to null if it has none. */
-  findUserData?(connection: NodeConnection): Promise<string | null>;
+  /**
+   * Describes the user data that the node serves, such as `2 keys`. Resolves to null if it has none. `trustsFolder` is
+   * whether the path of the node's folder is unique to the run, so that data at that path is the run's own.
+   */
+  findUserData?(connection: NodeConnection, trustsFolder: boolean): Promise<string | null>;
   /** Called once all nodes are serving, with a connection to the first node. */
   setUp?(connection: NodeConnection): Promise<void>;
   /** Removes the run's data from a cluster that outlives the run. */

@@ -8,6 +8,7 @@ import { instant } from '../core/time.ts';
 import type { Environment, ObservedMessage } from '../environments/environment.ts';
 import { isMessageFault } from '../environments/faults.ts';
 import { ForeignDataError } from '../environments/real/own-data.ts';
+import { redactLogs } from '../environments/redact-logs.ts';
 import { membersOf } from '../protocol/store-accessors.ts';
 import { capabilitiesOf } from '../protocol/system-capabilities.ts';
 import type { RunReport } from '../report/run-report.ts';
@@ -25,7 +26,6 @@ import { listFaults } from './plan/scheduled-faults.ts';
 import { requireSecrets } from './plan/secret-options.ts';
 import { record } from './record.ts';
 import { listLogFiles } from './history/node-logs.ts';
-import { redactLogs } from './results/redact-logs.ts';
 import type { RunFolder } from './results/run-folders.ts';
 import { RunFiles, commandOf } from './run-files.ts';
 import type { RunSettings } from './settings.ts';
@@ -66,7 +66,8 @@ export async function run(settings: RunSettings): Promise<FinishedRun> {
     files.logError(error);
     throw withNextSteps(error, settings, files.folder);
   } finally {
-    if (files.folder !== null && settings.test.system.kind === 'store') await redactLogs(files.folder.path);
+    if (files.folder !== null && settings.test.system.kind === 'store')
+      await redactLogs(join(files.folder.path, 'nodes'));
   }
 }
 

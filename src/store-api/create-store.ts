@@ -136,9 +136,11 @@ function adaptOwnChecks<C extends StoreClient>(
     hasReady: store.ready !== undefined || invariants !== undefined,
     ...(commands && {
       commands,
-      findUserData(opened) {
+      findUserData(opened, trustsFolder) {
         const connection = opened as StoreConnection<C>;
-        return connection.quote(() => describeUserData(store, connection.client, connection.address));
+        const { folder: _, ...withoutFolder } = connection.address;
+        const address = trustsFolder ? connection.address : withoutFolder;
+        return connection.quote(() => describeUserData(store, connection.client, address));
       },
     }),
     ...(invariants && { own: { operations, invariants } }),

@@ -354,7 +354,7 @@ export class StoreConnection<C extends StoreClient = StoreClient> implements Nod
     return redactValue(result, redactText);
   }
 
-  /** Like `run`, for a result that is only shown, or compared with other such results. It loses short secrets too. */
+  /** Like `run`, for a result that is only shown, or compared with other such results. It also redacts short secrets. */
   quote<T>(code: () => Promise<T>): Promise<T> {
     return this.run(code, redact);
   }

@@ -1,5 +1,5 @@
 /** The workload `commands` changes only what its run has created, and its dumps cover what a user's file can create. */
-import { readFileSync } from 'node:fs';
+import { chmodSync, readFileSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
@@ -53,7 +53,7 @@ describe('Redis', () => {
     const { code, out } = await testCommands(
       project,
       './store.mjs',
-      `${local.replace('--nemesis stop', '--nemesis pause')} --set rounds=2`,
+      `${local.replace('--nemesis stop', '--nemesis pause')} --set rounds=4,burst=30`,
     );
     expect([code, out]).toEqual([0, expect.stringContaining('CONFIG SET (')]);
     expect(readFileSync(project.path('redis.conf'), 'utf8')).toBe(settings);
@@ -87,7 +87,7 @@ FUNCTION LOAD "#!lua name=shop\\nredis.register_function('one', function() retur
 /** Returns the example for PostgreSQL, which runs `mistake` on its data before every restart. */
 function plantPostgres(sql: string, mistake = ':'): ApiProject {
   const planted = `rm -f data/postmaster.pid\nif [ -e started ]; then ${mistake}; fi; touch started`;
-  return new ApiProject({
+  const project = new ApiProject({
     'store.mjs': read('../../examples/commands/durable-postgres.mjs').replace(
       'rm -f data/postmaster.pid',
       () => planted,
@@ -95,6 +95,9 @@ function plantPostgres(sql: string, mistake = ':'): ApiProject {
     'login.mjs': read('../../examples/commands/login.mjs'),
     'a.sql': sql,
   });
+  // If root runs the tests, the server switches to a user of its own.
+  chmodSync(project.folder, 0o755);
+  return project;
 }
 
 const single = (sql: string): string => `echo "${sql}" | postgres --single -D data postgres`;

@@ -8,12 +8,14 @@ import { ApiProject } from '../integration/api-project.ts';
 const secret = 'marked-0123456789-secret';
 const store = readFileSync(new URL('../fixtures/leaky-store.mjs.txt', import.meta.url), 'utf8');
 
-it.each(Object.keys(workloads))('the workload %s', async (workload) => {
+// No store's client has the transactions that txn-bank needs.
+it.each(Object.keys(workloads).filter((name) => name !== 'txn-bank'))('the workload %s', async (workload) => {
   vi.stubEnv('HARNESS_PASSWORD', secret);
   using project = new ApiProject({ 'store.mjs': store });
   const flags = `test --system ./store.mjs --workload ${workload} --env local --nemesis none --seed 1 --keep-data always`;
   const limits = `--recovery-time 1 ${workload === 'commands' ? '--set burst=300,rounds=5,deadline=0' : '--time-limit 1'}`;
-  const { out, err } = await project.harness(...`${flags} ${limits}`.split(' '));
+  const deadline = ['jobs', 'invariants'].includes(workload) ? ' --set deadline=1' : '';
+  const { out, err } = await project.harness(...`${flags} ${limits}${deadline}`.split(' '));
   const files = readdirSync(project.path('store'), { recursive: true, withFileTypes: true }).filter((one) =>
     one.isFile(),
   );

@@ -8,6 +8,7 @@ import {
   type FileSummary,
   type QuietPoint,
   describeCommands,
+  isFileCommand,
   isRejected,
   readDump,
   runCommand,
@@ -27,8 +28,8 @@ export const retries: { readonly attempts: number; readonly pause: Duration } = 
 
 /**
  * After the data has changed without a command, further dumps show whether it keeps changing, as it does under another
- * writer. In seconds, they go on for `short` if the commands have named the object, and otherwise for `long`, which
- * outlasts a job that runs every minute. The pauses double up to `maxPause`.
+ * writer. The watch lasts `short` seconds if a generated command has named the object. Otherwise it lasts `long` seconds,
+ * which outlasts a job that runs every minute. The pauses double up to `maxPause`.
  */
 const idleWatch = { short: 7, long: 63, maxPause: 16 };
 
@@ -79,7 +80,8 @@ export class Calls {
   *send(command: Json): Steps<Outcome> {
     const outcome = yield { f: runCommand, key: noKey, value: command };
     this.isAfterDump = false;
-    this.#sent.push(command);
+    // A user's file names the very tables that the user's background jobs write to.
+    if (!isFileCommand(command)) this.#sent.push(command);
     if (outcome.type === 'ok' && outcome.unrecorded !== undefined) this.inspected = outcome.unrecorded;
     return outcome;
   }

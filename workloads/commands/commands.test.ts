@@ -253,7 +253,7 @@ describe("a user's file", () => {
       { object: 'table u', createdAt: 'a.sql:1', droppedAt: 'a.sql:3' },
     ];
     const described = { ...summary, input: { commands: 3, skipped: [], dropped } };
-    const steps = [described, dump('[]'), line(1), line(2), dump('[1]'), stop(), dump('[1]'), line(3)];
+    const steps: object[] = [described, dump('[]'), line(1), line(2), dump('[1]'), stop(), dump('[1]'), line(3)];
     expect(judge(steps, { isScript: false }).figures?.lines.at(-1)).toBe(
       'Dropped before any fault could test them: table t (a.sql:1).',
     );
@@ -282,7 +282,7 @@ describe('another writer', () => {
   test('is suggested if the data keeps changing between idle dumps', () => {
     expect(judge([...start, stop(), changed, again, changed])).toMatchObject({
       valid: 'unknown',
-      summary: expect.stringMatching(/kept changing.*list a.*Another writer/),
+      summary: expect.stringMatching(/kept changing.*list “a”.*Another writer/),
     });
   });
 

@@ -43,7 +43,7 @@ export function drawEnds(
   random: Random,
 ): readonly number[] {
   const drawn = random.shuffle(Array.from({ length: count - 1 }, (_, index) => index + 1)).slice(0, rounds - 1);
-  // A cut just before the drop finds the object with its rows. It also serves every object that exists at that time.
+  // A cut just before the drop finds the object with its rows. That fault also tests every other existing object.
   const needed: number[] = [];
   for (const { created, dropped } of lifetimes)
     if (created < dropped && created >= (needed.at(-1) ?? 0)) needed.push(dropped);

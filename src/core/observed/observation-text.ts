@@ -126,7 +126,7 @@ function describeUnread(unread: ObservationOf<'unread-assertions'>): string {
     return `Assertions failed so often that the later failures of ${node} were ignored.`;
   if (unread.because === 'lost-connection') return `The container engine did not deliver all assertions of ${node}.`;
   return unread.because === 'unfinished-line'
-    ? `The assertions of ${node} end in the middle of a line. End each with a newline, and do not buffer them.`
+    ? `The assertions of ${node} have an unfinished line. Write each in one call, with its newline, and do not buffer them.`
     : `${node} has /usr/lib/libvoidstar.so, so its SDK gives the assertions to that library instead of harness. Test a build without the library, or add --no-assertions.`;
 }
 

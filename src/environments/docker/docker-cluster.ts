@@ -10,7 +10,7 @@ import pLimit, { type LimitFunction } from 'p-limit';
 import { HarnessError, messageOf } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
 import { type Observation, environmentError } from '../../core/observed/observations.ts';
-import { memberAddresses } from '../../protocol/members.ts';
+import { memberAddresses, noPort } from '../../protocol/members.ts';
 import { projectOf } from '../../protocol/store-accessors.ts';
 import type { AddressMap } from '../../protocol/store-node.ts';
 import type { NodeLauncher } from '../real/real-node.ts';
@@ -130,7 +130,11 @@ export class ContainerPlatform implements NodePlatform {
   }
 
   isolate(): Promise<boolean> {
-    return isolateNetwork(this.#context);
+    const ports = this.#deployment.nodes.map((node) => this.#containers.portsOf(node).clients);
+    return isolateNetwork(
+      this.#context,
+      ports.filter((port) => port !== noPort),
+    );
   }
 
   /** Available once the node is startable. */

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { nodeNames } from '../../core/ids.ts';
+import { ControlTimeout } from '../stores/control.ts';
 import { OwnDataCheck } from './own-data.ts';
 
 type Answer = string | null | Error;
@@ -39,6 +40,12 @@ test.each<[string, Answer[], boolean | undefined, string]>([
     'isolate, n1 already has data (2 keys)',
   ],
   ['a failed isolation is no proof', ['2 keys'], false, 'isolate, n1 already has data (2 keys)'],
+  [
+    'a dump that times out is not followed by the setup',
+    [new ControlTimeout('slow'), null],
+    undefined,
+    'n1 already has data (slow)',
+  ],
   ['a dump may need the setup', [noTable, null], undefined, 'setup'],
   [
     'data that shows only after the setup is refused',

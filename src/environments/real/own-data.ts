@@ -2,20 +2,21 @@
  * Keeps a workload that deletes data away from a store that is not the run's own. harness has started the nodes, but a node
  * may only forward to a server outside the run, as a connection pooler does, or may have opened a user's data folder.
  *
- * The store is the run's own if it has no data of users before the definition's `setup`, or if it still serves its data
+ * The store is the run's own if it has no user data before the definition's `setup`, or if it still serves its data
  * once the nodes are cut off from everything outside the run. A simulation needs no such check, because its nodes are
  * always cut off.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { UsageError, clauseOf } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
+import { ControlTimeout } from '../stores/control.ts';
 import type { SetupGuard } from '../stores/store-start.ts';
 
 /** The store may have data that the run has not created. */
 export class ForeignDataError extends UsageError {}
 
 export interface OwnDataParts {
-  /** Resolves to a phrase such as `2 keys`, or to null if the node has no data of users. */
+  /** Resolves to a phrase such as `2 keys`, or to null if the node has no user data. */
   readonly findUserData: (node: NodeId) => Promise<string | null>;
   /** Cuts all nodes off from everything outside the run, and resolves to false if that has failed. */
   readonly isolate: (() => Promise<boolean>) | undefined;
@@ -23,11 +24,14 @@ export interface OwnDataParts {
   readonly pausesMs?: readonly number[];
 }
 
-type Finding = { readonly node: NodeId } & ({ readonly data: string } | { readonly error: string });
+type Finding = { readonly node: NodeId } & (
+  | { readonly data: string }
+  | { readonly error: string; readonly isSlow: boolean }
+);
 
 export class OwnDataCheck implements SetupGuard {
   readonly #parts: OwnDataParts;
-  /** The nodes that had no data of users. */
+  /** The nodes that had no user data. */
   readonly #cleared = new Set<NodeId>();
   #isIsolated = false;
 
@@ -35,10 +39,10 @@ export class OwnDataCheck implements SetupGuard {
     this.#parts = parts;
   }
 
-  /** A dump may fail until the setup has created its tables, so an error only postpones the decision. */
+  /** A dump may fail until the setup has created its tables, so an error only postpones the decision. A timeout suggests much data. */
   async beforeSetUp(nodes: readonly NodeId[]): Promise<void> {
     const findings = await this.#survey(nodes);
-    const holder = findings.find((one) => 'data' in one);
+    const holder = findings.find((one) => 'data' in one || one.isSlow);
     if (holder !== undefined) await this.#requireIsolation(holder);
   }
 
@@ -74,7 +78,8 @@ export class OwnDataCheck implements SetupGuard {
         return data === null ? { node } : { node, data };
       } catch (error) {
         if (error instanceof UsageError) throw error;
-        if (attempt === pausesMs.length) return { node, error: clauseOf(error) };
+        const isSlow = error instanceof ControlTimeout;
+        if (isSlow || attempt === pausesMs.length) return { node, error: clauseOf(error), isSlow };
         await sleep(pausesMs[attempt]);
       }
   }

@@ -230,10 +230,14 @@ export class RealCluster implements Cluster {
   }
 
   #checkOwnData(): OwnDataCheck {
+    // All containers have their folder at the same path, and so may a server outside the run.
+    const trustsFolder = this.#platform.isolate === undefined;
     return new OwnDataCheck({
       // A mistake in the definition reaches the control connection only as text.
       findUserData: (node) =>
-        this.#control.findUserData(node).catch((error: Error) => Promise.reject(this.#usageError ?? error)),
+        this.#control
+          .findUserData(node, trustsFolder)
+          .catch((error: Error) => Promise.reject(this.#usageError ?? error)),
       isolate: this.#platform.isolate?.bind(this.#platform),
     });
   }

@@ -24,6 +24,8 @@ interface ControlOptions {
   readonly inspected?: Inspected;
 }
 
+export class ControlTimeout extends Error {}
+
 export const isControlClient = (client: ClientId): boolean => client.startsWith('harness');
 
 export class Control {
@@ -102,9 +104,16 @@ export class Control {
     await this.#request(node, { type: 'harness/set-up' }, withinMs);
   }
 
-  /** Returns a phrase for the data of users that a store's node serves, or null if it has none. */
-  async findUserData(node: NodeId): Promise<string | null> {
-    const { data } = await this.#request(node, { type: 'harness/user-data' }, inMilliseconds(pollTimeout));
+  /**
+   * Returns a phrase for the user data that a store's node serves, or null if it has none. With `trustsFolder`, data that
+   * the store reports to lie in the node's folder does not count.
+   */
+  async findUserData(node: NodeId, trustsFolder: boolean): Promise<string | null> {
+    const { data } = await this.#request(
+      node,
+      { type: 'harness/user-data', trustsFolder },
+      inMilliseconds(pollTimeout),
+    );
     return data as string | null;
   }
 
@@ -191,7 +200,7 @@ export class Control {
     try {
       return await new Promise<ResponseBody>((resolve, reject) => {
         this.#pending.set(attempt, { resolve, reject });
-        const giveUp = (): void => reject(new Error(`${node} did not respond within ${within} ms`));
+        const giveUp = (): void => reject(new ControlTimeout(`${node} did not respond within ${within} ms`));
         cancelTimer = this.#world.after(milliseconds(within), giveUp, true);
         this.#connection.request(attempt, node, this.#world.timing === undefined ? body : { ...body, within });
       });

@@ -49,7 +49,7 @@ async function listProjectSources(project: ComposeProject): Promise<Sources> {
   };
 }
 
-/** A writable mount may hold a server's data, which is no source. A text is not data, and nor is a file that Git tracks. */
+/** A writable mount may hold a server's data, which is no source. Text files and files that Git tracks count as sources. */
 async function listMountSources(mount: ComposeMount): Promise<readonly FileSource[]> {
   if (mount.kind !== 'bind') return [];
   const { source: path, isReadOnly } = mount;

@@ -59,7 +59,7 @@ export async function writeExport(order: ExportOrder): Promise<ExportManifest> {
       schema: 1,
       createdAt: new Date().toISOString(),
       architecture,
-      // The sources come before the build, so that a change during the build counts as a later one.
+      // Hash the sources first, so that an edit during the build makes the export stale.
       sources: await Promise.all(order.requests.map(async (one) => hashSources(await listSources(one), one, file))),
       images: await addImages(folder, order),
       project: project && {

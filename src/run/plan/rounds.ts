@@ -4,7 +4,7 @@ import { UnsupportedError, UsageError } from '../../core/errors.ts';
 import { adminFunctions } from '../../protocol/store-accessors.ts';
 import type { System } from '../../protocol/system.ts';
 import type { EnvironmentFaults } from './fault-support.ts';
-import { type Defaults, type Test, hasFixedFaults } from './plan.ts';
+import { type Defaults, type Test, hasFixedFaults, scriptIn } from './plan.ts';
 
 /** A command that a healthy store has not answered after this many seconds fails the run. */
 const commandTimeout = 15;
@@ -52,7 +52,7 @@ export function validateRounds({ plan, system, workload }: Test): void {
     throw new UsageError(`${subject} times its own faults. Remove --fault-pattern.`);
   // Report a mistake in the user's file before the nodes start. A script has its own copy of the commands.
   const file = String(plan.workloadOptions['file'] ?? '');
-  const { escape } = file === '' || hasFixedFaults(plan) ? {} : system.commands.readFile(file);
+  const { escape } = file === '' || scriptIn(plan) !== undefined ? {} : system.commands.readFile(file);
   if (escape !== undefined && !traitsOf(plan.environment).confinesNodes)
-    throw new UsageError(`${escape}. Remove the statement, or confine the nodes with --env sim or --env docker.`);
+    throw new UsageError(`${escape}. Remove the statement, or confine the nodes with --env sim.`);
 }

@@ -6,7 +6,7 @@ import type { CommandSyntax, ObjectChange } from '../../core/store-commands.ts';
  * The logical data of one node, by object and facet. An object is a key, a table or a user, and a facet is a part of it,
  * such as `rows` or `expiry`. The facet `type` names the kind of object in reports. The facet `expiresIn` is the number of
  * seconds after which the object, or a part of it, expires. It is not compared, and neither is the object once that time
- * is near. Give null for an object that may expire at any time. Lists are compared in order, so sort a list whose order has no meaning.
+ * is near. Null in place of an object means that it may expire at any time. Lists are compared in order, so sort a list whose order has no meaning.
  */
 export type Dump = { readonly [object: string]: { readonly [facet: string]: Json | undefined } | null };
 
@@ -87,7 +87,7 @@ export interface CommandFields<C, Address> {
    */
   dump?(client: C, address: Address): Promise<Dump | null>;
   /**
-   * Describes the data of users in all databases that the commands can reach, such as `2 keys`, without quoting it. Returns
+   * Describes the user data in all databases that the commands can reach, such as `2 keys`, without quoting it. Returns
    * nothing if there is none, or if it lies in `address.folder`. Default: the objects in the dump that are not empty.
    */
   findUserData?(client: C, address: Address): Promise<string | undefined>;

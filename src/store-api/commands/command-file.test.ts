@@ -42,7 +42,7 @@ test('a folder is read in the order of its versions, without the files that undo
   const names = ['10/up.sql', '10/down.sql', '2_b.SQL', '2_b.down.sql', '1_countdown.sql', 'notes.md', '.git/a.sql'];
   const folder = save(Object.fromEntries(names.map((name) => [name, 'x'])));
   expect(list(folder)).toEqual(['1_countdown.sql:1 x', '2_b.SQL:1 x', '10/up.sql:1 x']);
-  expect(read(folder).skipped).toEqual(['2 down migrations']);
+  expect(read(folder).skipped).toEqual(['2 down migrations (2_b.down.sql and others)']);
 });
 
 test.each([
@@ -73,6 +73,7 @@ test.each([
     '2019-04-02-101500_b/up 20160105093000_a/up 20160105093000_a/down',
     '20160105093000_a/up 2019-04-02-101500_b/up',
   ],
+  ['any tool', '1_a_up 1_a_down 2_scale_down 20_b', '1_a_up 2_scale_down 20_b'],
   ['Postgrator', '001.do.a 001.undo.a', '001.do.a'],
   [
     'Sqitch',

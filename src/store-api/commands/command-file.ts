@@ -9,7 +9,7 @@ import { redactDistinct, redactValue } from '../../core/secrets.ts';
 import { type CommandFile, isFileCommand } from '../../core/store-commands.ts';
 import type { CommandHooks } from './command-fields.ts';
 import { compareNames } from './migrations/file-order.ts';
-import { type MigrationTool, migrationTools } from './migrations/tools.ts';
+import { type MigrationTool, isUndoFile, migrationTools } from './migrations/tools.ts';
 
 type Parser = Pick<CommandHooks<unknown, unknown>, 'parse' | 'fileSuffix'>;
 
@@ -68,6 +68,11 @@ interface Listing {
   readonly tool?: MigrationTool | undefined;
 }
 
+const countFiles = ([first, ...others]: readonly string[], noun: string, clause: string): readonly string[] =>
+  first === undefined
+    ? []
+    : [`${pluralize(others.length + 1, noun)}${clause} (${first}${others.length > 0 ? ' and others' : ''})`];
+
 /** Lists a folder and its subfolders in the order of its migration tool, or else in the order of their names. */
 function listFiles(path: string, suffix: string): Listing {
   const stats = statSync(path, { throwIfNoEntry: false });
@@ -81,15 +86,24 @@ function listFiles(path: string, suffix: string): Listing {
     .filter((name) => statSync(join(path, name)).isFile())
     .toSorted(compareNames);
   if (all.length === 0) throw new UsageError(`${path} has no ${suffix === '' ? '' : `${suffix} `}file.`);
-  const names = all.filter((name) => !migrationTools.some(({ undoFile }) => undoFile?.test(name)));
+  const names = all.filter((name) => !isUndoFile(name, all));
   const read = (name: string): string | undefined =>
     existsSync(join(path, name)) ? readText(join(path, name)) : undefined;
   const { tool, order = names } =
     migrationTools.map((one) => ({ tool: one, order: one.arrange?.({ names, read }) })).find((one) => one.order) ?? {};
-  const unused = names.length - new Set(order).size;
+  const sent = new Set(order);
+  const forward = new Set(names);
   const skipped = [
-    ...(all.length === names.length ? [] : [pluralize(all.length - names.length, 'down migration')]),
-    ...(unused === 0 ? [] : [`${pluralize(unused, 'file')} that ${tool?.name} does not run on a new database`]),
+    ...countFiles(
+      all.filter((name) => !forward.has(name)),
+      'down migration',
+      '',
+    ),
+    ...countFiles(
+      names.filter((name) => !sent.has(name)),
+      'file',
+      ` that ${tool?.name} does not run on a new database`,
+    ),
   ];
   return { files: order.map((name) => ({ path: join(path, name), name })), skipped, tool };
 }

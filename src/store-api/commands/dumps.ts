@@ -70,6 +70,10 @@ export function canonicalize(dump: unknown, mayDiffer: object): CanonicalDump {
     objects.map(([name, facets]) => {
       if (facets === null) return [name, null];
       if (!isRecord(facets)) throw new InvalidDump(`${shape}, but the object ${name} is ${describeValue(facets)}`);
+      if (!['number', 'undefined'].includes(typeof facets[lifetime]))
+        throw new InvalidDump(
+          `must give ${lifetime} as a number of seconds or leave it out, but ${name} has ${describeValue(facets[lifetime])}`,
+        );
       const isCompared = (facet: string): boolean =>
         !Object.hasOwn(mayDiffer, facet) && !Object.hasOwn(mayDiffer, `${String(facets['type'])}.${facet}`);
       const texts = sortedEntries(facets)

@@ -21,7 +21,7 @@ const holdsData = (facets: CanonicalDump[string]): boolean =>
   Object.keys(facets).join() === 'type' ||
   Object.entries(facets).some(([facet, text]) => facet !== 'type' && !emptyValue.test(text));
 
-/** Returns a phrase such as `2 keys`, which quotes neither names nor values, or null if the node has no data of users. */
+/** Returns a phrase such as `2 keys`, which quotes neither names nor values, or null if the node has no user data. */
 export async function describeUserData<C>(
   store: CommandFields<C, StoreAddress>,
   client: C,

@@ -61,7 +61,7 @@ function reject(error: unknown): never {
 /** Class 58 has the errors of the operating system, such as a missing file of a table. */
 const isFileError = (error: unknown): boolean => error !== undefined && codeOf(error).startsWith('58');
 
-/** A read has no outcome that could be unknown, so a server that cannot read its own files has answered. */
+/** A read has no side effects, so a file error is a definite failure. */
 function rejectRead(error: unknown): never {
   if (isFileError(error)) throw new Refused(messageOf(error), { cause: error });
   return reject(error);

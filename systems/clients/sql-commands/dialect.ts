@@ -43,7 +43,7 @@ export interface SqlDialect {
   /** Returns the schema and the rows. A table is named as a statement would write it. */
   dump(reader: Reader): Promise<Dump>;
   /**
-   * Describes the data of users in all databases, as in `2 tables`, and returns the path of the engine's file or folder if it reveals that. Default: the
+   * Describes the user data in all databases, as in `2 tables`, and returns the path of the engine's file or folder if it reveals that. Default: the
    * objects in the dump count.
    */
   surveyData?(reader: Reader): Promise<{ readonly found: readonly string[]; readonly path: Json | undefined }>;

@@ -150,11 +150,15 @@ test.each<[Name, string]>([
   ['postgres', "ALTER ROLE app ENCRYPTED PASSWORD 'SECRET'"],
   ['postgres', "CREATE USER app PASSWORD 'a''SECRET' VALID UNTIL 'infinity'"],
   ['postgres', 'CREATE ROLE app PASSWORD $p$SECRET$p$'],
+  ['postgres', "CREATE ROLE app PASSWORD 'SECRET\\'"],
+  ['postgres', "DO $$ BEGIN EXECUTE format('CREATE ROLE %I PASSWORD %L', 'app', 'SECRET'); END $$"],
+  ['postgres', "DO $$ BEGIN EXECUTE 'CREATE ROLE app PASSWORD ' || quote_literal('SECRET'); END $$"],
+  ['mysql', "ALTER USER a IDENTIFIED BY 'SECRET' REPLACE 'SECRET'"],
   ['postgres', "DO $$ BEGIN EXECUTE 'CREATE ROLE app PASSWORD ''SECRET'''; END $$"],
   ['mysql', "CREATE USER 'a'@'%' IDENTIFIED BY 'SECRET', b IDENTIFIED WITH mysql_native_password BY \"SECRET\""],
   ['mysql', "SET PASSWORD FOR 'a'@'%' = PASSWORD('SECRET')"],
 ])('in %s, the password of %s is replaced', (name, text) => {
-  expect(split(name, text)).toEqual([text.replaceAll(/(?:a'')?SECRET/g, 'Redacted-by-harness-1')]);
+  expect(split(name, text)).toEqual([text.replaceAll(/(?:a'')?SECRET\\?/g, 'Redacted-by-harness-1')]);
 });
 
 test('a column named password keeps its value', () => {

@@ -82,7 +82,7 @@ function* screen(section: Section, dialect: SqlDialect): Generator<Statement | F
     else if (piece.type === 'meta') yield { line, skipped: piece.text.split(/\s/, 1).join() };
     // An executable comment may have nothing but a command for the shell, as the first line of mariadb-dump has.
     else if (piece.type === 'statement' && !/^(?:\\- enable the sandbox mode)?$/.test(piece.code))
-      yield { ...piece, text: replacePasswords(piece.text, piece.code) };
+      yield { ...piece, text: replacePasswords(piece, dialect.lexicon) };
   }
 }
 

@@ -1,19 +1,33 @@
 /** Keeps the passwords in a user's file out of the history, which records each statement as it is sent. */
+import type { Lexicon } from './dialect.ts';
+import type { Statement } from './split.ts';
 
 const accountStatement = /\b(?:(?:create|alter)(?: or replace)? (?:role|user|group)|grant)\b|^set password\b/i;
 
-/** Matches a password or its hash. In a function's body or in dynamic SQL, the quotes may be doubled. */
-const passwordClause =
-  /(\b(?:password(?:\s+for\s+[^\s=]+\s*=|\s*[=(])?|identified\s+(?:(?:with|via)\s+\S+\s+)?(?:by|as|using))\s*)(?:e?(''(?=[^\s',;)])|'|")(?:(?!\2)[^\\]|\\.|\2\2(?!'))*\2|(\$\w*\$).*?\3)/gis;
+/** The words that precede a password or its hash. In dynamic SQL, the password may be appended to a string. */
+const keywords = String.raw`\b(?:password\s*'\s*\|\|\s*quote_literal\s*\(|password(?!\s*'\s*\|\|)(?:\s+for\s+[^\s=]+\s*=|\s*[=(])?|identified\s+(?:(?:with|via)\s+\S+\s+)?(?:by|as|using)|(?<=['"]\s+)replace)\s*`;
+
+/** Inside another string, the quotes are doubled. Only MySQL reads a backslash as an escape in every string. */
+function matchClause({ family }: Lexicon): RegExp {
+  const character = family === 'mysql' ? String.raw`\\.|(?!\2).` : String.raw`(?!\2).`;
+  const quoted = String.raw`(''(?=[^\s',;)])|'|")(?:${character}|\2\2(?!'))*\2`;
+  return new RegExp(String.raw`(${keywords})(?:${quoted}|e'(?:\\.|''|[^'])*'|(\$\w*\$).*?\3)`, 'gis');
+}
+
+/** Matches a call of `format` up to the argument that fills `PASSWORD %L`, which is the last one that is a string. */
+const formatCall =
+  /(\bformat\s*\(\s*'[^']*\bpassword\s+%L[^'%]*'(?:\s*,\s*(?:'[^']*'|\w+))*\s*,\s*)'(?:''|[^'])*'(?=\s*\))/gi;
 
 /** It has the kinds of character that the password policies of MySQL demand. */
 const placeholder = 'Redacted-by-harness-1';
 
-/** `code` is the statement without comments. A hash of MySQL is replaced by one of the same form, which the server accepts. */
-export const replacePasswords = (text: string, code: string): string =>
-  accountStatement.test(code)
-    ? text.replaceAll(passwordClause, (whole, start: string, quote?: string, dollarQuote?: string) => {
-        const mark = quote ?? dollarQuote;
-        return `${start}${mark}${/\*[\dA-F]{40}/.test(whole) ? `*${'0'.repeat(40)}` : placeholder}${mark}`;
-      })
-    : text;
+/** Returns the text of the statement. A hash of MySQL is replaced by one of the same form, which the server accepts. */
+export function replacePasswords({ text, code }: Statement, lexicon: Lexicon): string {
+  if (!accountStatement.test(code)) return text;
+  return text
+    .replaceAll(formatCall, `$1'${placeholder}'`)
+    .replaceAll(matchClause(lexicon), (whole, start: string, quote?: string, dollarQuote?: string) => {
+      const mark = quote ?? dollarQuote ?? "'";
+      return `${start}${mark}${/\*[\dA-F]{40}/.test(whole) ? `*${'0'.repeat(40)}` : placeholder}${mark}`;
+    });
+}

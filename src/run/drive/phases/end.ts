@@ -4,6 +4,7 @@ import { type Observation, ofKind } from '../../../core/observed/observations.ts
 import { marksOf } from '../../history/marks.ts';
 import { scriptIn } from '../../plan/plan.ts';
 import { checkFailovers, nameTarget } from '../../script/recorded-failure.ts';
+import { reviewCutAssertions } from '../cut-assertions.ts';
 import type { DriveOptions, RunState } from '../run-state.ts';
 
 /** Writes the last findings and the end mark. Call it after the cluster has stopped, when all node exits are known. */
@@ -14,7 +15,9 @@ export function recordEnd(run: RunState, { signal, remarks = [] }: DriveOptions)
   if (run.phase !== 'end') run.interrupted ||= events.reportInterruption(signal);
   events.report();
   const trace = cluster.virtualTime?.trace() ?? null;
-  const final = cluster.finalObservations();
+  const observed = cluster.finalObservations();
+  const hasCutLine = observed.some(({ kind }) => kind === 'cut-assertion');
+  const final = hasCutLine ? reviewCutAssertions(observed, marksOf(journal.events)) : observed;
   const warnings = [...watches.terms.warnings, ...ofKind(final, 'node-warning').map(({ warning }) => warning)];
   events.record([
     ...restarts,

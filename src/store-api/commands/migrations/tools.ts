@@ -9,6 +9,8 @@ export interface MigrationTool {
   readonly name: string;
   /** Matches the path, within the folder, of a file that undoes a migration. */
   readonly undoFile?: RegExp;
+  /** Like `undoFile`, but only if another file has the same version, as its group. `7_scale_down.sql` alone is a migration. */
+  readonly pairedUndoFile?: RegExp;
   /** Returns the files that the tool runs, in its order. Returns undefined if the folder is not one of this tool. */
   readonly arrange?: (folder: Folder) => readonly string[] | undefined;
   /** If a file matches a pattern, the tool sends that statement after it, so that a setting does not outlast its file. */
@@ -29,7 +31,11 @@ export interface MigrationTool {
 
 export const migrationTools: readonly MigrationTool[] = [
   // Many tools use these names, such as golang-migrate, SQLx and Diesel.
-  { name: 'any tool', undoFile: /(?:^|[./_-])(?:down|undo|rollback)\.\w+$|(?:^|\/)(?:down|undo|rollback|revert)s?\//i },
+  {
+    name: 'any tool',
+    undoFile: /(?:^|[./])(?:down|undo|rollback)\.\w+$|(?:^|\/)(?:down|undo|rollback|revert)s?\//i,
+    pairedUndoFile: /^((?:.*\/)?[^/_-]+).*(?<=[_-])(?:down|undo|rollback)\.\w+$/i,
+  },
   { name: 'Sqitch', arrange: arrangeSqitch },
   {
     name: 'Flyway',
@@ -74,3 +80,15 @@ export const migrationTools: readonly MigrationTool[] = [
   },
   { name: 'Drizzle', separator: /--> statement-breakpoint$/i },
 ];
+
+/** Whether a file undoes a migration. `names` are all files of its folder. */
+export const isUndoFile = (name: string, names: readonly string[]): boolean =>
+  migrationTools.some(({ undoFile, pairedUndoFile }) => {
+    const version = pairedUndoFile?.exec(name)?.[1];
+    const hasVersion = (other: string): boolean =>
+      other !== name &&
+      version !== undefined &&
+      other.startsWith(version) &&
+      /^[._-]/.test(other.slice(version.length));
+    return undoFile?.test(name) === true || (version !== undefined && names.some(hasVersion));
+  });

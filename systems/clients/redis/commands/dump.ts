@@ -103,7 +103,7 @@ type Entry = readonly [name: string, facets: Dump[string]];
 
 async function readKey(ask: Ask, key: string): Promise<Dump[string]> {
   const [type, expiry] = await Promise.all([ask('TYPE', key).then(textOf), ask('PEXPIRETIME', key)]);
-  // The remaining time is measured on the node's own clock. A server before Redis 7 tells only that, and no `expiry`.
+  // The remaining time is measured on the node's own clock. Before Redis 7, only PTTL is available.
   const expiresIn = expiry === -1 ? undefined : findLifetime([await ask('PTTL', key)]);
   if (type === 'none') return null;
   const facets = await readers.get(type)?.(ask, key);

@@ -109,7 +109,7 @@ export const postgres: SqlDialect = {
       lenientFlags: '-X',
       use: '\\connect',
       sharedNames:
-        "SELECT datname AS name FROM pg_database UNION SELECT rolname FROM pg_roles UNION VALUES ('current_user'), ('session_user'), ('current_role'), ('owned')",
+        "SELECT datname AS name FROM pg_database UNION SELECT rolname FROM pg_roles UNION VALUES ('current_user'), ('session_user'), ('current_role')",
     },
   },
 };
