@@ -1,7 +1,8 @@
 /** The workload `commands` in containers, and on a Compose project. */
 import { writeFileSync } from 'node:fs';
-import { describe, expect, it } from 'vitest';
-import { requireEngine } from '../../src/environments/container-engine/engine.ts';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { nodeNames } from '../../src/core/ids.ts';
+import { NamespaceNetwork, whyNoNamespaces } from '../../src/environments/local/namespace-network.ts';
 import { needs } from '../../src/environments/testing/needs.ts';
 import { startRedis } from '../fixtures/outside-redis.ts';
 import { lists, testCommands } from '../integration/own-commands.ts';
@@ -50,10 +51,14 @@ describe('the workload commands', needs(whyNoEngine), () => {
     expect(await testProject(project, services, 'db:6379,seed:job')).toMatchObject({ code: 0 });
   });
 
-  it('refuses a Compose project that forwards to a server with data on this machine', async () => {
-    const { docker } = await requireEngine();
-    const host = (await docker.getNetwork('bridge').inspect()).IPAM?.Config?.[0]?.Gateway ?? '';
-    await using outside = await startRedis(host);
+  it('refuses a Compose project that forwards to a server with data', needs(whyNoNamespaces()), async () => {
+    const network = new NamespaceNetwork(nodeNames(1));
+    onTestFinished(() => network.close());
+    await network.connect();
+    const [machine] = network.nodes.values();
+    const host = machine!.address;
+    await machine!.ip([`route add default via ${host.replace(/\d+$/, '1')}`]);
+    await using outside = await startRedis(host, (command) => machine!.inside(command));
     await outside.send('set', 'customer', 'ada');
     using project = await copyExample('kv');
     const forward = `net.createServer((near) => stream.pipeline(near, net.connect(${outside.port}, '${host}'), near, () => {})).listen(6379)`;

@@ -1,16 +1,17 @@
 /** No workload writes a secret to the console or to a file. */
 import { readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, it, vi } from 'vitest';
+import { beforeAll, expect, it, vi } from 'vitest';
 import { workloads } from '../../workloads/index.ts';
 import { ApiProject } from '../integration/api-project.ts';
 
 const secret = 'marked-0123456789-secret';
 const store = readFileSync(new URL('../fixtures/leaky-store.mjs.txt', import.meta.url), 'utf8');
 
+beforeAll(() => void vi.stubEnv('HARNESS_PASSWORD', secret));
+
 // No store's client has the transactions that txn-bank needs.
-it.each(Object.keys(workloads).filter((name) => name !== 'txn-bank'))('the workload %s', async (workload) => {
-  vi.stubEnv('HARNESS_PASSWORD', secret);
+it.concurrent.each(Object.keys(workloads).filter((name) => name !== 'txn-bank'))('the workload %s', async (workload) => {
   using project = new ApiProject({ 'store.mjs': store });
   const flags = `test --system ./store.mjs --workload ${workload} --env local --nemesis none --seed 1 --keep-data always`;
   const limits = `--recovery-time 1 ${workload === 'commands' ? '--set burst=300,rounds=5,deadline=0' : '--time-limit 1'}`;

@@ -173,3 +173,11 @@ it('says that a program never worked, unless it also crashed', () => {
     'Raft crashed.',
   ]);
 });
+
+it.each([
+  ['not-ready', 'valid'],
+  ['late-final-reads', 'inconclusive'],
+])('after a clock fault whose control run has passed, a run with the gap %s is %s', (kind, verdict) => {
+  const coverage = [{ name: 'every phase', met: false, text: 'Late.', observations: [{ kind, phase: 'quiesce' }] }];
+  expect(decide(evidence({ clockControl: 'passed', coverage: coverage as never })).kind).toBe(verdict);
+});

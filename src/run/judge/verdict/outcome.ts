@@ -175,7 +175,13 @@ function decide(input: OutcomeInput): Verdict | Omit<Verdict, 'headline'> {
   return judgeCoverage(input, judged, gaps, notes);
 }
 
-/** Decides a run that has only missed deadlines which its control run has met. */
+/** Whether the only reason for a gap is that some node was not ready in time after the faults had healed. */
+function isLateRecovery(gap: VerdictReason): boolean {
+  const observations = gap.kind === 'coverage' ? (gap.observations ?? []) : [];
+  return observations.length > 0 && observations.every((one) => one.kind === 'not-ready' && one.phase === 'quiesce');
+}
+
+/** Decides a run that has missed a deadline after a clock fault, while the same run without clock faults has not. */
 function judgeClockDelay(
   { subject, clockControl, checks }: OutcomeInput,
   gaps: readonly VerdictReason[],
@@ -190,7 +196,8 @@ function judgeClockDelay(
   const delay = 'did not recover in time after a clock fault';
   if (clockControl !== 'passed') return inconclusive(`${midSentence(subject)} ${delay}.`, notes);
   // The control run excuses only the deadline. The run itself must still test enough, which includes its final reads.
-  if (gaps.length > 0) return inconclusive(`${midSentence(subject)} ${delay}.`, [...gaps, ...notes]);
+  const others = gaps.filter((gap) => !isLateRecovery(gap));
+  if (others.length > 0) return inconclusive(`${midSentence(subject)} ${delay}.`, [...gaps, ...notes]);
   const headline = `${subject} ${delay}, but passed its other checks. A run without clock faults passed too.`;
   return { kind: 'valid', exitCode: 0, headline: headline + qualifyPass(checks), reasons: notes };
 }
