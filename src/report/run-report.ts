@@ -537,10 +537,7 @@ export interface FaultReport {
    * time that clients waited for responses in that period, in nanoseconds. Missing in older reports.
    */
   readonly served?: { readonly reads: Served; readonly writes: Served; readonly waited: number };
-  /**
-   * Writes are counted separately, because in many systems they need more nodes than reads. Only calls that write a given
-   * value count here. `served.writes` also has other updates, such as increments.
-   */
+  /** Writes are counted separately, because in many systems they need more nodes than reads. */
   readonly writes: {
     /** The number of writes that succeeded between the confirmation of the fault and the request to heal it. */
     readonly ok: number;

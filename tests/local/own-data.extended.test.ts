@@ -158,7 +158,10 @@ describe('PostgreSQL', () => {
     using project = plantPostgres('SELECT 1');
     await writeFile(project.path('scripts.mjs'), module);
     const example = readFileSync(project.path('store.mjs'), 'utf8');
-    await writeFile(project.path('store.mjs'), example.replace('export default defineStore', 'export const definition = '));
+    await writeFile(
+      project.path('store.mjs'),
+      example.replace('export default defineStore', 'export const definition = '),
+    );
     const { err } = await project.harness(...onPostgres.with(2, './scripts.mjs'));
     expect(err).toContain('failed: 0,2 accounts');
   });

@@ -11,19 +11,22 @@ const store = readFileSync(new URL('../fixtures/leaky-store.mjs.txt', import.met
 beforeAll(() => void vi.stubEnv('HARNESS_PASSWORD', secret));
 
 // No store's client has the transactions that txn-bank needs.
-it.concurrent.each(Object.keys(workloads).filter((name) => name !== 'txn-bank'))('the workload %s', async (workload) => {
-  using project = new ApiProject({ 'store.mjs': store });
-  const flags = `test --system ./store.mjs --workload ${workload} --env local --nemesis none --seed 1 --keep-data always`;
-  const limits = `--recovery-time 1 ${workload === 'commands' ? '--set burst=300,rounds=5,deadline=0' : '--time-limit 1'}`;
-  const deadline = ['jobs', 'invariants'].includes(workload) ? ' --set deadline=1' : '';
-  const { out, err } = await project.harness(...`${flags} ${limits}${deadline}`.split(' '));
-  const files = readdirSync(project.path('store'), { recursive: true, withFileTypes: true }).filter((one) =>
-    one.isFile(),
-  );
-  const texts = Object.fromEntries(
-    files.map(({ parentPath, name }) => [name, readFileSync(join(parentPath, name), 'utf8')]),
-  );
-  expect(texts['history.jsonl']).toContain('[redacted]');
-  const leaking = Object.entries({ ...texts, out, err }).filter(([, text]) => text.includes(secret.slice(0, 8)));
-  expect(leaking.map(([name]) => name)).toEqual([]);
-});
+it.concurrent.each(Object.keys(workloads).filter((name) => name !== 'txn-bank'))(
+  'the workload %s',
+  async (workload) => {
+    using project = new ApiProject({ 'store.mjs': store });
+    const flags = `test --system ./store.mjs --workload ${workload} --env local --nemesis none --seed 1 --keep-data always`;
+    const limits = `--recovery-time 1 ${workload === 'commands' ? '--set burst=300,rounds=5,deadline=0' : '--time-limit 1'}`;
+    const deadline = ['jobs', 'invariants'].includes(workload) ? ' --set deadline=1' : '';
+    const { out, err } = await project.harness(...`${flags} ${limits}${deadline}`.split(' '));
+    const files = readdirSync(project.path('store'), { recursive: true, withFileTypes: true }).filter((one) =>
+      one.isFile(),
+    );
+    const texts = Object.fromEntries(
+      files.map(({ parentPath, name }) => [name, readFileSync(join(parentPath, name), 'utf8')]),
+    );
+    expect(texts['history.jsonl']).toContain('[redacted]');
+    const leaking = Object.entries({ ...texts, out, err }).filter(([, text]) => text.includes(secret.slice(0, 8)));
+    expect(leaking.map(([name]) => name)).toEqual([]);
+  },
+);

@@ -59,8 +59,7 @@ function* checkConfirmedTime({ report, calls, successes, faults }: Facts): Found
       const has = (call: Call): boolean => call.type === type;
       yield* expectRange(`during.${type} of fault ${id}`, during[type], countIn(inside, has), countIn(started, has));
     }
-    const wrote = (call: Call): boolean =>
-      call.type === 'ok' && call.f !== 'increment' && isWrite(call) === true && isWithin(call, span);
+    const wrote = (call: Call): boolean => call.type === 'ok' && isWrite(call) === true && isWithin(call, span);
     const mayWrite = countIn(started, (call) => asksForWrite(call) !== false || call.f === 'cas');
     yield* expectRange(`writes.ok of fault ${id}`, writes.ok, countIn(inside, wrote), writes.all);
     yield* expectRange(`writes.all of fault ${id}`, writes.all, writes.ok, mayWrite);
@@ -77,7 +76,7 @@ function* checkConfirmedTime({ report, calls, successes, faults }: Facts): Found
       `the recovery time of fault ${id}`,
       writes.againAfter,
       firstAfter((call) => call.to >= endedAt && isWrite(call) !== false),
-      firstAfter((call) => call.to > endedAt && call.f !== 'increment' && isWrite(call) === true),
+      firstAfter((call) => call.to > endedAt && isWrite(call) === true),
     );
   }
 }

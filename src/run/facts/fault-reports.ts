@@ -26,7 +26,7 @@ export function faultReports(
     for (const operation of around.calledBetween(logged.confirmed, logged.healRequested)) {
       during[operation.type]++;
       if (isWithin(logged, operation) && hasWritten(operation)) writes.ok++;
-      if (effectsOf(operation).attempts.length > 0) writes.all++;
+      if (isIncrement(operation) || effectsOf(operation).attempts.length > 0) writes.all++;
     }
     const { id, nemesis, variant, targets, nodes, fault } = logged.begin;
     const { begunAt, endedAt, proof, healed, effects } = logged;
@@ -225,7 +225,10 @@ export class OperationIndex {
 
 /** Whether the operation succeeded and wrote a value. A rejected operation writes nothing. */
 export const hasWritten = (operation: Operation): boolean =>
-  operation.type === 'ok' && effectsOf(operation).writes.length > 0;
+  operation.type === 'ok' && (isIncrement(operation) || effectsOf(operation).writes.length > 0);
+
+/** An increment is a write, although it has no value that a read could return. */
+const isIncrement = ({ f }: Operation): boolean => f === 'increment';
 
 /** Whether the operation tried to change data. A rejected cas has only read the value. */
 export const isUpdate = (operation: Operation): boolean =>
