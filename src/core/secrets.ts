@@ -90,7 +90,11 @@ export const redact = (text: string): string => (pattern === null ? text : text.
 export const redactDistinct = (text: string): string =>
   distinctPattern === null ? text : text.replaceAll(distinctPattern, '[redacted]');
 
-export const hasDistinctSecrets = (): boolean => distinctPattern !== null;
+/** Like `redact`, but leaves a short number, which could also be a part of the timestamps in a log. */
+export const redactLog = (text: string): string =>
+  pattern === null ? text : text.replaceAll(pattern, (found) => (/^\d{1,11}$/.test(found) ? found : '[redacted]'));
+
+export const hasSecrets = (): boolean => pattern !== null;
 
 /** Deeper values are circular, and are rejected by the code that receives them. */
 const maxDepth = 200;

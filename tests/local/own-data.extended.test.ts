@@ -59,11 +59,19 @@ describe('Redis', () => {
     expect(readFileSync(project.path('redis.conf'), 'utf8')).toBe(settings);
   });
 
+  it("is refused if its folder links to a user's data", async () => {
+    using project = new ApiProject();
+    const script = `mkdir ${project.path('mine')} && ln -s ${project.path('mine')} appendonlydir; ${offline('SET customer ada')}`;
+    await writeFile(project.path('store.mjs'), defineRedis(script));
+    const { code, err } = await project.harness(...`test --system ./store.mjs --workload commands ${local}`.split(' '));
+    expect([code, err]).toEqual([254, expect.stringContaining('already has data')]);
+  });
+
   const file = `SET session ada EX 3600\nSET lock 1 EX 2\nCOPY session copy DB 1
 FUNCTION LOAD "#!lua name=shop\\nredis.register_function('one', function() return 1 end)"`;
 
   it.each([
-    ['PING', 0, 'about to expire: lock'],
+    ['PING', 0, 'could have expired: lock'],
     ['DEL session', 1, 'session disappeared'],
     ['FUNCTION FLUSH', 1, 'library shop disappeared'],
     ['SELECT 1\\nFLUSHDB', 1, 'copy (database 1) disappeared'],

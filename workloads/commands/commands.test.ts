@@ -326,7 +326,7 @@ describe('what a dump has skipped', () => {
     expect([valid, figures?.lines.slice(2)]).toEqual([
       true,
       [
-        'Objects that were skipped, because they were about to expire: lock.',
+        'Objects that some comparisons skipped, because they could have expired: lock.',
         'Facets that were skipped, because the store refused to return them: rows of t.',
       ],
     ]);

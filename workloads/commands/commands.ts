@@ -13,6 +13,7 @@ import {
   runCommand,
 } from '../../src/core/store-commands.ts';
 import { deadlineOf } from '../deadline.ts';
+import { parseAvoided } from './avoided-kinds.ts';
 import { type RoundsPlan, playBurst, playLastQuietPoint, playRounds } from './rounds.ts';
 import { judgeCommands } from './verdict.ts';
 
@@ -28,9 +29,7 @@ const planRounds = (support: CommandSupport, plan: WorkloadPlan): RoundsPlan => 
   support,
   rounds: Number(plan.values['rounds']),
   maxBurst: Number(plan.values['burst']),
-  avoided: String(plan.values['avoid'])
-    .split('+')
-    .filter((kind) => kind !== '' && kind !== 'none'),
+  avoided: parseAvoided(String(plan.values['avoid'])),
   file: plan.values['file'] ? support.readFile(String(plan.values['file'])) : undefined,
   dump: dumpRequest(plan),
 });

@@ -51,7 +51,7 @@ export function describeOmissions(
       facets?.['type']?.startsWith('"') === true && Object.keys(facets).length === 1 ? facets['type'].slice(1, -1) : [],
     ),
     'Facets that are not compared': Object.keys(mayDiffer).map((name) => (isFile ? withObjects(name, dumps) : name)),
-    'Objects that were skipped, because they were about to expire': countNames(
+    'Objects that some comparisons skipped, because they could have expired': countNames(
       dumps.flatMap((dump) =>
         Object.entries(pointOf(dump).digests).flatMap(([name, facets]) => (facets === null ? name : [])),
       ),

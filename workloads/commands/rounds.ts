@@ -3,11 +3,9 @@
  * another quiet point. In some rounds the commands continue during the fault, and a failover and a restart follow. One
  * client makes all calls, so no command is in flight during a quiet point.
  */
-import { listKindsIn } from '../../src/core/command-syntax.ts';
 import { UsageError, messageOf } from '../../src/core/errors.ts';
 import type { Json } from '../../src/core/json.ts';
 import { type Random, logUniform } from '../../src/core/random.ts';
-import { unknownName } from '../../src/core/suggest.ts';
 import { type Duration, type Instant, nanoseconds, plus, seconds } from '../../src/core/time.ts';
 import type { Generator as CallGenerator, GeneratorStep } from '../../src/generators/generator.ts';
 import {
@@ -21,6 +19,7 @@ import {
 } from '../../src/core/store-commands.ts';
 import type { Call } from '../../src/protocol/client.ts';
 import type { Outcome } from '../../src/protocol/outcomes.ts';
+import { checkAvoided, isAvoided, withoutAvoided } from './avoided-kinds.ts';
 import { Calls, type Steps, hasInternalError, isUsable } from './calls.ts';
 import { playFile } from './file-rounds.ts';
 
@@ -80,7 +79,9 @@ class Rounds {
     const description = yield* this.#calls.describe(null);
     if (description === undefined) return false;
     this.#draw = blameDefinition(() => this.#plan.support.syntax.generator(this.#random.fork('commands'), description));
-    requireKnownKinds(this.#plan, description);
+    const { avoided, support } = this.#plan;
+    const error = blameDefinition(() => checkAvoided(avoided, support.syntax.kinds?.(description) ?? []));
+    if (error !== undefined) throw error;
     return true;
   }
 
@@ -149,8 +150,7 @@ class Rounds {
     const { names, inspected } = this.#calls;
     for (let draws = 0; draws < maxDraws; draws++) {
       const value = blameDefinition(() => toJson(this.#draw(names, inspected)));
-      if (avoided.length === 0 || !listKindsIn(support.syntax, value).some((kind) => avoided.includes(kind)))
-        return value;
+      if (!isAvoided(support.syntax, avoided, value)) return value;
     }
     return undefined;
   }
@@ -160,19 +160,6 @@ function toJson(command: unknown): Json {
   const text = JSON.stringify(command) as string | undefined;
   if (text === undefined) throw new TypeError(`a draw returned ${String(command)}`);
   return JSON.parse(text) as Json;
-}
-
-/** @throws UsageError if the option `avoid` names a kind of command that the generator never draws. */
-function requireKnownKinds({ avoided, support }: RoundsPlan, description: Json): void {
-  const known = new Set<string>();
-  const findUnknown = (): string | undefined => avoided.find((kind) => !known.has(kind));
-  if (avoided.length === 0) return;
-  blameDefinition(() => {
-    for (const kind of support.syntax.kinds?.(description) ?? [])
-      if (known.add(kind) && findUnknown() === undefined) return;
-  });
-  const unknown = findUnknown();
-  if (unknown !== undefined && known.size > 0) throw unknownName('kind of command in --set avoid', unknown, [...known]);
 }
 
 function blameDefinition<T>(draw: () => T): T {
@@ -187,7 +174,9 @@ function blameDefinition<T>(draw: () => T): T {
 /** Returns the generator of the main phase. */
 export const playRounds = (plan: RoundsPlan): CallGenerator =>
   toGenerator((random) =>
-    plan.file === undefined ? new Rounds(plan, random).play() : playFile(plan.file, plan, random),
+    plan.file === undefined
+      ? new Rounds(plan, random).play()
+      : playFile(withoutAvoided(plan.support.syntax, plan.avoided, plan.file), plan, random),
   );
 
 /** Returns the generator for a second recovery: a quiet point, a burst of commands, and another quiet point. */

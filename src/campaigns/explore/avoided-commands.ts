@@ -90,7 +90,9 @@ export class AvoidedCommands {
   /** Adds the option `avoid` to the request of a seed, unless the user has set it. */
   apply(request: PlanRequest): PlanRequest {
     const { seed, workload, set = {} } = request;
-    if (workload !== 'commands' || 'avoid' in set || 'workload.avoid' in set) return request;
+    // The later commands of a user's file depend on the earlier ones, so none is left out.
+    const isChosen = ['avoid', 'file'].some((name) => name in set || `workload.${name}` in set);
+    if (workload !== 'commands' || isChosen) return request;
     const kinds =
       this.#state.bySeed.get(seed) ?? (seeded(seed).fork('avoid').chance(avoidProbability) ? this.kinds : []);
     this.#state.bySeed.set(seed, kinds);

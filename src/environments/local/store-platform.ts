@@ -32,6 +32,7 @@ import { LocalPlatform } from './local-platform.ts';
 import { NamespaceNetwork } from './namespace-network.ts';
 import { NodeClock } from './node-clock.ts';
 import { NodeDisk } from './node-disk.ts';
+import { isSelfContained } from './outside-links.ts';
 import type { ProcessLauncher } from './process-launcher.ts';
 
 const loopback = '127.0.0.1';
@@ -96,6 +97,11 @@ export class StorePlatform extends LocalPlatform {
 
   folderOf(node: NodeId): string | undefined {
     return this.#roots.get(node);
+  }
+
+  hasOwnFolder(node: NodeId): boolean {
+    const folder = this.#folders.get(node);
+    return folder !== undefined && isSelfContained(folder.content);
   }
 
   createLauncher(self: NodeId, folder: string): ProcessLauncher {

@@ -78,6 +78,11 @@ export interface NodePlatform {
   corrupt?(node: NodeId, corruption: Corruption): Promise<string>;
   /** Returns the data folder that harness has created for a store's node, as the node sees it. */
   folderOf?(node: NodeId): string | undefined;
+  /**
+   * Whether all data at the path of the node's folder is the run's own. Containers cannot tell, because they all have
+   * their folder at the same path, and so may a server outside the run.
+   */
+  hasOwnFolder?(node: NodeId): boolean;
   /** Cuts all nodes off from everything outside the run, for the rest of the run. Resolves to false if it cannot. */
   isolate?(): Promise<boolean>;
   /** Called before any node is started. */
@@ -230,13 +235,12 @@ export class RealCluster implements Cluster {
   }
 
   #checkOwnData(): OwnDataCheck {
-    // All containers have their folder at the same path, and so may a server outside the run.
-    const trustsFolder = this.#platform.isolate === undefined;
+    const trustsFolder = (node: NodeId): boolean => this.#platform.hasOwnFolder?.(node) === true;
     return new OwnDataCheck({
       // A mistake in the definition reaches the control connection only as text.
       findUserData: (node) =>
         this.#control
-          .findUserData(node, trustsFolder)
+          .findUserData(node, trustsFolder(node))
           .catch((error: Error) => Promise.reject(this.#usageError ?? error)),
       isolate: this.#platform.isolate?.bind(this.#platform),
     });

@@ -67,7 +67,7 @@ test.each([
     'afterMigrate R__b R__a late/V1.10__c V1_2__b V1__a U1__a afterEachMigrate beforeClean',
     'V1__a afterEachMigrate V1_2__b afterEachMigrate late/V1.10__c afterEachMigrate R__a afterEachMigrate R__b afterEachMigrate afterMigrate',
   ],
-  ['Flyway with a baseline', 'V1__a V2__b B2__all V3__c', 'B2__all V3__c'],
+  ['Flyway with a baseline', 'V1__a V2__b B2__all V3__scale.down', 'B2__all V3__scale.down'],
   [
     'Diesel',
     '2019-04-02-101500_b/up 20160105093000_a/up 20160105093000_a/down',

@@ -11,7 +11,7 @@ const read = (text: string): string =>
     .join(' | ');
 
 test.each([
-  ['no tool', '-- rollback is manual\nA;\n# down\nB;', '1 -- rollback is manual A; # down B;'],
+  ['no tool', '-- rollback is manual\nA;\n-- down\nB;', '1 -- rollback is manual A; -- down B;'],
   ['goose', '-- +goose Up\n-- +goose StatementBegin\nA\n-- +goose StatementEnd\n-- +goose Down\nB', '3 A | 5 (undo)'],
   ['sql-migrate, undo first', '-- +migrate Down\nB\n-- +migrate Up\nA', '1 (undo) | 4 A'],
   [

@@ -4,8 +4,11 @@ import { type MigrationTool, migrationTools } from './tools.ts';
 /** `line` is counted from 1. No statement goes on from one section to the next. */
 export type Section = { readonly line: number } & ({ readonly text: string } | { readonly isUndo: true });
 
-const hasMarker = ({ forward, undo, separator, delimiter }: MigrationTool, lines: readonly string[]): boolean =>
-  [forward, undo, separator, delimiter].some(
+const hasMarker = (
+  { forward, undo, needsForward, separator, delimiter }: MigrationTool,
+  lines: readonly string[],
+): boolean =>
+  (needsForward ? [forward] : [forward, undo, separator, delimiter]).some(
     (marker) => marker !== undefined && lines.some((line) => marker.test(line)),
   );
 

@@ -19,6 +19,8 @@ export interface MigrationTool {
   readonly forward?: RegExp;
   /** Starts a section that undoes the migration. It lasts until the next `forward` directive. */
   readonly undo?: RegExp;
+  /** Set if `undo` may also be an ordinary comment, so that only `forward` identifies the tool. */
+  readonly needsForward?: true;
   /** Ends the previous statement. Unlike the other directives, it may follow that statement on its line. */
   readonly separator?: RegExp;
   /** Matches the tool's other directives, which MySQL would not take for comments. It does not identify the tool. */
@@ -57,7 +59,7 @@ export const migrationTools: readonly MigrationTool[] = [
   },
   { name: 'dbmate', forward: /^--\s*migrate:up\b/i, undo: /^--\s*migrate:down\b/i },
   { name: 'node-pg-migrate', forward: /^--[\s-]*up\s+migration/i, undo: /^--[\s-]*down\s+migration/i },
-  { name: 'node-sqlite', forward: /^--\s+up$/i, undo: /^--\s+down$/i },
+  { name: 'node-sqlite', forward: /^--\s+up$/i, undo: /^--\s+down$/i, needsForward: true },
   { name: 'tern', undo: /^---- create above \/ drop below ----/i },
   {
     name: 'Play',
@@ -81,8 +83,12 @@ export const migrationTools: readonly MigrationTool[] = [
   { name: 'Drizzle', separator: /--> statement-breakpoint$/i },
 ];
 
+/** Flyway runs a file with such a name, however the name ends. */
+const flywayVersion = /^V\d[\d._]*__[^/]*$/;
+
 /** Whether a file undoes a migration. `names` are all files of its folder. */
 export const isUndoFile = (name: string, names: readonly string[]): boolean =>
+  !flywayVersion.test(name) &&
   migrationTools.some(({ undoFile, pairedUndoFile }) => {
     const version = pairedUndoFile?.exec(name)?.[1];
     const hasVersion = (other: string): boolean =>

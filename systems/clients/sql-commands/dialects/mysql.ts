@@ -106,12 +106,20 @@ async function dump(reader: Reader): Promise<Dump> {
 const count = (source: string, schema: string, name: string): string =>
   `(SELECT count(*) FROM information_schema.${source} WHERE ${isOwn(schema, name)})`;
 
+/** Counts the accounts that neither belong to the installation nor are the client's. */
+const otherAccountsQuery = `SELECT count(*) FROM mysql.user
+  WHERE user NOT REGEXP '^$|^(root|mysql|PUBLIC|(mysql|mariadb)[.].*)$' AND user <> substring_index(current_user(), '@', 1)`;
+
 const surveyData: NonNullable<SqlDialect['surveyData']> = async ({ read, tryRead }) => {
   const tables = count('tables', 'table_schema', 'table_name');
   const total = Number(
     (await read(`SELECT ${tables} + ${count('routines', 'routine_schema', 'routine_name')}`))[0]?.[0],
   );
-  const found = total === 0 ? [] : [`${pluralize(total, 'object')} in its databases`];
+  const [[accounts = 0] = []] = (await tryRead(otherAccountsQuery)) ?? [];
+  const found = [
+    ...(total === 0 ? [] : [`${pluralize(total, 'object')} in its databases`]),
+    ...(Number(accounts) === 0 ? [] : [pluralize(Number(accounts), 'other account')]),
+  ];
   return { found, path: (await tryRead('SELECT @@datadir'))?.[0]?.[0] };
 };
 
@@ -151,6 +159,8 @@ export const mysql: SqlDialect = {
   surveyData,
   verify,
   isInternalError: ({ cause }) => internalErrors.has((cause as { readonly errno?: unknown } | undefined)?.errno),
+  // A user's SIGNAL may have any number.
+  mayBeRejection: ({ cause }) => (cause as { readonly sqlState?: unknown } | undefined)?.sqlState === '45000',
   mayDiffer: {
     'account.grants': 'Each node may have accounts of its own, and MariaDB keeps them in tables without transactions.',
     'nontransactional table.rows': 'A crash may empty or damage a table of an engine such as MEMORY or MyISAM.',

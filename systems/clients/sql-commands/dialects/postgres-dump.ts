@@ -80,7 +80,7 @@ const catalogQueries = {
       FROM (SELECT * FROM pg_description WHERE objoid >= ${firstUserOid} OFFSET 0) AS comments,
       pg_identify_object(classoid, objoid, objsubid) WHERE identity !~ 'pg_temp|harness_|^amcheck$'`,
   // This finds every other kind of object by its name, such as an extension, an operator or an event trigger.
-  pg_depend: `SELECT type, identity FROM (
+  pg_depend: `SELECT type || ' names', identity FROM (
       SELECT classid, objid FROM pg_depend WHERE objid >= ${firstUserOid} AND classid NOT IN
         ('pg_class'::regclass, 'pg_attrdef'::regclass, 'pg_constraint'::regclass, 'pg_trigger'::regclass, 'pg_proc'::regclass)
       GROUP BY classid, objid HAVING bool_and(deptype <> 'i') OFFSET 0) AS objects,
@@ -89,14 +89,19 @@ const catalogQueries = {
 
 /** Another database counts even if it is empty, because only a new connection could look inside. */
 export const surveyData: NonNullable<SqlDialect['surveyData']> = async ({ read, tryRead }) => {
-  const [[objects, databases] = []] = await read(`WITH ${relations} SELECT
+  const [[objects, roles, databases] = []] = await read(`WITH ${relations} SELECT
     (SELECT count(*) FROM relations WHERE id NOT IN (SELECT objid FROM pg_depend WHERE deptype = 'e'))
       + (SELECT count(*) FROM pg_proc WHERE pronamespace IN (SELECT oid FROM spaces)
         AND oid NOT IN (SELECT objid FROM pg_depend WHERE deptype = 'e'))
+      + (SELECT count(*) FROM pg_type WHERE typnamespace IN (SELECT oid FROM spaces) AND typtype IN ('d', 'e')
+        AND oid NOT IN (SELECT objid FROM pg_depend WHERE deptype = 'e'))
+      + (SELECT count(*) FROM spaces WHERE nspname <> 'public')
       + (SELECT count(*) FROM pg_largeobject_metadata),
+    (SELECT count(*) FROM pg_roles WHERE oid >= ${firstUserOid} AND rolname <> current_user),
     (SELECT count(*) FROM pg_database WHERE NOT datistemplate AND datname <> current_database())`);
   const found = [
     ...(Number(objects) === 0 ? [] : [`${pluralize(Number(objects), 'object')} in its database`]),
+    ...(Number(roles) === 0 ? [] : [pluralize(Number(roles), 'other role')]),
     ...(Number(databases) === 0 ? [] : [pluralize(Number(databases), 'other database')]),
   ];
   return { found, path: (await tryRead('SHOW data_directory'))?.[0]?.[0] };

@@ -1,0 +1,36 @@
+/** The option `avoid`, which names kinds of command that are not sent. */
+import { listKindsIn } from '../../src/core/command-syntax.ts';
+import { pluralize } from '../../src/core/format.ts';
+import type { Json } from '../../src/core/json.ts';
+import type { CommandFile, CommandSyntax } from '../../src/core/store-commands.ts';
+import { unknownName } from '../../src/core/suggest.ts';
+
+export const parseAvoided = (option: string): readonly string[] =>
+  option.split('+').filter((kind) => kind !== '' && kind !== 'none');
+
+export const isAvoided = (syntax: CommandSyntax, avoided: readonly string[], command: Json): boolean =>
+  avoided.length > 0 && listKindsIn(syntax, command).some((kind) => avoided.includes(kind));
+
+/**
+ * Returns an error if an avoided kind is not among `kinds`, unless there are none at all. It reads only as many of them as
+ * it needs, because they may come from trial draws.
+ */
+export function checkAvoided(avoided: readonly string[], kinds: Iterable<string>): Error | undefined {
+  if (avoided.length === 0) return undefined;
+  const known = new Set<string>();
+  for (const kind of kinds) if (known.add(kind) && avoided.every((one) => known.has(one))) return undefined;
+  const unknown = avoided.find((kind) => !known.has(kind)) ?? '';
+  return known.size === 0 ? undefined : unknownName('kind of command in --set avoid', unknown, [...known]);
+}
+
+/** @throws UsageError if the file has no command of an avoided kind. */
+export function withoutAvoided(syntax: CommandSyntax, avoided: readonly string[], file: CommandFile): CommandFile {
+  if (avoided.length === 0) return file;
+  const error = checkAvoided(
+    avoided,
+    file.commands.flatMap(({ value }) => listKindsIn(syntax, value)),
+  );
+  if (error !== undefined) throw error;
+  const commands = file.commands.filter(({ value }) => !isAvoided(syntax, avoided, value));
+  return { commands, skipped: [pluralize(file.commands.length - commands.length, 'avoided command'), ...file.skipped] };
+}
