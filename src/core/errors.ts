@@ -77,3 +77,6 @@ export const clauseOf = (thrown: unknown): string => messageOf(thrown).replace(/
 
 /** A node program or a simulated server failed before it had completed its setup. */
 export class StartupError extends UsageError {}
+
+/** A workload that deletes data was refused, because the store may have data that the run has not created. */
+export class ForeignDataError extends UsageError {}

@@ -126,7 +126,11 @@ export const layers: readonly Layer[] = [
   },
   { path: 'src/nemesis', allowed: ['src/core', 'src/environments/faults.ts'], external: false },
   { path: 'src/report', allowed: ['src/core', 'knossos-ts'], external: true },
-  { path: 'src/run', allowed: [...engine, ...interfaces, 'src/environments/read-exit.ts'], external: true },
+  {
+    path: 'src/run',
+    allowed: [...engine, ...interfaces, 'src/environments/read-exit.ts', 'src/environments/redact-logs.ts'],
+    external: true,
+  },
   { path: schedule, allowed: ['src/core', 'src/nemesis', 'src/environments/faults.ts'], external: false },
   {
     path: 'src/catalogue',

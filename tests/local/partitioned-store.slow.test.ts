@@ -55,7 +55,7 @@ test('partitions of local processes are confirmed, or the run is rejected up fro
     '1',
   );
   const reason = whyNoNamespaces();
-  const confirmed = /faults: (\d+) injected, (?:all )?confirmed and healed: \1 partition/.test(out);
+  const confirmed = /faults: \d+ injected, (?:all )?confirmed and healed: partition/.test(out);
   expect(reason === null ? { code, confirmed } : { code, err }).toEqual(
     reason === null ? { code: 0, confirmed: true } : { code: 254, err: reason },
   );

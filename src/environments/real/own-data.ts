@@ -7,13 +7,10 @@
  * always cut off.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { UsageError, clauseOf } from '../../core/errors.ts';
+import { ForeignDataError, UsageError, clauseOf } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
 import { ControlTimeout } from '../stores/control.ts';
 import type { SetupGuard } from '../stores/store-start.ts';
-
-/** The store may have data that the run has not created. */
-export class ForeignDataError extends UsageError {}
 
 export interface OwnDataParts {
   /** Resolves to a phrase such as `2 keys`, or to null if the node has no user data. */

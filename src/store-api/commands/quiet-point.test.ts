@@ -46,7 +46,7 @@ test.each([
   ['may be gone once its time has passed', 50, 0, []],
   ['may be gone after a clock has jumped past its time', 3600, 3600, []],
 ])('an object %s', (_, expiresIn, lead, missed) => {
-  const expected = { objects: { session: { value: '1', expiresIn: String(expiresIn) } }, askedAt: -seconds(60) };
+  const expected = { objects: { session: { value: '1', expiresIn: String(expiresIn) } }, askedAt: seconds(-60) };
   expect(poll([dump], { expected, clockLead: () => seconds(lead) })).toMatchObject({
     changes: missed.map((object) => ({ object })),
     digests: missed.length > 0 ? {} : { session: null },

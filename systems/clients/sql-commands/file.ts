@@ -1,6 +1,6 @@
 /** Turns a user's file of SQL into commands: it groups the transactions, and finds the lines that must not be sent. */
 import type { FileEntry } from '../../../src/store-api/commands/command-fields.ts';
-import { type Section, listSections } from '../../../src/store-api/commands/migrations/sections.ts';
+import { listSections } from '../../../src/store-api/commands/migrations/sections.ts';
 import type { SqlCommand } from './command.ts';
 import type { SqlDialect } from './dialect.ts';
 import { guessBuiltStatements } from './dynamic-sql.ts';
@@ -69,9 +69,8 @@ function findEscape(statements: readonly Statement[], { unsafe, dynamic, lexicon
 }
 
 /** Yields the statements that are sent, and entries for the other lines. */
-function* screen(section: Section, dialect: SqlDialect): Generator<Statement | FileEntry<never>, void> {
-  if ('isUndo' in section) return yield { line: section.line, skipped: 'the down migration' };
-  for (const piece of splitSql(section.text, dialect.lexicon, section.line)) {
+function* screen(text: string, firstLine: number, dialect: SqlDialect): Generator<Statement | FileEntry<never>, void> {
+  for (const piece of splitSql(text, dialect.lexicon, firstLine)) {
     const { line } = piece;
     if (piece.type === 'statement' && dialect.skipped?.test(piece.code) === true) {
       yield { line, skipped: shorten(piece.code) };
@@ -87,7 +86,9 @@ function* screen(section: Section, dialect: SqlDialect): Generator<Statement | F
 }
 
 function* screenFile(text: string, dialect: SqlDialect): ReturnType<typeof screen> {
-  for (const section of listSections(text)) yield* screen(section, dialect);
+  for (const section of listSections(text))
+    if ('isUndo' in section) yield { line: section.line, skipped: 'the down migration' };
+    else yield* screen(section.text, section.line, dialect);
 }
 
 const describeEffects = (statements: readonly Statement[], isAlone: boolean, dialect: SqlDialect) => ({

@@ -1,5 +1,4 @@
 /** Writes a shell script that repeats a failure with the engine's own shell. */
-import { printable } from 'knossos-ts';
 import type { CommandFailure, CommandStep } from '../../../src/core/store-commands.ts';
 import { type SqlCommand, listStatements } from './command.ts';
 import type { SqlDialect } from './dialect.ts';
@@ -63,7 +62,7 @@ function listReads({ object, steps }: CommandFailure<SqlCommand>, { shell }: Sql
   return [...reads, ...(shell.check === undefined ? [] : [`${shell.check};`])];
 }
 
-const hasInvisible = (text: string): boolean => printable(text) !== text;
+const hasInvisible = (text: string): boolean => /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/u.test(text);
 
 /** Writes each byte as an escape of `printf %b`. */
 const toOctal = (text: string): string =>

@@ -24,7 +24,10 @@ export function* listSections(text: string): Generator<Section, void> {
   const lines = text.split('\n');
   const comments = lines.map((line) => line.trim()).filter((line) => line.startsWith('#') || line.includes('--'));
   const tools = migrationTools.filter((tool) => hasMarker(tool, comments));
-  if (tools.length === 0) return yield { line: 1, text };
+  if (tools.length === 0) {
+    yield { line: 1, text };
+    return;
+  }
   const find = (field: 'forward' | 'undo' | 'separator' | 'ignored' | 'delimiter', line: string) =>
     tools.map((tool) => tool[field]?.exec(line)).find((match) => match !== null && match !== undefined);
   const doublesSemicolons = tools.some((tool) => tool.doublesSemicolons);
