@@ -94,7 +94,8 @@ const mapValues = <In, Out>(record: Readonly<Record<string, In>>, change: (value
 export const withoutExpiring = (dump: CanonicalDump, within: number): CanonicalDump =>
   mapValues(dump, (facets) => (Number(facets?.[lifetime]) <= within ? null : facets));
 
-const withoutLifetime = ({ [lifetime]: _, ...facets }: NonNullable<CanonicalDump[string]>): typeof facets => facets;
+const withoutLifetime = (facets: Readonly<Record<string, string>>): typeof facets =>
+  Object.fromEntries(Object.entries(facets).filter(([facet]) => facet !== lifetime));
 
 const toDigest = (text: string): string => (text.length > maxDigestLength ? `#${hash(text)}` : text);
 

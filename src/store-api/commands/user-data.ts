@@ -2,12 +2,11 @@
 import { posix } from 'node:path';
 import { UsageError } from '../../core/errors.ts';
 import { pluralize } from '../../core/format.ts';
-import type { StoreAddress } from '../definition.ts';
 import type { CommandFields } from './command-fields.ts';
 import { type CanonicalDump, InvalidDump, canonicalize } from './dumps.ts';
 
 /** Whether a path that a server has reported lies in the folder that harness has created for the node. */
-export const isInNodeFolder = ({ folder }: Pick<StoreAddress, 'folder'>, path: unknown): boolean =>
+export const isInNodeFolder = ({ folder }: { readonly folder?: string }, path: unknown): boolean =>
   folder !== undefined &&
   typeof path === 'string' &&
   posix.isAbsolute(path) &&
@@ -22,10 +21,10 @@ const holdsData = (facets: CanonicalDump[string]): boolean =>
   Object.entries(facets).some(([facet, text]) => facet !== 'type' && !emptyValue.test(text));
 
 /** Returns a phrase such as `2 keys`, which quotes neither names nor values, or null if the node has no user data. */
-export async function describeUserData<C>(
-  store: CommandFields<C, StoreAddress>,
+export async function describeUserData<C, Address>(
+  store: CommandFields<C, Address>,
   client: C,
-  address: StoreAddress,
+  address: Address,
 ): Promise<string | null> {
   if (store.findUserData !== undefined) return (await store.findUserData(client, address)) || null;
   const dump = await store.dump?.(client, address);
