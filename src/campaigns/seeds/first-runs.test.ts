@@ -1,4 +1,4 @@
-import { mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
@@ -22,4 +22,14 @@ it.each([
     expect(readdirSync(runs.path)).toHaveLength(kept);
   }
   expect(readdirSync(store)).toEqual([]);
+});
+
+it('does not offer the recorded run of a case, whose bug report needs another run', () => {
+  const store = mkdtempSync(join(tmpdir(), 'harness-'));
+  onTestFinished(() => rmSync(store, { recursive: true }));
+  using runs = new FirstRuns(store, { resultsFolder: store, version: '', program: '', limits: defaultCheckLimits });
+  mkdirSync(runs.orderFor(1).path, { recursive: true });
+  writeFileSync(join(runs.orderFor(1).path, 'finished.v8'), '');
+  const failure = fakeSeedResult(1, { kind: 'violated' });
+  expect([runs.has(failure), runs.has({ ...failure, place: 'site' })]).toEqual([true, false]);
 });

@@ -36,12 +36,10 @@ export const maxKeptRuns = 20;
  * A runaway may have exceeded its limit on CPU time by chance, so it is confirmed by a second run. A case runs again
  * too, because its bug report needs the disk calls.
  */
+const mustRunAgain = (result: SeedResult): boolean => isRunaway(result) || result.place !== undefined;
+
 const isWorthKeeping = (result: SeedResult, kept: ReadonlySet<string>): boolean =>
-  isFailing(result) &&
-  !isRunaway(result) &&
-  result.place === undefined &&
-  kept.size < maxKeptRuns &&
-  !kept.has(identifyGroup(result));
+  isFailing(result) && !mustRunAgain(result) && kept.size < maxKeptRuns && !kept.has(identifyGroup(result));
 
 /** Runs a seed in a worker thread. `unsaved` has the settings with which it would otherwise run. */
 export async function recordFirstRun(order: RecordingOptions, unsaved: RunSettings): Promise<FinishedRun> {
@@ -83,14 +81,18 @@ export class FirstRuns extends ScratchRuns {
     else removeFolder(this.orderFor(result.seed).path);
   }
 
-  /** Whether the first run of the seed is still in the temporary folder. */
-  has(seed: number): boolean {
-    return existsSync(join(this.orderFor(seed).path, resultFile));
+  /**
+   * Whether the first run of the seed can be saved. A worker thread does not know which seeds are cases, so their runs
+   * are in the temporary folder too, until `prune` removes them.
+   */
+  has(result: SeedResult): boolean {
+    return !mustRunAgain(result) && existsSync(join(this.orderFor(result.seed).path, resultFile));
   }
 
   /** Moves the first run of the seed into `folder`. Returns null if that run was not kept. */
-  moveInto(folder: RunFolder, seed: number): FinishedRun | null {
-    const { path } = this.orderFor(seed);
+  moveInto(folder: RunFolder, result: SeedResult): FinishedRun | null {
+    if (!this.has(result)) return null;
+    const { path } = this.orderFor(result.seed);
     const finished = ignoreErrors(() => deserialize(readFileSync(join(path, resultFile))) as FinishedRun);
     if (finished === null) return null;
     rmSync(join(path, resultFile));

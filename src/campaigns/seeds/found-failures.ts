@@ -157,7 +157,7 @@ export class FoundFailures implements AsyncDisposable {
     const save = async (): Promise<void> => {
       if (this.#isWanted(result.seed)) saving.saved = await saveRun(this.#setup, one, grace);
     };
-    return saving.folder !== undefined && firstRuns?.has(result.seed) === true
+    return saving.folder !== undefined && firstRuns?.has(result) === true
       ? save()
       : (this.#reruns = this.#reruns.then(save));
   }

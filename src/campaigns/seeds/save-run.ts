@@ -45,7 +45,7 @@ export const saveOnlyPlan = (setup: Setup, request: PlanRequest): RunFolder =>
 export async function saveRun(setup: Setup, one: RunToSave, grace: GracePeriod): Promise<SavedSeed> {
   const { result, folder, firstRuns, role = 'seed' } = one;
   try {
-    const recorded = folder && firstRuns?.moveInto(folder, result.seed);
+    const recorded = folder && firstRuns?.moveInto(folder, result);
     if (recorded == null) {
       const run = await repeatRun(setup, one, grace);
       return { result, run, error: run.saveError };
