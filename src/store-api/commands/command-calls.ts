@@ -161,7 +161,9 @@ async function runAndInspect<C, Address>(
   return inspected === undefined ? { result } : { result, inspected };
 }
 
-const accountWords = /password|login|role|user|grant|revoke/i;
+/** Matches the JSON of a command that may change an account. A new connection after every command would be slow. */
+const accountChange =
+  /(?:alter|drop|rename|replace)(?:\s|\\[nt])+(?:role|user)\b|\b(?:revoke|set password|identified|privileges)\b/i;
 
 /**
  * Returns a message if a command of a user's file has made the store reject the client's login. The open connections
@@ -172,7 +174,7 @@ async function findLockout<C, Address>(
   { reconnect }: CommandConnection<C, Address>,
   command: Json,
 ): Promise<string | undefined> {
-  if (!isFileCommand(command) || !accountWords.test(JSON.stringify(command.command))) return undefined;
+  if (!isFileCommand(command) || !accountChange.test(JSON.stringify(command.command))) return undefined;
   const denial = await reconnect().then(() => undefined, findLoginDenial);
   const quoted = formatCommand(hooks, command).slice(0, maxErrorLength);
   return denial && `After “${quoted}”, the store rejects harness's own login: ${denial}. Remove that command.`;

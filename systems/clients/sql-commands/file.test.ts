@@ -141,6 +141,7 @@ test.each<[Name, string, boolean]>([
   ['postgres', "DO $$ BEGIN EXECUTE 'ALTER ' || 'SYSTEM SET a = 1'; END $$", true],
   ['mysql', "SET @a = concat('SELECT 1 INTO ', 'OUTFILE ', quote(@path))", true],
   ['postgres', "DO $$ BEGIN EXECUTE format('CREATE TABLE %I (LIKE t)', 'copy'); END $$", false],
+  ['postgres', "INSERT INTO t VALUES ('execute', 'copy it to ', 'x')", false],
   ['postgres', 'CREATE TRIGGER copy_to AFTER INSERT ON t EXECUTE FUNCTION f()', false],
 ])('in %s, the dynamic SQL of %s may reach outside its node: %s', (name, text, escapes) => {
   expect(parse(name, text).map((entry) => 'escape' in entry)).toEqual([escapes]);

@@ -6,7 +6,7 @@ import type { SqlDialect } from './dialect.ts';
 import { guessBuiltStatements } from './dynamic-sql.ts';
 import { describeObjects, describeSession, normalize } from './effects.ts';
 import { replacePasswords } from './passwords.ts';
-import { type Piece, type Statement, splitSql } from './split.ts';
+import { type Piece, type Statement, findRunnable, splitSql } from './split.ts';
 
 /** The commands of psql and of the SQLite and DuckDB shells that affect only what the shell prints, or when it stops. */
 const displayCommand =
@@ -53,16 +53,14 @@ function findProblem(piece: Piece, { unsafe }: SqlDialect): string | undefined {
   if (piece.type !== 'statement') return undefined;
   if (/^source /i.test(piece.code))
     return `“${shorten(piece.code)}” is a command for the database's shell, and not SQL. Remove this line, put both files in one folder, and pass that folder with --set file=PATH`;
-  // A string is only data in these statements. In the others, it may be the body of a function or a prepared statement.
-  const isData = /^(?:insert|replace|update|delete|comment|copy)\b/i.test(piece.code);
-  const found = unsafe.exec(isData ? piece.outline : piece.code)?.[0];
+  const found = unsafe.exec(findRunnable(piece))?.[0];
   return found && `“${shorten(found)}” can ${unsafeEffects}. Remove the statement`;
 }
 
 /** Returns the field `escape` of an entry, if a statement may build an unsafe one from its strings. */
 function findEscape(statements: readonly Statement[], { unsafe, dynamic, lexicon }: SqlDialect) {
-  const built = statements.flatMap(({ text, code }) =>
-    dynamic?.test(code) ? guessBuiltStatements(text, lexicon) : [],
+  const built = statements.flatMap((one) =>
+    dynamic?.test(findRunnable(one)) ? guessBuiltStatements(one.text, lexicon) : [],
   );
   const [found] = built.flatMap((text) => unsafe.exec(text.trim())?.[0] ?? []);
   return found === undefined ? {} : { escape: `dynamic SQL like “${shorten(found)}” can ${unsafeEffects}` };

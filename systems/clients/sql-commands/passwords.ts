@@ -1,6 +1,6 @@
 /** Keeps the passwords in a user's file out of the history, which records each statement as it is sent. */
 import type { Lexicon } from './dialect.ts';
-import type { Statement } from './split.ts';
+import { type Statement, findRunnable } from './split.ts';
 
 const accountStatement = /\b(?:(?:create|alter)(?: or replace)? (?:role|user|group)|grant)\b|^set password\b/i;
 
@@ -22,9 +22,9 @@ const formatCall =
 const placeholder = 'Redacted-by-harness-1';
 
 /** Returns the text of the statement. A hash of MySQL is replaced by one of the same form, which the server accepts. */
-export function replacePasswords({ text, code }: Statement, lexicon: Lexicon): string {
-  if (!accountStatement.test(code)) return text;
-  return text
+export function replacePasswords(statement: Statement, lexicon: Lexicon): string {
+  if (!accountStatement.test(findRunnable(statement))) return statement.text;
+  return statement.text
     .replaceAll(formatCall, `$1'${placeholder}'`)
     .replaceAll(matchClause(lexicon), (whole, start: string, quote?: string, dollarQuote?: string) => {
       const mark = quote ?? dollarQuote ?? "'";

@@ -15,6 +15,13 @@ export type Piece = { readonly line: number; readonly text: string } & (
 
 export type Statement = Extract<Piece, { readonly type: 'statement' }>;
 
+/**
+ * Returns the part of a statement that can run. A string is only data in an INSERT and its like. In other statements, it
+ * may be the body of a function or a prepared statement.
+ */
+export const findRunnable = ({ code, outline }: Statement): string =>
+  /^(?:insert|replace|update|delete|comment|copy)\b/i.test(code) ? outline : code;
+
 const restOfLine = /[^\n]*/y;
 const delimiterCommand = /delimiter[ \t]+\S+[^\n]*/iy;
 /** A backslash and a g send the statement, as a semicolon does. */
