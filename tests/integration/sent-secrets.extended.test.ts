@@ -74,7 +74,8 @@ it('no file of a run or of keep has a declared secret, and keep warns about unde
   const leaks = (text: string): boolean => parts.some((part) => text.includes(part));
   const leaking = files.filter((file) => leaks(readFileSync(project.path(file), 'utf8')));
   expect(readFileSync(project.path('store/latest/messages.json'), 'utf8')).toMatch(/login \S+ \[redacted\]/);
-  expect(leaking).toContainEqual(expect.stringContaining('/nodes/'));
-  expect(leaking.filter((file) => !file.includes('/nodes/'))).toEqual([]);
+  const logs = files.filter((file) => file.includes('/nodes/')).map((file) => readFileSync(project.path(file), 'utf8'));
+  expect(logs).toContainEqual(expect.stringContaining('logging in with [redacted]'));
+  expect(leaking).toEqual([]);
   expect([run.out, run.err, kept.out, kept.err].filter(leaks)).toEqual([]);
 });
