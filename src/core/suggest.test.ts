@@ -9,6 +9,10 @@ test('an error for a misspelled name suggests the nearest name and lists all kno
   expect(error.message).toMatchInlineSnapshot(`"Unknown system "rfat". Did you mean raft? Known: craq, raft."`);
 });
 
+test('of two equally near names, the one with the same letters is suggested', () => {
+  expect(unknownName('kind', 'srot', ['drop', 'sort']).message).toContain('Did you mean sort?');
+});
+
 test('a name without a close match gets no suggestion', () => {
   expect(unknownName('system', 'zookeeper', ['raft', 'craq']).message).toBe(
     'Unknown system "zookeeper". Known: craq, raft.',

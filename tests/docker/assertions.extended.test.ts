@@ -43,6 +43,7 @@ describe('assertions in containers', needs(whyNoEngine), () => {
       writeFileSync(project.path('Dockerfile'), dockerfile);
       replaceText(project, 'compose.yaml', 'image: ${NODE_IMAGE}', 'build: { context: ., args: [NODE_IMAGE] }');
       replaceText(project, 'compose.yaml', 'first-life', 'silent');
+      replaceText(project, 'compose.yaml', '(false)', '(true)');
       const { outcome } = await testJson(project, `${composeFlags} --env ${environment}`);
       expect(outcome.kind).toBe('inconclusive');
       expect(outcome.reasons).toContainEqual(expect.stringMatching(/^n1 has .*libvoidstar/));

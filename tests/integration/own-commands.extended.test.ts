@@ -75,7 +75,8 @@ it("a compaction of etcd's history is no change of its data", async () => {
 
 it.each(['redis', 'etcd'])('%s keeps its data across restarts and admin calls', async (system) => {
   using project = new TempProject();
-  const flags = '--env sim --seed 1 --node-count 3 --set rounds=6 --set burst=50 --set avoid=kv/txn';
+  const avoid = system === 'etcd' ? ' --set avoid=kv/txn' : '';
+  const flags = `--env sim --seed 1 --node-count 3 --set rounds=6 --set burst=50${avoid}`;
   const { report } = await testCommands(project, system, flags);
   expect(report.outcome).toMatchObject({ kind: 'valid' });
   expect(new Set(report.faults.flatMap(({ nemesis, proof }) => (proof.held ? nemesis : [])))).toEqual(
