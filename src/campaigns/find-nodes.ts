@@ -21,6 +21,7 @@ import type { StoreSystem } from '../protocol/system.ts';
 import { optionsWithByzantine } from '../run/plan/byzantine.ts';
 import { expand } from '../run/plan/expand.ts';
 import type { Source } from '../run/plan/plan.ts';
+import { needsOwnData } from '../run/plan/rounds.ts';
 import type { DefinedStore } from '../store-api/defined-store.ts';
 import { chooseOrigin } from '../store-api/origin.ts';
 import { type EnvironmentChoice, chooseEnvironment } from './environments.ts';
@@ -186,7 +187,8 @@ async function findEntries(
     const environment = await choice.open({ pull: resolvePullPolicy(pull), progress: note, signal });
     invariant(environment.discover !== undefined, () => `${environment.name} cannot discover nodes`);
     const logFolder = join(store, 'discovery');
-    return await environment.discover({ system, options, open, logFolder, start: timing?.start }, signal);
+    const settings = { logFolder, start: timing?.start, needsOwnData: needsOwnData(planned) };
+    return await environment.discover({ system, options, open, ...settings }, signal);
   }, finder.interrupted);
   const advice = `To skip this step or change its result, add --services ${services.join()}`;
   if (reasons.length > 0) note([...reasons.map((reason) => `  ${reason}`), advice].join('\n'));

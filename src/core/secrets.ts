@@ -90,9 +90,21 @@ export const redact = (text: string): string => (pattern === null ? text : text.
 export const redactDistinct = (text: string): string =>
   distinctPattern === null ? text : text.replaceAll(distinctPattern, '[redacted]');
 
+const isShortNumber = (text: string): boolean => /^\d{1,11}$/.test(text);
+
 /** Like `redact`, but leaves a short number, which could also be a part of the timestamps in a log. */
 export const redactLog = (text: string): string =>
-  pattern === null ? text : text.replaceAll(pattern, (found) => (/^\d{1,11}$/.test(found) ? found : '[redacted]'));
+  pattern === null ? text : text.replaceAll(pattern, (found) => (isShortNumber(found) ? found : '[redacted]'));
+
+/**
+ * Returns where a part of a file has secrets. Text has those that `redactLog` removes. Binary data has only the long
+ * ones, because a database whose password is `postgres` has that word in all its catalogs.
+ */
+export function locateSecrets(content: string, isText: boolean): readonly { start: number; length: number }[] {
+  const wanted = isText ? pattern : distinctPattern;
+  const found = wanted === null ? [] : [...content.matchAll(wanted)].filter(([text]) => !isShortNumber(text));
+  return found.map(({ 0: { length }, index: start }) => ({ start, length }));
+}
 
 export const hasSecrets = (): boolean => pattern !== null;
 

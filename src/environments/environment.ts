@@ -63,6 +63,8 @@ export interface DiscoveryRequest {
   readonly logFolder: string;
   /** The start timeout that the user has set, as with `--timing start=60s`. */
   readonly start: Duration | undefined;
+  /** Whether discovery may write only to a store that it has shown to be its own, as in `Deployment`. */
+  readonly needsOwnData?: boolean;
 }
 
 export interface Discovery {

@@ -4,6 +4,11 @@ export interface OptionDefinition {
   readonly name: string;
   readonly summary: string;
   readonly fallback: string | number | boolean;
+  /**
+   * For workload options: the default on a cluster that harness has not started, if `fallback` would affect the data of
+   * that cluster's other users.
+   */
+  readonly sharedFallback?: string | number | boolean;
   /** The allowed values of a text option. */
   readonly choices?: readonly string[];
   /** The allowed range of a number. */

@@ -1,7 +1,8 @@
 /** Creates the folder of a run, and keeps its plan up to date. */
-import { dirname, join } from 'node:path';
+import { dirname, join, relative } from 'node:path';
 import { traitsOf } from '../core/environment-traits.ts';
 import { Interruption, messageOf } from '../core/errors.ts';
+import { redactFiles } from '../environments/redact-files.ts';
 import { capabilitiesOf } from '../protocol/system-capabilities.ts';
 import type { RunReport } from '../report/run-report.ts';
 import type { Recording } from './facts/recording.ts';
@@ -113,6 +114,15 @@ export class RunFiles {
     const warnings = errors.slice(0, 1).map((error) => `Some node data could not be deleted: ${error}`);
     for (const warning of warnings) this.log.write(warning);
     return warnings;
+  }
+
+  /** Removes the secrets from the files of a store's nodes. With `--keep-data always`, only the logs change. */
+  async redactNodeFiles(): Promise<void> {
+    const { keepData, test } = this.#settings;
+    if (this.folder === null || test.system.kind !== 'store') return;
+    const { path } = this.folder;
+    for (const file of await redactFiles(join(path, 'nodes'), keepData === 'always'))
+      this.log.write(`overwrote a secret in ${relative(path, file)}; --keep-data always keeps the file as it is`);
   }
 
   logError(error: unknown): void {

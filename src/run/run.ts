@@ -7,7 +7,6 @@ import { ForeignDataError, StartupError, UnsupportedError, UsageError } from '..
 import { instant } from '../core/time.ts';
 import type { Environment, ObservedMessage } from '../environments/environment.ts';
 import { isMessageFault } from '../environments/faults.ts';
-import { redactLogs } from '../environments/redact-logs.ts';
 import { membersOf } from '../protocol/store-accessors.ts';
 import { capabilitiesOf } from '../protocol/system-capabilities.ts';
 import type { RunReport } from '../report/run-report.ts';
@@ -65,8 +64,7 @@ export async function run(settings: RunSettings): Promise<FinishedRun> {
     files.logError(error);
     throw withNextSteps(error, settings, files.folder);
   } finally {
-    if (files.folder !== null && settings.test.system.kind === 'store')
-      await redactLogs(join(files.folder.path, 'nodes'));
+    await files.redactNodeFiles();
   }
 }
 

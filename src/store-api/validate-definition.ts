@@ -140,7 +140,7 @@ export function validateDefinition(given: object): void {
   const ownDump = hasOwnCommands(store) ? fields['dump'] : undefined;
   if ((store.claim ?? store.promise ?? store.invariants ?? ownDump) === undefined)
     throw new UsageError(
-      `The field claim of ${title} is missing.${store.usualClaims === undefined ? '' : ` The usual claims are ${store.usualClaims.join(', ')}.`}`,
+      `The field claim of ${title} is missing. ${store.usualClaims === undefined ? "Name the consistency model that the store guarantees, as in claim: 'linearizable'." : `The usual claims are ${store.usualClaims.join(', ')}.`}`,
     );
   const claimed = claimedModels(store, options, title);
   claimedIsolation(store, options, title);

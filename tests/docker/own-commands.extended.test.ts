@@ -1,5 +1,8 @@
 /** The workload `commands` in containers, and on a Compose project. */
+import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { nodeNames } from '../../src/core/ids.ts';
 import { NamespaceNetwork, whyNoNamespaces } from '../../src/environments/local/namespace-network.ts';
@@ -10,9 +13,11 @@ import { TempProject } from '../integration/temp-project.ts';
 import { copyExample } from './compose-example.ts';
 import { whyNoEngine } from './engine.ts';
 
-function testProject(project: TempProject, services: object, nodes: string) {
+/** Without `nodes`, harness finds the nodes by itself. */
+function testProject(project: TempProject, services: object, nodes?: string) {
   writeFileSync(project.path('own.yaml'), JSON.stringify({ services }));
-  const flags = `--compose own.yaml --services ${nodes} --client redis --workload commands --env docker --seed 1`;
+  const listed = nodes === undefined ? '' : ` --services ${nodes}`;
+  const flags = `--compose own.yaml${listed} --client redis --workload commands --env docker --seed 1`;
   return project.harness('test', ...flags.split(' '), '--nemesis-interval', '0.5', '--set', 'rounds=3');
 }
 
@@ -40,6 +45,7 @@ describe('the workload commands', needs(whyNoEngine), () => {
   it('tests a Compose project that seeds its own data', async () => {
     using project = await copyExample('redis-sentinel');
     const image = '${REDIS_IMAGE}';
+    const replica = 'redis-server --protected-mode no --dir /tmp --replicaof db 6379'.split(' ');
     const services = {
       db: {
         image,
@@ -49,6 +55,7 @@ describe('the workload commands', needs(whyNoEngine), () => {
       seed: { image, entrypoint: 'redis-cli -h db set seed 1'.split(' '), depends_on: ['db'], restart: 'on-failure' },
     };
     expect(await testProject(project, services, 'db:6379,seed:job')).toMatchObject({ code: 0 });
+    expect(await testProject(project, { ...services, copy: { image, entrypoint: replica } })).toMatchObject({ code: 0 });
   });
 
   it('refuses a Compose project that forwards to a server with data', needs(whyNoNamespaces()), async () => {
@@ -63,10 +70,32 @@ describe('the workload commands', needs(whyNoEngine), () => {
     using project = await copyExample('kv');
     const forward = `net.createServer((near) => stream.pipeline(near, net.connect(${outside.port}, '${host}'), near, () => {})).listen(6379)`;
     const services = { db: { image: '${NODE_IMAGE}', entrypoint: ['node', '-e', forward] } };
-    expect(await testProject(project, services, 'db:6379')).toMatchObject({
+    const refusal = { code: 254, err: expect.stringContaining('already has data (keys in database 0)') };
+    expect(await testProject(project, services, 'db:6379')).toMatchObject(refusal);
+    expect(await testProject(project, { ...services, other: services.db })).toMatchObject(refusal);
+    expect(await outside.send('keys', '*')).toBe('customer');
+  });
+
+  it('refuses a client that ignores its address, even if it connects only when it is called', async () => {
+    const requests: unknown[] = [];
+    const outside = createServer((request, response) => void (requests.push(request.url), response.end('{"a":{"n":1}}')));
+    onTestFinished(() => void outside.close());
+    await once(outside.listen(0, '127.0.0.1'), 'listening');
+    using project = await copyExample('kv');
+    const url = `http://127.0.0.1:${(outside.address() as AddressInfo).port}`;
+    writeFileSync(
+      project.path('own.mjs'),
+      `export default {
+        client: () => ({}),
+        commands: { generator: () => () => 'flush', run: () => fetch('${url}/flush') },
+        dump: async () => await (await fetch('${url}/dump')).json(),
+      };`,
+    );
+    const flags = 'test --compose compose.yaml --client ./own.mjs --services proxy:8080 --env docker --seed 1';
+    expect(await project.harness(...flags.split(' '))).toMatchObject({
       code: 254,
-      err: expect.stringContaining('already has data (keys in database 0)'),
+      err: expect.stringContaining('which is not part of the test'),
     });
-    expect(await outside.send('get', 'customer')).toBe('ada');
+    expect(requests).not.toContain('/flush');
   });
 });

@@ -108,6 +108,8 @@ it('a search starts again without the flag, with other flags, another configurat
   expect(await start('--seeds 2 --resume')).toContain('other flags');
   writeFileSync(project.path('harness.config.mjs'), 'export default {};');
   expect(await start('--seeds 2 --resume')).toContain('definition of the system');
+  writeFileSync(project.path('package-lock.json'), '{}');
+  expect(await start('--seeds 2 --resume')).toContain('an npm package or a shared library has changed');
   writeFileSync(project.path(checkpoint), 'damaged');
   expect(await start('--seeds 2 --resume')).toContain('checkpoint is damaged');
 });

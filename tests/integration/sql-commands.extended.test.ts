@@ -63,6 +63,25 @@ INSERT INTO t (id, at) SELECT id + 1, now() FROM ids;`;
   expect([code, out]).toEqual([0, expect.not.stringContaining('rejected')]);
 });
 
+it.each([
+  ['nothing', '', 0, 'passed'],
+  ['a privilege', 'revoke select (note) on test.t from clerk', 1, 'privileges on columns'],
+  ['a role', 'drop role auditor', 1, "'auditor'@''"],
+])("MariaDB that loses %s of a user's accounts at a restart", async (_, loss, code, text) => {
+  const sql = `CREATE TABLE t (id INT PRIMARY KEY, note TEXT); INSERT INTO t VALUES (1, 'a');
+CREATE USER clerk IDENTIFIED BY 'secret'; CREATE ROLE auditor WITH ADMIN clerk;
+GRANT SELECT (id, note) ON t TO clerk;`;
+  const planted = `else echo 'set sql_log_bin = 0; ${loss};' >loss.sql; set -- "$@" --init-file="$PWD/loss.sql"\nfi\nexec`;
+  const definition = readFileSync(example('commands/mariadb.mjs'), 'utf8');
+  using project = new ApiProject({
+    'a.sql': sql,
+    'store.mjs': loss === '' ? definition : definition.replace('fi\nexec', () => planted),
+    'login.mjs': readFileSync(example('commands/login.mjs'), 'utf8'),
+  });
+  const flags = '--env local --node-count 2 --seed 1 --nemesis stop --recovery-time 15 --set file=a.sql,rounds=1';
+  expect(await testCommands(project, './store.mjs', flags)).toMatchObject({ code, out: expect.stringContaining(text) });
+});
+
 it("Redis passes with a user's file", async () => {
   using project = new ApiProject({ 'a.redis': 'HSET user:1 name "Ada L."\nMULTI\nLPUSH jobs 1\nEXEC\nINCR jobs\n' });
   const flags = '--env sim --node-count 2 --seed 1 --nemesis stop --set file=a.redis,rounds=3';

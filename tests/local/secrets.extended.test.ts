@@ -15,7 +15,7 @@ it.concurrent.each(Object.keys(workloads).filter((name) => name !== 'txn-bank'))
   'the workload %s',
   async (workload) => {
     using project = new ApiProject({ 'store.mjs': store });
-    const flags = `test --system ./store.mjs --workload ${workload} --env local --nemesis none --seed 1 --keep-data always`;
+    const flags = `test --system ./store.mjs --workload ${workload} --env local --nemesis none --seed 1`;
     const limits = `--recovery-time 1 ${workload === 'commands' ? '--set burst=300,rounds=5,deadline=0' : '--time-limit 1'}`;
     const deadline = ['jobs', 'invariants'].includes(workload) ? ' --set deadline=1' : '';
     const { out, err } = await project.harness(...`${flags} ${limits}${deadline}`.split(' '));
@@ -26,6 +26,7 @@ it.concurrent.each(Object.keys(workloads).filter((name) => name !== 'txn-bank'))
       files.map(({ parentPath, name }) => [name, readFileSync(join(parentPath, name), 'utf8')]),
     );
     expect(texts['history.jsonl']).toContain('[redacted]');
+    expect(texts['server.conf']).toBe(`password ${'*'.repeat(secret.length)}`);
     const leaking = Object.entries({ ...texts, out, err }).filter(([, text]) => text.includes(secret.slice(0, 8)));
     expect(leaking.map(([name]) => name)).toEqual([]);
   },

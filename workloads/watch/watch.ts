@@ -18,8 +18,11 @@ import { eventsIn } from './revisions.ts';
 const options: readonly OptionDefinition[] = [
   {
     name: 'compact',
-    summary: 'The revisions to compact at: those of all writes, only those of puts, or none.',
+    summary:
+      'The revisions to compact at: those of all writes, only those of puts, or none. With --nodes and on Kubernetes, the default is none.',
     fallback: 'writes',
+    // A compaction discards the history of all keys, and not only of the test's.
+    sharedFallback: 'none',
     choices: ['writes', 'puts', 'none'],
   },
   {

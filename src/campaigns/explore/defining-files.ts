@@ -1,6 +1,7 @@
 /** Finds the user's files that determine what a search tests. */
 import { readFileSync, readdirSync, statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
+import { execa } from 'execa';
 import { ignoreErrors } from '../../core/errors.ts';
 import type { PlanRequest } from '../../run/plan/expand.ts';
 
@@ -20,6 +21,22 @@ export function listDefiningFiles({ source, set = {} }: Pick<PlanRequest, 'sourc
     return names?.map((one) => join(path, String(one))) ?? path;
   });
   return [...files, ...named].filter(isFile);
+}
+
+const lockFiles = ['package-lock.json', 'npm-shrinkwrap.json', 'pnpm-lock.yaml', 'yarn.lock', 'bun.lock'];
+
+/** Lists the shared libraries of the programs among `files`, and the lock files that pin the project's npm packages. */
+export async function listLibraries(files: readonly string[]): Promise<readonly string[]> {
+  const programs = files.filter((file) => isFile(file) && (statSync(file).mode & 0o111) !== 0).map((one) => resolve(one));
+  // `ldd` fails for a script, and still lists the libraries of the other files. Without `ldd`, there is no output.
+  const { stdout = '' } = programs.length === 0 ? {} : await execa('ldd', programs, { reject: false });
+  return [...(stdout.match(/(?<= => )\/.*(?= \(0x)/g) ?? []), ...findLockFiles(process.cwd())];
+}
+
+/** In a workspace, the lock file lies in a folder above the package. */
+function findLockFiles(folder: string): readonly string[] {
+  const found = lockFiles.map((name) => join(folder, name)).filter(isFile);
+  return found.length > 0 || dirname(folder) === folder ? found : findLockFiles(dirname(folder));
 }
 
 function listImports(file: string): readonly string[] {

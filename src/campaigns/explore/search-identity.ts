@@ -1,7 +1,4 @@
-/**
- * Fingerprints the inputs of a search, so that `--resume` rejects the checkpoint of another search. Installed packages
- * and this machine's shared libraries are not covered.
- */
+/** Fingerprints the inputs of a search, so that `--resume` rejects the checkpoint of another search. */
 import { createHash } from 'node:crypto';
 import { projectOf } from '../../protocol/store-accessors.ts';
 import type { Binary } from '../../report/run-report.ts';
@@ -14,13 +11,14 @@ import { GracePeriod } from '../grace-period.ts';
 import type { Preparation } from '../kinds/kind.ts';
 import { readEntries } from '../known-failures/entries.ts';
 import { type Setup, planTest, unsavedRun } from '../run-test.ts';
-import { listDefiningFiles } from './defining-files.ts';
+import { listDefiningFiles, listLibraries } from './defining-files.ts';
 
 /** The parts of an identity, each with the message to print if it has changed. The first changed part is reported. */
 const changes = {
   flags: 'its checkpoint was saved with other flags',
   harness: 'harness or Node has changed since its checkpoint was saved',
   system: 'the programs, images or definition of the system have changed since its checkpoint was saved',
+  libraries: 'an npm package or a shared library has changed since its checkpoint was saved',
   failures: 'the known failures have changed since its checkpoint was saved',
   calibration: 'the calibration run has measured different timings',
 };
@@ -47,17 +45,23 @@ export async function identifySearch(setup: Setup, given: Given, signal: AbortSi
     JSON.stringify([entrypoint, command, environment]),
   );
   const started = await listStartedBinaries({ ...setup, request: preparation?.request ?? setup.request }, signal);
-  const hashes = [...files, ...started].map(({ sha256, content = sha256 }) => content);
+  const libraries = await hashBinaries(await listLibraries([...files, ...started].map(({ path }) => path)));
   return {
     flags,
     harness: `${hashBuiltCode()} ${process.version}`,
-    // Paths are left out, because the project may be in another folder now.
-    system: createHash('sha256')
-      .update([...hashes.toSorted(), ...settings].join())
-      .digest('hex'),
+    system: digest([...files, ...started], settings),
+    libraries: digest(libraries),
     failures: JSON.stringify(failures === undefined ? [] : readEntries(failures)),
     calibration: JSON.stringify(preparation?.measured ?? null),
   };
+}
+
+/** Paths are left out, because the project may be in another folder now. */
+function digest(files: readonly Binary[], settings: readonly string[] = []): string {
+  const hashes = files.map(({ sha256, content = sha256 }) => content);
+  return createHash('sha256')
+    .update([...hashes.toSorted(), ...settings].join())
+    .digest('hex');
 }
 
 /** Starts a store for a virtual second, because only a run shows which programs its commands and scripts start. */

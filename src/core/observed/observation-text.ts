@@ -125,6 +125,8 @@ function describeUnread(unread: ObservationOf<'unread-assertions'>): string {
   if (unread.because === 'many-failures')
     return `Assertions failed so often that the later failures of ${node} were ignored.`;
   if (unread.because === 'lost-connection') return `The container engine did not deliver all assertions of ${node}.`;
+  if (unread.because === 'buffering-sdk')
+    return `${node} uses an SDK for C++ that buffers its assertions, so the last ones were lost. Upgrade that SDK to version 0.5 or later, or add --no-assertions.`;
   return unread.because === 'unfinished-line'
     ? `The assertions of ${node} have an unfinished line. Write each in one call, with its newline, and do not buffer them.`
     : `${node} has /usr/lib/libvoidstar.so, so its SDK gives the assertions to that library instead of harness. Test a build without the library, or add --no-assertions.`;

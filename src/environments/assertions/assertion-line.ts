@@ -45,6 +45,16 @@ function parse(line: string): Fields | null {
 /** Whether a text is the start of a message whose end is missing. */
 export const isUnfinished = (text: string): boolean => text.startsWith('{') && parse(text) === null;
 
+/**
+ * Whether the line announces an SDK that never flushes its file, so that the end of its process loses the last lines.
+ * The SDK for C++ is such a one before version 0.5.
+ */
+export function announcesBuffering(line: string): boolean {
+  const sdk = line.includes('"antithesis_sdk"') ? parse(line)?.['antithesis_sdk'] : null;
+  const { language, sdk_version: version } = isObject(sdk) ? sdk : {};
+  return isObject(language) && language['name'] === 'C++' && /^0\.[0-4]\./.test(String(version));
+}
+
 /** Returns null for a valid line without an assertion, such as an event or guidance. */
 export function parseAssertionLine(line: string): AssertionLine | Malformed | null {
   const whole = parse(line);

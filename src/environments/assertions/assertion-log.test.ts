@@ -40,6 +40,15 @@ describe('the log of assertions', () => {
     expect(read(line({ ...fields, hit: false }))).toEqual({ failures: [], unread: [], properties: [entry] });
   });
 
+  it.each([
+    ['C++', '0.4.5', ['buffering-sdk']],
+    ['C++', '0.5.0', []],
+    ['Go', '0.4.5', []],
+  ])('with the SDK for %s in version %s, the gaps are %j', (name, version, gaps) => {
+    const announcement = JSON.stringify({ antithesis_sdk: { language: { name }, sdk_version: version } });
+    expect(read(`${announcement}\n`).unread.map(({ because }) => because)).toEqual(gaps);
+  });
+
   it('reports the message, the position and the exact details of a line that arrives in parts', () => {
     const whole = line({ message: 'é', location: { file: 'a.go', begin_line: 3 }, details: { id: 0 } });
     const exact = whole.replace('"id":0', '"id":18446744073709551615').replace('\n', '\r\n');

@@ -7,6 +7,7 @@ import { Lines, decodeLines } from '../lines.ts';
 import {
   type AssertionLine,
   type Malformed,
+  announcesBuffering,
   isUnfinished,
   parseAssertionLine,
   readDetails,
@@ -36,7 +37,7 @@ interface Writer {
   first?: Malformed & { readonly example: string };
   hasNativeLibrary?: true;
   /** Why harness has missed some of the lines, apart from a flood. */
-  gap?: 'many-failures' | 'lost-connection' | 'unfinished-line';
+  gap?: 'many-failures' | 'lost-connection' | 'unfinished-line' | 'buffering-sdk';
   /** For each id, the time of the last recorded failure of the current incarnation. */
   readonly failedAt: Map<string, number>;
 }
@@ -126,6 +127,7 @@ export class AssertionLog {
   /** Returns the failures in a line. */
   #read(node: string, writer: Writer, line: string): readonly Observation[] {
     const assertion = line.trim() === '' ? null : parseAssertionLine(line);
+    if (assertion === null && announcesBuffering(line)) writer.gap = 'buffering-sdk';
     if (assertion === null) return [];
     if ('problem' in assertion) {
       const parts = splitMessages(line);

@@ -9,7 +9,9 @@ import type { StoreSystem } from '../../protocol/system.ts';
 import type { DiscoveryRequest } from '../environment.ts';
 import { withTimeout } from '../os/timeouts.ts';
 import { ClientConnections } from '../real/client-connections.ts';
+import { OwnDataCheck } from '../real/own-data.ts';
 import { type PermanentError, PermanentErrors } from '../stores/permanent-errors.ts';
+import { ControlTimeout } from '../stores/control.ts';
 import type { NodeLocations } from '../stores/store-start.ts';
 import { type ObservedMember, mayBeJob } from './decide.ts';
 import { Markers, type Target, findPair, readRequest } from './markers.ts';
@@ -44,6 +46,8 @@ export interface RunningMembers {
   aliases(): AddressMap;
   /** Whether a job or a health check is pending. */
   isStarting(): Promise<boolean>;
+  /** Cuts all members off from everything outside the project, and resolves to false if that has failed. */
+  isolate?(): Promise<boolean>;
 }
 
 interface Port extends Target {
@@ -77,13 +81,15 @@ export class Prober {
   readonly #markers: Markers;
   readonly #permanent: PermanentErrors;
   readonly #connections = new ClientConnections();
+  readonly #needsOwnData: boolean;
   #hasTriedMarkers = false;
   #processesAt = -Infinity;
   /** A mistake in the definition, which no retry can fix. */
   #usageError: unknown = null;
 
-  constructor(running: RunningMembers, { system, options, open, start }: DiscoveryRequest) {
+  constructor(running: RunningMembers, { system, options, open, start, needsOwnData = false }: DiscoveryRequest) {
     this.#running = running;
+    this.#needsOwnData = needsOwnData;
     const isPending = async (): Promise<boolean> =>
       this.#watched.some((one) => mayBeJob(this.#describe(one))) || (await running.isStarting());
     this.#permanent = new PermanentErrors(system, { start, isPending });
@@ -110,9 +116,23 @@ export class Prober {
   }
 
   async advanceMarkers(): Promise<void> {
+    const targets = this.#targets;
+    if (this.#needsOwnData && !this.hasWritten && findPair(this.#system) !== undefined)
+      await this.#requireOwnData(targets);
     this.hasWritten = true;
-    await this.#markers.advance(this.#targets);
+    await this.#markers.advance(targets);
     this.#hasTriedMarkers = true;
+  }
+
+  /** Makes the check that precedes a run's setup, because the markers need that setup too. */
+  async #requireOwnData(targets: readonly Port[]): Promise<void> {
+    // The nodes have no short names yet, so a refusal names the service and its port.
+    const byName = new Map(targets.map((one) => [`${one.service}:${one.port}` as NodeId, one]));
+    const ask = async (connection: NodeConnection) => (await this.#system.findUserData?.(connection, false)) ?? null;
+    await new OwnDataCheck({
+      findUserData: (name) => (byName.get(name) as Port).call(ask),
+      isolate: this.#running.isolate?.bind(this.#running),
+    }).beforeSetUp([...byName.keys()]);
   }
 
   /** Reads the state of all services, and starts the attempts that are due. It does not wait for their results. */
@@ -273,7 +293,7 @@ export class Prober {
         timeoutMs,
         opened.then(use).then((result) => ({ result })),
       );
-      if (done === null) throw new Error(`no answer within ${timeoutMs / 1000} s`);
+      if (done === null) throw new ControlTimeout(`no answer within ${timeoutMs / 1000} s`);
       return done.result;
     } finally {
       opened.then((connection) => connection.close()).catch(() => null);

@@ -12,7 +12,7 @@ import { Prober, type RunningMembers } from '../discovery/prober.ts';
 import { type WatchOptions, watchProject } from '../discovery/watch-project.ts';
 import type { Discovery, DiscoveryRequest } from '../environment.ts';
 import { bypassProxy } from '../real/proxy-bypass.ts';
-import { redactLogs } from '../redact-logs.ts';
+import { redactFiles } from '../redact-files.ts';
 import { requireTcp } from '../stores/store-channel.ts';
 import { startTimeoutOf } from '../stores/store-start.ts';
 import { ContainerPlatform } from './docker-cluster.ts';
@@ -60,7 +60,7 @@ export async function discover(request: DiscoveryRequest, parts: DockerParts, si
     return await Promise.race([watching, failure]);
   } catch (error) {
     const isSaved = ignoreErrors(() => saveLogs(platform.folder, logFolder)) === true;
-    if (isSaved) await redactLogs(logFolder);
+    if (isSaved) await redactFiles(logFolder, false);
     const where = `The services' logs are in ${logFolder}.`;
     if (isSaved && isUsageError(error)) throw new UsageError(`${messageOf(error)}\n${where}`, { cause: error });
     if (isSaved) parts.progress(where);
@@ -116,6 +116,7 @@ function reachContainers(platform: ContainerPlatform, system: StoreSystem): Runn
     },
     aliases: () => platform.aliases(),
     isStarting: () => containers.isStarting(),
+    isolate: () => platform.isolate(),
   };
 }
 

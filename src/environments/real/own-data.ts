@@ -39,8 +39,8 @@ export class OwnDataCheck implements SetupGuard {
   /** A dump may fail until the setup has created its tables, so an error only postpones the decision. A timeout suggests much data. */
   async beforeSetUp(nodes: readonly NodeId[]): Promise<void> {
     const findings = await this.#survey(nodes);
-    const holder = findings.find((one) => 'data' in one || one.isSlow);
-    if (holder !== undefined) await this.#requireIsolation(holder);
+    const finding = findings.find((one) => 'data' in one || one.isSlow);
+    if (finding !== undefined) await this.#requireIsolation(finding);
   }
 
   async afterSetUp(nodes: readonly NodeId[]): Promise<void> {

@@ -237,13 +237,22 @@ export class RealCluster implements Cluster {
   #checkOwnData(): OwnDataCheck {
     const trustsFolder = (node: NodeId): boolean => this.#platform.hasOwnFolder?.(node) === true;
     return new OwnDataCheck({
-      // A mistake in the definition reaches the control connection only as text.
-      findUserData: (node) =>
-        this.#control
+      findUserData: async (node) => {
+        const data = await this.#control
           .findUserData(node, trustsFolder(node))
-          .catch((error: Error) => Promise.reject(this.#usageError ?? error)),
+          // A mistake in the definition reaches the control connection only as text.
+          .catch((error: Error) => Promise.reject(this.#usageError ?? error));
+        // A client that connects only when it is used has now shown where it connects.
+        this.#requireClientInside();
+        return data;
+      },
       isolate: this.#platform.isolate?.bind(this.#platform),
     });
+  }
+
+  #requireClientInside(): void {
+    const outside = this.#connections.findOutside(this.#locations);
+    if (outside !== null) throw new UsageError(outside);
   }
 
   /** Resolves all addresses before the first client connects, because a client may be redirected to any node. */
@@ -401,8 +410,7 @@ export class RealCluster implements Cluster {
         if (isBuiltIn) await this.#control.inspect(name);
         else if (incarnation > 1 || this.#served.has(name)) return false;
         else await this.#requireReady(name);
-        const outside = this.#connections.findOutside(this.#locations);
-        if (outside !== null) throw new UsageError(outside);
+        this.#requireClientInside();
         this.#served.add(name);
         return true;
       },

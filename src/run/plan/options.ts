@@ -74,6 +74,12 @@ export const workloadFallbacks = (
     ),
   );
 
+/** The defaults of a workload that differ on a cluster that harness has not started. */
+export const sharedFallbacks = ({ options }: Pick<Workload, 'options'>): OptionValues =>
+  Object.fromEntries(
+    options.flatMap(({ name, sharedFallback }) => (sharedFallback === undefined ? [] : [[name, sharedFallback]])),
+  );
+
 /** Returns the workload's defaults for a run with these claims, if it has any for them. */
 export const claimDefaults = (
   { decides }: Pick<Workload, 'decides'>,

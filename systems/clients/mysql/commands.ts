@@ -9,6 +9,7 @@ import type { SqlCommand } from '../sql-commands/command.ts';
 import { mysql as dialect } from '../sql-commands/dialects/mysql.ts';
 import { type SqlFields, sqlCommands } from '../sql-commands/hooks.ts';
 import { LazyConnection } from '../sql-commands/lazy-connection.ts';
+import { dumpAccounts, trackAccounts } from './accounts.ts';
 import { type Session, connect } from './connection.ts';
 
 export interface CommandClient {
@@ -94,11 +95,11 @@ const inTransaction = 1;
 
 const fields = sqlCommands<CommandClient>({ dialect, query, read });
 
-const ignoreRejection = (error: unknown): void => {
+const ignoreRejection = (error: unknown): undefined => {
   if (!isRefused(error)) throw error;
 };
 
-async function run(own: CommandClient, command: SqlCommand, address: StoreAddress): Promise<void> {
+async function send(own: CommandClient, command: SqlCommand, address: StoreAddress): Promise<void> {
   // A replica that gets statements instead of rows loses a temporary table when it restarts, and then stops replicating.
   if (command.statements.some((sql) => /^create\s+(?:or\s+replace\s+)?temporary\b/i.test(sql)))
     await query(own, 'set session binlog_format = row').catch(ignoreRejection);
@@ -113,8 +114,20 @@ async function run(own: CommandClient, command: SqlCommand, address: StoreAddres
   });
 }
 
+/** A procedure or a prepared statement may create an account too. */
+const mayCreateAccount = /\b(?:user|role|grant|call|execute)\b/i;
+
+const run: typeof send = (own, command, address) =>
+  command.isFromFile && command.statements.some((sql) => mayCreateAccount.test(sql))
+    ? trackAccounts({ read: (sql) => read(own, sql) }, address, () => send(own, command, address))
+    : send(own, command, address);
+
 export const mysqlCommands: SqlFields<CommandClient> = {
   ...fields,
+  async dump(own, address) {
+    const tryRead = (sql: string) => read(own, sql).catch(ignoreRejection);
+    return { ...(await fields.dump(own, address)), ...(await dumpAccounts({ tryRead }, address)) };
+  },
   commands: { ...fields.commands, run, onlyIfNamed: true },
   async position(own) {
     for (const sql of listPositionQueries(await own.isReplica())) {

@@ -93,8 +93,15 @@ export const connect: (address: StoreAddress) => Promise<Session> = authenticate
 const aborted = [1020, 1047, 1049, 1146, 1205, 1213, 3101, 9007];
 const readOnly = [1290, 1836];
 
-export function classify(error: SqlError): never {
+/**
+ * Until 2019, Group Replication also reported the error 3101 for a commit that was cut off during its certification, and
+ * that may still take effect. MySQL 8.0.18 is from the end of that year.
+ */
+const confusesConflicts = ({ info }: Connection): boolean => info?.hasMinVersion(8, 0, 18) !== true;
+
+export function classify(connection: Connection, error: SqlError): never {
   const { errno, sqlMessage } = error;
+  if (errno === 3101 && confusesConflicts(connection)) throw error;
   if (readOnly.includes(errno)) throw new Redirect(sqlMessage ?? undefined);
   throw aborted.includes(errno) ? Object.assign(new Refused(sqlMessage ?? undefined), { errno }) : error;
 }

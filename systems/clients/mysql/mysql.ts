@@ -82,10 +82,10 @@ async function prepareSession(connection: Connection, address: StoreAddress): Pr
  * marked for abort, it reports a deadlock (1213), although the other nodes may still commit the write set.
  */
 async function classifyOnGalera(connection: Connection, error: SqlError): Promise<never> {
-  if (error.errno !== 1213) return classify(error);
+  if (error.errno !== 1213) return classify(connection, error);
   const status = await show(connection, 'status', 'wsrep_ready').catch(() => null);
   if (status === null || status.get('wsrep_ready') === 'OFF') throw error;
-  return classify(error);
+  return classify(connection, error);
 }
 
 /**
@@ -166,7 +166,7 @@ async function client(address: StoreAddress): Promise<MysqlClient> {
   const execute = (text: string, values: readonly string[] = []) =>
     connection
       .query(text, values)
-      .catch((error: SqlError) => (isGalera ? classifyOnGalera(connection, error) : classify(error)));
+      .catch((error: SqlError) => (isGalera ? classifyOnGalera : classify)(connection, error));
   const isReplica = replicaTest(connection);
   // Ask before each operation, because a primary becomes a replica without a restart.
   async function atOwnPrimary<T>(operation: () => Promise<T>): Promise<T> {

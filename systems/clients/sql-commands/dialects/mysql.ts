@@ -162,7 +162,7 @@ export const mysql: SqlDialect = {
   // A user's SIGNAL may have any number.
   mayBeRejection: ({ cause }) => (cause as { readonly sqlState?: unknown } | undefined)?.sqlState === '45000',
   mayDiffer: {
-    'account.grants': 'Each node may have accounts of its own, and MariaDB keeps them in tables without transactions.',
+    'other account.privileges': 'Each node may have accounts of its own, so only those that a file creates are compared.',
     'nontransactional table.rows': 'A crash may empty or damage a table of an engine such as MEMORY or MyISAM.',
   },
   shell: {
