@@ -97,8 +97,8 @@ export const redactLog = (text: string): string =>
   pattern === null ? text : text.replaceAll(pattern, (found) => (isShortNumber(found) ? found : '[redacted]'));
 
 /**
- * Returns where a part of a file has secrets. Text has those that `redactLog` removes. Binary data has only the long
- * ones, because a database whose password is `postgres` has that word in all its catalogs.
+ * Returns the positions of the secrets in a chunk of a file. In text, it finds the same secrets as `redactLog`. In binary
+ * data, it finds only long secrets, because a short password such as `postgres` also occurs in the database's catalogs.
  */
 export function locateSecrets(content: string, isText: boolean): readonly { start: number; length: number }[] {
   const wanted = isText ? pattern : distinctPattern;

@@ -1,5 +1,5 @@
 /** Creates the folder of a run, and keeps its plan up to date. */
-import { dirname, join, relative } from 'node:path';
+import { dirname, join } from 'node:path';
 import { traitsOf } from '../core/environment-traits.ts';
 import { Interruption, messageOf } from '../core/errors.ts';
 import { redactFiles } from '../environments/redact-files.ts';
@@ -120,9 +120,7 @@ export class RunFiles {
   async redactNodeFiles(): Promise<void> {
     const { keepData, test } = this.#settings;
     if (this.folder === null || test.system.kind !== 'store') return;
-    const { path } = this.folder;
-    for (const file of await redactFiles(join(path, 'nodes'), keepData === 'always'))
-      this.log.write(`overwrote a secret in ${relative(path, file)}; --keep-data always keeps the file as it is`);
+    for (const note of await redactFiles(join(this.folder.path, 'nodes'), keepData === 'always')) this.log.write(note);
   }
 
   logError(error: unknown): void {

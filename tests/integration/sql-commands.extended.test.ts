@@ -65,7 +65,7 @@ INSERT INTO t (id, at) SELECT id + 1, now() FROM ids;`;
 
 it.each([
   ['nothing', '', 0, 'passed'],
-  ['a privilege', 'revoke select (note) on test.t from clerk', 1, 'privileges on columns'],
+  ['a privilege', 'revoke select (note) on test.t from clerk', 1, 'mysql.'],
   ['a role', 'drop role auditor', 1, "'auditor'@''"],
 ])("MariaDB that loses %s of a user's accounts at a restart", async (_, loss, code, text) => {
   const sql = `CREATE TABLE t (id INT PRIMARY KEY, note TEXT); INSERT INTO t VALUES (1, 'a');

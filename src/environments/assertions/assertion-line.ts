@@ -46,8 +46,8 @@ function parse(line: string): Fields | null {
 export const isUnfinished = (text: string): boolean => text.startsWith('{') && parse(text) === null;
 
 /**
- * Whether the line announces an SDK that never flushes its file, so that the end of its process loses the last lines.
- * The SDK for C++ is such a one before version 0.5.
+ * Whether the line announces a version of the SDK for C++ before 0.5. Those versions never flush their file, so the last
+ * lines are lost when the process ends.
  */
 export function announcesBuffering(line: string): boolean {
   const sdk = line.includes('"antithesis_sdk"') ? parse(line)?.['antithesis_sdk'] : null;

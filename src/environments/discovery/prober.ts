@@ -1,6 +1,8 @@
 /** Observes the running containers or pods of a store, and tries the store's client on their ports. */
 import { UsageError, clauseOf, isUsageError } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
+import { pollTimeout } from '../../core/store-commands.ts';
+import { inMilliseconds } from '../../core/time.ts';
 import { type Candidate, type Member, memberAddresses, noPort } from '../../protocol/members.ts';
 import type { SystemOptions } from '../../protocol/protocol.ts';
 import { membersOf, projectOf } from '../../protocol/store-accessors.ts';
@@ -81,7 +83,7 @@ export class Prober {
   readonly #markers: Markers;
   readonly #permanent: PermanentErrors;
   readonly #connections = new ClientConnections();
-  readonly #needsOwnData: boolean;
+  readonly #ownData: OwnDataCheck | undefined;
   #hasTriedMarkers = false;
   #processesAt = -Infinity;
   /** A mistake in the definition, which no retry can fix. */
@@ -89,7 +91,7 @@ export class Prober {
 
   constructor(running: RunningMembers, { system, options, open, start, needsOwnData = false }: DiscoveryRequest) {
     this.#running = running;
-    this.#needsOwnData = needsOwnData;
+    this.#ownData = needsOwnData && findPair(system) !== undefined ? this.#checkOwnData() : undefined;
     const isPending = async (): Promise<boolean> =>
       this.#watched.some((one) => mayBeJob(this.#describe(one))) || (await running.isStarting());
     this.#permanent = new PermanentErrors(system, { start, isPending });
@@ -117,22 +119,22 @@ export class Prober {
 
   async advanceMarkers(): Promise<void> {
     const targets = this.#targets;
-    if (this.#needsOwnData && !this.hasWritten && findPair(this.#system) !== undefined)
-      await this.#requireOwnData(targets);
+    await this.#ownData?.requireOwnData(targets.map(nameOfPort));
     this.hasWritten = true;
     await this.#markers.advance(targets);
     this.#hasTriedMarkers = true;
   }
 
-  /** Makes the check that precedes a run's setup, because the markers need that setup too. */
-  async #requireOwnData(targets: readonly Port[]): Promise<void> {
-    // The nodes have no short names yet, so a refusal names the service and its port.
-    const byName = new Map(targets.map((one) => [`${one.service}:${one.port}` as NodeId, one]));
+  /** Discovery runs the definition's `setup` and writes markers, so it needs the same check for a user's data as a run. */
+  #checkOwnData(): OwnDataCheck {
     const ask = async (connection: NodeConnection) => (await this.#system.findUserData?.(connection, false)) ?? null;
-    await new OwnDataCheck({
-      findUserData: (name) => (byName.get(name) as Port).call(ask),
+    return new OwnDataCheck({
+      findUserData: (name) => {
+        const ports = this.#watched.flatMap((one) => [...one.ports.values()]);
+        return (ports.find((one) => nameOfPort(one) === name) as Port).call(ask, undefined, inMilliseconds(pollTimeout));
+      },
       isolate: this.#running.isolate?.bind(this.#running),
-    }).beforeSetUp([...byName.keys()]);
+    });
   }
 
   /** Reads the state of all services, and starts the attempts that are due. It does not wait for their results. */
@@ -345,5 +347,8 @@ async function requireReady(system: StoreSystem, connection: NodeConnection): Pr
   const reply = await connection.request(readRequest(read, 'ready'));
   if (reply.type === 'error' && !('redirect' in reply)) throw new Error(reply['text'] as string);
 }
+
+/** The nodes have no short names yet, so a refusal names the service and its port. */
+const nameOfPort = ({ service, port }: Port): NodeId => `${service}:${port}` as NodeId;
 
 const nameOf = ({ service }: Watched): string => service.name;

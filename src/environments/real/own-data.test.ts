@@ -27,6 +27,16 @@ async function start(answers: Answer[], isolates?: boolean): Promise<string> {
   return log.join(', ');
 }
 
+test('a node that isolation cuts off is refused, although another one still serves its data', async () => {
+  let isIsolated = false;
+  const check = new OwnDataCheck({
+    findUserData: async (node) => (isIsolated && node === 'n2' ? Promise.reject(new Error('no route')) : '2 keys'),
+    isolate: async () => (isIsolated = true),
+    pausesMs: [],
+  });
+  await expect(check.beforeSetUp(nodeNames(2))).rejects.toThrow('n2 already has data');
+});
+
 const noTable = new Error('no such table');
 
 test.each<[string, Answer[], boolean | undefined, string]>([

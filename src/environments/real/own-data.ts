@@ -26,6 +26,9 @@ type Finding = { readonly node: NodeId } & (
   | { readonly error: string; readonly isSlow: boolean }
 );
 
+/** A dump that times out suggests much data. */
+const suggestsData = (finding: Finding): boolean => 'data' in finding || finding.isSlow;
+
 export class OwnDataCheck implements SetupGuard {
   readonly #parts: OwnDataParts;
   /** The nodes that had no user data. */
@@ -36,21 +39,31 @@ export class OwnDataCheck implements SetupGuard {
     this.#parts = parts;
   }
 
-  /** A dump may fail until the setup has created its tables, so an error only postpones the decision. A timeout suggests much data. */
+  /** A dump may fail until the setup has created its tables, so an error only postpones the decision. */
   async beforeSetUp(nodes: readonly NodeId[]): Promise<void> {
     const findings = await this.#survey(nodes);
-    const finding = findings.find((one) => 'data' in one || one.isSlow);
-    if (finding !== undefined) await this.#requireIsolation(finding);
+    if (findings.some(suggestsData)) await this.#requireIsolation(findings);
   }
 
-  async afterSetUp(nodes: readonly NodeId[]): Promise<void> {
-    const [finding] = this.#isIsolated ? [] : await this.#survey(nodes.filter((node) => !this.#cleared.has(node)));
-    if (finding !== undefined) await this.#requireIsolation(finding);
+  afterSetUp(nodes: readonly NodeId[]): Promise<void> {
+    return this.requireOwnData(nodes);
   }
 
-  async #requireIsolation(finding: Finding): Promise<void> {
-    this.#isIsolated = (await this.#parts.isolate?.()) === true && !('error' in (await this.#ask(finding.node)));
-    if (this.#isIsolated) return;
+  /** Decides about every node that is not known to be empty. It may be called again with further nodes. */
+  async requireOwnData(nodes: readonly NodeId[]): Promise<void> {
+    const findings = this.#isIsolated ? [] : await this.#survey(nodes.filter((node) => !this.#cleared.has(node)));
+    if (findings.length > 0) await this.#requireIsolation(findings);
+  }
+
+  /** Returns if the nodes are cut off, and all that had data still answer. Their data then lies inside the run. */
+  async #requireIsolation(findings: readonly Finding[]): Promise<void> {
+    const withData = findings.filter(suggestsData);
+    this.#isIsolated = (await this.#parts.isolate?.()) === true;
+    const again = this.#isIsolated ? await Promise.all(withData.map(({ node }) => this.#ask(node))) : [];
+    const [finding] = this.#isIsolated
+      ? withData.filter((_, index) => 'error' in again[index]!)
+      : [...withData, ...findings];
+    if (finding === undefined) return;
     const reason =
       'data' in finding
         ? `${finding.node} already has data (${finding.data}), and harness cannot show that this run has created it`

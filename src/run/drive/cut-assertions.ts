@@ -6,18 +6,21 @@ import { type MarkEvent, observationsIn } from '../history/marks.ts';
 const faultsWithoutExit: readonly FaultKind[] = ['partition', 'packets', 'pause', 'clock'];
 
 /**
- * In a run in which no process has ended, no fault has cut off a line. Two threads may have written at the same time, and
- * the line may have been a failure, so it counts as unread. `final` are the observations at the end of the run.
+ * Reclassifies a node's cut lines as unread if none of its processes has ended during the run. No fault can explain them
+ * then. Two threads may have written at the same time, and the damaged line may have been a failure. `final` are the
+ * observations at the end of the run.
  */
 export function reviewCutAssertions(
   final: readonly Observation[],
   marks: readonly MarkEvent[],
 ): readonly Observation[] {
-  const hasExit =
-    [...observationsIn(marks), ...final].some(({ kind }) => kind === 'exit') ||
-    marks.some(({ mark }) => mark.mark === 'begin' && !faultsWithoutExit.includes(mark.fault.kind));
+  const hasEnded = (node: string): boolean =>
+    [...observationsIn(marks), ...final].some((one) => one.kind === 'exit' && one.node === node) ||
+    marks.some(
+      ({ mark }) => mark.mark === 'begin' && mark.nodes.includes(node) && !faultsWithoutExit.includes(mark.fault.kind),
+    );
   return final.map((one) =>
-    one.kind === 'cut-assertion' && !hasExit
+    one.kind === 'cut-assertion' && !hasEnded(one.node)
       ? { kind: 'unread-assertions', node: one.node, because: 'unfinished-line' }
       : one,
   );

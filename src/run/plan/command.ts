@@ -24,7 +24,7 @@ import {
   scheduleIn,
 } from './plan.ts';
 import { usesConvergenceTime } from './convergence-wait.ts';
-import { claimDefaults, withFallbacks, workloadFallbacks, workloadOptionsOf } from './options.ts';
+import { claimDefaults, sharedFallbacks, withFallbacks, workloadFallbacks, workloadOptionsOf } from './options.ts';
 import { formatNetwork } from './network.ts';
 import { defaultNodes } from './nodes.ts';
 import { roundDefaults } from './rounds.ts';
@@ -133,7 +133,11 @@ function describePattern({ pattern }: Test['plan']): string {
 function changedSettings(test: Test): readonly string[] {
   const { plan, system, bug, workload } = test;
   const systemDefaults = withFallbacks(system.options);
-  const workloadDefaults = { ...workloadFallbacks(workload, system), ...claimDefaults(workload, claimsOf(test)) };
+  const workloadDefaults = {
+    ...workloadFallbacks(workload, system),
+    ...claimDefaults(workload, claimsOf(test)),
+    ...sharedFallbacks(workload, plan.environment),
+  };
   return [
     ...listSettings(test, 'system', plan.systemOptions, [systemDefaults, { ...systemDefaults, ...bug?.options }]),
     ...listSettings(test, 'workload', plan.workloadOptions, [

@@ -140,7 +140,7 @@ export function expand(request: PlanRequest, environment: EnvironmentChoice, cat
   const claim = request.claim === undefined ? undefined : findModel(request.claim, workload);
   const workloadOptions = {
     ...workloadDefaults({ system: restricted, bug, workload }, claim, claims),
-    ...(traitsOf(environment.name).startsCluster ? {} : sharedFallbacks(workload)),
+    ...sharedFallbacks(workload, environment.name),
     ...set.workload,
   };
   const nemesis = request.nemesis ?? nemesesInSchedule(request.schedule) ?? defaults.nemesis;

@@ -1,4 +1,5 @@
 /** The options of systems and workloads: the values of `--set`, defaults, option sets and timeouts. */
+import { type EnvironmentName, traitsOf } from '../../core/environment-traits.ts';
 import { UsageError } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
 import { unknownName } from '../../core/suggest.ts';
@@ -74,10 +75,12 @@ export const workloadFallbacks = (
     ),
   );
 
-/** The defaults of a workload that differ on a cluster that harness has not started. */
-export const sharedFallbacks = ({ options }: Pick<Workload, 'options'>): OptionValues =>
+/** The defaults of a workload that differ in this environment, because harness has not started the cluster. */
+export const sharedFallbacks = ({ options }: Pick<Workload, 'options'>, environment: EnvironmentName): OptionValues =>
   Object.fromEntries(
-    options.flatMap(({ name, sharedFallback }) => (sharedFallback === undefined ? [] : [[name, sharedFallback]])),
+    (traitsOf(environment).startsCluster ? [] : options).flatMap(({ name, sharedFallback }) =>
+      sharedFallback === undefined ? [] : [[name, sharedFallback]],
+    ),
   );
 
 /** Returns the workload's defaults for a run with these claims, if it has any for them. */

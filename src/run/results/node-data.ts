@@ -1,19 +1,9 @@
 /** Deletes the nodes' data from a run's folder, except for the log files in it. */
-import {
-  closeSync,
-  existsSync,
-  lstatSync,
-  openSync,
-  readFileSync,
-  readSync,
-  readdirSync,
-  realpathSync,
-  rmdirSync,
-  unlinkSync,
-} from 'node:fs';
+import { existsSync, lstatSync, readdirSync, realpathSync, rmdirSync, unlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { messageOf } from '../../core/errors.ts';
-import { logName, sampleLength, startsWithText } from '../../core/logs/log-files.ts';
+import { logName } from '../../core/logs/log-files.ts';
+import { isTextFile, readMountPoints } from '../../environments/node-files.ts';
 
 export const keepDataPolicies = ['failed', 'always', 'never'] as const;
 
@@ -32,7 +22,7 @@ interface Deletion {
  */
 export function deleteNodeData(
   runFolder: string,
-  { keepsLogs, mountTable = '/proc/self/mountinfo' }: { readonly keepsLogs: boolean; readonly mountTable?: string },
+  { keepsLogs, mountTable }: { readonly keepsLogs: boolean; readonly mountTable?: string },
 ): Readonly<Deletion> {
   const deletion: Deletion = { files: 0, errors: [] };
   const attempt = (step: () => void): void => {
@@ -72,29 +62,5 @@ export function deleteNodeData(
   return deletion;
 }
 
-/**
- * Whether a file starts with text or was compressed by log rotation. This distinguishes log files from write-ahead
- * logs, which have similar names but are binary.
- */
-function isText(path: string): boolean {
-  if (path.endsWith('.gz')) return true;
-  const file = openSync(path, 'r');
-  try {
-    const start = Buffer.alloc(sampleLength);
-    return startsWithText(start.subarray(0, readSync(file, start)));
-  } finally {
-    closeSync(file);
-  }
-}
-
-/**
- * Reads the mount points from the mount table; see proc(5). Comparing devices is not enough, because a bind mount may
- * have the same device as its parent.
- */
-function readMountPoints(table: string): ReadonlySet<string> {
-  const lines = existsSync(table) ? readFileSync(table, 'utf8').split('\n') : [];
-  return new Set(lines.map((line) => unescapeOctal(line.split(' ')[4] ?? '')));
-}
-
-const unescapeOctal = (path: string): string =>
-  path.replaceAll(/\\([0-7]{3})/g, (_, code: string) => String.fromCodePoint(Number.parseInt(code, 8)));
+/** Log rotation may have compressed a log. */
+const isText = (path: string): boolean => path.endsWith('.gz') || isTextFile(path);

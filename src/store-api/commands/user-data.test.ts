@@ -3,7 +3,7 @@ import { describeUserData, isInNodeFolder } from './user-data.ts';
 
 test.each([
   [{}, null],
-  [null, null],
+  [null, 'or may have, because it gives no dump'],
   [{ counter: { type: 'counter', value: 0 }, queue: { items: [], name: '' } }, null],
   [{ a: { value: 10 }, b: null, c: { type: 'bitmap' }, d: { value: 0 } }, '3 objects in its dump'],
 ])('the dump %j has the data %s', async (dump, expected) => {

@@ -28,8 +28,10 @@ export async function describeUserData<C, Address>(
 ): Promise<string | null> {
   if (store.findUserData !== undefined) return (await store.findUserData(client, address)) || null;
   const dump = await store.dump?.(client, address);
+  // A proxy has no data of its own, but may forward commands to a server that has some.
+  if (dump === null) return 'or may have, because it gives no dump';
   try {
-    const { length } = Object.values(dump === null ? {} : canonicalize(dump, store.mayDiffer ?? {})).filter(holdsData);
+    const { length } = Object.values(canonicalize(dump, store.mayDiffer ?? {})).filter(holdsData);
     return length === 0 ? null : `${pluralize(length, 'object')} in its dump`;
   } catch (error) {
     throw error instanceof InvalidDump ? new UsageError(`The store's dump ${error.message}.`) : error;

@@ -2,71 +2,92 @@
  * Adds the accounts and roles that a user's file has created to the dumps of MySQL and MariaDB. Other accounts are left
  * out, because each node may have its own, such as one for replication or for a health check.
  */
-import type { Json } from '../../../src/core/json.ts';
+import type { Connection } from 'mariadb';
 import type { Dump } from '../../../src/store-api/commands/command-fields.ts';
 import type { StoreAddress } from '../../../src/store-api/definition.ts';
 import { listAddresses } from '../primary.ts';
-import type { Reader } from '../sql-commands/dialect.ts';
-import { connect } from './connection.ts';
+import { connect, errnoOf } from './connection.ts';
 
 /** For each run, the names of the accounts that its commands have created. The clients of all nodes share them. */
-const created = new Map<string | undefined, Set<string>>();
+const created = new Map<string | undefined, ReadonlySet<string>>();
 
-const nameOf = (user = 'user', host = 'host'): string => `concat(quote(${user}), '@', quote(${host}))`;
+type Row = { readonly [column: string]: unknown };
 
 /**
- * The query for each facet, whose rows start with the account's name. They read the grant tables, because what
- * `SHOW GRANTS` prints may change at a restart. MariaDB has the first table of roles, and MySQL the second.
+ * The grant tables, each of which becomes a facet. They are read directly, because the output of `SHOW GRANTS` may change
+ * at a restart. Only MariaDB has `roles_mapping`, and only MySQL has the last two.
  */
-const facetQueries = [
-  [
-    'privileges',
-    `SELECT ${nameOf()}, select_priv, insert_priv, update_priv, delete_priv, create_priv, drop_priv, alter_priv,
-      grant_priv, super_priv, plugin FROM mysql.user`,
-  ],
-  ['privileges on databases', `SELECT ${nameOf()}, db.* FROM mysql.db`],
-  ['privileges on tables', `SELECT ${nameOf()}, db, table_name, table_priv FROM mysql.tables_priv`],
-  ['privileges on columns', `SELECT ${nameOf()}, db, table_name, column_name, column_priv FROM mysql.columns_priv`],
-  ['privileges on routines', `SELECT ${nameOf()}, db, routine_name, proc_priv FROM mysql.procs_priv`],
-  ['roles', `SELECT ${nameOf()}, role FROM mysql.roles_mapping`],
-  ['roles', `SELECT ${nameOf('to_user', 'to_host')}, from_user FROM mysql.role_edges`],
-] as const;
+const grantTables = ['user', 'db', 'tables_priv', 'columns_priv', 'procs_priv', 'roles_mapping', 'role_edges', 'global_grants'];
 
-export async function dumpAccounts({ tryRead }: Pick<Reader, 'tryRead'>, { run }: StoreAddress): Promise<Dump> {
-  const names = created.get(run);
-  const accounts = new Map<string, { [facet: string]: Json }>();
-  for (const [facet, query] of names === undefined ? [] : facetQueries) {
-    const rows = (await tryRead(query)) ?? [];
-    for (const name of names ?? []) {
-      const own = rows.flatMap(([first, ...rest]) => (first === name ? rest.map(String).join(' ') : []));
-      if (own.length > 0) accounts.set(name, { type: 'account', ...accounts.get(name), [facet]: own.toSorted() });
-    }
-  }
-  return Object.fromEntries(accounts);
+/** Matches the columns with a password's hash, and those in which each node records its own time or session. */
+const ignoredColumn = /password|authentication|timestamp|grantor/i;
+
+const noSuchTable = 1146;
+
+/** Returns the rows of a grant table, each with the name of its account. */
+async function readGrants(connection: Connection, table: string): Promise<readonly { name: string; text: string }[]> {
+  const prefix = table === 'role_edges' ? 'to_' : '';
+  const rows = await connection
+    .query<Row[]>(`SELECT concat(quote(${prefix}user), '@', quote(${prefix}host)) AS name, t.* FROM mysql.${table} t`)
+    .catch((error: unknown): Row[] | Promise<never> => (errnoOf(error) === noSuchTable ? [] : Promise.reject(error)));
+  return rows.map(({ name, ...columns }) => ({
+    name: String(name),
+    text: Object.entries(columns)
+      .flatMap(([column, value]) => (ignoredColumn.test(column) || value === 'N' ? [] : `${column}=${String(value)}`))
+      .join(' '),
+  }));
 }
 
-/** Whether a node has a replication filter, which may keep the accounts from a replica by design. */
-async function hasFilter(address: StoreAddress): Promise<boolean> {
+export async function dumpAccounts(connection: Connection, { run }: StoreAddress): Promise<Dump> {
+  const names = created.get(run);
+  if (names === undefined) return {};
+  const accounts = new Map<string, Map<string, readonly string[]>>();
+  for (const table of grantTables)
+    for (const { name, text } of await readGrants(connection, table)) {
+      if (!names.has(name)) continue;
+      const facets = accounts.get(name) ?? new Map<string, readonly string[]>();
+      accounts.set(name, facets.set(`mysql.${table}`, [...(facets.get(`mysql.${table}`) ?? []), text].toSorted()));
+    }
+  return Object.fromEntries(
+    Array.from(accounts, ([name, facets]) => [name, { type: 'account', ...Object.fromEntries(facets) }]),
+  );
+}
+
+/**
+ * Whether a correct node keeps its accounts, and shows them. It need not if it has a replication filter, or if its grant
+ * tables use MyISAM, which a crash may damage. Rejects if the client may not read those tables.
+ */
+async function keepsAccounts(address: StoreAddress): Promise<boolean> {
   const session = await connect(address);
-  // Each server knows only some of these statements.
-  const queries = ['show master status', 'show binary log status', 'show all slaves status', 'show replica status'];
-  const rows: object[] = [];
-  for (const query of queries) rows.push(...(await session.connection.query<object[]>(query).catch(() => [])));
-  session.close();
-  return rows.flatMap(Object.entries).some(([name, value]) => /_(?:Do|Ignore)_(?:DB|Table)$/.test(name) && value);
+  const { connection } = session;
+  try {
+    for (const table of grantTables) await readGrants(connection, table);
+    const [{ Engine: engine } = {}] = await connection.query<Row[]>("SHOW TABLE STATUS FROM mysql LIKE 'db'");
+    const statuses: Row[] = [];
+    // Each server knows only some of these statements.
+    for (const subject of ['MASTER', 'BINARY LOG', 'ALL SLAVES', 'REPLICA'])
+      statuses.push(...(await connection.query<Row[]>(`SHOW ${subject} STATUS`).catch(() => [])));
+    const isFilter = ([name, value]: [string, unknown]): boolean =>
+      /_(?:Do|Ignore)_(?:DB|Table)$/.test(name) && Boolean(value);
+    return engine !== 'MyISAM' && !statuses.some((row) => Object.entries(row).some(isFilter));
+  } finally {
+    session.close();
+  }
 }
 
 /** Runs `send`, which sends the statements of a file, and notes the accounts that appear meanwhile. */
 export async function trackAccounts(
-  { read }: Pick<Reader, 'read'>,
+  open: () => Promise<Connection>,
   address: StoreAddress,
   send: () => Promise<void>,
 ): Promise<void> {
   const list = (): Promise<readonly string[] | null> =>
-    read(`SELECT ${nameOf()} FROM mysql.user`).then(
-      (rows) => rows.map(([name]) => name as string),
-      () => null,
-    );
+    open()
+      .then((connection) => readGrants(connection, 'user'))
+      .then(
+        (rows) => rows.map(({ name }) => name),
+        () => null,
+      );
   const before = await list();
   try {
     await send();
@@ -74,8 +95,8 @@ export async function trackAccounts(
     // A rejected statement may still have created some of its accounts.
     const added = before === null ? [] : ((await list()) ?? []).filter((name) => !before.includes(name));
     const nodes = added.length === 0 ? [] : listAddresses(address);
-    const filters = await Promise.all(nodes.map((node) => hasFilter(node).catch(() => true)));
-    if (added.length > 0 && !filters.includes(true))
+    const answers = await Promise.all(nodes.map((node) => keepsAccounts(node).catch(() => false)));
+    if (added.length > 0 && !answers.includes(false))
       created.set(address.run, new Set([...(created.get(address.run) ?? []), ...added]));
   }
 }

@@ -47,9 +47,9 @@ export function createConnections(main: Session, address: StoreAddress): Omit<Co
 /**
  * The errors that leave the outcome unknown: a shutdown (1053), a failed commit (1180, 1181), an interrupted statement
  * (1317, 1927), a deadlock, which Galera also reports for an interrupted commit (1213), and Group Replication's failed
- * commit (3100).
+ * commit (3100, and in old versions 3101).
  */
-const indeterminate = new Set([1053, 1180, 1181, 1213, 1317, 1927, 3100]);
+const indeterminate = new Set([1053, 1180, 1181, 1213, 1317, 1927, 3100, 3101]);
 
 /** Any other error of the server is a rejection. The library's own errors have no `sqlMessage`, or the numbers from 45,000. */
 function reject(error: SqlError): never {
@@ -95,7 +95,7 @@ const inTransaction = 1;
 
 const fields = sqlCommands<CommandClient>({ dialect, query, read });
 
-const ignoreRejection = (error: unknown): undefined => {
+const ignoreRejection = (error: unknown): void => {
   if (!isRefused(error)) throw error;
 };
 
@@ -119,14 +119,14 @@ const mayCreateAccount = /\b(?:user|role|grant|call|execute)\b/i;
 
 const run: typeof send = (own, command, address) =>
   command.isFromFile && command.statements.some((sql) => mayCreateAccount.test(sql))
-    ? trackAccounts({ read: (sql) => read(own, sql) }, address, () => send(own, command, address))
+    ? trackAccounts(async () => (await own.reader.get()).connection, address, () => send(own, command, address))
     : send(own, command, address);
 
 export const mysqlCommands: SqlFields<CommandClient> = {
   ...fields,
   async dump(own, address) {
-    const tryRead = (sql: string) => read(own, sql).catch(ignoreRejection);
-    return { ...(await fields.dump(own, address)), ...(await dumpAccounts({ tryRead }, address)) };
+    const objects = await fields.dump(own, address);
+    return { ...objects, ...(await dumpAccounts((await own.reader.get()).connection, address).catch(reject)) };
   },
   commands: { ...fields.commands, run, onlyIfNamed: true },
   async position(own) {

@@ -9,7 +9,10 @@ export interface MigrationTool {
   readonly name: string;
   /** Matches the path, within the folder, of a file that undoes a migration. */
   readonly undoFile?: RegExp;
-  /** Like `undoFile`, but only if another file has the same version, as its group. `7_scale_down.sql` alone is a migration. */
+  /**
+   * Like `undoFile`, but it applies only if another file starts with the version that the pattern's first group captures.
+   * `7_scale_down.sql` without another file of version 7 is an ordinary migration.
+   */
   readonly pairedUndoFile?: RegExp;
   /** Returns the files that the tool runs, in its order. Returns undefined if the folder is not one of this tool. */
   readonly arrange?: (folder: Folder) => readonly string[] | undefined;
@@ -36,7 +39,7 @@ export const migrationTools: readonly MigrationTool[] = [
   {
     name: 'any tool',
     undoFile: /(?:^|[./])(?:down|undo|rollback)\.\w+$|(?:^|\/)(?:down|undo|rollback|revert)s?\//i,
-    pairedUndoFile: /^((?:.*\/)?[^/_-]+).*(?<=[_-])(?:down|undo|rollback)\.\w+$/i,
+    pairedUndoFile: /^((?:.*\/)?(?:\d+(?:[._-]\d+)*(?=[._-])|[^/_-]+)).*(?<=[_-])(?:down|undo|rollback)\.\w+$/i,
   },
   { name: 'Sqitch', arrange: arrangeSqitch },
   {
