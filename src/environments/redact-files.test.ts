@@ -24,7 +24,10 @@ const files = { 'node.log': `\0login ${long}`, 'db.conf': 'requirepass hunter2\n
 test('data files lose their secrets and keep their offsets, but a binary file keeps a short one', async () => {
   const folder = createFolder(files);
 
-  expect(await redactFiles(folder, false)).toEqual([expect.stringContaining('db.conf'), expect.stringContaining('wal.log')]);
+  expect(await redactFiles(folder, false)).toEqual([
+    expect.stringContaining('db.conf'),
+    expect.stringContaining('wal.log'),
+  ]);
   expect(readAll(folder)).toEqual({
     'node.log': '\0login [redacted]',
     'db.conf': 'requirepass *******\n',
@@ -58,5 +61,8 @@ test.each([
 
   await redactFiles(join(folder, 'node'), false);
 
-  expect([readFileSync(join(folder, 'mine'), 'utf8'), readAll(join(folder, 'node'))]).toEqual([long, { [name]: clean }]);
+  expect([readFileSync(join(folder, 'mine'), 'utf8'), readAll(join(folder, 'node'))]).toEqual([
+    long,
+    { [name]: clean },
+  ]);
 });

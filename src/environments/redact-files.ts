@@ -1,5 +1,16 @@
 /** Removes secrets from the files that a store and its client have written, because people share those with the report. */
-import { type FileHandle, chmod, copyFile, open, readFile, readdir, realpath, rename, rm, stat } from 'node:fs/promises';
+import {
+  type FileHandle,
+  chmod,
+  copyFile,
+  open,
+  readFile,
+  readdir,
+  realpath,
+  rename,
+  rm,
+  stat,
+} from 'node:fs/promises';
 import { join, relative } from 'node:path';
 import { messageOf } from '../core/errors.ts';
 import { logName } from '../core/logs/log-files.ts';

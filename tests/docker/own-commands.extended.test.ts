@@ -55,7 +55,9 @@ describe('the workload commands', needs(whyNoEngine), () => {
       seed: { image, entrypoint: 'redis-cli -h db set seed 1'.split(' '), depends_on: ['db'], restart: 'on-failure' },
     };
     expect(await testProject(project, services, 'db:6379,seed:job')).toMatchObject({ code: 0 });
-    expect(await testProject(project, { ...services, copy: { image, entrypoint: replica } })).toMatchObject({ code: 0 });
+    expect(await testProject(project, { ...services, copy: { image, entrypoint: replica } })).toMatchObject({
+      code: 0,
+    });
   });
 
   it('refuses a Compose project that forwards to a server with data', needs(whyNoNamespaces()), async () => {
@@ -78,7 +80,9 @@ describe('the workload commands', needs(whyNoEngine), () => {
 
   it('refuses a client that ignores its address, even if it connects only when it is called', async () => {
     const requests: unknown[] = [];
-    const outside = createServer((request, response) => void (requests.push(request.url), response.end('{"a":{"n":1}}')));
+    const outside = createServer(
+      (request, response) => void (requests.push(request.url), response.end('{"a":{"n":1}}')),
+    );
     onTestFinished(() => void outside.close());
     await once(outside.listen(0, '127.0.0.1'), 'listening');
     using project = await copyExample('kv');

@@ -128,7 +128,13 @@ export const layers: readonly Layer[] = [
   { path: 'src/report', allowed: ['src/core', 'knossos-ts'], external: true },
   {
     path: 'src/run',
-    allowed: [...engine, ...interfaces, 'src/environments/read-exit.ts', 'src/environments/redact-files.ts', 'src/environments/node-files.ts'],
+    allowed: [
+      ...engine,
+      ...interfaces,
+      'src/environments/read-exit.ts',
+      'src/environments/redact-files.ts',
+      'src/environments/node-files.ts',
+    ],
     external: true,
   },
   { path: schedule, allowed: ['src/core', 'src/nemesis', 'src/environments/faults.ts'], external: false },

@@ -27,7 +27,9 @@ const lockFiles = ['package-lock.json', 'npm-shrinkwrap.json', 'pnpm-lock.yaml',
 
 /** Lists the shared libraries of the programs among `files`, and the lock files that pin the project's npm packages. */
 export async function listLibraries(files: readonly string[]): Promise<readonly string[]> {
-  const programs = files.filter((file) => isFile(file) && (statSync(file).mode & 0o111) !== 0).map((one) => resolve(one));
+  const programs = files
+    .filter((file) => isFile(file) && (statSync(file).mode & 0o111) !== 0)
+    .map((one) => resolve(one));
   // `ldd` fails for a script, and still lists the libraries of the other files. Without `ldd`, there is no output.
   const { stdout = '' } = programs.length === 0 ? {} : await execa('ldd', programs, { reject: false, timeout: 30_000 });
   return [...(stdout.match(/(?<= => )\/.*(?= \(0x)/g) ?? []), ...findLockFiles(process.cwd())];

@@ -119,7 +119,14 @@ type NodeObservation =
   | ({ readonly kind: 'unread-assertions'; readonly node: string } & (
       | { readonly because: 'malformed'; readonly count: number; readonly problem: string; readonly example: string }
       | { readonly because: 'flood'; readonly limit: number }
-      | { readonly because: 'unfinished-line' | 'buffering-sdk' | 'native-library' | 'many-failures' | 'lost-connection' }
+      | {
+          readonly because:
+            | 'unfinished-line'
+            | 'buffering-sdk'
+            | 'native-library'
+            | 'many-failures'
+            | 'lost-connection';
+        }
     ))
   /** A process of a node or another service has ended in the middle of writing an assertion, and was started again. */
   | { readonly kind: 'cut-assertion'; readonly node: string }

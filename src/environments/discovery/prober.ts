@@ -131,7 +131,11 @@ export class Prober {
     return new OwnDataCheck({
       findUserData: (name) => {
         const ports = this.#watched.flatMap((one) => [...one.ports.values()]);
-        return (ports.find((one) => nameOfPort(one) === name) as Port).call(ask, undefined, inMilliseconds(pollTimeout));
+        return (ports.find((one) => nameOfPort(one) === name) as Port).call(
+          ask,
+          undefined,
+          inMilliseconds(pollTimeout),
+        );
       },
       isolate: this.#running.isolate?.bind(this.#running),
     });

@@ -138,11 +138,8 @@ export function expand(request: PlanRequest, environment: EnvironmentChoice, cat
   const claims = system.claims(options, nodes);
   const restricted = restrictTo(system, options);
   const claim = request.claim === undefined ? undefined : findModel(request.claim, workload);
-  const workloadOptions = {
-    ...workloadDefaults({ system: restricted, bug, workload }, claim, claims),
-    ...sharedFallbacks(workload, environment.name),
-    ...set.workload,
-  };
+  const fallbacks = workloadDefaults({ system: restricted, bug, workload }, claim, claims);
+  const workloadOptions = { ...fallbacks, ...sharedFallbacks(workload, environment.name), ...set.workload };
   const nemesis = request.nemesis ?? nemesesInSchedule(request.schedule) ?? defaults.nemesis;
   const judged = claim === undefined ? claimsAbout(workload.functions(workloadOptions), claims) : [];
   const subject = { system, nodes, claims: judged, own: claims, isFixed: readFixedFaults(request) !== undefined };

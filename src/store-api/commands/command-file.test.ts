@@ -73,7 +73,11 @@ test.each([
     '2019-04-02-101500_b/up 20160105093000_a/up 20160105093000_a/down',
     '20160105093000_a/up 2019-04-02-101500_b/up',
   ],
-  ['any tool', '2024-01-05_scale_down 2024-02-01_2fa_up 2024-02-01_2fa_down', '2024-01-05_scale_down 2024-02-01_2fa_up'],
+  [
+    'any tool',
+    '2024-01-05_scale_down 2024-02-01_2fa_up 2024-02-01_2fa_down',
+    '2024-01-05_scale_down 2024-02-01_2fa_up',
+  ],
   ['any tool', '1_a_up 1_a_down 2_scale_down 20_b', '1_a_up 2_scale_down 20_b'],
   ['Postgrator', '001.do.a 001.undo.a', '001.do.a'],
   [

@@ -17,7 +17,16 @@ type Row = { readonly [column: string]: unknown };
  * The grant tables, each of which becomes a facet. They are read directly, because the output of `SHOW GRANTS` may change
  * at a restart. Only MariaDB has `roles_mapping`, and only MySQL has the last two.
  */
-const grantTables = ['user', 'db', 'tables_priv', 'columns_priv', 'procs_priv', 'roles_mapping', 'role_edges', 'global_grants'];
+const grantTables = [
+  'user',
+  'db',
+  'tables_priv',
+  'columns_priv',
+  'procs_priv',
+  'roles_mapping',
+  'role_edges',
+  'global_grants',
+];
 
 /** Matches the columns with a password's hash, and those in which each node records its own time or session. */
 const ignoredColumn = /password|authentication|timestamp|grantor/i;
@@ -53,6 +62,10 @@ export async function dumpAccounts(connection: Connection, { run }: StoreAddress
   );
 }
 
+/** Whether a field of a replication status, such as `Replicate_Ignore_DB`, sets a filter. */
+const isFilter = ([name, value]: [string, unknown]): boolean =>
+  /_(?:Do|Ignore)_(?:DB|Table)$/.test(name) && Boolean(value);
+
 /**
  * Whether a correct node keeps its accounts, and shows them. It need not if it has a replication filter, or if its grant
  * tables use MyISAM, which a crash may damage. Rejects if the client may not read those tables.
@@ -67,8 +80,6 @@ async function keepsAccounts(address: StoreAddress): Promise<boolean> {
     // Each server knows only some of these statements.
     for (const subject of ['MASTER', 'BINARY LOG', 'ALL SLAVES', 'REPLICA'])
       statuses.push(...(await connection.query<Row[]>(`SHOW ${subject} STATUS`).catch(() => [])));
-    const isFilter = ([name, value]: [string, unknown]): boolean =>
-      /_(?:Do|Ignore)_(?:DB|Table)$/.test(name) && Boolean(value);
     return engine !== 'MyISAM' && !statuses.some((row) => Object.entries(row).some(isFilter));
   } finally {
     session.close();

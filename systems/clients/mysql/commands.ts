@@ -119,7 +119,11 @@ const mayCreateAccount = /\b(?:user|role|grant|call|execute)\b/i;
 
 const run: typeof send = (own, command, address) =>
   command.isFromFile && command.statements.some((sql) => mayCreateAccount.test(sql))
-    ? trackAccounts(async () => (await own.reader.get()).connection, address, () => send(own, command, address))
+    ? trackAccounts(
+        async () => (await own.reader.get()).connection,
+        address,
+        () => send(own, command, address),
+      )
     : send(own, command, address);
 
 export const mysqlCommands: SqlFields<CommandClient> = {

@@ -10,7 +10,9 @@ test.each([
   const connection = { info: { hasMinVersion: () => isRecent } } as unknown as Connection;
   const conflict = Object.assign(new Error('conflict'), { errno: 3101 }) as SqlError;
 
-  const thrown = await Promise.reject(conflict).catch((error: SqlError) => classify(connection, error)).catch(isRefused);
+  const thrown = await Promise.reject(conflict)
+    .catch((error: SqlError) => classify(connection, error))
+    .catch(isRefused);
 
   expect(thrown).toBe(expected);
 });

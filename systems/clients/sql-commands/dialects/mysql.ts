@@ -162,7 +162,7 @@ export const mysql: SqlDialect = {
   // A user's SIGNAL may have any number.
   mayBeRejection: ({ cause }) => (cause as { readonly sqlState?: unknown } | undefined)?.sqlState === '45000',
   mayDiffer: {
-    'other account.privileges': 
+    'other account.privileges':
       'Only the accounts that a file creates are compared, and only without replication filters, because each node may have its own.',
     'nontransactional table.rows': 'A crash may empty or damage a table of an engine such as MEMORY or MyISAM.',
   },
