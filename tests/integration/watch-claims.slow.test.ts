@@ -1,4 +1,7 @@
-/** End-to-end tests of the watch workload, on a store that lives in its client. */
+/**
+ * End-to-end tests of the watch workload, on a store that lives in its client. The client cannot compact, so the tests
+ * also show that a running cluster gets no compaction by default.
+ */
 import { writeFileSync } from 'node:fs';
 import { afterAll, expect, it } from 'vitest';
 import { startIdleServer } from '../fixtures/idle-server.ts';
@@ -29,7 +32,7 @@ it.each([
   [0, '✓ W passed: the history satisfies watch integrity.'],
   [1, '✗ W violated watch integrity: missing event.'],
 ])('a linearizable store whose watches skip %i revisions', async (skip, headline) => {
-  const flags = `--workload watch --set compact=none --set skip=${skip} --time-limit 1 --rate 300 --seed 1`.split(' ');
+  const flags = `--workload watch --set skip=${skip} --time-limit 1 --rate 300 --seed 1`.split(' ');
 
   const { out } = await project.inProcess(
     'test',

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { UsageError } from '../../core/errors.ts';
 import type { Nemesis } from '../../nemesis/nemesis.ts';
 import type { AnyProtocolSystem } from '../../protocol/system.ts';
-import { cut, fakeCatalogue, fakeEnvironmentChoice, fakeTest, ledger, scribble } from '../testing/fake-test.ts';
+import { cut, fakeCatalogue, fakeEnvironmentChoice, fakeTest, ledger } from '../testing/fake-test.ts';
 import { type PlanRequest, expand } from './expand.ts';
 
 const refused = (request: Partial<PlanRequest>): string => {
@@ -16,18 +16,6 @@ const refused = (request: Partial<PlanRequest>): string => {
 };
 
 describe('a plan', () => {
-  it.each([
-    ['sim', {}, 1],
-    ['attached', {}, 0],
-    ['attached', { size: 2 }, 2],
-  ] as const)('in the environment %s with the settings %j has the workload option %i', (name, set, size) => {
-    const options = scribble.options.map((one) => (one.name === 'size' ? { ...one, sharedFallback: 0 } : one));
-    const catalogue = { ...fakeCatalogue, workloads: { scribble: { ...scribble, options } } };
-    const request = { system: 'ledger', workload: 'scribble', seed: 7, set };
-    const { plan } = expand(request, { ...fakeEnvironmentChoice, name }, catalogue);
-    expect(plan.workloadOptions['size']).toBe(size);
-  });
-
   it('has defaults for everything that was not given', () => {
     const { plan } = fakeTest({ nodeCount: undefined, timeLimit: undefined, rate: undefined });
     expect(plan).toMatchInlineSnapshot(`
