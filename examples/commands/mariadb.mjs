@@ -39,7 +39,7 @@ if [ ! -e installed ]; then
   rm -rf data
   echo "flush privileges;
 create database test;
-grant all on *.* to harness identified by '$PASSWORD';" >account.sql
+grant all on *.* to harness identified by '$PASSWORD' with grant option;" >account.sql
   mariadb-install-db "$@" --skip-test-db --skip-log-bin --extra-file=account.sql >/dev/null
   echo "${name === primary.name ? '' : follow}" >first.sql
   touch installed

@@ -65,20 +65,21 @@ INSERT INTO t (id, at) SELECT id + 1, now() FROM ids;`;
 
 it.each([
   ['nothing', '', 0, 'passed'],
-  ['a privilege', 'revoke select (note) on test.t from clerk', 1, 'mysql.'],
-  ['a role', 'drop role auditor', 1, "'auditor'@''"],
+  ['a privilege', 'delete from mysql.columns_priv', 1, 'mysql.columns_priv'],
+  ['a role', 'drop role if exists auditor', 1, "'auditor'@''"],
 ])("MariaDB that loses %s of a user's accounts at a restart", async (_, loss, code, text) => {
   const sql = `CREATE TABLE t (id INT PRIMARY KEY, note TEXT); INSERT INTO t VALUES (1, 'a');
 CREATE USER clerk IDENTIFIED BY 'secret'; CREATE ROLE auditor WITH ADMIN clerk;
 GRANT SELECT (id, note) ON t TO clerk;`;
-  const planted = `else echo 'set sql_log_bin = 0; ${loss};' >loss.sql; set -- "$@" --init-file="$PWD/loss.sql"\nfi\nexec`;
+  const planted = `else echo 'set sql_log_bin = 0;\n${loss};' >loss.sql; set -- "$@" --init-file="$PWD/loss.sql"\nfi\nexec`;
   const definition = readFileSync(example('commands/mariadb.mjs'), 'utf8');
   using project = new ApiProject({
     'a.sql': sql,
     'store.mjs': loss === '' ? definition : definition.replace('fi\nexec', () => planted),
     'login.mjs': readFileSync(example('commands/login.mjs'), 'utf8'),
   });
-  const flags = '--env local --node-count 2 --seed 1 --nemesis stop --recovery-time 15 --set file=a.sql,rounds=1';
+  const flags =
+    '--env local --node-count 2 --seed 1 --nemesis stop --nemesis-interval 1 --recovery-time 15 --set file=a.sql,rounds=5';
   expect(await testCommands(project, './store.mjs', flags)).toMatchObject({ code, out: expect.stringContaining(text) });
 });
 

@@ -16,6 +16,8 @@ export interface CommandClient {
   /** The commands have their own connection, so that their settings and temporary tables cannot affect a dump. */
   readonly session: LazyConnection<Session>;
   readonly reader: LazyConnection<Session>;
+  /** The address with which the client was opened. A definition may have added a login, which the hooks' address lacks. */
+  readonly address: StoreAddress;
   isReplica(): Promise<boolean>;
   close(): void;
 }
@@ -41,7 +43,7 @@ export function createConnections(main: Session, address: StoreAddress): Omit<Co
     reader.close();
     main.close();
   }
-  return { session, reader, close };
+  return { session, reader, address, close };
 }
 
 /**
@@ -121,7 +123,7 @@ const run: typeof send = (own, command, address) =>
   command.isFromFile && command.statements.some((sql) => mayCreateAccount.test(sql))
     ? trackAccounts(
         async () => (await own.reader.get()).connection,
-        address,
+        own.address,
         () => send(own, command, address),
       )
     : send(own, command, address);
