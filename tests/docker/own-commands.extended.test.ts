@@ -45,7 +45,7 @@ describe('the workload commands', needs(whyNoEngine), () => {
   it('tests a Compose project that seeds its own data', async () => {
     using project = await copyExample('redis-sentinel');
     const image = '${REDIS_IMAGE}';
-    const replica = 'redis-server --protected-mode no --dir /tmp --replicaof db 6379'.split(' ');
+    const replica = 'redis-server --protected-mode no --dir /data --replicaof db 6379'.split(' ');
     const services = {
       db: {
         image,
@@ -55,7 +55,9 @@ describe('the workload commands', needs(whyNoEngine), () => {
       seed: { image, entrypoint: 'redis-cli -h db set seed 1'.split(' '), depends_on: ['db'], restart: 'on-failure' },
     };
     expect(await testProject(project, services, 'db:6379,seed:job')).toMatchObject({ code: 0 });
-    expect(await testProject(project, { ...services, copy: { image, entrypoint: replica } })).toMatchObject({
+    expect(
+      await testProject(project, { ...services, copy: { image, entrypoint: replica, volumes: ['/data'] } }),
+    ).toMatchObject({
       code: 0,
     });
   });

@@ -103,7 +103,7 @@ describe('packets between containers', needs(whyNoEngine), () => {
     const flags = 'test --env docker --system raft --node-count 3 --time-limit 4 --seed 1'.split(' ');
     await project.harness(...flags, '--nemesis', 'packets:rate', '--nemesis-interval', '1');
     const { out, err } = await project.harness(...flags, '--schedule', 'store/latest/schedule.json');
-    expect(out + err).toMatch(/faults: \d injected.*\d packets/);
+    expect(out + err).toMatch(/faults: \d injected.*packets (?:once|\d times)/);
   });
 
   test.each(['loss', 'duplicate', 'reorder', 'hold'])('packets:%s is rejected with the reason', async (name) => {
