@@ -14,17 +14,7 @@ export {
   type ModelsFileOptions,
 } from './file/check-models-file.ts';
 export type { CheckFileOptions, Detection, FileAnalysis, FileOptions } from './file/file-options.ts';
-export {
-  readWrittenFile,
-  type WrittenEvent,
-  type WrittenFile,
-  /** @deprecated Use `readWrittenFile`. */
-  readWrittenFile as readEdnFile,
-  /** @deprecated Use `WrittenEvent`. */
-  type WrittenEvent as EdnEvent,
-  /** @deprecated Use `WrittenFile`. */
-  type WrittenFile as EdnFile,
-} from './file/written-file.ts';
+export { readWrittenFile, type WrittenEvent, type WrittenFile } from './file/written-file.ts';
 export { findFieldDoubt, type Rereading } from './file/rereadings.ts';
 export { mayMatter, describeFields } from './formats/events/ignored-fields.ts';
 export { errorIn } from './history/results.ts';
@@ -56,30 +46,9 @@ export type { TieRule } from './intake/time-ties.ts';
 export { nemesisEventsIn, operationsByKey, operationsIn, keyedOperations } from './intake/operations-in.ts';
 export { pairOperations } from './intake/pair-operations.ts';
 export { RecordedHistory } from './intake/recorded-history.ts';
-export {
-  checkDataType,
-  /** @deprecated Use `checkDataType`. */
-  checkDataType as checkModel,
-  type DataTypeOptions,
-} from './check/check-data-type.ts';
-export {
-  dataTypeNames,
-  dataTypes,
-  type DataTypeName,
-  /** @deprecated Use `dataTypeNames`. */
-  dataTypeNames as modelNames,
-  /** @deprecated Use `dataTypes`. */
-  dataTypes as models,
-  /** @deprecated Use `DataTypeName`. */
-  type DataTypeName as ModelName,
-} from './data-types/catalogue.ts';
-export {
-  Rejection,
-  type DataType,
-  /** @deprecated Use `DataType`. */
-  type DataType as Model,
-  type Words,
-} from './data-types/data-type.ts';
+export { checkDataType, type DataTypeOptions } from './check/check-data-type.ts';
+export { dataTypeNames, dataTypes, type DataTypeName } from './data-types/catalogue.ts';
+export { Rejection, type DataType, type Words } from './data-types/data-type.ts';
 export { effectsOf, type Effects, type KeyedValue } from './data-types/effects.ts';
 export { phrase, type PhraseForm, type PhraseStyle } from './data-types/phrase.ts';
 export { analysisJson } from './text/analysis-text.ts';

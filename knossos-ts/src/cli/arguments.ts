@@ -21,7 +21,6 @@ const options = {
   to: { type: 'string' },
   init: { type: 'string' },
   for: { type: 'string' },
-  'time-limit': { type: 'string' },
   memory: { type: 'string' },
   workers: { type: 'string' },
   ties: { type: 'string' },

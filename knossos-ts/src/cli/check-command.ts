@@ -34,8 +34,6 @@ export interface CheckFlags {
   readonly format?: string | undefined;
   readonly init?: string | undefined;
   readonly for?: string | undefined;
-  /** An older name of `for`. */
-  readonly 'time-limit'?: string | undefined;
   readonly memory?: string | undefined;
   readonly workers?: string | undefined;
   readonly ties?: string | undefined;
@@ -248,9 +246,7 @@ function parseModelName(name: string): (typeof modelNames)[number] | undefined {
 function parseSharedFlags(
   flags: CheckFlags,
 ): Pick<CheckFileOptions, 'finalReads' | 'initial' | 'budget' | 'ties' | 'witness' | 'workers'> {
-  if (flags.for !== undefined && flags['time-limit'] !== undefined)
-    throw new UsageError('--time-limit is an older name of --for. Give only one.');
-  const seconds = parseAmount('for', flags.for, 'seconds') ?? parseAmount('time-limit', flags['time-limit'], 'seconds');
+  const seconds = parseAmount('for', flags.for, 'seconds');
   const megabytes = parseAmount('memory', flags.memory, 'megabytes');
   const budget = {
     ...optional('milliseconds', seconds && seconds * 1_000),

@@ -28,7 +28,6 @@ export const help: string = `knossos-ts: checks whether a history of concurrent 
 ${formatLines.join('\n')}
       --init VALUE       the initial value of the object, as JSON: 0, -5, '"a"' (default null)
       --for S            time limit in seconds, including reading (default: 60 for the check, none for reading)
-                         --time-limit is an older name of this flag.
       --memory MB        memory limit of the search in megabytes (default 1024)
       --workers N        number of threads (default: one per CPU)
       --ties RULE        events with equal timestamps are concurrent (default) or ordered as listed in the file

@@ -216,7 +216,7 @@ test('the checks with ignored fields share one time limit, after which the viola
   for (let readings = 0; readings < 200 && !codes.includes('late'); readings += 2) {
     let read = 0;
     const clock = vi.spyOn(performance, 'now').mockImplementation(() => (read++ < readings ? 0 : 1e6));
-    const { code, out } = await check(history, '--time-limit', '5').finally(() => clock.mockRestore());
+    const { code, out } = await check(history, '--for', '5').finally(() => clock.mockRestore());
     codes.push(out.includes('while checking whether') ? 'late' : code);
   }
 
