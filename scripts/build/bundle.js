@@ -53,6 +53,7 @@ export async function bundle(root) {
   };
   // The bundles are built one at a time, so that each reuses the memory of the previous one.
   const others = [...(await bundleDockerode(root))];
+  const library = [];
   for (const { source, file, platform, format, sourcemap } of bundles) {
     const { output } = await build({
       ...common,
@@ -68,6 +69,7 @@ export async function bundle(root) {
       },
     });
     others.push(...output);
+    if (file.startsWith('knossos-ts/')) library.push(...output);
   }
   const { folder, sources, chunks } = commandLine;
   const { output: parts } = await build({
@@ -88,7 +90,8 @@ export async function bundle(root) {
   const files = parts.map(({ fileName }) => `${folder}/${fileName}`);
   removeOldChunks(root, new Set(files));
   const packages = listBundledPackages(root, [...parts, ...others]);
-  writeFileSync(join(root, licenses), packages.map((path) => readLicense(join(root, path))).join('\n\n'));
+  writeLicenses(root, licenses.harness, packages);
+  writeLicenses(root, licenses.library, listBundledPackages(root, library));
   return [
     ...files.filter((file) => file.endsWith('.js')),
     ...bundles.map(({ file }) => file),
@@ -112,6 +115,15 @@ async function bundleDockerode(root) {
     output: { file: `${folder}/${module}`, format: 'cjs', strict: false, minify: formatOptions.cjs.minify },
   });
   return output;
+}
+
+/**
+ * @param {string} root
+ * @param {string} file
+ * @param {readonly string[]} packages
+ */
+function writeLicenses(root, file, packages) {
+  writeFileSync(join(root, file), packages.map((path) => readLicense(join(root, path))).join('\n\n'));
 }
 
 /**

@@ -102,8 +102,11 @@ export const dockerode = {
   data: ['proto/auth.proto', 'proto/buildkit_status.proto'],
 };
 
-/** The licenses of the packages in the bundles. */
-export const licenses = 'dist/THIRD-PARTY-LICENSES.txt';
+/** The licenses of the packages in the bundles. knossos-ts can be installed alone, so it has a list of its own. */
+export const licenses = {
+  harness: 'dist/THIRD-PARTY-LICENSES.txt',
+  library: 'knossos-ts/dist/THIRD-PARTY-LICENSES.txt',
+};
 
 /**
  * An output folder that this build does not own. Other commands compile the benchmarks and the fuzzer of knossos-ts
@@ -128,7 +131,10 @@ export function compareOutputs(root) {
     module === null ? [] : ['.js', '.js.map', '.d.ts'].map((ending) => module + ending),
   );
   const programs = bundles.flatMap(({ file, sourcemap }) => (sourcemap ? [file, `${file}.map`] : [file]));
-  const others = [licenses, ...[dockerode.module, ...dockerode.data].map((name) => `${dockerode.folder}/${name}`)];
+  const others = [
+    ...Object.values(licenses),
+    ...[dockerode.module, ...dockerode.data].map((name) => `${dockerode.folder}/${name}`),
+  ];
   const wanted = new Set([...compiled, ...others, ...programs, ...entries.flatMap((file) => [file, `${file}.map`])]);
   const files = projects.flatMap(({ outDir }) => listFiles(root, outDir.slice(0, -1), [foreign]));
   const found = new Set(files.filter((path) => !basename(path).startsWith('.')));

@@ -239,7 +239,7 @@ const canaries: readonly (readonly [path: string, code: string, expected: string
   ],
   ['src/main.ts', "import { a } from './run/a.ts';", 'src/main.ts may not import src/run/a.ts'],
   ['knossos-ts/src/x.ts', "import { a } from '../../src/core/a.ts';", 'knossos-ts may not import src/core/a.ts'],
-  ['knossos-ts/src/x.ts', "import { a } from 'valibot';", 'knossos-ts may not import packages: valibot'],
+  ['knossos-ts/src/x.ts', "import { a } from 'valibot';", null],
   ['knossos-ts/src/x.ts', "import { a } from 'node:worker_threads';", null],
   ['reports/x.ts', "import { a } from '../knossos-ts/src/index.ts';", 'knossos-ts is imported by its name'],
   ['src/elsewhere/x.ts', "import { a } from '../core/a.ts';", null],

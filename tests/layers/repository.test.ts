@@ -79,7 +79,7 @@ describe('the repository', () => {
     expect(pages.filter((page) => !read(page).includes(versions))).toEqual([]);
   });
 
-  it('keeps knossos-ts free of dependencies', () => {
+  it('makes the users of knossos-ts install no other package', () => {
     const library = JSON.parse(read('knossos-ts/package.json')) as object;
     const kinds = ['dependencies', 'peerDependencies', 'optionalDependencies', 'bundleDependencies'];
     expect(kinds.filter((kind) => kind in library)).toEqual([]);

@@ -270,7 +270,7 @@ export function checkReference(reference: Reference): string | null {
   if (isTest(from)) return null;
   if (testLibraries.includes(specifier)) return `${specifier} is for tests`;
   if (layer.packages?.includes(specifier) === true) return null;
-  if (layer.external && (layer.path !== 'knossos-ts' || isBuiltin(specifier))) return null;
+  if (layer.external) return null;
   return `${layer.path} may not import ${isBuiltin(specifier) ? 'modules of Node' : 'packages'}: ${specifier}`;
 }
 
