@@ -1,3 +1,5 @@
+import { distance } from 'fastest-levenshtein';
+
 /** An invalid argument or a malformed history. The message is meant for the user, and the exit code is 254. */
 export class UsageError extends Error {
   override readonly name: string = 'UsageError';
@@ -35,18 +37,4 @@ export function unknownName(kind: string, name: string, known: readonly string[]
 function elleHint(name: string): string | undefined {
   if (name === 'rw-register') return ' For transactions over registers, use --model key-value.';
   return /serializ|snapshot|committed|repeatable/.test(name) ? ' --models all shows the isolation levels.' : undefined;
-}
-
-/** Returns the edit distance of two strings (Levenshtein 1966). */
-function distance(one: string, other: string): number {
-  let row = Array.from({ length: other.length + 1 }, (_, at) => at);
-  for (let line = 1; line <= one.length; line++) {
-    const next = [line];
-    for (let at = 1; at <= other.length; at++) {
-      const change = (row[at - 1] ?? 0) + Number(one[line - 1] !== other[at - 1]);
-      next.push(Math.min(change, (row[at] ?? 0) + 1, (next[at - 1] ?? 0) + 1));
-    }
-    row = next;
-  }
-  return row[other.length] ?? 0;
 }
