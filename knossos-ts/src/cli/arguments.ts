@@ -50,47 +50,32 @@ export function parseRequest(argv: readonly string[]): Request {
   return { kind: command, path, flags };
 }
 
-function parse(argv: readonly string[]): { readonly values: Flags; readonly positionals: readonly string[] } {
-  try {
-    return parseArgs({ args: joinNegativeInit(argv), options, allowPositionals: true, allowNegative: true });
-  } catch (error) {
-    const message = error instanceof Error ? error.message : String(error);
-    const unknown = /^Unknown option '(--?[^' =]+)/.exec(message)?.[1];
-    if (unknown !== undefined)
-      throw unknownName(
-        'flag',
-        unknown,
-        Object.keys(options).map((flag) => `--${flag}`),
-      );
-    const ambiguous = /^Option '(?:-\w, )?(--?[\w-]+)[^']*' argument is ambiguous/.exec(message)?.[1];
-    if (ambiguous !== undefined) {
-      const flag = longName(ambiguous);
-      throw new UsageError(`${flag} needs a value. If the value starts with -, write ${flag}=-5.`);
-    }
-    const missing = /^Option '(?:-\w, )?(--[\w-]+) <value>' argument missing/.exec(message)?.[1];
-    throw new UsageError(
-      missing === undefined
-        ? `${(message.split('\n', 1)[0] ?? '').replace(/\.$/, '')}. See knossos-ts --help.`
-        : `${missing} needs a value. See knossos-ts --help.`,
+/** Node's strict mode is off, because its errors do not name the flag as data, and it refuses `--init -5`. */
+function parse(args: readonly string[]): { readonly values: Flags; readonly positionals: readonly string[] } {
+  const config = { args: [...args], options, strict: false, allowNegative: true, tokens: true } as const;
+  const { values, positionals, tokens } = parseArgs(config);
+  for (const token of tokens) if (token.kind === 'option') validateFlag(token);
+  return { values: values as Flags, positionals };
+}
+
+interface FlagToken {
+  readonly name: string;
+  readonly rawName: string;
+  readonly value: string | undefined;
+  readonly inlineValue: boolean | undefined;
+}
+
+function validateFlag({ name, rawName, value, inlineValue }: FlagToken): void {
+  const type = Object.entries(options).find(([known]) => known === name)?.[1].type;
+  if (type === undefined || (type === 'string' && rawName.startsWith('--no-')))
+    throw unknownName(
+      'flag',
+      rawName,
+      Object.keys(options).map((flag) => `--${flag}`),
     );
-  }
-}
-
-/**
- * Returns the long form of a flag. A value that starts with `-` requires the long form: `--model=-5` works, but `-m=-5`
- * does not.
- */
-function longName(flag: string): string {
-  const [name] = Object.entries(options).find(([, option]) => 'short' in option && `-${option.short}` === flag) ?? [];
-  return name === undefined ? flag : `--${name}`;
-}
-
-/** Treats a negative number after `--init` as its value: `--init -5` becomes `--init=-5`. */
-function joinNegativeInit(argv: readonly string[]): string[] {
-  const args: string[] = [];
-  for (const arg of argv) {
-    if (args.at(-1) === '--init' && /^-\d/.test(arg)) args[args.length - 1] = `--init=${arg}`;
-    else args.push(arg);
-  }
-  return args;
+  if (type === 'boolean') {
+    if (value !== undefined) throw new UsageError(`--${name} takes no value. See knossos-ts --help.`);
+  } else if (value === undefined) throw new UsageError(`--${name} needs a value. See knossos-ts --help.`);
+  else if (inlineValue !== true && /^-./.test(value) && !(name === 'init' && /^-\d/.test(value)))
+    throw new UsageError(`--${name} needs a value. If the value starts with -, write --${name}=-5.`);
 }

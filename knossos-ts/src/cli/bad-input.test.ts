@@ -59,6 +59,7 @@ describe('bad input prints what to do and exits with 254', () => {
     ],
     [['check', 'a', '-m', '-x'], '--model needs a value. If the value starts with -, write --model=-5.'],
     [['check', 'a', '--model'], '--model needs a value. See knossos-ts --help.'],
+    [['check', 'a', '--witness=yes'], '--witness takes no value. See knossos-ts --help.'],
     [['check', 'nowhere', '-m', 'set'], 'nowhere does not exist. Specify a history file, or - for standard input.'],
     [
       ['check', '/', '-m', 'set'],
