@@ -26,7 +26,10 @@ describe('bad input prints what to do and exits with 254', () => {
     ],
     [['check', 'a', '-m', 'set', '-f', 'xml'], `Unknown format "xml". Known: ${formatNames.join(', ')}.`],
     [['check', 'a', '-m', 'set', '--output', 'html'], 'Unknown output "html". Known: text, json.'],
-    [['check', 'a', '-m', 'set', '--for', 'long'], '--for must be a number of seconds; got "long".'],
+    [
+      ['check', 'a', '-m', 'set', '--for', 'long'],
+      '--for must be a number of seconds, or a duration such as 250ms, 30s or 5m; got "long".',
+    ],
     [['check', 'a', '-m', 'set', '--memory=-1'], '--memory must be a number of megabytes; got "-1".'],
     [['check', 'a', '-m', 'set', '--init', 'x'], `--init must be JSON, for example 0, null or '"text"'; got x.`],
     [

@@ -24,6 +24,7 @@ import { analysisJson, analysisText } from '../text/analysis-text.ts';
 import { modelsText } from '../text/models-text.ts';
 import { readingNotes } from '../text/reading-notes.ts';
 import type { Verdict } from '../verdict.ts';
+import { parseDuration } from './duration.ts';
 import { adviseOnNilReads } from './nil-reads.ts';
 import { parseChoice, UsageError } from './usage-error.ts';
 
@@ -246,7 +247,7 @@ function parseModelName(name: string): (typeof modelNames)[number] | undefined {
 function parseSharedFlags(
   flags: CheckFlags,
 ): Pick<CheckFileOptions, 'finalReads' | 'initial' | 'budget' | 'ties' | 'witness' | 'workers'> {
-  const seconds = parseAmount('for', flags.for, 'seconds');
+  const seconds = flags.for === undefined ? undefined : parseTimeLimit(flags.for);
   const megabytes = parseAmount('memory', flags.memory, 'megabytes');
   const budget = {
     ...optional('milliseconds', seconds && seconds * 1_000),
@@ -260,6 +261,12 @@ function parseSharedFlags(
     ...optional('finalReads', flags['final-reads']),
     ...(flags.witness === true ? { witness: true } : {}),
   };
+}
+
+function parseTimeLimit(text: string): number {
+  const seconds = parseDuration(text);
+  if (seconds !== null && seconds >= 0) return seconds;
+  throw new UsageError(`--for must be a number of seconds, or a duration such as 250ms, 30s or 5m; got "${text}".`);
 }
 
 function parseAmount(flag: string, text: string | undefined, unit: string): number | undefined {

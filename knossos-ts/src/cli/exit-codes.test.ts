@@ -40,7 +40,7 @@ describe('exit codes', () => {
     expect(empty.code).toBe(2);
     const long = new Script();
     for (let value = 0; value < 5_000; value++) long.does(1, 'write', value, null);
-    const late = await run(['check', '-', '-m', 'register', '--for', '0'], serialize(long.events, 'jsonl'));
+    const late = await run(['check', '-', '-m', 'register', '--for', '0ms'], serialize(long.events, 'jsonl'));
     expect(late.out).toContain(
       'linearizable as register: unknown (undecided: stopped while reading the file, after 2,000 events)',
     );

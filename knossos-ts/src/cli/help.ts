@@ -27,7 +27,7 @@ export const help: string = `knossos-ts: checks whether a history of concurrent 
   -f, --format FORMAT    the format of the file (default: detected from its first lines):
 ${formatLines.join('\n')}
       --init VALUE       the initial value of the object, as JSON: 0, -5, '"a"' (default null)
-      --for S            time limit in seconds, including reading (default: 60 for the check, none for reading)
+      --for TIME         time limit, including reading: 30, 250ms, 1h30m (default: 60s for the check, none for reading)
       --memory MB        memory limit of the search in megabytes (default 1024)
       --workers N        number of threads (default: one per CPU)
       --ties RULE        events with equal timestamps are concurrent (default) or ordered as listed in the file

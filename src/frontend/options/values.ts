@@ -3,6 +3,7 @@
  * that a program or a configuration may give instead.
  */
 import { inspect } from 'node:util';
+import ms, { type StringValue } from 'ms';
 import { UsageError } from '../../core/errors.ts';
 import type { Settings } from '../../core/options/settings.ts';
 import { unknownName } from '../../core/suggest.ts';
@@ -91,26 +92,13 @@ export function asSeconds(given: unknown, flag: string): number {
   throw new UsageError(`--${flag} must be a number of seconds, or a duration such as 250ms, 30s or 5m; got "${text}".`);
 }
 
-/** Each unit may appear once, in this order. */
-const units: readonly (readonly [names: string, milliseconds: number])[] = [
-  ['d|days?', 86_400_000],
-  ['h|hrs?|hours?', 3_600_000],
-  ['m|mins?|minutes?', 60_000],
-  ['s|secs?|seconds?', 1_000],
-  ['ms|msecs?|milliseconds?', 1],
-];
-const amount = String.raw`(\d+(?:\.\d+)?|\.\d+)`;
-const durationPattern = new RegExp(`^${units.map(([names]) => `(?:${amount}\\s*(?:${names})\\s*)?`).join('')}$`, 'i');
-
 /** Parses a duration such as `30s`, `1.5 minutes` or `1h30m` into seconds; null if invalid. A plain number means seconds. */
 export function parseDuration(text: string): number | null {
-  const given = text.trim();
-  if (given === '') return null;
-  const plain = Number(given);
-  if (Number.isFinite(plain)) return plain;
-  const counts = durationPattern.exec(given);
-  if (counts === null) return null;
-  const milliseconds = units.reduce((sum, [, length], index) => sum + Number(counts[index + 1] ?? 0) * length, 0);
+  const plain = Number(text);
+  if (Number.isFinite(plain)) return text.trim() === '' ? null : plain;
+  // The library reads one amount at a time, and would take an amount without a unit as milliseconds.
+  const parts = text.trim().split(/(?<=[a-z])\s*(?=[\d.])/i);
+  const total = parts.reduce((sum, part) => sum + (/^[^-].*[a-z]$/i.test(part) ? ms(part as StringValue) : NaN), 0);
   // Without rounding, 4.1m would be 245.99999999999997 seconds.
-  return Math.round(milliseconds * 1e3) / 1e6;
+  return Number.isNaN(total) ? null : Math.round(total * 1e3) / 1e6;
 }

@@ -1,5 +1,7 @@
+/** harness and knossos-ts take the same durations. */
 import { expect, it } from 'vitest';
-import { parseDuration } from './values.ts';
+import { parseDuration as parseInLibrary } from '../../knossos-ts/src/cli/duration.ts';
+import { parseDuration } from '../../src/frontend/options/values.ts';
 
 const seconds: readonly (readonly [text: string, seconds: number])[] = [
   ['30', 30],
@@ -16,6 +18,7 @@ const seconds: readonly (readonly [text: string, seconds: number])[] = [
   ['.5m', 30],
   ['4.1m', 246],
   ['1m30s', 90],
+  ['30s1m', 90],
   ['1h 30m', 5_400],
   ['1h2m3s4ms', 3_723.004],
   [' 2 minutes ', 120],
@@ -23,10 +26,10 @@ const seconds: readonly (readonly [text: string, seconds: number])[] = [
   ['10min', 600],
 ];
 it.each(seconds)('"%s" is a duration', (text, expected) => {
-  expect(parseDuration(text)).toBe(expected);
+  expect([parseDuration(text), parseInLibrary(text)]).toEqual([expected, expected]);
 });
 
-const others = ['', ' ', 'm', 'fast', '5x', '-5s', '1h30', '30s5m', '5m5m', '1:30', '1,5m', '5 m s', 'NaN', 'Infinity'];
+const others = ['', ' ', 'm', 'fast', '5x', '-5s', '1h30', '1h 5x', '1:30', '1,5m', '5 m s', 'NaN', 'Infinity'];
 it.each(others)('"%s" is rejected as invalid or ambiguous', (text) => {
-  expect(parseDuration(text)).toBeNull();
+  expect([parseDuration(text), parseInLibrary(text)]).toEqual([null, null]);
 });
