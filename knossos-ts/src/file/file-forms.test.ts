@@ -38,9 +38,7 @@ const forms: { readonly [name: string]: (text: string) => Uint8Array | string } 
   'CR LF': (text) => text.replaceAll('\n', '\r\n'),
   'a byte order mark': (text) => `\uFEFF${text}`,
   'UTF-16 as PowerShell writes it': (text) => utf16(`\uFEFF${text.replaceAll('\n', '\r\n')}`),
-  'UTF-16 without a byte order mark': utf16,
   'big-endian UTF-16': (text) => utf16(`\uFEFF${text}`).swap16(),
-  'big-endian UTF-16 without a byte order mark': (text) => utf16(text).swap16(),
   gzip: (text) => gzipSync(text),
   'gzip of UTF-16': (text) => gzipSync(utf16(`\uFEFF${text}`)),
 };
@@ -98,17 +96,19 @@ test('a folder or a link to one is resolved to the history in it, and errors nam
   );
 });
 
-describe('a file that is not a history is identified, with advice', () => {
+const notText =
+  'expected text in UTF-8, or in UTF-16 with a byte order mark, found another encoding, a zero byte or a binary file; save the history as UTF-8, or unpack it if it is in an archive';
+
+describe('a file that is not a history is refused, with advice', () => {
   const lines = [...formatHistory(histories['good'] ?? [], 'jsonl')].map((line) => `${line}\n`).join('');
   const tar = Buffer.alloc(1024);
   tar.write('store/history.edn');
   tar.write('ustar', 257);
   test.each<[string, Uint8Array | string, string]>([
-    [
-      'a legacy code page',
-      Buffer.from(lines, 'latin1'),
-      'Line 1: expected text in UTF-8, found other bytes; save the file as UTF-8, or convert it (iconv -f WINDOWS-1252 -t UTF-8)',
-    ],
+    ['a legacy code page', Buffer.from(lines, 'latin1'), notText],
+    ['UTF-16 without a byte order mark', utf16(lines.replaceAll('é', 'e')), notText],
+    ['UTF-32', Buffer.from('fffe00007b000000', 'hex'), notText],
+    ['UTF-16 with half of a surrogate pair', utf16(`\uFEFF${lines.replaceAll('é', '\uD800')}`), notText],
     [
       'truncated gzip',
       gzipSync(lines).subarray(0, -20),
@@ -119,31 +119,9 @@ describe('a file that is not a history is identified, with advice', () => {
       gzipSync(Buffer.alloc(2 ** 26 + 1)),
       'this gzip file expands to more than 64 MiB (the limit is 250 times its size); decompress it with gunzip and check the result',
     ],
-    [
-      'a tar archive in gzip',
-      gzipSync(tar),
-      'expected a history, found a tar archive; unpack it (tar -xf) and use the history in it',
-    ],
-    [
-      'a zip archive',
-      Buffer.from('504b030414000000', 'hex'),
-      'expected a history, found a zip archive; unpack it (unzip) and use the history in it',
-    ],
-    [
-      'an Excel workbook',
-      Buffer.concat([Buffer.from('504b0304'.padEnd(60, '0'), 'hex'), Buffer.from('[Content_Types].xml')]),
-      'expected a history, found an Excel workbook; use the original text file',
-    ],
-    [
-      'Zstandard',
-      Buffer.from('28b52ffd04580000', 'hex'),
-      'expected a history, found a file compressed with Zstandard; unpack it (unzstd) and use the history in it',
-    ],
-    [
-      'a picture',
-      Buffer.from('89504e470d0a1a0a0000000d49484452', 'hex'),
-      'expected a history, found a binary file; use the file that contains the events as text',
-    ],
+    ['a tar archive in gzip', gzipSync(tar), notText],
+    ['a zip archive', Buffer.from('504b030414000000', 'hex'), notText],
+    ['a picture', Buffer.from('89504e470d0a1a0a0000000d49484452', 'hex'), notText],
   ])('%s', async (_, bytes, message) => {
     await expect(checkFile(fileOf(bytes), { model: 'register' })).rejects.toThrow(message);
   });
@@ -161,5 +139,12 @@ test('a character split across two chunks is decoded, and an incomplete characte
   expect(lastLetters(Buffer.concat([first, plain, Buffer.from(line(2, 'é'))]))).toEqual(['é', 'x', 'é']);
 
   first[2 ** 20] = 0x78;
-  expect(() => lastLetters(Buffer.concat([first, plain]))).toThrow('Line 1: expected text in UTF-8, found other bytes');
+  expect(() => lastLetters(Buffer.concat([first, plain]))).toThrow(notText);
+});
+
+test('a file that ends inside a character has a truncated last event', () => {
+  const text = [...formatHistory(histories['good'] ?? [], 'jsonl')].join('\n');
+  const bytes = Buffer.from(text);
+  const reading = readHistory(filePieces(fileOf(bytes.subarray(0, bytes.lastIndexOf('é') + 1))));
+  expect([[...reading].length, reading.torn]).toEqual([5, expect.stringContaining('Line 6')]);
 });

@@ -6,11 +6,11 @@
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { basename, dirname, join, relative, sep } from 'node:path';
 import * as v from 'valibot';
+import { decodeText } from '../../core/decode-text.ts';
 import { UsageError, messageOf } from '../../core/errors.ts';
 import { withPeriod } from '../../core/format.ts';
 import type { FailureSymptom } from '../../report/failure-symptom.ts';
 import { listEntries } from '../../run/results/run-folders.ts';
-import { decode } from '../../run/results/schedule-file.ts';
 import { maxScriptBytes, scriptFile } from '../../run/results/stored-plan.ts';
 import type { SavedSymptoms } from '../failure-file.ts';
 import type { Tested } from '../known-verdict.ts';
@@ -116,7 +116,7 @@ function readEntry(path: string, name: string): Entry {
   if (statSync(path).size > maxScriptBytes) throw malformed(`it is larger than ${maxScriptBytes / 2 ** 20} MB`);
   let content: unknown;
   try {
-    content = JSON.parse(decode(readFileSync(path)));
+    content = JSON.parse(decodeText(readFileSync(path)));
   } catch (error) {
     throw malformed(`it cannot be read as JSON (${messageOf(error)})`);
   }

@@ -4,6 +4,7 @@
 import { readFileSync } from 'node:fs';
 import * as v from 'valibot';
 import { readPrimary } from '../../nemesis/target-label.ts';
+import { decodeText } from '../../core/decode-text.ts';
 import { UsageError, messageOf } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
 import { type Instant, milliseconds } from '../../core/time.ts';
@@ -101,7 +102,7 @@ type ScheduleFile = v.InferOutput<typeof schema>;
 function parseFile(file: string): ScheduleFile {
   let content: unknown;
   try {
-    content = JSON.parse(decode(readFileSync(file)));
+    content = JSON.parse(decodeText(readFileSync(file)));
   } catch (error) {
     throw new UsageError(`Cannot read the schedule ${file}: ${messageOf(error)}. Example: ${example}`);
   }
@@ -137,9 +138,8 @@ function toSchedule(file: string, content: ScheduleFile, hasLiveness: boolean): 
   return { file, ...origin, ...(content.prepared === true && { prepared: true }), faults };
 }
 
-/** Decodes UTF-8, or UTF-16 with a byte order mark as written by PowerShell. The decoder strips the mark. */
-export const decode = (bytes: Uint8Array): string =>
-  new TextDecoder(bytes[0] === 0xff ? 'utf-16le' : bytes[0] === 0xfe ? 'utf-16be' : 'utf-8').decode(bytes);
+/** Decodes a file of a run, which a user may have edited. */
+export const decode: (bytes: Uint8Array) => string = decodeText;
 
 /**
  * Detects mistakes that would leave the faults without effect. Returns an error text to put after the file name, or

@@ -33,7 +33,7 @@ test.each([
   ['CRLF', text.replaceAll('\n', '\r\n')],
   ['CR', text.replaceAll('\n', '\r')],
   ['UTF-16', Buffer.from(`\uFEFF${text}`, 'utf16le')],
-  ['big-endian UTF-16 without a mark', Buffer.from(text, 'utf16le').swap16()],
+  ['big-endian UTF-16', Buffer.from(`\uFEFF${text}`, 'utf16le').swap16()],
 ])('a file with %s gives the same commands and lines', (_, content) => {
   expect(list(save({ 'a.sql': content }))).toEqual(['a.sql:1 one', 'a.sql:3 é', 'a.sql:3 #2 two']);
 });
@@ -46,7 +46,7 @@ test('a folder is read in the order of its versions, without the files that undo
 });
 
 test.each([
-  ['a.sql, line 3: this is not text in UTF-8', { 'a.sql': Buffer.from(text, 'latin1') }],
+  ['a.sql cannot be read: the encoding is neither UTF-8 nor', { 'a.sql': Buffer.from(text, 'latin1') }],
   ['a.sql, line 2: it is bad.', { 'a.sql': 'one\nbad' }],
   ['has no command', { 'a.sql': '' }],
   ['has no .sql file', { 'a.txt': 'one' }],

@@ -2,6 +2,7 @@
 import { existsSync, readFileSync, readdirSync, statSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { formatCommand, kindOfCommand, listPartsOf } from '../../core/command-syntax.ts';
+import { decodeText } from '../../core/decode-text.ts';
 import { UsageError, isUsageError, messageOf } from '../../core/errors.ts';
 import { pluralize } from '../../core/format.ts';
 import type { Json } from '../../core/json.ts';
@@ -23,8 +24,7 @@ export function createFileReader(parser: Parser): (path: string) => CommandFile 
     try {
       return files.get(path) ?? files.set(path, readCommands(parser, path)).get(path)!;
     } catch (cause) {
-      if (isUsageError(cause)) throw cause;
-      throw new UsageError(`The commands in ${path} cannot be read: ${messageOf(cause)}.`, { cause });
+      throw isUsageError(cause) ? cause : unreadable(path, cause);
     }
   };
 }
@@ -116,27 +116,18 @@ function readMigration(path: string, tool: MigrationTool | undefined): string {
   return text + restoring.join('');
 }
 
-/** Reads UTF-8 or UTF-16, with any line ends. Commands start with ASCII, so a zero byte reveals UTF-16 without a mark. */
+/** Reads a file with any line ends. */
 function readText(path: string): string {
-  const bytes = readFileSync(path);
-  const [first, second] = bytes;
-  const encoding = first === 0xfe || first === 0 ? 'utf-16be' : first === 0xff || second === 0 ? 'utf-16le' : 'utf-8';
-  const decode = (fatal: boolean): string =>
-    new TextDecoder(encoding, { fatal })
-      .decode(bytes)
-      .replaceAll(/\r+\n?/g, (ends) => '\n'.repeat(ends.endsWith('\n') ? 1 : ends.length));
-  const fail = (text: string, mark: string): never => {
-    const line = text.slice(0, text.indexOf(mark)).split('\n').length;
-    throw new UsageError(`${path}, line ${line}: this is not text in UTF-8 or UTF-16. Save the commands as UTF-8.`);
-  };
-  let text: string;
   try {
-    text = decode(true);
-  } catch {
-    return fail(decode(false), '\uFFFD');
+    const text = decodeText(readFileSync(path));
+    return `${text.replaceAll(/\r+\n?/g, (ends) => '\n'.repeat(ends.endsWith('\n') ? 1 : ends.length))}\n`;
+  } catch (cause) {
+    throw unreadable(path, cause);
   }
-  return text.includes('\0') ? fail(text, '\0') : `${text}\n`;
 }
+
+const unreadable = (path: string, cause: unknown): UsageError =>
+  new UsageError(`The commands in ${path} cannot be read: ${messageOf(cause)}.`, { cause });
 
 const unwrap = (value: Json): Json => (isFileCommand(value) ? value.command : value);
 
