@@ -17,8 +17,9 @@ const maxBuilds = 3;
  */
 export async function build(note, root, isDone = isUpToDate) {
   if (isDone(root)) return;
+  requirePackages(root);
   try {
-    await withLock(join(root, 'dist/.building'), async () => {
+    await withLock(join(root, 'dist'), async () => {
       // Check before the first build too, because another process may have built while this one waited for the lock.
       for (let builds = 0; !isDone(root); builds++) {
         if (builds === maxBuilds) throw new Error('The sources kept changing during the build. Try again.');
@@ -41,7 +42,6 @@ const readOnlyCodes = new Set(['EACCES', 'EPERM', 'EROFS']);
 
 /** @param {string} root */
 async function buildOnce(root) {
-  requirePackages(root);
   const stamp = join(root, stampFile);
   // Remove the stamp first, so that an interrupted build counts as unfinished.
   rmSync(stamp, { force: true });

@@ -1,95 +1,34 @@
-/** An interprocess lock, implemented as a file that contains the owner's process id. */
-import { closeSync, mkdirSync, openSync, readFileSync, rmSync, writeSync } from 'node:fs';
-import { dirname } from 'node:path';
-import { setTimeout } from 'node:timers/promises';
+/** An interprocess lock on a folder. */
+import { mkdirSync } from 'node:fs';
+import { join } from 'node:path';
 
-const pollMs = 50;
-const timeoutMs = 300_000;
+/** A lock expires this long after its owner was killed. */
+const staleMs = 15_000;
+/** Polls for five minutes. */
+const retries = { retries: 3_000, factor: 1, minTimeout: 100 };
 
 /**
- * Runs `work` while holding the lock. A lock whose owner has died is removed. If two processes remove it at the same
- * instant, both may build, which only costs time.
- * @template T
- * @param {string} path
- * @param {() => Promise<T>} work
- * @returns {Promise<T>}
+ * Runs `work` while holding the lock. If the owner stalls until its lock expires, two processes may build, which only
+ * costs time.
+ * @param {string} folder
+ * @param {() => Promise<void>} work
  */
-export async function withLock(path, work) {
-  mkdirSync(dirname(path), { recursive: true });
-  for (let waited = 0; !tryAcquire(path); waited += pollMs) {
-    const owner = readOwner(path);
-    if (owner === null) continue;
-    if (!isAlive(owner)) rmSync(path, { force: true });
-    else if (waited < timeoutMs) await setTimeout(pollMs);
-    else
-      throw new Error(
-        `Process ${owner} has held the build lock for several minutes. If it is not building, remove ${path}.`,
-      );
-  }
+export async function withLock(folder, work) {
+  // Import the library only now, so that `requirePackages` can first report if it is missing.
+  const { lock } = await import('proper-lockfile');
+  mkdirSync(folder, { recursive: true });
+  const options = { lockfilePath: join(folder, '.lock'), stale: staleMs, onCompromised: () => {} };
+  // The first attempt has no retries, because the library would also retry if the folder is read-only.
+  const release = await lock(folder, options).catch((error) => {
+    if (error.code !== 'ELOCKED') throw error;
+    return lock(folder, { ...options, retries }).catch((cause) => {
+      throw new Error('Another process has been building for several minutes. Wait for it, or stop it.', { cause });
+    });
+  });
   try {
-    return await work();
+    await work();
   } finally {
-    rmSync(path, { force: true });
+    // Releasing fails if the lock has expired. A lock that cannot be removed expires too.
+    await release().catch(() => {});
   }
 }
-
-/** @param {string} path */
-function tryAcquire(path) {
-  const file = create(path);
-  if (file === null) return false;
-  try {
-    writeSync(file, String(process.pid));
-    return true;
-  } catch (error) {
-    // The disk is probably full. Remove the lock, because a lock without an owner would block all later builds.
-    rmSync(path, { force: true });
-    throw error;
-  } finally {
-    closeSync(file);
-  }
-}
-
-/**
- * Creates the file and returns its descriptor, or null if it already exists.
- * @param {string} path
- */
-function create(path) {
-  try {
-    return openSync(path, 'wx');
-  } catch (error) {
-    if (isCode(error, 'EEXIST')) return null;
-    throw error;
-  }
-}
-
-/**
- * Returns the owner's process id, or null if the lock is free. An id that is not written yet reads as 0, which
- * counts as alive.
- * @param {string} path
- */
-function readOwner(path) {
-  try {
-    return Number(readFileSync(path, 'utf8'));
-  } catch (error) {
-    if (isCode(error, 'ENOENT')) return null;
-    throw error;
-  }
-}
-
-/** @param {number} pid */
-function isAlive(pid) {
-  // A lock that contains this process's own id is stale. It was left by an earlier command, since every command in a
-  // container may get the same id.
-  if (pid === process.pid) return false;
-  try {
-    return process.kill(pid, 0);
-  } catch (error) {
-    return !isCode(error, 'ESRCH');
-  }
-}
-
-/**
- * @param {unknown} error
- * @param {string} code
- */
-const isCode = (error, code) => error instanceof Error && 'code' in error && error.code === code;

@@ -106,6 +106,13 @@ it('builds only once when several commands start together, including knossos-ts'
   expect(runs.map(([, , error]) => error).filter((error) => error !== '')).toEqual([building]);
 });
 
+it('takes over the lock of a build that was killed', async () => {
+  mkdirSync(at('dist/.lock'));
+  utimesSync(at('dist/.lock'), 1_000, 1_000);
+  write('src/word.ts', word('other'));
+  expect(await run()).toEqual([0, 'other', building]);
+});
+
 it('leaves type errors to the type check', async () => {
   write('src/word.ts', 'export const word: string = 1;\n');
   expect(await run()).toEqual([0, '1', building]);
@@ -148,7 +155,7 @@ it('needs the compiler only after a change, and never in a package without sourc
   expect(await run()).toEqual([0, 'first', '']);
   write('src/word.ts', word('other'));
   const refusal = 'The compiler is not installed. Install and build with: npm ci --include=dev';
-  expect(await run()).toEqual([254, '', `${building}\n${refusal}`]);
+  expect(await run()).toEqual([254, '', refusal]);
   write('src/word.ts', word('first'));
   expect(await run()).toEqual([0, 'first', '']);
 
@@ -173,7 +180,7 @@ it('lists the packages that are missing from a checkout', async () => {
   const dependencies = { ...description.dependencies, 'a-new-package': '1.0.0' };
   write('package.json', JSON.stringify({ ...description, dependencies }));
   const refusal = 'Packages are missing: a-new-package. Install and build with: npm ci --include=dev';
-  expect(await run()).toEqual([254, '', `${building}\n${refusal}`]);
+  expect(await run()).toEqual([254, '', refusal]);
 });
 
 it('runs in a read-only checkout, and explains how to rebuild if the sources have changed', async () => {
@@ -184,7 +191,7 @@ it('runs in a read-only checkout, and explains how to rebuild if the sources hav
   write('src/word.ts', word('other'));
   const refusal =
     'The compiled code is older than the sources, and this user cannot replace it ' +
-    `(EACCES: permission denied, open '${at('dist/.building')}'). Build as a user who can: npm run build`;
+    `(EACCES: permission denied, mkdir '${at('dist/.lock')}'). Build as a user who can: npm run build`;
   expect(await run('bin/harness', nobody)).toEqual([254, '', refusal]);
   chmodSync(at('dist'), 0o755);
 });
