@@ -14,6 +14,7 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import which from 'which';
 import { UnsupportedError, ignoreErrors } from '../../core/errors.ts';
 import { cacheFolders, isOwnFolder } from '../os/cache-folders.ts';
 import { canAccess } from '../os/file-access.ts';
@@ -98,8 +99,7 @@ const lockTimeoutMs = 180_000;
  * this process is killed. If locking fails, each process compiles for itself, which only costs time.
  */
 function compileOnce(args: readonly string[], path: string): void {
-  const searchPath = (process.env['PATH'] ?? '').split(':');
-  if (!searchPath.some((folder) => canAccess(join(folder, 'cc'), constants.X_OK))) throw noCompiler();
+  if (which.sync('cc', { nothrow: true }) === null) throw noCompiler();
   const lock = ignoreErrors(() => openSync(`${path}.lock`, 'w'));
   try {
     const isHeldElsewhere = lock !== null && spawnSync('flock', ['-n', '0'], { stdio: [lock] }).status === 1;

@@ -1,11 +1,8 @@
-import { existsSync } from 'node:fs';
-import { delimiter, join, resolve } from 'node:path';
+import { resolve } from 'node:path';
+import which from 'which';
 
-/** Returns the absolute path of the first file with this name in a folder of the PATH. */
-export const findOnPath = (name: string): string | undefined =>
-  name.includes('/') || name === ''
-    ? undefined
-    : (process.env['PATH'] ?? '')
-        .split(delimiter)
-        .map((folder) => resolve(join(folder, name)))
-        .find((path) => existsSync(path));
+/** Returns the absolute path of the first program with this name in a folder of the PATH. */
+export function findOnPath(name: string): string | undefined {
+  const path = name.includes('/') ? null : which.sync(name, { nothrow: true });
+  return path === null ? undefined : resolve(path);
+}

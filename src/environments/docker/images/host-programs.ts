@@ -6,6 +6,7 @@
 import { realpath, stat, readFile } from 'node:fs/promises';
 import { delimiter, dirname, join, basename } from 'node:path';
 import { execa } from 'execa';
+import which from 'which';
 import { pathExists } from '../../os/file-access.ts';
 import type { ContextEntry } from './recipe.ts';
 
@@ -36,10 +37,9 @@ export interface Libraries {
 const moreFolders = ['/usr/local/sbin', '/usr/sbin', '/sbin', '/usr/bin', '/bin'];
 
 /** Returns the path of a program, or null if it is not installed. */
-export async function findProgram(name: string, path: string = process.env['PATH'] ?? ''): Promise<string | null> {
-  for (const folder of [...path.split(delimiter), ...moreFolders])
-    if (folder.startsWith('/') && (await pathExists(join(folder, name)))) return join(folder, name);
-  return null;
+export function findProgram(name: string, path: string = process.env['PATH'] ?? ''): Promise<string | null> {
+  const folders = [...path.split(delimiter), ...moreFolders].filter((folder) => folder.startsWith('/'));
+  return which(name, { path: folders.join(delimiter), nothrow: true });
 }
 
 /**

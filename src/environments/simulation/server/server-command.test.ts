@@ -7,7 +7,8 @@ import { findRuntimes, listBinaries } from './server-command.ts';
 test('lists executables by the names that commands use, and the scripts inside a shell command', () => {
   const folder = realpathSync(mkdtempSync(join(tmpdir(), 'binaries-')));
   onTestFinished(() => rmSync(folder, { recursive: true }));
-  for (const name of ['python3.11', 'helper', 'unused', 'server.py']) writeFileSync(join(folder, name), '');
+  for (const name of ['python3.11', 'helper', 'unused', 'server.py'])
+    writeFileSync(join(folder, name), '', { mode: 0o755 });
   symlinkSync('python3.11', join(folder, 'python3'));
   const executed = [join(folder, 'python3.11'), join(folder, 'helper')];
   const args = ['sh', '-c', `start 'python3' '${folder}/server.py' unused --log=${folder}/missing`];
@@ -20,7 +21,7 @@ test('finds the runtimes of a command, and assumes that a script may start any',
   const folder = mkdtempSync(join(tmpdir(), 'runtimes-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const files = { etcd: 'ELF', 'python3.11': '#!/bin/sh', 'kv.py': '#!/usr/bin/python3', 'start.sh': '#!/bin/sh' };
-  for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
+  for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text, { mode: 0o755 });
   const commands = [['etcd', '--name', 'java'], ['python3.11', join(folder, 'kv.py')], [join(folder, 'start.sh')]];
   expect(commands.map((words) => findRuntimes(words, folder))).toEqual([[], ['python'], undefined]);
 });

@@ -1,6 +1,7 @@
 /** Turns the command of a store's definition into the launch of a supervised program. */
 import { closeSync, existsSync, openSync, readSync, realpathSync, statSync } from 'node:fs';
-import { basename, delimiter, isAbsolute, resolve } from 'node:path';
+import { basename, isAbsolute, resolve } from 'node:path';
+import which from 'which';
 import type { NodeLaunch } from '../../../protocol/store-node.ts';
 import type { ProgramLaunch } from '../../program-process.ts';
 import { runtimeVariables } from '../../supervisor/supervised-environment.ts';
@@ -42,9 +43,8 @@ export function findRuntimes(words: readonly string[], searchPath: string): read
   const runtimes = new Set<string>();
   for (const word of new Set(words)) {
     const name = basename(word).replace(/[\d.]+$/, '');
-    const paths = word.includes('/') ? [word] : searchPath.split(delimiter).map((folder) => resolve(folder, word));
-    const path = paths.find((one) => existsSync(one));
-    if (path === undefined) continue;
+    const path = word.includes('/') ? word : which.sync(word, { path: searchPath, nothrow: true });
+    if (path === null || !existsSync(path)) continue;
     if (runtimeVariables.has(name)) runtimes.add(name);
     // A script may start any runtime, unless the command has already named a runtime. In that case, the script is just
     // that runtime's argument.
@@ -79,8 +79,8 @@ export function listBinaries(
   const words = [...new Set([...args].flatMap((text) => [text, ...splitWords(text)]))];
   const programs = words
     .filter((word) => /^[\w.+-]+$/.test(word))
-    .flatMap((word) => searchPath.split(delimiter).map((folder) => resolve(folder, word)))
-    .filter((path) => existsSync(path));
+    .flatMap((word) => which.sync(word, { path: searchPath, all: true, nothrow: true }) ?? [])
+    .map((path) => resolve(path));
   const links = new Map(programs.toReversed().map((path) => [realpathSync(path), path]));
   const named = words.filter((word) => /[./]/.test(word) && existsSync(word)).map((word) => resolve(word));
   return [...Array.from(executed, (path) => links.get(path) ?? path), ...named];

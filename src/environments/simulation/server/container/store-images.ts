@@ -1,6 +1,6 @@
 /** Decides which servers of a store run in images, and provides those images. */
 import { existsSync } from 'node:fs';
-import { delimiter, resolve } from 'node:path';
+import which from 'which';
 import { ignoreErrors } from '../../../../core/errors.ts';
 import type { NodeId } from '../../../../core/ids.ts';
 import type { ComposeProject } from '../../../../protocol/compose-project.ts';
@@ -98,11 +98,11 @@ function previewLaunch(system: StoreSystem, { nodes, options }: Layout, self: No
 
 export function needsImage({ image, build, data, command, environment }: NodeLaunch, searchPath: string): boolean {
   if (build !== undefined || data !== undefined || command.length === 0) return true;
-  const folders = (environment?.['PATH'] ?? searchPath).split(delimiter);
+  const path = environment?.['PATH'] ?? searchPath;
   const isInstalled = (program: string): boolean =>
     program.includes('/')
       ? program.startsWith(`${imageFolder}/`) || existsSync(program)
-      : folders.some((folder) => existsSync(resolve(folder, program)));
+      : which.sync(program, { path, nothrow: true }) !== null;
   return image !== undefined && !listPrograms(command.map(String)).every(isInstalled);
 }
 
