@@ -32,7 +32,7 @@ describe('a subnet for a run', () => {
 test('parseRange returns the network that contains the address, and null for anything but IPv4', () => {
   expect(range('192.0.2.77/24')).toEqual(range('192.0.2.0/24'));
   expect(range('192.0.2.77')).toEqual({ first: 3221226061, last: 3221226061 });
-  expect(parseRange('fd00::2/64')).toBeNull();
+  expect(['fd00::2/64', '192.0.2.300', '192.0.2.0/33', ''].map(parseRange)).toEqual([null, null, null, null]);
 });
 
 test('hostRanges includes the loopback network', () => {

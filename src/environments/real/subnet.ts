@@ -5,6 +5,7 @@
  */
 import { readFileSync } from 'node:fs';
 import { networkInterfaces } from 'node:os';
+import ipaddr from 'ipaddr.js';
 import { ignoreErrors } from '../../core/errors.ts';
 
 /** The addresses from `first` to `last`, as unsigned 32-bit numbers. */
@@ -19,16 +20,17 @@ const subnetSize = 256;
 
 /** Parses a range such as `10.0.0.0/8`, or a single address. Returns null for anything but IPv4. */
 export function parseRange(cidr: string): AddressRange | null {
-  const match = /^(\d{1,3})\.(\d{1,3})\.(\d{1,3})\.(\d{1,3})(?:\/(\d{1,2}))?$/.exec(cidr);
-  if (match === null) return null;
-  const address = match.slice(1, 5).reduce((sum, part) => sum * 256 + Number(part), 0);
-  const size = 2 ** (32 - Number(match[5] ?? 32));
-  const first = address - (address % size);
-  return { first, last: first + size - 1 };
+  const text = cidr.includes('/') ? cidr : `${cidr}/32`;
+  if (!ipaddr.IPv4.isValidCIDR(text)) return null;
+  return {
+    first: toNumber(ipaddr.IPv4.networkAddressFromCIDR(text)),
+    last: toNumber(ipaddr.IPv4.broadcastAddressFromCIDR(text)),
+  };
 }
 
-export const formatAddress = (address: number): string =>
-  [24, 16, 8, 0].map((shift) => Math.floor(address / 2 ** shift) % 256).join('.');
+const toNumber = (address: ipaddr.IPv4): number => Buffer.from(address.toByteArray()).readUInt32BE();
+
+export const formatAddress = (address: number): string => ipaddr.IPv4.parse(String(address)).toString();
 
 /**
  * Yields every free subnet of 256 addresses. `where` is a fraction from 0 to 1 that sets the starting point within each
@@ -73,4 +75,4 @@ function routes(): readonly (AddressRange | null)[] {
     });
 }
 
-const fromLittleEndian = (hex: string): number => Number.parseInt(hex.match(/../g)?.toReversed().join('') ?? '0', 16);
+const fromLittleEndian = (hex: string): number => Buffer.from(hex, 'hex').readUInt32LE();
