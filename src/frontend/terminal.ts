@@ -1,4 +1,5 @@
 /** Terminal output and signal handling. */
+import { WriteStream } from 'node:tty';
 import { printableLines } from 'knossos-ts';
 import { withoutCommands } from '../../reports/index.ts';
 import { Interruption } from '../core/errors.ts';
@@ -17,15 +18,9 @@ export interface Terminal {
   readonly signal?: AbortSignal;
 }
 
-/**
- * Whether to use colors. An empty variable counts as unset. As in Node, FORCE_COLOR overrides NO_COLOR, and its values
- * 0 and false turn colors off.
- */
-export function wantsColor(variables: NodeJS.ProcessEnv, isTerminal: boolean): boolean {
-  const { FORCE_COLOR: forced = '', NO_COLOR: refused = '', NODE_DISABLE_COLORS: disabled = '', TERM } = variables;
-  if (forced !== '') return forced !== '0' && forced !== 'false';
-  return isTerminal && refused === '' && disabled === '' && TERM !== 'dumb';
-}
+/** Whether to use colors, by Node's rules. Output that is not a terminal has them only if FORCE_COLOR asks for them. */
+export const wantsColor = (variables: NodeJS.ProcessEnv, isTerminal: boolean): boolean =>
+  (isTerminal || Boolean(variables['FORCE_COLOR'])) && WriteStream.prototype.hasColors(variables);
 
 const escapeCiCommands = process.env['GITHUB_ACTIONS'] === 'true' ? withoutCommands : (text: string): string => text;
 
