@@ -1,5 +1,5 @@
 /** Lays out text for the terminal: tables of a term and its description. */
-import { wrap } from '../core/format.ts';
+import { wrap } from '../core/wrap.ts';
 
 /**
  * Returns the width at which to wrap text. It is capped even in a wide terminal, because longer lines are hard to read.

@@ -1,7 +1,8 @@
 /** The output of `--help`. */
 import { resolveDocLinks } from '../campaigns/installation.ts';
 import { invariant } from '../core/errors.ts';
-import { capitalize, wrap } from '../core/format.ts';
+import { capitalize } from '../core/format.ts';
+import { wrap } from '../core/wrap.ts';
 import type { Choices, Flag, Flags } from '../frontend/options/flag.ts';
 import { type Section, formatSections } from './columns.ts';
 import { type Command, commandGroups, commands, listKinds } from './commands.ts';

@@ -25,17 +25,6 @@ export const formatPercent = (part: number, whole: number): string =>
 export const formatPercentFloor = (fraction: number, decimals: number = 1): string =>
   `${(Math.floor(fraction * 10 ** (decimals + 2) + 1e-9) / 10 ** decimals).toFixed(decimals)}%`;
 
-/** Wraps the text at spaces and indents every line. A word that is too long for a line stays whole. */
-export function wrap(text: string, indent: number, width: number): readonly string[] {
-  const lines = [''];
-  for (const word of text.split(' ')) {
-    const line = lines.at(-1) ?? '';
-    if (line !== '' && indent + line.length + 1 + word.length > width) lines.push(word);
-    else lines[lines.length - 1] = line === '' ? word : `${line} ${word}`;
-  }
-  return lines.map((line) => `${' '.repeat(indent)}${line}`);
-}
-
 /** Joins names into `n1, n2 and n3`. */
 export const joinNames = (names: readonly string[]): string =>
   names.length < 2 ? (names[0] ?? 'no node') : `${names.slice(0, -1).join(', ')} and ${names.at(-1)}`;

@@ -76,7 +76,12 @@ const entryPoints = ['knossos-ts/src/index.ts', 'src/index.ts', 'src/knossos.ts'
 
 export const layers: readonly Layer[] = [
   { path: 'knossos-ts', allowed: [], external: true },
-  { path: 'src/core', allowed: [], external: false, packages: ['@exodus/bytes/encoding-lite.js', 'fastest-levenshtein'] },
+  {
+    path: 'src/core',
+    allowed: [],
+    external: false,
+    packages: ['@exodus/bytes/encoding-lite.js', 'fastest-levenshtein', 'wrap-ansi'],
+  },
   { path: 'src/protocol', allowed: ['src/core', 'knossos-ts'], external: false },
   { path: 'src/generators', allowed: ['src/core', 'knossos-ts'], types: ['src/protocol'], external: false },
   { path: 'src/environments', allowed: ['src/core', 'src/protocol'], external: true },

@@ -4,7 +4,8 @@
  */
 import { printable } from 'knossos-ts';
 import { formatDuration } from '../../core/time-format.ts';
-import { formatCount, formatPercent, pluralize, wrap } from '../../core/format.ts';
+import { formatCount, formatPercent, pluralize } from '../../core/format.ts';
+import { wrap } from '../../core/wrap.ts';
 import { briefLine, statusMark, formatSentence } from '../../../reports/rows/brief.ts';
 import { listGaps, groupGaps, listNotRun } from '../../../reports/rows/gaps.ts';
 import { testedLines } from '../../../reports/wording.ts';

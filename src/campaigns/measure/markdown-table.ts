@@ -1,10 +1,5 @@
-/**
- * Formats a Markdown table whose first row is the header. Columns are padded the way the project's formatter pads them.
- */
-export function markdownTable(rows: readonly (readonly string[])[]): readonly string[] {
-  const widths = (rows[0] ?? []).map((_, column) => Math.max(3, ...rows.map((row) => row[column]?.length ?? 0)));
-  const line = (cells: readonly string[]): string =>
-    `| ${cells.map((cell, at) => cell.padEnd(widths[at] ?? 0)).join(' | ')} |`;
-  const [header = [], ...rest] = rows;
-  return [line(header), line(widths.map((width) => '-'.repeat(width))), ...rest.map(line)];
-}
+import { markdownTable as formatTable } from 'markdown-table';
+
+/** Formats a Markdown table whose first row is the header. The project's formatter wants columns of three or more. */
+export const markdownTable = (rows: readonly (readonly string[])[]): readonly string[] =>
+  formatTable(rows.map((row) => row.map((cell) => cell.padEnd(3)))).split('\n');

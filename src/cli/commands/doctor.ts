@@ -2,7 +2,7 @@
 import { readTarget } from '../../campaigns/kubernetes-target.ts';
 import { describeVersion, isWindows, noNodesOnWindows } from '../../campaigns/installation.ts';
 import { UsageError } from '../../core/errors.ts';
-import { wrap } from '../../core/format.ts';
+import { wrap } from '../../core/wrap.ts';
 import { unknownName } from '../../core/suggest.ts';
 import { type FaultSupport, type Capabilities, unusable } from '../../environments/capabilities.ts';
 import { dockerCapabilities } from '../../environments/docker/docker-capabilities.ts';

@@ -1,6 +1,6 @@
 /** The text of `harness list`: an overview with one line per name, and the details of a single name. */
 import { catalogue } from '../../catalogue/built-in.ts';
-import { wrap } from '../../core/format.ts';
+import { wrap } from '../../core/wrap.ts';
 import type { Workload } from '../../generators/workload.ts';
 import type { Nemesis, NemesisVariant } from '../../nemesis/nemesis.ts';
 import type { OptionDefinition } from '../../protocol/option-definition.ts';
