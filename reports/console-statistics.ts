@@ -5,6 +5,7 @@ import { formatCount, pluralize } from '../src/core/format.ts';
 import type { Incident } from '../src/report/incident.ts';
 import { coverageLabel, describeTiming } from '../src/report/labels.ts';
 import type { FaultReport, RunReport } from '../src/report/run-report.ts';
+import { alignColumns } from './align-columns.ts';
 import { describeClockError, formatOffsets } from './clock-error.ts';
 import { describeExtent, findCause } from './failure-summary.ts';
 import { impactCell, impactColumns, listFaultRows } from './fault-impact.ts';
@@ -169,14 +170,8 @@ function impactLines(run: RunReport): readonly string[] {
     ...columns.map((column) => sanitize(impactCell(column, fault), 48)),
   ];
   const header = ['during and after', 'from', 'for', ...columns.map(({ title }) => title.toLowerCase())];
-  const rows = [header, ...faults.slice(0, maxImpactRows).map(cellsOf)];
-  const widths = header.map((_, index) => Math.max(...rows.map((row) => row[index]?.length ?? 0)));
-  const align = (row: readonly string[]): string =>
-    row
-      .map((cell, index) => cell.padEnd(widths[index] ?? 0))
-      .join('  ')
-      .trimEnd();
-  return [align(header), ...listFirst(faults, maxImpactRows, (fault) => align(cellsOf(fault)), run)];
+  const [title = '', ...lines] = alignColumns([header, ...faults.slice(0, maxImpactRows).map(cellsOf)]);
+  return [title, ...listFirst(faults, maxImpactRows, (fault) => lines[faults.indexOf(fault)] ?? '', run)];
 }
 
 const groupLines = (run: RunReport): readonly string[] =>

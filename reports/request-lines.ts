@@ -5,6 +5,7 @@ import { hideCredentials } from '../src/core/hide-credentials.ts';
 import { type MessageEffect, type SeenSite, nameMessage } from '../src/core/observed/messages.ts';
 import { formatExactTime } from '../src/core/time-format.ts';
 import type { CallStep, MessageStep, RequestStep, RequestTrace } from '../src/report/request-trace.ts';
+import { alignColumns } from './align-columns.ts';
 import { clip } from './wording.ts';
 
 export const requestCaveat =
@@ -117,11 +118,6 @@ export function formatRequest(trace: RequestTrace, minFolded: number): readonly 
   const lines = foldSteps(trace, minFolded).flatMap(({ steps, isFolded }) =>
     isFolded ? [{ time: '', actor: '…', text: summarizeSteps(steps), remark: '' }] : steps.map(describeStep),
   );
-  const width = (column: 'time' | 'actor'): number => Math.max(...lines.map((line) => line[column].length));
-  const timeWidth = width('time');
-  const actorWidth = width('actor');
-  return lines.map(
-    ({ time, actor, text, remark }) =>
-      `${time.padStart(timeWidth)}  ${actor.padEnd(actorWidth)}  ${text}${remark && `  <-- ${remark}`}`,
-  );
+  const rows = lines.map(({ time, actor, text, remark }) => [time, actor, `${text}${remark && `  <-- ${remark}`}`]);
+  return alignColumns(rows, ['right']);
 }
