@@ -5,10 +5,12 @@
  */
 import { readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
+import { BSON } from 'mongodb';
 import { describe, expect, test } from 'vitest';
 import { type SeenSite, nameMessage } from '../../../../core/observed/messages.ts';
 import { seeded } from '../../../../core/random.ts';
 import { TcpConversation } from '../tcp-conversation.ts';
+import { maxPieceBytes } from './reader.ts';
 
 interface Write {
   readonly side: string;
@@ -93,4 +95,19 @@ test('a transaction of MongoDB may commit on another connection', () => {
       .flat()
       .map(format),
   ).toEqual(['durable        request `commitTransaction after delete accounts {_id}`']);
+});
+
+test('a message of MongoDB keeps its name if the parser gets only its start', () => {
+  const update = {
+    update: 'files',
+    updates: [{ q: { _id: 1 }, u: { $set: { data: 'x'.repeat(2 * maxPieceBytes) } } }],
+  };
+  const bytes = Buffer.concat([Buffer.alloc(21), BSON.serialize(update)]);
+  bytes.writeInt32LE(bytes.length);
+  bytes.writeInt32LE(2013, 12);
+  expect(
+    play([{ side: '>', bytes }])
+      .flat()
+      .map(format),
+  ).toEqual(['durable        request `update files {_id} {$set: {data}}`']);
 });
