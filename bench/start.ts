@@ -6,12 +6,12 @@ const rounds = 15;
 
 const programs = {
   node: ['node', '-e', '0'],
-  'harness analyze': ['bin/harness', 'analyze', 'compat/releases/f55098e/files/history.jsonl'],
+  'harness check': ['bin/harness', 'check', 'tests/fixtures/histories/stale-read.jsonl'],
   'harness --help': ['bin/harness', '--help'],
   'knossos-ts check': [
     'knossos-ts/bin/knossos-ts',
     'check',
-    'compat/releases/f55098e/files/history.jsonl',
+    'tests/fixtures/histories/stale-read.jsonl',
     '--model',
     'register',
   ],

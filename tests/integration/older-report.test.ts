@@ -4,11 +4,11 @@ import type { HistoryEvent } from 'knossos-ts';
 import { expect, test } from 'vitest';
 import { page } from '../../reports/html/page.ts';
 import type { RunReport } from '../../src/report/run-report.ts';
-
-const stored = (path: string): string =>
-  readFileSync(new URL(`../../compat/releases/f55098e/stored/broken/${path}`, import.meta.url), 'utf8');
+import { StoredProject } from './stored-data.ts';
 
 test('a report from version 0.1.0 renders with the violation, its node and its fault', () => {
+  using project = new StoredProject('format-1/first-runs');
+  const stored = (name: string): string => readFileSync(project.path('broken', name), 'utf8');
   const lines = stored('history.jsonl').trim().split('\n');
   const text = page(
     JSON.parse(stored('results.json')) as RunReport,

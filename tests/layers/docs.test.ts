@@ -9,9 +9,9 @@ import { checkReference } from './rules.ts';
 
 const read = (path: string): string => readFileSync(join(root, path), 'utf8');
 
-/** All files of the project, except compat/, which holds the files of earlier releases. */
+/** All files of the project. */
 const tree = readdirSync(root, { withFileTypes: true })
-  .filter(({ name }) => !['node_modules', 'dist', 'store', 'compat'].includes(name) && !name.startsWith('.'))
+  .filter(({ name }) => !['node_modules', 'dist', 'store'].includes(name) && !name.startsWith('.'))
   .flatMap((entry) =>
     entry.isDirectory()
       ? readdirSync(join(root, entry.name), { recursive: true, encoding: 'utf8' }).map(

@@ -21,10 +21,10 @@ describe('the sources', () => {
     expect(paths.filter((path) => !isTest(path) && findLayer(path) === null)).toEqual(['vitest.config.ts']);
   });
 
-  it('include every TypeScript file outside compat/ and examples/', () => {
+  it('include every TypeScript file outside examples/', () => {
     const seen = new Set(program.sources.map(({ path }) => path));
     const uncompiled = listFiles()
-      .filter((path) => path.endsWith('.ts') && !/(^|\/)store\/|^(compat|coverage|examples)\//.test(path))
+      .filter((path) => path.endsWith('.ts') && !/(^|\/)store\/|^(coverage|examples)\//.test(path))
       .filter((path) => !seen.has(path));
     expect(uncompiled).toEqual([]);
   });

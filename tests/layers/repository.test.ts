@@ -58,7 +58,7 @@ describe('the repository', () => {
   });
 
   it('names a test *.random.test.ts if and only if it uses sampleSize, unless it is an extended test', () => {
-    const tests = listFiles().filter((path) => /(?<!\.extended)\.test\.ts$/.test(path) && !path.startsWith('compat/'));
+    const tests = listFiles().filter((path) => /(?<!\.extended)\.test\.ts$/.test(path));
     const random = tests.filter((path) => /import .*\/sample-size\.ts'/.test(read(path)));
     expect(random).toEqual(tests.filter((path) => path.endsWith('.random.test.ts')));
   });
