@@ -59,7 +59,7 @@ try {
   const folder = realpathSync(join(resultsFolder, 'latest'));
   if (mode === 'run') print(`run of ${operations} operations: ${run}`);
   else writeAtomically(join(folder, 'history.jsonl'), new LongHistory().lines(operations));
-  print(`analysis of ${operations} operations: ${harness('analyze', folder)}`);
+  print(`analysis of ${operations} operations: ${harness('check', folder)}`);
 } finally {
   rmSync(resultsFolder, { recursive: true, force: true });
 }

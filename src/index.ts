@@ -7,6 +7,7 @@ export { clients } from '../systems/clients/index.ts';
 export { type ServiceDefinition, defineService } from './store-api/define-service.ts';
 export type { PastOperation, PastOperations } from './protocol/invariants.ts';
 export { defineStore } from './store-api/define-store.ts';
+export type { DefinedStore, DefinedSystem as System } from './store-api/defined-store.ts';
 export type {
   ClientDefinition,
   ExtendedStoreClient,
@@ -55,14 +56,11 @@ export { type Duration, type Instant, type Now, instant, milliseconds, seconds }
 
 // Writing a system as a protocol, which can also be simulated.
 export { assertion } from './protocol/assertion.ts';
-export { Attempts } from './protocol/attempts.ts';
 export type { Call, ClientContext, ClientEffects, ClientInput, ClientMachine } from './protocol/client.ts';
-export { answerOf, requestOf } from './protocol/key-value.ts';
 export type { TransactionPart } from './protocol/transactions.ts';
 export type { WatchRequest, WatchResponse } from './protocol/watches.ts';
-export { type Outcome, codes } from './protocol/outcomes.ts';
+export type { Outcome } from './protocol/outcomes.ts';
 export type {
-  Dialect,
   Effects,
   Input,
   Machine,
@@ -73,8 +71,7 @@ export type {
 } from './protocol/protocol.ts';
 export type { Picture, Shape } from './core/pictures/picture.ts';
 export type { StateView } from './protocol/state-view.ts';
-export type { ProtocolSystem, PublicSystem as System, Unsettled } from './protocol/system.ts';
-export { errorBody } from './protocol/wire.ts';
+export type { ProtocolSystem, Unsettled } from './protocol/system.ts';
 
 // Building blocks for a protocol.
 export { CompactingLog, type LoggedState } from '../systems/shared/compacting-log.ts';
@@ -97,7 +94,7 @@ export { calls } from './generators/calls.ts';
 export { eachThread, limit, mix, phases, reserve, sequence, timeLimit } from './generators/combinators.ts';
 export { finalReads } from './generators/final-reads.ts';
 export type { Generator, GeneratorContext, GeneratorStep } from './generators/generator.ts';
-export { KeyRotation, keyName } from './generators/key-rotation.ts';
+export { KeyRotation } from './generators/key-rotation.ts';
 export type { Workload } from './generators/workload.ts';
 
 // Writing a nemesis.

@@ -41,7 +41,7 @@ const create = (own: OwnChecks): Workload => ({
   name: 'invariants',
   summary: 'Calls the operations that a service defines for itself, and checks its invariants.',
   options: [deadlineOption(45, 'every invariant must hold')],
-  forSystem: (system) => create((system.kind === 'service' ? system.own : undefined) ?? own),
+  forSystem: (system) => create((system.kind === 'store' ? system.own : undefined) ?? own),
   functions: () => [...Object.keys(own.operations), readInvariant],
   accepts: ({ f, key }) => f !== readInvariant || Object.hasOwn(own.invariants, key),
   updates: Object.keys(own.operations),

@@ -49,7 +49,7 @@ describe('jobs', () => {
 describe('invariants', () => {
   const define = (check: (value: never, past: PastOperations) => unknown, atomic = false) =>
     invariants.forSystem?.({
-      kind: 'service',
+      kind: 'store',
       own: { operations: { pay: {} }, invariants: { sum: { atomic, check } } },
     } as never).property;
   const read = (called: number, output: number, fields = {}) =>

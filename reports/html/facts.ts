@@ -1,7 +1,7 @@
 /** Key figures of a run: the system tested, the duration, and the operation counts. */
 import { traitsOf } from '../../src/core/environment-traits.ts';
 import { formatDuration } from '../../src/core/time-format.ts';
-import { upgradeSettings } from '../../src/core/options/aliases.ts';
+import { upgradeSettings } from '../../src/core/options/stored-names.ts';
 import { formatCount, formatPercent, pluralize } from '../../src/core/format.ts';
 import type { RunReport } from '../../src/report/run-report.ts';
 import { countSuccesses, formatAvailability, formatRequirement, listOutcomes } from '../wording.ts';

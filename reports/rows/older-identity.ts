@@ -2,7 +2,7 @@
  * Recovers the identity of a run (its plan and options) from an older report. Such reports record it only as part of
  * the command that repeats the run.
  */
-import { upgradeTestCommand } from '../../src/core/options/aliases.ts';
+import { upgradeCommand } from '../../src/core/options/stored-names.ts';
 import type { PlanIdentity, RunReport } from '../../src/report/run-report.ts';
 
 export function parseIdentity({
@@ -11,7 +11,7 @@ export function parseIdentity({
   planCommand = command,
 }: Pick<RunReport, 'plan' | 'command' | 'planCommand'>): PlanIdentity {
   const own = (plan.bugDefaults ?? []).reduce((rest, flag) => rest.replace(` ${flag} `, ' '), planCommand);
-  const current = upgradeTestCommand(own, plan);
+  const current = upgradeCommand(own, plan);
   return { plan: extractPlan(current), set: extractSettings(current) };
 }
 

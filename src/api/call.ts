@@ -2,7 +2,7 @@
 import { relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { UsageError } from '../core/errors.ts';
-import type { PublicSystem } from '../protocol/system.ts';
+import { type DefinedSystem, isDefinedSystem } from '../store-api/defined-store.ts';
 import { type Entry, findCallingFile, listDefiningFiles, listDefinitions } from '../store-api/defining-files.ts';
 import type { CallRequest } from './call-thread.ts';
 import type { CallOptions, Path } from './options.ts';
@@ -16,14 +16,14 @@ interface Call extends Pick<CallRequest, 'command'> {
 
 export async function call({ command, entry, ...target }: Call, given: CallOptions): Promise<Result> {
   const path = 'path' in target ? readPath(command, target.path) : undefined;
-  if (typeof given !== 'object' || given === null || isDefinition(given))
+  if (typeof given !== 'object' || given === null || isDefinedSystem(given))
     throw new UsageError(`The options of ${command} must be an object, such as { system: mykv }.`);
   const { signal, log, system, ...others } = given;
   if (signal !== undefined && typeof signal?.addEventListener !== 'function')
     throw new UsageError('The option signal must be an AbortSignal.');
   if (log !== undefined && typeof log !== 'function')
     throw new UsageError('The option log must be a function, such as console.log.');
-  const definition = isDefinition(system) ? referTo(system, entry) : undefined;
+  const definition = isDefinedSystem(system) ? referTo(system, entry) : undefined;
   const values = Object.entries(definition === undefined && system !== undefined ? { system, ...others } : others);
   const options = Object.fromEntries(values.map(([name, value]) => [name, toData(name, value)]));
   // Imported lazily, because most importers of the package are configuration files, which make no calls.
@@ -32,11 +32,8 @@ export async function call({ command, entry, ...target }: Call, given: CallOptio
   return await runInThread({ command, path, definition, options }, log, signal);
 }
 
-const isDefinition = (value: unknown): value is PublicSystem =>
-  typeof value === 'object' && value !== null && 'kind' in value && 'client' in value;
-
 /** Leaves out the calling file, because loading it again would run its tests or repeat this call. */
-function referTo(system: PublicSystem, entry: Entry): CallRequest['definition'] {
+function referTo(system: DefinedSystem, entry: Entry): CallRequest['definition'] {
   const caller = findCallingFile(entry);
   const isLoadable = (file: string): boolean => file !== caller && !/\.(?:test|spec)\.\w+$/.test(file);
   const { name } = system;

@@ -14,9 +14,8 @@ import type { Json } from '../core/json.ts';
 import type { Optional } from '../core/options/option-values.ts';
 import type { Settings } from '../core/options/settings.ts';
 import type { HistoryOptions } from '../frontend/options/check-options.ts';
-import type { FormerSweepOptions } from '../frontend/options/former-flags.ts';
 import type { OutputOptions } from '../frontend/options/output-options.ts';
-import type { PublicSystem } from '../protocol/system.ts';
+import type { DefinedSystem } from '../store-api/defined-store.ts';
 import type { Shard } from '../report/run-summary.ts';
 
 /** A path relative to the working directory, or a `file:` URL. */
@@ -45,7 +44,7 @@ export type CallOptions = Optional<{
   /** Receives each line that the command or your definition prints. By default, the lines are discarded. */
   log: (line: string) => void;
   /** The system to test: a name, a file such as `./mykv.ts`, or a definition imported from such a file. */
-  system: PublicSystem | Path;
+  system: DefinedSystem | Path;
 }>;
 
 type RunCall = CallOptions & Inputs<Omit<Selection, 'system'> & OutputOptions>;
@@ -53,21 +52,12 @@ type RunCall = CallOptions & Inputs<Omit<Selection, 'system'> & OutputOptions>;
 type SavedRunCall = Omit<CallOptions, 'system'> &
   Optional<{
     /** The definition to use in place of the file that the run names. It must have the name of the run's system. */
-    system: PublicSystem;
+    system: DefinedSystem;
   }>;
 
-type FormerTimeLimit = Optional<{
-  /** @deprecated Use `for` in a check, `extraLoadTime` in a disk sweep, and `rareMessageWait` in a network sweep. */
-  timeLimit: number | string;
-}>;
-
 export type TestOptions = RunCall & Inputs<Test>;
-export type ExploreOptions = RunCall & Inputs<Explore & FormerSweepOptions>;
-export type DiskSweepOptions = RunCall & Inputs<DiskSweep> & FormerTimeLimit;
-export type NetworkSweepOptions = CallOptions &
-  Inputs<Omit<StoreSelection, 'system'> & OutputOptions & NetworkSweep> &
-  FormerTimeLimit;
+export type ExploreOptions = RunCall & Inputs<Explore>;
+export type DiskSweepOptions = RunCall & Inputs<DiskSweep>;
+export type NetworkSweepOptions = CallOptions & Inputs<Omit<StoreSelection, 'system'> & OutputOptions & NetworkSweep>;
 export type ReplayOptions = SavedRunCall & Inputs<FileOptions & StoreOption & OutputOptions & Replay>;
-export type CheckOptions = SavedRunCall &
-  Inputs<Pick<FileOptions, 'config'> & StoreOption & HistoryOptions> &
-  FormerTimeLimit;
+export type CheckOptions = SavedRunCall & Inputs<Pick<FileOptions, 'config'> & StoreOption & HistoryOptions>;

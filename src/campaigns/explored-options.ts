@@ -1,5 +1,5 @@
 /** Draws the options that searches and sweeps vary, so that a short run reaches more of a system's code. */
-import { originalOptionName } from '../core/options/aliases.ts';
+import { originalOptionName } from '../core/options/stored-names.ts';
 import type { Settings } from '../core/options/settings.ts';
 import type { Random } from '../core/random.ts';
 import { type Test, claimsOf } from '../run/plan/plan.ts';

@@ -71,7 +71,7 @@ export function harnessVersion(): string {
 /** The file in which the script `prepare` saves the result of `describeVersion`, so that a package knows its commit. */
 export const versionFile = 'dist/.version';
 
-/** Returns the version, with its commit if that is known: `1.1.0 (8d7ccb24)`. Changed files add `-dirty`. */
+/** Returns the version, with its commit if that is known: `2.0.0 (8d7ccb24)`. Changed files add `-dirty`. */
 export function describeVersion(folder: string = packageRoot): string {
   // In an installed package, Git would find the repository of the user's project.
   if (!existsSync(join(folder, '.git')))

@@ -4,8 +4,7 @@ import { basename, dirname, isAbsolute, resolve } from 'node:path';
 import { clients } from '../../systems/clients/index.ts';
 import { UsageError } from '../core/errors.ts';
 import { unknownName } from '../core/suggest.ts';
-import type { PublicSystem } from '../protocol/system.ts';
-import { type DefinedStore, enterStore, toDefinedStore } from '../store-api/defined-store.ts';
+import { type DefinedStore, isDefinedSystem, toDefinedStore } from '../store-api/defined-store.ts';
 import type { ClientDefinition, StoreDefinition } from '../store-api/definition.ts';
 import { validateDefinition } from '../store-api/validate-definition.ts';
 import type { LoadOptions } from './selection.ts';
@@ -78,13 +77,14 @@ export function defineClientStore({ files, client, name }: ClientSource, exporte
 
 function readFields(file: string, exported: unknown): Omit<StoreDefinition, 'name'> {
   const mistake = new UsageError(`${file} must export an object with a claim and a client. Write: ${example}`);
-  if (typeof exported !== 'object' || exported === null || !('client' in exported)) throw mistake;
-  if (!('kind' in exported)) return exported as StoreDefinition;
-  const system = exported as PublicSystem;
-  const { origin, definition } = system.kind === 'service' ? enterStore(system) : {};
-  if (definition === undefined) throw mistake;
-  if (origin?.kind === 'addresses') return definition;
+  if (!isDefinedSystem(exported)) {
+    if (typeof exported !== 'object' || exported === null || !('client' in exported)) throw mistake;
+    return exported as StoreDefinition;
+  }
+  if (exported.kind === 'protocol') throw mistake;
+  const { origin, definition } = exported;
+  if (origin.kind === 'addresses') return definition;
   throw new UsageError(
-    `--client needs a definition that does not say where its nodes come from, but ${file} has ${origin?.kind === 'compose' ? 'a Compose file' : 'a command or an image'}. Remove that from the definition, or test it as it is with --system ${isAbsolute(file) || file.startsWith('.') ? '' : './'}${file}.`,
+    `--client needs a definition that does not say where its nodes come from, but ${file} has ${origin.kind === 'compose' ? 'a Compose file' : 'a command or an image'}. Remove that from the definition, or test it as it is with --system ${isAbsolute(file) || file.startsWith('.') ? '' : './'}${file}.`,
   );
 }

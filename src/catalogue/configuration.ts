@@ -3,17 +3,16 @@ import { createHash } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { definedStores } from '../../systems/stores/index.ts';
-import { currentFlagName, renameKeys, currentSystemName } from '../core/options/aliases.ts';
+import { currentFlagName, currentSystemName } from '../core/options/aliases.ts';
 import { UsageError, messageOf } from '../core/errors.ts';
 import { compiledModules } from '../core/compiled-modules.ts';
-import { upgradeNemesis } from '../nemesis/nemesis.ts';
 import { labName } from '../protocol/maelstrom/lab-system.ts';
-import type { ProgramSystem, PublicSystem, System } from '../protocol/system.ts';
+import type { ProgramSystem, System } from '../protocol/system.ts';
 import type { Catalogue } from '../run/plan/catalogue.ts';
 import { type RunPlan, type Source, defaultConfigFiles } from '../run/plan/plan.ts';
 import { whileLoading } from '../store-api/address-translation.ts';
 import { type Configuration, defineConfig } from '../store-api/define-config.ts';
-import { type DefinedStore, enterStore } from '../store-api/defined-store.ts';
+import { type DefinedStore, type DefinedSystem, isDefinedSystem } from '../store-api/defined-store.ts';
 import { isolated } from '../store-api/isolation.ts';
 import { chooseOrigin } from '../store-api/origin.ts';
 import { type ClientSource, defineBuiltInStore, defineClientStore, findClient, selectClient } from './client-store.ts';
@@ -96,28 +95,25 @@ async function loadFiles(given: LoadOptions, own: Catalogue, client = selectClie
   if (bin !== undefined) return await defineProgram(locateProgram(bin, args));
   const found = given.config ?? defaultConfigFiles.find((name) => existsSync(name));
   const config = found === undefined ? {} : await loadConfiguration(found);
-  const system = given.system ?? renameKeys(config.defaults ?? {}, currentFlagName)['system']?.toString();
+  const system = given.system ?? config.defaults?.['system']?.toString();
   const { store, file } = (await loadSelectedStore(system, client)) ?? {};
   const source = describeSource(file, found, config);
   const systems = {
     ...own.systems,
     ...definedStores,
-    ...byName([...(config.systems ?? []).map(enterSystem), ...(store === undefined ? [] : [store])]),
+    ...byName([...(config.systems ?? []), ...(store === undefined ? [] : [store])]),
   };
   return {
     ...(source === undefined ? {} : { source }),
     catalogue: {
       systems,
       workloads: { ...own.workloads, ...byName(config.workloads) },
-      nemeses: { ...own.nemeses, ...byName(config.nemeses?.map(upgradeNemesis)) },
+      nemeses: { ...own.nemeses, ...byName(config.nemeses) },
     },
     system: store?.name ?? (system && currentSystemName(system, systems)),
     config,
   };
 }
-
-const enterSystem = (system: PublicSystem): System | DefinedStore =>
-  system.kind === 'service' ? enterStore(system) : system;
 
 type StoreFile = Omit<Source, 'config' | 'defaults'>;
 
@@ -137,7 +133,7 @@ async function loadSelectedStore(
     };
   }
   if (system === undefined || !isFile(system)) return null;
-  return { store: enterSystem(await loadStore(system)), file: { flag: 'system', path: resolve(system) } };
+  return { store: await loadStore(system), file: { flag: 'system', path: resolve(system) } };
 }
 
 /** Loads the built-in plugins on demand, because the client process of each simulated store loads this module too. */
@@ -258,22 +254,19 @@ const byName = <T extends { readonly name: string }>(parts: readonly T[] = []): 
 
 async function loadConfiguration(path: string): Promise<Configuration> {
   const found = await loadDefaultExport(path);
-  if (isSystem(found)) return { systems: [found] };
+  if (isDefinedSystem(found)) return { systems: [found] };
   if (typeof found === 'object' && found !== null) return defineConfig(found);
   throw new UsageError(
     `${path} does not export a configuration. Write "export default defineConfig({ systems: [...] })".`,
   );
 }
 
-async function loadStore(path: string): Promise<PublicSystem> {
+async function loadStore(path: string): Promise<DefinedSystem> {
   const found = await loadDefaultExport(path);
-  const [only] = isSystem(found) ? [found] : ((found as Configuration | undefined)?.systems ?? []);
-  if (only !== undefined && isSystem(only)) return only;
+  const [only] = isDefinedSystem(found) ? [found] : ((found as Configuration | undefined)?.systems ?? []);
+  if (only !== undefined && isDefinedSystem(only)) return only;
   throw new UsageError(`${path} does not export a store. Write "export default defineStore({ ... })".`);
 }
-
-const isSystem = (value: unknown): value is PublicSystem =>
-  typeof value === 'object' && value !== null && 'kind' in value && 'client' in value;
 
 /**
  * Loads the harness modules that a configuration imports, from this running program. A globally installed harness

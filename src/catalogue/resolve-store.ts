@@ -3,18 +3,16 @@
  * starting anything. If the entries do not identify the nodes and their ports, src/campaigns/find-nodes.ts runs
  * discovery to complete them.
  */
-import { UsageError, ignoreErrors, isUsageError } from '../core/errors.ts';
+import { ignoreErrors, isUsageError } from '../core/errors.ts';
 import { serviceLabel } from '../core/ids.ts';
 import { parseEntry } from '../protocol/member-entries.ts';
 import { type Member, type OpenQuestions, namedMember } from '../protocol/members.ts';
 import type { ComposeOrigin, Origin } from '../protocol/origin.ts';
-import { withFields } from '../protocol/public-system.ts';
 import { membersOf, portsOf } from '../protocol/store-accessors.ts';
 import type { StoreSystem, System } from '../protocol/system.ts';
 import { assignNodes } from '../store-api/assign-nodes.ts';
 import { createStore } from '../store-api/create-store.ts';
 import type { DefinedStore } from '../store-api/defined-store.ts';
-import type { StoreDefinition } from '../store-api/definition.ts';
 import { loadProject } from './project-source.ts';
 
 /** The result of applying some entries of `--services` to the members of an origin. */
@@ -37,7 +35,7 @@ export async function readComposeOrigin(
   origin: ComposeOrigin,
 ): Promise<(entries: readonly string[] | null) => Draft> {
   const { requireIsolation } = await import('../environments/docker/compose/refusals.ts');
-  const definition = requireDefinition(defined);
+  const { definition } = defined;
   const whole = await loadProject(origin.files);
   return (entries) => {
     const { members, skipped, nodes, open } = assignNodes({ ...definition, ...origin, entries }, whole.services);
@@ -61,14 +59,9 @@ export function draftFromMembers(
     listed: [],
   },
 ): Draft {
-  const definition = requireDefinition(defined);
+  const { definition } = defined;
   const { members, nodes, open } = assignNodes({ ...definition, entries, listed, skipped: [] }, found);
   return { store: createStore(definition, { kind, members, nodes }), open };
-}
-
-function requireDefinition({ name, definition }: DefinedStore): StoreDefinition {
-  if (definition !== undefined) return definition;
-  throw new UsageError(`harness can find the nodes of ${name} only if defineStore has created it. Use defineStore.`);
 }
 
 /**
@@ -81,7 +74,7 @@ export async function resolveStore(
   entries: readonly string[] | null,
 ): Promise<StoreSystem> {
   if (origin.kind === 'launched') return defined.standalone;
-  if (origin.kind === 'addresses') return withFields(defined.standalone, { kind: 'store', origin } as const);
+  if (origin.kind === 'addresses') return createStore(defined.definition, origin);
   if (origin.kind === 'pods') return draftFromMembers(defined, 'pods', entries ?? []).store;
   return (await readComposeOrigin(defined, origin))(entries).store;
 }

@@ -33,8 +33,6 @@ import { readString } from './flag-values.ts';
 
 export interface Command {
   readonly summary: string;
-  /** An older name, which help and completion leave out. */
-  readonly alias?: string;
   readonly positional?: Positional;
   readonly flags: (choices: Choices) => Flags | Promise<Flags>;
   /** Set if the command has too many flags for `--help`. `--help-all` shows them all. */
@@ -193,7 +191,6 @@ const testing: Commands = {
 const results: Commands = {
   check: {
     summary: 'check a history file, or recheck a saved run',
-    alias: 'analyze',
     positional: {
       name: 'path',
       placeholder: 'PATH',
@@ -382,8 +379,6 @@ export const joinKind = (words: readonly string[], index: number): readonly stri
     ? words.toSpliced(index, 2, `${words[index]} ${words[index + 1]}`)
     : words;
 
-/** Returns the name and definition of the command with this name or alias. */
+/** Returns the name and definition of the command with this name. */
 export const findCommand = (word: string | undefined): readonly [name: string, command: Command] | undefined =>
-  word === undefined
-    ? undefined
-    : Object.entries(commands).find(([name, { alias }]) => word === name || word === alias);
+  Object.entries(commands).find(([name]) => word === name);

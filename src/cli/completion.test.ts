@@ -51,7 +51,7 @@ const cases: readonly (readonly [line: string, offers: readonly string[]])[] = [
     'harness matrix --workload register,co',
     ['register,converge', 'register,counter', 'register,coins', 'register,commands'],
   ],
-  ['harness matrix --nemeses kill,pa', ['kill,packets', 'kill,partition', 'kill,pause']],
+  ['harness matrix --nemesis kill,pa', ['kill,packets', 'kill,partition', 'kill,pause']],
   [
     'harness matrix --nemesis kill,pause+k',
     ['kill,pause+kill', ...variants('kill').map((name) => `kill,pause+${name}`)],

@@ -1,5 +1,5 @@
 /** Shell completion. Loads the catalogue only if a name has to be completed. */
-import { currentFlagName, faultPatternSettings } from '../core/options/aliases.ts';
+import { currentFlagName } from '../core/options/aliases.ts';
 import { noChoices } from '../frontend/options/flag.ts';
 import type { Nemesis } from '../nemesis/nemesis.ts';
 import type { Catalogue } from '../run/plan/catalogue.ts';
@@ -86,12 +86,7 @@ const valueCompleters: { readonly [flag: string]: (context: CompletionContext) =
   'fault-pattern': async ({ name, value }) => {
     const { patternNames } = await import('../run/schedule/real/pattern.ts');
     if (name === 'explore') return ['timeout='];
-    return value.includes(',')
-      ? completeList(
-          value,
-          [...faultPatternSettings.values()].map((key) => `${key}=`),
-        )
-      : patternNames;
+    return value.includes(',') ? completeList(value, ['timeout=', 'changes=', 'profile=']) : patternNames;
   },
   claim: async () => {
     const { anyConsistencyModels, jobModels, logModels } = await import('../protocol/guarantees.ts');

@@ -38,10 +38,6 @@ export const visibleFlags = (flags: Flags): readonly (readonly [spelling: string
 export const formatUsage = (spelling: string, { short, value, takesFile }: Flag): string =>
   `${short === undefined ? '' : `-${short}, `}${spelling}${takesFile === true ? '[=FILE]' : ''}${value === undefined ? '' : ` ${value}`}`;
 
-/** Returns the help text of a flag. */
-export const describeFlag = ({ description, alias }: Flag): string =>
-  alias === undefined ? description : `${description}; --${alias} is an older name`;
-
 export const bugsFlags = ({ systems }: Choices): Flags => ({
   system: withValue('NAME', `search only for the bugs of this system: ${systems.join(', ')}`),
   bug: withValue('NAME', 'search only for this bug; harness list SYSTEM shows them'),

@@ -6,7 +6,7 @@ import { wrap } from '../core/wrap.ts';
 import type { Choices, Flag, Flags } from '../frontend/options/flag.ts';
 import { type Section, formatSections } from './columns.ts';
 import { type Command, commandGroups, commands, listKinds } from './commands.ts';
-import { describeFlag, formatUsage, visibleFlags } from './flag-definitions.ts';
+import { formatUsage, visibleFlags } from './flag-definitions.ts';
 
 export const generalFlags: Section = {
   title: 'General:',
@@ -62,7 +62,7 @@ export async function formatCommandHelp(
     title,
     rows: flags
       .filter(([, flag]) => heading(flag) === title)
-      .map(([spelling, flag]) => [formatUsage(spelling, flag), resolveDocLinks(describeFlag(flag))]),
+      .map(([spelling, flag]) => [formatUsage(spelling, flag), resolveDocLinks(flag.description)]),
   }));
   const rows = positional === undefined ? [] : [[positional.placeholder, positional.description] as const];
   const hasDuration = flags.some(([, { value }]) => value === 'TIME');

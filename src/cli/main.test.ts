@@ -58,17 +58,6 @@ it.each([
   ['sweep', chooseKind],
   ['sweep --system etcd', chooseKind],
   ['sweep netwrok', 'Unknown kind of sweep "netwrok". Did you mean network? Known: disk, network.'],
-  ['explore --sweep --seeds 3', 'A sweep chooses its own faults for one seed. Remove --seeds.'],
-  ['explore --sweep --fault-bursts 1', 'A sweep chooses its own faults for one seed. Remove --fault-pattern.'],
-  [
-    'explore --stages 1',
-    '--stages is a flag of a sweep. Remove it, or run harness sweep disk or harness sweep network.',
-  ],
-  ['explore --sweep --hold 3', '--hold is a flag of the network sweep. Remove it, or run harness sweep network.'],
-  [
-    'explore --sweep --nemesis packets,kill',
-    'A sweep chooses its own faults. Run harness sweep disk or harness sweep network.',
-  ],
 ])('harness %s says how to run a sweep', async (line, text) => {
   expect(await run(line)).toEqual({ code: 254, text });
 });
@@ -123,19 +112,6 @@ describe('--json=FILE', { timeout: 60_000 }, () => {
   });
 });
 
-it.each([
-  ['check', 'for'],
-  ['shrink', 'for'],
-  ['sweep disk', 'extra-load-time'],
-  ['sweep network', 'rare-message-wait'],
-])('harness %s reads --time-limit as --%s, and its help says so', async (command, flag) => {
-  expect(await run(`${command} --time-limit 1 --${flag} 1`)).toEqual({
-    code: 254,
-    text: `--${flag} was given twice. Keep one.`,
-  });
-  expect((await run(`${command} --help-all`)).text).toMatch(/--time-limit\s+is\s+an\s+older\s+name/);
-});
-
 it('every flag that takes a time accepts 2s', async () => {
   const tables = await Promise.all(Object.values(commands).map(async ({ flags }) => await flags(noChoices)));
   const times = tables.flatMap((table) => Object.entries(table)).filter(([, { value }]) => value === 'TIME');
@@ -143,7 +119,7 @@ it('every flag that takes a time accepts 2s', async () => {
 });
 
 it('a sweep names its own flag if the time is out of range', async () => {
-  expect(await run('sweep disk --system etcd --time-limit 0')).toEqual({
+  expect(await run('sweep disk --system etcd --extra-load-time 0')).toEqual({
     code: 254,
     text: '--extra-load-time must be from 0.1 to 86400 seconds, for example 30s; got "0".',
   });

@@ -12,18 +12,8 @@ async function parse(line: string): Promise<unknown> {
   return parseFlags(args, { name, flags: await command.flags(noChoices), positional: command.positional });
 }
 
-test.each([
-  ['test --weather loss=0.1 --strikes=1 --shifts 4', 'test --network loss=0.1 --fault-bursts 1 --quorum-churn 4'],
-  ['test --faults f --history h --promise causal', 'test --fault-script f --past-results h --claim causal'],
-  ['test --systems raft --nemeses kill --test-count 3', 'test --system raft --nemesis kill --seeds 3'],
-  ['explore --test-count 3 --workloads set --env sim', 'explore --seeds 3 --workload set --env sim'],
-  ['matrix --systems raft --nemeses kill --workloads set', 'matrix --system raft --nemesis kill --workload set'],
-  ['bugs --twin-runs 1', 'bugs --control-runs 1'],
-  ['replay --test-count 3', 'replay --repeat 3'],
-  ['analyze --json', 'check --json'],
-  ['runs --history h', 'runs --past-results h'],
-])('harness %s is the same as harness %s', async (aliased, current) => {
-  expect(await parse(aliased)).toEqual(await parse(current));
+test("Jepsen's --test-count is --seeds", async () => {
+  expect(await parse('test --test-count 3')).toEqual(await parse('test --seeds 3'));
 });
 
 test('positional arguments stay strings, even a dash or a number', async () => {
@@ -33,7 +23,7 @@ test('positional arguments stay strings, even a dash or a number', async () => {
 });
 
 test.each([
-  ['serve --weather x', 'Unknown flag of harness serve "--weather".'],
+  ['replay --test-count 3', 'Unknown flag of harness replay "--test-count".'],
   ['sweep disk --hold 3', 'Unknown flag of harness sweep disk "--hold".'],
   ['sweep network --bin x', 'Unknown flag of harness sweep network "--bin".'],
   ['sweep network --nemesis packets', 'Unknown flag of harness sweep network "--nemesis".'],

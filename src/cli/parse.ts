@@ -15,7 +15,7 @@ interface Syntax {
 }
 
 /**
- * Returns the flags under their current names, together with the positional argument.
+ * Returns the flags, together with the positional argument.
  * @throws UsageError for an unknown flag, a missing value or an extra argument.
  */
 export function parseFlags(args: readonly string[], syntax: Syntax): FlagValues {
@@ -57,9 +57,7 @@ const expandShortFlag = (word: string, flags: Flags): string => {
 /** Resolves an alias only if this command has the flag, so that errors quote unknown flags as they were typed. */
 const resolveAlias = (word: string, flags: Flags): string =>
   word.replace(/(?<=^--)[^=]+/, (typed) =>
-    Object.hasOwn(flags, currentFlagName(typed))
-      ? currentFlagName(typed)
-      : (Object.keys(flags).find((name) => flags[name]?.alias === typed) ?? typed),
+    Object.hasOwn(flags, currentFlagName(typed)) ? currentFlagName(typed) : typed,
   );
 
 /** Turns `--json=FILE` into `--json-file=FILE`, because yargs has no flag with an optional value. */

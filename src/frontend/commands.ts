@@ -1,5 +1,4 @@
 /** The commands that the command line and the API share. Their code is loaded only when it is needed. */
-import { upgradeSweepFlags } from '../core/options/aliases.ts';
 import type { CheckArguments } from './options/check-flags.ts';
 import type { Choices, FlagsFor } from './options/flag.ts';
 import type {
@@ -26,11 +25,7 @@ export const testCommand: SharedCommand<TestArguments> = {
 
 export const exploreCommand: SharedCommand<ExploreArguments> = {
   flags: async (choices) => (await import('./options/run-flags.ts')).exploreFlags(choices),
-  async run(options, terminal, invocation) {
-    const sweep = (await import('./options/former-sweep.ts')).toSweep(options);
-    if (sweep === null) return await (await import('./explore.ts')).showExplore(options, terminal, invocation);
-    return await runSweep(sweep, terminal, { ...invocation, flags: upgradeSweepFlags(invocation.flags) });
-  },
+  run: async (...args) => (await import('./explore.ts')).showExplore(...args),
 };
 
 const runSweep: SharedCommand<SweepArguments>['run'] = async (...args) =>

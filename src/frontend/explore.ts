@@ -15,7 +15,6 @@ import { type Definitions, type LoadedDefinitions, loadDefinitions, withResolved
 import { describeCommandCounts } from '../core/command-tally.ts';
 import { UsageError } from '../core/errors.ts';
 import { pluralize } from '../core/format.ts';
-import { formatSettings } from '../core/options/settings.ts';
 import { type Test, faultNemesisNames, primaryTargets, randomPrimaryRemarks } from '../run/plan/plan.ts';
 import { repeatCommand } from '../run/plan/command.ts';
 import { formatShard } from '../run/plan/shard.ts';
@@ -29,7 +28,6 @@ import {
   savedFailures,
 } from './campaign-text.ts';
 import { withDefaults } from './options/defaults.ts';
-import type { FlagValues } from './options/flag.ts';
 import type { ExploreArguments } from './options/run-flags.ts';
 import {
   type Invocation,
@@ -79,10 +77,7 @@ export async function prepareSearch<Options extends Omit<ExploreArguments, 'fail
   const rows = createCommandRows('explore', options, terminal);
   // In CI, the run folders may not be preserved, so the log gets the statistics and the full commands.
   const verbose = terminal.verbose === true || rows.isQuiet;
-  const workFlags = selectWorkFlags(
-    { ...flags, ...withoutFormerFlags(flags, options), env: undefined },
-    definitions.catalogue,
-  );
+  const workFlags = selectWorkFlags({ ...flags, env: undefined }, definitions.catalogue);
   return { options, definitions, terminal: { ...terminal, verbose }, rows, workFlags };
 }
 
@@ -122,17 +117,6 @@ function isConfigurable(flag: string, loaded: LoadedDefinitions): boolean {
   if (flag === 'node-count') return tested !== undefined && kindOf(tested).keepsNodeCount;
   return ['workload', 'reporter', 'keep-data', 'failures'].includes(flag);
 }
-
-/** Returns the overrides that make printed commands use `--network` and `--fault-pattern`. */
-const withoutFormerFlags = (flags: FlagValues, { network = {}, latency }: ExploreArguments): FlagValues => ({
-  network: latency === undefined ? flags['network'] : formatSettings(network).join(','),
-  latency: undefined,
-  'latency-dist': undefined,
-  ...(typeof flags['fault-bursts'] === 'string' && {
-    'fault-pattern': `timeout=${flags['fault-bursts']}`,
-    'fault-bursts': undefined,
-  }),
-});
 
 async function observe(view: View, signal: AbortSignal): Promise<Observer<ExploreEvent>> {
   const {

@@ -6,7 +6,7 @@ import type { CommandSteps } from '../core/store-commands.ts';
 import type { Call } from '../protocol/client.ts';
 import type { AnyConsistencyModel, Guarantee } from '../protocol/guarantees.ts';
 import type { OptionDefinition } from '../protocol/option-definition.ts';
-import type { ProgramApi, PublicSystem } from '../protocol/system.ts';
+import type { ProgramApi, System } from '../protocol/system.ts';
 import type { Generator } from './generator.ts';
 import type { Duration } from '../core/time.ts';
 
@@ -99,7 +99,7 @@ export interface Workload {
    */
   readonly hasRounds?: true;
   /** Returns a copy of the workload that is adapted to the system. Needed if the system defines its own operations. */
-  forSystem?(system: PublicSystem): Workload;
+  forSystem?(system: System): Workload;
 }
 
 /** A workload for node programs (`--bin`). It uses the same name and messages as one of Maelstrom's workloads. */

@@ -38,18 +38,6 @@ export interface Nemesis {
   readonly needs: readonly FaultKind[];
   /** Whether the nemesis is left out of `all` and of the default matrix. */
   readonly byNameOnly?: boolean;
-  /** @deprecated Use `shortFault`. */
-  readonly strike?: NonNullable<Nemesis['shortFault']>;
-  /** @deprecated Use `churn`. */
-  readonly shifts?: ChurnHooks;
-}
-
-/** If a user's nemesis defines hooks under their deprecated names, makes them available under the current names too. */
-export function upgradeNemesis(nemesis: Nemesis): Nemesis {
-  const { strike, shifts, shortFault = strike, churn = shifts } = nemesis;
-  // Modify the nemesis in place if possible, because a copy would lose the methods and private fields of a class
-  // instance.
-  return Object.assign(Object.isExtensible(nemesis) ? nemesis : { ...nemesis }, { shortFault, churn });
 }
 
 export interface NamedTarget extends Pick<NemesisVariant, 'name' | 'summary'> {

@@ -20,9 +20,6 @@ export interface ProtocolTypes {
   readonly timer: string;
 }
 
-/** @deprecated Use `ProtocolTypes`. */
-export type Dialect = ProtocolTypes;
-
 /** Identifies a request until it is answered. Unique within one incarnation of a node. */
 export type RequestId = number;
 

@@ -9,19 +9,10 @@ import type { Claim, Survival } from './claim.ts';
 import type { Call, ClientContext, ClientMachine } from './client.ts';
 import type { CommandSupport } from '../core/store-commands.ts';
 import type { OwnChecks } from './invariants.ts';
-import type { ComposeProject } from './compose-project.ts';
 import type { OptionDefinition } from './option-definition.ts';
 import type { ResolvedOrigin } from './origin.ts';
 import type { ProtocolTypes, Protocol, SystemOptions } from './protocol.ts';
-import type {
-  ConnectionContext,
-  Endpoint,
-  NodeConnection,
-  NodeLaunch,
-  NodeAddresses,
-  NodePorts,
-  LaunchContext,
-} from './store-node.ts';
+import type { ConnectionContext, Endpoint, NodeConnection, NodeAddresses, NodePorts } from './store-node.ts';
 import type { RequestBody, ResponseBody } from './wire.ts';
 import type { StateView } from './state-view.ts';
 
@@ -312,28 +303,10 @@ interface StoreAccess {
   };
 }
 
-/** Everything about a store except its origin. */
-export interface StoreBehavior extends SystemBase, StoreAccess, StoreChecks, StoreLayout {}
-
 /** A real server with a client, whose origin is resolved. The engine and the environments know only this form. */
-export interface StoreSystem extends StoreBehavior {
+export interface StoreSystem extends SystemBase, StoreAccess, StoreChecks, StoreLayout {
   readonly kind: 'store';
   readonly origin: ResolvedOrigin;
-}
-
-/**
- * A store as users see it: `defineStore` returns one, and a configuration lists it. Its `kind` and its other fields are
- * public API, so they must not change. `enterStore` in src/store-api/defined-store.ts converts it to the internal form.
- */
-export interface ServiceSystem extends StoreBehavior {
-  readonly kind: 'service';
-  launch(context: LaunchContext): NodeLaunch;
-  /** The Debian packages that contain the store. */
-  readonly packages?: readonly string[] | undefined;
-  /** Set if Compose files describe the nodes. `files` are their absolute paths. */
-  readonly compose?: { readonly files: readonly string[] } | undefined;
-  /** The contents of those files. It is set only for the system that a workload's `forSystem` receives. */
-  readonly project?: ComposeProject | undefined;
 }
 
 /**
@@ -379,9 +352,6 @@ export interface ProgramSystem extends SystemBase {
 }
 
 export type System = AnyProtocolSystem | StoreSystem | ProgramSystem;
-
-/** The type that the package exports as `System`. */
-export type PublicSystem = AnyProtocolSystem | ServiceSystem | ProgramSystem;
 
 /** Narrows a system to a protocol system. Throws for any other kind. */
 export function asProtocol(system: System): AnyProtocolSystem {

@@ -123,7 +123,7 @@ function listOperations<C extends StoreClient>(
   listClient: () => readonly string[],
 ): readonly string[] {
   const own = listOwnFunctions(store);
-  const areHelpers = (own.length > 0 || hasOwnCommands(store)) && (store.claim ?? store.promise) === undefined;
+  const areHelpers = (own.length > 0 || hasOwnCommands(store)) && store.claim === undefined;
   return [...(areHelpers ? [] : listClient()), ...own, ...(findCommands(store) === undefined ? [] : commandFunctions)];
 }
 
@@ -437,7 +437,7 @@ function memberSettings({ allMembers = [] }: MemberFields, member: string | unde
 }
 
 function toStoreAddress(
-  store: Pick<StoreDefinition, 'name' | 'roles' | 'options' | 'claim' | 'promise' | 'isolation'> & MemberFields,
+  store: Pick<StoreDefinition, 'name' | 'roles' | 'options' | 'claim' | 'isolation'> & MemberFields,
   endpoint: Endpoint,
   { node, nodes, options, run, log, addresses, settingsOf, folderOf }: ConnectionContext,
 ): StoreAddress {

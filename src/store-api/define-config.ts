@@ -3,7 +3,7 @@ import { UsageError } from '../core/errors.ts';
 import { unknownName } from '../core/suggest.ts';
 import type { Workload } from '../generators/workload.ts';
 import type { Nemesis } from '../nemesis/nemesis.ts';
-import type { PublicSystem } from '../protocol/system.ts';
+import { type DefinedSystem, isDefinedSystem } from './defined-store.ts';
 import type { Reporter } from '../report/reporter.ts';
 import { recordDefinition } from './defining-files.ts';
 
@@ -22,7 +22,7 @@ export interface MatrixDefaults {
 }
 
 export interface Configuration {
-  readonly systems?: readonly PublicSystem[];
+  readonly systems?: readonly DefinedSystem[];
   readonly workloads?: readonly Workload[];
   readonly nemeses?: readonly Nemesis[];
   readonly reports?: readonly Reporter[];
@@ -57,6 +57,10 @@ export function defineConfig(config: Configuration): Configuration {
     if (!isList && (typeof value !== 'object' || value === null || Array.isArray(value)))
       throw new UsageError(`The field ${field} of the configuration must be an object: ${example}.`);
   }
+  if (config.systems?.every(isDefinedSystem) === false)
+    throw new UsageError(
+      'Each entry of systems in the configuration must be a protocol, or the unchanged result of defineStore. To vary a store, spread its definition into another call of defineStore.',
+    );
   checkMatrix(config.matrix ?? {});
   for (const system of config.systems ?? []) recordDefinition(system, defineConfig);
   return config;

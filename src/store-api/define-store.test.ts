@@ -1,10 +1,13 @@
 import { describe, expect, it, test } from 'vitest';
 import { nodeId, nodeNames } from '../core/ids.ts';
+import { launchNode } from '../protocol/store-accessors.ts';
 import { findLikelyCause } from './store-claims.ts';
 import { defineConfig } from './define-config.ts';
 import { defineStore } from './define-store.ts';
 import type { StoreClient, StoreDefinition } from './definition.ts';
 import { Redirect } from './failures.ts';
+
+const define = (definition: StoreDefinition) => defineStore(definition).standalone;
 
 const plain: StoreDefinition = {
   name: 'mykv',
@@ -26,7 +29,6 @@ const refusals: readonly (readonly [change: object, message: string])[] = [
     { claim: 'linearisable' },
     'Unknown model in the field claim of the store mykv "linearisable". Did you mean linearizable?',
   ],
-  [{ promise: 'causal' }, 'The field promise of the store mykv is the former name of claim. Remove one of them.'],
   [{ claim: [] }, 'The field claim of the store mykv must list at least one model.'],
   [{ claim: ['causal', 'prm'] }, 'Unknown model in the field claim of the store mykv "prm". Did you mean pram?'],
   [{ functions: ['wrte'] }, 'Unknown function of the store mykv "wrte". Did you mean write?'],
@@ -67,7 +69,7 @@ describe('an invalid definition is rejected', () => {
 
 it('rejects a client without functions, and lists the supported ones', async () => {
   const misnamed: object = { get: async () => null };
-  const store = defineStore({ ...plain, client: () => misnamed });
+  const store = define({ ...plain, client: () => misnamed });
   const place = { node: 'n1' as never, options: { bug: null, values: {} }, run: 'r' };
   await expect(store.connect('127.0.0.1', 1, place)).rejects.toThrow(
     /^The client of the store mykv has no functions\. Implement at least one of: read, scan, write, delete, cas/,
@@ -75,7 +77,7 @@ it('rejects a client without functions, and lists the supported ones', async () 
 });
 
 it('narrows the operations once a client has connected', async () => {
-  const store = defineStore(plain);
+  const store = define(plain);
   expect(store.operations).toContain('write');
   await store.connect('127.0.0.1', 1, { node: 'n1' as never, options: { bug: null, values: {} }, run: 'r' });
   expect(store.operations).toEqual(['read']);
@@ -83,15 +85,15 @@ it('narrows the operations once a client has connected', async () => {
 
 it('uses the declared functions before any client connects, and rejects a client that lacks one', async () => {
   const place = { node: 'n1' as never, options: { bug: null, values: {} }, run: 'r' };
-  const store = defineStore({ ...plain, functions: ['read'] });
+  const store = define({ ...plain, functions: ['read'] });
   expect(store.operations).toEqual(['read']);
-  await expect(defineStore({ ...plain, functions: ['read', 'write'] }).connect('127.0.0.1', 1, place)).rejects.toThrow(
+  await expect(define({ ...plain, functions: ['read', 'write'] }).connect('127.0.0.1', 1, place)).rejects.toThrow(
     'The client of the store mykv has no function write, which is listed in the field functions. Implement it or remove it from the list.',
   );
 });
 
 it('claims expiring locks only for runs without faults', () => {
-  const store = defineStore({ ...plain, functions: ['read', 'acquire', 'release'], locksExpire: true });
+  const store = define({ ...plain, functions: ['read', 'acquire', 'release'], locksExpire: true });
   const claims = store.claims({ bug: null, values: {} }, []);
   expect(claims.map(({ model, operations, assumes }) => ({ model, operations, assumes }))).toEqual([
     { model: 'linearizable', operations: ['read'], assumes: {} },
@@ -104,7 +106,7 @@ it('rejects a clock in seconds, and members that are not node names', async () =
   const all = [{ name: 'n1' as never, client: 'a:1', peer: 'a:2' }];
   const clock = async () => 1.8e9;
   const members = async () => ['a:1'];
-  const store = defineStore({ ...plain, clock, members, setMembers: async () => {} });
+  const store = define({ ...plain, clock, members, setMembers: async () => {} });
   const connection = await store.connect('127.0.0.1', 1, place);
   await expect(store.clock?.(connection)).rejects.toThrow('clock must return milliseconds since 1970; got 18');
   await expect(store.membership?.members(connection, all)).rejects.toThrow(
@@ -114,7 +116,7 @@ it('rejects a clock in seconds, and members that are not node names', async () =
 
 it('makes claims about transactions only if the definition does', async () => {
   const claimed = async (change: object) => {
-    const store = defineStore({ ...plain, client: () => ({ read: async () => null, txn: async () => [] }), ...change });
+    const store = define({ ...plain, client: () => ({ read: async () => null, txn: async () => [] }), ...change });
     await store.connect('127.0.0.1', 1, { node: 'n1' as never, options: { bug: null, values: {} }, run: 'r' });
     return store.claims({ bug: null, values: {} }, []).map(({ model, operations }) => [model, ...operations]);
   };
@@ -123,9 +125,6 @@ it('makes claims about transactions only if the definition does', async () => {
     ['linearizable', 'read'],
     ['serializable', 'txn'],
   ]);
-  expect(await claimed({ claim: undefined, promise: 'serializable' })).toEqual(
-    await claimed({ claim: 'serializable' }),
-  );
   expect(await claimed({ claim: 'serializable' })).toEqual([['serializable', 'read', 'txn']]);
 });
 
@@ -137,14 +136,14 @@ it('rejects a misspelled field of the configuration', () => {
 });
 
 it('restores a number that peek returns as a string', async () => {
-  const store = defineStore({ ...plain, peek: async () => '5' });
+  const store = define({ ...plain, peek: async () => '5' });
   const place = { node: 'n1' as never, options: { bug: null, values: {} }, run: 'r' };
   const connection = await store.connect('127.0.0.1', 1, place);
   expect(await store.peek?.(connection, 'k1')).toBe(5);
 });
 
 it('supports described options, and claims that depend on them', () => {
-  const store = defineStore({
+  const store = define({
     ...plain,
     options: { reads: { value: 'any', choices: ['any', 'leader'], summary: 'Who answers.' }, batch: 5 },
     claim: ({ reads }) => (reads === 'any' ? 'sequential' : 'linearizable'),
@@ -163,7 +162,7 @@ it('explains how to install a missing client package', async () => {
   });
   const client = () => Promise.reject(missing);
   const place = { node: 'n1' as never, options: { bug: null, values: {} }, run: 'r' };
-  await expect(defineStore({ ...plain, client }).connect('127.0.0.1', 1, place)).rejects.toThrow(
+  await expect(define({ ...plain, client }).connect('127.0.0.1', 1, place)).rejects.toThrow(
     'The client of mykv needs a package that is not installed. Run: npm install no-such-client',
   );
 });
@@ -172,14 +171,14 @@ it('uses `ready` to inspect a node if the store has no `status`', async () => {
   const place = { node: 'n1' as never, options: { bug: null, values: {} }, run: 'r' };
   const states = [false, true];
   const client = () => ({ read: () => Promise.reject(new Error('there is no table yet')) });
-  const store = defineStore({ ...plain, client, ready: async () => states.shift() ?? false });
+  const store = define({ ...plain, client, ready: async () => states.shift() ?? false });
   const connection = await store.connect('127.0.0.1', 1, place);
   await expect(store.inspect(connection)).rejects.toThrow('it is not ready');
   expect(await store.inspect(connection)).toEqual({ role: 'node' });
 });
 
 it('claims each model of a list', () => {
-  const store = defineStore({ ...plain, claim: () => ['monotonic-reads', 'monotonic-writes'] });
+  const store = define({ ...plain, claim: () => ['monotonic-reads', 'monotonic-writes'] });
   const claims = store.claims({ bug: null, values: {} }, []);
   expect(claims.map(({ model }) => model)).toEqual(['monotonic-reads', 'monotonic-writes']);
 });
@@ -215,14 +214,14 @@ describe('a store with different nodes', () => {
   const context = { ...layout, addressOf: String, clientOf: String, peerOf: String };
 
   it('assigns roles in order, and falls back to the fields of the store', () => {
-    const store = defineStore({
+    const store = define({
       ...plain,
       command: (me) => [`${me.role}${me.index}`],
       roles: { router: { count: 1, ports: { client: 1 }, command: () => ['route'] }, data: { serves: false } },
     });
     const nodes = nodeNames(store.nodeCount ?? 0).map((self) =>
       [
-        ...store.launch({ ...context, self }).command,
+        ...launchNode(store, { ...context, self }).command,
         store.portsOf?.(self).clients,
         store.servesClients?.(self),
       ].join(),
@@ -238,7 +237,7 @@ describe('a store with different nodes', () => {
     ['10.0.0.9:80', null],
     [undefined, null],
   ])('resolves a redirect to %j, and counts the node as ready', async (to, redirect) => {
-    const store = defineStore({ ...plain, client: () => ({ read: () => Promise.reject(new Redirect('moved', to)) }) });
+    const store = define({ ...plain, client: () => ({ read: () => Promise.reject(new Redirect('moved', to)) }) });
     const connection = await store.connect('127.0.0.1', 1, place);
     expect(await connection.request({ type: 'read', key: 'k' })).toEqual({
       type: 'error',
@@ -253,7 +252,7 @@ describe('a store with different nodes', () => {
     [new Redirect(), true],
     [new Error('down'), false],
   ])('abstains from a peek only on a redirect: %s', async (error, abstains) => {
-    const store = defineStore({ ...plain, peek: () => Promise.reject(error) });
+    const store = define({ ...plain, peek: () => Promise.reject(error) });
     const peeked = store.peek?.(await store.connect('127.0.0.1', 1, place), 'k');
     expect(await peeked?.catch((thrown: unknown) => store.isAbstention?.(thrown))).toBe(abstains);
   });
@@ -269,7 +268,7 @@ describe('a store with different nodes', () => {
       'Error: the status function failed: it must return the name of each group; got group: undefined',
     ],
   ])('converts the status %j', async (status, expected) => {
-    const store = defineStore({ ...plain, status: async () => status });
+    const store = define({ ...plain, status: async () => status });
     expect(await store.inspect(await store.connect('127.0.0.1', 1, place)).catch(String)).toEqual(expected);
   });
 });
@@ -291,5 +290,5 @@ test('a client may have helpers with the names of the functions for scans, logs 
     defineStore({ ...base, claim: 'log-integrity', client: () => ({ send: async (key) => key.length }) }),
   ];
 
-  expect(stores.map((store) => store.workloadFor?.({}))).toEqual([undefined, 'log']);
+  expect(stores.map(({ standalone }) => standalone.workloadFor?.({}))).toEqual([undefined, 'log']);
 });

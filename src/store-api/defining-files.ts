@@ -4,24 +4,24 @@
  */
 import { isAbsolute } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import type { PublicSystem } from '../protocol/system.ts';
+import type { DefinedSystem } from './defined-store.ts';
 
 /** A public function that is on the call stack. */
 export type Entry = (...args: never[]) => unknown;
 
-const systemsByFile = new Map<string, Set<PublicSystem>>();
+const systemsByFile = new Map<string, Set<DefinedSystem>>();
 
 /** Records that the module that called `entry` defines `system`, and returns the system. */
-export function recordDefinition<S extends PublicSystem>(system: S, entry: Entry): S {
+export function recordDefinition<S extends DefinedSystem>(system: S, entry: Entry): S {
   const file = findCallingFile(entry);
-  if (file !== undefined) systemsByFile.set(file, (systemsByFile.get(file) ?? new Set<PublicSystem>()).add(system));
+  if (file !== undefined) systemsByFile.set(file, (systemsByFile.get(file) ?? new Set<DefinedSystem>()).add(system));
   return system;
 }
 
-export const listDefiningFiles = (system: PublicSystem): readonly string[] =>
+export const listDefiningFiles = (system: DefinedSystem): readonly string[] =>
   [...systemsByFile].flatMap(([file, systems]) => (systems.has(system) ? file : []));
 
-export const listDefinitions = (file: string, name: string): readonly PublicSystem[] =>
+export const listDefinitions = (file: string, name: string): readonly DefinedSystem[] =>
   [...(systemsByFile.get(file) ?? [])].filter((system) => system.name === name);
 
 /** The bundle of harness, which is outside node_modules if the package is linked. */

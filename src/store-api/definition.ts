@@ -423,8 +423,6 @@ export interface CheckFields<C extends StoreClient> {
    * if the model depends on the options.
    */
   readonly claim?: ClaimedModels | ((options: Options) => ClaimedModels);
-  /** @deprecated Use `claim`. */
-  readonly promise?: ClaimedModels | ((options: Options) => ClaimedModels);
   /** The isolation level claimed for transactions, if `claim` covers only single operations. Default: none. */
   readonly isolation?:
     | AnyTransactionModel

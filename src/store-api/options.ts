@@ -23,7 +23,7 @@ const resolveField = <M extends ClaimedModels | Survival | undefined>(
 
 /** Returns the models that a store claims under these options, without duplicates. @throws UsageError */
 export const claimedModels = (
-  { promise = [], claim = promise }: Pick<StoreDefinition, 'claim' | 'promise'>,
+  { claim = [] }: Pick<StoreDefinition, 'claim'>,
   options: Options,
   title: string = 'the store',
 ): readonly Guarantee[] => [

@@ -8,7 +8,7 @@ import type { StoreDefinition, Options } from './definition.ts';
 import { claimedIsolation, claimedModels, claimedSurvival, normalizeOptions } from './options.ts';
 import { type OwnFunctions, listOwnFunctions } from './own-functions.ts';
 
-type ClaimFields = Pick<StoreDefinition, 'name' | 'claim' | 'promise' | 'isolation'>;
+type ClaimFields = Pick<StoreDefinition, 'name' | 'claim' | 'isolation'>;
 
 export const listClaims = (store: ClaimFields, options: Options, claim: string | undefined): readonly string[] =>
   claim === undefined ? [...claimedModels(store, options), claimedIsolation(store, options) ?? []].flat() : [claim];
@@ -35,8 +35,7 @@ export function listSettings(
 
 /** Converts the `claim` and `isolation` of a store into claims about its operations. */
 export function storeClaims(
-  store: Pick<StoreDefinition, 'name' | 'claim' | 'promise' | 'isolation' | 'locksExpire' | 'survives'> &
-    OwnFunctions<never>,
+  store: Pick<StoreDefinition, 'name' | 'claim' | 'isolation' | 'locksExpire' | 'survives'> & OwnFunctions<never>,
   all: readonly string[],
   options: Options,
 ): readonly Claim[] {

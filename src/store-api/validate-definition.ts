@@ -72,7 +72,6 @@ const kinds: { readonly [field in keyof Required<StoreDefinition>]: string } = {
   options: 'object',
   transactions: 'list',
   claim: 'string|list|function',
-  promise: 'string|list|function',
   isolation: 'string|function',
   survives: 'string|function',
   mayNeedRepair: 'boolean',
@@ -131,14 +130,12 @@ export function validateDefinition(given: object): void {
     throw new UsageError(`The field functions of ${title} must list at least one function.`);
   const unknown = store.functions?.findIndex((f) => !functionNames.includes(f)) ?? -1;
   if (unknown >= 0) throw unknownName(`function of ${title}`, String(store.functions?.[unknown]), functionNames);
-  if (store.claim !== undefined && store.promise !== undefined)
-    throw new UsageError(`The field promise of ${title} is the former name of claim. Remove one of them.`);
   validateOwnFunctions(store, title);
   validateCommands(store, title);
   validateIdempotence(store, title);
   // Commands that a definition only inherits from a built-in client do not replace its claim.
   const ownDump = hasOwnCommands(store) ? fields['dump'] : undefined;
-  if ((store.claim ?? store.promise ?? store.invariants ?? ownDump) === undefined)
+  if ((store.claim ?? store.invariants ?? ownDump) === undefined)
     throw new UsageError(
       `The field claim of ${title} is missing. ${store.usualClaims === undefined ? "Name the consistency model that the store guarantees, as in claim: 'linearizable'." : `The usual claims are ${store.usualClaims.join(', ')}.`}`,
     );

@@ -8,7 +8,7 @@ import { redis } from './redis/redis.ts';
 
 function settingsOf(client: Omit<StoreDefinition, 'name'>, claim: string, f: string, options: Options = {}) {
   const store = defineStore({ ...client, name: 'kv', claim: 'linearizable' });
-  return store.settings?.({ ...defaultOptions(client.options), ...options }, claim, [f]);
+  return store.standalone.settings?.({ ...defaultOptions(client.options), ...options }, claim, [f]);
 }
 
 test('MongoDB reports the read concern that the client sends', () => {

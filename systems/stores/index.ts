@@ -1,6 +1,6 @@
 /** The registry of third-party stores, by their `--system` names. Each requires its server program to be installed. */
 import type { StoreSystem } from '../../src/protocol/system.ts';
-import { type DefinedStore, enterStore } from '../../src/store-api/defined-store.ts';
+import type { DefinedStore } from '../../src/store-api/defined-store.ts';
 import { etcd } from './etcd/etcd.ts';
 import { galera } from './galera/galera.ts';
 import { mongodb } from './mongodb/mongodb.ts';
@@ -10,7 +10,7 @@ import { redis } from './redis/redis.ts';
 import { redisCluster } from './redis-cluster/redis-cluster.ts';
 import { zookeeper } from './zookeeper/zookeeper.ts';
 
-const published = {
+export const definedStores: { readonly [name: string]: DefinedStore } = {
   etcd,
   galera,
   mongodb,
@@ -20,10 +20,6 @@ const published = {
   'redis-cluster': redisCluster,
   zookeeper,
 };
-
-export const definedStores: { readonly [name: string]: DefinedStore } = Object.fromEntries(
-  Object.entries(published).map(([name, store]) => [name, enterStore(store)]),
-);
 
 /** The same stores, resolved so that harness launches their nodes. */
 export const stores: { readonly [name: string]: StoreSystem } = Object.fromEntries(

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import type { ServiceSystem, Violation } from '../../src/protocol/system.ts';
+import type { Violation } from '../../src/protocol/system.ts';
+import type { DefinedStore } from '../../src/store-api/defined-store.ts';
 import type { Options, StoreDefinition } from '../../src/store-api/definition.ts';
 import { mongodb } from '../clients/mongodb/mongodb.ts';
 import { postgres as postgresClient } from '../clients/postgres/postgres.ts';
@@ -14,9 +15,9 @@ import { redis } from './redis/redis.ts';
 type Hint = (violation: Violation) => string | undefined;
 
 const ofStore =
-  (store: ServiceSystem, values: Options = {}): Hint =>
+  (store: DefinedStore, values: Options = {}): Hint =>
   (violation) =>
-    store.likelyCause?.(violation, { bug: null, values }, []);
+    store.standalone.likelyCause?.(violation, { bug: null, values }, []);
 const ofClient =
   (client: Pick<StoreDefinition, 'likelyCause'>, options: Options = {}): Hint =>
   (violation) =>

@@ -120,7 +120,7 @@ async function takeSummary(report, path) {
 async function takeDiagram(path) {
   const report = runHarness('message-diagram', runs.violated);
   const store = join(work, 'message-diagram');
-  spawnSync(process.execPath, [harness, 'shrink', report, '--time-limit', '600', '--store', store], {
+  spawnSync(process.execPath, [harness, 'shrink', report, '--for', '600', '--store', store], {
     stdio: 'ignore',
   });
   const shrunk = realpathSync(join(store, 'latest'));

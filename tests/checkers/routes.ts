@@ -154,7 +154,7 @@ function listsOrders(ids: readonly string[], { ok, indeterminate }: PastOperatio
 const { commands: _commands, ...judgedByOperations } = workloads;
 
 const invariants = workloads['invariants'].forSystem!({
-  kind: 'service',
+  kind: 'store',
   own: {
     operations: { order: {} },
     invariants: { always: { atomic: true, check: listsOrders }, eventually: { check: listsOrders } },

@@ -1,33 +1,13 @@
-/** The aliases of systems, nemeses, options and network keys produce the same plans as the current names. */
+/** The aliases of systems and nemeses, and the option names in stored plans, produce the same plans as the current names. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { catalogue } from '../../src/catalogue/built-in.ts';
 import { simulation } from '../../src/environments/simulation/simulation.ts';
-import { storedOptions } from '../../src/core/options/aliases.ts';
+import { storedOptions } from '../../src/core/options/stored-names.ts';
 import { expand, resolve } from '../../src/run/plan/expand.ts';
 import { TempProject } from './temp-project.ts';
-import { splitNetwork } from '../../src/run/plan/network.ts';
-import { splitSettings } from '../../src/core/options/settings.ts';
 
 const environment = { ...simulation(), reason: '' };
-
-test('--set and --network accept the old names', () => {
-  const plan = (set: string, network: string) =>
-    expand(
-      {
-        system: 'two-phase-commit',
-        workload: 'counter',
-        set: splitSettings([set]),
-        network: splitNetwork(network),
-        seed: 1,
-      },
-      environment,
-      catalogue,
-    ).plan;
-  expect(plan('patience=300,system.mostOpen=9,most=2', 'slowest=80,old=0.1,oldest=9')).toEqual(
-    plan('timeout=300,maxOpen=9,max-increment=2', 'slow-max=80,late-duplicate=0.1,late-duplicate-max=9'),
-  );
-});
 
 test.each([
   ...Object.keys(catalogue.systems).map((system) => [system, undefined]),

@@ -13,7 +13,7 @@ afterAll(() => project[Symbol.dispose]());
 /** Writes the history file and analyzes it. The project folder appears as F in errors. */
 async function analyze(name: string, text: string, ...words: readonly string[]): Promise<CommandResult> {
   writeFileSync(project.path(name), text);
-  const result = await project.inProcess('analyze', project.path(name), ...words);
+  const result = await project.inProcess('check', project.path(name), ...words);
   return { ...result, err: result.err.replaceAll(project.folder, 'F') };
 }
 
@@ -118,13 +118,13 @@ describe('reads the history', () => {
   const verdict = 'linearizable as append-string: false (violated on key 0)';
 
   it.each([
-    ['standard input', 'analyze - < kv.edn'],
-    ['/dev/stdin', 'analyze /dev/stdin < kv.edn'],
-    ['a pipe', 'cat kv.edn | analyze /dev/stdin'],
-    ['process substitution', 'analyze <(cat kv.edn)'],
+    ['standard input', 'check - < kv.edn'],
+    ['/dev/stdin', 'check /dev/stdin < kv.edn'],
+    ['a pipe', 'cat kv.edn | check /dev/stdin'],
+    ['process substitution', 'check <(cat kv.edn)'],
   ])('from %s', async (_, command) => {
     writeFileSync(project.path('kv.edn'), kv);
-    const start = `analyze() { "${process.execPath}" "${program}" analyze "$@" --model append-string; }; ${command}`;
+    const start = `check() { "${process.execPath}" "${program}" check "$@" --model append-string; }; ${command}`;
     const { exitCode, stdout, stderr } = await execa('bash', ['-c', start], { cwd: project.folder, reject: false });
     expect([exitCode, stdout.split('\n')[0], stderr]).toEqual([1, verdict, '']);
   });
@@ -132,13 +132,13 @@ describe('reads the history', () => {
   it('from a compressed file in a Jepsen run folder', async () => {
     mkdirSync(project.path('jepsen'));
     writeFileSync(project.path('jepsen', 'history.edn.gz'), gzipSync(kv));
-    const { code, out } = await project.inProcess('analyze', 'jepsen', '--model', 'append-string');
+    const { code, out } = await project.inProcess('check', 'jepsen', '--model', 'append-string');
     expect([code, out.split('\n')[0]]).toEqual([1, verdict]);
   });
 
   it('or suggests a subfolder if the folder has none', async () => {
     mkdirSync(project.path('store', 'latest'), { recursive: true });
-    const { code, err } = await project.inProcess('analyze', project.path('store'));
+    const { code, err } = await project.inProcess('check', project.path('store'));
     expect(code).toBe(254);
     expect(err.replaceAll(project.folder, 'F')).toBe(
       'F/store: expected a history, found a folder without history.edn, history.jsonl or history.txt; specify F/store/latest.',

@@ -55,7 +55,7 @@ it('replay refuses a definition that would not replace the store of the script',
 });
 
 it('check returns the incidents and the page of a history file', async () => {
-  using project = new ApiProject({ 'history.edn': read('../../compat/releases/f55098e/files/history.edn') });
+  using project = new ApiProject({ 'history.edn': read('../fixtures/histories/stale-read.edn') });
   const results = await project.evaluate(`
     return [await check('history.edn', { html: 'page.html' }), await check('history.edn', { models: ['sequential'] })];`);
 

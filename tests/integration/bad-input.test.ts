@@ -169,11 +169,11 @@ describe('bad arguments', () => {
     [['bugs', '--system', 'rfat'], unknownSystem(builtIn)],
     [['bugs', '--campaigns', 'x'], '--campaigns must be a number; got "x".'],
     [
-      ['analyze', 'nowhere'],
+      ['check', 'nowhere'],
       'There is no run at nowhere. Pass a run folder or a history file, or run harness test first.',
     ],
     [
-      ['analyze', '--store', 'none'],
+      ['check', '--store', 'none'],
       'There is no run at none/latest. Pass a run folder or a history file, or run harness test first.',
     ],
   ];
@@ -315,7 +315,7 @@ describe('help', () => {
     };
     expect(systems).toMatchObject([
       ...builtIn.map((name) => ({ name, kind: 'protocol' })),
-      ...Object.keys(stores).map((name) => ({ name, kind: 'service' })),
+      ...Object.keys(stores).map((name) => ({ name, kind: 'store' })),
     ]);
     expect(systems.find(({ name }) => name === 'raft')?.claims).toEqual(['linearizable', 'strict-serializable']);
   });

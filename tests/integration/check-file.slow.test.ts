@@ -22,7 +22,7 @@ const withoutTimes = ({ out, ...rest }: CommandResult): CommandResult => ({
 
 it.each([
   ['check good.txt', 0],
-  ['analyze bad.txt --model register', 1],
+  ['check bad.txt --model register', 1],
   ['check ids.txt', 2],
   ['check good.txt --model regster --json', 254],
   ['check good.txt --config harness.config.ts', 254],

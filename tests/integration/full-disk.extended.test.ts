@@ -53,7 +53,7 @@ describe('a full results folder', () => {
     ]);
     expect(out).toMatch(/✓ linearizable {2}holds \(claimed\)/);
     expect(code).toBe(2);
-    const again = await project.harness('analyze', join(disk.path, 'latest'));
+    const again = await project.harness('check', join(disk.path, 'latest'));
     expect(again.out).toContain('The run was cut short: its history has no end mark.');
     expect(again.code).toBe(2);
   });
@@ -117,7 +117,7 @@ test('no space for the temporary copy of a history is a machine error, not a vio
   using disk = new SmallDisk(256);
   disk.fill(0);
   const event = { index: 0, time: 0, process: 0, f: 'write', key: 'k', value: 'x'.repeat(10_000), type: 'invoke' };
-  const { exitCode, stderr } = await execa(process.execPath, [program, 'analyze', '-'], {
+  const { exitCode, stderr } = await execa(process.execPath, [program, 'check', '-'], {
     input: `${JSON.stringify(event)}\n`,
     env: { TMPDIR: disk.path },
     reject: false,

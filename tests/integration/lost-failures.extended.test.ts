@@ -72,7 +72,7 @@ it('shrink keeps its smallest run so far after SIGKILL', async () => {
     `let trials = 0;\nfunction startNode(_now, context) {\n${hang}`,
   );
   writeFileSync(project.path('harness.config.mjs'), hanging);
-  const { running } = start(project, 'shrink --time-limit 1h');
+  const { running } = start(project, 'shrink --for 1h');
   await waitFor(() => existsSync(project.path('store/latest/script.json')));
   running.kill('SIGKILL');
   await running;

@@ -38,7 +38,7 @@ it('reports a shortfall in availability and the message counts, also when the ru
   expect(err).not.toContain(' recv ');
 
   const saved = JSON.parse(readFileSync(project.path('store/latest/results.json'), 'utf8')) as RunReport;
-  const again = JSON.parse((await project.inProcess('analyze', '--json')).out) as RunReport;
+  const again = JSON.parse((await project.inProcess('check', '--json')).out) as RunReport;
   const calls = saved.counts.operations;
   for (const report of [saved, again])
     expect(report).toMatchObject({

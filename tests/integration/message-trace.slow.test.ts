@@ -5,7 +5,7 @@ import type { MessageTrace } from '../../src/report/message-trace.ts';
 import type { RunReport } from '../../src/report/run-report.ts';
 import { TempProject } from './temp-project.ts';
 
-it('a simulated failure saves its messages and its story, and analyze keeps them', async () => {
+it('a simulated failure saves its messages and its story, and check keeps them', async () => {
   using project = new TempProject();
   const read = (file: string): unknown => JSON.parse(readFileSync(project.path(`store/latest/${file}`), 'utf8'));
   const readTrace = (): MessageTrace | undefined => (read('results.json') as RunReport).messageTrace;
@@ -37,11 +37,11 @@ it('a simulated failure saves its messages and its story, and analyze keeps them
   expect(new Set(messages.map(({ fate }) => fate))).toContain('cut');
   expect(messages.filter(({ type }) => type.startsWith('harness/'))).toEqual([]);
 
-  expect((await project.inProcess('analyze', 'store/latest')).code).toBe(1);
+  expect((await project.inProcess('check', 'store/latest')).code).toBe(1);
   expect(readTrace()).toEqual(trace);
 
   writeFileSync(project.path('store/latest/messages.json'), '{"messages":[1]}');
-  expect((await project.inProcess('analyze', 'store/latest')).code).toBe(1);
+  expect((await project.inProcess('check', 'store/latest')).code).toBe(1);
   expect(readTrace()).toBeUndefined();
 });
 

@@ -17,20 +17,20 @@ it('a run finds its configuration relative to itself, in the current folder, or 
   expect((await project.inProcess(...test.split(' '))).code).toBe(0);
   const original = realpathSync(project.path('store/latest'));
   expect(readFileSync(`${original}/test.json`, 'utf8')).not.toContain(project.folder);
-  expect((await elsewhere.inProcess('analyze', original)).code).toBe(0);
+  expect((await elsewhere.inProcess('check', original)).code).toBe(0);
 
   cpSync(original, elsewhere.path('artifact'), { recursive: true });
-  const missing = await elsewhere.inProcess('analyze', 'artifact');
+  const missing = await elsewhere.inProcess('check', 'artifact');
   expect([missing.code, missing.err]).toEqual([
     254,
     `This run needs own.mjs, which was not found at ${realpathSync(elsewhere.folder)}/ci/own.mjs. Run the command in your project folder, or give the file with --config.`,
   ]);
 
   renameSync(project.path('ci'), elsewhere.path('ci'));
-  expect((await elsewhere.inProcess('analyze', 'artifact')).code).toBe(0);
+  expect((await elsewhere.inProcess('check', 'artifact')).code).toBe(0);
 
   renameSync(elsewhere.path('ci/own.mjs'), elsewhere.path('renamed.mjs'));
-  for (const command of ['analyze', 'replay']) {
+  for (const command of ['check', 'replay']) {
     const { code, out } = await elsewhere.inProcess(command, 'artifact', '--config', 'renamed.mjs');
     expect([code, out]).toEqual([0, expect.stringContaining('test --config renamed.mjs')]);
   }

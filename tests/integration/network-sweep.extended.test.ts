@@ -13,7 +13,7 @@ describe('a network sweep', { timeout: 600_000, ...needs(whyNoServers) }, () => 
   it('names the swept message, also if it closely follows the reset of all connections', async () => {
     using project = smallService();
     const flags =
-      'sweep network --seed 2 --stages 2 --time-limit 1 --hold 3 --no-shrink --system counter --set mistake=retry';
+      'sweep network --seed 2 --stages 2 --rare-message-wait 1 --hold 3 --no-shrink --system counter --set mistake=retry';
     const { out } = await project.harness(...flags.split(' '), '--json=all.json', '--site', 'reply to `GET /add');
     const { sweep } = JSON.parse(readFileSync(project.path('all.json'), 'utf8')) as { sweep: SweepResults };
 
@@ -49,12 +49,12 @@ describe('a network sweep', { timeout: 600_000, ...needs(whyNoServers) }, () => 
     expect([code, outcomes]).toEqual([0, { ...passed, reset: 'exited', gateway: 'exited' }]);
   });
 
-  it('runs from the API with the released options of explore, and prints the command of sweep', async () => {
+  it('runs from the API, and prints its command', async () => {
     using project = addSmallService(new ApiProject());
     const results = await project.evaluate(`
-      const options = { system: 'counter', set: 'mistake=retry', site: 'reply to \`GET /add', seed: 1, stages: 1, timeLimit: 2, hold: 3, shrink: false };
+      const options = { system: 'counter', set: 'mistake=retry', site: 'reply to \`GET /add', seed: 1, stages: 1, rareMessageWait: 2, hold: 3, shrink: false };
       return [
-        await explore({ sweep: true, nemesis: 'packets', ...options }),
+        await sweep('network', options),
         await sweep(options).catch(({ message }) => message),
       ];`);
     const command =

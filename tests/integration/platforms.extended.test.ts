@@ -90,7 +90,7 @@ describe('the command line', () => {
     symlinkSync('older', project.path('store', 'latest'));
     expect(await project.harness(...simulated, '--seed', '7')).toMatchObject({ code: 0, err: '' });
     expect(readdirSync(project.path('store'))).not.toContain('latest');
-    expect(await project.harness('analyze', '--verbose')).toMatchObject({
+    expect(await project.harness('check', '--verbose')).toMatchObject({
       code: 0,
       out: expect.stringContaining('--seed 7'),
     });

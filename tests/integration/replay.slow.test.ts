@@ -78,7 +78,7 @@ it('a run reports if its time limit cut quorum churn short', async () => {
   using project = new TempProject();
   const { out } = await project.inProcess(
     'test',
-    ...`${short} --nemesis partition --fault-bursts 1 --quorum-churn 900 --seed 1`.split(' '),
+    ...`${short} --nemesis partition --fault-pattern churn,timeout=1,changes=900 --seed 1`.split(' '),
   );
   expect(out).toContain(
     'The time limit ended quorum churn before all 900 quorum changes were made. Raise --time-limit.',
@@ -88,7 +88,7 @@ it('a run reports if its time limit cut quorum churn short', async () => {
 it('a run is inconclusive if no write succeeded during quorum churn', async () => {
   using project = new TempProject();
   const words =
-    '--env sim --system two-phase-commit --nemesis partition --node-count 3 --fault-bursts 1 --quorum-churn 1 --seed 1';
+    '--env sim --system two-phase-commit --nemesis partition --node-count 3 --fault-pattern churn,timeout=1,changes=1 --seed 1';
   const { code, out } = await project.inProcess('test', ...words.split(' '));
   expect(code).toBe(2);
   expect(/No write succeeded.*/.exec(out)?.[0]).toMatchInlineSnapshot(
@@ -122,5 +122,5 @@ it('a failed seed that now draws another run is inconclusive, also when it is an
   expect(await replayAs(1, 'other')).toMatchObject({ code: 2, out: expect.stringContaining('took other steps') });
   await project.inProcess('replay', '--record', project.path('never-failed.json'));
   expect(readdirSync(project.path('.'))).not.toContain('never-failed.json');
-  expect([(await project.inProcess('analyze')).code, (await project.inProcess('replay')).code]).toEqual([2, 2]);
+  expect([(await project.inProcess('check')).code, (await project.inProcess('replay')).code]).toEqual([2, 2]);
 });

@@ -8,7 +8,7 @@ import { needs } from '../../src/environments/testing/needs.ts';
 import { smallService, sweepService } from './small-service.ts';
 import { TempProject } from './temp-project.ts';
 
-const sweep = 'sweep network --seed 1 --stages 1 --time-limit 2 --hold 3 --jobs 1';
+const sweep = 'sweep network --seed 1 --stages 1 --rare-message-wait 2 --hold 3 --jobs 1';
 const deadlineHint = 'raise --set deadline';
 
 function jobService(): TempProject {

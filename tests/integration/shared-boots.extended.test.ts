@@ -6,7 +6,7 @@ import { whyNoServers } from '../../src/environments/supervisor/testing/faciliti
 import { needs } from '../../src/environments/testing/needs.ts';
 import { smallService, sweepService } from './small-service.ts';
 
-const sweep = 'sweep network --seed 1 --stages 1 --time-limit 2 --hold 3 --no-shrink'.split(' ');
+const sweep = 'sweep network --seed 1 --stages 1 --rare-message-wait 2 --hold 3 --no-shrink'.split(' ');
 const addReply = 'db to api: reply to `GET /add/*/*/*`';
 
 /** The id that the release b4718353 gave to the site of `addReply`. */

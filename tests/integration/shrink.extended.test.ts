@@ -27,7 +27,7 @@ describe('a shrunk run', () => {
   let output: CommandResult;
   beforeAll(async () => {
     original = JSON.parse((await harness(`test ${failing} --json`)).out) as RunReport;
-    output = await harness('shrink --time-limit 1h');
+    output = await harness('shrink --for 1h');
     shrunk = results('store/latest');
     copyFileSync(project.path('store/latest/script.json'), project.path('bug.json'));
   });
@@ -88,7 +88,7 @@ describe('a shrunk run', () => {
     const { code, out } = await harness(`replay no-failover.json --store slower --json${flag}`);
     expect([code, (JSON.parse(out) as RunReport).outcome]).toMatchObject([2, { exitCode: 2 }]);
     expect(out).toContain(reason);
-    expect((await harness('analyze --store slower')).code).toBe(2);
+    expect((await harness('check --store slower')).code).toBe(2);
   });
 
   it('states no cause once its steps have changed', async () => {
@@ -126,7 +126,7 @@ describe('a shrunk run', () => {
   it('is not made from a run that no longer fails', async () => {
     const plan = `store/${original.name}/test.json`;
     writeFileSync(project.path(plan), read(plan).replace('"bug": "stale-read"', '"bug": null'));
-    const { code, out } = await harness(`shrink store/${original.name} --time-limit 1h`);
+    const { code, out } = await harness(`shrink store/${original.name} --for 1h`);
     expect([code, out]).toEqual([2, expect.stringContaining('no longer shows a violation of linearizability')]);
   });
 });
@@ -134,7 +134,7 @@ describe('a shrunk run', () => {
 it('a lost write is still a lost write in the shrunk run, and in its replay', async () => {
   const lost =
     '--system raft --bug no-fsync --node-count 1 --nemesis kill --rate 10 --time-limit 3 --nemesis-interval 1';
-  const runs = [`test --env sim ${lost} --set keys=20 --seed 1`, 'shrink --time-limit 1h', 'replay'];
+  const runs = [`test --env sim ${lost} --set keys=20 --seed 1`, 'shrink --for 1h', 'replay'];
   for (const line of runs) {
     await harness(`${line} --store lost`);
     expect([line, results('lost/latest').outcome.headline]).toEqual([line, expect.stringMatching(/: lost write\./)]);

@@ -52,13 +52,13 @@ describe('a simulated run', () => {
     expect(code).toBe(1);
   });
 
-  it('of the converge workload reports when the nodes converged, and analyze agrees', async () => {
+  it('of the converge workload reports when the nodes converged, and check agrees', async () => {
     const words = ['--workload', 'converge', '--nemesis', 'partition,kill', '--seed', '2', '--store', 'agreed'];
     const { code, out } = await simulated(...words);
     const agreed = /✓ eventual .*5 nodes converged on 10 keys within [\d,]+ ms in the final phase$/m;
     expect(out).toMatch(agreed);
     expect(code).toBe(0);
-    const again = await project.inProcess('analyze', '--verbose', project.path('agreed', 'latest'));
+    const again = await project.inProcess('check', '--verbose', project.path('agreed', 'latest'));
     expect(again.out).toMatch(agreed);
     expect(again.out.match(agreed)?.[0]).toBe(out.match(agreed)?.[0]);
   });

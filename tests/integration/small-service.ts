@@ -14,7 +14,7 @@ export function addSmallService<Project extends TempProject>(project: Project): 
 
 /** `outcomes` has the outcome of each effect at the site. */
 export async function sweepService(project: TempProject, flags: string, site: string) {
-  const common = 'sweep network --seed 1 --stages 1 --time-limit 2 --hold 3 --json=all.json';
+  const common = 'sweep network --seed 1 --stages 1 --rare-message-wait 2 --hold 3 --json=all.json';
   const run = await project.harness(...`${common} ${flags}`.split(' '), '--site', site);
   const { sweep } = JSON.parse(readFileSync(project.path('all.json'), 'utf8')) as { sweep: SweepResults };
   const outcomes = Object.fromEntries(sweep.cases.map(({ effect, outcome }) => [effect, outcome]));

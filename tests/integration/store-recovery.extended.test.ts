@@ -100,7 +100,7 @@ it.each<[string, Case]>([
   const expected = { outcome: { exitCode: 0 }, findings: [], excuses };
   expect(report).toMatchObject(expected);
   expect(report.checks).toContainEqual({ name: 'final-reads' });
-  expect(JSON.parse((await project.inProcess('analyze', '--json')).out)).toMatchObject(expected);
+  expect(JSON.parse((await project.inProcess('check', '--json')).out)).toMatchObject(expected);
 });
 
 it('a store that a clock fault disables for good is inconclusive', async () => {

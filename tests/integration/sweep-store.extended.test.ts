@@ -74,10 +74,7 @@ it('runs each case in exactly one shard, and merges the shards of both spellings
     return (JSON.parse(out) as SweepResults).cases.map((one) => JSON.stringify(one));
   };
   const whole = await cases('--store whole');
-  const shards = [
-    ...(await cases('--shard 1/2 --store a')),
-    ...(await cases('--shard 2/2 --store b', 'explore --sweep --keep-going')),
-  ];
+  const shards = [...(await cases('--shard 1/2 --store a')), ...(await cases('--shard 2/2 --store b'))];
   expect(shards.toSorted()).toEqual(whole.toSorted());
   expect(await project.harness('merge', 'a', 'b', '--store', 'both')).toMatchObject({
     code: 0,

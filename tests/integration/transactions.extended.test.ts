@@ -25,7 +25,7 @@ it('two-phase-commit is strict serializable, and the total balance is reported',
   expect(code).toBe(0);
 });
 
-it('a partially applied transaction is found, and analyze reports the same incident', async () => {
+it('a partially applied transaction is found, and check reports the same incident', async () => {
   const words = [
     '--nemesis',
     'kill',
@@ -41,7 +41,7 @@ it('a partially applied transaction is found, and analyze reports the same incid
     'bad',
   ];
   const run = await project.harness('test', ...bank, ...words);
-  const again = await project.inProcess('analyze', '--store', 'bad');
+  const again = await project.inProcess('check', '--store', 'bad');
   const parseIncident = (out: string): string => /^ +incident +(.*)/mu.exec(out)?.[1] ?? 'nothing';
 
   expect(run.out).toContain('✗ Two-phase-commit with the bug vote-not-logged violated strict serializability: ');

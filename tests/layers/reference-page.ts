@@ -3,7 +3,7 @@ import type { OptionDefinition } from '../../src/protocol/option-definition.ts';
 import { stores } from '../../systems/stores/index.ts';
 import { catalogue, programCatalogue } from '../../src/catalogue/built-in.ts';
 import { commands } from '../../src/cli/commands.ts';
-import { describeFlag, formatUsage, visibleFlags } from '../../src/cli/flag-definitions.ts';
+import { formatUsage, visibleFlags } from '../../src/cli/flag-definitions.ts';
 import { generalFlags } from '../../src/cli/help.ts';
 import { loadChoices } from '../../src/frontend/options/flag.ts';
 import { reporters } from '../../src/frontend/run-reports.ts';
@@ -134,7 +134,7 @@ async function commandSections(): Promise<readonly string[]> {
       command,
       flags: visibleFlags(await command.flags(choices)).map(([spelling, flag]) => ({
         spelling,
-        row: [formatUsage(spelling, flag), describeFlag(flag)] as const,
+        row: [formatUsage(spelling, flag), flag.description] as const,
       })),
     })),
   );

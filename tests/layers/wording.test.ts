@@ -6,8 +6,7 @@ import { findOwnMatches, listNativeStrings } from './wording.ts';
 const exceptions: { readonly [path: string]: string } = {
   'reports/rows/older-identity.ts': 'reads the repeat commands of stored runs',
   'src/cli/commands/list-claims.ts': 'recognizes the pages that earlier versions have generated',
-  'src/core/options/aliases.ts':
-    'upgrades the commands and the titles of stored runs, and knows a former name of sites',
+  'src/core/options/stored-names.ts': 'upgrades the commands and the titles of stored runs',
   'src/environments/simulation/program/program-node.ts':
     'skips a notice of an SDK, whose words harness happens to use too',
   'src/run/history/old-wording.ts': 'derives facts from the wording of stored runs',

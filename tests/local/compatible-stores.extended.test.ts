@@ -328,7 +328,7 @@ describe('postgres', needs(whyNoLinux), () => {
     await createDatabase('coordinator', citus(0));
     const remarked = { code: 0, out: expect.stringContaining('No Citus worker was tested') };
     expect(await folder.test('postgres', 'linearizable', [port], '--set=database=coordinator')).toMatchObject(remarked);
-    expect(await folder.project.harness('analyze')).toMatchObject(remarked);
+    expect(await folder.project.harness('check')).toMatchObject(remarked);
     const address = addressAt(postgres, port);
     expect(await onConnection(postgres, address, (own) => postgres.remarks?.(own, address))).toEqual([]);
   });

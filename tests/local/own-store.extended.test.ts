@@ -51,7 +51,7 @@ it('a matrix reports the same command as harness test, without default options',
   const report = JSON.parse(readFileSync(project.path('store', folder ?? '', 'results.json'), 'utf8')) as RunReport;
   expect([repeat, set]).toEqual([report.command, '']);
   expect(plan).toBe('--system mystore --node-count 3 --time-limit 3 --env local');
-  const analyzed = await project.harness('analyze', `store/${folder}`, '--json');
+  const analyzed = await project.harness('check', `store/${folder}`, '--json');
   expect((JSON.parse(analyzed.out) as RunReport).command).toBe(report.command);
 });
 

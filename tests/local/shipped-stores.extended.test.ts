@@ -77,6 +77,6 @@ describe.concurrent('listens on its own address, ignores the proxy and has a ver
     expect(read('latest/index.html')).toContain('version 1.0.0');
     expect(read('junit.xml')).toContain('Tested: mystore 1.0.0');
     expect(read('record.json')).toMatch(/"version": ?"1\.0\.0"/);
-    expect((await project.harness('analyze')).out).toMatch(/tested +mystore 1\.0\.0/);
+    expect((await project.harness('check')).out).toMatch(/tested +mystore 1\.0\.0/);
   });
 });

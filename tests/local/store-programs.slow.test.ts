@@ -10,15 +10,12 @@ import { local } from '../../src/environments/local/local.ts';
 import { ProcessLauncher } from '../../src/environments/local/process-launcher.ts';
 import { identify, stoppedThreads } from '../../src/environments/real/process-table.ts';
 import type { ConnectionContext } from '../../src/protocol/store-node.ts';
-import type { ServiceSystem } from '../../src/protocol/system.ts';
-import { enterStore } from '../../src/store-api/defined-store.ts';
+import { launchNode } from '../../src/protocol/store-accessors.ts';
+import type { StoreSystem } from '../../src/protocol/system.ts';
 import type { NodeCommand } from '../../src/store-api/definition.ts';
 import { nodeCommand } from '../../src/store-api/node-command.ts';
-import { galera } from '../../systems/stores/galera/galera.ts';
 import { password } from '../../systems/stores/password.ts';
-import { postgres } from '../../systems/stores/postgres/postgres.ts';
-import { redis } from '../../systems/stores/redis/redis.ts';
-import { zookeeper } from '../../systems/stores/zookeeper/zookeeper.ts';
+import { stores } from '../../systems/stores/index.ts';
 import { TempProject } from '../integration/temp-project.ts';
 import { ledgerNode } from './programs.ts';
 
@@ -29,15 +26,20 @@ function write(path: string, text: string): void {
   writeFileSync(path, text, { mode: 0o755 });
 }
 
-const defaultOptions = ({ options }: ServiceSystem) => ({
+const { galera, postgres, redis, zookeeper } = stores as Record<
+  'galera' | 'postgres' | 'redis' | 'zookeeper',
+  StoreSystem
+>;
+
+const defaultOptions = ({ options }: StoreSystem) => ({
   bug: null,
   values: Object.fromEntries(options.map(({ name, fallback }) => [name, fallback])),
 });
 
-const deploy = (system: ServiceSystem, project: TempProject) =>
+const deploy = (system: StoreSystem, project: TempProject) =>
   local(ledgerNode).deploy(
     {
-      system: enterStore(system).standalone,
+      system,
       options: defaultOptions(system),
       bug: null,
       nodes: [n1],
@@ -140,11 +142,11 @@ test('other users cannot read the password of Redis in its files', async () => {
 });
 
 /** Runs a node's command against stub programs that echo their arguments, and returns the output. */
-async function runWithStubs(system: ServiceSystem, project: TempProject, env: Record<string, string>): Promise<string> {
+async function runWithStubs(system: StoreSystem, project: TempProject, env: Record<string, string>): Promise<string> {
   chmodSync(project.folder, 0o755);
   const directory = project.path('node');
   const address = (): string => '127.0.0.1:1';
-  const { command, files = {} } = system.launch({
+  const { command, files = {} } = launchNode(system, {
     self: n1,
     nodes: [n1],
     joins: false,

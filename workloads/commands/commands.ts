@@ -65,7 +65,7 @@ const create = (support: CommandSupport): Workload => ({
       fallback: false,
     },
   ],
-  forSystem: (system) => create((system.kind === 'service' ? system.commands : undefined) ?? support),
+  forSystem: (system) => create((system.kind === 'store' ? system.commands : undefined) ?? support),
   functions: () => [runCommand, readDump],
   needs: () => [describeCommands],
   accepts: ({ f, value }) => (f === readDump ? isDumpRequest(value) : commandFunctions.includes(f)),

@@ -29,18 +29,6 @@ async function read(command: CallRequest['command'], options: CallRequest['optio
 }
 
 it.each([
-  ['check', 'for', '--for 2'],
-  ['sweep disk', 'extraLoadTime', '--extra-load-time 2'],
-  ['sweep network', 'rareMessageWait', '--rare-message-wait 2'],
-] as const)('%s reads timeLimit as %s, and refuses both together', async (command, option, line) => {
-  expect(await read(command, { timeLimit: 2 })).toMatchObject({
-    options: { [option]: 2 },
-    line: expect.stringContaining(line),
-  });
-  await expect(read(command, { timeLimit: 2, [option]: 2 })).rejects.toThrow('also given under its older name');
-});
-
-it.each([
   [
     'test',
     { timeLimit: '1m', nemesis: 'kill, pause', seed: undefined },
@@ -77,7 +65,6 @@ it.each([
     { hold: 60, failOn: ['crash'] },
     '--shrink --hold 1m --fail-on crash',
   ],
-  ['explore', { sweep: true, site: 'a' }, { sweep: true, site: ['a'] }, '--shrink --sweep --site a'],
   ['check', { init: '0', independent: false }, { init: '"0"', independent: false }, `--init '"0"' --no-independent`],
 ] as const)('%s reads %j', async (command, given, options, line) => {
   expect(await read(command, given)).toMatchObject({ options, line });

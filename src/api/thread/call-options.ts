@@ -11,31 +11,23 @@ const consoleFlags = new Set(['json', 'list']);
 /** Returns the flags by option name. */
 export const listOptions = (flags: Flags): ReadonlyMap<string, string> =>
   new Map(
-    Object.entries(flags).flatMap(([flag, { alias, isHidden = false, isFormerOption = false }]) => {
-      if (consoleFlags.has(flag) || (isHidden && !isFormerOption)) return [];
-      const names = alias !== undefined && isFormerOption ? [alias, flag] : [flag];
-      return names.map((name) => [optionName(name), flag] as const);
-    }),
+    Object.entries(flags).flatMap(([flag, { isHidden }]) =>
+      consoleFlags.has(flag) || isHidden === true ? [] : [[optionName(flag), flag] as const],
+    ),
   );
 
 /** Returns the values by flag name, with the switches that are on by default. Throws for an unknown option. */
 export function checkOptions({ command, options }: Pick<CallRequest, 'command' | 'options'>, flags: Flags): FlagValues {
   const known = listOptions(flags);
-  const current = [...known].flatMap(([option, flag]) =>
-    flags[flag]?.isHidden === true || option !== optionName(flag) ? [] : option,
-  );
   const defaults = Object.keys(flags).flatMap((flag) => (flags[flag]?.isOnByDefault === true ? [[flag, true]] : []));
   const given = Object.entries(options).flatMap(([option, value]) => {
     const flag = known.get(option);
     if (flag === undefined && option === 'system')
       throw new UsageError(`The option system of ${command} must be a definition. To name its file, use config.`);
-    if (flag === undefined) throw unknownName(`option of ${command}`, option, [...current, 'log', 'signal']);
+    if (flag === undefined) throw unknownName(`option of ${command}`, option, [...known.keys(), 'log', 'signal']);
     // Any value is a valid `init`, so the checker takes it as JSON.
     return value === undefined ? [] : [[flag, flag === 'init' ? JSON.stringify(value) : value] as const];
   });
-  const [twice] = given.find(([flag], index) => given.findIndex(([other]) => other === flag) !== index) ?? [];
-  if (twice !== undefined)
-    throw new UsageError(`The option ${optionName(twice)} was also given under its older name. Keep one.`);
   return Object.fromEntries([...defaults, ...given]) as FlagValues;
 }
 

@@ -2,7 +2,7 @@
 import { UsageError } from '../../core/errors.ts';
 import { nodeNames } from '../../core/ids.ts';
 import type { Random } from '../../core/random.ts';
-import { originalOptionName } from '../../core/options/aliases.ts';
+import { originalOptionName } from '../../core/options/stored-names.ts';
 import { strictestAssumptions } from '../../run/plan/assumptions.ts';
 import { areClaimsDecidable } from '../../run/plan/checkable-claims.ts';
 import type { PlanRequest } from '../../run/plan/expand.ts';

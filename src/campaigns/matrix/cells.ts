@@ -3,7 +3,6 @@ import { UnsupportedError, isUsageError } from '../../core/errors.ts';
 import { type NemesisList, includesAll, namesNemesis, withoutVariant } from '../../core/options/nemesis-list.ts';
 import { nodeNames } from '../../core/ids.ts';
 import { unknownName } from '../../core/suggest.ts';
-import { currentOptionName } from '../../core/options/aliases.ts';
 import type { Catalogue } from '../../run/plan/catalogue.ts';
 import { areClaimsDecidable } from '../../run/plan/checkable-claims.ts';
 import type { PlanRequest } from '../../run/plan/expand.ts';
@@ -148,7 +147,7 @@ function explainInconclusive({ system, nemesis }: CellLabels, test: Test, { hasD
 function rejectForeignOptions({ system, set = {} }: PlanRequest, { axes, catalogue: { systems } }: CellPlan): void {
   const has = (name: string, option: string): boolean => {
     const found = Object.hasOwn(systems, name) ? systems[name] : undefined;
-    return found?.options.some((known) => known.name === currentOptionName('system', found, option)) === true;
+    return found?.options.some((known) => known.name === option) === true;
   };
   const foreign = Object.keys(set).find(
     (option) => !has(system, option) && axes.systems.some((other) => has(other, option)),

@@ -2,7 +2,7 @@
  * Tracks which cells of a matrix have run, were skipped or remain. The command record stores this, so that an
  * interrupted matrix can be resumed.
  */
-import { upgradeTitle } from '../../core/options/aliases.ts';
+import { upgradeTitle } from '../../core/options/stored-names.ts';
 import { UsageError } from '../../core/errors.ts';
 import { pluralize } from '../../core/format.ts';
 import type { CommandRecord, Gap, MatrixProgress, RunSummary, Shard } from '../../report/run-summary.ts';

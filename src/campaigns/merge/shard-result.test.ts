@@ -70,17 +70,3 @@ it.each([
   writeShardResult(store, 'old', part(1, [], { totals: addUp(results) }));
   expect(judgeExploration(readShardResult(store, 'old')!.totals, 10).outcome.headline).toBe(headline);
 });
-
-it('reads the flags of a released explore --sweep as harness sweep stores them, so that their shards merge', () => {
-  const store = join(import.meta.dirname, '../../../compat/releases/b4718353/stored/shard-1');
-  expect(readShardResult(store, '20261231T184530.852Z-c76b')?.asked).toEqual({
-    sweep: 'network',
-    system: 'shop',
-    set: ['flaw=retry,deadline=1'],
-    seed: '1',
-    stages: '1',
-    'rare-message-wait': '2',
-    hold: '2',
-    site: '/add',
-  });
-});

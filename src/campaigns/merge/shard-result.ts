@@ -4,7 +4,7 @@
  */
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { upgradeFlags, upgradeSweepFlags } from '../../core/options/aliases.ts';
+import { upgradeFlags } from '../../core/options/stored-names.ts';
 import { seedRange } from '../../run/plan/shard.ts';
 import { type SeedTotals, mergeTotals, emptyTotals } from '../seeds/seed-totals.ts';
 import { writeAtomically } from '../../run/results/atomic-write.ts';
@@ -54,7 +54,7 @@ export function readShardResult(store: string, record: string): ShardResult | nu
   if (!existsSync(path)) return null;
   const part = JSON.parse(readFileSync(path, 'utf8')) as ShardResult | null;
   if (part?.schema !== 1) return null;
-  return { ...part, asked: upgradeSweepFlags(upgradeFlags(part.asked)), totals: withExcuses(withCauses(part.totals)) };
+  return { ...part, asked: upgradeFlags(part.asked), totals: withExcuses(withCauses(part.totals)) };
 }
 
 /** Fills in each missing `cause` and `identity` by parsing text, because older releases saved only that text. */

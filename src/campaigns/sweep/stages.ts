@@ -1,6 +1,5 @@
 /** Selects the cases of a sweep that a command asks for, stage by stage. */
 import { createHash } from 'node:crypto';
-import { matchesFormerSite } from '../../core/options/aliases.ts';
 import { UsageError } from '../../core/errors.ts';
 import { describeSite } from '../../core/observed/messages.ts';
 import type { SweepOptions } from '../options.ts';
@@ -24,9 +23,7 @@ const listNames = ({ problem }: AnyCase): readonly string[] =>
     : [`${problem.site.call} ${problem.site.file}`, ...problem.site.functions];
 
 const matches = (one: AnyCase, text: string): boolean =>
-  one.siteId === text ||
-  (isMessageCase(one) && matchesFormerSite(one.problem.site, one.formerIds, text)) ||
-  listNames(one).some((name) => name.includes(text));
+  one.siteId === text || listNames(one).some((name) => name.includes(text));
 
 export interface StagePlan {
   readonly stage: Stage;

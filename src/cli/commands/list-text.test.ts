@@ -23,7 +23,7 @@ const listing: Listing = {
       roles: ['head'],
       bugs: [staleRead],
     },
-    { ...system, name: 'mykv', kind: 'service', summary: 'A key-value store.' },
+    { ...system, name: 'mykv', kind: 'store', summary: 'A key-value store.' },
   ],
   workloads: [{ name: 'set', summary: 'Adds elements to sets.', options: [keys], decides: ['eventual'] }],
   programWorkloads: [{ name: 'echo', summary: 'Echoes.', options: [], decides: ['echo-integrity'] }],

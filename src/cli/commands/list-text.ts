@@ -4,13 +4,13 @@ import { wrap } from '../../core/wrap.ts';
 import type { Workload } from '../../generators/workload.ts';
 import type { Nemesis, NemesisVariant } from '../../nemesis/nemesis.ts';
 import type { OptionDefinition } from '../../protocol/option-definition.ts';
-import type { Bug, PublicSystem } from '../../protocol/system.ts';
+import type { Bug, System } from '../../protocol/system.ts';
 import type { Reporter } from '../../report/reporter.ts';
 import { type Section, formatSections } from '../columns.ts';
 
 /** The output of `harness list --json`. */
 export interface Listing {
-  readonly systems: readonly (Pick<PublicSystem, 'name' | 'kind' | 'summary' | 'operations' | 'options'> & {
+  readonly systems: readonly (Pick<System, 'name' | 'kind' | 'summary' | 'operations' | 'options'> & {
     /** The consistency models that the system claims with its default options. */
     readonly claims: readonly string[];
     readonly roles: readonly string[];
@@ -40,8 +40,8 @@ const toRows = (entries: readonly Entry[]): Section['rows'] => entries.map(({ na
 /** Formats one line per name. */
 export function formatOverview({ systems, workloads, programWorkloads, nemeses, reports }: Listing): string {
   const sections = [
-    { title: 'Systems (--system):', rows: toRows(systems.filter(({ kind }) => kind !== 'service')) },
-    { title: 'Stores (--system):', rows: toRows(systems.filter(({ kind }) => kind === 'service')) },
+    { title: 'Systems (--system):', rows: toRows(systems.filter(({ kind }) => kind !== 'store')) },
+    { title: 'Stores (--system):', rows: toRows(systems.filter(({ kind }) => kind === 'store')) },
     { title: 'Workloads (--workload):', rows: toRows(workloads) },
     { title: 'Workloads of node programs (--bin FILE --workload):', rows: toRows(programWorkloads) },
     { title: 'Nemeses (--nemesis):', rows: toRows(nemeses) },

@@ -12,7 +12,6 @@ import type { FlagValues } from '../../frontend/options/flag.ts';
 import { reporters } from '../../frontend/run-reports.ts';
 import type { Terminal } from '../../frontend/terminal.ts';
 import type { Workload } from '../../generators/workload.ts';
-import { toPublicSystem } from '../../protocol/public-system.ts';
 import { defaultNodeCount } from '../../run/plan/plan.ts';
 import { terminalWidth } from '../columns.ts';
 import { readString } from '../flag-values.ts';
@@ -77,7 +76,7 @@ function buildListing({ catalogue: { systems, workloads, nemeses }, config: { re
   return {
     systems: Object.values(systems).map((system) => ({
       name: system.name,
-      kind: toPublicSystem(system).kind,
+      kind: system.kind,
       summary: system.summary,
       operations: system.operations,
       claims: [

@@ -1,6 +1,6 @@
 /** The flags of `harness maelstrom`, which are those of Maelstrom and of Jepsen's command line. */
 import { type Flag, type Flags, inGroup, toggle, withValue } from '../../frontend/options/flag.ts';
-import { availability, latencyFlags, logFlags, topology } from '../../frontend/options/run-flags.ts';
+import { availability, logFlags, topology } from '../../frontend/options/run-flags.ts';
 
 const ignored = (flag: Flag): Flag => ({ ...flag, isHidden: true });
 
@@ -58,7 +58,11 @@ export const maelstromFlags: Flags = {
     nodes: withValue('NAMES', 'names of the nodes, separated by commas (default n1,n2,n3,n4,n5)'),
     node: { ...withValue('NAME', 'name of a node; repeat the flag for more nodes'), short: 'n', isRepeatable: true },
     'nodes-file': withValue('FILE', 'file with the name of a node on each line'),
-    ...latencyFlags,
+    latency: withValue('MS', 'mean delay of the messages between nodes, in milliseconds'),
+    'latency-dist': withValue(
+      'NAME',
+      'distribution of that delay: constant, uniform (up to twice the mean) or exponential (default constant)',
+    ),
     topology,
   }),
   ...inGroup('Runs', {

@@ -5,7 +5,6 @@ import { expect, it, onTestFinished } from 'vitest';
 import { buildRequest } from '../../campaigns/request.ts';
 import { programCatalogue } from '../../catalogue/built-in.ts';
 import { type FlagValues, noChoices, readOptions } from '../../frontend/options/flag.ts';
-import { withFormerFlags } from '../../frontend/options/former-flags.ts';
 import { testFlags } from '../../frontend/options/run-flags.ts';
 import { repeatCommand } from '../../run/plan/command.ts';
 import { expand } from '../../run/plan/expand.ts';
@@ -27,7 +26,7 @@ function translate(line: string): readonly string[] {
   const flags = toTestFlags(parse(`--bin node --seed 1 ${line}`), (text) => notes.push(text));
   const catalogue = programCatalogue('node', { path: 'node', args: [] });
   const local = { name: 'local', reason: '', faults: new Set<never>() } as const;
-  const options = withFormerFlags(readOptions(testFlags(noChoices), flags));
+  const options = readOptions(testFlags(noChoices), flags);
   const source = { flag: 'bin', path: '/node', defaults: [] } as const;
   const test = expand(buildRequest(options, { system: 'node', catalogue, config: {}, source }), local, catalogue);
   return [

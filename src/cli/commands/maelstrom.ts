@@ -1,6 +1,7 @@
 /** `harness maelstrom`: translates Maelstrom's command line into `harness test` or `harness serve`. */
 import { readFileSync } from 'node:fs';
 import { StartupError, UsageError, messageOf } from '../../core/errors.ts';
+import { formatLatency } from '../../core/options/latency.ts';
 import { unknownName } from '../../core/suggest.ts';
 import { type FlagValues, noChoices, readOptions } from '../../frontend/options/flag.ts';
 import { testFlags } from '../../frontend/options/run-flags.ts';
@@ -8,6 +9,7 @@ import type { Terminal } from '../../frontend/terminal.ts';
 import { anyTransactionModels, findGuarantee } from '../../protocol/guarantees.ts';
 import type { Reporter } from '../../report/reporter.ts';
 import { impliesTransactionModel } from '../../run/judge/models/transactions.ts';
+import { maxDelay } from '../../run/plan/network.ts';
 import { durationLimits, rateLimits } from '../../run/plan/plan.ts';
 import { readCount, readNumber, readSeconds, readString } from '../flag-values.ts';
 
@@ -55,15 +57,14 @@ export function toTestFlags(flags: FlagValues, note: (text: string) => void): Fl
       note(`Warning: "${arg}" starts with a typographic dash, so it is not a flag. It is passed to the program.`);
   const workload = readString(flags, 'workload') ?? 'lin-kv';
   const nodes = readNodes(flags);
-  const latency = readNumber(flags, 'latency') ?? 0;
+  const latency = readLatency(flags);
+  const distribution = readString(flags, 'latency-dist');
   const timeLimit = readSeconds(flags, 'time-limit') ?? 60;
   const [, maxTimeout] = durationLimits['operation-timeout'];
   const timeout = workload === 'lin-kv' ? Math.min(Math.max(1, latency / 100), maxTimeout) : 5;
   return {
     ...Object.fromEntries([...sharedFlags, ...logFlags].map((flag) => [flag, flags[flag]])),
-    ...(latency === 0 && flags['latency-dist'] === undefined
-      ? {}
-      : { latency: String(latency), 'latency-dist': flags['latency-dist'] }),
+    ...(latency === 0 && distribution === undefined ? {} : { network: formatLatency(latency, distribution) }),
     ...(typeof nodes === 'number' ? { 'node-count': String(nodes) } : { 'node-names': nodes.join(',') }),
     ...readFaults(flags, typeof nodes === 'number' ? nodes : nodes.length, timeLimit, note),
     'bin-arg': flags['args'],
@@ -76,6 +77,15 @@ export function toTestFlags(flags: FlagValues, note: (text: string) => void): Fl
     'operation-timeout': String(timeout),
     seeds: String(readCount(flags, 'test-count', 1)),
   };
+}
+
+/** A uniform delay lasts up to twice its mean. */
+const maxLatency = maxDelay / 2;
+
+function readLatency(flags: FlagValues): number {
+  const latency = readNumber(flags, 'latency') ?? 0;
+  if (latency >= 0 && latency <= maxLatency) return latency;
+  throw new UsageError(`--latency must be from 0 to ${maxLatency} milliseconds; got ${latency}.`);
 }
 
 /** Returns the number of nodes, or else their names. */

@@ -7,11 +7,10 @@ import type { MatrixRecord } from '../../campaigns/matrix/progress.ts';
 import { type MatrixOptions, defaultResultsFolder } from '../../campaigns/options.ts';
 import { catalogue as builtIn } from '../../catalogue/built-in.ts';
 import { type LoadedDefinitions, isFile, loadDefinitions, withResolved } from '../../catalogue/configuration.ts';
-import { currentFlagName, currentNemesisName, currentSystemName } from '../../core/options/aliases.ts';
+import { currentNemesisName, currentSystemName } from '../../core/options/aliases.ts';
 import { UsageError } from '../../core/errors.ts';
 import { checkDefaults, listDefaults } from '../../frontend/options/defaults.ts';
 import { type FlagValues, noChoices, readOptions } from '../../frontend/options/flag.ts';
-import { withFormerFlags } from '../../frontend/options/former-flags.ts';
 import { type MatrixArguments, matrixFlags, testFlags } from '../../frontend/options/run-flags.ts';
 import { requireSharedSeed, selectWorkFlags } from '../../frontend/options/work-flags.ts';
 import type { CommandRecord, MatrixProgress } from '../../report/run-summary.ts';
@@ -28,10 +27,6 @@ export interface MatrixSettings {
 }
 
 export async function loadMatrix(given: FlagValues): Promise<MatrixSettings> {
-  if (given['schedule'] !== undefined)
-    throw new UsageError(
-      'harness matrix takes its faults from --nemesis and cannot follow a schedule. Use harness test --schedule FILE.',
-    );
   const { earlier, flags, definitions } = await restoreFlags(withPluralAxes(given));
   if (flags['schedule'] !== undefined)
     throw new UsageError(
@@ -43,7 +38,7 @@ export async function loadMatrix(given: FlagValues): Promise<MatrixSettings> {
     workload: flags['workloads'],
     nemesis: flags['nemeses'],
   });
-  const typed = withFormerFlags({ ...readOptions(table, { ...flags, nemesis: undefined }), ...axes });
+  const typed = { ...readOptions(table, { ...flags, nemesis: undefined }), ...axes };
   const options = { ...typed, ...resolveAliases(typed, definitions) };
   requireSharedSeed(options);
   const describe: Resumption['describe'] = ({ env, seed }) =>
@@ -157,16 +152,19 @@ export function findInterrupted(
     if (JSON.stringify(before) !== JSON.stringify(value))
       throw new UsageError(
         `The interrupted matrix from ${found.startedAt} has ${formatFlag(flag, before)}, not ${formatFlag(flag, value)}. ` +
-          `Remove --${currentFlagName(flag)} to resume that matrix, or remove --resume to start a new one.`,
+          `Remove --${flagOf(flag)} to resume that matrix, or remove --resume to start a new one.`,
       );
   }
   return found;
 }
 
+/** Returns the flag for a key of the record, which has the axes under plural names. */
+const flagOf = (key: string): string => ({ systems: 'system', workloads: 'workload', nemeses: 'nemesis' })[key] ?? key;
+
 const formatFlag = (flag: string, value: unknown): string =>
   value === undefined
-    ? `no --${currentFlagName(flag)}`
+    ? `no --${flagOf(flag)}`
     : [value]
         .flat()
-        .map((one) => `--${currentFlagName(flag)} ${typeof one === 'string' ? one : JSON.stringify(one)}`)
+        .map((one) => `--${flagOf(flag)} ${typeof one === 'string' ? one : JSON.stringify(one)}`)
         .join(' ');

@@ -27,3 +27,19 @@ export function splitSettings(texts: readonly string[]): Settings {
   }
   return Object.fromEntries(settings);
 }
+
+/** Returns a copy of the object with renamed keys, in the same order. */
+export const renameKeys = <T>(
+  values: { readonly [key: string]: T },
+  rename: (key: string) => string,
+): { readonly [key: string]: T } =>
+  Object.fromEntries(Object.entries(values).map(([key, value]) => [rename(key), value]));
+
+/** Formats the value of `--fault-pattern`. */
+export const formatFaultPattern = (
+  name: string | undefined,
+  settings: { readonly [key: string]: string | number | undefined },
+): string =>
+  [name ?? [], ...Object.entries(settings).map(([key, value]) => (value === undefined ? [] : `${key}=${value}`))]
+    .flat()
+    .join(',');

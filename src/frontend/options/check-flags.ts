@@ -4,16 +4,7 @@
  */
 import { consistencyModels, fileModels, formatNames } from 'knossos-ts';
 import type { HistoryOptions } from './check-options.ts';
-import {
-  type Flags,
-  type FlagsFor,
-  formerlyTimeLimit,
-  inGroup,
-  toggle,
-  withValue,
-  withPath,
-  withReader,
-} from './flag.ts';
+import { type Flags, type FlagsFor, inGroup, toggle, withValue, withPath, withReader } from './flag.ts';
 import { type SavedRunArguments, savedRunFlags } from './saved-run-flags.ts';
 import { asName, asNames, asSeconds, optionName } from './values.ts';
 
@@ -28,12 +19,10 @@ export const historyFileFlags: FlagsFor<Omit<HistoryOptions, 'workload' | 'claim
   ),
   format: withValue('NAME', `file format: ${formatNames.join(', ')} (default: detected from the first lines)`),
   init: withValue('JSON', 'initial value (default null)'),
-  for: formerlyTimeLimit(
-    withReader(
-      asSeconds,
-      'TIME',
-      'time to spend on the check, including reading the file (default: 60s, starting after the file is read)',
-    ),
+  for: withReader(
+    asSeconds,
+    'TIME',
+    'time to spend on the check, including reading the file (default: 60s, starting after the file is read)',
   ),
   ties: withReader(
     asName<'concurrent' | 'ordered'>,

@@ -3,12 +3,11 @@ import { catalogue } from '../../catalogue/built-in.ts';
 import { withDefaults } from './defaults.ts';
 
 it('reads the defaults that no option overrides, and ignores a switch that is neither true nor false', () => {
-  const defaults = { 'time-limit': '1m', rate: 'fast', weather: 'loss=0.1', 'stop-early': true, liveness: 0 };
+  const defaults = { 'time-limit': '1m', rate: 'fast', network: 'loss=0.1', 'stop-early': true, liveness: 0 };
   expect(withDefaults({ rate: 5 }, { catalogue, system: 'raft', config: { defaults } })).toEqual({
     timeLimit: 60,
     rate: 5,
     network: { loss: '0.1' },
     stopEarly: true,
-    faultPattern: {},
   });
 });

@@ -1,20 +1,16 @@
 /** Applies the `defaults` of the user's configuration to the options of a command. */
 import type { LoadedDefinitions } from '../../catalogue/configuration.ts';
-import { currentFlagName, faultPatternSettings, renameKeys, currentNemesisName } from '../../core/options/aliases.ts';
+import { currentFlagName, currentNemesisName } from '../../core/options/aliases.ts';
+import { renameKeys } from '../../core/options/settings.ts';
 import { UsageError } from '../../core/errors.ts';
 import { unknownName } from '../../core/suggest.ts';
 import { type FlagValues, type Flags, noChoices, readOptions } from './flag.ts';
-import { withFormerFlags } from './former-flags.ts';
 import { type TestArguments, testFlags } from './run-flags.ts';
 import { asBoolean, optionName } from './values.ts';
 
-/** Returns the configured defaults by their current flag names, without those that another given option overrides. */
-export function listDefaults(
-  { config }: LoadedDefinitions,
-  { faultPattern, compose, nodes }: TestArguments,
-): FlagValues {
+/** Returns the configured defaults by flag name, without those that another given option overrides. */
+export function listDefaults({ config }: LoadedDefinitions, { compose, nodes }: TestArguments): FlagValues {
   const isReplaced = (flag: string): boolean => {
-    if (faultPatternSettings.has(flag)) return Object.keys(faultPattern ?? {}).some((key) => key !== 'name');
     if (compose !== undefined) return ['node-count', 'nodes'].includes(flag);
     return nodes !== undefined && ['node-count', 'env'].includes(flag);
   };
@@ -45,12 +41,12 @@ export function withDefaults<Options extends TestArguments>(
   const configured = readOptions(testFlags(noChoices), Object.fromEntries(defaults));
   const { workload, catalogue } = definitions;
   const nemesis = (given.nemesis ?? configured.nemesis)?.map((name) => currentNemesisName(name, catalogue.nemeses));
-  return withFormerFlags({
+  return {
     ...configured,
     ...given,
     ...(nemesis && { nemesis }),
     ...(workload !== undefined && { workload }),
-  });
+  };
 }
 
 /** @throws UsageError if a default in the configuration is not a flag, and so would have no effect. */

@@ -1,6 +1,6 @@
 /**
  * A flag describes one option of a command: its help text, and how its value is read. The command line and the API both
- * read their input with these tables. Hidden aliases are in `src/core/options/aliases.ts`.
+ * read their input with these tables.
  */
 import { type Reader, asBoolean, asPath, asText, optionName } from './values.ts';
 
@@ -11,8 +11,6 @@ export interface Flag<Value = unknown> {
   readonly read: Reader<Value>;
   /** The letter of the short form, such as `w` for `-w`. */
   readonly short?: string;
-  /** An older name that only this command accepts. The help line names it. */
-  readonly alias?: string;
   /** Marks a switch that also takes the form `--NAME=FILE`. The parser stores the file under `NAME-file`. */
   readonly takesFile?: true;
   /** The heading under which the help lists the flag. */
@@ -22,11 +20,6 @@ export interface Flag<Value = unknown> {
   readonly isOnByDefault?: true;
   /** Marks a flag that is accepted, but left out of help and completion. */
   readonly isHidden?: true;
-  /**
-   * Marks a hidden flag, or an alias, that the JavaScript API still accepts as an option, because an earlier release
-   * offered it. The API does not accept other hidden flags and aliases.
-   */
-  readonly isFormerOption?: true;
 }
 
 /** Flags by name, without the leading dashes. */
@@ -93,13 +86,6 @@ export const toggle = (description: string): Flag<boolean> => ({ description, re
 export const hidden = <Value>(read: Reader<Value>, value: string): Flag<Value> => ({
   ...withReader(read, value, ''),
   isHidden: true,
-});
-
-/** Lets a flag still be given as `--time-limit`, and its option as `timeLimit`. */
-export const formerlyTimeLimit = <Value>(flag: Flag<Value>): Flag<Value> => ({
-  ...flag,
-  alias: 'time-limit',
-  isFormerOption: true,
 });
 
 export const inGroup = <Some extends Flags>(group: string, flags: Some): Some =>

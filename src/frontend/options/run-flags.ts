@@ -23,8 +23,6 @@ import {
   type Flag,
   type Flags,
   type FlagsFor,
-  formerlyTimeLimit,
-  hidden,
   inGroup,
   onByDefault,
   toggle,
@@ -32,7 +30,6 @@ import {
   withReader,
   withValue,
 } from './flag.ts';
-import type { FormerOptions, FormerSweepOptions } from './former-flags.ts';
 import type { JsonOptions, OutputOptions } from './output-options.ts';
 import {
   asAvailability,
@@ -46,7 +43,6 @@ import {
   asPlanTime,
   asTimeBudget,
   asTiming,
-  patternSettings,
 } from './run-values.ts';
 import {
   compose,
@@ -67,20 +63,17 @@ import {
 } from './shared-flags.ts';
 import { asCount, asName, asNames, asNumber, asOneOf, asSettings, asText } from './values.ts';
 
-type RunArguments = OutputOptions & JsonOptions & FormerOptions;
+type RunArguments = OutputOptions & JsonOptions;
 
 export type TestArguments = Selection & TestOptions & RunArguments;
-export type ExploreArguments = Selection &
-  ExploreOptions &
-  FormerSweepOptions &
-  Omit<RunArguments, 'quorumChurn' | 'churnProfile'> & { readonly env?: 'sim' };
+export type ExploreArguments = Selection & ExploreOptions & RunArguments & { readonly env?: 'sim' };
 type SweepOutput = OutputOptions & JsonOptions & { readonly env?: 'sim'; readonly list?: boolean };
 export type DiskSweepArguments = Selection & DiskSweepOptions & SweepOutput;
 export type NetworkSweepArguments = StoreSelection & NetworkSweepOptions & SweepOutput;
 export type SweepArguments = Selection & SweepOptions & SweepOutput;
 export type MatrixArguments = Omit<Selection, 'system' | 'lab' | 'solution'> &
   Omit<MatrixOptions, 'assertions'> &
-  RunArguments & { readonly resume?: boolean; readonly schedule?: string };
+  RunArguments & { readonly resume?: boolean };
 
 const withNumber = (description: string) => withReader(asNumber, 'N', description);
 const withCount = (description: string) => withReader(asCount(1), 'N', description);
@@ -108,14 +101,6 @@ const network = withReader(
   'network conditions of the simulation or of node programs, as in delay=100 or delay=1-20,loss=0.01. Probabilities: loss, repair-loss, duplicate, slow, hold, stale, late-duplicate, late-request, replay. ' +
     'Milliseconds: delay, client, exponential, late-init, slow-max, hold-max, stale-max, late-duplicate-max, late-request-max, replay-max-age (docs/explanation/simulation.md)',
 );
-export const latencyFlags: FlagsFor<Pick<FormerOptions, 'latency' | 'latencyDist'>> = {
-  latency: withReader(asNumber, 'MS', 'mean delay of the messages between nodes, in milliseconds'),
-  'latency-dist': withValue(
-    'NAME',
-    'distribution of that delay: constant, uniform (up to twice the mean) or exponential (default constant)',
-  ),
-};
-const networkFlags = { network, latency: hidden(asNumber, 'MS'), 'latency-dist': hidden(asText, 'NAME') };
 export const availability: Flag<'total' | number> = withReader(
   asAvailability,
   'total|FRACTION',
@@ -166,8 +151,6 @@ const recoveryTime = withTime(
 );
 const stallSummary = 'fail if a simulated node program or store still serves nothing this long after healing';
 
-const faultBursts = hidden(patternSettings.timeout, 'TIME');
-
 const upgradeFrom = withValue(
   'FOLDER|IMAGE',
   'with --nemesis upgrade: the old version, as a folder with its programs, such as ./old/bin, or an image',
@@ -191,9 +174,6 @@ const faultTiming = {
     'timing of faults: long; bursts of short faults, mostly at the leader; churn, which keeps only a bare majority working; in simulation, failovers, which plays scenarios around changes of leader, or recoveries, which plays those that need no election; or, on real nodes, mixed (default long; on real nodes with --nemesis all, churn if the time limit allows). ' +
       "Settings follow, as in churn,timeout=1s,changes=40: timeout is the system's longest timeout; in simulation, changes limits the quorum changes, and profile aims them (docs/explanation/simulation.md)",
   ),
-  'fault-bursts': faultBursts,
-  'quorum-churn': hidden(patternSettings.changes, 'N'),
-  'churn-profile': hidden(patternSettings.profile, 'NAME'),
   liveness: toggle('at the end, keep some nodes healthy, fail the others permanently, and require progress'),
   'recovery-time': recoveryTime,
   'stall-time': withTime(`${stallSummary} (default: no limit)`),
@@ -216,7 +196,7 @@ const environment = inGroup('Environment', {
   ),
   'node-count': withNumber('number of nodes (default 5 for most systems)'),
   ...fileSystem,
-  ...networkFlags,
+  network,
   nodes: withReader(asNames, 'HOST:PORT,...', 'test a running cluster at these client addresses'),
   'fault-script': withPath(
     'FILE',
@@ -336,13 +316,6 @@ const hold = withReader(
   'how long a message is delayed; it should outlast every lease (default 35s)',
 );
 
-const hideAll = <Some extends Flags>(flags: Some): Some =>
-  Object.fromEntries(
-    Object.entries(flags).map(([name, flag]) => [name, { ...flag, isHidden: true, isFormerOption: true }]),
-  ) as Some;
-
-const formerSweepFlags = hideAll({ sweep: toggle(''), ...sweptCases, hold });
-
 /**
  * Returns the flags of `sweep disk` or `sweep network`. `own` holds the flags that only this kind of sweep has. Some
  * shared flags are described differently for the two kinds, and `help` holds the texts for this kind.
@@ -392,7 +365,7 @@ const sweepFlags = <Own extends Flags, Event>(
 });
 
 const sweepTime = (description: string) =>
-  formerlyTimeLimit(withReader((given, flag) => asPlanTime(given, flag, 'time-limit'), 'TIME', description));
+  withReader((given, flag) => asPlanTime(given, flag, 'time-limit'), 'TIME', description);
 
 const ownDiskFlags = {
   ...inGroup('Cases', fileSystem),
@@ -452,7 +425,6 @@ export const exploreFlags = ({ systems, stores, workloads, nemeses }: Choices): 
       'timeout=TIME',
       "give every seed fault bursts or quorum churn, timed by the system's longest timeout, or by the time that a store takes to fail over",
     ),
-    'fault-bursts': faultBursts,
     liveness: onByDefault(
       'never add --liveness or --stall-time to a run; by default, some runs end with a liveness phase',
     ),
@@ -460,7 +432,6 @@ export const exploreFlags = ({ systems, stores, workloads, nemeses }: Choices): 
     'stall-time': withTime(`${stallSummary} (default: at least 40 of its timeouts)`),
     'upgrade-from': upgradeFrom,
   }),
-  ...formerSweepFlags,
   ...inGroup('Load', {
     'time-limit': withTime(`length of the main phase, in virtual time ${perSeed}`),
     concurrency: clients(`number of clients, such as 10, or 2n for two per node ${perSeed}`),
@@ -473,7 +444,7 @@ export const exploreFlags = ({ systems, stores, workloads, nemeses }: Choices): 
     env: simulationOnly,
     'node-count': withNumber(`number of nodes ${perSeed}`),
     ...fileSystem,
-    ...networkFlags,
+    network,
   }),
   ...inGroup('Node programs', { ...program, ...lab, topology }),
   ...exploreRuns,
@@ -512,8 +483,6 @@ export const matrixFlags = ({ systems, stores, workloads, nemeses }: Choices): F
       `faults to inject, one cell each; join faults with + to combine them, as in kill,partition+kill: ${nemeses.join(', ')} (default: each except none, stop and upgrade; with --bin, partition, pause and packets)`,
     ),
     ...faultTiming,
-    // Earlier releases accepted this flag. It is still parsed, so that the command can reject it with an explanation.
-    schedule: { ...schedule, isHidden: true },
   }),
   ...load,
   ...environment,

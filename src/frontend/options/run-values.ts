@@ -40,7 +40,7 @@ export function asHoldTime(given: unknown, flag: string): number {
   throw new UsageError(`--${flag} must be above 0 and at most ${maxHold} seconds, for example 30s; got ${seconds}.`);
 }
 
-export const patternSettings: {
+const patternSettings: {
   readonly [Key in 'timeout' | 'changes' | 'profile']: Reader<PatternSettings[Key] & {}>;
 } = {
   timeout: (given) => asPlanTime(given, 'fault-pattern timeout'),
@@ -60,14 +60,11 @@ export function asFaultPattern(given: unknown, flag: string): PatternSettings {
   for (const [key = '', value] of words.filter((word) => word.includes('=')).map((word) => word.split(/=(.*)/s))) {
     const [, read] = Object.entries(patternSettings).find(([known]) => known === key) ?? [];
     if (read === undefined) throw unknownName('setting of --fault-pattern', key, Object.keys(patternSettings));
-    if (settings.has(key)) throw patternSettingTwice(key);
+    if (settings.has(key)) throw new UsageError(`The ${key} of --fault-pattern was given twice. Keep one.`);
     settings.set(key, read(value, flag));
   }
   return { name, ...Object.fromEntries(settings) };
 }
-
-export const patternSettingTwice = (key: string): Error =>
-  new UsageError(`The ${key} of --fault-pattern was given twice. Keep one.`);
 
 /** Reads times such as `failover=30s,restart=20s`. */
 export function asTiming(given: unknown, flag: string): Timing {

@@ -4,16 +4,7 @@ import type { KeepOptions } from '../../campaigns/known-failures/keep.ts';
 import type { ExploreOptions, ReplayOptions, ShrinkOptions, StoreOption } from '../../campaigns/options.ts';
 import type { FileOptions } from '../../catalogue/selection.ts';
 import { UsageError } from '../../core/errors.ts';
-import {
-  type FlagsFor,
-  formerlyTimeLimit,
-  inGroup,
-  onByDefault,
-  toggle,
-  withPath,
-  withReader,
-  withValue,
-} from './flag.ts';
+import { type FlagsFor, inGroup, onByDefault, toggle, withPath, withReader, withValue } from './flag.ts';
 import type { JsonOptions, OutputOptions } from './output-options.ts';
 import { json, keepData, pastResults, program, pull, reporter, store } from './shared-flags.ts';
 import { asCount, asName, asSeconds, asText } from './values.ts';
@@ -66,10 +57,7 @@ const otherProgram = {
 };
 
 export const replayFlags: FlagsFor<ReplayArguments> = {
-  repeat: {
-    ...withReader(asCount(1), 'N', 'on real nodes: number of runs, all with the same faults and seed (default 1)'),
-    alias: 'test-count',
-  },
+  repeat: withReader(asCount(1), 'N', 'on real nodes: number of runs, all with the same faults and seed (default 1)'),
   bug: withReader(asName<'none'>, 'none', "turn the run's planted bug off, but keep the options that it set"),
   record: withPath('FILE', 'in simulation: write the whole run to this file as a script'),
   step: withReader(asStep, 'N|key', 'stop a node just before this step of the story, and write its core file'),
@@ -92,12 +80,10 @@ export const replayFlags: FlagsFor<ReplayArguments> = {
 };
 
 export const shrinkFlags: FlagsFor<ShrinkArguments> = {
-  for: formerlyTimeLimit(
-    withReader(
-      asShrinkTime,
-      'TIME',
-      'time to spend on shrinking (default: in simulation a fixed amount of work; on real nodes 10m, or 20 runs if that is longer)',
-    ),
+  for: withReader(
+    asShrinkTime,
+    'TIME',
+    'time to spend on shrinking (default: in simulation a fixed amount of work; on real nodes 10m, or 20 runs if that is longer)',
   ),
   jobs: withReader(asCount(1), 'N', 'in simulation: trials to run at once (default: one per CPU)'),
   pull,

@@ -1,6 +1,6 @@
 /** The fields of a report that describe and measure a run, and take no part in its verdict. */
 import type { Operation } from 'knossos-ts';
-import { storedOptions } from '../../core/options/aliases.ts';
+import { storedOptions } from '../../core/options/stored-names.ts';
 import { inSeconds, nanoseconds } from '../../core/time.ts';
 import { membersOf } from '../../protocol/store-accessors.ts';
 import { findRejection } from '../../core/store-commands.ts';

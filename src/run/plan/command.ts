@@ -10,7 +10,7 @@ import { projectOf } from '../../protocol/store-accessors.ts';
 import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
 import { inSeconds } from '../../core/time.ts';
 import type { OptionValues } from '../../generators/workload.ts';
-import { currentFlagName, formatFaultPattern } from '../../core/options/aliases.ts';
+import { formatFaultPattern } from '../../core/options/settings.ts';
 import { quoteLiteral } from '../../core/shell-quote.ts';
 import type { PlanIdentity } from '../../report/run-report.ts';
 import {
@@ -68,8 +68,7 @@ function planFlags(test: Test): readonly string[] {
   const args = [...systemArgs(plan)];
   const addIfChanged = (flag: string, value: string, fallback: string, ofBug?: string | number): void => {
     const isDefault = value === fallback && value === String(ofBug ?? fallback);
-    if (!isDefault || plan.source?.defaults.map(currentFlagName).includes(flag.slice(2)) === true)
-      args.push(`${flag} ${quote(value)}`);
+    if (!isDefault || plan.source?.defaults.includes(flag.slice(2)) === true) args.push(`${flag} ${quote(value)}`);
   };
   if (plan.bug !== null) args.push(`--bug ${quote(plan.bug)}`);
   addIfChanged('--workload', plan.workload, defaults.workload, usualWorkload(system, bug, plan.systemOptions));

@@ -2,7 +2,7 @@
 import { traitsOf } from '../../core/environment-traits.ts';
 import { UsageError } from '../../core/errors.ts';
 import { type NemesisList, includesAll } from '../../core/options/nemesis-list.ts';
-import type { Settings } from '../../core/options/settings.ts';
+import { type Settings, renameKeys } from '../../core/options/settings.ts';
 import { unknownName } from '../../core/suggest.ts';
 import { type Duration, seconds } from '../../core/time.ts';
 import { listProperties } from '../../generators/workload.ts';
@@ -11,9 +11,8 @@ import { type Guarantee, anyConsistencyModels, findGuarantee, isQueueModel } fro
 import { adminFunctions } from '../../protocol/store-accessors.ts';
 import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
 import { forStore, listNemeses, parseSelection, readSelection, withRoles } from '../schedule/selection.ts';
-import { toPublicSystem } from '../../protocol/public-system.ts';
 import type { Bug, System } from '../../protocol/system.ts';
-import { currentOptionName, renameKeys } from '../../core/options/aliases.ts';
+import { currentOptionName } from '../../core/options/stored-names.ts';
 import { strictestAssumptions } from './assumptions.ts';
 import { type Catalogue, find, findSystem, systemFor } from './catalogue.ts';
 import { usesConvergenceTime } from './convergence-wait.ts';
@@ -322,7 +321,7 @@ function findParts(request: PlanRequest, catalogue: Catalogue): Pick<Test, 'syst
 
 function findWorkload(name: string, system: System, { workloads }: Catalogue): Test['workload'] {
   const workload = find('workload', name, workloads);
-  return workload.forSystem?.(toPublicSystem(system)) ?? workload;
+  return workload.forSystem?.(system) ?? workload;
 }
 
 /** Returns the nemeses with the variants that depend on the system. */

@@ -17,7 +17,6 @@ import { UsageError } from '../../core/errors.ts';
 import { unknownName } from '../../core/suggest.ts';
 import { type Duration, inMilliseconds, milliseconds } from '../../core/time.ts';
 import type { NetworkProfile } from '../../environments/environment.ts';
-import { currentNetworkKey } from '../../core/options/aliases.ts';
 import type { Settings } from '../../core/options/settings.ts';
 import { slowRoundTrip } from '../../protocol/claim.ts';
 
@@ -55,22 +54,17 @@ export function splitNetwork(text: string): Settings {
     const [, name, value = ''] = /^([^=]+)=(.*)$/.exec(part) ?? [];
     if (name === undefined)
       throw new UsageError(`--network must be a comma-separated list of name=value pairs; got "${part}". ${example}`);
-    if (settings.has(name)) throw givenTwice(name);
+    if (settings.has(name)) throw new UsageError(`--network sets ${name} twice. Keep one.`);
     settings.set(name, value);
   }
   return Object.fromEntries(settings);
 }
 
-const givenTwice = (name: string): Error =>
-  new UsageError(`--network sets ${currentNetworkKey(name)} twice. Keep one.`);
-
 /** Returns the profile with these settings. Throws a UsageError that describes the accepted values. */
 export function parseNetwork(values: Settings = {}): PlannedNetwork {
   const given = new Map<string, string>();
-  for (const [key, value] of Object.entries(values)) {
-    const name = currentNetworkKey(key);
+  for (const [name, value] of Object.entries(values)) {
     if (!names.includes(name)) throw unknownName('network setting', name, names);
-    if (given.has(name)) throw givenTwice(name);
     given.set(name, String(value));
   }
   const read = <T>(name: string, parse: (name: string, value: string) => T): T | undefined => {

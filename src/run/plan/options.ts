@@ -7,7 +7,6 @@ import type { OptionValues, Workload } from '../../generators/workload.ts';
 import type { Claim } from '../../protocol/claim.ts';
 import type { OptionDefinition } from '../../protocol/option-definition.ts';
 import type { Bug, System } from '../../protocol/system.ts';
-import { currentOptionName } from '../../core/options/aliases.ts';
 import type { Test } from './plan.ts';
 import { type Settings, formatSettings } from '../../core/options/settings.ts';
 
@@ -97,10 +96,9 @@ export const workloadOptionsOf = (bug: Bug | null, { options }: Pick<Workload, '
   );
 
 const matchOptions = (key: string, owners: readonly OptionOwner[]) =>
-  owners.flatMap(({ owner, name = '', definitions }) => {
+  owners.flatMap(({ owner, definitions }) => {
     const option = key.startsWith(`${owner}.`) ? key.slice(owner.length + 1) : key;
-    const wanted = currentOptionName(owner, { name, options: definitions }, option);
-    return definitions.flatMap((definition) => ([key, wanted].includes(definition.name) ? { owner, definition } : []));
+    return definitions.flatMap((definition) => ([key, option].includes(definition.name) ? { owner, definition } : []));
   });
 
 function findOption(key: string, owners: readonly OptionOwner[]) {

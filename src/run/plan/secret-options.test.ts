@@ -1,5 +1,5 @@
 import { afterEach, expect, test, vi } from 'vitest';
-import { storedOptions } from '../../core/options/aliases.ts';
+import { storedOptions } from '../../core/options/stored-names.ts';
 import { fakeTest, ledger } from '../testing/fake-test.ts';
 import { quote } from './command.ts';
 import { maskSettings, readSecrets, requireSecrets } from './secret-options.ts';

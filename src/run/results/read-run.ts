@@ -3,7 +3,7 @@ import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { basename, dirname, join, relative } from 'node:path';
 import { HistoryError, type RecordedFile, readRecordedFile } from 'knossos-ts';
 import * as v from 'valibot';
-import { upgradeCommand } from '../../core/options/aliases.ts';
+import { upgradeCommand } from '../../core/options/stored-names.ts';
 import { ignoreErrors, UsageError, messageOf } from '../../core/errors.ts';
 import type { Recording } from '../facts/recording.ts';
 import type { Catalogue } from '../plan/catalogue.ts';
@@ -36,7 +36,7 @@ export function readRecording(
     plan.pattern.kind !== 'script' ? withoutUnsupported(resolved, upgradeCommand(stored.command, plan)) : resolved;
   const recording = { test, name, startedAt, versions, program, ...readMeasurements(folder, test), events, torn };
   const shown = relative('.', folder);
-  const location = { path: folder, alternative: 'analyze a copy of it elsewhere' };
+  const location = { path: folder, alternative: 'check a copy of it elsewhere' };
   return { recording, folder: openRunFolder(shown.startsWith('..') ? folder : shown, name, location) };
 }
 

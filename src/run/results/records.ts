@@ -8,13 +8,7 @@ import { join } from 'node:path';
 import * as v from 'valibot';
 import { ignoreErrors } from '../../core/errors.ts';
 import type { CommandRecord, Shard } from '../../report/run-summary.ts';
-import {
-  upgradeCommand,
-  upgradeFlags,
-  upgradeSettings,
-  upgradeSweepCommand,
-  upgradeTestCommand,
-} from '../../core/options/aliases.ts';
+import { upgradeCommand, upgradeFlags, upgradeSettings } from '../../core/options/stored-names.ts';
 import { maxShards } from '../plan/shard.ts';
 import { writeAtomically } from './atomic-write.ts';
 import { formatFolderTime, listEntries } from './run-folders.ts';
@@ -209,8 +203,8 @@ const upgradeRecord = (stored: CommandRecord): CommandRecord => ({
     ...summary,
     title: upgradeSettings(summary.title, summary),
     set: upgradeSettings(summary.set, summary),
-    plan: upgradeTestCommand(summary.plan, summary),
-    repeat: upgradeSweepCommand(upgradeCommand(summary.repeat, summary)),
+    plan: upgradeCommand(summary.plan, summary),
+    repeat: upgradeCommand(summary.repeat, summary),
   })),
   ...(stored.matrix && { matrix: { ...stored.matrix, asked: upgradeFlags(stored.matrix.asked) } }),
 });

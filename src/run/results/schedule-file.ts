@@ -138,9 +138,6 @@ function toSchedule(file: string, content: ScheduleFile, hasLiveness: boolean): 
   return { file, ...origin, ...(content.prepared === true && { prepared: true }), faults };
 }
 
-/** Decodes a file of a run, which a user may have edited. */
-export const decode: (bytes: Uint8Array) => string = decodeText;
-
 /**
  * Detects mistakes that would leave the faults without effect. Returns an error text to put after the file name, or
  * null.

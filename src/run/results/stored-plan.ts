@@ -5,6 +5,7 @@
 import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { basename, dirname, isAbsolute, join, relative, resolve, sep } from 'node:path';
 import * as v from 'valibot';
+import { decodeText } from '../../core/decode-text.ts';
 import { environmentNames } from '../../core/environment-traits.ts';
 import { ignoreErrors, UsageError, messageOf } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
@@ -14,7 +15,7 @@ import { type ChurnPreset, churnPresets } from '../schedule/churn/profile.ts';
 import { type PatternName, patternNames } from '../schedule/real/pattern.ts';
 import type { RunReport } from '../../report/run-report.ts';
 import type { RunSize, Shrinkage } from '../../report/shrinkage.ts';
-import { storedOptions } from '../../core/options/aliases.ts';
+import { storedOptions, upgradeFlagName } from '../../core/options/stored-names.ts';
 import { failOnChoices } from '../../report/notices.ts';
 import { findOnPath } from './find-on-path.ts';
 import type { PlannedNetwork } from '../plan/network.ts';
@@ -31,7 +32,7 @@ import {
 import type { Script } from '../plan/script.ts';
 import { disturbanceSchema, formatScript, scriptSchema } from '../script/script-format.ts';
 import { findScriptProblem } from '../script/script-problems.ts';
-import { decode, plannedSchedule } from './schedule-file.ts';
+import { plannedSchedule } from './schedule-file.ts';
 import { duration, timingFields } from '../history/marks.ts';
 
 export interface StoredPlan {
@@ -135,7 +136,7 @@ const sourceSchema = v.object({
   name: v.optional(v.string()),
   args: v.optional(v.array(v.string())),
   startedIn: v.optional(v.string()),
-  defaults: v.array(v.string()),
+  defaults: v.array(v.pipe(v.string(), v.transform(upgradeFlagName))),
   // A field that is missing here would be dropped silently when a run is read.
 } satisfies Record<Exclude<keyof StoredSource, 'executable'>, unknown>);
 const nodeLimits = v.object({ memory: v.nullable(number), cpus: v.nullable(number) });
@@ -306,7 +307,7 @@ export function readScriptFile(path: string): StoredPlan {
   let content: unknown;
   try {
     if (statSync(path).size > maxScriptBytes) throw new Error(`it is larger than ${maxScriptBytes / 2 ** 20} MB`);
-    content = JSON.parse(decode(readFileSync(path)));
+    content = JSON.parse(decodeText(readFileSync(path)));
   } catch (error) {
     if (error instanceof SyntaxError) throw damaged(`it is not complete JSON (${error.message})`);
     throw new UsageError(`Cannot read the script ${path}: ${messageOf(error)}.`);

@@ -1,6 +1,6 @@
 /** etcd: the Raft-based key-value store that Kubernetes uses. */
-import type { ServiceSystem } from '../../../src/protocol/system.ts';
 import { defineStore } from '../../../src/store-api/define-store.ts';
+import type { DefinedStore } from '../../../src/store-api/defined-store.ts';
 import { etcdCommands } from '../../clients/etcd/commands/commands.ts';
 import { type EtcdClient, etcd as client, etcdOptions } from '../../clients/etcd/etcd.ts';
 import { ifFast, tuningOption } from '../vendor-defaults.ts';
@@ -8,7 +8,7 @@ import { compact, snapshot, transferLeadership } from './admin.ts';
 
 const isAt = (peer: string, urls: readonly string[]): boolean => urls.includes(`http://${peer}`);
 
-export const etcd: ServiceSystem = defineStore<EtcdClient>({
+export const etcd: DefinedStore = defineStore<EtcdClient>({
   ...client,
   name: 'etcd',
   title: 'etcd',

@@ -1,7 +1,7 @@
 /** MariaDB with Galera: every node accepts writes, which are certified in a global order before they commit. */
 import type { Json } from '../../../src/core/json.ts';
-import type { ServiceSystem } from '../../../src/protocol/system.ts';
 import { defineStore } from '../../../src/store-api/define-store.ts';
+import type { DefinedStore } from '../../../src/store-api/defined-store.ts';
 import { isStaleRead, lacksSnapshot } from '../../clients/evidence.ts';
 import { type MysqlClient, mysql } from '../../clients/mysql/mysql.ts';
 import { transact, transactionOptions } from '../../clients/sql.ts';
@@ -20,7 +20,7 @@ const { status: _status, ...client } = withLogin(mysql, (address) => ({
   options: { ...address.options, session: 'server', level: 'repeatable read' },
 }));
 
-export const galera: ServiceSystem = defineStore<MysqlClient>({
+export const galera: DefinedStore = defineStore<MysqlClient>({
   ...client,
   name: 'galera',
   summary: 'MariaDB with Galera: all nodes accept writes. MariaDB defaults allow stale reads and lost updates.',

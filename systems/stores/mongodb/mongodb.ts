@@ -1,12 +1,12 @@
 /** A MongoDB replica set: the members elect a primary, and the secondaries replicate its oplog. */
-import type { ServiceSystem } from '../../../src/protocol/system.ts';
 import { defineStore } from '../../../src/store-api/define-store.ts';
+import type { DefinedStore } from '../../../src/store-api/defined-store.ts';
 import { concernOptions, mongodb as client } from '../../clients/mongodb/mongodb.ts';
 import { isStartedByHarness } from '../password.ts';
 import { tuningOption } from '../vendor-defaults.ts';
 import { command, replicaSet } from './server.ts';
 
-export const mongodb: ServiceSystem = defineStore({
+export const mongodb: DefinedStore = defineStore({
   ...client,
   name: 'mongodb',
   title: 'MongoDB',

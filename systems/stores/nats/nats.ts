@@ -1,13 +1,13 @@
 /** NATS JetStream key-value buckets, which are streams replicated with Raft. */
 import { UsageError } from '../../../src/core/errors.ts';
-import type { ServiceSystem } from '../../../src/protocol/system.ts';
 import { defineStore } from '../../../src/store-api/define-store.ts';
+import type { DefinedStore } from '../../../src/store-api/defined-store.ts';
 import { followsPowerLoss, isCasRace, isStaleRead } from '../../clients/evidence.ts';
 import { nats as client, readsOption } from '../../clients/nats/nats.ts';
 
 const replicas = 3;
 
-export const nats: ServiceSystem = defineStore({
+export const nats: DefinedStore = defineStore({
   ...client,
   name: 'nats',
   title: 'NATS',

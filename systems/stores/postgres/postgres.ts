@@ -1,7 +1,7 @@
 /** PostgreSQL with synchronous replication: the primary waits until one standby has each commit. */
 import type { AnyTransactionModel } from '../../../src/protocol/guarantees.ts';
-import type { ServiceSystem } from '../../../src/protocol/system.ts';
 import { defineStore } from '../../../src/store-api/define-store.ts';
+import type { DefinedStore } from '../../../src/store-api/defined-store.ts';
 import { isLongFork, isStaleRead, isWriteSkew, lacksSnapshot } from '../../clients/evidence.ts';
 import { execute } from '../../clients/postgres/connection.ts';
 import { postgres as client, readsOption } from '../../clients/postgres/postgres.ts';
@@ -18,7 +18,7 @@ const levels: { readonly [level: string]: AnyTransactionModel } = {
   'read committed': 'read-committed',
 };
 
-export const postgres: ServiceSystem = defineStore({
+export const postgres: DefinedStore = defineStore({
   ...withLogin(client, logIn),
   name: 'postgres',
   title: 'PostgreSQL',

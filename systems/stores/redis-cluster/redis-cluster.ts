@@ -1,6 +1,6 @@
 /** Redis Cluster: each shard has a primary, and a majority of the primaries elects its replacement when it fails. */
-import type { ServiceSystem } from '../../../src/protocol/system.ts';
 import { defineStore } from '../../../src/store-api/define-store.ts';
+import type { DefinedStore } from '../../../src/store-api/defined-store.ts';
 import type { RedisClient } from '../../clients/redis/redis.ts';
 import { isStartedByHarness } from '../password.ts';
 import { redisClient } from '../redis/client.ts';
@@ -11,7 +11,7 @@ import { createShards, shardCount, tagKey } from './shards.ts';
 // The drawn commands have keys of several slots, which a cluster rejects.
 const { commands: _commands, ...clusterClient } = redisClient;
 
-export const redisCluster: ServiceSystem = defineStore<RedisClient>({
+export const redisCluster: DefinedStore = defineStore<RedisClient>({
   ...clusterClient,
   name: 'redis-cluster',
   title: 'Redis Cluster',

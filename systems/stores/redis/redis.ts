@@ -1,6 +1,6 @@
 /** Redis with Sentinel: replicas follow a primary, and the Sentinels promote a replica when the primary fails. */
-import type { ServiceSystem } from '../../../src/protocol/system.ts';
 import { defineStore } from '../../../src/store-api/define-store.ts';
+import type { DefinedStore } from '../../../src/store-api/defined-store.ts';
 import { redisCommands } from '../../clients/redis/commands/commands.ts';
 import { isStartedByHarness } from '../password.ts';
 import { writesOption } from '../../clients/redis/redis.ts';
@@ -12,7 +12,7 @@ import { configuration, sentinelId, serverAndSentinelCommand } from './server.ts
 /** The port of the Sentinel that runs next to each Redis server. */
 const sentinelPort = 26_379;
 
-export const redis: ServiceSystem = defineStore({
+export const redis: DefinedStore = defineStore({
   ...redisClient,
   name: 'redis',
   vocabulary: { leader: 'primary', follower: 'replica' },

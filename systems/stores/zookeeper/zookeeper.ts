@@ -1,6 +1,6 @@
 /** ZooKeeper: writes go through a leader, and every node serves reads from its local state. */
-import type { ServiceSystem } from '../../../src/protocol/system.ts';
 import { defineStore } from '../../../src/store-api/define-store.ts';
+import type { DefinedStore } from '../../../src/store-api/defined-store.ts';
 import { zookeeper as client } from '../../clients/zookeeper/zookeeper.ts';
 
 /**
@@ -32,7 +32,7 @@ exec "\${JAVA_HOME:+$JAVA_HOME/bin/}java" -Xmx128m -cp "$jars" "-Dlog4j.configur
   "-Dlogback.configurationFile=$1/logback.xml" org.apache.zookeeper.server.quorum.QuorumPeerMain "$1/zoo.cfg"
 `;
 
-export const zookeeper: ServiceSystem = defineStore({
+export const zookeeper: DefinedStore = defineStore({
   ...client,
   name: 'zookeeper',
   title: 'ZooKeeper',

@@ -142,14 +142,7 @@ export const drawnFlags: { readonly [Name in FlagName]?: string | ((flags: Combi
 /** The flags that are not drawn, by reason. */
 export const undrawnFlags: { readonly [reason: string]: readonly FlagName[] } = {
   'Every combination sets them.': ['env', 'seed', 'store'],
-  'They are other spellings of drawn flags.': [
-    'json-file',
-    'latency',
-    'latency-dist',
-    'fault-bursts',
-    'quorum-churn',
-    'churn-profile',
-  ],
+  'They are other spellings of drawn flags.': ['json-file'],
   'They need a store.': [
     'compose',
     'client',

@@ -4,7 +4,6 @@ import { nodeId } from '../../../core/ids.ts';
 import type { SeenSite } from '../../../core/observed/messages.ts';
 import { planTest } from '../../run-test.ts';
 import { type ServiceOptions, commit, fakeSetup, nameCase, select, site } from '../testing/fake-service.ts';
-import { planStages } from '../stages.ts';
 import { type Moment, type Occurrence, type BootCase, isBootCase, planBootCases } from './boot-cases.ts';
 
 const n1 = nodeId('n1');
@@ -76,15 +75,11 @@ describe('a case waits for its message', () => {
   });
 });
 
-it('plans a case with all former ids of its site, and ends with a reset of all connections', () => {
-  const cases = plan([seen({ ...select, formerIds: ['a'] }), seen({ ...select, formerIds: ['a', 'b'] })]);
+it('plans a case for each fault at a site, and ends with a reset of all connections', () => {
+  const cases = plan([seen(select), seen(select)]);
   expect(cases).toMatchInlineSnapshot(`
     [
       {
-        "formerIds": [
-          "a",
-          "b",
-        ],
         "isDurable": false,
         "moments": [
           "steady",
@@ -105,7 +100,6 @@ it('plans a case with all former ids of its site, and ends with a reset of all c
         "stage": 1,
       },
       {
-        "formerIds": [],
         "isDurable": false,
         "moments": [],
         "problem": {
@@ -133,7 +127,6 @@ it('starts with two cases without a fault for each idempotent function', () => {
   expect(cases.slice(0, 2)).toMatchInlineSnapshot(`
     [
       {
-        "formerIds": [],
         "isDurable": false,
         "moments": [],
         "problem": {
@@ -155,7 +148,6 @@ it('starts with two cases without a fault for each idempotent function', () => {
         "stage": 1,
       },
       {
-        "formerIds": [],
         "isDurable": false,
         "moments": [],
         "problem": {
@@ -224,16 +216,4 @@ it('estimates two rounds for a case, and a part of a boot that depends on its fa
 
 it('refuses to sweep a service that has sent no message', () => {
   expect(() => plan([])).toThrow(UsageError);
-});
-
-it.each([
-  ['unreadable data', 0],
-  ['db to api: reply to `unreadable data`', 0],
-  ['f63c4b', 0],
-  ['request `unreadable data`', 3],
-  ['read', 3],
-])('--skip-site %s leaves %d cases of a site that was formerly opaque', (text, count) => {
-  const cases = plan([seen({ ...commit, formerIds: ['f63c4b', 'unreadable data'] })]);
-  const [stage] = planStages(cases, { skipSite: [text] }).plans;
-  expect(stage?.cases.filter(({ siteId }) => siteId === commit.id)).toHaveLength(count);
 });

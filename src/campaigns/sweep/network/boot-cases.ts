@@ -69,7 +69,7 @@ export function planBootCases({ test, occurrences, ...listed }: Listed): readonl
     throw new UsageError('The nodes sent no message over TCP, so there is nothing to sweep.');
   const mayKill = survivalOf(test) !== 'nothing';
   const seconds = { boot: listed.seconds, round: listed.seconds / (listed.rounds + roundsPerBoot) };
-  const common = { stage: 1, formerIds: [], moments: [], isDurable: false, seconds: 2 * seconds.round } as const;
+  const common = { stage: 1, moments: [], isDurable: false, seconds: 2 * seconds.round } as const;
   const named = assignUnreadSites(occurrences, ({ moment }) => moment === 'steady' || moment === 'idle');
   const atSites = [...groupBy(named, ({ site }) => site.id).values()].flatMap((all): readonly BootCase[] => {
     const durable = all.filter(({ site }) => site.role === 'durable');

@@ -17,8 +17,6 @@ export type CaseEffect = MessageEffect | 'none';
 
 export interface MessageTarget {
   readonly siteId: string;
-  /** The ids that earlier versions of harness gave the site's messages. `--site` and `--skip-site` accept them. */
-  readonly formerIds: readonly string[];
   readonly problem: { readonly type: 'message'; readonly site: MessageSite; readonly effect: CaseEffect };
   /** Set if the site's messages are unread, and calls of a function that writes cause them. */
   readonly isOfWrite?: true;
@@ -39,7 +37,6 @@ export function toTarget(
   const f = site.unread?.cause?.f;
   return {
     siteId: site.id,
-    formerIds: [...new Set(occurrences.flatMap((one) => one.site.formerIds))],
     problem: { type: 'message', site, effect },
     ...(f !== undefined && !onlyReads(test, f) && { isOfWrite: true }),
   };

@@ -114,7 +114,7 @@ export function planMessageCases(setup: Setup, baseline: NetworkBaseline): reado
   const { reset, request, seconds: time } = baseline;
   if (!hasPassed(baseline)) {
     const problem = { type: 'message', site: concurrentCalls, effect: 'none' } as const;
-    return [{ siteId: concurrentCalls.id, formerIds: [], stage: 2, problem, request, seconds: time }];
+    return [{ siteId: concurrentCalls.id, stage: 2, problem, request, seconds: time }];
   }
   const occurrences = baseline.messages.flatMap(({ link, ...message }) =>
     link === null || message.at <= 0 ? [] : message.sites.map((site) => ({ ...message, link, site })),
@@ -133,7 +133,7 @@ export function planMessageCases(setup: Setup, baseline: NetworkBaseline): reado
     ),
   );
   const problem = { type: 'message', site: allConnections, effect: 'reset' } as const;
-  const ofAll = { siteId: allConnections.id, formerIds: [], stage: 2, problem, seconds: time } as const;
+  const ofAll = { siteId: allConnections.id, stage: 2, problem, seconds: time } as const;
   const ranked: readonly MessageCase[] = cases.toSorted(
     (one, other) => one.stage - other.stage || one.rank - other.rank,
   );

@@ -307,7 +307,6 @@ const notCleared = 'The boot of this case did not pass, and the search for the c
 const toWholeBootCase = (effect: 'none' | 'gateway'): BootCase => ({
   stage: 1,
   siteId: wholeBoot.id,
-  formerIds: [],
   problem: { type: 'message', site: wholeBoot, effect },
   moments: [],
   isDurable: false,

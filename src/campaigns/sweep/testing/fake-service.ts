@@ -16,7 +16,7 @@ import type { Cluster, Deployment, Environment, Finding, World } from '../../../
 import { type Done, type Faults, type MessageFault, success } from '../../../environments/faults.ts';
 import type { Workload } from '../../../generators/workload.ts';
 import type { PastOperations } from '../../../protocol/invariants.ts';
-import type { PublicSystem, StoreSystem } from '../../../protocol/system.ts';
+import type { StoreSystem } from '../../../protocol/system.ts';
 import type { RequestBody } from '../../../protocol/wire.ts';
 import type { PlanRequest } from '../../../run/plan/expand.ts';
 import { FakeCluster } from '../../../run/testing/fake-cluster.ts';
@@ -49,7 +49,6 @@ export const ping: SeenSite = site('ping', { role: 'handshake' });
 export const caseAt = (at: SeenSite, effect: MessageEffect = 'reset', moment: Moment = 'steady'): BootCase => ({
   stage: 1,
   siteId: at.id,
-  formerIds: [],
   problem: { type: 'message', site: toStoredSite(at), effect },
   moments: [moment],
   isDurable: at.role === 'durable',
@@ -234,9 +233,9 @@ const balance = {
     total >= ok.length && total <= ok.length + indeterminate.length,
 };
 const deposits = catalogue.workloads['invariants']?.forSystem?.({
-  kind: 'service',
+  kind: 'store',
   own: { operations: { deposit: { input: (random: Random) => random.below(20) } }, invariants: { balance } },
-} as unknown as PublicSystem) as Workload;
+} as unknown as StoreSystem) as Workload;
 
 const workloads = {
   register: { model: 'linearizable', operations: ['read', 'write'], set: { cas: 0 } },
