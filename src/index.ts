@@ -7,7 +7,7 @@ export { clients } from '../systems/clients/index.ts';
 export { type ServiceDefinition, defineService } from './store-api/define-service.ts';
 export type { PastOperation, PastOperations } from './protocol/invariants.ts';
 export { defineStore } from './store-api/define-store.ts';
-export type { DefinedStore, DefinedSystem as System } from './store-api/defined-store.ts';
+export type { DefinedStore, DefinedSystem } from './store-api/defined-store.ts';
 export type {
   ClientDefinition,
   ExtendedStoreClient,
@@ -71,7 +71,7 @@ export type {
 } from './protocol/protocol.ts';
 export type { Picture, Shape } from './core/pictures/picture.ts';
 export type { StateView } from './protocol/state-view.ts';
-export type { ProtocolSystem, Unsettled } from './protocol/system.ts';
+export type { ProtocolSystem, System, Unsettled } from './protocol/system.ts';
 
 // Building blocks for a protocol.
 export { CompactingLog, type LoggedState } from '../systems/shared/compacting-log.ts';

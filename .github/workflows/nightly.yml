@@ -53,7 +53,7 @@ jobs:
               if (full) return names;
               return night % interval === 0 ? [names[(night / interval) % names.length]] : [];
             };
-            const plan = { systems: choose("protocol", 1), stores: choose("service", 2), weekly: full || night % 7 === 0, full };
+            const plan = { systems: choose("protocol", 1), stores: choose("store", 2), weekly: full || night % 7 === 0, full };
             for (const [name, value] of Object.entries(plan)) console.log(name + "=" + JSON.stringify(value));
           ' >>"$GITHUB_OUTPUT"
 

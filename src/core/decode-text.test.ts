@@ -23,6 +23,6 @@ test.each([
 
 test('UTF-16 without a mark is refused, although it is valid UTF-8', () => {
   expect(() => decodeText(utf16('cafe'))).toThrow(
-    'the text has a zero byte, as in the encoding UTF-16 without a byte order mark; save the file as UTF-8',
+    'the text has a zero byte, so its encoding may be UTF-16 without a byte order mark; save the file as UTF-8',
   );
 });

@@ -11,7 +11,7 @@ export function decodeText(bytes: Uint8Array): string {
     throw new Error('the encoding is neither UTF-8 nor UTF-16 with a byte order mark; save the file as UTF-8');
   if (text.includes('\0'))
     throw new Error(
-      'the text has a zero byte, as in the encoding UTF-16 without a byte order mark; save the file as UTF-8',
+      'the text has a zero byte, so its encoding may be UTF-16 without a byte order mark; save the file as UTF-8',
     );
   return text;
 }

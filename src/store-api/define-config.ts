@@ -44,6 +44,10 @@ const matrixValues = ['env', 'time-limit', 'seeds', 'jobs'] as const;
  * @throws UsageError if a field is misspelled or has the wrong type.
  */
 export function defineConfig(config: Configuration): Configuration {
+  if (Array.isArray(config.systems) && !config.systems.every(isDefinedSystem))
+    throw new UsageError(
+      'Each entry of systems in the configuration must be a protocol, or the unchanged result of defineStore. To vary a store, spread its definition into another call of defineStore.',
+    );
   for (const [field, value] of Object.entries(config)) {
     const isList = (lists as readonly string[]).includes(field);
     const example = objects[field];
@@ -57,10 +61,6 @@ export function defineConfig(config: Configuration): Configuration {
     if (!isList && (typeof value !== 'object' || value === null || Array.isArray(value)))
       throw new UsageError(`The field ${field} of the configuration must be an object: ${example}.`);
   }
-  if (config.systems?.every(isDefinedSystem) === false)
-    throw new UsageError(
-      'Each entry of systems in the configuration must be a protocol, or the unchanged result of defineStore. To vary a store, spread its definition into another call of defineStore.',
-    );
   checkMatrix(config.matrix ?? {});
   for (const system of config.systems ?? []) recordDefinition(system, defineConfig);
   return config;

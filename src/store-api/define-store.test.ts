@@ -132,7 +132,7 @@ it('rejects a misspelled field of the configuration', () => {
   expect(() => defineConfig({ system: [] } as object)).toThrow(
     'Unknown field of the configuration "system". Did you mean systems?',
   );
-  expect(() => defineConfig({ systems: [{}] } as object)).toThrow(/must be a list of objects that each have a name/);
+  expect(() => defineConfig({ workloads: [{}] } as object)).toThrow(/must be a list of objects that each have a name/);
 });
 
 it('restores a number that peek returns as a string', async () => {

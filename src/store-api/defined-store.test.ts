@@ -36,7 +36,7 @@ test("flags replace the definition's origin", () => {
 });
 
 test('a changed copy of a store is refused, because its changes would have no effect', () => {
-  const changed = { ...defineStore(client), name: 'other', nodeCount: 2 };
+  const changed = { ...defineStore(client), nodeCount: 2 };
   expect(() => defineConfig({ systems: [changed] })).toThrow('the unchanged result of defineStore');
 });
 

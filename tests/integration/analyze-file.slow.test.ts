@@ -96,7 +96,7 @@ it.each<[readonly string[], string]>([
   ],
   [['--format', 'yaml'], `Unknown format "yaml". Known: ${formatNames.join(', ')}.`],
   [['--init', 'zero'], `--init must be JSON, for example 0, null or '"text"'; got zero.`],
-  [['--time-limit', 'x'], '--for must be a number of seconds, or a duration such as 250ms, 30s or 5m; got "x".'],
+  [['--for', 'x'], '--for must be a number of seconds, or a duration such as 250ms, 30s or 5m; got "x".'],
   [
     ['--format', 'jsonl'],
     'F/c1.txt: Line 1: expected a JSON object, found "{:process 0, :type :invoke, :f :append, :key \\"0\\", :value \\"x\\""....',

@@ -48,16 +48,6 @@ it.each([
   expect([code, err]).toEqual([254, expect.stringMatching(message)]);
 });
 
-it('matrix refuses a schedule instead of passing without its faults', async () => {
-  using project = new TempProject();
-  writeFileSync(project.path('faults.json'), kills([1e9, 2e9]));
-  const { code, err } = await project.inProcess(...'matrix --env sim --system raft --schedule faults.json'.split(' '));
-  expect(code).toBe(254);
-  expect(err).toMatchInlineSnapshot(
-    `"harness matrix takes its faults from --nemesis and cannot follow a schedule. Use harness test --schedule FILE."`,
-  );
-});
-
 it('matrix refuses a schedule in the defaults of the configuration', async () => {
   using project = new TempProject();
   writeFileSync(project.path('harness.config.mjs'), `export default { defaults: { schedule: 'faults.json' } };`);

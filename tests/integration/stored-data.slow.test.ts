@@ -20,7 +20,7 @@ interface Expected {
 }
 
 const archives: Record<string, Expected> = {
-  'format-1/first-runs': { commands: { 'check kept/history.edn': 0, 'check broken/history.edn': 1 } },
+  'format-1/first-runs': { commands: { 'check kept/history.edn': 0, 'check broken/history.jsonl': 1 } },
   'format-1/matrices': {
     records: { runs: 7, own: 1 },
     commands: {

@@ -33,7 +33,9 @@ export async function readRun(report: RunReport, folder: string): Promise<Record
   });
   const trace = join(folder, 'messages.json');
   const { messages = [] } = (existsSync(trace) ? JSON.parse(readFileSync(trace, 'utf8')) : {}) as Partial<RecordedRun>;
-  return { report, history: lines.map((line) => JSON.parse(line) as HistoryEvent), roleLines, messages };
+  // Version 1.1 wrote `undefined` for a missing field.
+  const history = lines.map((line) => JSON.parse(line.replaceAll(/,"\w+":undefined/g, '')) as HistoryEvent);
+  return { report, history, roleLines, messages };
 }
 
 /** An invocation and its completion. A call that never completed has the type `info`, and lasts forever. */

@@ -97,7 +97,7 @@ test('a folder or a link to one is resolved to the history in it, and errors nam
 });
 
 const notText =
-  'expected text in UTF-8, or in UTF-16 with a byte order mark, found another encoding, a zero byte or a binary file; save the history as UTF-8, or unpack it if it is in an archive';
+  'expected text in UTF-8, or in UTF-16 with a byte order mark, found another encoding, a zero byte or a binary file; save the history as UTF-8, or unpack it if it is in an archive. If Jepsen wrote it, use the history.edn or history.txt next to it';
 
 describe('a file that is not a history is refused, with advice', () => {
   const lines = [...formatHistory(histories['good'] ?? [], 'jsonl')].map((line) => `${line}\n`).join('');

@@ -76,5 +76,5 @@ function* decodedPieces(file: number, buffer: Buffer, length: number, encoding: 
 
 const notText = (): HistoryError =>
   new HistoryError(
-    'expected text in UTF-8, or in UTF-16 with a byte order mark, found another encoding, a zero byte or a binary file; save the history as UTF-8, or unpack it if it is in an archive',
+    'expected text in UTF-8, or in UTF-16 with a byte order mark, found another encoding, a zero byte or a binary file; save the history as UTF-8, or unpack it if it is in an archive. If Jepsen wrote it, use the history.edn or history.txt next to it',
   );

@@ -130,19 +130,23 @@ export function upgradeFlags(stored: StoredFlags): StoredFlags {
     network: upgradeNetwork([textOf(flags['network']) ?? [], delay].flat().join()),
     'fault-pattern': formatFaultPattern(textOf(flags['fault-pattern']), settings),
   };
-  const set = Array.isArray(flags['set']) && { set: flags['set'].map((text) => upgradeSet(String(text), flags)) };
+  const upgrade = (text: unknown): string => upgradeSet(String(text), flags);
+  const { set } = flags;
   return upgradeSweepFlags({
     ...flags,
-    ...set,
+    ...(set !== undefined && { set: Array.isArray(set) ? set.map(upgrade) : upgrade(set) }),
     ...Object.fromEntries(Object.entries(changed).filter(([, text]) => text !== '')),
   });
 }
 
-/** Upgrades one value of `--set`. A matrix stores its lists of systems and workloads under plural names. */
+/**
+ * Upgrades one value of `--set`. A matrix stores its lists of systems and workloads under plural names,
+ * and without a list it tests all reference systems.
+ */
 function upgradeSet(text: string, flags: StoredFlags): string {
   const list = (name: string, usual: string): readonly string[] =>
     (textOf(flags[`${name}s`] ?? flags[name]) ?? usual).split(',');
-  const tests = list('system', '').flatMap((system) =>
+  const tests = list('system', 'craq,quorum,two-phase-commit').flatMap((system) =>
     list('workload', 'register').map((workload) => ({ system, workload })),
   );
   return tests.reduce((upgraded, tested) => upgradeSettings(upgraded, tested), text);

@@ -4,9 +4,9 @@ import { currentFlagName, currentNemesisName } from '../../core/options/aliases.
 import { renameKeys } from '../../core/options/settings.ts';
 import { UsageError } from '../../core/errors.ts';
 import { unknownName } from '../../core/suggest.ts';
-import { type FlagValues, type Flags, noChoices, readOptions } from './flag.ts';
+import { type FlagValues, noChoices, readOptions } from './flag.ts';
 import { type TestArguments, testFlags } from './run-flags.ts';
-import { asBoolean, optionName } from './values.ts';
+import { optionName } from './values.ts';
 
 /** Returns the configured defaults by flag name, without those that another given option overrides. */
 export function listDefaults({ config }: LoadedDefinitions, { compose, nodes }: TestArguments): FlagValues {
@@ -14,14 +14,10 @@ export function listDefaults({ config }: LoadedDefinitions, { compose, nodes }: 
     if (compose !== undefined) return ['node-count', 'nodes'].includes(flag);
     return nodes !== undefined && ['node-count', 'env'].includes(flag);
   };
-  const flags: Flags = testFlags(noChoices);
-  // Released versions ignore the default of a switch unless it is true or false.
-  const isIgnored = (flag: string, value: unknown): boolean =>
-    flags[flag]?.read === asBoolean && typeof value !== 'boolean';
   const defaults = Object.entries(renameKeys(config.defaults ?? {}, currentFlagName));
   return Object.fromEntries(
     defaults
-      .filter(([flag, value]) => !isReplaced(flag) && !isIgnored(flag, value))
+      .filter(([flag]) => !isReplaced(flag))
       .map(([flag, value]) => [flag, typeof value === 'number' ? String(value) : value]),
   );
 }

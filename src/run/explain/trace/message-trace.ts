@@ -1,4 +1,4 @@
-/** Builds the message trace of a simulation, and keeps its messages in the run's folder for `analyze`. */
+/** Builds the message trace of a simulation, and keeps its messages in the run's folder for `check`. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Operation, operationsIn } from 'knossos-ts';
