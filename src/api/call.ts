@@ -24,6 +24,10 @@ export async function call({ command, entry, ...target }: Call, given: CallOptio
   if (log !== undefined && typeof log !== 'function')
     throw new UsageError('The option log must be a function, such as console.log.');
   const definition = isDefinedSystem(system) ? referTo(system, entry) : undefined;
+  if (definition === undefined && typeof system === 'object' && !(system instanceof URL))
+    throw new UsageError(
+      'The option system must be a name, a file, or the unchanged result of defineStore. To vary a store, give it options and pass set.',
+    );
   const values = Object.entries(definition === undefined && system !== undefined ? { system, ...others } : others);
   const options = Object.fromEntries(values.map(([name, value]) => [name, toData(name, value)]));
   // Imported lazily, because most importers of the package are configuration files, which make no calls.

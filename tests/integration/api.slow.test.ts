@@ -33,11 +33,12 @@ it('refuses a definition unless a file exports that very definition', async () =
   });
   const messages = await project.evaluate(`
     const [kv, named, two] = [await import('./kv.mjs'), await import('./named.mjs'), await import('./two.mjs')];
-    const systems = [defineStore(${fields}), kv.make(), { ...kv.default }, named.kv, two.other];
+    const systems = [defineStore(${fields}), kv.make(), named.kv, { ...kv.default }, two.other];
     return await Promise.all(systems.map((system) => test({ system, env: 'sim' }).catch(String)));`);
 
   expect(messages).toEqual([
-    ...Array.from({ length: 4 }, () => expect.stringMatching(/^UsageError: .* found no file that exports it/)),
+    ...Array.from({ length: 3 }, () => expect.stringMatching(/^UsageError: .* found no file that exports it/)),
+    expect.stringContaining('or the unchanged result of defineStore'),
     expect.stringContaining('UsageError: ./two.mjs has defined several systems named kv.'),
   ]);
 });
