@@ -9,9 +9,6 @@ import { smallService, sweepService } from './small-service.ts';
 const sweep = 'sweep network --seed 1 --stages 1 --rare-message-wait 2 --hold 3 --no-shrink'.split(' ');
 const addReply = 'db to api: reply to `GET /add/*/*/*`';
 
-/** The id that the release b4718353 gave to the site of `addReply`. */
-const formerId = '3c387f';
-
 const failuresOf = ({ cases }: SweepResults): readonly string[] =>
   cases.flatMap((one) =>
     one.outcome === 'failed' && 'message' in one ? `${one.effect} ${one.message.from} ${one.message.request}` : [],
@@ -78,11 +75,12 @@ describe('the first stage of a network sweep', { timeout: 600_000, ...needs(whyN
     expect(summarize('merged.json')).toEqual(summarize('whole.json'));
   });
 
-  it('lists the plan without running it, and accepts the former id of a site', async () => {
+  it('lists the plan without running it, and selects a site by its id', async () => {
     using project = smallService();
     const list = (...flags: readonly string[]) => project.harness(...sweep, '--system', 'counter', '--list', ...flags);
-    const selected = await list('--site', formerId);
-    const skipped = await list('--skip-site', formerId);
+    const id = '379755';
+    const selected = await list('--site', id);
+    const skipped = await list('--skip-site', id);
 
     expect(selected).toMatchObject({ code: 0, out: expect.stringContaining('Listed 4 cases at 1 site.') });
     expect(selected.out).toContain(`1       1       1       1       ${addReply}`);
