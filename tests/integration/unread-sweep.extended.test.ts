@@ -20,7 +20,7 @@ describe('a network sweep', { timeout: 600_000, ...needs(whyNoServers) }, () => 
   it('passes a correct service with TLS, and names the unread connection', async () => {
     using project = smallService();
     const flags = '--system counter --set protocol=https';
-    const { code, out, results } = await sweepService(project, flags, 'unreadable data');
+    const { code, out, results } = await sweepService(project, flags, 'api to db,db to api');
 
     expect([code, results.unread]).toEqual([0, { count: 1, connections: [{ from: 'api', to: 'db' }] }]);
     expect(out).toMatch(/from api to db[^]*unread/);
