@@ -18,7 +18,7 @@ describe('concurrent commands', needs(whyNoPlatform), () => {
     root = mkdtempSync(join(tmpdir(), 'build-test-'));
     // This compiler counts its calls, and blocks until the file `hold` is removed.
     const hold = `for _ in $(seq 1200); do [ -e ${root}/hold ] || break; sleep 0.05; done`;
-    const script = `echo >>${root}/calls; ${hold}; for out; do :; done; echo built >"$out"; chmod +x "$out"`;
+    const script = `echo >>${root}/calls; ${hold}; for out; do :; done; echo built >"$out"; chmod +x "$out"; echo >>${root}/ends`;
     writeFileSync(join(root, 'cc'), `#!/bin/sh\n${script}\n`, { mode: 0o755 });
     writeFileSync(join(root, 'hold'), '');
   });
@@ -59,5 +59,7 @@ describe('concurrent commands', needs(whyNoPlatform), () => {
     await expect.poll(countCalls, generous).toBe(2);
     rmSync(join(root, 'hold'));
     expect(await second).toMatchObject({ exitCode: 0, stderr: `${waiting}\n${compiling}` });
+    // The first compiler must have ended too, or it would add a file while the folder is being removed.
+    await expect.poll(() => readFileSync(join(root, 'ends')).length, generous).toBe(2);
   });
 });
