@@ -1,0 +1,24 @@
+/** Tells the formats of a stored JSON file apart, by its field `schema`. */
+import { UsageError } from '../core/errors.ts';
+import { currentFormat } from '../core/file-format.ts';
+
+/** An object from a stored file. Its fields have not been validated yet. */
+export type Fields = { readonly [name: string]: unknown };
+
+export const isFields = (value: unknown): value is Fields =>
+  typeof value === 'object' && value !== null && !Array.isArray(value);
+
+/**
+ * Returns the parsed content of a file in the current format. Content without a known `schema` is returned as it is,
+ * so that the reader's validation can say what is wrong with it.
+ * @throws UsageError if a newer version of harness wrote the file.
+ */
+export function upgraded(content: unknown, path: string, fromFormat1: (stored: Fields) => Fields): unknown {
+  if (!isFields(content)) return content;
+  const { schema } = content;
+  if (typeof schema === 'number' && schema > currentFormat)
+    throw new UsageError(
+      `${path} has format ${schema}, but this version of harness reads formats up to ${currentFormat}. Install a newer version.`,
+    );
+  return schema === 1 ? { ...fromFormat1(content), schema: currentFormat } : content;
+}
