@@ -8,7 +8,7 @@ import type { Incident } from '../src/report/incident.ts';
 import { modelNoun } from '../src/report/labels.ts';
 import type { ModelReport, RunReport } from '../src/report/run-report.ts';
 import { groupName } from './groups.ts';
-import { endedBefore, findDivergence, getIncidentFaults, getIncidents, incidentTime, isNeeded } from './incidents.ts';
+import { endedBefore, findDivergence, getIncidentFaults, incidentTime, isNeeded } from './incidents.ts';
 import { formatRequest, requestCaveat } from './request-lines.ts';
 import { describeOtherIncidents, describeOtherKind, describeOutages, maxOutageText } from './run-totals.ts';
 import { clip, tally, faultName, claimStatus } from './wording.ts';
@@ -90,14 +90,14 @@ export function replicaLines(run: RunReport): readonly string[] {
   const { valid, agreed, keys } = convergence;
   return [
     ...(valid === false ? [`the nodes agree on ${formatCount(agreed)} of ${pluralize(keys, 'key')}`] : []),
-    ...optionalLine(findDivergence(run, getIncidents(run)[0])?.sentence),
+    ...optionalLine(findDivergence(run, run.incidents[0])?.sentence),
   ];
 }
 
 /** Lists the three most frequent operation errors. Rarer errors seldom explain a failure. */
 export const errorLines = (run: RunReport): readonly string[] =>
   listFirst(
-    run.operationErrors ?? [],
+    run.operationErrors,
     3,
     ({ type, text, count: times }) => `${formatCount(times)} ${type}: ${sanitize(text.split('\n', 1)[0] ?? '', 160)}`,
     run,
@@ -174,7 +174,7 @@ export function outputLines({ findings: [first] }: RunReport): readonly string[]
 
 /** Describes the first incident, and counts the other affected keys and incidents. */
 export function incidentLines(run: RunReport): readonly string[] {
-  const [first] = getIncidents(run);
+  const [first] = run.incidents;
   if (first === undefined) return listFirst(run.findings[0]?.details ?? [], 6, (line) => sanitize(line), { files: [] });
   const { sentence, keyCount, models, count, evidence } = first;
   const weakest = run.models.find(({ model, valid }) => model === models[0] && valid === false)?.impliedBy;

@@ -10,7 +10,6 @@ import { describeClockError, formatOffsets } from './clock-error.ts';
 import { describeExtent, findCause } from './failure-summary.ts';
 import { impactCell, impactColumns, listFaultRows } from './fault-impact.ts';
 import { describeGroup, groupName, lostWriteLines } from './groups.ts';
-import { getIncidents } from './incidents.ts';
 import { getMessageNotes } from './message-notes.ts';
 import { notableModels } from './notable-models.ts';
 import { describeTotalLoss } from './run-totals.ts';
@@ -51,7 +50,7 @@ import {
 } from './console-rows.ts';
 
 export function detailRows(run: RunReport, paint: Paint): readonly Row[] {
-  const [first] = getIncidents(run);
+  const [first] = run.incidents;
   const cause = first && findCause(first, run);
   return [
     ['tested', versionLines(run)],
@@ -192,7 +191,7 @@ const upgradeLines = ({ nodeVersions = [] }: RunReport): readonly string[] =>
 
 /** Returns the first incident with lost writes. */
 const findLoss = (run: RunReport): Incident | undefined =>
-  getIncidents(run).find(({ lostWrites }) => lostWrites !== undefined);
+  run.incidents.find(({ lostWrites }) => lostWrites !== undefined);
 
 function coverageLines(run: RunReport, paint: Paint): readonly string[] {
   const { coverage } = run;
@@ -211,7 +210,7 @@ const byzantineLines = ({ byzantine, plan }: RunReport): readonly string[] =>
   optionalLine(byzantine && `${byzantine.join(' ')} (${byzantine.length} of ${pluralize(plan.nodes.length, 'node')})`);
 
 function clockLines(run: RunReport): readonly string[] {
-  const offsets = getIncidents(run)[0]?.clockOffsets;
+  const offsets = run.incidents[0]?.clockOffsets;
   return [
     ...optionalLine(offsets && `during the anomaly: ${formatOffsets(offsets)}`),
     ...optionalLine(run.clockError && describeClockError(run.clockError)),
@@ -219,6 +218,6 @@ function clockLines(run: RunReport): readonly string[] {
 }
 
 function hintLines(run: RunReport): readonly string[] {
-  const hint = getIncidents(run)[0]?.likelyCause;
+  const hint = run.incidents[0]?.likelyCause;
   return hint === undefined ? [] : [sanitize(hint, 600), '(this run did not verify the hint)'];
 }

@@ -1,7 +1,6 @@
 import { stripVTControlCharacters } from 'node:util';
 import { describe, expect, test } from 'vitest';
 import { consoleReport, summaryText } from './console.ts';
-import { getIncidents } from './incidents.ts';
 import { fixtures } from './testing/fixtures.ts';
 import { diverged, shrunkViolation, withIncident } from './testing/incident-runs.ts';
 import { hostile } from './testing/hostile.ts';
@@ -92,7 +91,7 @@ test('a whole-history violation is explained in one sentence, with the node and 
 
 test('overlapping faults with the same targets are named once', () => {
   const { run } = weakerClaimViolated();
-  const incidents = getIncidents(run).map((one) => ({ ...one, faults: [...one.faults, ...one.faults] }));
+  const incidents = run.incidents.map((one) => ({ ...one, faults: [...one.faults, ...one.faults] }));
 
   expect(incidents[0]?.faults).toHaveLength(2);
   expect(summaryText({ ...run, incidents }, plain)).toBe(summaryText(run, plain));

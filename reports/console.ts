@@ -14,7 +14,6 @@ import {
   describeFailure,
   findCause,
 } from './failure-summary.ts';
-import { getIncidents } from './incidents.ts';
 import { getMessageNotes } from './message-notes.ts';
 import { describeOtherIncidents, describeOtherKind, describeTotalLoss, endsInOutage } from './run-totals.ts';
 import { shrinkageRow } from './shrinkage.ts';
@@ -124,7 +123,7 @@ function failureRows(run: RunReport): readonly Row[] {
  * rows may be dropped. The `outage` and `also` rows are never dropped. Neither is `lost`, unless the run was shrunk.
  */
 export function explanationRows(run: RunReport, maxLines: number): readonly Row[] {
-  const [first] = getIncidents(run);
+  const [first] = run.incidents;
   const cause = first === undefined ? null : findCause(first, run);
   const call = optionalLine(describeAffectedCall(run));
   const notes: Row = ['note', paragraph(reasonLines(withoutAdviceToTestMore(run), 3))];
@@ -188,7 +187,7 @@ function excerptOutput(run: RunReport, maxLines: number): readonly string[] {
   // The output of Go's deadlock detector is already summarized under `stacks`.
   if (run.stacks?.[0]?.path.endsWith('.log') === true) return [];
   // The details of an assertion would seem to belong to the worse incident above them.
-  const evidence = getIncidents(run)[0]?.evidence;
+  const evidence = run.incidents[0]?.evidence;
   const shown = evidence?.kind === 'crash' ? evidence.assertion : undefined;
   if (shown !== run.findings[0]?.assertion?.id) return [];
   const lines = outputLines(run);

@@ -51,7 +51,7 @@ function describeLossPeriod({ lostWrites, group }: Incident, run: RunReport): st
   );
   const own = active.filter(({ nodes }) => !nodes.every(isElsewhere));
   const none = active.length === 0 ? 'No fault was active in between.' : `No fault hit ${group} in between.`;
-  const restartedAt = run.disruptions?.findLast(
+  const restartedAt = run.disruptions.findLast(
     (one) => one.state === 'down' && one.node === missedOn && one.to !== null && one.to >= from && one.to <= to,
   )?.to;
   return [
@@ -124,7 +124,7 @@ export function findCause(incident: Incident, run: RunReport): Cause | null {
   // A fault at one disk call explains more than the messages or the other faults do.
   if (describeAffectedCall(run) !== undefined)
     return incident.cause === undefined ? null : { label: 'cause', text: incident.cause };
-  const story = incident === run.incidents?.[0] ? run.messageTrace?.story : undefined;
+  const story = incident === run.incidents[0] ? run.messageTrace?.story : undefined;
   const decisive = story?.find(({ isDecisive }) => isDecisive);
   if (decisive !== undefined) return { label: 'key step', text: decisive.text };
   if (incident.warning !== undefined) return { label: 'warning', text: incident.warning.text };
@@ -156,6 +156,6 @@ export function describeAffectedCall({ faults, findings, incidents, shrunk }: Ru
     (one) => one === only || one.variant === 'scheduled' || one.kind === 'admin' || one.nemesis === 'liveness',
   );
   if (!isAlone && shrunk?.neededFaults.includes(only?.id ?? 0) !== true) return undefined;
-  const brokenAt = findings[0]?.kind === 'no-restart' ? incidents?.[0]?.window.from : undefined;
+  const brokenAt = findings[0]?.kind === 'no-restart' ? incidents[0]?.window.from : undefined;
   return others.length === 0 && (only?.begunAt ?? 0) <= (brokenAt ?? Infinity) ? only?.proof.text : undefined;
 }

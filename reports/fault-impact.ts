@@ -6,7 +6,7 @@ import { formatGroupCounts, formatGroups } from './groups.ts';
 import { withObservedEnds } from './incidents.ts';
 
 /** Returns the faults with the ends that the timeline shows, because their figures were counted until then. */
-export const listFaultRows = ({ faults, disruptions = [] }: RunReport): readonly FaultReport[] =>
+export const listFaultRows = ({ faults, disruptions }: RunReport): readonly FaultReport[] =>
   withObservedEnds(faults, { disruptions });
 
 export interface ImpactColumn {

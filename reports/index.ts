@@ -12,7 +12,7 @@ import { plotsReport } from './plots/report.ts';
 export { bugReportFile, formatBugReport } from './bug-report/bug-report.ts';
 export { type Row, outputLines, requestRows } from './console-rows.ts';
 export { explanationRows, summaryText } from './console.ts';
-export { getIncidentFaults, getIncidents, withObservedEnds } from './incidents.ts';
+export { getIncidentFaults, withObservedEnds } from './incidents.ts';
 export { type LogEntry, mergeLog } from './merged-log.ts';
 export { resultsText } from './json.ts';
 export { readFindings } from './html/file/findings.ts';

@@ -6,17 +6,15 @@ import { isSameOutage, lengthOf, nearly, overlap, startOf, weightOf } from '../s
 import type { FaultReport, Losses, Outage, Outages, RunReport } from '../src/report/run-report.ts';
 import { describeFailure, quoteFaults } from './failure-summary.ts';
 import { formatGroupCounts, groupName } from './groups.ts';
-import { getIncidents, incidentTime, withObservedEnds } from './incidents.ts';
+import { incidentTime, withObservedEnds } from './incidents.ts';
 
 /**
  * Counts the lost writes of the run: `at least 684 acknowledged writes in the whole run, 678 of them in this incident`.
  */
 export function describeTotalLoss(run: RunReport): string | undefined {
   const { convergence } = run;
-  const incidents = getIncidents(run);
-  // Older reports have no total.
-  const listed = incidents.reduce((sum, { lostWrites }) => sum + (lostWrites?.count ?? 0), 0);
-  const { count, byGroup }: Losses = run.losses ?? { count: Math.max(listed, convergence?.lost ?? 0) };
+  const incidents = run.incidents;
+  const { count, byGroup }: Losses = run.losses ?? { count: convergence?.lost ?? 0 };
   if (count === 0) return undefined;
   const own = run.outcome.exitCode === 1 && incidents.length > 1 ? (incidents[0]?.lostWrites?.count ?? 0) : count;
   // A wipe is charged with every write that it could have erased, although an earlier fault may have erased it first.
@@ -183,13 +181,13 @@ function findOtherKind([first, ...others]: readonly Incident[]): Incident | unde
 }
 
 export function describeOtherKind(run: RunReport): string | undefined {
-  const other = findOtherKind(getIncidents(run));
+  const other = findOtherKind(run.incidents);
   return other && describeFailure(other);
 }
 
 /** Names the remaining incidents: `2 more incidents: at least 47 writes lost at 56.8 s; stale read on n1 at 17 s`. */
 export function describeOtherIncidents(run: RunReport): string | undefined {
-  const incidents = getIncidents(run);
+  const incidents = run.incidents;
   const rest = incidents.slice(1).filter((one) => one !== findOtherKind(incidents));
   const listed = [...rest.slice(0, maxListed).map(nameIncident), ...(rest.length > maxListed ? ['and others'] : [])];
   return rest.length === 0 ? undefined : `${pluralize(rest.length, 'more incident')}: ${listed.join('; ')}`;

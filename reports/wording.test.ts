@@ -215,7 +215,7 @@ test('a model is claimed by the system, or required by the user', () => {
   const [claimed] = run.models;
   if (claimed === undefined) throw new Error('no models');
   const other = { ...claimed, claimed: false };
-  const required = { plan: { ...run.plan, promise: claimed.model } };
+  const required = { plan: { ...run.plan, claim: claimed.model } };
   expect([claimed, other].map((model) => claimStatus(model, run))).toEqual(['claimed', 'not claimed']);
   expect([claimed, other].map((model) => claimStatus(model, required))).toEqual([
     'required by --claim',

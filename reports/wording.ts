@@ -152,7 +152,7 @@ export function describeDelta(delta: DeltaReport, losses?: Losses): string {
 
 /** States whether a model is claimed, and whether the claim comes from the system or from `--claim`. */
 export function claimStatus({ claimed, judged }: ModelReport, { plan }: Pick<RunReport, 'plan'>): string {
-  if (plan.promise !== undefined) return claimed ? 'required by --claim' : 'not required';
+  if (plan.claim !== undefined) return claimed ? 'required by --claim' : 'not required';
   return claimed ? (judged ? 'claimed' : 'claimed but not enforced') : 'not claimed';
 }
 

@@ -35,7 +35,7 @@ const options: readonly OptionDefinition[] = [
   weightOption('read', 50, ', not counting read-only clients. With 0, only the final phase reads'),
   weightOption('write', 25),
   weightOption('cas', 25),
-  weightOption('delete', 0),
+  { ...weightOption('delete', 0), isOptIn: true },
   {
     name: 'scan',
     summary: "Read with the client's scan function. Each key in use, listed or missing, is checked as a read.",
@@ -53,6 +53,7 @@ const options: readonly OptionDefinition[] = [
     summary:
       'Size to which the values of a store are padded, so that they span disk blocks. With 0, they stay numbers.',
     fallback: 0,
+    isOptIn: true,
     range: [0, 1_000_000],
   },
   {
@@ -60,6 +61,7 @@ const options: readonly OptionDefinition[] = [
     summary:
       "Size of every third value of a key, so that it overflows a store's buffers. With 0, it has value-bytes too.",
     fallback: 0,
+    isOptIn: true,
     range: [0, 1_000_000],
   },
 ];
@@ -79,8 +81,7 @@ const parseWeights = (values: OptionValues): Weights => ({
   read: number(values, 'read'),
   write: number(values, 'write'),
   cas: number(values, 'cas'),
-  // Default to 0, because older stored plans lack this option.
-  delete: Number(values['delete'] ?? 0),
+  delete: number(values, 'delete'),
 });
 
 /**

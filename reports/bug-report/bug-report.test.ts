@@ -44,6 +44,7 @@ const fault = (ms: number, kind: string, proof: string, healed: string): FaultRe
   proof: { held: true, text: proof },
   healed: { held: true, text: healed },
   during: { ok: 0, fail: 0, info: 0 },
+  served: { reads: { ok: 0, all: 0 }, writes: { ok: 0, all: 0 }, waited: 0 },
   writes: { ok: 0, all: 0, againAfter: null },
 });
 
@@ -72,6 +73,7 @@ const facts: DiskBugFacts = {
   report: {
     outcome: { kind: 'inconclusive', exitCode: 2, headline: '', reasons: [] },
     faults: [fault(200, 'admin', 'compact succeeded on n1', ''), fault(201, 'disk', '', 'n1 kept running')],
+    incidents: [],
     refusedToStart: [node],
     plan: { system: 'db', concurrency: 1, workloadOptions: { 'value-bytes': 6000 } } as unknown as RunPlanSummary,
     versions: { harness: '', node: '', store: '1.0 <b>' },

@@ -76,7 +76,7 @@ function formatNetworkReport(facts: NetworkBugFacts): string {
   const { report, request, claims } = facts;
   const { title: anomaly, seen, expected } = describeResult(facts);
   // The anomaly of a service's own check is the name of its invariant, which states what should have been true.
-  const isInvariant = report.incidents?.[0]?.models.includes('invariants') === true;
+  const isInvariant = report.incidents[0]?.models.includes('invariants') === true;
   const title = isInvariant ? `the invariant "${anomaly}" is broken` : anomaly;
   const assumed = isInvariant
     ? `that the invariant "${anomaly}" holds`
@@ -382,8 +382,7 @@ function describeLogs({ logs, report, hit }: CaseFacts): readonly string[] {
   const ending = hasEnded ? first.ending : errors(first);
   const beginning = first.lines.slice(0, limits.logLines).filter((line) => !ending.includes(line));
   const isDown =
-    report.refusedToStart !== undefined ||
-    report.incidents?.some(({ evidence }) => !('operations' in evidence)) === true;
+    report.refusedToStart !== undefined || report.incidents.some(({ evidence }) => !('operations' in evidence));
   const excerpts = [
     [
       'after the fault',

@@ -35,7 +35,7 @@ export function coverageFold(run: RunReport): Content {
   );
 }
 
-export function errorsFold({ operationErrors = [] }: RunReport): Content {
+export function errorsFold({ operationErrors }: RunReport): Content {
   if (operationErrors.length === 0) return null;
   return fold(
     'Operation errors',

@@ -1,7 +1,7 @@
 /** Key figures of a run: the system tested, the duration, and the operation counts. */
 import { traitsOf } from '../../src/core/environment-traits.ts';
 import { formatDuration } from '../../src/core/time-format.ts';
-import { upgradeSettings } from '../../src/core/options/stored-names.ts';
+import { formatSettings } from '../../src/core/options/settings.ts';
 import { formatCount, formatPercent, pluralize } from '../../src/core/format.ts';
 import type { RunReport } from '../../src/report/run-report.ts';
 import { countSuccesses, formatAvailability, formatRequirement, listOutcomes } from '../wording.ts';
@@ -11,9 +11,7 @@ import { describeTiming } from '../../src/report/labels.ts';
 export function facts(run: RunReport): Markup {
   const { plan, counts, durations, faults, coverage, versions, leaderChanges, trace } = run;
   const met = coverage.filter((item) => item.met).length;
-  const settings = Object.entries(plan.workloadOptions).map(([name, value]) =>
-    upgradeSettings(`${name}=${value}`, plan),
-  );
+  const settings = formatSettings(plan.workloadOptions);
   const bug = plan.bug === null ? 'no planted bug' : `planted bug ${plan.bug}`;
   const version = versions.store === undefined ? null : `version ${versions.store ?? 'unknown'}`;
   return html`<dl class="facts">

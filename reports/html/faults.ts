@@ -128,19 +128,14 @@ function row(fault: FaultReport, columns: readonly ImpactColumn[], run: RunRepor
 
 /**
  * Renders how many reads and writes succeeded during a fault. An operation that blocked until the fault healed does not
- * count as a success. Older reports lack `served`, so for them this function counts the operations that started during
- * the fault.
+ * count as a success.
  */
-function availability({ impact, during, served: confirmed }: FaultReport): Content {
+function availability({ impact, served: confirmed }: FaultReport): Content {
   const served = impact?.served ?? confirmed;
-  const lines = (
-    served === undefined
-      ? [{ ok: during.ok, all: during.ok + during.fail + during.info, what: 'operations' }]
-      : [
-          { ...served.reads, what: 'reads' },
-          { ...served.writes, what: 'writes' },
-        ]
-  ).filter(({ all }) => all > 0);
+  const lines = [
+    { ...served.reads, what: 'reads' },
+    { ...served.writes, what: 'writes' },
+  ].filter(({ all }) => all > 0);
   if (lines.length === 0) return html`<div class="sub">No operations completed.</div>`;
   return lines.map(
     ({ ok, all, what }) =>

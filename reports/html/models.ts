@@ -3,7 +3,6 @@ import { formatDuration } from '../../src/core/time-format.ts';
 import { formatCount, pluralize } from '../../src/core/format.ts';
 import type { ConsistencyReport, Distribution, ModelReport, RunReport } from '../../src/report/run-report.ts';
 import { describeLosses } from '../groups.ts';
-import { getIncidents } from '../incidents.ts';
 import { notableModels } from '../notable-models.ts';
 import { clip, describeDelta, formatKey, modelTitle, claimStatus } from '../wording.ts';
 import { fold } from './fold.ts';
@@ -45,7 +44,7 @@ function entry(report: ModelReport, run: RunReport): Markup {
             claimed ? 'violated' : 'does not hold',
           ];
   // Skip the example if an incident or a weaker model already explains the violation.
-  const isExplained = impliedBy !== undefined || getIncidents(run).some(({ models }) => models.includes(model));
+  const isExplained = impliedBy !== undefined || run.incidents.some(({ models }) => models.includes(model));
   const example = isExplained ? undefined : refutation?.sentence;
   const claim = claimed ? ` (${claimStatus(report, run)})` : '';
   return html`<li>

@@ -5,7 +5,6 @@
 import { type HistoryEvent, operationsIn } from 'knossos-ts';
 import { formatCount, pluralize } from '../../src/core/format.ts';
 import type { RunReport } from '../../src/report/run-report.ts';
-import { getIncidents } from '../incidents.ts';
 import { flags } from '../operations/columns.ts';
 import { type OrderSource, packOrders, runOrderSource } from '../operations/find-orders.ts';
 import { type Fitted, type Budget, type Window, fit } from '../operations/fit.ts';
@@ -52,7 +51,7 @@ export function operationsSection(
   all: WholeRun,
   budget: Budget = pageBudget,
 ): Markup {
-  const incidents = getIncidents(run);
+  const incidents = run.incidents;
   const shown: ShownHistory = {
     all,
     orders: runOrderSource(run, operationsIn(history), all.operations.f.names.includes('txn')),

@@ -178,10 +178,6 @@ describe('the faults', () => {
     );
   });
 
-  test('of an older report count the operations that started during the fault', () => {
-    expect(named(read(inconclusive()), 'tr').map(textOf)[1]).toMatch(/ 1,533 of 1,580 operations$/);
-  });
-
   test('are collapsed under a summary', () => {
     const { run, history } = inconclusive();
     const faults = Array.from({ length: 10 }, () => run.faults).flat();

@@ -1,7 +1,7 @@
 /** The plots section. The page script draws the plots from the operations that the page embeds for its list. */
 import { formatTime } from '../../src/core/time-format.ts';
 import type { RunReport } from '../../src/report/run-report.ts';
-import { getIncidents, incidentTime } from '../incidents.ts';
+import { incidentTime } from '../incidents.ts';
 import type { RunOperations } from '../operations/run-operations.ts';
 import { latencyCaption, quantilesCaption, rateCaption } from '../plots/captions.ts';
 import { type Outline, type PlottedRun, type TimeSpan, incidentSpan, plottedRun } from '../plots/plotted-run.ts';
@@ -76,7 +76,7 @@ const options = (all: readonly (TimeSpan & { readonly at: number; readonly name:
 
 /** The menu lists each incident at the time that the rest of the report gives for it. */
 function controls(run: RunReport, { faults, end }: PlottedRun): Markup {
-  const incidents = getIncidents(run)
+  const incidents = run.incidents
     .map((incident) => ({ ...incidentSpan(incident), at: incidentTime(incident) / 1e9 }))
     .toSorted((one, other) => one.at - other.at);
   const active = faults.map(({ from, to, name }) => ({ from, to: to ?? end, at: from, name }));

@@ -87,8 +87,7 @@ const listTotals = (run: RunReport): readonly Note[] =>
 
 function listNotes(incident: Incident, run: RunReport): readonly Note[] {
   const cause = findCause(incident, run);
-  // In older reports, the hint starts with the warning that is shown as the cause.
-  const hint = (incident.likelyCause ?? '').replace(cause?.text ?? '', '').trim();
+  const hint = incident.likelyCause ?? '';
   const call = describeAffectedCall(run);
   const extent = describeExtent(incident, run);
   return [

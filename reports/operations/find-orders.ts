@@ -13,7 +13,6 @@ import {
   printable,
 } from 'knossos-ts';
 import type { RunReport } from '../../src/report/run-report.ts';
-import { getIncidents } from '../incidents.ts';
 import { clip } from '../wording.ts';
 import { IntegerWriter } from './integers.ts';
 import { type OrderHeader, type OrdersHeader, orderOfSteps } from './orders.ts';
@@ -49,7 +48,7 @@ export function runOrderSource(run: RunReport, operations: readonly Operation[],
     model: dataType,
     initial: null,
     isWhole,
-    firstKeys: getIncidents(run).flatMap(({ keys }) => keys),
+    firstKeys: run.incidents.flatMap(({ keys }) => keys),
     // Even if the model is violated or undecided for the whole history, single keys may still be linearizable.
     isConfirmed: (_, valid) => checked.valid === valid || (valid && !isWhole),
   };

@@ -4,7 +4,7 @@ import { type RoleChange, rolesByGroup, nameRole } from '../../src/report/incide
 import type { FaultReport, RunReport } from '../../src/report/run-report.ts';
 import { visibleRoles } from '../../src/report/timeline.ts';
 import { groupName, groupSuffix } from '../groups.ts';
-import { getIncidents, withObservedEnds } from '../incidents.ts';
+import { withObservedEnds } from '../incidents.ts';
 import { clip, faultName } from '../wording.ts';
 import { type OperationColumns, toColumns, plainName, type Marks } from './columns.ts';
 
@@ -141,7 +141,7 @@ function leaderSpans(roles: readonly RoleChange[], group: string | undefined): r
  */
 export function findMarks(run: RunReport, operations: readonly Operation[]): Marks {
   const stale = staleReads(operations).map(({ operation }) => operation.id);
-  const ofIncidents = getIncidents(run).flatMap(({ evidence }) =>
+  const ofIncidents = run.incidents.flatMap(({ evidence }) =>
     'impossible' in evidence ? [evidence.impossible, ...evidence.alsoImpossible.map(({ id }) => id)] : [],
   );
   const violated = run.models.find(

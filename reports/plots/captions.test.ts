@@ -35,7 +35,10 @@ test('quantiles: compares periods with and without faults', () => {
 });
 
 test('rate: the worst kind of fault for writes, and the longest stall', () => {
-  const withWrites = (ok: number, all: number) => ({ ...partition, writes: { ok, all, againAfter: null } });
+  const withWrites = (ok: number, all: number) => ({
+    ...partition,
+    served: { ...partition.served, writes: { ok, all } },
+  });
   const counts = { operations: 7, ok: 5, fail: 1, info: 1, okDuringFaults: 1 };
   const caption = (all: readonly FaultReport[], to = 9e9, ok = 5) =>
     rateCaption({

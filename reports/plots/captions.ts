@@ -129,7 +129,7 @@ function worstKind(faults: readonly FaultReport[]): Worst | null {
   const kinds = [...new Set(faults.map(({ kind }) => kind))].map((kind): Worst => {
     const writes = faults
       .filter((fault) => fault.kind === kind)
-      .map(({ impact, served, writes: known }) => (impact?.served ?? served)?.writes ?? known);
+      .map(({ impact, served }) => (impact?.served ?? served).writes);
     const sum = (of: 'ok' | 'all'): number => writes.reduce((total, one) => total + one[of], 0);
     return { when: faultPhrases[kind] ?? `during ${kind} faults`, ok: sum('ok'), all: sum('all') };
   });

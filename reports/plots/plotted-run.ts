@@ -3,7 +3,6 @@ import { printable } from 'knossos-ts';
 import { pluralize } from '../../src/core/format.ts';
 import type { Incident } from '../../src/report/incident.ts';
 import type { RunReport } from '../../src/report/run-report.ts';
-import { getIncidents } from '../incidents.ts';
 import type { RunOperations } from '../operations/run-operations.ts';
 import { clip, describeCrash, formatKey } from '../wording.ts';
 
@@ -65,9 +64,7 @@ export function findEnd({ operations, faults }: RunOperations): number {
 
 export const buildOutline = (run: RunReport, all: RunOperations): Outline => ({
   end: findEnd(all),
-  incidents: getIncidents(run)
-    .map(incidentSpan)
-    .toSorted((one, other) => one.from - other.from),
+  incidents: run.incidents.map(incidentSpan).toSorted((one, other) => one.from - other.from),
   total: all.operations.length,
   summary: null,
 });

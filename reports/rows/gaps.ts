@@ -7,21 +7,10 @@ import { formatCount } from '../../src/core/format.ts';
 import type { CommandRecord, Gap } from '../../src/report/run-summary.ts';
 import { formatHeading } from './brief.ts';
 
-/**
- * Returns the gaps of a record. Older records have no `gaps` field, so their gaps are derived from the unfinished
- * matrix cells.
- */
-export const listGaps = ({ gaps, matrix }: Pick<CommandRecord, 'gaps' | 'matrix'>): readonly Gap[] =>
-  gaps ??
-  (matrix?.left ?? []).map((index) => ({
-    title: matrix?.cells[index] ?? '',
-    brief: 'not run',
-    sentence: 'The matrix was interrupted.',
-    repeat: null,
-  }));
+export const listGaps = ({ gaps = [] }: Pick<CommandRecord, 'gaps'>): readonly Gap[] => gaps;
 
 /** Returns only the gaps for cells that were not run. */
-export const listNotRun = (record: Pick<CommandRecord, 'gaps' | 'matrix'>): readonly Gap[] =>
+export const listNotRun = (record: Pick<CommandRecord, 'gaps'>): readonly Gap[] =>
   listGaps(record).filter(({ brief }) => brief === 'not run');
 
 /** Gaps that share a reason and are shown together. */

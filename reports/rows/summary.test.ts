@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { RunSummary } from '../../src/report/run-summary.ts';
 import { crashed, shrunkViolation, stuck } from '../testing/incident-runs.ts';
-import { inconclusive, missed, older, valid, violated } from '../testing/runs.ts';
+import { inconclusive, missed, valid, violated } from '../testing/runs.ts';
 import { briefText, formatSentence } from './brief.ts';
 import { summarizeRun } from './summary.ts';
 
@@ -92,10 +92,6 @@ test('an inconclusive run shows what is missing', () => {
   `);
 });
 
-test('summarizes a report from an older version', () => {
-  expect(summarizeRun(older().run).failures).toBeGreaterThan(0);
-});
-
 test('output from a store stays on one printable line', () => {
   const { run } = inconclusive();
   const reasons = ['::error::x\u001b[31m\nsecond line'];
@@ -109,44 +105,11 @@ test('a row takes its identity from the report, whatever the command', () => {
   expect(summarizeRun({ ...valid().run, identity, command: 'anything' })).toMatchObject(identity);
 });
 
-test.each([
-  [
-    String.raw`npx harness test --system ./my.mjs --set keys=10 --set 'note=a '\''b'\'' c' --env sim --seed 7 --store 'my store'`,
-    String.raw`--system ./my.mjs --set keys=10 --set 'note=a '\''b'\'' c' --env sim`,
-    "keys=10, note=a 'b' c",
-  ],
-  ['harness test --system quorum --set system.read=1 --seed 7', '--system quorum --set system.read=1', 'read=1'],
-  [
-    'harness test --system raft --strikes 1 --shifts 4 --seed 7',
-    '--system raft --fault-pattern churn,timeout=1,changes=4',
-    '',
-  ],
-  ['harness test --system raft --fault-bursts 1 --seed 7', '--system raft --fault-pattern bursts,timeout=1', ''],
-  [
-    'harness test --system raft --fault-pattern mixed --fault-bursts 2 --seed 7',
-    '--system raft --fault-pattern mixed,timeout=2',
-    '',
-  ],
-])('an older report gets its identity from its command: %s', (command, plan, set) => {
-  expect(summarizeRun({ ...valid().run, command })).toMatchObject({ plan, set });
-});
-
 test('the duration of a simulated run excludes virtual time', () => {
   const run = { ...valid().run, durations: { setup: 1, run: 60, check: 2 } };
   const secondsIn = (environment: string): number =>
     summarizeRun({ ...run, plan: { ...run.plan, environment } }).seconds;
   expect([secondsIn('local'), secondsIn('sim')]).toEqual([63, 3]);
-});
-
-test('the flags that a planted bug implies appear only in the repeat command of its row', () => {
-  const { run } = valid();
-  const command = 'harness test --system raft --bug b --node-count 3 --set reads=lease --set keys=2 --env sim --seed 1';
-  const plan = { ...run.plan, bug: 'b', bugDefaults: ['--node-count 3', '--set reads=lease'] };
-  expect(summarizeRun({ ...run, plan, command })).toMatchObject({
-    set: 'keys=2',
-    plan: '--system raft --bug b --set keys=2 --env sim',
-    repeat: command,
-  });
 });
 
 test('a script that passes with its planted bug has the exit code of its replay', () => {

@@ -9,10 +9,9 @@ import type { PlanIdentity, RunOutcome, RunReport } from '../../src/report/run-r
 import type { RunSummary, ShrunkSummary } from '../../src/report/run-summary.ts';
 import { visibleRoles } from '../../src/report/timeline.ts';
 import { groupSuffix } from '../groups.ts';
-import { endedBefore, getIncidents, getIncidentFaults, incidentTime, isNeeded } from '../incidents.ts';
+import { endedBefore, getIncidentFaults, incidentTime, isNeeded } from '../incidents.ts';
 import { getReasons, getVerdict } from '../verdict.ts';
 import { faultName, serviceNamer } from '../wording.ts';
-import { parseIdentity } from './older-identity.ts';
 
 /**
  * Returns the exit code of a row. With a planted bug, the row tests whether the harness finds that bug, so a passing
@@ -26,7 +25,7 @@ export const missedText = (bug: string): string => `The planted bug ${bug} was n
 /** Summarizes a run. `folder` is its path in the results folder, or null if the run was not saved. */
 export function summarizeRun(run: RunReport, folder: string | null = run.name): RunSummary {
   const { plan, outcome, durations, startedAt } = run;
-  const incidents = outcome.exitCode === 1 ? getIncidents(run).filter(({ promised }) => promised) : [];
+  const incidents = outcome.exitCode === 1 ? run.incidents.filter(({ promised }) => promised) : [];
   const [first] = incidents;
   const sentence = first?.sentence ?? describeOutcome(run);
   return {
@@ -77,11 +76,7 @@ export function summarizeShrunkRun(run: RunReport, folder: string): ShrunkSummar
  */
 function identifyReport(run: RunReport): Identity {
   const { plan, command, planCommand } = run;
-  const identity = identifyRun(
-    { ...plan, nemesis: plan.nemeses.join(',') },
-    run.identity ?? parseIdentity(run),
-    command,
-  );
+  const identity = identifyRun({ ...plan, nemesis: plan.nemeses.join(',') }, run.identity, command);
   if (planCommand === undefined) return identity;
   return { ...identity, title: identity.title + scriptSuffix, plan: `${scriptPrefix}${identity.plan}` };
 }

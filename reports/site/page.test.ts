@@ -5,6 +5,7 @@ import { attacks } from '../testing/hostile.ts';
 import { type StrictElement, byClass, elements, parseStrictly, textOf } from '../testing/strict-html.ts';
 import { buildListing } from './listing.ts';
 import { indexPage } from './page.ts';
+import { upgradeRecord } from '../../src/stored/record.ts';
 
 const read = (records: readonly CommandRecord[], hasPage = true, maxRows?: number): StrictElement => {
   const listing = buildListing(records, () => hasPage, maxRows);
@@ -149,7 +150,7 @@ test('a missed planted bug does not count as a success', () => {
 test('a matrix that was killed does not look complete', () => {
   const titles = cells.map(({ title = '' }) => title);
   const matrix = { asked: {}, cells: titles, rows: [0, 1, 2], skipped: [], left: [3] };
-  const root = read([{ ...recordOf(1, cells.slice(0, 3), 'matrix'), matrix }]);
+  const root = read([upgradeRecord({ ...recordOf(1, cells.slice(0, 3), 'matrix'), matrix })]);
   expect(headline(root)).toMatchInlineSnapshot(`"Nothing fails, but 1 cell of the last matrix did not run."`);
   expect(texts(root, 'details', 'skipped')).toMatchInlineSnapshot(`
     [
@@ -175,7 +176,7 @@ test('a matrix in progress does not look interrupted', () => {
 
 test('a matrix that was interrupted during its first cell is listed', () => {
   const matrix = { asked: {}, cells: ['raft × kill'], rows: [], skipped: [], left: [0] };
-  const root = read([{ ...recordOf(1, [], 'matrix'), matrix }]);
+  const root = read([upgradeRecord({ ...recordOf(1, [], 'matrix'), matrix })]);
   expect(headline(root)).toMatchInlineSnapshot(`"Nothing fails, but 1 cell of the last matrix did not run."`);
   expect(texts(root, 'details', 'skipped')).toMatchInlineSnapshot(`
     [
@@ -222,7 +223,7 @@ test('the headline counts the plans that fail with a planted bug', () => {
     '1 test fails with a planted bug, and 1 test did not find the planted bug.',
   );
   const matrix = { asked: {}, cells: ['raft × partition', 'raft × kill'], rows: [0], skipped: [], left: [1] };
-  expect(headline(read([{ ...recordOf(1, [broken], 'matrix'), matrix }]))).toBe(
+  expect(headline(read([upgradeRecord({ ...recordOf(1, [broken], 'matrix'), matrix })]))).toBe(
     '1 test fails with a planted bug, and 1 cell of the last matrix did not run.',
   );
 });

@@ -58,7 +58,7 @@ export function hostile(): Fixture {
     messageTrace: traced(500).run.messageTrace!,
     shrunk: traced(500).run.shrunk!,
     findings: finding().run.findings,
-    incidents: [...(run.incidents ?? []), ...others.flatMap((other) => other.run.incidents ?? [])],
+    incidents: [...run.incidents, ...others.flatMap((other) => other.run.incidents)],
     coverage: inconclusive().run.coverage,
     operationErrors: [{ type: 'info', text: '', count: 3 }],
     faults: [...run.faults, { ...run.faults[0]!, kind: attacks[1]!, begunAt: 18.1e9, endedAt: null }],

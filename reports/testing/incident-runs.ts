@@ -303,7 +303,7 @@ export function stuck(): Fixture {
 
 /** Returns the fixture with only its first incident, changed as given. */
 export function withIncident({ run, history }: Fixture, change: Partial<Incident>): Fixture {
-  const incidents = (run.incidents ?? []).slice(0, 1).map((incident) => ({ ...incident, ...change }));
+  const incidents = run.incidents.slice(0, 1).map((incident) => ({ ...incident, ...change }));
   return { run: { ...run, incidents }, history };
 }
 
@@ -312,6 +312,6 @@ export function shrunkViolation(): Fixture {
   const fixture = violated();
   return withIncident(fixture, {
     cause: 'The failure needs a partition that cuts n1 and n2 off from n3, n4 and n5.',
-    faults: (fixture.run.incidents?.[0]?.faults ?? []).map((fault) => ({ ...fault, needed: true })),
+    faults: (fixture.run.incidents[0]?.faults ?? []).map((fault) => ({ ...fault, needed: true })),
   });
 }

@@ -4,6 +4,7 @@ import type { ModelReport, Refutation, RunReport } from '../../src/report/run-re
 import { lostWriteCounterexample, operation, staleReadCounterexample, written } from './counterexamples.ts';
 import { kill, partition, servedFaults } from './faults.ts';
 import { lostWriteIncident, roles, staleReadIncident } from './incidents.ts';
+import { deriveIncidents } from '../../src/stored/report-incidents.ts';
 
 export interface Fixture {
   readonly run: RunReport;
@@ -25,7 +26,7 @@ const noKeys = { proven: 0, violated: 0, undecided: 0 };
 const command = 'harness test --system raft --nemesis partition,kill,pause --time-limit 60 --env local --seed 42';
 
 const base: RunReport = {
-  schema: 1,
+  schema: 2,
   name: 'raft-register-partition+kill+pause/20261120T134502.123Z',
   startedAt: '2026-11-20T13:45:02.123Z',
   versions: { harness: '0.1.0', node: '20.20.0' },
@@ -46,6 +47,11 @@ const base: RunReport = {
     seed: 42,
   },
   command,
+  identity: { plan: '--system raft --nemesis partition,kill,pause --time-limit 60 --env local', set: '' },
+  incidents: [],
+  roles: [],
+  disruptions: [],
+  operationErrors: [],
   outcome: {
     kind: 'valid',
     exitCode: 0,
@@ -86,6 +92,9 @@ const violatedModel = (counterexamples: readonly Counterexample[]): ModelReport 
   counterexamples,
 });
 
+/** Gives a run the simplest incidents that its counterexamples and findings imply. */
+export const withIncidents = (run: RunReport): RunReport => ({ ...run, incidents: deriveIncidents(run) });
+
 export const valid = (): Fixture => ({ run: base, history: written.events });
 
 /** Returns a run with a violation and no planted bug. The report must present it as a real failure. */
@@ -108,11 +117,13 @@ export const violated = (): Fixture => ({
   history: written.events,
 });
 
-/** Returns the `violated` run in the older report format, which has no incidents. */
-export function older(): Fixture {
+/** Returns the `violated` run with one incident for all keys, and without node logs or roles. */
+export function bare(): Fixture {
   const { run, history } = violated();
-  const { incidents: _, roles: _roles, ...rest } = run;
-  return { run: { ...rest, faults: run.faults.map(({ served: _served, sides: _sides, ...fault }) => fault) }, history };
+  return {
+    run: withIncidents({ ...run, roles: [], faults: run.faults.map(({ sides: _sides, ...fault }) => fault) }),
+    history,
+  };
 }
 
 /** Returns the `violated` run with a planted bug, so the violation is expected. */
@@ -182,7 +193,7 @@ export const inconclusive = (): Fixture => ({
 });
 
 export const finding = (): Fixture => ({
-  run: {
+  run: withIncidents({
     ...base,
     outcome: {
       kind: 'finding',
@@ -198,7 +209,7 @@ export const finding = (): Fixture => ({
         text: 'Invariant broken: commit index 811 beyond the last entry 809\n    at Raft.step (raft/protocol.ts:211:9)\n    at Host.take (protocol/host.ts:88:7)',
       },
     ],
-  },
+  }),
   history: written.events,
 });
 
@@ -220,7 +231,7 @@ export const faultFree = (): Fixture => ({
  * must not present as a failure.
  */
 export const weakerClaim = (): Fixture => ({
-  run: {
+  run: withIncidents({
     ...base,
     outcome: { ...base.outcome, headline: 'Raft passed: the history is sequentially consistent.' },
     models: [
@@ -261,7 +272,7 @@ export const weakerClaim = (): Fixture => ({
       },
     },
     convergence: { valid: true, keys: 10, nodes: 5, agreed: 10, after: 202e6, lost: 0 },
-  },
+  }),
   history: written.events,
 });
 
@@ -298,5 +309,8 @@ export function weakerClaimViolated(): Fixture {
     headline: 'Raft violated sequential consistency.',
     reasons: [],
   } as const;
-  return { run: { ...run, models, outcome, consistency: { holds: [], breaks: ['read-your-writes'] } }, history };
+  return {
+    run: withIncidents({ ...run, models, outcome, consistency: { holds: [], breaks: ['read-your-writes'] } }),
+    history,
+  };
 }

@@ -130,7 +130,7 @@ export function traced(interval = 50): Fixture {
   ]);
   const [first, second, read] = operations as readonly [Operation, Operation, Operation];
   const incident: Incident = {
-    ...(run.incidents?.[0] as Incident),
+    ...(run.incidents[0] as Incident),
     sentence: 'Process 0 read 5 from key k3 at node n1, after the write of 7 was acknowledged.',
     window: { from: second.invokedAt, to: read.completedAt },
     quiet: [],

@@ -1,5 +1,4 @@
 /** Draws the options that searches and sweeps vary, so that a short run reaches more of a system's code. */
-import { originalOptionName } from '../core/options/stored-names.ts';
 import type { Settings } from '../core/options/settings.ts';
 import type { Random } from '../core/random.ts';
 import { type Test, claimsOf } from '../run/plan/plan.ts';
@@ -21,7 +20,7 @@ export const drawSystem = (
 ): Settings =>
   Object.fromEntries(
     test.system.options.flatMap(({ name, explored }) => {
-      const own = random.fork(originalOptionName('system', test.system, name));
+      const own = random.fork(name);
       if (explored === undefined || isPinned(set, test, name) || own.chance(keepsDefault)) return [];
       return [[`system.${name}`, own.pick(explored)]];
     }),

@@ -146,12 +146,11 @@ export interface Deployment {
   readonly directory: string | null;
   /** Confirms faults with brief checks, which allows very short faults. Simulation only. */
   readonly quickChecks?: boolean;
-  /** See `RunPlan.pollsSparingly`. */
-  readonly pollsSparingly?: true | undefined;
-  /** See `RunPlan.collectsAssertions`. Ignored for nodes that harness does not start itself, such as pods. */
+  /**
+   * Whether a store or a node program is told where to write its assertions. Ignored for nodes that harness does not
+   * start itself, such as pods.
+   */
   readonly collectsAssertions?: boolean | undefined;
-  /** See `RunPlan.revision`. */
-  readonly revision?: 2 | undefined;
   /** Decides what a simulated power loss keeps. Default: `ext4`. */
   readonly fileSystem?: 'posix' | undefined;
   /** Overrides the default network conditions. Only for the simulation and for node programs. */

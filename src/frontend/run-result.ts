@@ -14,7 +14,7 @@ export function runResult(outcome: Judgement, run: ReportedRun | null, store: st
   if (run === null) return bareResult(outcome);
   const { report, folder } = run;
   const showsVerdict = report.outcome.exitCode === outcome.exitCode;
-  const incidents = outcome.exitCode === 1 ? (report.incidents ?? []).filter(({ promised }) => promised) : [];
+  const incidents = outcome.exitCode === 1 ? report.incidents.filter(({ promised }) => promised) : [];
   const locate = (file: string): string | null =>
     folder !== null && existsSync(join(folder.path, file)) ? realpathSync(join(folder.path, file)) : null;
   return {

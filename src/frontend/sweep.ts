@@ -118,7 +118,6 @@ function writeResult(
 ): void {
   const none = { wanted: 0, keepGoing: true, checksDeterminism: false, totals: emptyTotals, commands: {} };
   writeShardResult(setup.store, rows.id, {
-    schema: 1,
     asked: workFlags,
     seconds,
     ...none,

@@ -29,6 +29,11 @@ export interface OptionDefinition {
    * of 0 disables the function, and is the default for systems that do not support it.
    */
   readonly shareOf?: string;
+  /**
+   * For workload options: set if a random value could ask for more than the system supports, such as deletes or large
+   * values. `explore` then leaves the option out when it draws the workload's numbers.
+   */
+  readonly isOptIn?: true;
   /** Whether non-integer values are allowed. Default: only if `fallback` is not an integer. */
   readonly fractions?: boolean;
   /** `ms` marks a protocol time in milliseconds. `explore` scales all such options down together. */

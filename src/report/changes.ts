@@ -113,7 +113,7 @@ const compareRow = (row: RunSummary, name: string, line: Series | undefined): Ch
   lostReach: findLostReach(row, line?.recent ?? []),
 });
 
-/** Returns the keys of the results that made the exit code nonzero. Older records have no symptoms. */
+/** Returns the keys of the results that made the exit code nonzero. A failed row may lack symptoms. */
 function ownKeys({ exitCode, symptoms = [] }: RunSummary): readonly string[] {
   if (exitCode !== 1) return exitCode === 0 ? [] : ['undecided'];
   return symptoms.length === 0 ? ['failed'] : symptoms.map(symptomKey);

@@ -9,7 +9,7 @@ import type { NodeWarning } from '../core/observed/node-warnings.ts';
 export interface Incident {
   /** One sentence that states which process saw what, on which node, and during which faults. */
   readonly sentence: string;
-  /** `sentence` without the faults. Missing in older reports. */
+  /** `sentence` without the faults. */
   readonly summary?: string;
   /** The faults that were active on the nodes involved: `while n1 was paused`. They may be unrelated. */
   readonly circumstances?: string;
@@ -17,7 +17,7 @@ export interface Incident {
   readonly warning?: NodeWarning;
   /**
    * The usual name of the failure, such as `stale read`, `write skew (G2-item)`, `crash` or `stalled`. Missing if the
-   * evidence proves no specific anomaly, and in older reports.
+   * evidence proves no specific anomaly.
    */
   readonly anomaly?: string;
   /** The other anomalies that this incident includes, such as those on other keys. Missing if there are none. */
@@ -43,7 +43,7 @@ export interface Incident {
   /**
    * The earliest time at which the state may have been wrong, in nanoseconds: the invocation of the offending
    * operation, the start of a stall, the last write to a diverged key, or the time of a crash. If the start of a stall
-   * is unknown, this is the time of its detection. Missing in older reports.
+   * is unknown, this is the time of its detection.
    */
   readonly onset?: number;
   /** The idle intervals of the window, which drawings skip. */
@@ -102,7 +102,7 @@ export interface LostWrites {
   /**
    * When the write in the incident's evidence disappeared. The interval ends with the first read that missed it, and
    * starts with the last operation before that read that showed the data. In a wipe, it is narrowed by the other keys.
-   * Missing if reads cannot be traced to writes, and in older reports.
+   * Missing if reads cannot be traced to writes.
    */
   readonly between?: Interval;
   /** The node that served that read. */

@@ -13,7 +13,7 @@ export interface MessageTrace {
   readonly messages: readonly TracedMessage[];
   /** The number of messages in the window that were left out to limit the size of the report. */
   readonly leftOut: number;
-  /** At most 8 sentences, in time order. Older reports have up to 15. */
+  /** At most 8 sentences, in time order. */
   readonly story: readonly StorySentence[];
   /**
    * When the story's network faults and thread stalls ceased to have an effect. Their `endedAt` also includes the check

@@ -1,6 +1,6 @@
 /**
  * The data contract between a run and its reporters, and the content of results.json. Reporters receive only this and
- * the history. `schema` is incremented when the meaning of a field changes.
+ * the history.
  */
 import type {
   Anomaly,
@@ -18,6 +18,7 @@ import type { NodeExit } from '../core/observed/exits.ts';
 import type { CommandTally } from '../core/command-tally.ts';
 import type { CommandSteps } from '../core/store-commands.ts';
 import type { NodeWarning } from '../core/observed/node-warnings.ts';
+import type { CurrentFormat } from '../core/file-format.ts';
 import type { Json } from '../core/json.ts';
 import type { Caveat } from './caveats.ts';
 import type { CheckAccount } from './checks.ts';
@@ -44,13 +45,13 @@ export interface Binary {
   readonly sha256: string;
   /**
    * The hash of an image's layers and settings. Unlike the image ID, it stays the same when an unchanged image is
-   * rebuilt. Missing in older reports.
+   * rebuilt.
    */
   readonly content?: string;
 }
 
 export interface RunReport {
-  readonly schema: 1;
+  readonly schema: CurrentFormat;
   /** The run's path in the results folder, such as `raft-register-partition/20261120T134502.123Z`. */
   readonly name: string;
   /** The start time in ISO 8601 format. */
@@ -59,8 +60,7 @@ export interface RunReport {
     readonly harness: string;
     readonly node: string;
     /**
-     * The version of the store under test, or null if it reported none. Missing for systems written for the harness,
-     * and in older reports.
+     * The version of the store under test, or null if it reported none. Missing for systems written for the harness.
      */
     readonly store?: string | null;
     /** The programs, scripts and definition of a store that ran in simulation. Set only if the run was saved. */
@@ -76,12 +76,11 @@ export interface RunReport {
    * not repeat the run.
    */
   readonly planCommand?: string;
-  /** Missing in older reports. */
-  readonly identity?: PlanIdentity;
+  readonly identity: PlanIdentity;
   readonly outcome: RunOutcome;
-  /** Set if the run failed. Missing in older reports. */
+  /** Set if the run failed. */
   readonly symptoms?: readonly FailureSymptom[];
-  /** `outcome.reasons` as data, in the same order. Missing in older reports. */
+  /** `outcome.reasons` as data, in the same order. */
   readonly reasonData?: readonly VerdictReason[];
   /** The settings of a store and its client that a pass depends on. Missing if only the claims were checked. */
   readonly settings?: { readonly [name: string]: string | number | boolean };
@@ -90,8 +89,8 @@ export interface RunReport {
    * none, or if only the claims were checked.
    */
   readonly caveats?: readonly Caveat[];
-  /** The failures of the run: the most harmful first. Missing in older reports. */
-  readonly incidents?: readonly Incident[];
+  /** The failures of the run: the most harmful first. */
+  readonly incidents: readonly Incident[];
   /** The messages that led to the first incident, or an example from a pass. Set only for saved simulations. */
   readonly messageTrace?: MessageTrace;
   /** Set for a saved simulation of a service with a message fault or a repeated call. Omitted from results.json. */
@@ -120,25 +119,24 @@ export interface RunReport {
   readonly services?: { readonly [node: string]: string };
   /** The first event of each kind that may show a bug, but did not count against the system. Missing if there are none. */
   readonly excuses?: readonly Excuse[];
-  /** Whether the checks at the end of the run were complete. Missing if none has started, and in older reports. */
+  /** Whether the checks at the end of the run were complete. Missing if none has started. */
   readonly checks?: readonly CheckAccount[];
   /** Up to 50 warnings, sorted by time. They affect the outcome only with `--fail-on`. Missing if there are none. */
   readonly warnings?: readonly NodeWarning[];
-  /** The two parts of the nodes' timeline; see `Timeline`. Missing in older reports. */
-  readonly roles?: readonly RoleChange[];
-  readonly disruptions?: readonly Disruption[];
+  /** The two parts of the nodes' timeline; see `Timeline`. */
+  readonly roles: readonly RoleChange[];
+  readonly disruptions: readonly Disruption[];
   /**
    * The number of acknowledged writes that were lost in the whole run, which is a lower bound. It includes those of all
-   * incidents. Missing if there are none, and in older reports.
+   * incidents. Missing if there are none.
    */
   readonly losses?: Losses;
-  /** Missing if only the claims were checked, and in older reports. */
+  /** Missing if only the claims were checked. */
   readonly outages?: RunOutages;
   /** All checked models, claimed or not, strongest first. */
   readonly models: readonly ModelReport[];
   /**
-   * The data type against which linearizability or strict serializability was checked. Missing if the workload has none,
-   * and in older reports.
+   * The data type against which linearizability or strict serializability was checked. Missing if the workload has none.
    */
   readonly dataType?: DataTypeName;
   /**
@@ -187,8 +185,8 @@ export interface RunReport {
   readonly availability?: AvailabilityReport;
   readonly counts: Counts;
   readonly functions: readonly FunctionReport[];
-  /** The errors of failed and indeterminate operations, most frequent first. Missing in older reports. */
-  readonly operationErrors?: readonly OperationErrorReport[];
+  /** The errors of failed and indeterminate operations, most frequent first. */
+  readonly operationErrors: readonly OperationErrorReport[];
   readonly coverage: readonly CoverageItem[];
   readonly faults: readonly FaultReport[];
   readonly findings: readonly FindingReport[];
@@ -228,7 +226,7 @@ export interface RunOutages extends LongestOutages {
   readonly byGroup?: readonly (LongestOutages & { readonly group: string })[];
   /**
    * Up to 30 outages of at least 1 s in which many calls failed or hung, of the cluster and of its groups. The most
-   * important comes first, and each event is listed once. Missing if there are none, and in older reports.
+   * important comes first, and each event is listed once. Missing if there are none.
    */
   readonly list?: readonly Outage[];
 }
@@ -243,7 +241,7 @@ export interface Outage extends Interval {
   readonly error?: string;
   /** Set if only the calls of this replication group count. */
   readonly group?: string;
-  /** Set if only writes count. Missing in older reports. */
+  /** Set if only writes count. */
   readonly onlyWrites?: true;
   /**
    * Set if a majority of the nodes was running and fully connected when the outage started. It is `without-leader` if
@@ -304,7 +302,7 @@ export interface RunPlanSummary {
   readonly nemesisInterval: number;
   readonly seed: number;
   /** The model given with `--claim`, which replaces the system's own claims. */
-  readonly promise?: string;
+  readonly claim?: string;
 }
 
 /** The overall result of a run. `inconclusive` means that nothing was violated, but the run did not test enough. */
@@ -337,7 +335,7 @@ export interface ModelReport {
    * assumptions.
    */
   readonly judged: boolean;
-  /** How the run exceeded the claim's assumptions, as a clause. Missing if it did not, and in older reports. */
+  /** How the run exceeded the claim's assumptions, as a clause. Missing if it did not. */
   readonly exceeded?: string;
   readonly valid: true | false | 'unknown';
   /** A short human-readable summary of the verdict. */
@@ -349,7 +347,7 @@ export interface ModelReport {
     readonly undecided: number;
     readonly untested?: number;
   };
-  /** Why each undecided key is undecided. Missing if there is none, and in older reports. */
+  /** Why each undecided key is undecided. Missing if there is none. */
   readonly undecidedKeys?: readonly UndecidedKey[];
   /** Up to ten counterexamples, sorted by the time of the violation. */
   readonly counterexamples: readonly Counterexample[];
@@ -363,9 +361,9 @@ export interface ModelReport {
 
 /** Operations that contradict the model. */
 export interface Refutation extends Evidence<Edge | TransactionEdge> {
-  /** The checker's name for the violation. Set only for models without transactions, and missing in older reports. */
+  /** The checker's name for the violation. Set only for models without transactions. */
   readonly kind?: ViolationKind;
-  /** The checker's name for a transaction anomaly. Missing for other models, and in older reports. */
+  /** The checker's name for a transaction anomaly. Missing for other models. */
   readonly anomaly?: Anomaly;
   /** The name of the anomaly, such as `duplicate id`. Set only for a property that the workload checks itself. */
   readonly name?: string;
@@ -457,7 +455,7 @@ export interface Counts {
    * counts once, even if faults overlap.
    */
   readonly okDuringFaults: number;
-  /** The `ok` operations that are commands which the store has rejected. Missing if there are none, and in older reports. */
+  /** The `ok` operations that are commands which the store has rejected. Missing if there are none. */
   readonly rejected?: number;
 }
 
@@ -520,23 +518,23 @@ export interface FaultReport {
   readonly healed: { readonly held: boolean; readonly text: string };
   /**
    * The fault's effects on the nodes, such as lost data or a crash. `proof` and `healed` describe them as text. Missing
-   * if there are none, and in older reports.
+   * if there are none.
    */
   readonly effects?: readonly FaultEffect[];
   /** Set if the fault has affected a single disk call, which `proof` names. */
   readonly affectsCall?: true;
   /**
-   * The leader changes, write outage and anomalies during and after the fault. Missing in older reports, and if only
-   * the claims were checked.
+   * The leader changes, write outage and anomalies during and after the fault. Missing if only the claims were
+   * checked.
    */
   readonly impact?: FaultImpact;
   /** The operations invoked while the fault was active, by outcome. */
   readonly during: { readonly ok: number; readonly fail: number; readonly info: number };
   /**
    * The operations in progress between the confirmation of the fault and the request to heal it. `waited` is the total
-   * time that clients waited for responses in that period, in nanoseconds. Missing in older reports.
+   * time that clients waited for responses in that period, in nanoseconds.
    */
-  readonly served?: { readonly reads: Served; readonly writes: Served; readonly waited: number };
+  readonly served: { readonly reads: Served; readonly writes: Served; readonly waited: number };
   /** Writes are counted separately, because in many systems they need more nodes than reads. */
   readonly writes: {
     /** The number of writes that succeeded between the confirmation of the fault and the request to heal it. */
@@ -553,11 +551,11 @@ export interface FaultReport {
  * cause of what was measured. A field is null if the run cannot measure it.
  */
 export interface FaultImpact {
-  /** The end of the measured period, or null for the end of the run. Missing in older reports. */
+  /** The end of the measured period, or null for the end of the run. */
   readonly until?: number | null;
   /**
    * The operations from the request for the fault until it stopped affecting its last node. `FaultReport.served` covers
-   * only the time in which the fault was confirmed. Missing in older reports.
+   * only the time in which the fault was confirmed.
    */
   readonly served?: { readonly reads: Served; readonly writes: Served };
   /**
@@ -598,11 +596,11 @@ export interface FindingReport {
   /** Nanoseconds since the start of the run. */
   readonly at: number;
   readonly text: string;
-  /** How the node has ended, if the finding is about a crash or an exit. Missing in older reports. */
+  /** How the node has ended, if the finding is about a crash or an exit. */
   readonly exit?: NodeExit | undefined;
   /** Set if a store or a node program has reported the failure of one of its own assertions. */
   readonly assertion?: Pick<Property, 'id' | 'position'>;
-  /** For a stall or a store's diverged replicas, the nodes that made no progress. Missing in older reports. */
+  /** For a stall or a store's diverged replicas, the nodes that made no progress. */
   readonly nodes?: readonly string[];
   /**
    * Set if the run missed its required availability: the calls that did not succeed, one line per function, node and

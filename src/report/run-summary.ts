@@ -12,10 +12,7 @@ export interface RunSummary {
   /** For example `raft × partition` or `quorum (read=1) × partition,kill, counter`. */
   readonly title: string;
   readonly system: string;
-  /**
-   * The version of the store under test, or null if it reported none. Missing for systems written for the harness, and
-   * in older records.
-   */
+  /** The version of the store under test, or null if it reported none. Missing for systems written for the harness. */
   readonly version?: string | null;
   readonly bug: string | null;
   /** The options that differ from the defaults: `reads=local`. */
@@ -50,7 +47,7 @@ export interface RunSummary {
   readonly cause?: string | undefined;
   /** For a batch that passed: its inconclusive seeds, excused events and incomplete checks, with one entry per kind. */
   readonly notes?: readonly string[] | undefined;
-  /** The symptoms of the failures that made the exit code 1, before shrinking. Missing in older records. */
+  /** The symptoms of the failures that made the exit code 1, before shrinking. Missing if they are unknown. */
   readonly symptoms?: readonly FailureSymptom[] | undefined;
   /** Set if some failures were like an entry in the folder of failures. With the exit code 0, all were tolerated. */
   readonly known?: KnownFailures | undefined;
@@ -159,7 +156,7 @@ export interface CommandRecord {
   readonly rows: readonly RunSummary[];
   /** The requested runs that are not possible on this machine. */
   readonly skipped: readonly { readonly title: string; readonly reason: string }[];
-  /** The missing results. Absent if there are none, and in older records. */
+  /** The missing results. Absent if there are none. */
   readonly gaps?: readonly Gap[];
   /**
    * True if the record was written before the command ended. The command is then either still running or was killed.

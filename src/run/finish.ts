@@ -97,7 +97,7 @@ export async function finish(
   if (messageTrace !== null) save(messagesFile, () => formatMessages(messageTrace));
   const traceFiles = messageTrace === null ? [] : [{ path: messagesFile, summary: 'the messages of the diagram' }];
   const report = messageTrace === null ? analyzed : { ...analyzed, messageTrace };
-  const requestTrace = sent && traceRequest(analyzed.incidents?.[0], events, sent);
+  const requestTrace = sent && traceRequest(analyzed.incidents[0], events, sent);
   if (sent !== null && requestTrace !== null) {
     save(sentMessagesFile, () => formatSentMessages(sent));
     traceFiles.push({ path: sentMessagesFile, summary: 'the requests and replies of the services' });

@@ -1,4 +1,5 @@
 /** Records the history of a test on a cluster that lasts for one run. */
+import { capabilitiesOf } from '../protocol/system-capabilities.ts';
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { HistoryEvent } from 'knossos-ts';
@@ -58,9 +59,7 @@ function toDeployment(planned: Test, directory: string | null, choices: Choices 
     startFaults: listStartFaults(plan),
     upgradeFrom: plan.upgradeFrom,
     prepared: plan.prepared,
-    pollsSparingly: plan.pollsSparingly,
-    collectsAssertions: plan.collectsAssertions,
-    revision: plan.revision,
+    collectsAssertions: capabilitiesOf(planned.system).isSupervised && plan.assertions !== false,
     fileSystem: plan.fileSystem,
     clockOffsets: boundedClocks(planned)?.offsets,
     watchesSuspicions: assumesNoFalseSuspicion(planned),

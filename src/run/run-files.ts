@@ -34,7 +34,7 @@ function listVersions({ version, test: { plan, system } }: PlanSettings): RunRep
 export function savePlan(resultsFolder: string, settings: PlanSettings, started: Date = new Date()): RunFolder {
   const { plan } = settings.test;
   const versions = listVersions(settings);
-  const stored = { schema: 1, startedAt: started.toISOString(), versions, command: commandOf(settings), plan } as const;
+  const stored = { startedAt: started.toISOString(), versions, command: commandOf(settings), plan };
   const name = runName(plan);
   const path = join(resultsFolder, name, formatFolderTime(started));
   const script =
@@ -74,7 +74,7 @@ export class RunFiles {
     const { plan } = test;
     this.#versions = { ...this.#versions, ...found };
     this.#writePlan(test);
-    const stored = { schema: 1, startedAt: this.#started.toISOString(), versions: this.#versions, plan } as const;
+    const stored = { startedAt: this.#started.toISOString(), versions: this.#versions, plan };
     if (plan.pattern.kind === 'script')
       this.folder?.write(scriptFile, formatScriptFile(stored, plan.pattern.script, this.folder.path));
   }
@@ -96,10 +96,7 @@ export class RunFiles {
     const { startedAt, versions } = this.identity;
     const command = commandOf({ ...this.#settings, test });
     const path = join(this.#settings.resultsFolder ?? '', this.#name, formatFolderTime(this.#started));
-    this.folder.write(
-      'test.json',
-      formatStoredPlan({ schema: 1, startedAt, versions, command, plan: test.plan }, path),
-    );
+    this.folder.write('test.json', formatStoredPlan({ startedAt, versions, command, plan: test.plan }, path));
   }
 
   /** Deletes the node data unless the run should keep it. Returns warnings. */

@@ -1,4 +1,4 @@
-/** Tells the formats of a stored JSON file apart, by its field `schema`. */
+/** Tells the formats of a stored JSON file apart. */
 import { UsageError } from '../core/errors.ts';
 import { currentFormat } from '../core/file-format.ts';
 
@@ -8,6 +8,14 @@ export type Fields = { readonly [name: string]: unknown };
 export const isFields = (value: unknown): value is Fields =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
 
+/** Throws a UsageError if `format`, which the file at `path` states, belongs to a newer version of harness. */
+export function refuseNewer(format: unknown, path: string): void {
+  if (typeof format === 'number' && format > currentFormat)
+    throw new UsageError(
+      `${path} has format ${format}, but this version of harness reads formats up to ${currentFormat}. Install a newer version.`,
+    );
+}
+
 /**
  * Returns the parsed content of a file in the current format. Content without a known `schema` is returned as it is,
  * so that the reader's validation can say what is wrong with it.
@@ -16,9 +24,6 @@ export const isFields = (value: unknown): value is Fields =>
 export function upgraded(content: unknown, path: string, fromFormat1: (stored: Fields) => Fields): unknown {
   if (!isFields(content)) return content;
   const { schema } = content;
-  if (typeof schema === 'number' && schema > currentFormat)
-    throw new UsageError(
-      `${path} has format ${schema}, but this version of harness reads formats up to ${currentFormat}. Install a newer version.`,
-    );
+  refuseNewer(schema, path);
   return schema === 1 ? { ...fromFormat1(content), schema: currentFormat } : content;
 }

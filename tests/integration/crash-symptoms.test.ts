@@ -15,6 +15,7 @@ function symptomsOf(recorded: string): readonly FailureSymptom[] {
   const text = withOutput(`n1 exited with code ${code}`, output);
   return listSymptoms({
     models: [],
+    incidents: [],
     findings: [{ kind: 'exit', node: 'n1', at: 0, text, exit: readExit(code, output) }],
   });
 }

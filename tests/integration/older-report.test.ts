@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import type { HistoryEvent } from 'knossos-ts';
 import { expect, test } from 'vitest';
 import { page } from '../../reports/html/page.ts';
-import type { RunReport } from '../../src/report/run-report.ts';
+import { readReport } from '../../src/run/results/read-report.ts';
 import { StoredProject } from './stored-data.ts';
 
 test('a report from version 0.1.0 renders with the violation, its node and its fault', () => {
@@ -11,7 +11,7 @@ test('a report from version 0.1.0 renders with the violation, its node and its f
   const stored = (name: string): string => readFileSync(project.path('broken', name), 'utf8');
   const lines = stored('history.jsonl').trim().split('\n');
   const text = page(
-    JSON.parse(stored('results.json')) as RunReport,
+    readReport(project.path('broken'))!,
     lines.map((line) => JSON.parse(line) as HistoryEvent),
   );
   expect(text).toContain('<div class="lede">Process 5 read 2 from key k2 at node n1, 716 ms after');

@@ -173,6 +173,13 @@ const canaries: readonly (readonly [path: string, code: string, expected: string
     'src/nemesis may not import src/environments/environment.ts',
   ],
   ['src/nemesis/x.ts', "import type { a } from '../environments/faults.ts';", null],
+  ['src/stored/x.ts', "import { a } from '../run/a.ts';", 'src/stored may not import src/run/a.ts'],
+  ['src/run/results/stored-plan.ts', "import { a } from '../../stored/a.ts';", null],
+  [
+    'src/run/results/x.ts',
+    "import { a } from '../../stored/a.ts';",
+    'only the readers of files may import src/stored/a.ts',
+  ],
   ['src/report/x.ts', "import { a } from '../run/a.ts';", 'src/report may not import src/run/a.ts'],
   [
     'src/run/x.ts',

@@ -44,6 +44,16 @@ const unpackedImages = 'src/environments/unpacked-images';
 const control = 'src/environments/control';
 const schedule = 'src/run/schedule';
 const engine = ['src/core', 'src/protocol', 'src/generators', 'src/nemesis', schedule, 'src/report', 'knossos-ts'];
+/** The upgrades of files that have an earlier format. */
+const stored = 'src/stored';
+/** The only files that may import those upgrades. Each reads one kind of file. */
+const fileReaders = [
+  'src/campaigns/merge/shard-result.ts',
+  'src/run/results/read-report.ts',
+  'src/run/results/read-run.ts',
+  'src/run/results/records.ts',
+  'src/run/results/stored-plan.ts',
+];
 const testLibraries = ['vitest', 'fast-check', 'playwright-core'];
 
 /** The registries, which map names to plugins. Other layers may import only these files from a plugin folder. */
@@ -137,11 +147,13 @@ export const layers: readonly Layer[] = [
       ...engine,
       ...interfaces,
       'src/environments/read-exit.ts',
+      'src/environments/quoted-exit.ts',
       'src/environments/redact-files.ts',
       'src/environments/node-files.ts',
     ],
     external: true,
   },
+  { path: stored, allowed: ['src/core', 'src/report', 'src/environments', 'knossos-ts'], external: false },
   { path: schedule, allowed: ['src/core', 'src/nemesis', 'src/environments/faults.ts'], external: false },
   {
     path: 'src/catalogue',
@@ -284,6 +296,8 @@ function checkFileReference(layer: Layer, { from, kind }: Reference, target: str
   const targetLayer = findLayer(target);
   // A URL may point to a file that is not a module, such as an image or package.json.
   if (targetLayer === null) return kind === 'url' ? null : `${target} belongs to no layer`;
+  if (targetLayer.path === stored && layer.path !== stored)
+    return isTest(from) || fileReaders.includes(from) ? null : `only the readers of files may import ${target}`;
   if (layer.allowed.includes(target)) return null;
   if (isTest(from) && (kind === 'type' || targetLayer.path === layer.path)) return null;
   if (registries.includes(target))

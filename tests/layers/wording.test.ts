@@ -4,12 +4,14 @@ import { findOwnMatches, listNativeStrings } from './wording.ts';
 
 /** The files that may match harness's own sentences, each with its reason. */
 const exceptions: { readonly [path: string]: string } = {
-  'reports/rows/older-identity.ts': 'reads the repeat commands of stored runs',
   'src/cli/commands/list-claims.ts': 'recognizes the pages that earlier versions have generated',
-  'src/core/options/stored-names.ts': 'upgrades the commands and the titles of stored runs',
+  'src/environments/quoted-exit.ts': 'reads the output that a finding quotes',
   'src/environments/simulation/program/program-node.ts':
     'skips a notice of an SDK, whose words harness happens to use too',
-  'src/run/history/old-wording.ts': 'derives facts from the wording of stored runs',
+  'src/stored/history.ts': 'derives facts from the wording of stored runs',
+  'src/stored/names.ts': 'upgrades the commands and the titles of stored runs',
+  'src/stored/report-identity.ts': 'reads the repeat commands of stored runs',
+  'src/stored/shard.ts': 'derives facts from the wording of stored shards',
 };
 
 /** The files that may apply a pattern to a field such as `title`, but may not match a phrase, each with its reason. */

@@ -32,7 +32,7 @@ const limits = { faults: 3, nodes: 9, lostWrites: 4 } as const;
 
 export function incidentContext(incident: Incident, run: RunReport, hint: string | undefined): Markup {
   const { nodes, group } = incident;
-  const change = describeLastChange(incident, rolesInGroup(run.roles ?? [], group));
+  const change = describeLastChange(incident, rolesInGroup(run.roles, group));
   const other = describePrevious(incident);
   const faults = getIncidentFaults(incident, run);
   const others = faults.length - limits.faults;

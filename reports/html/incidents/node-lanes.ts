@@ -115,7 +115,7 @@ export function faultBands(
   run: RunReport,
   drawn: Interval,
 ): { readonly bands: readonly FaultBand[]; readonly leftOut: number } {
-  const story = incident === run.incidents?.[0] ? (run.messageTrace?.story ?? []) : [];
+  const story = incident === run.incidents[0] ? (run.messageTrace?.story ?? []) : [];
   const mentioned = new Set(story.flatMap(({ faults }) => faults));
   const decisive = new Set(story.find(({ isDecisive }) => isDecisive)?.faults);
   const rank = ({ id }: FaultReport): number => Number(mentioned.has(id)) + Number(decisive.has(id));
@@ -129,7 +129,7 @@ export function faultBands(
 function faultBand(fault: FaultReport, run: RunReport, drawn: Interval): FaultBand {
   const { kind, endedAt } = fault;
   // Roles have the rounded times of the logs, and the axis would draw even that difference as a gap.
-  const down = run.roles?.find(({ at, role }) => role === '' && Math.abs(at - fault.begunAt) < 1e3);
+  const down = run.roles.find(({ at, role }) => role === '' && Math.abs(at - fault.begunAt) < 1e3);
   const begunAt = down?.at ?? fault.begunAt;
   const starts = begunAt >= drawn.from;
   const ends = endedAt !== null && endedAt <= drawn.to;

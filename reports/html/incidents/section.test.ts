@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { Incident } from '../../../src/report/incident.ts';
 import { crashed, diverged, shrunkViolation, stuck, transactions, withIncident } from '../../testing/incident-runs.ts';
-import { type Fixture, older, weakerClaim, violated } from '../../testing/runs.ts';
+import { type Fixture, bare, weakerClaim, violated } from '../../testing/runs.ts';
 import { type StrictElement, byClass, elements, parseStrictly, textOf } from '../../testing/strict-html.ts';
 import { page } from '../page.ts';
 
@@ -69,7 +69,7 @@ describe('an incident', () => {
   });
 
   test('offers the counterexamples of its other keys', () => {
-    const root = section(older());
+    const root = section(bare());
     expect(texts(named(root, 'select')[0]!, 'option')).toMatchInlineSnapshot(`
       [
         "key 17",
@@ -109,15 +109,13 @@ test('further incidents are collapsed to one line each', () => {
   expect(textOf(named(other!, 'summary')[0]!)).toMatch(/^Linearizability violation on n4 at 38\.62 s \(key 23\)$/);
 });
 
-test('anomalies that the claim allows are not called violations, and an older report suggests harness check', () => {
+test('anomalies that the claim allows are not called violations', () => {
   const root = others(weakerClaim());
   expect(texts(root, 'h2')).toMatchInlineSnapshot(`
     [
       "Allowed anomalies",
     ]
   `);
-  expect(textOf(root)).toContain('Run harness check on the folder of this run to add the node logs and roles.');
-  expect(textOf(section(violated()))).not.toContain('harness check');
 });
 
 test("the summary labels the store's likely cause as a hint, escapes it, and shows it once", () => {

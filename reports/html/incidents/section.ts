@@ -7,7 +7,7 @@ import { modelNoun } from '../../../src/report/labels.ts';
 import type { RunReport } from '../../../src/report/run-report.ts';
 import { describeFailure, findCause } from '../../failure-summary.ts';
 import { groupName } from '../../groups.ts';
-import { getIncidents, incidentTime } from '../../incidents.ts';
+import { incidentTime } from '../../incidents.ts';
 import { clip, formatKey } from '../../wording.ts';
 import { fold } from '../fold.ts';
 import { type Content, type Markup, html } from '../markup.ts';
@@ -18,11 +18,11 @@ import { valueId } from './node-lanes.ts';
 const sectionLimits = { incidents: 11, cases: 10, log: 200, logOfOthers: 40 } as const;
 
 export const findFirstViolation = (run: RunReport): Incident | undefined =>
-  getIncidents(run).find(({ promised }) => promised);
+  run.incidents.find(({ promised }) => promised);
 
 /** A history that satisfies the claimed model may still violate a stronger one, so a pass may have this section too. */
 export function incidentsSection(run: RunReport, history: readonly HistoryEvent[]): Content {
-  const all = getIncidents(run);
+  const all = run.incidents;
   const first = all.findIndex(({ promised }) => promised);
   const others = all.filter((_, index) => index !== first);
   if (others.length === 0) return null;
@@ -93,11 +93,6 @@ export function incidentBody(
   ${fold('Circumstances', '', [
     cause !== undefined && cause !== findCause(incident, run)?.text && html`<p class="introduction">${cause}</p>`,
     incidentContext(incident, run, isHintShown ? undefined : likelyCause),
-    run.incidents === undefined &&
-      html`<p class="introduction">
-        This report was written by an earlier version. Run harness check on the folder of this run to add the node logs
-        and roles.
-      </p>`,
   ])}`;
 }
 

@@ -12,7 +12,7 @@ import {
 import type { RunReport } from '../../../src/report/run-report.ts';
 import { visibleRoles } from '../../../src/report/timeline.ts';
 import { formatOffset } from '../../clock-error.ts';
-import { getAffectedNodes, withObservedEnds, getIncidents } from '../../incidents.ts';
+import { getAffectedNodes, withObservedEnds } from '../../incidents.ts';
 import { clip, serviceNamer } from '../../wording.ts';
 import { laneName } from '../incidents/node-lanes.ts';
 import { type Detail, type Diagram, type DiagramLane, type DiagramMessage, details, logTime } from './diagram.ts';
@@ -38,7 +38,7 @@ const maxKeyDelay = 5e7;
 
 export function buildDiagram(run: RunReport, trace: MessageTrace, history: readonly HistoryEvent[]): Diagram {
   // The story of a pass is not about its violations of unclaimed models.
-  const [incident] = run.outcome.exitCode === 0 ? [] : getIncidents(run);
+  const [incident] = run.outcome.exitCode === 0 ? [] : run.incidents;
   const offending = offendingOperation(incident);
   const { from, to } = trace.window;
   const operations = operationsIn(history).filter(

@@ -2,7 +2,6 @@
 import { UsageError } from '../../core/errors.ts';
 import { nodeNames } from '../../core/ids.ts';
 import type { Random } from '../../core/random.ts';
-import { originalOptionName } from '../../core/options/stored-names.ts';
 import { strictestAssumptions } from '../../run/plan/assumptions.ts';
 import { areClaimsDecidable } from '../../run/plan/checkable-claims.ts';
 import type { PlanRequest } from '../../run/plan/expand.ts';
@@ -11,7 +10,6 @@ import { type Test, claimsOf, defaultNodeCount, systemOptionsOf } from '../../ru
 import { rounded } from '../calibration/calibration.ts';
 import { isPinned } from '../explored-options.ts';
 import { userSettings } from '../request.ts';
-import { listDrawnOptions } from '../searches.ts';
 import { type Settings, ownedBy } from '../../core/options/settings.ts';
 
 /**
@@ -110,7 +108,7 @@ export function drawWorkload(
   drawn: ReadonlyMap<string, number>,
   random: Random,
 ): Settings {
-  const own = listDrawnOptions(widest).flatMap(({ name, range, shareOf }) => {
+  const own = widest.workload.options.flatMap(({ name, range, shareOf }) => {
     const value = Object.hasOwn(set, name) ? undefined : drawn.get(name);
     if (value === undefined || range === undefined) return [];
     // A disabled operation type stays disabled, because the system or the checker may not support it.
@@ -125,8 +123,9 @@ export function drawWorkload(
  * stay 0.
  */
 export function drawKnobs(set: Test['plan']['workloadOptions'], { system, workload }: Test, random: Random): Settings {
-  const knobs = listDrawnOptions({ system, workload }).flatMap(({ name, fallback, range, shareOf }) => {
-    const own = random.fork(originalOptionName('workload', workload, name));
+  const knobs = workload.options.flatMap(({ name, fallback, range, shareOf, isOptIn }) => {
+    const own = random.fork(name);
+    if (isOptIn === true) return [];
     if (shareOf !== undefined && !system.operations.includes(shareOf)) return [];
     if (Object.hasOwn(set, name) || typeof fallback !== 'number' || range === undefined || own.chance(0.5)) return [];
     const [min, max] = range;

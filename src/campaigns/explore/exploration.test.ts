@@ -28,18 +28,18 @@ describe('an exploration', () => {
   });
 
   it('lists why seeds were inconclusive, most frequent reason first', () => {
-    const inconclusive = (seed: number, reason: string) =>
-      fakeSeedResult(seed, { kind: 'inconclusive', reasons: [reason] });
+    const inconclusive = (seed: number, name: string, text: string) =>
+      fakeSeedResult(seed, { kind: 'inconclusive', reasons: [text], cause: { kind: 'coverage', name, text } });
     const explored = judgeExploration(
       addUp([
-        inconclusive(1, 'No cas swapped.'),
-        inconclusive(2, 'Fault 3 did not heal.'),
+        inconclusive(1, 'cas', 'No cas swapped.'),
+        inconclusive(2, 'healed', 'Fault 3 did not heal.'),
         fakeSeedResult(3),
-        inconclusive(4, 'Fault 7 did not heal.'),
+        inconclusive(4, 'healed', 'Fault 7 did not heal.'),
       ]),
       4,
     );
-    expect(explored.doubts).toEqual([
+    expect(explored.doubts).toMatchObject([
       { reason: 'Fault 3 did not heal.', seeds: 2, first: 2 },
       { reason: 'No cas swapped.', seeds: 1, first: 1 },
     ]);

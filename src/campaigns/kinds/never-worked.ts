@@ -52,7 +52,7 @@ export async function checkNeverWorked(
   if (signal.aborted || report.counts.ok > 0 || report.findings.some(({ kind }) => kind !== 'liveness')) return null;
   const saved = await runTest(setup, test, signal);
   await setup.observer.writeReports(saved, 'never-worked');
-  const [error] = report.operationErrors ?? [];
+  const [error] = report.operationErrors;
   const remarks = [
     `No fault was injected, and no seed was run.${error === undefined ? '' : ` Most frequent error: ${printable(error.text)}`}`,
     ...(saved.folder === null ? [] : [`The logs and the report are in ${saved.folder.path}`]),

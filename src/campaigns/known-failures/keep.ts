@@ -11,13 +11,13 @@ import { listEntries, runFolders } from '../../run/results/run-folders.ts';
 import { formatScriptFile, peekPlan, readScriptFile, readStoredPlan } from '../../run/results/stored-plan.ts';
 import { type SavedSymptoms, failureFile } from '../failure-file.ts';
 import { programName } from '../installation.ts';
-import { readReport } from '../saved-runs/saved-run.ts';
 import { type Entry, readEntries, savedSymptomsSchema, scriptPathOf } from './entries.ts';
 import { appliesTo, toTested } from './tested.ts';
 import * as v from 'valibot';
 import { hideCredentials } from '../../core/hide-credentials.ts';
 import { secretReference } from '../../core/secrets.ts';
 import type { MeasuredRecipe } from '../trials/recipes.ts';
+import { readReport } from '../../run/results/read-report.ts';
 
 export interface KeepOptions {
   readonly name?: string | undefined;

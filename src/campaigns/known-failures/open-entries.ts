@@ -19,7 +19,7 @@ import { readScriptFile } from '../../run/results/stored-plan.ts';
 import { note } from '../events.ts';
 import type { Comparison, Tested } from '../known-verdict.ts';
 import { type Setup, planTest } from '../run-test.ts';
-import { drawsWorkloads, listDrawnOptions } from '../searches.ts';
+import { drawsWorkloads } from '../searches.ts';
 import { type Entry, readEntries, scriptPathOf } from './entries.ts';
 import { type EntryStatus, judgeEntry, replayInThread } from './replay-entry.ts';
 import { appliesTo, listSettings, nameOf, toTested } from './tested.ts';
@@ -32,7 +32,7 @@ function withoutDrawnOptions(tested: Tested, { system }: Test, { request, catalo
   const workload = catalogue.workloads[tested.workload];
   const drawn = [
     ...system.options.filter(({ explored }) => explored !== undefined),
-    ...(workload === undefined ? [] : listDrawnOptions({ system, workload })),
+    ...(workload?.options.filter(({ fallback, isOptIn }) => typeof fallback === 'number' && isOptIn !== true) ?? []),
   ].map(({ name }) => name);
   const given = Object.keys(request.set ?? {}).map(nameOf);
   const kept = listSettings(tested).filter((one) => !drawn.includes(nameOf(one)) || given.includes(nameOf(one)));

@@ -2,7 +2,6 @@
  * Tracks which cells of a matrix have run, were skipped or remain. The command record stores this, so that an
  * interrupted matrix can be resumed.
  */
-import { upgradeTitle } from '../../core/options/stored-names.ts';
 import { UsageError } from '../../core/errors.ts';
 import { pluralize } from '../../core/format.ts';
 import type { CommandRecord, Gap, MatrixProgress, RunSummary, Shard } from '../../report/run-summary.ts';
@@ -107,10 +106,8 @@ export type MatrixRecord = CommandRecord & { readonly matrix: MatrixProgress };
  * configuration has changed.
  */
 export function requireSameCells({ matrix, startedAt }: MatrixRecord, cells: readonly string[]): void {
-  const stored = matrix.cells.map(upgradeTitle);
-  const current = cells.map(upgradeTitle);
-  const removed = stored.find((cell) => !current.includes(cell));
-  const added = current.find((cell) => !stored.includes(cell));
+  const removed = matrix.cells.find((cell) => !cells.includes(cell));
+  const added = cells.find((cell) => !matrix.cells.includes(cell));
   // Cells are identified by index, so the counts must match too.
   if (removed === undefined && added === undefined && cells.length === matrix.cells.length) return;
   const difference =

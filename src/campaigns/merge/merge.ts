@@ -5,7 +5,7 @@ import { hasNewFailure } from '../../report/known-failures.ts';
 import type { CommandRecord, RunSummary, Shard } from '../../report/run-summary.ts';
 import { formatShard } from '../../run/plan/shard.ts';
 import type { Moved } from '../../run/results/merge.ts';
-import { readRecords } from '../../run/results/records.ts';
+import { readRecords, refuseNewerRecords } from '../../run/results/records.ts';
 import { type Exploration, judgeExploration, judgeWithinBudget, requireReach } from '../explore/exploration.ts';
 import {
   type MergedResults,
@@ -22,8 +22,9 @@ import { mergeSweeps } from '../sweep/merge-sweeps.ts';
 
 const isShard = (record: CommandRecord): record is StoredShard['record'] => record.shard !== undefined;
 
-export const readShards = (store: string): readonly StoredShard[] =>
-  readRecords(store)
+export function readShards(store: string): readonly StoredShard[] {
+  refuseNewerRecords(store);
+  return readRecords(store)
     .filter(isShard)
     .flatMap((record) => {
       const { command, matrix, shard } = record;
@@ -32,6 +33,7 @@ export const readShards = (store: string): readonly StoredShard[] =>
       const groupKey = JSON.stringify([command, shard.count, identifyFlags(asked), matrix?.cells]);
       return isSuperseded === true ? [] : { store, record, groupKey, ...work };
     });
+}
 
 /** Returns a key that is equal for the same flags in any order. */
 export const identifyFlags = (flags: ShardResult['asked']): string =>

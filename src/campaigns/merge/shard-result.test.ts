@@ -1,24 +1,17 @@
-import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { addUp } from '../testing/add-up.ts';
 import { fakeSeedResult } from '../testing/seed-results.ts';
 import { judgeExploration } from '../explore/exploration.ts';
-import {
-  type ShardResult,
-  mergeShardResults,
-  countRemainingSeeds,
-  readShardResult,
-  writeShardResult,
-} from './shard-result.ts';
+import { type ShardResult, mergeShardResults, countRemainingSeeds, readShardResult } from './shard-result.ts';
 
 /** Returns the result of shard `index` of 3. Each shard has ten seeds. */
 function part(index: number, failing: readonly number[], more: Partial<ShardResult> = {}): ShardResult {
   const seeds = Array.from({ length: 10 }, (_, offset) => 10 * (index - 1) + offset + 1);
   const results = seeds.map((seed) => fakeSeedResult(seed, failing.includes(seed) ? { kind: 'violated' } : {}));
   return {
-    schema: 1,
     asked: {},
     wanted: 30,
     keepGoing: true,
@@ -67,6 +60,9 @@ it.each([
   const results = Array.from({ length: 10 }, (_, seed) =>
     fakeSeedResult(seed, seed === 3 ? { kind: 'inconclusive', reasons: [reason] } : {}),
   );
-  writeShardResult(store, 'old', part(1, [], { totals: addUp(results) }));
+  writeFileSync(
+    join(store, 'parts/old.json'),
+    JSON.stringify({ schema: 1, ...part(1, [], { totals: addUp(results) }) }),
+  );
   expect(judgeExploration(readShardResult(store, 'old')!.totals, 10).outcome.headline).toBe(headline);
 });

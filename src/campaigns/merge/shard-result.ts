@@ -4,17 +4,17 @@
  */
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { upgradeFlags } from '../../core/options/stored-names.ts';
+import { type CurrentFormat, currentFormat } from '../../core/file-format.ts';
 import { seedRange } from '../../run/plan/shard.ts';
 import { type SeedTotals, mergeTotals, emptyTotals } from '../seeds/seed-totals.ts';
 import { writeAtomically } from '../../run/results/atomic-write.ts';
-import { identifyOldSeed, readSeedReason } from '../../run/history/old-wording.ts';
+import { upgraded } from '../../stored/format.ts';
+import { upgradeShard } from '../../stored/shard.ts';
 import type { RunReport } from '../../report/run-report.ts';
 import type { Shard } from '../../report/run-summary.ts';
 import type { SweepResults } from '../sweep/results.ts';
 
 export interface ShardResult {
-  readonly schema: 1;
   /**
    * The flags that determine which runs are executed, keyed by flag name. A sweep adds the key `sweep`, with the value
    * `disk` or `network`.
@@ -28,9 +28,9 @@ export interface ShardResult {
   readonly needsReach?: true;
   readonly seconds: number;
   readonly totals: SeedTotals;
-  /** Whether the shard ran for the whole time of `--for`. Missing in older results. */
+  /** Whether the shard ran for the whole time of `--for`. Missing for a sweep. */
   readonly isOutOfTime?: boolean;
-  /** The hash of the system's programs, images and definition. Missing for a sweep, and in older results. */
+  /** The hash of the system's programs, images and definition. Missing if it is unknown, as for a sweep. */
   readonly systemHash?: string | undefined;
   /** Set once the shard has started again from its first seed, so that `merge` ignores this result. */
   readonly isSuperseded?: true;
@@ -46,37 +46,15 @@ const resultPath = (store: string, record: string): string => join(store, 'parts
 
 /** Saves a shard's result. `record` is the id of the shard's command record. */
 export const writeShardResult = (store: string, record: string, part: ShardResult): void =>
-  writeAtomically(resultPath(store, record), `${JSON.stringify(part)}\n`);
+  writeAtomically(resultPath(store, record), `${JSON.stringify({ schema: currentFormat, ...part })}\n`);
 
-/** Returns null if the file is missing or has another schema. */
+/** Returns null if the file is missing or is no shard's result. Throws a UsageError if it has a newer format. */
 export function readShardResult(store: string, record: string): ShardResult | null {
   const path = resultPath(store, record);
   if (!existsSync(path)) return null;
-  const part = JSON.parse(readFileSync(path, 'utf8')) as ShardResult | null;
-  if (part?.schema !== 1) return null;
-  return { ...part, asked: upgradeFlags(part.asked), totals: withExcuses(withCauses(part.totals)) };
-}
-
-/** Fills in each missing `cause` and `identity` by parsing text, because older releases saved only that text. */
-const withCauses = (totals: SeedTotals): SeedTotals => ({
-  ...totals,
-  doubts: totals.doubts.map((doubt) => ({ cause: readSeedReason(doubt.reason), ...doubt })),
-  failures: totals.failures.map((one) => ({
-    ...one,
-    identity: one.identity ?? identifyOldSeed(one.headline, one.findings, one.reasons),
-  })),
-});
-
-/**
- * Converts an older shard's single `warning` to an excuse. Older releases did not count the affected seeds, so assume
- * one.
- */
-function withExcuses({
-  warning,
-  ...totals
-}: SeedTotals & { readonly warning?: { seed: number; text: string } }): SeedTotals {
-  if (warning === undefined) return totals;
-  return { ...totals, excuses: [{ excuse: { kind: 'warning', text: warning.text }, seeds: 1, first: warning.seed }] };
+  const content = upgraded(JSON.parse(readFileSync(path, 'utf8')), path, upgradeShard);
+  const part = content as (ShardResult & { readonly schema?: CurrentFormat }) | null;
+  return part?.schema === currentFormat ? part : null;
 }
 
 /** Returns how many seeds the shard has yet to run. A shard that stopped at a failure, or at the end of its time, has none left. */

@@ -23,7 +23,7 @@ export function writeScript(file: string, recorded: RunPlan, recorder: ScriptRec
     report.outcome.exitCode === 1 ? markFailed(recorder.script(), recorded, recorder.roles) : recorder.script();
   const script = { ...steps, recipe: scriptIn(recorded)?.recipe };
   const plan = scriptedPlan(recorded, { nodes, concurrency, script });
-  const text = formatScriptFile({ schema: 1, startedAt, versions, plan }, script, dirname(file));
+  const text = formatScriptFile({ startedAt, versions, plan }, script, dirname(file));
   if (existsSync(file)) {
     if (hasSameScript(file, text)) return;
     throw new UsageError(

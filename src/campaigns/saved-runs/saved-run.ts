@@ -1,5 +1,5 @@
 /** Opens a saved run or a script file for the commands that run it again: `replay` and `shrink`. */
-import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs';
+import { existsSync, realpathSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { catalogue as own } from '../../catalogue/built-in.ts';
 import {
@@ -18,12 +18,12 @@ import type { Catalogue } from '../../run/plan/catalogue.ts';
 import { resolve, resolveToRun } from '../../run/plan/expand.ts';
 import { type RunPlan, type Test, hasFixedFaults } from '../../run/plan/plan.ts';
 import { resolveScript } from '../../run/plan/script-plan.ts';
+import { readReport } from '../../run/results/read-report.ts';
 import { latestRun } from '../../run/results/run-folders.ts';
 import { type StoredPlan, readScriptFile, readStoredPlan, scriptFile } from '../../run/results/stored-plan.ts';
 import { type ReplayOptions, type StoreOption, defaultResultsFolder } from '../options.ts';
 import type { Failure } from '../trials/failure.ts';
 import { requireFolder } from '../writable.ts';
-import * as v from 'valibot';
 
 /** A saved run. Its plan is updated to point to the current location of the configuration file. */
 export interface SavedRun extends StoredPlan {
@@ -161,21 +161,4 @@ export function nameInStore({ store, name, folder }: SavedRun): string | null {
 export function findOriginal({ store, plan }: SavedRun): string | null {
   const from = plan.shrunk?.from ?? null;
   return from !== null && existsSync(join(store, from, 'index.html')) ? from : null;
-}
-
-/** The fields of results.json that identify a failure. */
-const verdicts = v.object({
-  outcome: v.object({ headline: v.string() }),
-  models: v.array(v.object({ model: v.string() })),
-  findings: v.array(v.object({ kind: v.string(), at: v.number(), text: v.string() })),
-});
-
-/** Returns null if results.json is missing or damaged. */
-export function readReport(folder: string): RunReport | null {
-  try {
-    const content: unknown = JSON.parse(readFileSync(join(folder, 'results.json'), 'utf8'));
-    return v.is(verdicts, content) ? (content as unknown as RunReport) : null;
-  } catch {
-    return null;
-  }
 }

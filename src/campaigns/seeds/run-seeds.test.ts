@@ -18,10 +18,14 @@ describe('runSeeds', () => {
   };
 
   it.each([
-    ['one reason', (seed: number) => `Only ${seed} reads succeeded.`, 5],
-    ['several reasons', (seed: number) => (seed === 3 ? 'No fault.' : 'No read.'), 20],
-  ])('with %s for inconclusive seeds, stops early only if it is the same', async (_name, reason, count) => {
-    const run = async (seed: number) => fakeSeedResult(seed, { kind: 'inconclusive', reasons: [reason(seed)] });
+    ['one reason', () => 'reads', 5],
+    ['several reasons', (seed: number) => (seed === 3 ? 'faults' : 'reads'), 20],
+  ])('with %s for inconclusive seeds, stops early only if it is the same', async (_name, goalOf, count) => {
+    const run = async (seed: number) => {
+      const text = `Only ${seed} ${goalOf(seed)} succeeded.`;
+      const cause = { kind: 'coverage', name: goalOf(seed), text } as const;
+      return fakeSeedResult(seed, { kind: 'inconclusive', reasons: [text], cause });
+    };
     const totals = await runSeeds({ first: 1, count: 20, stopsIfFutile: true }, [run, run], () => {}, never);
     expect(totals.count).toBe(count);
   });

@@ -11,7 +11,6 @@ import type { Excuse } from '../../report/notices.ts';
 import type { VerdictReason } from '../../report/reasons.ts';
 import type { RunOutcome } from '../../report/run-report.ts';
 import type { Figures } from '../../report/run-summary.ts';
-import { identifyOldReason } from '../../run/history/old-wording.ts';
 import { type SeedResult, isConclusive, isFailing, isNewFailure } from '../seed-result.ts';
 
 export interface Counts {
@@ -22,7 +21,7 @@ export interface Counts {
 export interface InconclusiveReason {
   /** The reason as worded for the first affected seed. Its details may differ for other seeds. */
   readonly reason: string;
-  /** The structured form of `reason`. The shards of older versions may lack it. */
+  /** The structured form of `reason`. */
   readonly cause?: VerdictReason | undefined;
   readonly seeds: number;
   readonly first: number;
@@ -63,7 +62,7 @@ export interface SeedTotals {
   readonly counts: SeedResult['counts'];
   readonly figures: Figures;
   readonly leaderChanges: number;
-  /** How many seeds reached each hard state. The shards of older versions lack it. */
+  /** How many seeds reached each hard state. Missing if that is unknown for any of them. */
   readonly reached?: Reached | undefined;
   /** The sums over the seeds with the workload `commands`, if there are any. */
   readonly commandCounts?: CommandCounts | undefined;
@@ -84,9 +83,9 @@ export interface SeedTotals {
   readonly undecided: readonly { readonly seed: number; readonly reason: string }[];
   /** The reasons why seeds were inconclusive, in order of first occurrence. */
   readonly doubts: readonly InconclusiveReason[];
-  /** The excuses of the seeds that did not fail, in order of first occurrence. The shards of older versions lack them. */
+  /** The excuses of the seeds that did not fail, in order of first occurrence. */
   readonly excuses?: readonly ExcuseCount[] | undefined;
-  /** The checks of the seeds that did not fail. The shards of older versions lack them. */
+  /** The checks of the seeds that did not fail. */
   readonly checks?: readonly CheckCount[] | undefined;
   /** The failures that are like a known one. `failures` omits them. */
   readonly alike?: readonly AlikeSeeds[] | undefined;
@@ -236,7 +235,7 @@ function mergeCoverage(one: SeedTotals['coverage'], later: SeedTotals['coverage'
 
 /** Returns the key by which a reason is counted. Reasons with the same key are merged into one. */
 function identifyReason({ cause, reason }: InconclusiveReason): string {
-  if (cause === undefined) return identifyOldReason(reason);
+  if (cause === undefined) return reason;
   if (cause.kind === 'refused-calls') return [cause.kind, ...cause.calls].join();
   if (cause.kind !== 'coverage') return cause.kind;
   // Include the kinds of observations, because the verdict on a batch looks for some of them, such as `spin`. If

@@ -3,7 +3,7 @@ import type { RunReport } from '../../report/run-report.ts';
 import { judgeTrial } from './real-trial.ts';
 
 const model = { model: 'linearizable', judged: true, valid: true };
-const passed = { models: [model], findings: [], coverage: [], outcome: { exitCode: 0 } };
+const passed = { models: [model], findings: [], incidents: [], coverage: [], outcome: { exitCode: 0 } };
 
 test.each([
   ['a pass', {}, 'passed'],

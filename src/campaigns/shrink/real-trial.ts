@@ -35,7 +35,7 @@ const requiredCoverage = ['every phase', 'whole run', 'schedule followed', 'faul
 export function findFailureTime({ report, history }: CheckedRun, failure: Failure): number {
   const times =
     failure.kind === 'violation'
-      ? (report.incidents ?? []).filter(({ models }) => models.includes(failure.model)).map(({ window }) => window.to)
+      ? report.incidents.filter(({ models }) => models.includes(failure.model)).map(({ window }) => window.to)
       : report.findings.filter((one) => showsFailure({ models: [], findings: [one] }, failure)).map(({ at }) => at);
   return Math.min(...times) - (mainPhaseStart(marksOf(history)) ?? 0);
 }

@@ -109,10 +109,7 @@ async function save(original: FailedRun, trial: FinishedRun, shrunk: Shrinkage):
   const test = { ...recording.test, plan: { ...tried, pattern, shrunk } };
   const store = customResultsFolder(original);
   const command = repeatCommand(test, program, store);
-  folder.write(
-    'test.json',
-    formatStoredPlan({ schema: 1, startedAt, versions, command, plan: test.plan }, folder.path),
-  );
+  folder.write('test.json', formatStoredPlan({ startedAt, versions, command, plan: test.plan }, folder.path));
   const { setup } = trial.report.durations;
   const moved = { ...recording, test, name: folder.name, setup, customResultsFolder: store };
   return await finish(moved, defaultCheckLimits, folder);

@@ -22,7 +22,6 @@ const inSimulation = (plan: RunPlan): RunPlan => ({
   ...plan,
   environment: 'sim',
   environmentReason: 'only the simulation can shrink commands',
-  pollsSparingly: true,
 });
 
 /** `known` is the failure in the run's results, or null if it has no results. */

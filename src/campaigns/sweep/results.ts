@@ -43,7 +43,7 @@ export const isMessageResult = (one: CaseResult): one is MessageResult => 'messa
 
 interface CommonResult {
   readonly siteId: string;
-  /** The stage in which the case ran. Missing in results that an older version of harness wrote. */
+  /** The stage in which the case ran, if that is known. */
   readonly stage?: Stage;
   readonly outcome: CaseOutcome;
   /** The kind of the run's verdict, such as `violated`. */
@@ -58,10 +58,7 @@ interface CommonResult {
   readonly isUnconfirmed?: true;
   /** The symptoms of the case's run, followed by that of the case itself. Set only if the case may show a bug. */
   readonly symptoms?: readonly FailureSymptom[];
-  /**
-   * For a failed case, see `identifyInBuild`. For an excused assertion, it is the id. Missing in results that an older
-   * version of harness wrote.
-   */
+  /** For a failed case, see `identifyInBuild`. For an excused assertion, it is the id. */
   readonly identity?: string | undefined;
   /** Set if the case is like an entry in the folder of failures. */
   readonly like?: Likeness | undefined;
@@ -79,10 +76,7 @@ export interface StageResult {
   readonly planned: number;
   /** The status is `skipped` if `--stages` excluded the stage. */
   readonly status: 'complete' | 'incomplete' | 'skipped';
-  /**
-   * The estimated time that the stage's remaining cases would take. Set only if the stage is incomplete, and missing in
-   * results that an older version of harness wrote.
-   */
+  /** The estimated time that the stage's remaining cases would take. Set only if the stage is incomplete. */
   readonly secondsLeft?: number;
 }
 
@@ -93,11 +87,11 @@ export interface SweepResults {
   readonly planned: number;
   /** Whether `--for` has ended the sweep. */
   readonly isOutOfTime: boolean;
-  /** The stages that have cases. Missing in results that an older version of harness wrote. */
+  /** The stages that have cases. Missing until the cases have been planned. */
   readonly stages?: readonly StageResult[] | undefined;
   /**
    * A hash of the planned cases of all shards. `merge` compares it to detect shards that planned different cases.
-   * Missing in results that an older version of harness wrote.
+   * Missing until the cases have been planned, and in merged results.
    */
   readonly listId?: string | undefined;
   /** Whether `--site` or `--skip-site` was given. */
@@ -105,7 +99,7 @@ export interface SweepResults {
   readonly shard?: Shard | undefined;
   readonly failOn?: readonly NetworkFailOn[] | undefined;
   readonly tested?: Tested | undefined;
-  /** The connections that no parser could read. Set for a network sweep, unless an older version of harness ran it. */
+  /** The connections that no parser could read. Set only for a network sweep. */
   readonly unread?: UnreadConnections | undefined;
 }
 

@@ -98,7 +98,7 @@ export async function runTrial(
   const evidence = findEvidence(report, failure);
   const offending = new Set(evidence.operations.map(({ id }) => id));
   const needsLivenessPhase = failure.kind === 'stall' && plan.stallTime !== undefined;
-  const warning = report.incidents?.[0]?.warning?.kind;
+  const warning = report.incidents[0]?.warning?.kind;
   const failed: FailedTrial = {
     script: recorder.script(),
     flatScript:
@@ -114,7 +114,7 @@ export async function runTrial(
     unconfirmed: report.faults.flatMap(({ proof }, index) => (proof.held ? [] : [index])),
     roles: recorder.roles,
     scenarios: recorder.scenarios,
-    anomaly: findAnomaly(report.incidents ?? []),
+    anomaly: findAnomaly(report.incidents),
     // Do not count an exit after a thread stall as a broken rule. Shrinking preserves broken rules, so it would keep
     // the stall even if the failure does not need it.
     rule: warning === 'exit-after-stall' ? undefined : warning,

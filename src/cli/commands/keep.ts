@@ -12,7 +12,7 @@ import {
   writeEntry,
 } from '../../campaigns/known-failures/keep.ts';
 import { defaultResultsFolder } from '../../campaigns/options.ts';
-import { locateRun, readPlan, readReport, resolveSimulated } from '../../campaigns/saved-runs/saved-run.ts';
+import { locateRun, readPlan, resolveSimulated } from '../../campaigns/saved-runs/saved-run.ts';
 import { requireFolder } from '../../campaigns/writable.ts';
 import { catalogue as builtIn } from '../../catalogue/built-in.ts';
 import { shrink } from '../../campaigns/shrink/shrink.ts';
@@ -33,6 +33,7 @@ import { describeSymptom, isSilentExit } from '../../report/failure-symptom.ts';
 import { scriptIn } from '../../run/plan/plan.ts';
 import type { Recipe } from '../../run/plan/script.ts';
 import { readString } from '../flag-values.ts';
+import { readReport } from '../../run/results/read-report.ts';
 
 export async function keepCommand(flags: FlagValues, terminal: Terminal): Promise<number> {
   const options = readOptions(keepFlags, flags);

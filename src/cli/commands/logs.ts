@@ -1,8 +1,8 @@
 /** `harness logs`: prints the logs of all nodes in time order, up to an incident or for the whole run. */
 import { printable } from 'knossos-ts';
-import { type LogEntry, getIncidentFaults, getIncidents, mergeLog, withObservedEnds } from '../../../reports/index.ts';
+import { type LogEntry, getIncidentFaults, mergeLog, withObservedEnds } from '../../../reports/index.ts';
 import { defaultResultsFolder } from '../../campaigns/options.ts';
-import { locateRun, readPlan, readReport } from '../../campaigns/saved-runs/saved-run.ts';
+import { locateRun, readPlan } from '../../campaigns/saved-runs/saved-run.ts';
 import { UsageError } from '../../core/errors.ts';
 import { pluralize } from '../../core/format.ts';
 import { logMessage } from '../../core/logs/log-message.ts';
@@ -12,11 +12,12 @@ import type { LogLine } from '../../report/incident.ts';
 import type { RunReport } from '../../report/run-report.ts';
 import { createLogReader } from '../../run/history/node-logs.ts';
 import { readCount, readString } from '../flag-values.ts';
+import { readReport } from '../../run/results/read-report.ts';
 
 export async function logsCommand(flags: FlagValues, { print, note }: Terminal): Promise<number> {
   const path = locateRun(readString(flags, 'path'), readString(flags, 'store') ?? defaultResultsFolder);
   const report = readReport(path);
-  const incidents = report === null ? [] : getIncidents(report);
+  const incidents = report === null ? [] : report.incidents;
   if (flags['incident'] !== undefined && (flags['all'] === true || incidents.length === 0))
     throw new UsageError(
       `${flags['all'] === true ? '--all covers every incident' : `${path} has no incident`}. Remove --incident.`,
@@ -56,5 +57,5 @@ async function readWholeLog(
     );
   return report === null
     ? mergeLog(lines, [], [], Infinity)
-    : mergeLog(lines, withObservedEnds(report.faults, report), getIncidents(report), Infinity);
+    : mergeLog(lines, withObservedEnds(report.faults, report), report.incidents, Infinity);
 }

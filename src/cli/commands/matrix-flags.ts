@@ -16,7 +16,7 @@ import { requireSharedSeed, selectWorkFlags } from '../../frontend/options/work-
 import type { CommandRecord, MatrixProgress } from '../../report/run-summary.ts';
 import type { Source } from '../../run/plan/plan.ts';
 import { formatShard } from '../../run/plan/shard.ts';
-import { readRecords } from '../../run/results/records.ts';
+import { readRecords, refuseNewerRecords } from '../../run/results/records.ts';
 import type { MatrixDefaults } from '../../store-api/define-config.ts';
 import { readString } from '../flag-values.ts';
 import type { Resumption } from '../../campaigns/matrix/matrix.ts';
@@ -85,6 +85,7 @@ async function restoreFlags(given: FlagValues): Promise<Configured & Pick<Resump
   const start = await withMatrixDefaults(given);
   if (given['resume'] !== true) return { ...start, earlier: null };
   const store = readString(start.flags, 'store') ?? defaultResultsFolder;
+  refuseNewerRecords(store);
   const earlier = findInterrupted(
     readRecords(store),
     selectWorkFlags(given, withResolved(start.definitions).catalogue),

@@ -165,7 +165,6 @@ function showSweep(
   { rows, timing, store, verbose, json }: Output,
 ): RunSummary {
   const repeat = (site?: string): string => sweepCommandLine(asked, site === undefined ? {} : { site });
-  // Older shards do not say where a case was saved.
   const details = ({ siteId, folder, like, ...first }: CaseResult): readonly string[] =>
     folder === undefined
       ? [field('repeat', repeat(siteId))]

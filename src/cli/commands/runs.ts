@@ -23,6 +23,7 @@ import { type Change, findChanges } from '../../report/changes.ts';
 import type { RunSummary } from '../../report/run-summary.ts';
 import { readCount, readString } from '../flag-values.ts';
 import { currentSystemName } from '../../core/options/aliases.ts';
+import { refuseNewerRecords } from '../../run/results/records.ts';
 
 /** The first three verdicts are indexed by exit code. */
 const verdicts = ['passed', 'failed', 'undecided', 'tolerated'];
@@ -35,6 +36,7 @@ export async function runsCommand(flags: FlagValues, { print, note }: Terminal):
   const verdict = readString(flags, 'verdict');
   if (verdict !== undefined && !verdicts.includes(verdict)) throw unknownName('verdict', verdict, verdicts);
   const limit = flags['limit'] === undefined && json ? Infinity : readCount(flags, 'limit', 20);
+  refuseNewerRecords(store);
   const records = loadRecords({ store, history: readString(flags, 'past-results') });
   const changes = findChanges(records);
   const recorded = Object.fromEntries(records.flatMap(({ rows }) => rows.map((row) => [row.system, row])));

@@ -30,13 +30,13 @@ export interface StalledThread {
 
 /**
  * How a node's process ended after a fault at a disk call or a message. `crashed` may show a bug, and `exited` means that
- * the program stopped deliberately. Reactions are derived from the exits in a history; only older runs store them.
+ * the program stopped deliberately. Reactions are derived from the exits in a history.
  */
 export interface Reaction {
   readonly kind: 'crashed' | 'exited';
   readonly node: string;
-  /** A sentence that describes the exit. A stored reaction has none. */
-  readonly text?: string;
+  /** A sentence that describes the exit. */
+  readonly text: string;
 }
 
 /**

@@ -28,13 +28,6 @@ export function splitSettings(texts: readonly string[]): Settings {
   return Object.fromEntries(settings);
 }
 
-/** Returns a copy of the object with renamed keys, in the same order. */
-export const renameKeys = <T>(
-  values: { readonly [key: string]: T },
-  rename: (key: string) => string,
-): { readonly [key: string]: T } =>
-  Object.fromEntries(Object.entries(values).map(([key, value]) => [rename(key), value]));
-
 /** Formats the value of `--fault-pattern`. */
 export const formatFaultPattern = (
   name: string | undefined,

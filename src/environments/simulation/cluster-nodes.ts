@@ -54,8 +54,8 @@ export class ClusterNodes {
   readonly sent: MessageCounters = { serverMessages: 0, clientMessages: 0 };
   /** Undefined unless the deployment sets `checksRules`. */
   readonly rules: ProtocolRules | undefined;
-  /** Null if `collectsAssertions` is false, and undefined if it is not set. See `ProgramLaunch.onAssertions`. */
-  readonly assertions: AssertionLog | null | undefined;
+  /** Null unless the deployment sets `collectsAssertions`. */
+  readonly assertions: AssertionLog | null;
   readonly findings: Finding[] = [];
   readonly observations: Observation[] = [];
   /** The first failure of the simulation itself. */
@@ -76,13 +76,12 @@ export class ClusterNodes {
     const timeline = (this.#timeline = this.loop.timeline);
     this.rules = deployment.checksRules === true ? new ProtocolRules(deployment.system.vocabulary?.term) : undefined;
     this.assertions =
-      deployment.collectsAssertions === false
-        ? null
-        : deployment.collectsAssertions &&
-          new AssertionLog(
+      deployment.collectsAssertions === true
+        ? new AssertionLog(
             () => timeline.now(),
             (failure) => void this.observations.push(failure),
-          );
+          )
+        : null;
     this.#encode = options.kind === 'virtual' && !options.isHashed ? encodeAsCopy : encodeAsText;
     const random = seeded(deployment.seed);
     const { system, nodes, directory, choices, homeOf, onMessage } = deployment;

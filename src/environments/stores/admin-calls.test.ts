@@ -3,10 +3,7 @@ import type { NodeId } from '../../core/ids.ts';
 import type { World } from '../environment.ts';
 import { AdminCalls } from './admin-calls.ts';
 
-it.each([
-  [false, ['open harness-admin-1', 'close harness-admin-1', 'open harness-admin-2', 'close harness-admin-2']],
-  [true, ['open harness-admin']],
-])('with sharesConnection=%s, two calls use these connections: %j', async (sharesConnection, expected) => {
+it('gives each call a connection of its own', async () => {
   const events: string[] = [];
   const connect: World['connect'] = (client, listener) => {
     events.push(`open ${client}`);
@@ -15,8 +12,13 @@ it.each([
       close: () => void events.push(`close ${client}`),
     };
   };
-  const calls = new AdminCalls({ now: () => 0, after: () => () => {}, connect } as unknown as World, sharesConnection);
+  const calls = new AdminCalls({ now: () => 0, after: () => () => {}, connect } as unknown as World);
   for (const name of ['compact', 'snapshot'])
     await new Promise((resolve) => calls.inject({ kind: 'admin', nodes: ['n1' as NodeId], name }, resolve));
-  expect(events).toEqual(expected);
+  expect(events).toEqual([
+    'open harness-admin-1',
+    'close harness-admin-1',
+    'open harness-admin-2',
+    'close harness-admin-2',
+  ]);
 });

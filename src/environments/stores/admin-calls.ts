@@ -9,19 +9,16 @@ export class AdminCalls {
   readonly #world: World;
   /** The connections of the calls in progress. Each call has its own, because a restart of the node closes an older one. */
   readonly #open = new Set<Control>();
-  readonly #shared: Control | null;
   #calls = 0;
 
-  /** The plans of version 1.0 need `sharesConnection`, which gives all calls one connection, to replay exactly. */
-  constructor(world: World, sharesConnection = false) {
+  constructor(world: World) {
     this.#world = world;
-    this.#shared = sharesConnection ? new Control(world, { purpose: 'admin' }) : null;
   }
 
   inject({ nodes, name }: Extract<Fault, { kind: 'admin' }>, done: Done<string>): void {
     const start = this.#world.now();
-    const control = this.#shared ?? new Control(this.#world, { purpose: `admin-${++this.#calls}` });
-    if (control !== this.#shared) this.#open.add(control);
+    const control = new Control(this.#world, { purpose: `admin-${++this.#calls}` });
+    this.#open.add(control);
     const calls = nodes.map((node) =>
       control.admin(node, name).then(
         () => success(`${name} succeeded on ${node} after ${formatElapsed(this.#world.now() - start)}`),
@@ -41,6 +38,5 @@ export class AdminCalls {
   close(): void {
     for (const control of this.#open) control.close();
     this.#open.clear();
-    this.#shared?.close();
   }
 }

@@ -23,8 +23,7 @@ export interface ExportManifest {
   /** Missing for a store that has no Compose files. */
   readonly project?: ExportedProject | undefined;
   readonly images: readonly ExportedImage[];
-  /** Missing in older exports. */
-  readonly sources?: readonly HashedSources[] | undefined;
+  readonly sources: readonly HashedSources[];
 }
 
 /** The files and the variables from which some of the images, and their project, were made. */
@@ -131,6 +130,7 @@ export const manifestSchema: v.GenericSchema<unknown, ExportManifest> = v.object
     v.array(
       v.object({ uses: strings, files: v.array(hashedFiles), variables: v.record(v.string(), v.nullable(sha256)) }),
     ),
+    [],
   ),
   images: v.array(
     v.object({

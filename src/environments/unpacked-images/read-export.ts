@@ -63,7 +63,7 @@ export async function readManifest(file: string): Promise<ExportManifest> {
 
 /** Returns the export's replacement for the container engine. It refuses an image whose sources have changed. */
 export async function exportedImages(file: string, progress: (line: string) => void): Promise<ImageArchives> {
-  const { images, architecture, createdAt, sources = [] } = await readManifest(file);
+  const { images, architecture, createdAt, sources } = await readManifest(file);
   if (architecture !== process.arch)
     throw new UnsupportedError(
       `${file} has images for ${architecture}, but this machine is ${process.arch}. Export the store on a machine like this one.`,

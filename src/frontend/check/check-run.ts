@@ -6,7 +6,6 @@ import { programName } from '../../campaigns/installation.ts';
 import { defaultResultsFolder } from '../../campaigns/options.ts';
 import { customResultsFolder } from '../../campaigns/run-test.ts';
 import { catalogue as own } from '../../catalogue/built-in.ts';
-import { readReport } from '../../campaigns/saved-runs/saved-run.ts';
 import { loadSavedDefinitions } from '../../catalogue/configuration.ts';
 import { resolveToCheck } from '../../catalogue/resolve-store.ts';
 import { UsageError, messageOf } from '../../core/errors.ts';
@@ -25,6 +24,7 @@ import { updateVerdict } from '../records/update-verdict.ts';
 import { showRun } from '../run-reports.ts';
 import { runResult } from '../run-result.ts';
 import type { Terminal } from '../terminal.ts';
+import { readReport } from '../../run/results/read-report.ts';
 
 export async function checkRun(path: string, options: CheckArguments, terminal: Terminal): Promise<Result> {
   if (options.html !== undefined && existsSync(path))

@@ -1,9 +1,9 @@
 /** Notices when the history of a saved run is checked against another model than the run claims. */
-import { readFileSync } from 'node:fs';
-import { basename, dirname, join } from 'node:path';
+import { basename, dirname } from 'node:path';
 import { type CheckResult, dataTypeNames, standardModelName } from 'knossos-ts';
 import { ignoreErrors } from '../../core/errors.ts';
-import type { RunPlanSummary, RunReport } from '../../report/run-report.ts';
+import { readReport } from '../../run/results/read-report.ts';
+import { peekPlan } from '../../run/results/stored-plan.ts';
 
 /** Returns a note if `path` is the history of a run, and the analysis left out a model that the run claims. */
 export function describeUncheckedClaims(path: string, analysis: CheckResult['analysis']): string | undefined {
@@ -26,10 +26,6 @@ function listChecked(analysis: CheckResult['analysis']): readonly string[] {
 
 /** Returns no claims if the files are missing or belong to another tool. Only the report lists a system's own claims. */
 function readClaims(folder: string): readonly string[] {
-  const read = (file: string): unknown => JSON.parse(readFileSync(join(folder, file), 'utf8'));
-  const claims =
-    ignoreErrors(() =>
-      (read('results.json') as RunReport).models.flatMap(({ model, claimed }) => (claimed ? model : [])),
-    ) ?? ignoreErrors(() => [(read('test.json') as { plan: RunPlanSummary }).plan.promise]);
-  return (claims ?? []).filter((model) => typeof model === 'string');
+  const claims = ignoreErrors(() => readReport(folder))?.models.flatMap(({ model, claimed }) => (claimed ? model : []));
+  return claims ?? [peekPlan(folder)?.claim ?? []].flat();
 }

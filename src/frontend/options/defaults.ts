@@ -1,7 +1,6 @@
 /** Applies the `defaults` of the user's configuration to the options of a command. */
 import type { LoadedDefinitions } from '../../catalogue/configuration.ts';
 import { currentFlagName, currentNemesisName } from '../../core/options/aliases.ts';
-import { renameKeys } from '../../core/options/settings.ts';
 import { UsageError } from '../../core/errors.ts';
 import { unknownName } from '../../core/suggest.ts';
 import { type FlagValues, noChoices, readOptions } from './flag.ts';
@@ -14,7 +13,9 @@ export function listDefaults({ config }: LoadedDefinitions, { compose, nodes }: 
     if (compose !== undefined) return ['node-count', 'nodes'].includes(flag);
     return nodes !== undefined && ['node-count', 'env'].includes(flag);
   };
-  const defaults = Object.entries(renameKeys(config.defaults ?? {}, currentFlagName));
+  const defaults = Object.entries(config.defaults ?? {}).map(
+    ([flag, value]) => [currentFlagName(flag), value] as const,
+  );
   return Object.fromEntries(
     defaults
       .filter(([flag]) => !isReplaced(flag))

@@ -1,14 +1,13 @@
 /**
  * Loads the records in the results folder and in `--past-results`, and creates records for runs that have none. A run
- * lacks a record if an older version wrote it, if it was copied in, or if its command was killed.
+ * lacks a record if it was copied in, or if its command was killed.
  */
 import { createHash } from 'node:crypto';
-import { readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { summarizeRun } from '../../../reports/index.ts';
-import { parseRecord, readRecords, readRecordsIn, writeRecord } from '../../run/results/records.ts';
+import { readReport } from '../../run/results/read-report.ts';
+import { isRecord, readRecords, readRecordsIn, writeRecord } from '../../run/results/records.ts';
 import { type StoredRun, runFolders } from '../../run/results/run-folders.ts';
-import type { RunReport } from '../../report/run-report.ts';
 import type { CommandRecord } from '../../report/run-summary.ts';
 
 export interface RecordSources {
@@ -79,8 +78,8 @@ const isSynthetic = ({ id, rows: [row] }: CommandRecord): boolean =>
  */
 function createRecord(store: string, { name, startedAt }: StoredRun): CommandRecord | null {
   try {
-    const report = JSON.parse(readFileSync(join(store, name, 'results.json'), 'utf8')) as RunReport;
-    if (typeof report.shrunk?.from === 'string') return null;
+    const report = readReport(join(store, name));
+    if (report === null || typeof report.shrunk?.from === 'string') return null;
     const row = summarizeRun(report, name);
     const record = {
       schema: 1,
@@ -92,9 +91,9 @@ function createRecord(store: string, { name, startedAt }: StoredRun): CommandRec
       rows: [row],
       skipped: [],
     } as const;
-    const checked = parseRecord(JSON.stringify(record));
-    if (checked !== null) trySave(store, checked);
-    return checked;
+    if (!isRecord(record)) return null;
+    trySave(store, record);
+    return record;
   } catch {
     return null;
   }

@@ -95,7 +95,6 @@ function saveShardResult(recording: ExploreRecording, result: ExploreResult): vo
 function writeResult({ options, rows, workFlags }: ExploreRecording, result: ExploreResult): void {
   const { totals, seconds, isOutOfTime } = result;
   writeShardResult(result.setup.store, rows.id, {
-    schema: 1,
     asked: workFlags,
     wanted: result.range.wanted,
     keepGoing: options.keepGoing === true,

@@ -39,6 +39,7 @@ import { adviseMoreTime, withLostNode, withoutTimingAdvice } from '../judge/verd
 import { reportVersions } from '../judge/coverage/upgrades.ts';
 import { discloseNotices } from '../judge/excuses/notices.ts';
 import { neverFailsOver } from '../plan/timing.ts';
+import { currentFormat } from '../../core/file-format.ts';
 
 /** The minimum checking time per operation, in milliseconds. This raises the time limit for long runs. */
 const timePerOperation = 0.02;
@@ -85,7 +86,7 @@ export async function analyze(
   const highlights = { ...describeWorst(explained.incidents), failedRestarts, openOutage: findOpenOutage(outages) };
   const verdict = reportVerdict({ ...judgment, findings, notes }, highlights, recording);
   return {
-    schema: 1,
+    schema: currentFormat,
     ...identifyRun(recording),
     ...describeRepeat(recording),
     ...verdict,

@@ -1,6 +1,5 @@
 /** The fields of a report that describe and measure a run, and take no part in its verdict. */
 import type { Operation } from 'knossos-ts';
-import { storedOptions } from '../../core/options/stored-names.ts';
 import { inSeconds, nanoseconds } from '../../core/time.ts';
 import { membersOf } from '../../protocol/store-accessors.ts';
 import { findRejection } from '../../core/store-commands.ts';
@@ -10,6 +9,7 @@ import { byzantineNodes } from '../plan/byzantine.ts';
 import { hasTraceableReads } from '../plan/checkable-claims.ts';
 import { bugDefaults, identifyPlan, repeatCommand, replayCommand } from '../plan/command.ts';
 import type { RunPlan, Test } from '../plan/plan.ts';
+import { maskedOptions } from '../plan/secret-options.ts';
 import { type MarkEvent, warningsIn } from '../history/marks.ts';
 import { okFraction } from '../judge/availability-target.ts';
 import { findBoundaryModels } from '../judge/models/consistency.ts';
@@ -151,7 +151,8 @@ const summarizePlan = (plan: RunPlan, setByBug: readonly string[]): RunPlanSumma
   bug: plan.bug,
   ...(setByBug.length === 0 ? {} : { bugDefaults: setByBug }),
   workload: plan.workload,
-  ...storedOptions(plan),
+  systemOptions: maskedOptions(plan),
+  workloadOptions: plan.workloadOptions,
   nemeses: plan.nemeses,
   environment: plan.environment,
   environmentReason: plan.environmentReason,
@@ -161,5 +162,5 @@ const summarizePlan = (plan: RunPlan, setByBug: readonly string[]): RunPlanSumma
   timeLimit: inSeconds(plan.timeLimit),
   nemesisInterval: inSeconds(plan.nemesisInterval),
   seed: plan.seed,
-  ...(plan.claim === undefined ? {} : { promise: plan.claim }),
+  ...(plan.claim === undefined ? {} : { claim: plan.claim }),
 });

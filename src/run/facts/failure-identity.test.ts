@@ -4,7 +4,7 @@ import type { RunReport } from '../../report/run-report.ts';
 import { listSymptoms } from './failure-identity.ts';
 
 const ofFinding = (kind: string, text: string) =>
-  listSymptoms({ models: [], findings: [{ kind, node: 'n1', at: 0, text }] });
+  listSymptoms({ models: [], incidents: [], findings: [{ kind, node: 'n1', at: 0, text }] });
 const ofExit = (first: string, ...log: string[]) =>
   ofFinding('exit', [first, 'Its log ends with', ...log.map((line) => `    ${line}`)].join('\n'));
 const ofIncidents = (...incidents: object[]) =>

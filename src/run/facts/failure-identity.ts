@@ -14,7 +14,7 @@ import { splitPosition } from '../../core/observed/stack-trace.ts';
 import { type FailureSymptom, distinctSymptoms, exitFindings } from '../../report/failure-symptom.ts';
 import type { Incident } from '../../report/incident.ts';
 import type { FindingReport, RunReport } from '../../report/run-report.ts';
-import { readQuotedExit } from '../history/old-wording.ts';
+import { readQuotedExit } from '../../environments/quoted-exit.ts';
 import { changesData, longFork } from './anomalies.ts';
 
 type Failures = Pick<RunReport, 'models' | 'findings' | 'incidents'>;

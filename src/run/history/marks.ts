@@ -45,7 +45,6 @@ import { type NodeExit, exitKinds } from '../../core/observed/exits.ts';
 import type { FaultEffect } from '../../core/observed/fault-effects.ts';
 import { type Exemption, exemptions } from '../../report/checks.ts';
 import { type Phase, phases } from './phase.ts';
-import { withOldEffects, withOldExit } from './old-wording.ts';
 
 export type Mark =
   | {
@@ -151,7 +150,7 @@ export interface RecordedRuling {
   readonly why?: Exemption;
 }
 
-/** Observations together with their description in `text`. Runs of older versions have only the text. */
+/** Observations together with their description in `text`. Some texts describe none. */
 interface Worded {
   readonly text: string;
   readonly observations?: readonly Observation[];
@@ -279,7 +278,8 @@ const observation = v.custom<Observation>(
  */
 const details = <Item>(item: v.GenericSchema<unknown, Item>) => v.exactOptional(v.fallback(v.array(item), []));
 const effect = v.variant('kind', [
-  v.object({ kind: v.picklist(['affected-call', 'crashed', 'exited']), node: text }),
+  v.object({ kind: v.literal('affected-call'), node: text }),
+  v.object({ kind: v.picklist(['crashed', 'exited']), node: text, text }),
   v.object({ kind: v.literal('stalled-thread'), node: text, name: text, visit: stallSite, awaitedFrom: number }),
   v.object({
     kind: v.literal('lost-data'),
@@ -404,13 +404,8 @@ export const markEvent = (at: Instant, mark: Mark): Omit<HistoryEvent, 'index'> 
 export function marksOf(events: readonly HistoryEvent[]): readonly MarkEvent[] {
   const marks: MarkEvent[] = [];
   for (const event of nemesisEventsIn(events)) {
-    const parsed = v.safeParse(markSchema, withOldExit(event.value, event.time));
-    if (parsed.success)
-      marks.push({
-        index: event.index,
-        at: event.time,
-        mark: parsed.output.mark === 'begun' ? withOldEffects(parsed.output) : parsed.output,
-      });
+    const parsed = v.safeParse(markSchema, event.value);
+    if (parsed.success) marks.push({ index: event.index, at: event.time, mark: parsed.output });
   }
   return withoutFalseLeaders(marks);
 }
@@ -433,7 +428,7 @@ export const sinceLastResume = (marks: readonly MarkEvent[]): readonly MarkEvent
 export const findFinalPhase = (marks: readonly MarkEvent[]): MarkEvent | undefined =>
   sinceLastResume(marks).find(({ mark }) => mark.mark === 'phase' && mark.phase === 'final');
 
-/** Returns the observations that have no dedicated type of mark. Older runs have some of them only as text. */
+/** Returns the observations that have no dedicated type of mark. */
 export const observationsIn = (marks: readonly MarkEvent[]): readonly Observation[] =>
   marks.flatMap(({ mark }) => {
     if (mark.mark === 'observation') return mark.observation;

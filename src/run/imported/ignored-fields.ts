@@ -85,7 +85,7 @@ async function passesWhenReread(
  */
 export function excuseViolation(violated: RunReport, doubt: string): RunReport {
   const { consistency: _, ...report } = violated;
-  const text = `${report.incidents?.[0]?.sentence ?? report.outcome.headline} ${doubt}.`;
+  const text = `${report.incidents[0]?.sentence ?? report.outcome.headline} ${doubt}.`;
   return {
     ...report,
     outcome: {

@@ -2,7 +2,7 @@
 import { traitsOf } from '../../core/environment-traits.ts';
 import { UsageError } from '../../core/errors.ts';
 import { type NemesisList, includesAll } from '../../core/options/nemesis-list.ts';
-import { type Settings, renameKeys } from '../../core/options/settings.ts';
+import type { Settings } from '../../core/options/settings.ts';
 import { unknownName } from '../../core/suggest.ts';
 import { type Duration, seconds } from '../../core/time.ts';
 import { listProperties } from '../../generators/workload.ts';
@@ -12,7 +12,6 @@ import { adminFunctions } from '../../protocol/store-accessors.ts';
 import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
 import { forStore, listNemeses, parseSelection, readSelection, withRoles } from '../schedule/selection.ts';
 import type { Bug, System } from '../../protocol/system.ts';
-import { currentOptionName } from '../../core/options/stored-names.ts';
 import { strictestAssumptions } from './assumptions.ts';
 import { type Catalogue, find, findSystem, systemFor } from './catalogue.ts';
 import { usesConvergenceTime } from './convergence-wait.ts';
@@ -162,7 +161,7 @@ export function expand(request: PlanRequest, environment: EnvironmentChoice, cat
     timeLimit: seconds(timeLimit),
     nemesisInterval: seconds(checkDuration('nemesis-interval', nemesisInterval)),
     pattern: readFixedFaults(request) ?? { kind: 'long' },
-    ...readAssertions(request, system),
+    ...(request.assertions === false && { assertions: false }),
     seed: checkInteger('--seed', request.seed, 0, Number.MAX_SAFE_INTEGER),
     attemptTimeout: seconds(checkDuration('attempt-timeout', request.attemptTimeout ?? defaults.attemptTimeout)),
     operationTimeout: seconds(
@@ -241,25 +240,16 @@ function readSecondRecovery(
   return { secondRecovery };
 }
 
-function readAssertions(
-  { assertions }: PlanRequest,
-  system: Test['system'],
-): Pick<RunPlan, 'assertions' | 'collectsAssertions'> {
-  return {
-    ...(assertions === false && { assertions }),
-    ...(capabilitiesOf(system).isSupervised && { collectsAssertions: assertions !== false }),
-  };
-}
-
 function readSimulation(
   { prepared, schedule, fileSystem }: PlanRequest,
   isSimulatedStore: boolean,
-): Pick<RunPlan, 'prepared' | 'pollsSparingly' | 'revision' | 'fileSystem'> {
+): Pick<RunPlan, 'prepared' | 'fileSystem'> {
   if (prepared && !isSimulatedStore)
     throw new UsageError('Only a store in simulation can start from prepared folders.');
-  const files = fileSystem === 'posix' && { fileSystem };
-  if (!isSimulatedStore) return { ...files };
-  return { ...files, pollsSparingly: true, revision: 2, ...((prepared ?? schedule?.prepared) && { prepared: true }) };
+  return {
+    ...(fileSystem === 'posix' && { fileSystem }),
+    ...(isSimulatedStore && (prepared ?? schedule?.prepared) && { prepared: true }),
+  };
 }
 
 function workloadDefaults(
@@ -409,14 +399,7 @@ export function resolve(plan: RunPlan, catalogue: Catalogue): Test {
   const nemeses = nemesesFor(system, catalogue);
   const workload = findWorkload(plan.workload, system, catalogue);
   return {
-    plan: {
-      ...plan,
-      ...readSecrets(
-        system,
-        renameKeys(plan.systemOptions, (name) => currentOptionName('system', system, name)),
-      ),
-      workloadOptions: renameKeys(plan.workloadOptions, (name) => currentOptionName('workload', workload, name)),
-    },
+    plan: { ...plan, ...readSecrets(system, plan.systemOptions) },
     system: restrictTo(systemFor(system, workload), { bug: plan.bug, values: plan.systemOptions }),
     bug: plan.bug === null ? null : findBug(system, plan.bug),
     workload,

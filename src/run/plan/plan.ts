@@ -88,11 +88,6 @@ export interface RunPlan {
   readonly pattern: PlannedPattern;
   /** `--no-assertions`: only what clients observe can fail the run. */
   readonly assertions?: false | undefined;
-  /**
-   * Whether a store or a node program is told where to write its assertions. In simulation, either value adds
-   * environment variables, which would change a replay. The plans of version 1.0 lack this field, so they replay exactly.
-   */
-  readonly collectsAssertions?: boolean | undefined;
   readonly seed: number;
   readonly attemptTimeout: Duration;
   readonly operationTimeout: Duration;
@@ -118,19 +113,8 @@ export interface RunPlan {
   readonly fullStallTime?: Duration | undefined;
   /** `--recovery-time`: the time within which the replicas must agree. Only the user sets it, never `explore`. */
   readonly convergenceTime?: Duration | undefined;
-  /**
-   * Set if a simulated store gets only the polls and peeks that can show something new. Every request affects the run, so
-   * the plans of version 1.0, which lack this field, keep the original polling and replay exactly.
-   */
-  readonly pollsSparingly?: true | undefined;
   /** `--second-recovery`: the steps that follow the first recovery (see drive/steps.ts). */
   readonly secondRecovery?: SecondRecovery | undefined;
-  /**
-   * 2 for a simulated store, unless the plan is from version 1.0. In revision 2, the excuse for a disk error can end, each
-   * admin call has its own connection, and the restarts of a node that keeps exiting slow down. Older plans keep their
-   * steps and their verdicts.
-   */
-  readonly revision?: 2 | undefined;
   /** `--file-system`, unless it is the default, ext4. */
   readonly fileSystem?: 'posix' | undefined;
   /** Set if the nodes of a store start on an old version. */
@@ -377,6 +361,9 @@ export const survivalRemarks = (test: Test): readonly string[] =>
 
 /** Whether a claim guarantees that a key with an acknowledged write still exists at the end. */
 export const keepsKeys = (test: Test): boolean => claimsOf(test).some((claim) => claim.keepsKeys === true);
+
+export const isSimulatedStore = ({ system, plan }: Pick<Test, 'system' | 'plan'>): boolean =>
+  system.kind === 'store' && traitsOf(plan.environment).simulatesHardware;
 
 /** Whether the harness can read each node's local value of a key. */
 export const canPeek = (system: System): boolean =>

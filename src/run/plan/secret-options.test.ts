@@ -1,8 +1,7 @@
 import { afterEach, expect, test, vi } from 'vitest';
-import { storedOptions } from '../../core/options/stored-names.ts';
 import { fakeTest, ledger } from '../testing/fake-test.ts';
 import { quote } from './command.ts';
-import { maskSettings, readSecrets, requireSecrets } from './secret-options.ts';
+import { maskSettings, readSecrets, requireSecrets, maskedOptions } from './secret-options.ts';
 
 afterEach(() => void vi.unstubAllEnvs());
 
@@ -13,7 +12,7 @@ const planWith = (given: { readonly [name: string]: string | number | boolean })
 });
 
 test('a stored plan gets its secret from the variable, and cannot run without it', () => {
-  const stored = storedOptions(planWith({ 'api-key': 'typed' })).systemOptions;
+  const stored = maskedOptions(planWith({ 'api-key': 'typed' }));
   expect(stored).toEqual({ 'api-key': '$HARNESS_API_KEY' });
   expect(() => requireSecrets(planWith(stored))).toThrow(
     'The option api-key is secret, so its value was not saved. Set the environment variable HARNESS_API_KEY.',
@@ -24,7 +23,7 @@ test('a stored plan gets its secret from the variable, and cannot run without it
 });
 
 test('a stored plan with the default value needs no variable', () => {
-  const stored = storedOptions(planWith({})).systemOptions;
+  const stored = maskedOptions(planWith({}));
   expect([stored, planWith(stored).systemOptions]).toEqual([{ 'api-key': '(default)' }, { 'api-key': 'built-in' }]);
 });
 

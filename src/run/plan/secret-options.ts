@@ -53,3 +53,9 @@ export const maskSettings = (text: string, { systems }: Pick<Catalogue, 'systems
       return isSecret ? `${key}${secretReference(name)}` : setting;
     })
     .join(',');
+
+/** Returns the system's options as files store them, with a mask in place of each secret. */
+export const maskedOptions = ({ systemOptions, masks }: Pick<RunPlan, 'systemOptions' | 'masks'>): OptionValues => ({
+  ...systemOptions,
+  ...masks,
+});

@@ -1,6 +1,7 @@
 /** Finds and deletes old runs. Their records are kept. */
 import { lstatSync, readFileSync, readdirSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { currentFormat } from '../../core/file-format.ts';
 import { ignoreErrors } from '../../core/errors.ts';
 import { type StoredRun, runFolders, repairLinks } from './run-folders.ts';
 
@@ -52,7 +53,8 @@ function readPlan(path: string): { readonly key: string; readonly shrunkFrom: st
       readonly schema?: unknown;
       readonly plan?: unknown;
     };
-    if (schema !== 1 || typeof plan !== 'object' || plan === null || !('system' in plan)) return null;
+    if (typeof schema !== 'number' || schema > currentFormat) return null;
+    if (typeof plan !== 'object' || plan === null || !('system' in plan)) return null;
     const from = (plan as { readonly shrunk?: { readonly from?: unknown } | null }).shrunk?.from;
     const key = JSON.stringify({ ...plan, seed: null, environmentReason: null });
     return { key, shrunkFrom: typeof from === 'string' ? from : null };

@@ -15,7 +15,6 @@ afterEach(() => rmSync(folder, { recursive: true }));
 
 const plan = formatStoredPlan(
   {
-    schema: 1,
     startedAt: '2026-01-01T00:00:00.000Z',
     versions: { harness: '0.1.0', node: '20.19.0' },
     command: 'harness test',

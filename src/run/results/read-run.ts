@@ -3,8 +3,8 @@ import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { basename, dirname, join, relative } from 'node:path';
 import { HistoryError, type RecordedFile, readRecordedFile } from 'knossos-ts';
 import * as v from 'valibot';
-import { upgradeCommand } from '../../core/options/stored-names.ts';
 import { ignoreErrors, UsageError, messageOf } from '../../core/errors.ts';
+import { upgradeHistory } from '../../stored/history.ts';
 import type { Recording } from '../facts/recording.ts';
 import type { Catalogue } from '../plan/catalogue.ts';
 import { resolve } from '../plan/expand.ts';
@@ -28,12 +28,12 @@ export function readRecording(
   const file = join(folder, 'history.jsonl');
   if (!existsSync(file))
     throw new UsageError(`${folder} has no history.jsonl, so this run cannot be checked. ${repairAdvice(folder)}`);
-  const { events, torn } = withUsageErrors(file, () => readEvents(file));
+  const { events: written, torn } = withUsageErrors(file, () => readEvents(file));
+  const events = stored.format === 1 ? upgradeHistory(written, stored.plan.nodes) : written;
   const name = `${basename(dirname(folder))}/${basename(folder)}`;
   const { startedAt, versions, plan } = stored;
   const resolved = resolve({ ...plan, source: plan.source && (source ?? plan.source) }, catalogue);
-  const test =
-    plan.pattern.kind !== 'script' ? withoutUnsupported(resolved, upgradeCommand(stored.command, plan)) : resolved;
+  const test = plan.pattern.kind !== 'script' ? withoutUnsupported(resolved, stored.command) : resolved;
   const recording = { test, name, startedAt, versions, program, ...readMeasurements(folder, test), events, torn };
   const shown = relative('.', folder);
   const location = { path: folder, alternative: 'check a copy of it elsewhere' };

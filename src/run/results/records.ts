@@ -7,8 +7,10 @@ import { readFileSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import * as v from 'valibot';
 import { ignoreErrors } from '../../core/errors.ts';
+import { currentFormat } from '../../core/file-format.ts';
 import type { CommandRecord, Shard } from '../../report/run-summary.ts';
-import { upgradeCommand, upgradeFlags, upgradeSettings } from '../../core/options/stored-names.ts';
+import { isFields, refuseNewer } from '../../stored/format.ts';
+import { upgradeRecord } from '../../stored/record.ts';
 import { maxShards } from '../plan/shard.ts';
 import { writeAtomically } from './atomic-write.ts';
 import { formatFolderTime, listEntries } from './run-folders.ts';
@@ -22,14 +24,24 @@ export const newRecordId = (at: Date): string =>
     .toString(16)
     .padStart(4, '0')}`;
 
-export const writeRecord = (resultsFolder: string, record: CommandRecord): void =>
-  writeAtomically(join(recordsFolder(resultsFolder), `${record.id}.json`), `${JSON.stringify(record)}\n`);
+/** A record's `schema` describes the output of `--json`, so its file has a field of its own for the format. */
+const formatRecord = (record: CommandRecord): string => `${JSON.stringify({ format: currentFormat, ...record })}\n`;
 
-/**
- * Reads the records of a results folder, oldest first. Skips files that are not records of this or an older version.
- */
+export const writeRecord = (resultsFolder: string, record: CommandRecord): void =>
+  writeAtomically(join(recordsFolder(resultsFolder), `${record.id}.json`), formatRecord(record));
+
+/** Reads the records of a results folder, oldest first. Skips the files that it cannot read as records. */
 export const readRecords = (resultsFolder: string, newest?: number): readonly CommandRecord[] =>
   readRecordsIn(recordsFolder(resultsFolder), newest);
+
+/** Throws a UsageError if a record has a newer format. A command whose result comes from records must not skip one. */
+export function refuseNewerRecords(resultsFolder: string): void {
+  for (const name of recordFiles(recordsFolder(resultsFolder))) {
+    const path = join(recordsFolder(resultsFolder), name);
+    const content = ignoreErrors((): unknown => JSON.parse(readFileSync(path, 'utf8')));
+    if (isFields(content)) refuseNewer(content['format'], path);
+  }
+}
 
 /**
  * The number of cells that a matrix has yet to run. `--resume` updates a record in place, so of two copies of a record,
@@ -77,7 +89,7 @@ const maxPastResultsBytes: number = 5 * 2 ** 20;
  * folder, but should know the results of earlier nights.
  */
 export function addPastResult(folder: string, record: CommandRecord, max: number = maxPastResultsBytes): void {
-  writeAtomically(join(folder, `${record.id}.json`), `${JSON.stringify(record)}\n`);
+  writeAtomically(join(folder, `${record.id}.json`), formatRecord(record));
   let size = 0;
   for (const [index, name] of recordFiles(folder).toReversed().entries()) {
     const path = join(folder, name);
@@ -183,28 +195,19 @@ function isInstant(text: string): boolean {
   return /^\d{4}-\d{2}-\d{2}T/.test(text) && !Number.isNaN(Date.parse(text));
 }
 
+export const isRecord = (content: unknown): content is CommandRecord => v.is(record, content);
+
 /**
  * Parses a record. Returns null for anything else, including a truncated record. Records are validated because they are
  * carried between machines and versions.
  */
 export function parseRecord(text: string): CommandRecord | null {
   try {
-    const content: unknown = JSON.parse(text);
-    return v.is(record, content) ? upgradeRecord(content as CommandRecord) : null;
+    const { format = 1, ...content } = JSON.parse(text) as { readonly format?: unknown };
+    if (!isRecord(content)) return null;
+    if (format === 1) return upgradeRecord(content);
+    return format === currentFormat ? content : null;
   } catch {
     return null;
   }
 }
-
-/** Replaces former flag and option names with the current ones, so that old rows match new runs of the same tests. */
-const upgradeRecord = (stored: CommandRecord): CommandRecord => ({
-  ...stored,
-  rows: stored.rows.map((summary) => ({
-    ...summary,
-    title: upgradeSettings(summary.title, summary),
-    set: upgradeSettings(summary.set, summary),
-    plan: upgradeCommand(summary.plan, summary),
-    repeat: upgradeCommand(summary.repeat, summary),
-  })),
-  ...(stored.matrix && { matrix: { ...stored.matrix, asked: upgradeFlags(stored.matrix.asked) } }),
-});

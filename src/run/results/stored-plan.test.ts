@@ -44,14 +44,36 @@ const write = (content: unknown): void => writeFileSync(join(folder, 'test.json'
 describe('a stored plan', () => {
   test('from an older version gets defaults for missing fields', () => {
     write(stored);
+    const { schema: format, ...fields } = stored;
     const added = {
+      workloadOptions: { delete: 0 },
       pattern: { kind: 'long' },
       source: null,
       network: {},
       nodeLimits: { memory: null, cpus: null },
       liveness: false,
     };
-    expect(readStoredPlan(folder)).toEqual({ ...stored, plan: { ...plan, ...added } });
+    expect(readStoredPlan(folder)).toEqual({ ...fields, format, plan: { ...plan, ...added } });
+  });
+
+  test('of format 1 gets the current names of its fields, options and flags', () => {
+    const old = {
+      system: 'quorum',
+      systemOptions: { patience: 300 },
+      workloadOptions: { 'hot-key-share': 1, delete: 5 },
+    };
+    const renamed = { weather: { loss: 0.1 }, promise: 'sequential', recoveryTime: 9, revision: 2 };
+    write({ ...stored, command: 'harness test --promise sequential', plan: { ...plan, ...old, ...renamed } });
+    const read = readStoredPlan(folder);
+    expect(read).toMatchObject({
+      command: 'harness test --claim sequential',
+      plan: { network: { loss: 0.1 }, claim: 'sequential', stallTime: 9 },
+    });
+    expect([read.plan.systemOptions, read.plan.workloadOptions]).toEqual([
+      { timeout: 300 },
+      { 'hot-key-fraction': 1, delete: 5 },
+    ]);
+    expect(formatStoredPlan(read, folder)).not.toMatch(/weather|promise|recoveryTime|revision|patience/);
   });
 
   const schedule = { file: 'schedule.json', faults: [] };
@@ -69,12 +91,17 @@ describe('a stored plan', () => {
       { environment: 'local', faultPattern: 'churn', strikes: 5 },
       { kind: 'rounds', name: 'churn', pace: 5 },
     ],
+    [
+      { strikes: 5, faultPattern: 'recoveries' },
+      { kind: 'failovers', pace: 5, needsNoElection: true },
+    ],
     [{ schedule }, { kind: 'schedule', schedule }],
-  ])('with %j has a fault pattern that is stored in the same fields', (fields, pattern) => {
+  ])('with %j has a fault pattern that format 2 keeps', (fields, pattern) => {
     write({ ...stored, plan: { ...plan, ...fields } });
     const read = readStoredPlan(folder);
     expect(read.plan.pattern).toEqual(pattern);
-    expect(JSON.parse(formatStoredPlan(read, folder)).plan).toMatchObject(fields);
+    write(JSON.parse(formatStoredPlan(read, folder)));
+    expect(readStoredPlan(folder)).toEqual({ ...read, format: 2 });
   });
 
   test('follows its schedule, and not the pattern of the run that it repeats', () => {
@@ -84,9 +111,9 @@ describe('a stored plan', () => {
 
   test.each([
     [
-      'another schema',
-      { ...stored, schema: 2 },
-      'schema: expected 1; a newer version of harness may have written this file',
+      'a newer format',
+      { ...stored, schema: 3 },
+      'has format 3, but this version of harness reads formats up to 2. Install a newer version.',
     ],
     ['no nodes', { ...stored, plan: { ...plan, nodes: [] } }, 'plan.nodes: Invalid length'],
     [
@@ -98,8 +125,8 @@ describe('a stored plan', () => {
     ['a negative time', { ...stored, plan: { ...plan, timeLimit: -1 } }, 'plan.timeLimit: expected nanoseconds'],
     ['options in a list', { ...stored, plan: { ...plan, systemOptions: [] } }, 'systemOptions: expected an object'],
     ['a null option', { ...stored, plan: { ...plan, workloadOptions: { keys: null } } }, 'workloadOptions.keys'],
-    ['a delay without an end', { ...stored, plan: { ...plan, weather: { delay: [1] } } }, 'plan.weather.delay'],
-    ['a network profile in a list', { ...stored, plan: { ...plan, weather: [] } }, 'plan.weather: expected an object'],
+    ['a delay without an end', { ...stored, plan: { ...plan, weather: { delay: [1] } } }, 'plan.network.delay'],
+    ['a network profile in a list', { ...stored, plan: { ...plan, weather: [] } }, 'plan.network: expected an object'],
     ['null as its content', null, 'top level: Invalid type: Expected Object but received null'],
   ])('with %s is rejected, with the path of the invalid field', (_what, content, reason) => {
     write(content);

@@ -9,26 +9,27 @@ import { decodeText } from '../../core/decode-text.ts';
 import { environmentNames } from '../../core/environment-traits.ts';
 import { ignoreErrors, UsageError, messageOf } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
+import { type CurrentFormat, currentFormat } from '../../core/file-format.ts';
 import type { Duration } from '../../core/time.ts';
 import { anyConsistencyModels, workloadProperties } from '../../protocol/guarantees.ts';
-import { type ChurnPreset, churnPresets } from '../schedule/churn/profile.ts';
-import { type PatternName, patternNames } from '../schedule/real/pattern.ts';
+import { churnPresets } from '../schedule/churn/profile.ts';
+import { faultPatterns } from '../schedule/real/pattern.ts';
 import type { RunReport } from '../../report/run-report.ts';
 import type { RunSize, Shrinkage } from '../../report/shrinkage.ts';
-import { storedOptions, upgradeFlagName } from '../../core/options/stored-names.ts';
+import { upgraded } from '../../stored/format.ts';
+import { upgradePlanFile } from '../../stored/plan.ts';
 import { failOnChoices } from '../../report/notices.ts';
 import { findOnPath } from './find-on-path.ts';
 import type { PlannedNetwork } from '../plan/network.ts';
 import {
   type PlannedPattern,
-  type PlannedSchedule,
   type RunPlan,
   type Source,
   derivableTimes,
   secondRecoveries,
-  nameScenarios,
-  scriptIn,
+  paceIn,
 } from '../plan/plan.ts';
+import { maskedOptions } from '../plan/secret-options.ts';
 import type { Script } from '../plan/script.ts';
 import { disturbanceSchema, formatScript, scriptSchema } from '../script/script-format.ts';
 import { findScriptProblem } from '../script/script-problems.ts';
@@ -36,7 +37,6 @@ import { plannedSchedule } from './schedule-file.ts';
 import { duration, timingFields } from '../history/marks.ts';
 
 export interface StoredPlan {
-  readonly schema: 1;
   readonly startedAt: string;
   readonly versions: RunReport['versions'];
   /** The command that repeats the run. */
@@ -44,34 +44,27 @@ export interface StoredPlan {
   readonly plan: RunPlan;
 }
 
+export interface ReadPlan extends StoredPlan {
+  /** The format that the file has on disk. The run's history has the same one. */
+  readonly format: number;
+}
+
 /** The name of the file in a run's folder that holds the script, if the run follows one. */
 export const scriptFile = 'script.json';
 
-/** The stored form of a fault pattern. Simulated bursts and churn have no `faultPattern`: `strikes` and `shifts` imply them. */
-interface StoredPattern {
-  /** The pace: the system's longest timeout, from which the timing of short faults is derived. */
-  readonly strikes?: Duration | undefined;
-  /** The number of quorum changes. */
-  readonly shifts?: number | undefined;
-  readonly churnProfile?: ChurnPreset | undefined;
-  readonly faultPattern?: PatternName | undefined;
-  readonly schedule?: PlannedSchedule | undefined;
-}
+/** A script is long, so it is stored after the plan, and only in a script file. */
+type StoredPattern =
+  | Exclude<PlannedPattern, { kind: 'script' }>
+  | { readonly kind: 'script'; readonly pace?: Duration | undefined };
 
-/** The stored form of a plan. Fields keep their former names, so that stored files stay compatible. */
-type PlanFile = Omit<StoredPlan, 'plan'> & {
-  readonly plan: Omit<RunPlan, 'source' | 'pattern' | 'network' | 'claim' | 'stallTime'> &
-    StoredPattern & {
-      readonly weather: RunPlan['network'];
-      readonly promise?: RunPlan['claim'];
-      readonly recoveryTime?: RunPlan['stallTime'];
-      readonly source: StoredSource | null;
-      /** Set in test.json if the run follows a script. */
-      readonly script?: typeof scriptFile | undefined;
-    };
-  /** Set in a script file. */
+interface PlanFile extends Omit<StoredPlan, 'plan'> {
+  readonly schema: CurrentFormat;
+  readonly plan: Omit<RunPlan, 'source' | 'pattern'> & {
+    readonly source: StoredSource | null;
+    readonly pattern: StoredPattern;
+  };
   readonly script?: Script | undefined;
-};
+}
 
 const number = v.pipe(v.number(), v.finite());
 const fraction = v.pipe(number, v.minValue(0), v.maxValue(1));
@@ -84,7 +77,6 @@ const notArray = v.pipe(
 const values = v.pipe(notArray, v.record(v.string(), v.union([v.string(), number, v.boolean()])));
 const node = v.custom<NodeId>((value) => typeof value === 'string', 'expected a node name');
 
-/** The network profile. Like `nodeLimits` and `liveness`, it is missing from the plans of older versions. */
 const network = v.pipe(
   notArray,
   v.partial(
@@ -135,8 +127,8 @@ const sourceSchema = v.object({
   ),
   name: v.optional(v.string()),
   args: v.optional(v.array(v.string())),
-  startedIn: v.optional(v.string()),
-  defaults: v.array(v.pipe(v.string(), v.transform(upgradeFlagName))),
+  startedIn: v.string(),
+  defaults: v.array(v.string()),
   // A field that is missing here would be dropped silently when a run is read.
 } satisfies Record<Exclude<keyof StoredSource, 'executable'>, unknown>);
 const nodeLimits = v.object({ memory: v.nullable(number), cpus: v.nullable(number) });
@@ -162,8 +154,27 @@ const shrinkage: v.GenericSchema<unknown, Shrinkage> = v.object({
   neededDisturbances: v.array(disturbanceSchema),
 });
 
+const pattern: v.GenericSchema<unknown, StoredPattern> = v.variant('kind', [
+  v.object({ kind: v.literal('long') }),
+  v.object({ kind: v.literal('bursts'), pace: duration }),
+  v.object({ kind: v.literal('failovers'), pace: duration, needsNoElection: v.exactOptional(v.literal(true)) }),
+  v.object({
+    kind: v.literal('churn'),
+    pace: duration,
+    changes: count(1),
+    profile: v.optional(v.picklist(churnPresets)),
+  }),
+  v.object({
+    kind: v.literal('rounds'),
+    name: v.picklist(faultPatterns.filter((name) => name !== 'long')),
+    pace: v.optional(duration),
+  }),
+  v.object({ kind: v.literal('schedule'), schedule: plannedSchedule }),
+  v.object({ kind: v.literal('script'), pace: v.optional(duration) }),
+]);
+
 const schema: v.GenericSchema<unknown, PlanFile> = v.object({
-  schema: v.literal(1, 'expected 1; a newer version of harness may have written this file'),
+  schema: v.literal(currentFormat),
   startedAt: v.string(),
   versions: v.object({
     harness: v.string(),
@@ -177,7 +188,7 @@ const schema: v.GenericSchema<unknown, PlanFile> = v.object({
   command: v.string(),
   plan: v.object({
     system: v.string(),
-    source: v.optional(v.nullable(sourceSchema), null),
+    source: v.nullable(sourceSchema),
     bug: v.nullable(v.string()),
     systemOptions: values,
     workload: v.string(),
@@ -191,37 +202,29 @@ const schema: v.GenericSchema<unknown, PlanFile> = v.object({
     rate: v.pipe(number, v.gtValue(0)),
     timeLimit: duration,
     nemesisInterval: duration,
-    strikes: v.optional(duration),
-    churnProfile: v.optional(v.picklist(churnPresets)),
+    pattern,
     assertions: v.optional(v.literal(false)),
-    collectsAssertions: v.optional(v.boolean()),
-    faultPattern: v.optional(v.picklist(patternNames)),
-    shifts: v.optional(count(1)),
-    schedule: v.optional(plannedSchedule),
     seed: count(0),
     attemptTimeout: duration,
     operationTimeout: duration,
     timing: v.optional(v.object(timingFields)),
     derived: v.optional(v.array(v.picklist(derivableTimes))),
-    weather: v.optional(network, {}),
-    nodeLimits: v.optional(nodeLimits, { memory: null, cpus: null }),
-    liveness: v.optional(v.boolean(), false),
-    recoveryTime: v.optional(duration),
+    network,
+    nodeLimits,
+    liveness: v.boolean(),
+    stallTime: v.optional(duration),
     convergenceTime: v.optional(duration),
     upgradeFrom: v.optional(v.union([v.string(), v.literal(true)])),
-    pollsSparingly: v.optional(v.literal(true)),
     secondRecovery: v.optional(v.picklist(secondRecoveries)),
     fileSystem: v.optional(v.literal('posix')),
-    revision: v.optional(v.literal(2)),
     prepared: v.optional(v.literal(true)),
     optionalNemeses: v.optional(v.array(v.string())),
     stopsEarly: v.optional(v.boolean()),
-    promise: v.optional(v.picklist([...anyConsistencyModels, ...workloadProperties])),
+    claim: v.optional(v.picklist([...anyConsistencyModels, ...workloadProperties])),
     availability: v.optional(fraction),
     failOn: v.optional(v.array(v.picklist(failOnChoices))),
     expectedTrace: v.optional(v.string()),
     shrunk: v.optional(shrinkage),
-    script: v.optional(v.literal(scriptFile)),
   }),
   script: v.optional(scriptSchema),
 });
@@ -231,40 +234,46 @@ const schema: v.GenericSchema<unknown, PlanFile> = v.object({
  * folder.
  */
 export const formatStoredPlan = (stored: StoredPlan, folder: string): string =>
-  `${JSON.stringify(toPlanFile(stored, folder, scriptIn(stored.plan) && scriptFile), null, 2)}\n`;
+  `${JSON.stringify(toPlanFile(stored, folder), null, 2)}\n`;
 
 /** Formats a script file that will be saved in `folder`. Users commit such files, so it has no absolute paths. */
 export function formatScriptFile(stored: Omit<StoredPlan, 'command'>, script: Script, folder: string): string {
-  const { schema: format, startedAt, versions, plan } = stored;
+  const { startedAt, versions, plan } = stored;
   const binaries = versions.binaries?.map(({ path, ...hashes }) => ({
     path: isAbsolute(path) ? basename(path) : path,
     ...hashes,
   }));
   const portable = {
-    schema: format,
     startedAt,
     versions: binaries === undefined ? versions : { ...versions, binaries },
     command: `harness replay ${scriptFile}`,
-    plan: { ...plan, expectedTrace: undefined, source: plan.source && toPortableProgram(plan.source) },
+    plan: {
+      ...plan,
+      pattern: { kind: 'script', script, pace: paceIn(plan) } as const,
+      expectedTrace: undefined,
+      source: plan.source && toPortableProgram(plan.source),
+    },
   };
-  const fields = JSON.stringify(toPlanFile(portable, folder, undefined), null, 2);
+  const fields = JSON.stringify(toPlanFile(portable, folder), null, 2);
   return `${fields.slice(0, fields.lastIndexOf('\n'))},\n  "script": ${formatScript(script)}\n}\n`;
 }
 
-function toPlanFile({ plan, ...rest }: StoredPlan, folder: string, script: PlanFile['plan']['script']): PlanFile {
-  const { pattern, network: weather, claim: promise, stallTime: recoveryTime, masks: _masks, ...fields } = plan;
-  const source = plan.source && toStoredSource(plan.source, folder);
-  const renamed = { ...toStoredPattern(pattern), weather, promise, recoveryTime };
-  return { ...rest, plan: { ...fields, ...renamed, ...storedOptions(plan), source, script } };
+function toPlanFile({ startedAt, versions, command, plan }: StoredPlan, folder: string): PlanFile {
+  const { masks: _masks, ...fields } = plan;
+  const stored = {
+    ...fields,
+    source: plan.source && toStoredSource(plan.source, folder),
+    systemOptions: maskedOptions(plan),
+    pattern: toStoredPattern(plan.pattern),
+  };
+  return { schema: currentFormat, startedAt, versions, command, plan: stored };
 }
 
-function toStoredPattern(pattern: PlannedPattern): StoredPattern {
-  if (pattern.kind === 'long') return {};
-  if (pattern.kind === 'schedule') return { schedule: pattern.schedule };
-  if (pattern.kind === 'churn')
-    return { churnProfile: pattern.profile, strikes: pattern.pace, shifts: pattern.changes };
-  if (pattern.kind === 'failovers') return { faultPattern: nameScenarios(pattern), strikes: pattern.pace };
-  return { faultPattern: pattern.kind === 'rounds' ? pattern.name : undefined, strikes: pattern.pace };
+function toStoredPattern(planned: PlannedPattern): StoredPattern {
+  if (planned.kind === 'script') return { kind: 'script', pace: planned.pace };
+  if (planned.kind !== 'failovers') return planned;
+  const { scenarios: _scenarios, ...stored } = planned;
+  return stored;
 }
 
 /** Returns advice for a run folder in which a file is missing or damaged. */
@@ -275,7 +284,7 @@ export function repairAdvice(folder: string): string {
 }
 
 /** Reads a run's test.json. Throws a UsageError that names the file and the problem. */
-export function readStoredPlan(folder: string): StoredPlan {
+export function readStoredPlan(folder: string): ReadPlan {
   const path = join(folder, 'test.json');
   let content: unknown;
   try {
@@ -285,13 +294,13 @@ export function readStoredPlan(folder: string): StoredPlan {
       throw new UsageError(`${path} is damaged: ${error.message}. ${repairAdvice(folder)}`, { cause: error });
     throw new UsageError(`Cannot read ${path}: ${messageOf(error)}. Pass a run folder, for example store/latest.`);
   }
-  const parsed = v.safeParse(schema, content);
-  if (parsed.success) {
-    if (parsed.output.plan.script !== undefined) return readScriptFile(join(folder, scriptFile));
-    return fromPlanFile(parsed.output, folder);
-  }
-  const [issue] = parsed.issues;
-  throw new UsageError(`${path} is not a valid test plan: ${v.getDotPath(issue) ?? 'top level'}: ${issue.message}.`);
+  const file = parsePlanFile(
+    content,
+    path,
+    (problem) => new UsageError(`${path} is not a valid test plan: ${problem}.`),
+  );
+  const stored = file.plan.pattern;
+  return stored.kind === 'script' ? readScriptFile(join(folder, scriptFile)) : fromPlanFile(file, stored, folder);
 }
 
 /**
@@ -301,7 +310,7 @@ export function readStoredPlan(folder: string): StoredPlan {
 export const maxScriptBytes: number = 2 ** 27;
 
 /** Reads a script file. Throws a UsageError that names the file and the problem. */
-export function readScriptFile(path: string): StoredPlan {
+export function readScriptFile(path: string): ReadPlan {
   const damaged = (problem: string): UsageError =>
     new UsageError(`${path} is not a valid script: ${problem}. Restore the file, or shrink the original run again.`);
   let content: unknown;
@@ -314,46 +323,26 @@ export function readScriptFile(path: string): StoredPlan {
   }
   if (typeof content !== 'object' || content === null || !('script' in content))
     throw new UsageError(`${path} contains no script. Pass a run folder, or the ${scriptFile} of a shrunk run.`);
-  const parsed = v.safeParse(schema, content, { abortEarly: true });
-  if (!parsed.success) throw damaged(`${v.getDotPath(parsed.issues[0]) ?? 'top level'}: ${parsed.issues[0].message}`);
-  const { script, plan } = parsed.output;
-  const problem =
-    plan.environment === 'sim' ? script && findScriptProblem(script, plan) : 'plan.environment is not sim';
+  const file = parsePlanFile(content, path, damaged);
+  const { script, plan } = file;
+  if (script === undefined || plan.pattern.kind !== 'script') throw damaged('plan.pattern.kind is not script');
+  const problem = plan.environment === 'sim' ? findScriptProblem(script, plan) : 'plan.environment is not sim';
   if (typeof problem === 'string') throw damaged(problem);
-  return fromPlanFile(parsed.output, dirname(path));
+  return fromPlanFile(file, { ...plan.pattern, script }, dirname(path));
 }
 
-function fromPlanFile({ plan, script, ...rest }: PlanFile, folder: string): StoredPlan {
-  const {
-    script: _file,
-    strikes: pace,
-    shifts,
-    churnProfile,
-    faultPattern = 'long',
-    schedule,
-    weather,
-    promise,
-    recoveryTime,
-    ...fields
-  } = plan;
-  // A script or a schedule takes precedence, because older versions also stored the fault settings of the original run
-  // beside it.
-  const readPattern = (): PlannedPattern => {
-    if (script !== undefined) return { kind: 'script', script, pace };
-    if (schedule !== undefined) return { kind: 'schedule', schedule };
-    if (faultPattern === 'failovers' || faultPattern === 'recoveries')
-      return pace === undefined
-        ? { kind: 'long' }
-        : { kind: 'failovers', pace, ...(faultPattern === 'recoveries' && { needsNoElection: true }) };
-    if (plan.environment !== 'sim' && faultPattern !== 'long') return { kind: 'rounds', name: faultPattern, pace };
-    if (pace === undefined) return { kind: 'long' };
-    return shifts === undefined
-      ? { kind: 'bursts', pace }
-      : { kind: 'churn', pace, changes: shifts, profile: churnProfile };
-  };
+type ParsedFile = PlanFile & Pick<ReadPlan, 'format'>;
+
+function parsePlanFile(content: unknown, path: string, invalid: (problem: string) => UsageError): ParsedFile {
+  const parsed = v.safeParse(schema, upgraded(content, path, upgradePlanFile), { abortEarly: true });
+  if (!parsed.success) throw invalid(`${v.getDotPath(parsed.issues[0]) ?? 'top level'}: ${parsed.issues[0].message}`);
+  return { ...parsed.output, format: (content as PlanFile).schema };
+}
+
+function fromPlanFile(file: ParsedFile, planned: PlannedPattern, folder: string): ReadPlan {
+  const { format, startedAt, versions, command, plan } = file;
   const source = plan.source && locateSource(plan.source, folder);
-  const renamed = { network: weather, claim: promise, ...(recoveryTime !== undefined && { stallTime: recoveryTime }) };
-  return { ...rest, plan: { ...fields, pattern: readPattern(), ...renamed, source } };
+  return { format, startedAt, versions, command, plan: { ...plan, pattern: planned, source } };
 }
 
 /** Returns the plan of a saved run, or null if it cannot be read. */
@@ -366,10 +355,10 @@ export function peekPlan(folder: string): RunPlan | null {
  * checkout, for example from a CI artifact.
  */
 export interface StoredSource extends Omit<Source, 'path'> {
-  /** Relative to the directory in which the harness was started. Older runs have an absolute path. */
+  /** Absolute, or relative to the directory in which the harness was started. */
   readonly path: string;
-  /** The directory in which the harness was started, relative to the run folder. Missing in older runs. */
-  readonly startedIn?: string | undefined;
+  /** The directory in which the harness was started, relative to the run folder. */
+  readonly startedIn: string;
 }
 
 /**
@@ -403,7 +392,7 @@ export const toLocalPath = (text: string): string =>
  * Locates the files of a stored source. Each path is tried first at its original position relative to the run's folder,
  * and then relative to the working directory.
  */
-function locateSource({ startedIn = '', args, ...source }: StoredSource, runFolder: string): Source {
+function locateSource({ startedIn, args, ...source }: StoredSource, runFolder: string): Source {
   const locate = (path: string): string | undefined =>
     [resolve(realPath(resolve(runFolder)), startedIn, path), resolve(path)].find((found) => existsSync(found));
   return {

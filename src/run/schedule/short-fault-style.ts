@@ -8,10 +8,7 @@ const protocol = {
   hasShortChurn: false,
   /** Whether churn may kill or pause a node that is already killed or paused. Real nodes cannot confirm that. */
   stopsNodesTwice: true,
-  /**
-   * Whether churn counts a refused cas as progress. It is false for protocols, so that their seeds produce the same
-   * runs as in released versions.
-   */
+  /** Whether churn counts a refused cas as progress. */
   countsRefusals: false,
   /** The fields of `ShortFaultContext` that depend on the kind. */
   context: { isStore: false },

@@ -22,12 +22,9 @@ export const listTiming = ({
   ['plan.operationTimeout', operationTimeout],
 ];
 
-/**
- * Whether the plan's script comes from a failed run. Shrunk scripts of older versions lack `failed`, so `shrunk` is
- * checked too.
- */
-export const hasFailedBefore = ({ pattern, shrunk }: RunPlan): boolean =>
-  pattern.kind === 'script' && (pattern.script.failed === true || shrunk !== undefined);
+/** Whether the plan's script comes from a failed run. */
+export const hasFailedBefore = ({ pattern }: RunPlan): boolean =>
+  pattern.kind === 'script' && pattern.script.failed === true;
 
 /** Returns phrases such as `electionMin is 100 instead of 150`. */
 export function findTimingChanges({ failedWith = [] }: Script, plan: Timing): readonly string[] {

@@ -17,7 +17,7 @@ const path = join(folder, 'script.json');
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 const test = fakeTest();
-const stored = { schema: 1, startedAt: '', versions: { harness: '', node: '' }, command: '', plan: test.plan } as const;
+const stored = { startedAt: '', versions: { harness: '', node: '' }, command: '', plan: test.plan } as const;
 const vote = { from: 'n1', to: 'n2', type: 'vote' };
 const liveness = {
   kind: 'liveness',
@@ -61,7 +61,12 @@ function problemOf(content: string): string {
 }
 
 const edited = (fields: object, plan: object = {}): string =>
-  JSON.stringify({ ...stored, plan: { ...stored.plan, ...plan }, script: { ...scriptOf(), ...fields } });
+  JSON.stringify({
+    schema: 2,
+    ...stored,
+    plan: { ...stored.plan, pattern: { kind: 'script' }, ...plan },
+    script: { ...scriptOf(), ...fields },
+  });
 
 const problemOfActions = (...actions: readonly object[]): string => problemOf(edited({ actions }));
 
@@ -206,12 +211,12 @@ it('a script has no absolute paths, and still finds its program', () => {
 
 it('a script is rejected if its network is impossible, or if too many faults are active', () => {
   expect([
-    problemOf(edited({}, { weather: { loss: 7 } })),
-    problemOf(edited({}, { weather: { delay: [5, 1] } })),
+    problemOf(edited({}, { network: { loss: 7 } })),
+    problemOf(edited({}, { network: { delay: [5, 1] } })),
     problemOfActions(...Array.from({ length: 1_001 }, (_, id) => inject(1, id, kill('n1')))),
   ]).toEqual([
-    'plan.weather.loss: Invalid value: Expected <=1 but received 7',
-    'plan.weather.delay: expected the shorter delay first',
+    'plan.network.loss: Invalid value: Expected <=1 but received 7',
+    'plan.network.delay: expected the shorter delay first',
     'script.actions.1000 makes more than 1000 faults active at once',
   ]);
 });

@@ -207,7 +207,7 @@ export class FakeService implements Cluster {
     this.#hasCrashed = false as boolean;
     this.hits.push(name);
     this.#behavior.onFault?.(name, this);
-    const crash = this.#hasCrashed ? [{ kind: 'crashed', node } as const] : [];
+    const crash = this.#hasCrashed ? [{ kind: 'crashed', node, text: `${node} crashed.` } as const] : [];
     this.world.after(milliseconds(0), () => done(success(name, [{ kind: 'affected-call', node }, ...crash])));
     return fault.weather.effect;
   }

@@ -78,7 +78,7 @@ export class SimulatedFaults implements Faults {
     this.#messages = parts.servers && new MessageFaults(parts.timeline, parts.servers, this.#nodes);
     this.#serverMembers =
       parts.servers && createServerMembership(parts, parts.servers, this.#nodes, () => this.#active.size > 0);
-    const admin = parts.servers && new AdminCalls(parts.servers.world, parts.servers.revision === undefined);
+    const admin = parts.servers && new AdminCalls(parts.servers.world);
     const members =
       this.#serverMembers ??
       membership({ inspect: (node, done) => this.#nodes.query(node, (it) => it.inspect(), done) });

@@ -53,7 +53,6 @@ export class Servers {
   readonly stalls: ThreadStalls;
   readonly launcher: ServerLauncher;
   readonly recoveries: ServerRecoveries;
-  readonly revision: ServersOptions['deployment']['revision'];
   readonly faults: ServerFaults;
   readonly #parts: ServerParts;
   readonly #options: ServersOptions;
@@ -131,7 +130,6 @@ export class Servers {
     this.protocol = { name: system.name, start: (_now, context) => this.#startIncarnation(context) };
     this.#parts = this.#collectParts(streams, clientHost);
     this.launcher = new ServerLauncher(this.#parts);
-    this.revision = this.#parts.deployment.revision;
     this.recoveries = new ServerRecoveries(this.#parts);
     this.faults = new ServerFaults(this.#parts);
   }
@@ -389,8 +387,4 @@ export class Servers {
   }
 }
 
-const pollSettingsOf = ({ system, deployment, hasFaults }: ServersOptions) => ({
-  isStateless: isStateless(system),
-  isSparing: deployment.pollsSparingly === true,
-  hasFaults,
-});
+const pollSettingsOf = ({ system, hasFaults }: ServersOptions) => ({ isStateless: isStateless(system), hasFaults });

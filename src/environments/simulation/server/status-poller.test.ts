@@ -7,7 +7,7 @@ import { Timeline } from '../runtime/timeline.ts';
 import { StatusPoller } from './status-poller.ts';
 
 /** Polls a leader in term 1 and a follower for ten seconds. Returns whether each poll of the follower kept its connection. */
-async function poll({ isSparing = true, hasFaults = false, term = 1, refuses = false }) {
+async function poll({ hasFaults = false, term = 1, refuses = false }) {
   const timeline = new Timeline();
   const polls: boolean[] = [];
   const inspect = async (node: NodeId, keepsConnection: boolean) => {
@@ -16,7 +16,7 @@ async function poll({ isSparing = true, hasFaults = false, term = 1, refuses = f
     if (refuses) throw new Error('it has no leader');
     return { role: 'follower', term };
   };
-  const settings = { isStateless: false, isSparing, hasFaults: () => hasFaults };
+  const settings = { isStateless: false, hasFaults: () => hasFaults };
   const poller = new StatusPoller(timeline, { inspect } as unknown as Control, settings, () => {});
   for (const node of ['n1', 'n2']) poller.follow(node as NodeId, true);
   poller.start();
@@ -29,7 +29,6 @@ it.each([
   ["in the leader's term", 5, {}],
   ['in another term', 20, { term: 2 }],
   ['during a fault', 20, { hasFaults: true }],
-  ['in a plan of version 1.0', 20, { isSparing: false }],
 ])('polls a follower %s %i times', async (_, count, settings) => {
   expect(await poll(settings)).toHaveLength(count);
 });

@@ -39,8 +39,6 @@ interface Polled {
 
 interface PollSettings {
   readonly isStateless: boolean;
-  /** See `RunPlan.pollsSparingly`. */
-  readonly isSparing: boolean;
   readonly hasFaults: () => boolean;
 }
 
@@ -79,7 +77,7 @@ export class StatusPoller {
 
   #tick(): void {
     const now = this.#timeline.now();
-    const { isStateless, isSparing, hasFaults } = this.#settings;
+    const { isStateless, hasFaults } = this.#settings;
     const results = [...this.#nodes.values()].map(({ result }) => result);
     const leaders = results.filter((result) => result.ok && isLeading(result.value)).length;
     const isSettled = this.#withRoles.size > 0 ? leaders === 1 : results.every(({ ok }) => ok);
@@ -88,7 +86,7 @@ export class StatusPoller {
     const period = periods[isCalm ? 'calm' : isSettled ? 'settled' : 'unsettled'];
     // Without faults, the leader learns of any new term. So while all nodes agree on the term, followers are polled less often.
     const terms = new Set(results.map((result) => (result.ok ? result.value.term : undefined)));
-    const sparesFollowers = isSparing && leaders === 1 && terms.size === 1 && !terms.has(undefined) && !hasFaults();
+    const sparesFollowers = leaders === 1 && terms.size === 1 && !terms.has(undefined) && !hasFaults();
     for (const [node, polled] of this.#nodes) {
       const isSpared = sparesFollowers && polled.result.ok && !isLeading(polled.result.value);
       if (now - polled.polledAt >= (isSpared ? periods.follower : period)) void this.#poll(node, polled);
@@ -99,8 +97,7 @@ export class StatusPoller {
   async #poll(node: NodeId, polled: Polled): Promise<void> {
     const startedAt = this.#timeline.now();
     polled.polledAt = Infinity;
-    const keepsConnection =
-      this.#settings.isSparing && (polled.result.ok || polled.failures % refusalsPerConnection > 0);
+    const keepsConnection = polled.result.ok || polled.failures % refusalsPerConnection > 0;
     polled.result = await this.#control
       .inspect(node, keepsConnection)
       .then(success, (error: unknown) => failure(messageOf(error)));

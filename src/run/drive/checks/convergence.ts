@@ -24,7 +24,7 @@ import type { Faults } from '../../../environments/faults.ts';
 import { formatElapsed } from '../../../core/time-format.ts';
 import { joinNames, pluralize } from '../../../core/format.ts';
 import { others } from '../../../nemesis/grudge.ts';
-import type { Test } from '../../plan/plan.ts';
+import { type Test, isSimulatedStore } from '../../plan/plan.ts';
 import type { Mark, MarkOf } from '../../history/marks.ts';
 import { agreesWithin, decidesEventual } from '../../plan/convergence-wait.ts';
 import { longWaitPause } from '../../../generators/settled-reads.ts';
@@ -101,7 +101,7 @@ export class ConvergenceCheck {
       until,
       due,
       onRound,
-      isSparing: test.plan.pollsSparingly,
+      isSparing: isSimulatedStore(test),
     });
   }
 

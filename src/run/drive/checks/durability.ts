@@ -17,7 +17,7 @@ import { whyMayStayDown } from '../../plan/survival.ts';
 import type { Cluster, World } from '../../../environments/environment.ts';
 import type { NodeExit } from '../../../core/observed/exits.ts';
 import type { Journal } from '../../history/journal.ts';
-import type { Test } from '../../plan/plan.ts';
+import { type Test, isSimulatedStore } from '../../plan/plan.ts';
 import type { FaultInjector } from '../fault-injector.ts';
 import type { Operations } from '../operations.ts';
 import type { Rulings } from '../rulings.ts';
@@ -135,7 +135,7 @@ export class DurabilityCheck {
   #awaitsStarts(failed: readonly ObservationOf<'unstarted'>[], waited: number): boolean {
     const { test, cluster } = this.#run;
     const usual = Math.max(this.#limit, this.#startWithin);
-    if (test.plan.revision === undefined) return waited < usual;
+    if (!isSimulatedStore(test)) return waited < usual;
     // A node may exit until its peer is up, so it gets another start after each peer has come back.
     if (failed.length < this.#failedCount) this.#peerStartedAfter = waited;
     this.#failedCount = failed.length;

@@ -22,9 +22,9 @@ interface DiskError {
   isHealed: boolean;
 }
 
-/** The plans of version 1.0 keep their verdicts. A workload with rounds has its own rules for restarts. */
-export const mayEndDiskExcuses = ({ plan, system, workload }: Test): boolean =>
-  plan.revision === 2 && system.kind === 'store' && system.mayNeedRepair !== true && workload.hasRounds !== true;
+/** A workload with rounds has its own rules for restarts. */
+export const mayEndDiskExcuses = ({ system, workload }: Test): boolean =>
+  system.kind === 'store' && system.mayNeedRepair !== true && workload.hasRounds !== true;
 
 export class DiskRecoveryWatch {
   readonly #test: Test;

@@ -21,7 +21,7 @@ import {
 
 /** Returns the symptom groups in report order. Each starts with its worst symptom. */
 export function collectGroups(failures: Failures, { operationsOn, shards, aftermaths }: RunContext): readonly Group[] {
-  const { models, findings, faults, marks, nodes, operations } = failures;
+  const { models, findings, faults, marks, operations } = failures;
   const historyOf = keyHistories(marks, operationsOn);
   const locate = (symptom: Symptom): Symptom => {
     const { anomaly, at, evidence } = symptom;
@@ -44,10 +44,7 @@ export function collectGroups(failures: Failures, { operationsOn, shards, afterm
   const others = divergence === null ? findings : findings.filter((finding) => !isDivergence(finding));
   // Prefer the last fault that hit a single disk call or message. A later kill only exposes that fault's damage.
   const lastFault = faults.findLast(affectsCall) ?? faults.at(-1);
-  const failed = [
-    ...crashSymptoms(others, lastFault?.begunAt ?? 0),
-    ...stallSymptoms(others, marks, operations, nodes),
-  ];
+  const failed = [...crashSymptoms(others, lastFault?.begunAt ?? 0), ...stallSymptoms(others, marks, operations)];
   const single = [...failed, ...(divergence === null ? [] : [divergence])].map((one): Group => [locate(one)]);
   const isLinearizable = !violatedClaims.some(({ model }) => model === 'linearizable');
   const derived = isLinearizable

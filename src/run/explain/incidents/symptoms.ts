@@ -15,7 +15,6 @@ import { type KeyHistory, findForks, nameKeyAnomaly, nameTransactionAnomaly } fr
 import { findSourceLocation } from '../../facts/failure-identity.ts';
 import { findStall } from './stalls.ts';
 import { summarize } from './summary.ts';
-import { readStalledNodes } from '../../history/old-wording.ts';
 
 export interface Symptom extends Pick<
   Incident,
@@ -284,7 +283,6 @@ export function stallSymptoms(
   findings: readonly FindingReport[],
   marks: readonly MarkEvent[],
   operations: readonly Operation[],
-  nodes: readonly string[],
 ): readonly Symptom[] {
   const stalls = new Map<number, Pick<Symptom, 'window' | 'stalled'> & { readonly own: FindingReport[] }>();
   for (const finding of findings.filter(isStall)) {
@@ -304,7 +302,7 @@ export function stallSymptoms(
     promised: true,
     window,
     keys: [],
-    nodes: [...new Set(own.flatMap((one) => one.nodes ?? readStalledNodes(one.text, nodes)))],
+    nodes: [...new Set(own.flatMap((one) => one.nodes ?? []))],
     evidence: { kind: 'progress', text: own.map(({ text }) => text).join(' ') },
     at: window.to,
   }));

@@ -11,9 +11,9 @@ test('the trace of a stall ends before the first fault after its onset', () => {
   const crash: Incident = { ...crashFocus().incident, onset: 3e8, faults: [{ id: 1, state: 'active' }] };
   const stall = { ...crash, evidence: { kind: 'progress' } } as Incident;
   const faults = [fault(1, 2e8), fault(2, 5e8), fault(3, 7e8)];
-  expect(findFocus(stall, {}, [], faults).window.to).toBe(5e8 - 1);
-  expect(findFocus(stall, {}, [], faults.slice(0, 1)).window.to).toBe(1e9);
-  expect(findFocus(crash, {}, [], faults).window.to).toBe(1e9);
+  expect(findFocus(stall, { roles: [] }, [], faults).window.to).toBe(5e8 - 1);
+  expect(findFocus(stall, { roles: [] }, [], faults.slice(0, 1)).window.to).toBe(1e9);
+  expect(findFocus(crash, { roles: [] }, [], faults).window.to).toBe(1e9);
 });
 
 test('messages that were captured for another window are used if they cover the onset', () => {

@@ -44,7 +44,7 @@ const maxDivergedWrites = 4;
 
 export function findFocus(
   incident: Incident,
-  { shrunk, roles = [] }: Pick<RunReport, 'shrunk' | 'roles'>,
+  { shrunk, roles }: Pick<RunReport, 'shrunk' | 'roles'>,
   operations: readonly Operation[],
   allFaults: readonly LoggedFault[],
 ): Omit<Focus, 'kind'> {

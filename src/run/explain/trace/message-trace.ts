@@ -45,7 +45,7 @@ export async function buildMessageTrace(
   source: MessageSource,
   warn: (text: string) => void,
 ): Promise<MessageTrace | null> {
-  const { plan, outcome, roles = [] } = report;
+  const { plan, outcome, roles } = report;
   if (!traitsOf(plan.environment).isDeterministic || outcome.exitCode === 2) return null;
   const operations = operationsIn(recording.events);
   const built = await (outcome.exitCode === 0 ? tracePass : traceFailure)(
@@ -68,7 +68,7 @@ export async function buildMessageTrace(
 }
 
 async function tracePass(
-  { roles = [] }: RunReport,
+  { roles }: RunReport,
   { test: { system } }: Pick<Recording, 'test'>,
   operations: readonly Operation[],
   readLogs: ReadLogs,
@@ -105,7 +105,7 @@ async function traceFailure(
   readLogs: ReadLogs,
   source: MessageSource,
 ): Promise<(MessageTrace & Capture) | null> {
-  const { plan, incidents = [], roles = [] } = report;
+  const { plan, incidents, roles } = report;
   const [incident] = incidents;
   if (incident === undefined) return null;
   // Do not rerun a simulation that was stopped as a runaway. The rerun would stop at a different step, and the messages
@@ -143,7 +143,7 @@ async function traceFailure(
     classify: classifierFor(keys),
     faults,
     roles: rolesInGroup(roles, incident.group),
-    disruptions: report.disruptions ?? [],
+    disruptions: report.disruptions,
   };
   return {
     ...captured,

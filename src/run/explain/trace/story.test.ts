@@ -536,7 +536,7 @@ test('a story has every restart between the write and the read, and the write th
   const faults = [320, 500, 700].map((at, id) => logged(id, { kind: 'kill', nodes: [n2] }, [n2], at, at + 50));
   const earlier = logged(9, { kind: 'kill', nodes: [n2] }, [n2], 10, 20);
   const focus = {
-    ...findFocus({ ...staleRead().incident, keys: ['k1'] }, {}, [], [earlier, ...faults]),
+    ...findFocus({ ...staleRead().incident, keys: ['k1'] }, { roles: [] }, [], [earlier, ...faults]),
     kind: 'store' as const,
   };
   const operations = [{ ...write(7, 495, 505), type: 'fail' as const }];

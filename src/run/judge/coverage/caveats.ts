@@ -55,15 +55,10 @@ export function describePass(test: Test, run: Run): Pick<RunReport, 'settings' |
   // Skip these caveats for a script, because it makes only the calls that it lists, and for rounds, whose client waits
   // during most faults.
   const coverage = plan.pattern.kind === 'script' || workload.hasRounds === true ? [] : findCaveats(run, context);
-  // Look for a crash after a disk error. Older runs have it only as a stored effect of the fault, which has no text.
-  const crash = run.faults.find(
-    ({ begin, effects }) =>
-      begin.fault.kind !== 'packets' && effects.some((one) => one.kind === 'crashed' && one.text === undefined),
-  );
   const observed = ofKind(observationsIn(run.marks), 'exit').find(
     ({ exit }) => exit.circumstances.includes('disk-error') && isMemoryError(exit),
   );
-  const evidence = crash?.healed.text ?? (observed && `${observed.node} ${summarizeExit(observed.exit)}`);
+  const evidence = observed && `${observed.node} ${summarizeExit(observed.exit)}`;
   const caveats: readonly Caveat[] =
     evidence === undefined ? coverage : [{ kind: 'crash-after-disk-error', evidence }, ...coverage];
   return {

@@ -81,7 +81,7 @@ function explainChecks(
   const recorded = marks.flatMap(({ mark }) => (mark.mark === 'phase' ? (mark.rulings ?? []) : []));
   const hasNodeDown =
     damaged.length > 0 || ofKind(observationsIn(marks), 'not-ready').some(({ silent }) => silent !== undefined);
-  // A run has no ruling on a check that it did not reach, and the runs of version 1.0 have none at all.
+  // A run has no ruling on a check that it did not reach.
   const ruleNow = (check: CheckName): Ruling => {
     const isRealTime = !traitsOf(test.plan.environment).hasVirtualTime;
     const hasFindings = marks.some(({ mark }) => mark.mark === 'finding' && mark.node !== '');

@@ -43,21 +43,19 @@ export function gatherEvidence(
         .filter((exit) => exit.at <= at && nodes.includes(exit.node))
         .map(({ node }) => ({ kind: 'kill', nodes: [nodeId(node)] }) as const),
     ]);
+  // The warning about an exit after a stall is left out, because exits.ts judges that exit.
   const warnings = groupBy(
-    warningsIn(marks).map((one) => ({ ...one, node: one.nodes.at(-1) ?? '' })),
-    (one) => (one.kind === 'exit-after-stall' ? 'exit' : mayHaveLostTerm(one) ? 'untolerated' : 'rule'),
+    warningsIn(marks).flatMap((one) =>
+      one.kind === 'exit-after-stall' ? [] : { ...one, node: one.nodes.at(-1) ?? '' },
+    ),
+    (one) => (mayHaveLostTerm(one) ? 'untolerated' : 'rule'),
   );
-  // exits.ts judges an exit after a stall, except in runs of version 1.0, which recorded only the warning.
-  const isStallJudged = allExits.some(({ exit }) => exit.circumstances.includes('thread-stall'));
   return {
     operations,
     observations,
     down,
     assertions,
-    exits: [
-      ...exits.map((one) => ({ text: describeObservation(one) })),
-      ...(isStallJudged ? [] : (warnings.get('exit') ?? [])),
-    ],
+    exits: exits.map((one) => ({ text: describeObservation(one) })),
     warnings: warnings.get('rule')?.map((one) => ({ ...one, rule: one.kind })) ?? [],
     untolerated: [...(warnings.get('untolerated') ?? []), ...untolerated],
   };

@@ -4,7 +4,6 @@ import { traitsOf } from '../../../core/environment-traits.ts';
 import { capitalize } from '../../../core/format.ts';
 import { ofKind } from '../../../core/observed/observations.ts';
 import { inSeconds, nanoseconds } from '../../../core/time.ts';
-import { noticeKinds } from '../../../report/notices.ts';
 import { type Statement, runLonger, withRoundAdvice } from '../../../report/reasons.ts';
 import { optionsWithByzantine } from '../../plan/byzantine.ts';
 import { estimatePace } from '../../plan/fault-pattern.ts';
@@ -59,10 +58,6 @@ function describeMissingVariants(test: Test, faults: FaultCoverageInput['faults'
 const adaptAdvice = ({ workload }: Test, remarks: readonly Statement[]): readonly Note[] =>
   workload.hasRounds === true ? remarks.map(withRoundAdvice) : remarks;
 
-/** Version 1.0 recorded some notices as remarks. They are left out, because the table of notices shows them. */
-const readRemark = ({ mark }: MarkEvent): readonly string[] =>
-  mark.mark === 'remark' && mark.observations?.some(({ kind }) => kind in noticeKinds) !== true ? [mark.text] : [];
-
 /** Returns the remarks on a run. They do not affect the verdict. */
 export function collectNotes(
   { test, torn, imported }: Recording,
@@ -86,7 +81,7 @@ export function collectNotes(
   const early = marks.find(({ mark }) => mark.mark === 'phase' && mark.violated === true);
   return [
     ...(early === undefined ? [] : [describeEarlyStop(early, marks, inSeconds(plan.timeLimit))]),
-    ...marks.flatMap(readRemark),
+    ...marks.flatMap(({ mark }) => (mark.mark === 'remark' ? mark.text : [])),
     ...ofKind(observationsIn(marks), 'assertion-after-stall')
       .slice(0, 1)
       .map((observation) => ({ kind: 'declarable', observation }) as const),

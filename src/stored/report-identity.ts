@@ -1,9 +1,6 @@
-/**
- * Recovers the identity of a run (its plan and options) from an older report. Such reports record it only as part of
- * the command that repeats the run.
- */
-import { upgradeCommand } from '../../src/core/options/stored-names.ts';
-import type { PlanIdentity, RunReport } from '../../src/report/run-report.ts';
+/** Recovers the plan and the options of a report without `identity` from the command that repeats the run. */
+import type { PlanIdentity, RunReport } from '../report/run-report.ts';
+import { upgradeCommand } from './names.ts';
 
 export function parseIdentity({
   plan,

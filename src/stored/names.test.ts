@@ -1,13 +1,7 @@
 import { expect, test } from 'vitest';
-import { recordOf } from '../../report/testing/rows.ts';
-import { parseRecord } from '../results/records.ts';
-import {
-  currentOptionName,
-  originalOptionName,
-  upgradeCommand,
-  upgradeFlags,
-  upgradeTitle,
-} from '../../core/options/stored-names.ts';
+import { recordOf } from '../report/testing/rows.ts';
+import { upgradeCommand, upgradeFlags, upgradeTitle } from './names.ts';
+import { upgradeRecord } from './record.ts';
 
 test('a stored command gets the current names of flags, network keys and options', () => {
   const stored =
@@ -38,7 +32,6 @@ test.each([
 test('an option of another system keeps its name', () => {
   const stored = '--system mykv --set patience=300';
   expect(upgradeCommand(stored, { system: 'mykv', workload: 'register' })).toBe(stored);
-  expect(currentOptionName('system', { name: 'quorum', options: [{ name: 'patience' }] }, 'patience')).toBe('patience');
 });
 
 test('the title of a cell gets the current option names', () => {
@@ -74,11 +67,6 @@ test('the stored flags of explore --sweep become those of harness sweep', () => 
   expect(upgradeFlags(stored)).toEqual({ sweep: 'network', system: 'shop', 'rare-message-wait': '2' });
 });
 
-test('a renamed option keeps the label of its random draws', () => {
-  expect(originalOptionName('system', { name: 'craq' }, 'snapshotChunk')).toBe('chunk');
-  expect(originalOptionName('system', { name: 'raft' }, 'snapshotChunk')).toBe('snapshotChunk');
-});
-
 test('the record of an earlier release names the same test as a new run', () => {
   const named = (network: string, set: string) => ({
     system: 'quorum',
@@ -87,5 +75,5 @@ test('the record of an earlier release names the same test as a new run', () => 
     plan: `--system quorum ${network} --set ${set} --env sim`,
   });
   const stored = recordOf(1, [named('--weather slowest=80', 'patience=300')]);
-  expect(parseRecord(JSON.stringify(stored))?.rows).toMatchObject([named('--network slow-max=80', 'timeout=300')]);
+  expect(upgradeRecord(stored).rows).toMatchObject([named('--network slow-max=80', 'timeout=300')]);
 });

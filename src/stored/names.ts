@@ -1,9 +1,10 @@
 /**
- * Translates the names of flags and options in stored plans, records and shards, so that a run from an earlier release
- * still counts as the same test, and its commands still run. Input cannot use these names.
+ * Translates the names of flags and options in files of format 1, so that a stored run still counts as the same test,
+ * and its commands still run. Input cannot use these names.
  */
-import { formatLatency } from './latency.ts';
-import { formatFaultPattern, renameKeys } from './settings.ts';
+import { formatLatency } from '../core/options/latency.ts';
+import { formatFaultPattern } from '../core/options/settings.ts';
+import { type Fields, isFields } from './format.ts';
 
 /** Maps each stored name to the current one. */
 type Aliases = ReadonlyMap<string, string>;
@@ -52,47 +53,18 @@ const optionAliases: ReadonlyMap<string, Aliases> = new Map([
 /** Both names are without the leading dashes. */
 export const upgradeFlagName = (flag: string): string => renamedFlags.get(flag) ?? flag;
 
-type OwnerKind = 'system' | 'workload';
+const renameKeys = (fields: Fields, rename: (key: string) => string): Fields =>
+  Object.fromEntries(Object.entries(fields).map(([key, value]) => [rename(key), value]));
 
-/** A system or a workload. */
-interface Owner {
-  readonly name: string;
-  readonly options: readonly { readonly name: string }[];
+/** Returns the options of a plan under their current names. A field that is no object is left for the reader to refuse. */
+export function upgradeOptions(plan: Fields): Fields {
+  const upgrade = (owner: 'system' | 'workload'): unknown => {
+    const options = plan[`${owner}Options`];
+    const known = optionAliases.get(`${owner} ${String(plan[owner])}`);
+    return isFields(options) ? renameKeys(options, (name) => known?.get(name) ?? name) : options;
+  };
+  return { systemOptions: upgrade('system'), workloadOptions: upgrade('workload') };
 }
-
-/**
- * Returns the current name of an option. If the system or workload declares an option with this name, the name is not
- * treated as an alias, since users may replace the built-in definitions.
- */
-export function currentOptionName(kind: OwnerKind, { name, options }: Owner, option: string): string {
-  if (options.some((declared) => declared.name === option)) return option;
-  return optionAliases.get(`${kind} ${name}`)?.get(option) ?? option;
-}
-
-/**
- * Returns the name under which an option was first released. Random streams are labeled with this name, so it must
- * never change.
- */
-export const originalOptionName = (kind: OwnerKind, { name }: Pick<Owner, 'name'>, option: string): string =>
-  [...(optionAliases.get(`${kind} ${name}`) ?? [])].find(([, current]) => current === option)?.[0] ?? option;
-
-interface OptionsOfPlan extends Tested {
-  readonly systemOptions: OptionValues;
-  readonly masks?: OptionValues;
-  readonly workloadOptions: OptionValues;
-}
-
-type OptionValues = { readonly [name: string]: string | number | boolean };
-
-/** Returns the options of a plan under their original names and without secrets, as test.json and results.json store them. */
-export const storedOptions = (plan: OptionsOfPlan): Pick<OptionsOfPlan, 'systemOptions' | 'workloadOptions'> => ({
-  systemOptions: renameKeys({ ...plan.systemOptions, ...plan.masks }, (name) =>
-    originalOptionName('system', { name: plan.system }, name),
-  ),
-  workloadOptions: renameKeys(plan.workloadOptions, (name) =>
-    originalOptionName('workload', { name: plan.workload }, name),
-  ),
-});
 
 interface Tested {
   readonly system: string;
@@ -115,12 +87,10 @@ export function upgradeTitle(title: string): string {
 
 const upgradeNetwork = (text: string): string => text.replaceAll(/[\w-]+(?==)/g, (key) => networkKeys.get(key) ?? key);
 
-type StoredFlags = { readonly [flag: string]: unknown };
-
 const textOf = (value: unknown): string | undefined => (typeof value === 'string' ? value : undefined);
 
 /** Rewrites the stored flags of a matrix or a shard, so that this version accepts them. */
-export function upgradeFlags(stored: StoredFlags): StoredFlags {
+export function upgradeFlags(stored: Fields): Fields {
   const renamed = renameKeys(stored, upgradeFlagName);
   const { latency, 'latency-dist': distribution, ...withoutLatency } = renamed;
   const { 'fault-bursts': timeout, 'quorum-churn': changes, 'churn-profile': profile, ...flags } = withoutLatency;
@@ -143,7 +113,7 @@ export function upgradeFlags(stored: StoredFlags): StoredFlags {
  * Upgrades one value of `--set`. A matrix stores its lists of systems and workloads under plural names,
  * and without a list it tests all reference systems.
  */
-function upgradeSet(text: string, flags: StoredFlags): string {
+function upgradeSet(text: string, flags: Fields): string {
   const list = (name: string, usual: string): readonly string[] =>
     (textOf(flags[`${name}s`] ?? flags[name]) ?? usual).split(',');
   const tests = list('system', 'craq,quorum,two-phase-commit').flatMap((system) =>
@@ -168,7 +138,7 @@ const formerSweepKind = (hasNemesis: boolean): 'disk' | 'network' => (hasNemesis
 const sweepTimeFlag = (kind: string): string => (kind === 'disk' ? 'extra-load-time' : 'rare-message-wait');
 
 /** Converts the flags of `explore --sweep` to those of `harness sweep`. The field `sweep` gets the kind of sweep. */
-function upgradeSweepFlags(flags: StoredFlags): StoredFlags {
+function upgradeSweepFlags(flags: Fields): Fields {
   const sweep = flags['sweep'] === true ? formerSweepKind(flags['nemesis'] !== undefined) : flags['sweep'];
   if (typeof sweep !== 'string') return flags;
   const kept = Object.fromEntries(Object.entries(flags).filter(([flag]) => !formerSweepFlags.has(flag)));

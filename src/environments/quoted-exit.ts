@@ -1,0 +1,20 @@
+import type { NodeExit } from '../core/observed/exits.ts';
+import { splitPosition } from '../core/observed/stack-trace.ts';
+import { readExit } from './read-exit.ts';
+
+/**
+ * Reads an exit from the text of a finding that has no `exit`, such as the one about a node that hangs during its
+ * restart. The text quotes the program's output in its indented lines.
+ */
+export function readQuotedExit(text: string): NodeExit {
+  const { summary, position } = splitPosition(text);
+  const [, code, signal = null] =
+    /exited with code (\d+)|(?:ended by |crashed with |crashed \()(SIG[A-Z]+)/.exec(summary) ?? [];
+  const quoted = text.split('\n').filter((line) => /^ +\S/.test(line));
+  const indent = Math.min(...quoted.map((line) => line.search(/\S/)));
+  const exit = readExit(
+    code === undefined ? signal : Number(code),
+    quoted.map((line) => line.slice(indent)).join('\n'),
+  );
+  return position === null ? exit : { ...exit, position };
+}

@@ -1,0 +1,148 @@
+/**
+ * Upgrades the history of a run of format 1. Its marks have some facts only as sentences. The patterns here match the
+ * sentences in those files, so do not change them when you reword a message.
+ */
+import { type HistoryEvent, RecordedHistory, type Value, nemesisEventsIn } from 'knossos-ts';
+import type { Circumstance, ExitKind } from '../core/observed/exits.ts';
+import type { DataLoss, FaultEffect } from '../core/observed/fault-effects.ts';
+import { readQuotedExit } from '../environments/quoted-exit.ts';
+import { noticeKinds } from '../report/notices.ts';
+import { type Fields, isFields } from './format.ts';
+
+/** `nodes` are the nodes of the run. Every event keeps its index. */
+export function upgradeHistory(events: readonly HistoryEvent[], nodes: readonly string[]): readonly HistoryEvent[] {
+  const marks: Mark[] = [];
+  const changed = new Map<number, Fields>();
+  for (const { index, time, value } of nemesisEventsIn(events)) {
+    if (!isFields(value)) continue;
+    const fields = withNotice(withStalledNodes(withEffects(withExit(value, time)), nodes));
+    marks.push({ time, fields });
+    if (fields !== value) changed.set(index, fields);
+  }
+  const exits = listUnrecordedExits(marks);
+  const last = events.at(-1);
+  if (last === undefined || changed.size + exits.length === 0) return events;
+  const history = new RecordedHistory();
+  for (const event of events) {
+    const value = changed.get(event.index) as Value | undefined;
+    history.add(value === undefined ? event : { ...event, value });
+  }
+  const added = { time: last.time, process: 'nemesis', type: 'info', f: 'observation', key: null } as const;
+  for (const [position, exit] of exits.entries())
+    history.add({ ...added, index: last.index + 1 + position, value: exit as Value });
+  return history.events;
+}
+
+interface Mark {
+  readonly time: number;
+  readonly fields: Fields;
+}
+
+const listFields = (list: unknown): readonly Fields[] => (Array.isArray(list) ? list.filter(isFields) : []);
+
+/** Fills in the `effects` of a fault's confirmation from its text, and the text of a stored reaction. */
+function withEffects(mark: Fields): Fields {
+  const { text, held, kind } = mark;
+  if (typeof text !== 'string') return mark;
+  const stored = listFields(mark['effects']);
+  if (stored.some(isReaction))
+    return { ...mark, effects: stored.map((one) => (isReaction(one) ? { ...one, text } : one)) };
+  const isParsed = mark['mark'] === 'begun' && held === true && (kind === 'kill' || kind === 'disk');
+  if (!isParsed || mark['effects'] !== undefined) return mark;
+  const effects = text.split('; ').flatMap((clause): readonly FaultEffect[] => {
+    const node = affectedCall.exec(clause)?.[1];
+    return node === undefined ? readDataLoss(clause) : [{ kind: 'affected-call', node }];
+  });
+  return effects.length === 0 ? mark : { ...mark, effects };
+}
+
+const isReaction = ({ kind }: Fields): boolean => kind === 'crashed' || kind === 'exited';
+
+const affectedCall = /^(\S+)(?:'s .* (?:failed with|was cut to)| (?:was killed|lost power) right after) /;
+const dataLoss = /^(\S+) lost ([\d,]+ (?:unsynced|metadata) .*?) in (.*?)(?: and ([\d,]+) other files?)?$/;
+
+function readDataLoss(clause: string): readonly DataLoss[] {
+  const [, node, amounts = '', files = '', others] = dataLoss.exec(clause) ?? [];
+  if (node === undefined) return [];
+  const bytes = readCount(/([\d,]+) unsynced/.exec(amounts)?.[1]);
+  const metadataChanges = readCount(/([\d,]+) metadata/.exec(amounts)?.[1]);
+  const tornWrites = readCount(/([\d,]+) torn/.exec(amounts)?.[1]);
+  const paths = files.split(', ');
+  const fileCount = paths.length + readCount(others);
+  return [{ kind: 'lost-data', node, bytes, metadataChanges, tornWrites, paths, fileCount }];
+}
+
+export const readCount = (digits = '0'): number => Number(digits.replaceAll(',', ''));
+
+/** Fills in the `nodes` of a stall from its text, which may also list the healthy nodes and quote an error. */
+function withStalledNodes(mark: Fields, all: readonly string[]): Fields {
+  if (mark['mark'] !== 'finding' || mark['kind'] !== 'liveness' || mark['nodes'] !== undefined) return mark;
+  const [line = ''] = String(mark['text']).split('\n', 1);
+  const words = line
+    .replace(/^With only .*? healthy/, '')
+    .replace(/ Last error: .*/, '')
+    .split(/[^\w.:-]+|[.,:]+(?=\s|$)/);
+  return { ...mark, nodes: all.filter((node) => words.includes(node)) };
+}
+
+/** Turns a remark about a notice into a plain observation, because the table of notices words it now. */
+function withNotice(mark: Fields): Fields {
+  const observation = listFields(mark['observations']).find(({ kind }) => String(kind) in noticeKinds);
+  return mark['mark'] === 'remark' && observation !== undefined ? { mark: 'observation', observation } : mark;
+}
+
+/** The kinds of observation that each stand for an exit in one circumstance. */
+const oldExits: { readonly [kind: string]: Circumstance } = {
+  'late-start': 'restart',
+  'policy-restarts': 'restart-policy',
+  'exit-after-message': 'message-fault',
+  'crash-after-disk-error': 'disk-error',
+};
+
+type OldExit = { readonly [Name in 'kind' | 'node' | 'service' | 'exit' | 'how']?: string } & {
+  readonly at?: number;
+  readonly fault?: number;
+  readonly isClean?: true;
+  readonly lines?: readonly string[];
+};
+
+/** Converts a stored mark with such an observation. `time` is the time of the mark. Returns other marks unchanged. */
+function withExit(mark: Fields, time: number): Fields {
+  const old = (mark['observation'] ?? listFields(mark['observations'])[0]) as OldExit | undefined;
+  const circumstance = oldExits[old?.kind ?? ''];
+  if (old === undefined || circumstance === undefined) return mark;
+  const { service, node = service, at = time, fault, isClean, how, lines = [] } = old;
+  const text = old.exit ?? [`${node} ${how}.`, ...lines].join('\n    ');
+  // Only a crash after a disk error was classified. The others count as error exits, which fail no run by default.
+  const quoted = readQuotedExit(text);
+  const kind = isClean || quoted.status === 0 ? 'clean' : how === undefined ? 'error' : 'memory-error';
+  const exit = { ...quoted, kind, circumstances: [circumstance] };
+  return {
+    mark: 'observation',
+    observation: { kind: 'exit', node, at, text, exit, ...(fault !== undefined && { fault }) },
+  };
+}
+
+/**
+ * Returns marks for the exits that a history has only in another form: as a warning after a thread's stall, or as the
+ * effect of a fault at a disk call.
+ */
+function listUnrecordedExits(marks: readonly Mark[]): readonly Fields[] {
+  const recorded = marks.flatMap(({ fields: { observation } }) =>
+    isFields(observation) && isFields(observation['exit']) ? observation['exit']['circumstances'] : [],
+  );
+  const toMark = (circumstance: Circumstance, kind: ExitKind, details: Fields): readonly Fields[] => {
+    const exit = { ...readQuotedExit(String(details['text'])), kind, circumstances: [circumstance] };
+    const observation = { kind: 'exit', ...details, exit };
+    return recorded.includes(circumstance) ? [] : [{ mark: 'observation', observation }];
+  };
+  return marks.flatMap(({ time, fields: { warning, effects, kind, id, text } }) => {
+    if (isFields(warning) && warning['kind'] === 'exit-after-stall') {
+      const node = [warning['nodes']].flat().at(-1);
+      return toMark('thread-stall', 'error', { node, at: warning['at'], text: warning['text'] });
+    }
+    return listFields(effects)
+      .filter((effect) => effect['kind'] === 'crashed' && kind !== 'packets')
+      .flatMap(({ node }) => toMark('disk-error', 'memory-error', { node, at: time, text, fault: id }));
+  });
+}

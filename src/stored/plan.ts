@@ -1,0 +1,65 @@
+/**
+ * Upgrades a test.json or a script file of format 1. The reader validates the result, so a field of the wrong type is
+ * passed on unchanged.
+ */
+import { type Fields, isFields } from './format.ts';
+import { upgradeCommand, upgradeFlagName, upgradeOptions } from './names.ts';
+
+export function upgradePlanFile(file: Fields): Fields {
+  const { plan, script, command } = file;
+  if (!isFields(plan)) return file;
+  const tested = { system: String(plan['system']), workload: String(plan['workload']) };
+  return {
+    ...file,
+    command: typeof command === 'string' ? upgradeCommand(command, tested) : command,
+    plan: upgradePlan(plan, script !== undefined),
+    // Shrinking starts from a failure, but the first shrunk scripts did not record that.
+    ...(isFields(script) && plan['shrunk'] !== undefined && { script: { ...script, failed: true } }),
+  };
+}
+
+/** The workloads whose plans may lack the option `delete`. */
+const registerWorkloads: readonly unknown[] = ['register', 'lin-kv', 'kvraft1'];
+
+/** The result keeps fields such as `strikes` and `revision`, which the reader drops. */
+function upgradePlan(plan: Fields, isScriptFile: boolean): Fields {
+  const { source = null, weather = {}, promise, recoveryTime } = plan;
+  const { systemOptions, workloadOptions } = upgradeOptions(plan);
+  const lacksDelete =
+    registerWorkloads.includes(plan['workload']) && isFields(workloadOptions) && !('delete' in workloadOptions);
+  return {
+    nodeLimits: { memory: null, cpus: null },
+    liveness: false,
+    ...plan,
+    source: isFields(source) ? upgradeSource(source) : source,
+    systemOptions,
+    workloadOptions: lacksDelete ? { ...workloadOptions, delete: 0 } : workloadOptions,
+    pattern: readPattern(plan, isScriptFile),
+    network: weather,
+    ...(promise !== undefined && { claim: promise }),
+    ...(recoveryTime !== undefined && { stallTime: recoveryTime }),
+  };
+}
+
+/** A source without `startedIn` has absolute paths. */
+const upgradeSource = ({ startedIn = '', defaults, ...source }: Fields): Fields => ({
+  ...source,
+  startedIn,
+  defaults: Array.isArray(defaults) ? defaults.map((flag) => upgradeFlagName(String(flag))) : defaults,
+});
+
+/** Simulated bursts and churn have no `faultPattern`: `strikes`, which is the pace, and `shifts` imply them. */
+function readPattern(plan: Fields, isScriptFile: boolean): Fields {
+  const { strikes: pace, shifts, churnProfile, faultPattern = 'long', schedule, script, environment } = plan;
+  // A script or a schedule takes precedence, because the fault settings of the original run may be stored beside it.
+  if (isScriptFile || script !== undefined) return { kind: 'script', pace };
+  if (schedule !== undefined) return { kind: 'schedule', schedule };
+  const isScenario = faultPattern === 'failovers' || faultPattern === 'recoveries';
+  if (!isScenario && environment !== 'sim' && faultPattern !== 'long')
+    return { kind: 'rounds', name: faultPattern, pace };
+  if (pace === undefined) return { kind: 'long' };
+  if (isScenario) return { kind: 'failovers', pace, ...(faultPattern === 'recoveries' && { needsNoElection: true }) };
+  return shifts === undefined
+    ? { kind: 'bursts', pace }
+    : { kind: 'churn', pace, changes: shifts, profile: churnProfile };
+}

@@ -1,0 +1,63 @@
+/**
+ * Upgrades a shard's result of format 1. The patterns here match the sentences in those files, so do not change them
+ * when you reword a message.
+ */
+import type { VerdictReason } from '../report/reasons.ts';
+import type { Fields } from './format.ts';
+import { readCount } from './history.ts';
+import { upgradeFlags } from './names.ts';
+
+interface Totals {
+  readonly doubts: readonly { readonly reason: string }[];
+  readonly failures: readonly FailedSeed[];
+  /** The first warning of any seed, in a file without `excuses`. */
+  readonly warning?: { readonly seed: number; readonly text: string };
+}
+
+interface FailedSeed {
+  readonly headline: string;
+  readonly findings: readonly string[];
+  readonly reasons: readonly string[];
+}
+
+export function upgradeShard(file: Fields): Fields {
+  const { asked, totals } = file as { asked: Fields; totals: Totals };
+  return { ...file, asked: upgradeFlags(asked), totals: upgradeTotals(totals) };
+}
+
+const upgradeTotals = ({ warning, ...totals }: Totals): Fields => ({
+  ...totals,
+  doubts: totals.doubts.map((doubt) => ({ cause: readSeedReason(doubt.reason), ...doubt })),
+  failures: totals.failures.map((one) => ({ identity: identifySeed(one), ...one })),
+  // The seeds with the warning were not counted, so assume one.
+  ...(warning && { excuses: [{ excuse: { kind: 'warning', text: warning.text }, seeds: 1, first: warning.seed }] }),
+});
+
+/** Returns a key under which texts that differ only in their numbers are counted together. */
+const withoutNumbers = (text: string): string => text.replaceAll(/\d+/g, '#');
+
+/** A reason has the form `crash on n1 (3 times): error`. */
+const identifySeed = ({ headline, findings: [finding], reasons: [reason = ''] }: FailedSeed): string =>
+  withoutNumbers(finding === undefined ? headline : `${finding} ${/^(?:crash|exit).*?: (.*)/.exec(reason)?.[1]}`);
+
+const refusedCalls = /^The failure may be due to the simulation, which does not support (.*)\. .* --env (\w+)\.$/;
+
+/**
+ * Parses the reason why a seed was inconclusive. Only the reasons that affect the merged verdict are recognized, and
+ * any other one counts as a goal of coverage that was missed.
+ */
+function readSeedReason(text: string): VerdictReason {
+  if (text.startsWith('The system claims nothing with these options')) return { kind: 'no-claim' };
+  const [, calls, environment] = refusedCalls.exec(text) ?? [];
+  if (calls !== undefined)
+    return { kind: 'refused-calls', calls: calls.split(' or '), environment: environment as 'local' | 'docker' };
+  const stopped = { kind: 'coverage', name: 'every phase', text } as const;
+  const node = /the program on (\S+), because (?:it never waits|.* without (?:ever )?waiting)/.exec(text)?.[1];
+  if (node !== undefined) return { ...stopped, observations: [{ kind: 'spin', node, message: text }] };
+  const [, steps, seconds] = /took ([\d,]+) steps in (\S+) .* rejected and resent without end/.exec(text) ?? [];
+  if (steps === undefined) return { kind: 'coverage', name: withoutNumbers(text), text };
+  return {
+    ...stopped,
+    observations: [{ kind: 'message-loop', steps: readCount(steps), elapsed: Number(seconds) * 1e9 }],
+  };
+}
