@@ -5,7 +5,7 @@
 import { copyFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ignoreErrors } from '../core/errors.ts';
-import { type FailureSymptom, omitFormer } from '../report/failure-symptom.ts';
+import { type FailureSymptom, omitAlias } from '../report/failure-symptom.ts';
 import type { Tested } from './known-verdict.ts';
 
 export const failureFile = 'failure.json';
@@ -18,7 +18,7 @@ export interface SavedSymptoms {
 /** An error is ignored, because a folder that cannot be written is reported when the run itself is saved. */
 export function writeFailureFile(folder: string | undefined, saved: SavedSymptoms): void {
   if (folder !== undefined)
-    ignoreErrors(() => writeFileSync(join(folder, failureFile), `${JSON.stringify(saved, omitFormer, 2)}\n`));
+    ignoreErrors(() => writeFileSync(join(folder, failureFile), `${JSON.stringify(saved, omitAlias, 2)}\n`));
 }
 
 /** Copies the file to a shrunk run, which may outlast its original. */

@@ -4,6 +4,7 @@
  * discovery to complete them.
  */
 import { ignoreErrors, isUsageError } from '../core/errors.ts';
+import { storedHooks } from '../core/stored-hooks.ts';
 import { serviceLabel } from '../core/ids.ts';
 import { parseEntry } from '../protocol/member-entries.ts';
 import { type Member, type OpenQuestions, namedMember } from '../protocol/members.ts';
@@ -27,7 +28,7 @@ export interface Draft {
 
 /**
  * Reads the project with Compose or from an export, and returns a function that builds a draft from the entries of `--services`. Pass
- * null as the entries for a run that was saved by an older release, which did not record them.
+ * null as the entries if a saved plan has not recorded them.
  * @throws UsageError if the project cannot be tested. The returned function may throw it too.
  */
 export async function readComposeOrigin(
@@ -38,7 +39,8 @@ export async function readComposeOrigin(
   const { definition } = defined;
   const whole = await loadProject(origin.files);
   return (entries) => {
-    const { members, skipped, nodes, open } = assignNodes({ ...definition, ...origin, entries }, whole.services);
+    const chosen = entries === null ? { entries: [], guesses: storedHooks.nodes } : { entries };
+    const { members, skipped, nodes, open } = assignNodes({ ...definition, ...origin, ...chosen }, whole.services);
     const project = { ...whole, services: members, skipped };
     requireIsolation(project);
     return { store: createStore(definition, { kind: 'compose', project, nodes }), open };
@@ -66,7 +68,7 @@ export function draftFromMembers(
 
 /**
  * Resolves a store whose nodes need no discovery, such as the store of a saved run. `entries` are the entries of
- * `--services`, or null for a run that was saved by an older release, which did not record them.
+ * `--services`, or null if a saved plan has not recorded them.
  */
 export async function resolveStore(
   defined: DefinedStore,

@@ -115,17 +115,3 @@ export const crashHandler: RegExp = /\bSIG(?:ABRT|SEGV)\b|\bsignal:? \d|stack ?t
 
 /** Matches the failed assertions of Java, Python and Node.js, which are exceptions. */
 export const assertionError: RegExp = /\bAssertionError\b/;
-
-/** The formats that version 1.0 knew. They give `NodeExit.former`, so never change them. Their kinds are not used. */
-export const formerFormats: readonly CrashFormat[] = [
-  {
-    start:
-      /^(?:panic|fatal error|SIG[A-Z]+|Fatal Python error|FATAL ERROR): |Assertion .*failed|ERROR: \w+Sanitizer|^(?:terminate called|Segmentation fault|\*\*\* .* \*\*\*: terminated|# A fatal error has been detected|Error occurred during initialization of|Kernel pid terminated|init terminating in do_boot|Runtime terminating during boot)| # (?:==> \S+:\d+ '.*' is not true|Guru Meditation: |\w+ \S+ crashed by signal: )/,
-    kind: 'error',
-  },
-  {
-    start: /^Exception in thread "|^thread '.*panicked at|^[\w.]*Error(?: \[\w+\])?: /,
-    kind: 'error',
-    isSurvivable: true,
-  },
-];

@@ -130,10 +130,7 @@ it.each([
 it("prefers a program's own error to the line with which its shell reports the exit", () => {
   const shell = 'Error: the program redis-server exited with status 1.';
   const own = "42:M 01 Jan 2025 00:00:18.346 # Can't persist AOF for fsync error: Input/output error. Exiting...";
-  expect(readExit(1, `${own}\n${shell}\n`)).toMatchObject({
-    message: expect.stringContaining("Can't persist"),
-    former: { message: shell },
-  });
+  expect(readExit(1, `${own}\n${shell}\n`).message).toContain("Can't persist");
   expect(readExit(1, `ready\n${shell}\n`).message).toBe(shell);
 });
 

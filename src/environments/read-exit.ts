@@ -3,8 +3,9 @@ import { withoutProgramExit } from '../core/logs/log-lines.ts';
 import { type ExitKind, type NodeExit, isMemorySignal, withCircumstances } from '../core/observed/exits.ts';
 import { isErrorLine, logMessage } from '../core/logs/log-message.ts';
 import { redact } from '../core/secrets.ts';
+import { storedHooks } from '../core/stored-hooks.ts';
 import { type CrashExcerpt, findCrash, quoteLine, quotedLogLines, timeOfDay } from './crash-excerpt.ts';
-import { assertionError, crashHandler, formerFormats, memoryError } from './crash-formats.ts';
+import { assertionError, crashHandler, memoryError } from './crash-formats.ts';
 
 /** The exit codes with which shells and container engines report that a program has crashed. */
 const signalsByCode: { readonly [code: string]: string } = {
@@ -25,16 +26,15 @@ export function readExit(ending: NodeExit['status'], output: string, maxLines: n
   const message = line && toMessage(line);
   const position = crash.frame && quoteLine(crash.frame);
   const lastLine = kind === 'error' && !message && crash.own.at(-1);
-  const former = readFormer(output, maxLines);
-  return {
+  const exit: NodeExit = {
     kind,
     status,
     ...(message && { message }),
     ...(lastLine && { lastLine: toMessage(lastLine) }),
     ...(position && { position }),
-    ...(former && (former.message !== message || former.position !== position) && { former }),
     circumstances: [],
   };
+  return storedHooks.symptoms?.extendExit(exit, output, maxLines) ?? exit;
 }
 
 /** The endings of a program that has no handler for the stop signal, and of a shell or a JVM that has received it. */
@@ -82,10 +82,10 @@ function classify(status: NodeExit['status'], crash: CrashExcerpt): readonly [Ex
 /** In an ordinary log, only an error at the very end can explain the exit. */
 const maxLastEntries = 3;
 
-const listLastEntries = (lines: readonly string[]): readonly string[] =>
+export const listLastEntries = (lines: readonly string[]): readonly string[] =>
   lines.filter((line) => /^\S/.test(line)).slice(-maxLastEntries);
 
-const isErrorAmong = (cause: string | null, lines: readonly string[]): boolean =>
+export const isErrorAmong = (cause: string | null, lines: readonly string[]): boolean =>
   cause !== null &&
   (isErrorLine(cause) || /assert|is not true|guru meditation/i.test(cause)) &&
   lines.some((line) => cause.startsWith(line.trim()));
@@ -103,18 +103,3 @@ function findLoggedMemoryError(lines: readonly string[]): string | undefined {
 
 /** Returns the time of day in a log line, or NaN. */
 const readTimeMs = (line: string): number => Date.parse(`1970-01-01T${timeOfDay.exec(line)?.[0]}Z`);
-
-/** Version 1.0 quoted an excerpt of the output, and then searched that excerpt for the message. */
-function readFormer(output: string, maxLines: number): NodeExit['former'] {
-  const excerpt = findCrash(output, maxLines, formerFormats);
-  const quoted = excerpt.lines.map(quoteLine);
-  const indent = Math.min(...quoted.map((line) => Math.max(0, line.search(/\S/))));
-  const lines = quoted.map((line) => line.slice(indent));
-  const { cause, frame } = findCrash(lines.join('\n'), lines.length, formerFormats);
-  if (
-    cause === null ||
-    (frame === undefined && !isErrorAmong(cause, [...lines.slice(0, 1), ...listLastEntries(lines)]))
-  )
-    return undefined;
-  return { message: logMessage(cause), ...(excerpt.frame !== undefined && { position: quoteLine(excerpt.frame) }) };
-}

@@ -5,8 +5,8 @@
 import { modelNoun } from './labels.ts';
 
 export type FailureSymptom = Symptom & {
-  /** The symptom that version 1.0 gave the same failure, so that old entries still match. New entries omit it. */
-  readonly former?: Symptom;
+  /** Another symptom under which an entry may have recorded the same failure. Only `storedHooks` supplies it. */
+  readonly alias?: Symptom;
 };
 
 type Symptom =
@@ -31,17 +31,26 @@ type Symptom =
   /** The outcome of one case of a sweep, with the case's fault and site. */
   | { readonly kind: 'case'; readonly outcome: string; readonly fault: string; readonly site: string };
 
+/** The fields of every kind of `Symptom`. */
+const fields = [
+  'kind',
+  'claim',
+  'rule',
+  'changesData',
+  'anomaly',
+  'finding',
+  'message',
+  'file',
+  'outcome',
+  'fault',
+  'site',
+];
+
 /** Returns a key that is equal for equal symptoms, whatever the order of their fields. */
-export const symptomKey = (symptom: FailureSymptom): string =>
-  JSON.stringify(
-    symptom,
-    Object.keys(symptom)
-      .filter((name) => name !== 'former')
-      .toSorted(),
-  );
+export const symptomKey = (symptom: FailureSymptom): string => JSON.stringify(symptom, fields);
 
 /** A replacer for `JSON.stringify`, for the files that store symptoms. */
-export const omitFormer = (key: string, value: unknown): unknown => (key === 'former' ? undefined : value);
+export const omitAlias = (key: string, value: unknown): unknown => (key === 'alias' ? undefined : value);
 
 export const distinctSymptoms = (symptoms: readonly FailureSymptom[]): readonly FailureSymptom[] => [
   ...new Map(symptoms.map((one) => [symptomKey(one), one])).values(),
@@ -50,7 +59,7 @@ export const distinctSymptoms = (symptoms: readonly FailureSymptom[]): readonly 
 /** Whether `known` contains every one of `symptoms`. False if there are none. */
 export function areAllAmong(symptoms: readonly FailureSymptom[], known: readonly FailureSymptom[]): boolean {
   const keys = new Set(known.map(symptomKey));
-  const isKnown = (one: FailureSymptom): boolean => [one, one.former ?? one].some((name) => keys.has(symptomKey(name)));
+  const isKnown = (one: FailureSymptom): boolean => [one, one.alias ?? one].some((name) => keys.has(symptomKey(name)));
   return symptoms.length > 0 && symptoms.every(isKnown);
 }
 

@@ -5,6 +5,7 @@
 import { UsageError } from '../core/errors.ts';
 import { groupBy } from '../core/group-by.ts';
 import type { NodeId } from '../core/ids.ts';
+import type { NodeGuesses } from '../core/stored-hooks.ts';
 import { unknownName } from '../core/suggest.ts';
 import {
   type Candidate,
@@ -16,19 +17,17 @@ import {
 } from '../protocol/members.ts';
 import { type MemberEntry, defaultRole, parseEntry } from '../protocol/member-entries.ts';
 import type { StoreDefinition, StoreRole } from './definition.ts';
-import { formerNodes, formerPorts, wasJob } from './released-nodes.ts';
 
 /** What the user has said about the members. */
 export interface Selection extends Pick<StoreDefinition, 'roles' | 'ports'> {
-  /**
-   * The entries of `--services`, as the user typed them or as discovery found them. Null for a run that was saved by an
-   * older release, which did not record them.
-   */
-  readonly entries: readonly string[] | null;
+  /** The entries of `--services`, as the user typed them or as discovery found them. */
+  readonly entries: readonly string[];
   /** The entries of the definition's field `services`. If `entries` lists any nodes, it takes precedence. */
   readonly listed: readonly string[];
   /** The names of the members that are not started. */
   readonly skipped: readonly string[];
+  /** If set, these rules decide what the rest leaves open, in place of discovery. */
+  readonly guesses?: NodeGuesses | undefined;
 }
 
 export interface Assignment<M extends Member> {
@@ -48,36 +47,34 @@ interface Group {
 
 /** @throws UsageError if the selection names an unknown member or a published port. */
 export function assignNodes<M extends Member>(store: Selection, found: readonly M[]): Assignment<M> {
-  const isReleased = store.entries === null;
+  const { guesses } = store;
   const skipped = select(found, store.skipped);
   const started = found.filter((member) => !skipped.includes(member));
-  const given = expand(started, store.entries ?? []);
+  const given = expand(started, store.entries);
   const own = expand(started, store.listed);
   const all = started.map((member): M =>
-    [...given, ...own].some(({ name, use }) => name === member.name && use === 'job') || (isReleased && wasJob(member))
+    [...given, ...own].some(({ name, use }) => name === member.name && use === 'job') || guesses?.isJob(member) === true
       ? { ...member, exits: true }
       : member,
   );
   const find = ({ name }: MemberEntry): M => all.find((one) => one.name === name) as M;
   const listed = [given, own].map((list) => list.filter(({ use }) => use !== 'job')).find((list) => list.length > 0);
   const isListed = listed !== undefined || store.roles !== undefined;
+  const servers = all.filter((one) => !isJob(one, all));
   const groups =
     store.roles === undefined
       ? groupByUse(
-          listed ??
-            (isReleased ? formerNodes(all) : all.filter((one) => !isJob(one, all) && one.hasNoAddress !== true)).map(
-              toEntry,
-            ),
+          listed ?? (guesses?.chooseNodes(servers) ?? servers.filter((one) => one.hasNoAddress !== true)).map(toEntry),
         )
       : groupByRole(store.roles, all, listed ?? []);
   const hasRoles = store.roles !== undefined || groups.length > 1;
   const entries = groups.flatMap(({ name, role, members }) => {
     const nodes = members.map(find);
-    const declared = nodes.map((node) => (isReleased ? formerPorts(node, nodes) : node.ports));
+    const declared = nodes.map((node) => guesses?.portsOf(node, nodes) ?? node.ports);
     const wanted = (role.ports ?? store.ports)?.client;
     return members.map((entry, index) => {
       requireInnerPort(entry.port ?? wanted, entry.port === undefined ? nodes : [find(entry)]);
-      const chosen = isListed || isReleased ? choosePort(entry, role, wanted, declared[index] ?? [], declared) : null;
+      const chosen = isListed || guesses ? choosePort(entry, role, wanted, declared[index] ?? [], declared) : null;
       const candidate = chosen ?? { ...entry, port: wanted, isOpen: true };
       return { candidate, port: candidate.port ?? declared[index]?.[0] ?? noPort, role: hasRoles ? name : undefined };
     });
@@ -101,7 +98,7 @@ export function assignNodes<M extends Member>(store: Selection, found: readonly 
       serves: use === 'operations',
       role,
     })),
-    open: !isReleased && candidates.some((one) => one.isOpen) ? { isListed, candidates } : null,
+    open: guesses === undefined && candidates.some((one) => one.isOpen) ? { isListed, candidates } : null,
   };
 }
 

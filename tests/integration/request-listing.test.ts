@@ -22,7 +22,6 @@ import { type Mark, markEvent } from '../../src/run/history/marks.ts';
 const ms = 1e6;
 const replySite = (request: string, role: MessageRole): SeenSite => ({
   id: `reply ${request}`,
-  formerIds: [`old ${request}`],
   from: 'db',
   to: 'wiki',
   request,
@@ -36,7 +35,7 @@ const exchange = (time: number, request: string, role: MessageRole): readonly Re
     at: time * ms,
     from: 'n1',
     to: 'n2',
-    sites: [{ id: request, formerIds: [], from: 'wiki', to: 'db', request, role }],
+    sites: [{ id: request, from: 'wiki', to: 'db', request, role }],
   },
   { at: (time + 0.5) * ms, from: 'n2', to: 'n1', sites: [replySite(request, role)] },
 ];

@@ -1,5 +1,4 @@
 /** Network sweeps of connections with TLS and HTTP/2, and of a gateway's errors. */
-import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { whyNoServers } from '../../src/environments/supervisor/testing/facilities.ts';
 import { needs } from '../../src/environments/testing/needs.ts';
@@ -14,7 +13,6 @@ describe('a network sweep', { timeout: 600_000, ...needs(whyNoServers) }, () => 
     expect([code, out]).toEqual([1, expect.stringMatching(/✗ db's reply to 2nd message of `increment` \(about/)]);
     expect(out).toMatch(/to 1 fault and \d operations?\n/);
     expect(await project.harness('replay', 'store/latest/script.json', '--store', 'again')).toMatchObject({ code: 1 });
-    expect(readFileSync(project.path('store/latest/requests.json'), 'utf8')).not.toMatch(/"formerIds":\["/);
   });
 
   it('passes a correct service with TLS, and names the unread connection', async () => {

@@ -1,8 +1,9 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { afterAll, expect, it } from 'vitest';
+import { afterAll, expect, it, onTestFinished } from 'vitest';
 import { secretReference } from '../../core/secrets.ts';
+import { storedHooks } from '../../core/stored-hooks.ts';
 import { type Entry, readEntries } from './entries.ts';
 import { planEntry, writeEntry } from './keep.ts';
 import { findLike } from './open-entries.ts';
@@ -62,6 +63,41 @@ it('keeping a run extends the named entry, and otherwise takes an unused name', 
     { ...content, name: 'kv-lost-write', symptoms: [stale, lost] },
   ]);
   expect(() => planEntry(folder, { tested, symptoms: [lost] }, { name: '../x' })).toThrow('cannot be named');
+});
+
+const crash = { kind: 'finding', finding: 'exit', message: 'panic: hole' } as const;
+
+it('refuses an entry of a newer format', () => {
+  expect(() => readEntries(folderWith({ 'a.json': json({ schema: 3 }) }))).toThrow('a.json has format 3');
+});
+
+it.each([
+  [{ symptoms: [crash] }, true],
+  [{ symptoms: [stale] }, false],
+  [{ schema: 2, symptoms: [crash] }, false],
+  [{ schema: 2, symptoms: [crash], matchesAliases: true }, true],
+])('an entry with %j needs the aliases of symptoms: %s', (fields, isNeeded) => {
+  delete storedHooks.symptoms;
+  onTestFinished(() => void delete storedHooks.symptoms);
+  readEntries(folderWith({ 'a.json': json(fields) }));
+  expect('symptoms' in storedHooks).toBe(isNeeded);
+});
+
+it('a cycle in an entry of format 1 also stands for a long fork', () => {
+  const cycle = { ...stale, anomaly: 'G-nonadjacent cycle' };
+  const read = (more: object) =>
+    readEntries(folderWith({ 'a.json': json({ ...more, symptoms: [cycle] }) }))[0]?.symptoms;
+  expect([read({}), read({ schema: 2 })]).toEqual([[cycle, { ...cycle, anomaly: 'long fork' }], [cycle]]);
+});
+
+it.each([
+  [crash, { symptoms: [crash] }],
+  [lost, { symptoms: [crash, lost], matchesAliases: true }],
+])('keeping %j rewrites an entry of format 1, which matches aliases until all are confirmed', (symptom, fields) => {
+  onTestFinished(() => void delete storedHooks.symptoms);
+  const folder = folderWith({ 'a.json': json({ symptoms: [crash] }) });
+  writeEntry(planEntry(folder, { tested, symptoms: [symptom] }, { name: 'a' }));
+  expect(JSON.parse(readFileSync(join(folder, 'a.json'), 'utf8'))).toEqual({ schema: 2, ...content, ...fields });
 });
 
 it('an entry applies only to its system, workload and options', () => {

@@ -8,10 +8,13 @@ import { basename, dirname, join, relative, sep } from 'node:path';
 import * as v from 'valibot';
 import { decodeText } from '../../core/decode-text.ts';
 import { UsageError, messageOf } from '../../core/errors.ts';
+import { type CurrentFormat, currentFormat } from '../../core/file-format.ts';
 import { withPeriod } from '../../core/format.ts';
 import type { FailureSymptom } from '../../report/failure-symptom.ts';
 import { listEntries } from '../../run/results/run-folders.ts';
 import { maxScriptBytes, scriptFile } from '../../run/results/stored-plan.ts';
+import { installHooks } from '../../stored/install.ts';
+import { upgradeKnownFailure } from '../../stored/known-failure.ts';
 import type { SavedSymptoms } from '../failure-file.ts';
 import type { Tested } from '../known-verdict.ts';
 
@@ -26,6 +29,8 @@ export interface EntryFile {
   readonly symptoms: readonly FailureSymptom[];
   /** `file` is relative to the entry. The script has symptoms of its own, because shrinking can change them. */
   readonly script?: { readonly file: string; readonly symptoms: readonly FailureSymptom[] } | undefined;
+  /** Set if some of the symptoms may be aliases. See `FailureSymptom.alias`. */
+  readonly matchesAliases?: true | undefined;
 }
 
 export interface Entry extends EntryFile {
@@ -63,13 +68,15 @@ const tested = v.strictObject({
 
 export const savedSymptomsSchema: v.GenericSchema<unknown, SavedSymptoms> = v.object({ tested, symptoms });
 
-const entrySchema: v.GenericSchema<unknown, EntryFile> = v.strictObject({
+const entrySchema: v.GenericSchema<unknown, EntryFile & { readonly schema: CurrentFormat }> = v.strictObject({
+  schema: v.literal(currentFormat),
   note: v.optional(v.string(), ''),
   state: v.pipe(v.string(), v.toLowerCase(), v.picklist(['open', 'fixed'])),
   tolerate: v.optional(v.boolean(), false),
   tested: v.pipe(v.array(tested), v.nonEmpty('expected at least one system')),
   symptoms: v.pipe(symptoms, v.nonEmpty('expected at least one symptom')),
   script: v.optional(v.strictObject({ file: text, symptoms })),
+  matchesAliases: v.optional(v.literal(true)),
 });
 
 export const scriptPathOf = ({ path, script }: Entry): string | undefined => script && join(dirname(path), script.file);
@@ -131,15 +138,17 @@ function readEntry(path: string, name: string): Entry {
       symptoms: [],
       script: { file: basename(path), symptoms: [] },
     };
-  const parsed = v.safeParse(entrySchema, content);
+  const parsed = v.safeParse(entrySchema, upgradeKnownFailure(content, path));
   if (!parsed.success) {
     const [issue] = parsed.issues;
     const field = v.getDotPath(issue) ?? 'top level';
     if (issue.expected === 'never') throw malformed(`the field ${field} is unknown`);
     throw malformed(issue.received === 'undefined' ? `the field ${field} is missing` : `${field}: ${issue.message}`);
   }
-  const entry = { ...parsed.output, name, path };
+  const { schema: _, ...fields } = parsed.output;
+  const entry = { ...fields, name, path };
   const script = scriptPathOf(entry);
   if (script !== undefined && !existsSync(script)) throw malformed(`its script ${script} does not exist`);
+  if (entry.matchesAliases) installHooks(['symptoms']);
   return entry;
 }

@@ -3,7 +3,8 @@ import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { dirname, isAbsolute, join, relative } from 'node:path';
 import { summarizeRun } from '../../../reports/rows/summary.ts';
 import { UsageError, ignoreErrors } from '../../core/errors.ts';
-import { distinctSymptoms, omitFormer } from '../../report/failure-symptom.ts';
+import { currentFormat } from '../../core/file-format.ts';
+import { areAllAmong, distinctSymptoms, omitAlias } from '../../report/failure-symptom.ts';
 import { listSymptoms } from '../../run/facts/failure-identity.ts';
 import { scriptIn } from '../../run/plan/plan.ts';
 import { writeAtomically } from '../../run/results/atomic-write.ts';
@@ -61,6 +62,7 @@ export function planEntry(folder: string, found: SavedSymptoms, options: KeepOpt
   const tested = known?.tested ?? [];
   // When a fixed entry is reopened, reset `tolerate` and `script`. The old script may no longer fail.
   const open = known?.state === 'open' ? known : undefined;
+  const recorded = [...(known?.symptoms ?? []), ...(open?.script?.symptoms ?? [])];
   return {
     name,
     path: known?.path ?? join(folder, `${name}.json`),
@@ -70,6 +72,8 @@ export function planEntry(folder: string, found: SavedSymptoms, options: KeepOpt
     tested: appliesTo({ tested }, found.tested) ? tested : [...tested, found.tested],
     symptoms: distinctSymptoms([...(known?.symptoms ?? []), ...found.symptoms]),
     script: open?.script,
+    // A symptom that the run has shown under its own name is no alias.
+    ...(known?.matchesAliases && !areAllAmong(recorded, found.symptoms) && { matchesAliases: true }),
   };
 }
 
@@ -119,8 +123,9 @@ export function withScript(entry: Entry, runFolder: string, measured?: MeasuredR
 /** Writes an entry with one line for each symptom, so that a review of the file is short. */
 export function writeEntry(entry: Entry): void {
   const { name: _, path, ...content } = entry;
-  const text = JSON.stringify(content, omitFormer, 2).replaceAll(/^( {4,})\{\n[^]*?\n\1\}/gm, (item) =>
-    item.replaceAll(/\n */g, ' '),
+  const text = JSON.stringify({ schema: currentFormat, ...content }, omitAlias, 2).replaceAll(
+    /^( {4,})\{\n[^]*?\n\1\}/gm,
+    (item) => item.replaceAll(/\n */g, ' '),
   );
   writeAtomically(path, `${text}\n`);
 }

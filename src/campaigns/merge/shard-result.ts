@@ -8,6 +8,7 @@ import { upgradeFlags } from '../../core/options/stored-names.ts';
 import { seedRange } from '../../run/plan/shard.ts';
 import { type SeedTotals, mergeTotals, emptyTotals } from '../seeds/seed-totals.ts';
 import { writeAtomically } from '../../run/results/atomic-write.ts';
+import { objectToOpaqueSites } from '../../stored/site-ids/opaque-sites.ts';
 import { identifyOldSeed, readSeedReason } from '../../run/history/old-wording.ts';
 import type { RunReport } from '../../report/run-report.ts';
 import type { Shard } from '../../report/run-summary.ts';
@@ -54,7 +55,8 @@ export function readShardResult(store: string, record: string): ShardResult | nu
   if (!existsSync(path)) return null;
   const part = JSON.parse(readFileSync(path, 'utf8')) as ShardResult | null;
   if (part?.schema !== 1) return null;
-  return { ...part, asked: upgradeFlags(part.asked), totals: withExcuses(withCauses(part.totals)) };
+  const sweep = part.sweep && { sweep: { ...part.sweep, cases: objectToOpaqueSites(part.sweep.cases) } };
+  return { ...part, ...sweep, asked: upgradeFlags(part.asked), totals: withExcuses(withCauses(part.totals)) };
 }
 
 /** Fills in each missing `cause` and `identity` by parsing text, because older releases saved only that text. */

@@ -3,6 +3,7 @@ import { setMaxListeners } from 'node:events';
 import { availableParallelism } from 'node:os';
 import { type MessagePort, Worker } from 'node:worker_threads';
 import { HarnessError, Interruption, UsageError } from '../../core/errors.ts';
+import { storedHooks } from '../../core/stored-hooks.ts';
 import { serveImages } from '../../environments/unpacked-images/image-provider.ts';
 import { ownCpuSeconds } from '../../environments/supervisor/supervised-cpu.ts';
 import { MachineError } from '../../core/machine-error.ts';
@@ -150,7 +151,7 @@ export class JobThread<Request> {
   readonly #worker: Worker;
 
   constructor(program: URL, task: WorkerTask) {
-    const workerData = { ...task, program: programName(), imagePort: serveImages() };
+    const workerData = { ...task, program: programName(), imagePort: serveImages(), hooks: Object.keys(storedHooks) };
     const resourceLimits = { maxYoungGenerationSizeMb };
     this.#worker = new Worker(program, { workerData, resourceLimits, transferList: [workerData.imagePort] });
   }

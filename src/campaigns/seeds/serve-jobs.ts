@@ -6,9 +6,11 @@ import { catalogue as own } from '../../catalogue/built-in.ts';
 import { loadSavedDefinitions } from '../../catalogue/configuration.ts';
 import { UsageError, messageOf } from '../../core/errors.ts';
 import { MachineError, inTemporary, isExhausted, machineError } from '../../core/machine-error.ts';
+import type { StoredHooks } from '../../core/stored-hooks.ts';
 import { requestImagesFrom } from '../../environments/unpacked-images/image-provider.ts';
 import type { Catalogue } from '../../run/plan/catalogue.ts';
 import type { PlanRequest } from '../../run/plan/expand.ts';
+import { installHooks } from '../../stored/install.ts';
 import { tuneCompiler } from '../shortcuts.ts';
 
 export interface WorkerTask {
@@ -37,7 +39,9 @@ export function loadCatalogue({
 /** Answers each message of the parent thread with the result of `run`, or with its error. */
 export function serveJobs(run: (job: never) => Promise<unknown>): void {
   tuneCompiler();
-  requestImagesFrom((workerData as { readonly imagePort: MessagePort }).imagePort);
+  const { imagePort, hooks } = workerData as { readonly imagePort: MessagePort; readonly hooks: (keyof StoredHooks)[] };
+  requestImagesFrom(imagePort);
+  installHooks(hooks);
   const answer = async (job: never): Promise<WorkerReply<unknown>> => {
     try {
       return { ok: true, value: await run(job) };

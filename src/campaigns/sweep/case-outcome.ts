@@ -1,5 +1,6 @@
 /** Derives the outcome of a case from the result of its run. */
 import type { Reaction } from '../../core/observed/fault-effects.ts';
+import { storedHooks } from '../../core/stored-hooks.ts';
 import type { FailureSymptom } from '../../report/failure-symptom.ts';
 import { type Excuse, type FailOn, failOnChoices, listFailOn, noticeKinds } from '../../report/notices.ts';
 import { toDiskSymptom } from '../cases/case-symptom.ts';
@@ -44,15 +45,12 @@ export function toCaseResult(one: PlannedCase, result: SeedResult): CaseResult {
     return { ...own, symptoms: [{ kind: 'finding', finding: 'assertion', message }, ...symptoms], identity: message };
   }
   if (outcome !== 'failed') return { ...own, symptoms };
-  // In version 1.0, a memory error after a fault at a message had the outcome `crashed`.
-  const wasCrash =
-    isMessageCase(one) &&
-    fault !== null &&
-    result.symptoms?.every((it) => it.kind === 'finding' && it.finding === 'exit');
-  const former = wasCrash === true && { former: toSymptom({ ...own, outcome: 'crashed' }) };
+  const other =
+    isMessageCase(one) && fault !== null && result.symptoms && storedHooks.symptoms?.nameOutcome(result.symptoms);
+  const alias = other && { alias: toSymptom({ ...own, outcome: other }) };
   return {
     ...own,
-    symptoms: symptoms.map((it) => ({ ...it, ...former })),
+    symptoms: symptoms.map((it) => ({ ...it, ...alias })),
     identity: result.identity,
     ...(result.isUntested === true && { isUntested: true }),
   };

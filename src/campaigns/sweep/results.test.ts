@@ -1,9 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { areAllAmong } from '../../report/failure-symptom.ts';
-import { fakeSeedResult } from '../testing/seed-results.ts';
 import type { CaseOutcome, CaseResult, SweepResults } from './results.ts';
 import { judgeSweep } from './sweep-verdict.ts';
-import { toCaseResult } from './case-outcome.ts';
 import { mergeSweeps } from './merge-sweeps.ts';
 
 const result = (outcome: CaseOutcome): CaseResult => ({
@@ -190,23 +187,6 @@ test('failures at one site are listed once per headline', () => {
   ]);
 });
 
-test('a network sweep of an earlier release does not pass if it gave a whole connection one site', () => {
-  const message = { id: 'abc123', from: 'api', to: 'db', request: 'unreadable data', isOpaque: true } as const;
-  const one = {
-    siteId: message.id,
-    message,
-    effect: 'reset',
-    outcome: 'passed',
-    kind: 'valid',
-    fault: '',
-    text: '',
-  } as const;
-  expect(judgeSweep({ cases: [one], planned: 1, isOutOfTime: false })).toMatchObject({
-    exitCode: 2,
-    reasons: [expect.stringContaining('all messages between api and db')],
-  });
-});
-
 test('cases that are like an entry fail the sweep unless they are tolerated, and must leave enough tested', () => {
   const tolerated = { ...result('failed'), like: { name: 'hole', note: '', isTolerated: true } };
   const refused = { ...tolerated, like: { ...tolerated.like, isTolerated: false } };
@@ -322,18 +302,4 @@ test('--fail-on gateway is inconclusive if no case had a gateway, unless the use
   expect(
     [false, true].map((selectsSites) => judgeMessages([], { failOn: ['gateway'], selectsSites }).exitCode),
   ).toEqual([2, 0]);
-});
-
-test("a memory error at a message is like version 1.0's entry for that crash, but a stall there is not", () => {
-  const site = { id: 'a', from: 'api', to: 'db', request: 'COMMIT' };
-  const planned = { siteId: 'a', problem: { type: 'message', site, effect: 'reset' } } as never;
-  const known = { kind: 'case', outcome: 'crashed', fault: 'reset', site: 'api to db: COMMIT' } as const;
-  const affectedCall = { evidence: '', reaction: '', effects: [] };
-  const results = ['exit', 'liveness'].map((finding) =>
-    toCaseResult(
-      planned,
-      fakeSeedResult(1, { kind: 'finding', affectedCall, symptoms: [{ kind: 'finding', finding }] }),
-    ),
-  );
-  expect(results.map(({ symptoms = [] }) => areAllAmong(symptoms, [known]))).toEqual([true, false]);
 });

@@ -70,6 +70,8 @@ interface CommonResult {
   readonly isUntested?: true;
   /** The run's unread assertions, and those of its other excused events that its own `--fail-on` can turn into a failure. */
   readonly excuses?: readonly Excuse[];
+  /** A sentence that says why a sweep with this case cannot pass, whatever the outcomes are. */
+  readonly objection?: string;
   /** The saved run's path in the results folder. Only the first case of each finding is saved. */
   readonly folder?: string;
 }

@@ -7,7 +7,7 @@ import { formatShard } from '../../run/plan/shard.ts';
 import { withKnown } from '../known-verdict.ts';
 import { explainLowShare } from '../seeds/batch.ts';
 import { concurrentCalls } from './network/message-target.ts';
-import { explainOpaqueSites, explainUntestedWrites } from './network/unread-connections.ts';
+import { explainUntestedWrites } from './network/unread-connections.ts';
 import {
   type CaseResult,
   isMessageResult,
@@ -127,7 +127,7 @@ function listDoubts(results: SweepResults, why: string | undefined): readonly st
   if (cases.some(({ siteId, outcome }) => siteId === concurrentCalls.id && outcome === 'failed'))
     reasons.push('The later stages did not run, because their first run has failed without a fault.');
   const messages = cases.filter(isMessageResult);
-  reasons.push(...explainOpaqueSites(messages.map(({ message }) => message)));
+  reasons.push(...new Set(cases.flatMap(({ objection }) => objection ?? [])));
   // A shard has only some of the cases of each operation, so this condition applies once the shards are merged.
   if (why === undefined && results.shard === undefined)
     reasons.push(...explainUntestedWrites(messages.map((one) => ({ ...one, isJudged: !isOpen(one) }))));

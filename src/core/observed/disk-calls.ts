@@ -18,11 +18,8 @@ export interface CallSite {
   readonly code: string;
   /** The program's functions, innermost first. Empty without symbols, and for interpreters. */
   readonly functions: readonly string[];
-  /**
-   * The hashes of the frames that a native Python extension has called. Set only if such an extension is on the stack.
-   * Older fault scripts recorded these hashes as `stack` and `code`, so this field is needed to match their call sites.
-   */
-  readonly belowExtension?: Pick<CallSite, 'stack' | 'code'>;
+  /** Other hashes under which a script may have recorded this site. Only `storedHooks` supplies them. */
+  readonly alias?: Pick<CallSite, 'stack' | 'code'>;
   /** The node's previous call, such as `sync wal/*.log`. It tells callers apart that the stack does not. */
   readonly previous: string;
 }
@@ -118,7 +115,7 @@ export const identifySite = ({ call, file, stack }: CallSite): string => `${call
 export function isAtSite(site: CallSite, recorded: CallSite): boolean {
   if (site.call !== recorded.call || site.file !== recorded.file) return false;
   if (site.code === recorded.code) return site.stack === recorded.stack;
-  if (site.belowExtension?.code === recorded.code) return site.belowExtension.stack === recorded.stack;
+  if (site.alias?.code === recorded.code) return site.alias.stack === recorded.stack;
   const hasSymbols = site.functions.length > 0 && recorded.functions.length > 0;
   return hasSymbols ? site.functions.join() === recorded.functions.join() : site.previous === recorded.previous;
 }

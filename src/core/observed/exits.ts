@@ -24,8 +24,6 @@ export interface NodeExit {
   readonly lastLine?: string;
   /** The position in the program's source, such as `raft.go:120`. */
   readonly position?: string;
-  /** What version 1.0 read from the same output, if that differs. It is needed to match that version's known failures. */
-  readonly former?: { readonly message: string; readonly position?: string };
   /** Everything that may explain the exit. */
   readonly circumstances: readonly Circumstance[];
 }

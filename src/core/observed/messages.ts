@@ -2,6 +2,7 @@
  * Describes the messages between the services of a simulated store, and the faults that target a single message. A
  * message is the data of one TCP write.
  */
+import { storedHooks } from '../stored-hooks.ts';
 import { type UnreadSite, fitsSite, nameUnreadMessage } from './unread-sites.ts';
 
 /**
@@ -23,12 +24,7 @@ export interface MessageSite {
   readonly reply?: ReplyKind | undefined;
   /** Set if no parser has read the message, for example because it uses TLS. */
   readonly unread?: UnreadSite | undefined;
-  /** Set only in the results of earlier releases, which gave all messages of an encrypted connection one site. */
-  readonly isOpaque?: true | undefined;
 }
-
-/** The name that earlier releases gave every encrypted message. */
-export const opaqueRequest = 'unreadable data';
 
 /**
  * What a message does to the data. A reply has the role of its request.
@@ -45,18 +41,13 @@ export type MessageRole = (typeof messageRoles)[number];
 /** One occurrence of a site. The same statement may run both inside and outside a transaction, so roles can differ. */
 export interface SeenSite extends MessageSite {
   readonly role: MessageRole;
-  /**
-   * The ids that earlier versions of harness gave this message, and `opaqueRequest` if that was its name. Saved scripts
-   * and users' commands contain them. They may be hashes of payloads, so they must not be printed or stored.
-   */
-  readonly formerIds: readonly string[];
   /** Set if the write starts an HTTP/1 reply that reports no error. */
   readonly isHttpReply?: true | undefined;
 }
 
-/** Whether the message belongs to the site, which may come from a script of an earlier release. */
+/** Whether the message belongs to the site. */
 export function isSite(seen: SeenSite, site: MessageSite): boolean {
-  if (site.unread === undefined) return seen.id === site.id || seen.formerIds.includes(site.id);
+  if (site.unread === undefined) return seen.id === site.id || storedHooks.sites?.hasAlias(seen, site.id) === true;
   const isSameWay = seen.from === site.from && seen.to === site.to && seen.reply === site.reply;
   return isSameWay && seen.unread !== undefined && fitsSite(seen.unread, site.unread);
 }
@@ -66,8 +57,7 @@ export const isTarget = (seen: SeenSite, { site, effect }: Omit<MessageProblem, 
   isSite(seen, site) && (effect !== 'gateway' || seen.isHttpReply === true);
 
 /** Returns the site without the facts of one occurrence, as plans and results store it. */
-export const toStoredSite = ({ role: _role, formerIds: _ids, isHttpReply: _isHttp, ...site }: SeenSite): MessageSite =>
-  site;
+export const toStoredSite = ({ role: _role, isHttpReply: _isHttp, ...site }: SeenSite): MessageSite => site;
 
 /** `push` is a message that a server sends without a request, such as a delivery. `request` then names the message. */
 export const replyKinds = ['plain', 'empty', 'error', 'push'] as const;

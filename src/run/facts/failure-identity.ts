@@ -11,11 +11,12 @@
 import { basename } from 'node:path';
 import type { NodeExit } from '../../core/observed/exits.ts';
 import { splitPosition } from '../../core/observed/stack-trace.ts';
+import { storedHooks } from '../../core/stored-hooks.ts';
 import { type FailureSymptom, distinctSymptoms, exitFindings } from '../../report/failure-symptom.ts';
 import type { Incident } from '../../report/incident.ts';
 import type { FindingReport, RunReport } from '../../report/run-report.ts';
 import { readQuotedExit } from '../history/old-wording.ts';
-import { changesData, longFork } from './anomalies.ts';
+import { changesData } from './anomalies.ts';
 
 type Failures = Pick<RunReport, 'models' | 'findings' | 'incidents'>;
 
@@ -106,29 +107,22 @@ const otherWarnings = new Set(['dead-thread', 'exit-after-stall']);
 const fromIncident = (claim: string, { warning, anomaly: worst, otherAnomalies = [] }: Incident): FailureSymptom[] =>
   [worst, ...otherAnomalies].map((anomaly) =>
     warning === undefined || otherWarnings.has(warning.kind)
-      ? {
-          kind: 'violation',
-          claim,
-          ...(anomaly !== undefined && { anomaly }),
-          ...(anomaly === longFork && { former: { kind: 'violation', claim, anomaly: 'G-nonadjacent cycle' } }),
-        }
+      ? { kind: 'violation', claim, ...(anomaly !== undefined && { anomaly }) }
       : { kind: 'violation', claim, rule: warning.kind, ...(changesData(anomaly) && { changesData: true }) },
   );
 
 function fromFinding(found: FindingReport): FailureSymptom {
   if (found.assertion !== undefined) return { kind: 'finding', finding: found.kind, message: found.assertion.id };
-  const { message, position, former, circumstances } = readError(found);
+  const error = readError(found);
+  const alias = storedHooks.symptoms?.nameError(found.kind, error);
   const generalize = (text: string, place = findSourceLocation(found.text)): { message: string; file?: string } => ({
     message: mask(text),
     ...(place !== null && { file: basename(place.replace(/(?::\d+)+$/, '')) }),
   });
-  // Version 1.0 omitted the position of a crash after a disk error.
-  const lacksPosition = found.kind === 'exit' && circumstances?.includes('disk-error') === true;
-  const old = lacksPosition && message ? { message: former?.message ?? message } : former;
   return {
     kind: 'finding',
     finding: found.kind,
-    ...(message && generalize(message, position)),
-    ...(old && { former: { kind: 'finding', finding: found.kind, ...generalize(old.message, old.position) } }),
+    ...(error.message && generalize(error.message, error.position)),
+    ...(alias && { alias: { kind: 'finding', finding: found.kind, ...generalize(alias.message, alias.position) } }),
   };
 }

@@ -17,6 +17,8 @@ import type { RunReport } from '../../report/run-report.ts';
 import type { RunSize, Shrinkage } from '../../report/shrinkage.ts';
 import { storedOptions, upgradeFlagName } from '../../core/options/stored-names.ts';
 import { failOnChoices } from '../../report/notices.ts';
+import { installHooksFor } from '../../stored/install.ts';
+import { markSites } from '../../stored/site-ids/site-aliases.ts';
 import { findOnPath } from './find-on-path.ts';
 import type { PlannedNetwork } from '../plan/network.ts';
 import {
@@ -314,7 +316,7 @@ export function readScriptFile(path: string): StoredPlan {
   }
   if (typeof content !== 'object' || content === null || !('script' in content))
     throw new UsageError(`${path} contains no script. Pass a run folder, or the ${scriptFile} of a shrunk run.`);
-  const parsed = v.safeParse(schema, content, { abortEarly: true });
+  const parsed = v.safeParse(schema, { ...content, script: markSites(content.script) }, { abortEarly: true });
   if (!parsed.success) throw damaged(`${v.getDotPath(parsed.issues[0]) ?? 'top level'}: ${parsed.issues[0].message}`);
   const { script, plan } = parsed.output;
   const problem =
@@ -353,7 +355,9 @@ function fromPlanFile({ plan, script, ...rest }: PlanFile, folder: string): Stor
   };
   const source = plan.source && locateSource(plan.source, folder);
   const renamed = { network: weather, claim: promise, ...(recoveryTime !== undefined && { stallTime: recoveryTime }) };
-  return { ...rest, plan: { ...fields, pattern: readPattern(), ...renamed, source } };
+  const stored = { ...rest, plan: { ...fields, pattern: readPattern(), ...renamed, source } };
+  installHooksFor(stored.plan);
+  return stored;
 }
 
 /** Returns the plan of a saved run, or null if it cannot be read. */

@@ -4,7 +4,7 @@
  * condition on them.
  */
 import { groupBy } from '../../../core/group-by.ts';
-import { type MessageSite, opaqueRequest } from '../../../core/observed/messages.ts';
+import type { MessageSite } from '../../../core/observed/messages.ts';
 
 /** Stands for all TCP connections that the service `from` opens to the service `to`. */
 export interface UnreadConnection {
@@ -52,13 +52,3 @@ export function explainUntestedWrites(cases: readonly UnreadCase[]): readonly st
     return `The connection from ${nameConnection(connectionOf(message))} is unread, and no fault at the messages of \`${message.unread?.cause?.f}\` on it had a verdict, so that operation was not tested there. See site ${(established[0] ?? own[0]).message.id} in the table.`;
   });
 }
-
-/** Earlier releases gave a whole encrypted connection one site. Their shards can still be merged, but cannot pass. */
-export const explainOpaqueSites = (sites: readonly MessageSite[]): readonly string[] =>
-  sites
-    .filter(({ isOpaque }) => isOpaque === true)
-    .slice(0, 1)
-    .map(
-      ({ from, to }) =>
-        `An earlier version of harness took all messages between ${from} and ${to} for ${opaqueRequest}, so most of them got no fault. Run the sweep again.`,
-    );

@@ -33,7 +33,6 @@ export const site = (id: string, more: Partial<SeenSite> = {}): SeenSite => ({
   request: id,
   reply: 'plain',
   role: 'durable',
-  formerIds: [],
   ...more,
 });
 
@@ -55,7 +54,7 @@ export const caseAt = (at: SeenSite, effect: MessageEffect = 'reset', moment: Mo
   seconds: 1,
 });
 
-export const resetOfAll: BootCase = { ...caseAt({ ...allConnections, role: 'read', formerIds: [] }), moments: [] };
+export const resetOfAll: BootCase = { ...caseAt({ ...allConnections, role: 'read' }), moments: [] };
 
 export const nameCase = ({ problem }: Pick<BootCase, 'problem'>): string => `${problem.effect} ${problem.site.id}`;
 

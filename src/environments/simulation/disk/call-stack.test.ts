@@ -1,5 +1,4 @@
 import { describe, expect, it } from 'vitest';
-import { isAtSite } from '../../../core/observed/disk-calls.ts';
 import { readStack } from './call-stack.ts';
 
 /** Reads frames of the form `FILE FUNCTION`. A frame's offset is the length of its function's name. */
@@ -46,13 +45,6 @@ describe('a call stack', () => {
   it("ends at Python's own module for SQLite", () => {
     const inner = ['libc.so.6 write', 'libsqlite3.so.0 sqlite3_step'];
     expect(read(...inner, '_sqlite3.cpython-313.so execute')).toEqual(read(...inner));
-  });
-
-  it('is at a site that was recorded without the frames of an extension', () => {
-    const call = { call: 'write', file: 'db' } as const;
-    const site = { ...call, ...read(...extension), previous: 'sync db' };
-    const recorded = ['write', 'pwrite'].map((name) => ({ ...call, ...read(`libc.so.6 ${name}`), previous: '' }));
-    expect(recorded.map((one) => isAtSite(site, one))).toEqual([true, false]);
   });
 
   it('tells a changed code path from a changed binary', () => {

@@ -1,10 +1,11 @@
 /** Reads the stacks that the supervisor reports. `stack_describe` in `native/tracing/tracing.h` has the format. */
 import { createHash } from 'node:crypto';
 import type { CallSite } from '../../../core/observed/disk-calls.ts';
+import { storedHooks } from '../../../core/stored-hooks.ts';
 
-export type CallStack = Pick<CallSite, 'stack' | 'code' | 'functions' | 'belowExtension'>;
+export type CallStack = Pick<CallSite, 'stack' | 'code' | 'functions' | 'alias'>;
 
-type Frame = Readonly<Record<'binary' | 'offset' | 'file' | 'symbol', string>>;
+export type Frame = Readonly<Record<'binary' | 'offset' | 'file' | 'symbol', string>>;
 
 const maxFunctions = 8;
 
@@ -16,7 +17,7 @@ const runtimeFile = /^(ld|libc|libc\+\+|libstdc\+\+|libpthread|libuv)[-.]/;
  */
 const interpreterFile = /^(lib(jvm|java|nio|ruby|perl)[-.]|beam\.|perl|php|_sqlite3\.cpython-)/;
 const pythonFile = /^(lib)?python\d/;
-const extensionFile = /\.cpython-/;
+export const extensionFile: RegExp = /\.cpython-/;
 /**
  * Matches symbols that occur only in interpreters. Every frame of a binary with such a symbol is an interpreter frame.
  */
@@ -29,7 +30,7 @@ const runtimeFunction =
  * Parses a stack, and returns the frames before the first frame of an interpreter. An interpreter's frames cannot
  * identify a call site, because they change as the interpreter optimizes the program.
  */
-function parseFrames(text: string): readonly Frame[] {
+export function parseFrames(text: string): readonly Frame[] {
   const all = text.split('\n').flatMap((line) => {
     const [binary = '', offset, file = '', symbol = ''] = line.split('\t');
     return offset === undefined ? [] : [{ binary, offset, file, symbol }];
@@ -49,8 +50,7 @@ export const listFrames = (text: string): readonly string[] =>
 
 export function readStack(text: string): CallStack {
   const native = parseFrames(text);
-  const below = takeUntil(native, (file) => extensionFile.test(file));
-  const hasExtension = below.length < native.length;
+  const hasExtension = native.some(({ file }) => extensionFile.test(file));
   // If the stack passes through a Python extension, recognize the interpreter by its file name. An extension can have
   // so many frames that the captured stack ends before any frame matches `interpreterSymbol`.
   const frames = hasExtension ? takeUntil(native, (file) => pythonFile.test(file)) : native;
@@ -58,10 +58,11 @@ export function readStack(text: string): CallStack {
     .filter(({ file }) => !runtimeFile.test(file))
     .map(({ symbol }) => demangle(symbol))
     .filter((name) => name !== '' && !runtimeFunction.test(name));
+  const alias = storedHooks.sites?.hashStack(text);
   return {
     ...hashFrames(frames),
     functions: [...new Set(names.map(shorten))].slice(0, maxFunctions),
-    ...(hasExtension && { belowExtension: hashFrames(below) }),
+    ...(alias && { alias }),
   };
 }
 
@@ -70,7 +71,7 @@ function takeUntil(frames: readonly Frame[], isEnd: (file: string) => boolean): 
   return end < 0 ? frames : frames.slice(0, end);
 }
 
-const hashFrames = (frames: readonly Frame[]): Pick<CallStack, 'stack' | 'code'> => ({
+export const hashFrames = (frames: readonly Frame[]): Pick<CallStack, 'stack' | 'code'> => ({
   stack: hash(frames.map(({ offset }) => offset)),
   code: hash([...new Set(frames.map(({ binary }) => binary))].toSorted()),
 });

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { type SeenSite, isSite, nameMessage } from '../../../core/observed/messages.ts';
+import { nameMessage } from '../../../core/observed/messages.ts';
 import { type Chain, startTimerChain } from './causes.ts';
 import { TcpConversation } from './tcp-conversation.ts';
 
@@ -228,7 +228,7 @@ describe('a write that no parser reads', () => {
   });
 
   test('has the same name and id, whatever its bytes are', () => {
-    const [one, other] = ['PUB wallet.get', 'AUTH swordfish'].map((text) => ({ ...play(text)[0]?.[0], formerIds: [] }));
+    const [one, other] = ['PUB wallet.get', 'AUTH swordfish'].map((text) => play(text)[0]?.[0]);
     expect(one).toEqual(other);
   });
 
@@ -256,21 +256,4 @@ describe('a write that no parser reads', () => {
     const loop = Array.from({ length: 100 }, () => ask(second, 1)[0]?.id);
     expect(new Set(loop).size).toBe(29);
   });
-});
-
-test.each<[string, string, Parameters<typeof play>]>([
-  ['5fd2ec', 'SET *', [command('SET', 'order_17', '1')]],
-  ['1d4598', 'POST /*/Create', ['POST /shop.v1.Orders/Create HTTP/1.1\r\n\r\n']],
-  ['071c2f', 'PUB orders created', ['PUB orders.created 17\r\n']],
-  ['f5e83f', 'unreadable data', [tlsHello]],
-  ['44382e', 'COMMIT', [startup, frames('QBEGIN'), frames('QSELECT to_archive()'), frames('QCOMMIT')]],
-  ['e033ce', 'REPLCONF ACK', [...psync, command('REPLCONF', 'ACK', '1')]],
-])('the id %s of the former site `%s` still finds its message', (id, request, writes) => {
-  const [seen] = play(...writes).at(-1) as [SeenSite];
-  expect([seen.request === request, isSite(seen, { id, from: 'api', to: 'db', request })]).toEqual([false, true]);
-});
-
-test('a current id does not find the messages that formerly had its name', () => {
-  const [[hidden], [numbered]] = play(command('SET', 'k1'), command('SET', 'order_17')) as [[SeenSite], [SeenSite]];
-  expect([hidden.request, isSite(numbered, hidden)]).toEqual(['SET *', false]);
 });

@@ -4,13 +4,18 @@
  */
 import type { SeenSite } from '../../../core/observed/messages.ts';
 import { redact } from '../../../core/secrets.ts';
+import { type ConnectionAliases, storedHooks } from '../../../core/stored-hooks.ts';
 import { nameCause, nameUnreadRequest } from '../../../core/observed/unread-sites.ts';
 import { hashSite, hashUnreadSite } from '../../site-id.ts';
 import { type Chain, startTimerChain } from './causes.ts';
-import { ConnectionParser, earlierProtocols } from './protocols/connection-parser.ts';
-import { FormerIds } from './protocols/former-ids.ts';
-import { startsHttpReply } from './protocols/http.ts';
+import { amqp } from './protocols/amqp.ts';
+import { ConnectionParser } from './protocols/connection-parser.ts';
+import { http, startsHttpReply } from './protocols/http.ts';
 import { http2, http2FromServer } from './protocols/http2.ts';
+import { memcachedBinary, memcachedText } from './protocols/memcached.ts';
+import { mongodb } from './protocols/mongodb.ts';
+import { mysql } from './protocols/mysql.ts';
+import { postgres } from './protocols/postgres.ts';
 import {
   type Message,
   type Sessions,
@@ -21,24 +26,23 @@ import {
   skipAll,
   unreadWrite,
 } from './protocols/protocol.ts';
-import { currentRules } from './protocols/rules.ts';
+import { redis } from './protocols/redis.ts';
+import { namingRules } from './protocols/rules.ts';
 import { abbreviateSql } from './protocols/sql.ts';
 import { UnreadMessages } from './unread-messages.ts';
 
-const protocols = [http2, http2FromServer, ...earlierProtocols];
+const protocols = [http2, http2FromServer, http, postgres, mysql, redis, mongodb, amqp, memcachedText, memcachedBinary];
 
-/** Keeps current ids apart from former ones, because one message's name may be another's former name. */
+/** Part of the hash of every id. Saved scripts contain the ids, so it must not change. */
 const idVersion = 3;
 
 const maxNameLength = 70;
-
-type Site = Omit<SeenSite, 'formerIds'>;
 
 export class TcpConversation {
   readonly #names: Readonly<Record<Side, string>>;
   readonly #parser: ConnectionParser;
   readonly #unread: UnreadMessages;
-  readonly #former: FormerIds;
+  readonly #aliases: ConnectionAliases | undefined;
   /** The chains that have had a request or a reply on this connection. */
   readonly #readChains = new WeakSet<Chain>();
 
@@ -49,9 +53,9 @@ export class TcpConversation {
   constructor(caller: string, server: string, sessions: Sessions, opener?: Chain) {
     this.#names = { caller, server };
     const fallback = { requests: skipAll, replies: skipAll };
-    this.#parser = new ConnectionParser(protocols, { sessions, rules: currentRules }, () => fallback);
+    this.#parser = new ConnectionParser(protocols, { sessions, rules: namingRules }, () => fallback);
     this.#unread = new UnreadMessages(this.#names, opener);
-    this.#former = new FormerIds(caller, server, sessions);
+    this.#aliases = storedHooks.sites?.followConnection(caller, server, sessions);
   }
 
   /** Records a write of the caller, and returns the sites of its requests. Pipelined requests give several sites. */
@@ -61,7 +65,7 @@ export class TcpConversation {
 
   /** Records that the caller's oldest write in flight has reached the server. Must be called for each write. */
   arrived(): void {
-    this.#former.arrived();
+    this.#aliases?.arrived();
   }
 
   reply(bytes: Buffer, chain: Chain = startTimerChain()): readonly SeenSite[] {
@@ -77,11 +81,11 @@ export class TcpConversation {
       ...read.map((message) => this.#toSite(side, message, bytes, chain)),
       ...(isUnread ? this.#toUnreadSite(side, bytes.length, chain) : []),
     ];
-    const formerIds = this.#former.read(side, bytes, sites.length);
-    return sites.map((site, index) => ({ ...site, formerIds: formerIds[index] ?? [] }));
+    this.#aliases?.read(side, bytes, sites);
+    return sites;
   }
 
-  #toSite(side: Side, { name, role, reply, isNamedByCause }: Message, bytes: Buffer, { cause }: Chain): Site {
+  #toSite(side: Side, { name, role, reply, isNamedByCause }: Message, bytes: Buffer, { cause }: Chain): SeenSite {
     const [from, to] = this.#direction(side);
     const fullName = isNamedByCause ? `${name} of ${nameCause(cause)}` : name;
     return {
@@ -95,7 +99,7 @@ export class TcpConversation {
     };
   }
 
-  #toUnreadSite(side: Side, size: number, chain: Chain): readonly Site[] {
+  #toUnreadSite(side: Side, size: number, chain: Chain): readonly SeenSite[] {
     const unread = this.#unread.describe(side, chain, size);
     if (unread === null) return [];
     const [from, to] = this.#direction(side);

@@ -125,7 +125,7 @@ export function listSteps(
   return steps;
 }
 
-/** A script of an earlier release names its site by an id that is not recorded. Its sender and receiver are matched instead. */
+/** If no recorded message has the site's id, its sender and receiver are matched instead. */
 function findAffectedMessage(
   { site, from }: TracedFault,
   all: readonly RecordedMessage[],

@@ -20,8 +20,7 @@ export const recordMessages = (environment: Environment, recorded: RecordedMessa
   async deploy(deployment, signal) {
     const onTcpMessage = ({ at, from, to, sites }: SentMessage): void => {
       if (sites.length === 0 || recorded.length >= maxRecordedMessages) return;
-      // Former ids may be hashes of payloads, so they are not recorded.
-      recorded.push({ at, from, to, sites: sites.map((site) => ({ ...site, formerIds: [] })) });
+      recorded.push({ at, from, to, sites });
     };
     const cluster = await environment.deploy({ ...deployment, onTcpMessage }, signal);
     recorded.length = 0;
@@ -33,7 +32,7 @@ export const formatSentMessages = (messages: readonly RecordedMessage[]): string
   `[\n${messages.map((one) => JSON.stringify(one)).join(',\n')}\n]\n`;
 
 const text = v.string();
-const site = v.intersect([messageSiteSchema, v.object({ formerIds: v.array(text), role: v.picklist(messageRoles) })]);
+const site = v.intersect([messageSiteSchema, v.object({ role: v.picklist(messageRoles) })]);
 const schema = v.array(v.object({ at: v.number(), from: text, to: text, sites: v.pipe(v.array(site), v.nonEmpty()) }));
 
 /** Returns null if the file is missing or damaged. The verdict does not need it. */

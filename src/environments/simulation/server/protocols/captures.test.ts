@@ -1,7 +1,7 @@
 /**
  * Tests the parsers with connections between real drivers and real servers. After its title, a capture has one line for
- * each write: `>` for the driver or `<` for the server, the bytes in Base64, and the ids that earlier releases of
- * harness gave the write.
+ * each write: `>` for the driver or `<` for the server, the bytes in Base64, and the ids that
+ * `src/stored/site-ids/site-aliases.test.ts` expects.
  */
 import { readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
@@ -15,7 +15,6 @@ import { maxPieceBytes } from './reader.ts';
 interface Write {
   readonly side: string;
   readonly bytes: Buffer;
-  readonly formerIds?: readonly string[];
 }
 
 const folder = join(import.meta.dirname, '../testing/captures');
@@ -26,8 +25,8 @@ const load = (file: string): readonly Write[] =>
     .split('\n')
     .slice(1)
     .map((line) => {
-      const [side = '', bytes = '', ...formerIds] = line.split(' ');
-      return { side, bytes: Buffer.from(bytes, 'base64'), formerIds };
+      const [side = '', bytes = ''] = line.split(' ');
+      return { side, bytes: Buffer.from(bytes, 'base64') };
     });
 
 function play(writes: readonly Write[], sessions = new Map()): readonly (readonly SeenSite[])[] {
@@ -50,14 +49,6 @@ describe.each(readdirSync(folder))('%s', (file) => {
     const text = sites.flat().map(format).join('\n');
     expect(text).toMatchSnapshot();
     expect(text).not.toContain('hunter');
-  });
-
-  test('each former id finds its write, or else the write that completes its message', () => {
-    const lost = writes.flatMap(({ side, formerIds = [] }, index) => {
-      const completing = sites.find((own, at) => at >= index && writes[at]?.side === side && own.length > 0) ?? [];
-      return formerIds.filter((id) => !completing.some((site) => site.formerIds.includes(id)));
-    });
-    expect(lost).toEqual([]);
   });
 
   test('the sites stay the same if each byte is a write of its own', () => {

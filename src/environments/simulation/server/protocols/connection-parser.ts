@@ -1,25 +1,6 @@
 /** Recognizes the protocol of a TCP connection from its first bytes, and feeds its writes to that protocol's parsers. */
-import { amqp } from './amqp.ts';
-import { http } from './http.ts';
-import { memcachedBinary, memcachedText } from './memcached.ts';
-import { mongodb } from './mongodb.ts';
-import { mysql } from './mysql.ts';
-import { postgres } from './postgres.ts';
 import type { Message, ParserContext, Parsers, WireProtocol, Side } from './protocol.ts';
 import { Reader } from './reader.ts';
-import { redis } from './redis.ts';
-
-/** The protocols that the former naming read too. A new protocol must not be added here, or former ids would change. */
-export const earlierProtocols: readonly WireProtocol[] = [
-  http,
-  postgres,
-  mysql,
-  redis,
-  mongodb,
-  amqp,
-  memcachedText,
-  memcachedBinary,
-];
 
 const maxOpeningBytes = 16_384;
 

@@ -102,7 +102,7 @@ export const http: WireProtocol = {
           // Status 101 switches to another protocol, usually a WebSocket.
           if (Number.isNaN(status) || status === 101) return;
           const request = status < 200 ? undefined : pending.shift();
-          if (request?.name.startsWith('CONNECT ') === true && status < 300 && !rules.isFormer) return;
+          if (request?.name.startsWith('CONNECT ') === true && status < 300 && !rules.readsStreams) return;
           if (request !== undefined) yield answer(request, status < 400 ? 'plain' : 'error');
           const headers = yield* readHeaders();
           const hasBody = status >= 200 && status !== 204 && status !== 304 && !request?.name.startsWith('HEAD ');

@@ -122,7 +122,7 @@ function readCommand(fields: Fields, { sessions, rules }: ParserContext): Messag
   const isRead = reads.test(command) && !/\$(?:out|merge)\b/.test(filter);
   if (!fields.has('autocommit')) return { name, role: isRead ? 'read' : 'durable' };
   // The statements of one transaction may use different connections of a pool.
-  const session = `${rules.isFormer} ${fields.get('lsid')?.bytes.toString('latin1')}`;
+  const session = fields.get('lsid')?.bytes.toString('latin1') ?? '';
   const transaction = fields.has('startTransaction')
     ? remember(sessions, session, new Transaction())
     : sessions.get(session);

@@ -114,7 +114,7 @@ class Mysql implements Parsers {
       const ongoing = this.#pending[0]?.request;
       // A later packet of an exchange continues a login, or has the contents of a file.
       const isCommand = sequence === 0 && ongoing?.name.toUpperCase().startsWith('LOAD') !== true;
-      if (isCommand && binlogDumps.has(body.readUInt8()) && !this.#rules.isFormer) return;
+      if (isCommand && binlogDumps.has(body.readUInt8()) && !this.#rules.readsStreams) return;
       if (isCommand) yield this.#readCommand(body);
       else if (ongoing !== undefined) yield ongoing;
     }

@@ -84,7 +84,7 @@ class Postgres implements Parsers {
 
   *replies(): Parser {
     const pending = this.#pending;
-    const { hideData, isFormer } = this.#rules;
+    const { hideData, readsStreams } = this.#rules;
     for (let kind: ReplyKind = 'plain'; ;) {
       const type = (yield 1).toString('latin1');
       if (this.#hasAskedForEncryption) {
@@ -94,7 +94,7 @@ class Postgres implements Parsers {
       }
       const body = yield* readBody();
       // CopyBothResponse starts a replication stream.
-      if (type === 'W' && !isFormer) return;
+      if (type === 'W' && !readsStreams) return;
       if (type === 'A') yield { name: `NOTIFY ${hideData(readCString(body, 4))}`, role: 'durable', reply: 'push' };
       const [next] = pending;
       if (next === undefined) continue;

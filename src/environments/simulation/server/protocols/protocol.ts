@@ -64,10 +64,10 @@ export interface ParserContext {
   readonly rules: Rules;
 }
 
-/** The rules that have changed between releases. Any further change to a name needs a rule here, or former ids break. */
+/** The choices that determine the names of messages. `rules.ts` makes them for a run. */
 export interface Rules {
-  /** Set while former ids are computed. The parsers then go on reading replication streams and tunnels. */
-  readonly isFormer: boolean;
+  /** Whether the parsers go on reading replication streams and tunnels, instead of leaving them unread. */
+  readonly readsStreams: boolean;
   /**
    * Replaces the parts of a path or a key that are probably data: UUIDs, tokens, and parts with a digit or an at sign.
    * `part` matches one part.

@@ -83,7 +83,7 @@ export const redis: WireProtocol = {
           if (type !== '*') return;
           const command = first.toUpperCase();
           // After these commands, the server sends a stream of data or of other clients' commands instead of replies.
-          if (/^(?:P?SYNC|MONITOR)$/.test(command) && !rules.isFormer) return;
+          if (/^(?:P?SYNC|MONITOR)$/.test(command) && !rules.readsStreams) return;
           hasSubscribed ||= command.endsWith('SUBSCRIBE');
           if (command === 'MULTI') transaction = new Transaction();
           const write: MessageRole = transaction === null ? 'durable' : 'in-transaction';

@@ -49,8 +49,8 @@ const harmlessFamilies = [
 
 const harmless = new RegExp(`^(?:${[harmlessWords, ...harmlessFamilies].join('|')})$`, 'i');
 
-export const currentRules: Rules = {
-  isFormer: false,
+export const namingRules: Rules = {
+  readsStreams: false,
   hideData: hidingBy(keepName),
   isHarmless: (word, schema = 'pg_catalog') => harmless.test(word) && schema.toLowerCase() === 'pg_catalog',
 };

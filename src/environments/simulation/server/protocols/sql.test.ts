@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { currentRules } from './rules.ts';
+import { namingRules } from './rules.ts';
 import { SqlSession, parseSql } from './sql.ts';
 
 test.each([
@@ -75,7 +75,7 @@ test.each([
   ["PREPARE TRANSACTION 'a'", 'durable', 'durable'],
 ])('%s has the role %s outside a transaction, and %s inside', (query, outside, inside) => {
   const roleAfter = (before: readonly string[]): string => {
-    const session = new SqlSession(currentRules);
+    const session = new SqlSession(namingRules);
     session.run(before);
     return session.run(parseSql(query, 'postgres')).role;
   };
@@ -83,7 +83,7 @@ test.each([
 });
 
 test.each(['COMMIT', 'BEGIN', 'SET autocommit = ?'])('%s is durable if it commits a write', (statement) => {
-  const session = new SqlSession(currentRules);
+  const session = new SqlSession(namingRules);
   session.synchronize(false, false);
   session.run(['DELETE FROM t']);
   expect(session.run([statement]).role).toBe('durable');

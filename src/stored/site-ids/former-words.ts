@@ -1,7 +1,7 @@
 /** How earlier releases named the writes that no parser read: by their first words. Only former ids depend on it. */
-import { opaqueRequest } from '../../../../core/observed/messages.ts';
-import { redact } from '../../../../core/secrets.ts';
-import { type Message, type Parsers, answer } from './protocol.ts';
+import { redact } from '../../core/secrets.ts';
+import { type Message, type Parsers, answer } from '../../environments/simulation/server/protocols/protocol.ts';
+import { opaqueRequest } from './opaque-sites.ts';
 
 const maxWords = 4;
 

@@ -1,8 +1,9 @@
 /** Computes the ids that the first release of harness gave the sites of a connection. See `former-ids.ts`. */
 import { createHash } from 'node:crypto';
-import { type ReplyKind, opaqueRequest } from '../../../../core/observed/messages.ts';
-import { hashSite } from '../../../site-id.ts';
+import type { ReplyKind } from '../../core/observed/messages.ts';
+import { hashSite } from '../../environments/site-id.ts';
 import { nameByWords, startsHttp2, startsTls } from './former-words.ts';
+import { opaqueRequest } from './opaque-sites.ts';
 
 interface MessageNames {
   requests(bytes: Buffer): readonly string[];

@@ -2,19 +2,19 @@
  * Earlier releases chose the nodes of a Compose project by their names, and did not record the choice. These rules
  * restore it for the runs that those releases saved. New runs never use them.
  */
-import { type Member, isJob } from '../protocol/members.ts';
+import type { ComposeService, NodeGuesses } from '../core/stored-hooks.ts';
 
 const jobName =
   /(?:^|[_.-])(?:init\w*|set-?up|bootstrap|creat(?:e|or)|configure|migrat\w+)(?:[_.-]\D+)?$|(?:init|setup)$/i;
 const toolName = /(?:^|[_.-])(?:cli|client|shell|tests?|bench\w*)$/i;
 const replicaName = /master|primary|leader|replica|slave|secondary|follower|standby|arbiter/i;
 
-const firstWord = ({ name }: Member): string => name.replace(/[\d_.-].*/, '');
+const firstWord = ({ name }: ComposeService): string => name.replace(/[\d_.-].*/, '');
 
-export const wasJob = ({ name, ports }: Member): boolean => ports.length === 0 && jobName.test(name);
+const wasJob = ({ name, ports }: ComposeService): boolean => ports.length === 0 && jobName.test(name);
 
-export function formerNodes(all: readonly Member[]): readonly Member[] {
-  const servers = all.filter((one) => !isJob(one, all) && (one.ports.length > 0 || !toolName.test(one.service)));
+function chooseNodes<Service extends ComposeService>(all: readonly Service[]): readonly Service[] {
+  const servers = all.filter((one) => one.ports.length > 0 || !toolName.test(one.service));
   const replicated = servers.filter((one) => servers.some((other) => other !== one && other.software === one.software));
   if (replicated.length === 0) return servers;
   return servers.filter(
@@ -24,7 +24,7 @@ export function formerNodes(all: readonly Member[]): readonly Member[] {
   );
 }
 
-export function formerPorts(node: Member, nodes: readonly Member[]): readonly number[] {
+function portsOf(node: ComposeService, nodes: readonly ComposeService[]): readonly number[] {
   const peers = nodes.filter(({ software, ports }) => software === node.software && ports.length > 0);
   if (peers.includes(node)) return node.ports;
   const stem = node.name.replace(/\d+$/, '');
@@ -32,3 +32,5 @@ export function formerPorts(node: Member, nodes: readonly Member[]): readonly nu
     peers.find(({ name }) => name.startsWith(stem)) ?? peers.find((peer) => firstWord(peer) === firstWord(node));
   return (similar ?? peers[0])?.ports ?? [];
 }
+
+export const nodeGuesses: NodeGuesses = { isJob: wasJob, chooseNodes, portsOf };

@@ -1,22 +1,38 @@
 /**
- * Computes the ids that earlier releases of harness gave the sites of a connection, because saved scripts and users'
- * commands contain them. Some of these ids are hashes of payloads, so they serve only for matching, and must never be
+ * Computes the ids that earlier releases of harness gave the sites of a connection, because saved scripts
+ * contain them. Some of these ids are hashes of payloads, so they serve only for matching, and must never be
  * printed or stored. The former naming has known mistakes, which must not be corrected, since the ids would change.
  *
  * There have been two namings. `first-ids.ts` has the first. The second had today's parsers with the rules below, and
- * named all other messages by their first words.
+ * named all other messages by their first words. If a parser comes to name a message differently, the difference must
+ * therefore become one of its `Rules`.
  */
-import { opaqueRequest } from '../../../../core/observed/messages.ts';
-import { hashSite } from '../../../site-id.ts';
-import { ConnectionParser, earlierProtocols } from './connection-parser.ts';
+import { hashSite } from '../../environments/site-id.ts';
+import { amqp } from '../../environments/simulation/server/protocols/amqp.ts';
+import { ConnectionParser } from '../../environments/simulation/server/protocols/connection-parser.ts';
+import { http } from '../../environments/simulation/server/protocols/http.ts';
+import { memcachedBinary, memcachedText } from '../../environments/simulation/server/protocols/memcached.ts';
+import { mongodb } from '../../environments/simulation/server/protocols/mongodb.ts';
+import { mysql } from '../../environments/simulation/server/protocols/mysql.ts';
+import { postgres } from '../../environments/simulation/server/protocols/postgres.ts';
+import {
+  type Rules,
+  type Sessions,
+  type Side,
+  isSkipped,
+  listDistinct,
+} from '../../environments/simulation/server/protocols/protocol.ts';
+import { redis } from '../../environments/simulation/server/protocols/redis.ts';
+import { harmlessWords, hidingBy } from '../../environments/simulation/server/protocols/rules.ts';
 import { FirstIds } from './first-ids.ts';
 import { openByWords } from './former-words.ts';
-import { type Rules, type Sessions, type Side, isSkipped, listDistinct } from './protocol.ts';
-import { harmlessWords, hidingBy } from './rules.ts';
+
+/** The protocols that the second naming read. A new protocol must not be added here, or former ids would change. */
+const earlierProtocols = [http, postgres, mysql, redis, mongodb, amqp, memcachedText, memcachedBinary];
 
 const harmless = new RegExp(String.raw`^(?:${harmlessWords}|\w+_agg|jsonb?_\w+|to_\w+|current_\w+)$`, 'i');
 
-const rules: Rules = { isFormer: true, hideData: hidingBy(() => '*'), isHarmless: (word) => harmless.test(word) };
+const rules: Rules = { readsStreams: true, hideData: hidingBy(() => '*'), isHarmless: (word) => harmless.test(word) };
 
 const maxWaitingIds = 1_000;
 
@@ -65,7 +81,6 @@ export class FormerIds {
     const secondIds = messages.map(({ name, reply }, index) => [
       hashSite(2, from, to, name, reply),
       ...(inherited[index] ?? []),
-      ...(name === opaqueRequest ? [opaqueRequest] : []),
     ]);
     return this.#toCurrent.assign(side, secondIds, count);
   }

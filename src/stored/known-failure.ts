@@ -1,0 +1,33 @@
+/** Upgrades an entry of the folder of failures from format 1, which had no field `schema`. */
+import { longFork } from '../run/facts/anomalies.ts';
+import { type Fields, isFields, upgraded } from './format.ts';
+
+/** Version 1.0 did not tell a long fork from the other cycles of its class, so such a symptom stands for both. */
+const withLongForks = (symptoms: unknown): unknown =>
+  Array.isArray(symptoms)
+    ? symptoms.flatMap((one: unknown) =>
+        isFields(one) && one['anomaly'] === 'G-nonadjacent cycle' ? [one, { ...one, anomaly: longFork }] : [one],
+      )
+    : symptoms;
+
+/** Whether version 1.0 may have given this symptom to a failure that has another one today. */
+const mayBeAlias = (one: unknown): boolean =>
+  isFields(one) && (one['outcome'] === 'crashed' || (one['message'] !== undefined && one['finding'] !== 'assertion'));
+
+function fromFormat1(entry: Fields): Fields {
+  const { symptoms, script } = entry;
+  const all = [symptoms, isFields(script) ? script['symptoms'] : []].flat();
+  return {
+    ...entry,
+    ...(symptoms !== undefined && { symptoms: withLongForks(symptoms) }),
+    ...(isFields(script) && { script: { ...script, symptoms: withLongForks(script['symptoms']) } }),
+    ...(all.some(mayBeAlias) && { matchesAliases: true }),
+  };
+}
+
+/**
+ * Returns the parsed content of an entry's file in the current format.
+ * @throws UsageError if a newer version of harness wrote the file.
+ */
+export const upgradeKnownFailure = (content: unknown, path: string): unknown =>
+  upgraded(isFields(content) ? { schema: 1, ...content } : content, path, fromFormat1);

@@ -1,0 +1,14 @@
+/** Earlier releases gave a whole encrypted connection one site. Their shards can still be merged, but cannot pass. */
+import { isFields } from '../format.ts';
+
+/** The name that earlier releases gave every encrypted message. */
+export const opaqueRequest = 'unreadable data';
+
+/** Upgrades the cases of a sweep's shard of format 1. The first case at such a site gets an `objection`. */
+export function objectToOpaqueSites<Case extends object>(cases: readonly Case[]): readonly Case[] {
+  const sites = cases.map((one) => ('message' in one && isFields(one.message) ? one.message : {}));
+  const first = sites.findIndex((site) => site['isOpaque'] === true);
+  const { from, to } = sites[first] ?? {};
+  const objection = `An earlier version of harness took all messages between ${String(from)} and ${String(to)} for ${opaqueRequest}, so most of them got no fault. Run the sweep again.`;
+  return cases.map((one, index) => (index === first ? { ...one, objection } : one));
+}

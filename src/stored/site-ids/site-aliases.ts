@@ -1,0 +1,62 @@
+/**
+ * Finds the sites of a script of format 1, whose ids may come from any earlier release. The upgrade marks each such site
+ * with `"format": 1`. The mark is part of the fault, so it is still there after the script has been shrunk and saved.
+ */
+import type { SiteAliases } from '../../core/stored-hooks.ts';
+import { extensionFile, hashFrames, parseFrames } from '../../environments/simulation/disk/call-stack.ts';
+import type { Sessions } from '../../environments/simulation/server/protocols/protocol.ts';
+import { type Script, faultsIn } from '../../run/plan/script.ts';
+import { isFields } from '../format.ts';
+import { FormerIds } from './former-ids.ts';
+
+/** Returns a value with the mark on every site that it contains. An unread message is not matched by its id. */
+function mark(value: unknown): unknown {
+  if (Array.isArray(value)) return value.map(mark);
+  if (!isFields(value)) return value;
+  const { type, site } = value;
+  if ((type === 'message' || type === 'call') && isFields(site))
+    return site['unread'] === undefined ? { ...value, site: { ...site, format: 1 } } : value;
+  return Object.fromEntries(Object.entries(value).map(([name, field]) => [name, mark(field)]));
+}
+
+/** Upgrades the field `script` of a file of format 1. Anything that is not a script is returned as it is. */
+export function markSites(script: unknown): unknown {
+  if (!isFields(script) || !Array.isArray(script['actions'])) return script;
+  const actions = script['actions'].map((action: unknown) =>
+    isFields(action) && action['type'] === 'inject' ? mark(action) : action,
+  );
+  return { ...script, actions };
+}
+
+export const hasMarkedSites = (script: Script): boolean =>
+  faultsIn(script).some(({ fault }) => {
+    const problem = fault.kind === 'packets' ? fault.weather : fault.kind === 'disk' ? fault.trouble : {};
+    return 'site' in problem && isFields(problem.site) && problem.site['format'] === 1;
+  });
+
+/** The ids are kept beside the sites, so that they can be neither printed nor stored. */
+const idsBySite = new WeakMap<object, readonly string[]>();
+
+const sessionsByRun = new WeakMap<object, Sessions>();
+
+export const siteAliases: SiteAliases = {
+  followConnection(caller, server, run) {
+    const sessions: Sessions = sessionsByRun.get(run) ?? new Map();
+    sessionsByRun.set(run, sessions);
+    const former = new FormerIds(caller, server, sessions);
+    return {
+      arrived: () => former.arrived(),
+      read(side, bytes, sites) {
+        const ids = former.read(side, bytes, sites.length);
+        for (const [index, site] of sites.entries()) idsBySite.set(site, ids[index] ?? []);
+      },
+    };
+  },
+  hasAlias: (site, id) => idsBySite.get(site)?.includes(id) === true,
+  // Earlier releases cut a stack off at the first frame of a native Python extension.
+  hashStack(text) {
+    const frames = parseFrames(text);
+    const end = frames.findIndex(({ file }) => extensionFile.test(file));
+    return end < 0 ? undefined : hashFrames(frames.slice(0, end));
+  },
+};

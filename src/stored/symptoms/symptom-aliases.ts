@@ -1,0 +1,57 @@
+/** Gives a failure the symptom that version 1.0 gave it, so that the entries of that version still match. */
+import { logMessage } from '../../core/logs/log-message.ts';
+import type { NodeExit } from '../../core/observed/exits.ts';
+import type { SymptomAliases } from '../../core/stored-hooks.ts';
+import { findCrash, quoteLine } from '../../environments/crash-excerpt.ts';
+import type { CrashFormat } from '../../environments/crash-formats.ts';
+import { isErrorAmong, listLastEntries } from '../../environments/read-exit.ts';
+
+interface ExtendedExit extends NodeExit {
+  /** What version 1.0 read from the same output, if that differs. */
+  readonly former?: { readonly message: string; readonly position?: string };
+}
+
+/** The formats that version 1.0 knew. Never change them. Their kinds are not used. */
+const formerFormats: readonly CrashFormat[] = [
+  {
+    start:
+      /^(?:panic|fatal error|SIG[A-Z]+|Fatal Python error|FATAL ERROR): |Assertion .*failed|ERROR: \w+Sanitizer|^(?:terminate called|Segmentation fault|\*\*\* .* \*\*\*: terminated|# A fatal error has been detected|Error occurred during initialization of|Kernel pid terminated|init terminating in do_boot|Runtime terminating during boot)| # (?:==> \S+:\d+ '.*' is not true|Guru Meditation: |\w+ \S+ crashed by signal: )/,
+    kind: 'error',
+  },
+  {
+    start: /^Exception in thread "|^thread '.*panicked at|^[\w.]*Error(?: \[\w+\])?: /,
+    kind: 'error',
+    isSurvivable: true,
+  },
+];
+
+/** Version 1.0 quoted an excerpt of the output, and then searched that excerpt for the message. */
+function readFormer(output: string, maxLines: number): ExtendedExit['former'] {
+  const excerpt = findCrash(output, maxLines, formerFormats);
+  const quoted = excerpt.lines.map(quoteLine);
+  const indent = Math.min(...quoted.map((line) => Math.max(0, line.search(/\S/))));
+  const lines = quoted.map((line) => line.slice(indent));
+  const { cause, frame } = findCrash(lines.join('\n'), lines.length, formerFormats);
+  if (
+    cause === null ||
+    (frame === undefined && !isErrorAmong(cause, [...lines.slice(0, 1), ...listLastEntries(lines)]))
+  )
+    return undefined;
+  return { message: logMessage(cause), ...(excerpt.frame !== undefined && { position: quoteLine(excerpt.frame) }) };
+}
+
+export const symptomAliases: SymptomAliases = {
+  extendExit(exit, output, maxLines): ExtendedExit {
+    const former = readFormer(output, maxLines);
+    return former && (former.message !== exit.message || former.position !== exit.position)
+      ? { ...exit, former }
+      : exit;
+  },
+  nameError(finding, { message, former, circumstances }: Partial<ExtendedExit>) {
+    // Version 1.0 omitted the position of a crash after a disk error.
+    const lacksPosition = finding === 'exit' && circumstances?.includes('disk-error') === true;
+    return lacksPosition && message ? { message: former?.message ?? message } : former;
+  },
+  // In version 1.0, a memory error after a fault at a message had the outcome `crashed`.
+  nameOutcome: (symptoms) => (symptoms.every(({ finding }) => finding === 'exit') ? 'crashed' : undefined),
+};
