@@ -3,7 +3,6 @@
  * loads a file that needs one, and `src/stored/install.ts` fills it in. A worker thread gets the hooks that its parent
  * has when the thread starts.
  */
-import type { NodeExit } from './observed/exits.ts';
 
 /** Gives messages and disk calls the ids under which a script may have recorded them. */
 export interface SiteAliases {
@@ -17,20 +16,24 @@ export interface SiteAliases {
 
 export interface ConnectionAliases {
   /** Must be called for each write, with its sites. */
-  read(side: 'caller' | 'server', bytes: Buffer, sites: readonly object[]): void;
+  read(side: 'caller' | 'server', bytes: Uint8Array, sites: readonly object[]): void;
   /** Must be called whenever the caller's oldest write in flight reaches the server. */
   arrived(): void;
+}
+
+/** The fields of a `NodeExit` that determine its symptom. */
+export interface ExitError {
+  readonly message?: string;
+  readonly position?: string;
+  readonly circumstances?: readonly string[];
 }
 
 /** Gives failures the symptoms under which an entry may have recorded them. See `FailureSymptom.alias`. */
 export interface SymptomAliases {
   /** Returns the exit with the facts that `nameError` needs from the program's output. */
-  extendExit(exit: NodeExit, output: string, maxLines: number): NodeExit;
+  extendExit<Exit extends ExitError>(exit: Exit, output: string, maxLines: number): Exit;
   /** Returns another message and position for the error of this kind of finding. */
-  nameError(
-    finding: string,
-    error: Partial<NodeExit>,
-  ): { readonly message: string; readonly position?: string } | undefined;
+  nameError(finding: string, error: ExitError): { readonly message: string; readonly position?: string } | undefined;
   /** Returns another outcome for a case that has failed with these symptoms after a fault at a message. */
   nameOutcome(symptoms: readonly { readonly kind: string; readonly finding?: string }[]): 'crashed' | undefined;
 }

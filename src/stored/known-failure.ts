@@ -1,12 +1,13 @@
 /** Upgrades an entry of the folder of failures from format 1, which had no field `schema`. */
-import { longFork } from '../run/facts/anomalies.ts';
 import { type Fields, isFields, upgraded } from './format.ts';
 
 /** Version 1.0 did not tell a long fork from the other cycles of its class, so such a symptom stands for both. */
 const withLongForks = (symptoms: unknown): unknown =>
   Array.isArray(symptoms)
     ? symptoms.flatMap((one: unknown) =>
-        isFields(one) && one['anomaly'] === 'G-nonadjacent cycle' ? [one, { ...one, anomaly: longFork }] : [one],
+        isFields(one) && one['anomaly'] === 'G-nonadjacent cycle'
+          ? [one, { ...one, anomaly: 'long fork (G-nonadjacent)' }]
+          : [one],
       )
     : symptoms;
 

@@ -4,6 +4,7 @@ import { dirname, join } from 'node:path';
 import { afterAll, expect, it, onTestFinished } from 'vitest';
 import { secretReference } from '../../core/secrets.ts';
 import { storedHooks } from '../../core/stored-hooks.ts';
+import { longFork } from '../../run/facts/anomalies.ts';
 import { type Entry, readEntries } from './entries.ts';
 import { planEntry, writeEntry } from './keep.ts';
 import { findLike } from './open-entries.ts';
@@ -87,7 +88,7 @@ it('a cycle in an entry of format 1 also stands for a long fork', () => {
   const cycle = { ...stale, anomaly: 'G-nonadjacent cycle' };
   const read = (more: object) =>
     readEntries(folderWith({ 'a.json': json({ ...more, symptoms: [cycle] }) }))[0]?.symptoms;
-  expect([read({}), read({ schema: 2 })]).toEqual([[cycle, { ...cycle, anomaly: 'long fork' }], [cycle]]);
+  expect([read({}), read({ schema: 2 })]).toEqual([[cycle, { ...cycle, anomaly: longFork }], [cycle]]);
 });
 
 it.each([

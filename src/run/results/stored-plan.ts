@@ -31,7 +31,7 @@ import {
   nameScenarios,
   scriptIn,
 } from '../plan/plan.ts';
-import type { Script } from '../plan/script.ts';
+import { type Script, faultsIn } from '../plan/script.ts';
 import { disturbanceSchema, formatScript, scriptSchema } from '../script/script-format.ts';
 import { findScriptProblem } from '../script/script-problems.ts';
 import { plannedSchedule } from './schedule-file.ts';
@@ -355,9 +355,8 @@ function fromPlanFile({ plan, script, ...rest }: PlanFile, folder: string): Stor
   };
   const source = plan.source && locateSource(plan.source, folder);
   const renamed = { network: weather, claim: promise, ...(recoveryTime !== undefined && { stallTime: recoveryTime }) };
-  const stored = { ...rest, plan: { ...fields, pattern: readPattern(), ...renamed, source } };
-  installHooksFor(stored.plan);
-  return stored;
+  installHooksFor(script === undefined ? [] : faultsIn(script).map(({ fault }) => fault), source);
+  return { ...rest, plan: { ...fields, pattern: readPattern(), ...renamed, source } };
 }
 
 /** Returns the plan of a saved run, or null if it cannot be read. */

@@ -4,9 +4,9 @@ import { afterEach, beforeEach, expect, test } from 'vitest';
 import { isAtSite } from '../../core/observed/disk-calls.ts';
 import { type SeenSite, isSite } from '../../core/observed/messages.ts';
 import { storedHooks } from '../../core/stored-hooks.ts';
+import type { Fault } from '../../environments/faults.ts';
 import { readStack } from '../../environments/simulation/disk/call-stack.ts';
 import { TcpConversation } from '../../environments/simulation/server/tcp-conversation.ts';
-import type { Script } from '../../run/plan/script.ts';
 import { installHooks } from '../install.ts';
 import { hasMarkedSites, markSites } from './site-aliases.ts';
 
@@ -96,5 +96,9 @@ test.each([
   [{ kind: 'kill' }, false],
 ])('the upgrade of a script with the fault %j marks a site: %s', (fault, isMarked) => {
   const script = { actions: [{ type: 'inject', fault }] };
-  expect([script, markSites(script)].map((one) => hasMarkedSites(one as Script))).toEqual([false, isMarked]);
+  const scripts = [script, markSites(script) as typeof script];
+  expect(scripts.map(({ actions }) => hasMarkedSites(actions.map((one) => one.fault as Fault)))).toEqual([
+    false,
+    isMarked,
+  ]);
 });

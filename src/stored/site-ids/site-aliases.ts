@@ -3,9 +3,9 @@
  * with `"format": 1`. The mark is part of the fault, so it is still there after the script has been shrunk and saved.
  */
 import type { SiteAliases } from '../../core/stored-hooks.ts';
+import type { Fault } from '../../environments/faults.ts';
 import { extensionFile, hashFrames, parseFrames } from '../../environments/simulation/disk/call-stack.ts';
 import type { Sessions } from '../../environments/simulation/server/protocols/protocol.ts';
-import { type Script, faultsIn } from '../../run/plan/script.ts';
 import { isFields } from '../format.ts';
 import { FormerIds } from './former-ids.ts';
 
@@ -28,8 +28,8 @@ export function markSites(script: unknown): unknown {
   return { ...script, actions };
 }
 
-export const hasMarkedSites = (script: Script): boolean =>
-  faultsIn(script).some(({ fault }) => {
+export const hasMarkedSites = (faults: readonly Fault[]): boolean =>
+  faults.some((fault) => {
     const problem = fault.kind === 'packets' ? fault.weather : fault.kind === 'disk' ? fault.trouble : {};
     return 'site' in problem && isFields(problem.site) && problem.site['format'] === 1;
   });
@@ -46,7 +46,7 @@ export const siteAliases: SiteAliases = {
     const former = new FormerIds(caller, server, sessions);
     return {
       arrived: () => former.arrived(),
-      read(side, bytes, sites) {
+      read(side, bytes: Buffer, sites) {
         const ids = former.read(side, bytes, sites.length);
         for (const [index, site] of sites.entries()) idsBySite.set(site, ids[index] ?? []);
       },

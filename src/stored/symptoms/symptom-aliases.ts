@@ -1,12 +1,11 @@
 /** Gives a failure the symptom that version 1.0 gave it, so that the entries of that version still match. */
 import { logMessage } from '../../core/logs/log-message.ts';
-import type { NodeExit } from '../../core/observed/exits.ts';
-import type { SymptomAliases } from '../../core/stored-hooks.ts';
+import type { ExitError, SymptomAliases } from '../../core/stored-hooks.ts';
 import { findCrash, quoteLine } from '../../environments/crash-excerpt.ts';
 import type { CrashFormat } from '../../environments/crash-formats.ts';
 import { isErrorAmong, listLastEntries } from '../../environments/read-exit.ts';
 
-interface ExtendedExit extends NodeExit {
+interface ExtendedExit extends ExitError {
   /** What version 1.0 read from the same output, if that differs. */
   readonly former?: { readonly message: string; readonly position?: string };
 }
@@ -41,13 +40,13 @@ function readFormer(output: string, maxLines: number): ExtendedExit['former'] {
 }
 
 export const symptomAliases: SymptomAliases = {
-  extendExit(exit, output, maxLines): ExtendedExit {
+  extendExit(exit, output, maxLines) {
     const former = readFormer(output, maxLines);
     return former && (former.message !== exit.message || former.position !== exit.position)
       ? { ...exit, former }
       : exit;
   },
-  nameError(finding, { message, former, circumstances }: Partial<ExtendedExit>) {
+  nameError(finding, { message, former, circumstances }: ExtendedExit) {
     // Version 1.0 omitted the position of a crash after a disk error.
     const lacksPosition = finding === 'exit' && circumstances?.includes('disk-error') === true;
     return lacksPosition && message ? { message: former?.message ?? message } : former;
