@@ -4,6 +4,7 @@
  */
 import { type Fields, isFields } from './format.ts';
 import { upgradeCommand, upgradeFlagName, upgradeOptions } from './names.ts';
+import { markSites } from './site-ids/site-aliases.ts';
 
 export function upgradePlanFile(file: Fields): Fields {
   const { plan, script, command } = file;
@@ -14,7 +15,7 @@ export function upgradePlanFile(file: Fields): Fields {
     command: typeof command === 'string' ? upgradeCommand(command, tested) : command,
     plan: upgradePlan(plan, script !== undefined),
     // Shrinking starts from a failure, but the first shrunk scripts did not record that.
-    ...(isFields(script) && plan['shrunk'] !== undefined && { script: { ...script, failed: true } }),
+    ...(isFields(script) && { script: markSites(plan['shrunk'] === undefined ? script : { ...script, failed: true }) }),
   };
 }
 

@@ -6,6 +6,7 @@ import type { VerdictReason } from '../report/reasons.ts';
 import type { Fields } from './format.ts';
 import { readCount } from './history.ts';
 import { upgradeFlags } from './names.ts';
+import { objectToOpaqueSites } from './site-ids/opaque-sites.ts';
 
 interface Totals {
   readonly doubts: readonly { readonly reason: string }[];
@@ -21,8 +22,8 @@ interface FailedSeed {
 }
 
 export function upgradeShard(file: Fields): Fields {
-  const { asked, totals } = file as { asked: Fields; totals: Totals };
-  return { ...file, asked: upgradeFlags(asked), totals: upgradeTotals(totals) };
+  const { asked, totals, sweep } = file as { asked: Fields; totals: Totals; sweep?: { cases: readonly Fields[] } };
+  return { ...file, asked: upgradeFlags(asked), totals: upgradeTotals(totals), ...(sweep && { sweep: { ...sweep, cases: objectToOpaqueSites(sweep.cases) } }) };
 }
 
 const upgradeTotals = ({ warning, ...totals }: Totals): Fields => ({
