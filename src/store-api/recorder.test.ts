@@ -1,6 +1,6 @@
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { type Recorder, recorder } from './recorder.ts';
 import { Refused } from './failures.ts';
@@ -102,4 +102,42 @@ it('reports a deleted history file, and starts a new one for the next recorder',
   );
   await recorder(path)('write', 'x', 2, () => null);
   expect(lines()).toHaveLength(2);
+});
+
+describe('an existing file', () => {
+  const event = '{"index":0,"time":5,"process":0,"type":"invoke","f":"read","key":"x","value":null';
+  const create = (text: string): void => {
+    mkdirSync(dirname(path));
+    writeFileSync(path, text);
+  };
+
+  it.each([
+    ['a program', 'export const store = new Map();\n'],
+    ['a history of another program', '{"process":0,"type":"invoke","f":"read","value":null}\n'],
+    ['the history of a run', `${event},"node":"n1"}\n`],
+    ['a history with notes', `${event}}\nThis read is stale.`],
+  ])('is left alone if it is %s', (_, text) => {
+    create(text);
+
+    expect(() => recorder(path)).toThrow(
+      `${path} is not a history that a recorder has written, so it was not overwritten. Choose another path, or delete the file.`,
+    );
+    expect(readFileSync(path, 'utf8')).toBe(text);
+  });
+
+  it.each([
+    ['no operations', 0, null],
+    ['values that name a node', 2, { id: 1, node: 'n1' }],
+    ['many operations', 7000, 1],
+    ['a very long value', 1, 'x'.repeat(2 ** 21)],
+  ])('is overwritten if it is a recording with %s', async (_, length, value) => {
+    const earlier = join(folder, `earlier-${files}.jsonl`);
+    const record = recorder(earlier);
+    await Promise.all(Array.from({ length }, () => record('write', 'x', value, () => null)));
+    create(readFileSync(earlier, 'utf8'));
+
+    await recorder(path)('read', 'x', () => 1);
+
+    expect(lines()).toHaveLength(2);
+  });
 });

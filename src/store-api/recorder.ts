@@ -1,5 +1,5 @@
 /** Records the store operations of an existing test as a history for `harness check`. */
-import { closeSync, mkdirSync, openSync, statSync, writeSync } from 'node:fs';
+import { closeSync, mkdirSync, openSync, readSync, statSync, writeSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { type Value, type HistoryEvent, formatJsonLine, overlappingCalls } from 'knossos-ts';
 import { httpFailure, isRefused, formatErrorChain } from './failures.ts';
@@ -37,6 +37,7 @@ const resultKinds: { readonly [f: string]: 'swapped' | 'inserted' | 'returned' }
  * Creates a recorder that writes to `path`. Use one recorder per client. Several recorders may share a file, which is
  * truncated when the program first opens it. If calls to one recorder overlap, each gets its own process, and
  * session-based models are not checked.
+ * @throws Error if the file has other contents than a recorded history.
  */
 export function recorder(path: string): Recorder {
   const file = HistoryFile.at(path);
@@ -131,6 +132,30 @@ function describeValue(value: unknown): string {
   return isPlain(value) || Array.isArray(value) ? `an object nested more than ${maxDepth} levels deep` : `a ${name}`;
 }
 
+/** How much of an existing file is examined before it is overwritten. */
+const sampleBytes = 2 ** 20;
+
+/** Matches a line that a recorder writes. The history of a run looks alike, but its lines also name a node. */
+const recordedLine =
+  /^\{"index":\d+,"time":\d+,"process":(?:\d+|"nemesis"),"type":"\w+","f":(?!.*,"node":"[^"]*"(?:,"final":true)?\}\r?$)/;
+
+/** Whether nothing would be lost by overwriting a file, other than an earlier recording. */
+function mayOverwrite(path: string): boolean {
+  const stats = statSync(path, { throwIfNoEntry: false });
+  if (stats?.isFile() !== true || stats.size === 0) return true;
+  const sample = Buffer.alloc(Math.min(stats.size, sampleBytes));
+  const file = openSync(path, 'r');
+  try {
+    readSync(file, sample);
+  } finally {
+    closeSync(file);
+  }
+  const lines = sample.toString('latin1').split('\n');
+  // The end of the sample may cut a line short.
+  if (lines.length > 1 && (lines.at(-1) === '' || stats.size > sampleBytes)) lines.pop();
+  return lines.every((line) => recordedLine.test(line));
+}
+
 /** The open history files, by absolute path. */
 const opened = new Map<string, HistoryFile>();
 
@@ -149,6 +174,10 @@ class HistoryFile {
   #hasOverlap = false;
 
   private constructor(path: string) {
+    if (!mayOverwrite(path))
+      throw new Error(
+        `${path} is not a history that a recorder has written, so it was not overwritten. Choose another path, or delete the file.`,
+      );
     mkdirSync(dirname(path), { recursive: true });
     this.#path = path;
     this.#file = openSync(path, 'w');
