@@ -12,8 +12,10 @@ import {
   stat,
 } from 'node:fs/promises';
 import { join, relative } from 'node:path';
+import { promisify } from 'node:util';
+import { constants, gunzip, gzip } from 'node:zlib';
 import { messageOf } from '../core/errors.ts';
-import { logName } from '../core/logs/log-files.ts';
+import { logName, startsWithText } from '../core/logs/log-files.ts';
 import { hasSecrets, locateSecrets, redactDistinct, redactLog } from '../core/secrets.ts';
 import { isTextFile, readMountPoints } from './node-files.ts';
 
@@ -25,8 +27,9 @@ const ownLogs: ReadonlySet<string> = new Set(['node.log', 'client.log', 'stacks.
 
 /**
  * Rewrites the files in a folder and its subfolders, but leaves mounts and symbolic links alone. The nodes must be down.
- * With `sparesData`, only text logs change, so that the store can still open its data.
- * @returns a sentence for each data file that has changed, and for each file that may still have a secret.
+ * A compressed file that cannot be searched is deleted. With `sparesData`, only text logs change, so that the store
+ * can still open its data.
+ * @returns a sentence for each data file that has changed, and for each file that was deleted or may still have a secret.
  */
 export async function redactFiles(folder: string, sparesData: boolean): Promise<readonly string[]> {
   const root = hasSecrets() ? await realpath(folder).catch(() => null) : null;
@@ -36,10 +39,16 @@ export async function redactFiles(folder: string, sparesData: boolean): Promise<
   const redactFile = async (path: string, isOwnLog: boolean, mayBeLog: boolean): Promise<void> => {
     if (isOwnLog) return await redactText(path, redactLog);
     if (sparesData && !mayBeLog) return;
+    const name = relative(root, path);
     const isText = isTextFile(path);
     if (mayBeLog && isText) await redactText(path, redactDistinct);
-    if (!sparesData && (await maskSecrets(path, isText)))
-      notes.push(`A secret in ${relative(root, path)} was overwritten. --keep-data always keeps such a file as it is.`);
+    const unpacked = await redactCompressed(path, mayBeLog, sparesData);
+    if (unpacked === 'unreadable') {
+      if (sparesData) return void notes.push(`${name} may still have a secret: ${unreadable}.`);
+      await rm(path);
+      notes.push(`${name} was deleted, because ${unreadable}. --keep-data always keeps such a file.`);
+    } else if (!sparesData && ((await maskSecrets(path, isText)) || unpacked === 'masked'))
+      notes.push(`A secret in ${name} was overwritten. --keep-data always keeps such a file as it is.`);
   };
   const visit = async (parent: string, isLogFolder: boolean): Promise<void> => {
     for (const entry of await readdir(parent, { withFileTypes: true })) {
@@ -75,6 +84,54 @@ async function redactText(path: string, redact: typeof redactLog): Promise<void>
   const text = await readFile(path, 'latin1');
   const clean = redact(text);
   if (clean !== text) await rewrite(path, (file) => file.truncate().then(() => file.writeFile(clean, 'latin1')));
+}
+
+/** Matches the first bytes of gzip, zstd, xz, LZ4, zip and bzip2 files, in hexadecimal. */
+const compressedStart = /^(?:1f8b08|28b52ffd|fd377a585a00|04224d18|504b0304|425a683[1-9]314159265359)/;
+const signatureBytes = 10;
+const isCompressed = (content: Buffer): boolean => compressedStart.test(content.toString('hex', 0, signatureBytes));
+
+/** A small file can expand to any size, so decompression stops here. */
+const maxUnpackedBytes = 2 ** 28;
+const unreadable = 'it is compressed, and harness cannot search it for secrets';
+
+/** Resolves to the contents of a gzip file, to `plain` if the file is not compressed, and otherwise to `unreadable`. */
+async function unpack(path: string): Promise<Buffer | 'plain' | 'unreadable'> {
+  const file = await open(path);
+  try {
+    const { buffer: start } = await file.read({ buffer: Buffer.alloc(signatureBytes), position: 0 });
+    if (!isCompressed(start)) return 'plain';
+    if ((await file.stat()).size > maxUnpackedBytes) return 'unreadable';
+    // This kind of flush accepts a truncated file, which a node leaves if it is killed while it rotates its log.
+    const options = { maxOutputLength: maxUnpackedBytes, finishFlush: constants.Z_SYNC_FLUSH };
+    const content = await promisify(gunzip)(await file.readFile(), options).catch(() => null);
+    return content === null || isCompressed(content) ? 'unreadable' : content;
+  } finally {
+    await file.close();
+  }
+}
+
+/**
+ * Treats the contents of a gzip file like an uncompressed file of that name. A file without secrets keeps its bytes.
+ * Resolves to `masked` if secrets were overwritten with asterisks.
+ */
+async function redactCompressed(
+  path: string,
+  mayBeLog: boolean,
+  sparesData: boolean,
+): Promise<'masked' | 'unreadable' | 'done'> {
+  const content = await unpack(path);
+  if (typeof content === 'string') return content === 'plain' ? 'done' : content;
+  const isText = startsWithText(content);
+  const original = content.toString('latin1');
+  const text = mayBeLog && isText ? redactDistinct(original) : original;
+  const places = sparesData ? [] : locateSecrets(text, isText);
+  if (text === original && places.length === 0) return 'done';
+  const clean = Buffer.from(text, 'latin1');
+  for (const { start, length } of places) clean.fill('*', start, start + length);
+  const packed = await promisify(gzip)(clean);
+  await rewrite(path, (file) => file.truncate().then(() => file.writeFile(packed)));
+  return places.length === 0 ? 'done' : 'masked';
 }
 
 const chunkBytes = 2 ** 23;
