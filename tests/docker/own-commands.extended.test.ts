@@ -21,6 +21,17 @@ function testProject(project: TempProject, services: object, nodes?: string) {
   return project.harness('test', ...flags.split(' '), '--nemesis-interval', '0.5', '--set', 'rounds=3');
 }
 
+/** Starts a Redis server on a host that containers reach through their gateway. */
+async function startOutside() {
+  const network = new NamespaceNetwork(nodeNames(1));
+  onTestFinished(() => network.close());
+  await network.connect();
+  const [machine] = network.nodes.values();
+  const host = machine!.address;
+  await machine!.ip([`route add default via ${host.replace(/\d+$/, '1')}`]);
+  return { host, ...(await startRedis(host, (command) => machine!.inside(command))) };
+}
+
 describe('the workload commands', needs(whyNoEngine), () => {
   it.each([
     ['none', 0, '10 injected, all confirmed and healed'],
@@ -62,17 +73,37 @@ describe('the workload commands', needs(whyNoEngine), () => {
     });
   });
 
+  it('does not restart a service that it has cut off from other hosts', needs(whyNoNamespaces()), async () => {
+    await using outside = await startOutside();
+    using project = await copyExample('redis-sentinel');
+    const image = '${REDIS_IMAGE}';
+    // The service reports each start to the outside, and exits when the first fault stops the node.
+    const relay = `redis-cli -h ${outside.host} -p ${outside.port} incr starts
+      until redis-cli -h db ping; do sleep 0.1; done; redis-cli -h db subscribe news`;
+    const services = {
+      db: {
+        image,
+        entrypoint: 'redis-server --protected-mode no --appendonly yes --dir /data'.split(' '),
+        volumes: ['/data'],
+      },
+      seed: {
+        image,
+        entrypoint: 'redis-cli -h db set seed 1'.split(' '),
+        depends_on: ['db', 'relay'],
+        restart: 'on-failure',
+      },
+      relay: { image, entrypoint: ['sh', '-c', relay], restart: 'always' },
+    };
+    const { code, out } = await testProject(project, services, 'db:6379,seed:job');
+    expect(await outside.send('get', 'starts')).toBe('1');
+    expect([code, out]).toEqual([2, expect.stringContaining('relay could not be started')]);
+  });
+
   it('refuses a Compose project that forwards to a server with data', needs(whyNoNamespaces()), async () => {
-    const network = new NamespaceNetwork(nodeNames(1));
-    onTestFinished(() => network.close());
-    await network.connect();
-    const [machine] = network.nodes.values();
-    const host = machine!.address;
-    await machine!.ip([`route add default via ${host.replace(/\d+$/, '1')}`]);
-    await using outside = await startRedis(host, (command) => machine!.inside(command));
+    await using outside = await startOutside();
     await outside.send('set', 'customer', 'ada');
     using project = await copyExample('kv');
-    const forward = `net.createServer((near) => stream.pipeline(near, net.connect(${outside.port}, '${host}'), near, () => {})).listen(6379)`;
+    const forward = `net.createServer((near) => stream.pipeline(near, net.connect(${outside.port}, '${outside.host}'), near, () => {})).listen(6379)`;
     const services = { db: { image: '${NODE_IMAGE}', entrypoint: ['node', '-e', forward] } };
     const refusal = { code: 254, err: expect.stringContaining('already has data (keys in database 0)') };
     expect(await testProject(project, services, 'db:6379')).toMatchObject(refusal);

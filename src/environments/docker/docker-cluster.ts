@@ -129,9 +129,10 @@ export class ContainerPlatform implements NodePlatform {
     return this.project === undefined ? volume : undefined;
   }
 
-  isolate(): Promise<boolean> {
+  async isolate(): Promise<boolean> {
+    await this.project?.forbidNewRoutes();
     const ports = this.#deployment.nodes.map((node) => this.#containers.portsOf(node).clients);
-    return isolateNetwork(
+    return await isolateNetwork(
       this.#context,
       ports.filter((port) => port !== noPort),
     );

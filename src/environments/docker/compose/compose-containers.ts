@@ -5,7 +5,7 @@
 import { once, setMaxListeners } from 'node:events';
 import { join } from 'node:path';
 import type Docker from 'dockerode';
-import { ignoreErrors } from '../../../core/errors.ts';
+import { HarnessError, ignoreErrors } from '../../../core/errors.ts';
 import { type NodeId, serviceLabel } from '../../../core/ids.ts';
 import { inMilliseconds } from '../../../core/time.ts';
 import { waitingFor } from '../../../core/waits.ts';
@@ -44,6 +44,9 @@ import { ServiceContainer, now } from './service-container.ts';
 /** The host names, published ports and subnets of this process's runs, each with the end of the run that has it. */
 const reserved = new Map<string, AbortSignal>();
 
+const whyKeptDown =
+  'harness has cut the project off from other hosts, because the store starts with data, and a new start would let the service reach them again. If the data may be destroyed, add --set disposable=true';
+
 export class ComposeContainers implements NodeContainers {
   readonly linkPorts = null;
   readonly members: StoreRoster;
@@ -65,6 +68,10 @@ export class ComposeContainers implements NodeContainers {
   readonly #outdated = new Set<NodeId>();
   /** Whether all nodes have become ready. */
   #isReady = false;
+  /** Whether `forbidNewRoutes` has been called. */
+  #forbidsNewRoutes = false;
+  /** The services whose start `forbidNewRoutes` has prevented. */
+  readonly #keptDown = new Set<ComposeService>();
   /** The exits that a restart policy has covered. */
   readonly #exits: ObservationOf<'exit'>[] = [];
   readonly #started = new Set<NodeId>();
@@ -107,8 +114,22 @@ export class ComposeContainers implements NodeContainers {
         isBuiltIn: false,
         memory: null,
         isSidecarRunning: async () => true,
-        prepare: async () => '',
+        prepare: async () => {
+          if (!this.#forbidsNewRoutes || service.hasNoAddress === true) return '';
+          this.#keptDown.add(service);
+          throw new HarnessError(whyKeptDown);
+        },
       });
+  }
+
+  /**
+   * Keeps the services that have their own network namespace from starting again, and waits for the starts that are under
+   * way. Each start creates a namespace with a route to other hosts, which the service could use before a rule removes it.
+   * A node may still restart, because its sidecar keeps its namespace.
+   */
+  async forbidNewRoutes(): Promise<void> {
+    this.#forbidsNewRoutes = true;
+    await Promise.all(this.#others.map((service) => this.container(service).awaitPendingStart()));
   }
 
   portsOf(node: NodeId): NodePorts {
@@ -257,11 +278,10 @@ export class ComposeContainers implements NodeContainers {
     if (hasExited) await this.container(this.#service(node)).awaitRestarts();
   }
 
-  /** The store cannot be judged without a service that a node depends on. */
   observations(): readonly Observation[] {
     return !this.#isReady
       ? []
-      : this.#failuresOf(this.#others.filter((service) => this.#isNeeded(service))).map(environmentError);
+      : this.#failuresOf(this.#others.filter((service) => this.#isVital(service))).map(environmentError);
   }
 
   finalObservations(): readonly Observation[] {
@@ -270,7 +290,7 @@ export class ComposeContainers implements NodeContainers {
         .filter((service) => this.#isNeeded(service) && !isJob(service, this.#project.services))
         .map(({ name }) => ({ kind: 'spared-dependency', service: name }) as const),
       ...this.#order.unfinished,
-      ...this.#failuresOf(this.#others.filter((service) => !this.#isNeeded(service))).map(
+      ...this.#failuresOf(this.#others.filter((service) => !this.#isVital(service))).map(
         (exit) => ({ kind: 'failed-service', exit }) as const,
       ),
       ...this.#exits,
@@ -296,6 +316,14 @@ export class ComposeContainers implements NodeContainers {
     return this.#project.services.some(
       ({ node, dependencies }) => node !== null && dependencies.some(({ service }) => service === name),
     );
+  }
+
+  /**
+   * Whether the store cannot be judged after the service has failed. A node may need a service without declaring it, so
+   * that includes each service that the harness has kept down.
+   */
+  #isVital(service: ComposeService): boolean {
+    return this.#isNeeded(service) || this.#keptDown.has(service);
   }
 
   #failuresOf(services: readonly ComposeService[]): readonly string[] {

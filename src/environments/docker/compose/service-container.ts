@@ -31,6 +31,8 @@ export class ServiceContainer implements NodeLauncher {
   readonly #restarts: Restarts;
   readonly #onExit: (exit: StartExit) => void;
   #current: Incarnation | null = null;
+  /** Resolves when the latest start of the container, which may be a restart, has succeeded or failed. */
+  #latestStart: Promise<unknown> | undefined;
   /** The exit of the current incarnation. */
   #exit: Exit | null = null;
   /** The exits that the restart policy covered. */
@@ -49,7 +51,12 @@ export class ServiceContainer implements NodeLauncher {
   }
 
   launch(incarnation: number, onRelaunch?: () => void): Incarnation {
-    const launch = (): Incarnation => (this.#restarts.onStart(), this.#launcher.launch(incarnation));
+    const launch = (): Incarnation => {
+      this.#restarts.onStart();
+      const launched = this.#launcher.launch(incarnation);
+      this.#latestStart = Promise.resolve(launched.started);
+      return launched;
+    };
     this.#exit = null;
     this.#current = new RestartingIncarnation(launch, (exit) => this.#decide(exit, onRelaunch));
     void this.#current.exited.then((exit) => (this.#exit = exit));
@@ -70,6 +77,11 @@ export class ServiceContainer implements NodeLauncher {
 
   kill(): void {
     this.#current?.kill();
+  }
+
+  /** Waits until the engine has finished a start or restart that is under way. */
+  async awaitPendingStart(): Promise<void> {
+    await this.#latestStart;
   }
 
   /** A container has `finished` once it has exited with code 0, even if its policy restarts it. */
