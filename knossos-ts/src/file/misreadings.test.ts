@@ -90,7 +90,10 @@ describe('a bank', () => {
     ['read -> {0 5, 1 5}; T; read -> {0 2, 7 8}', 2, 'no transfer names it'],
     ['T; read -> {}; read -> {0 2, 1 8}; T; read -> {0 2, 1 8}', 2, 'an empty result'],
     ['T; T; read -> [6 13]; read -> [6 13]', 2, 'the total of 19 is only assumed'],
-    ['T; read -> [6 13]; T; read -> [3 16]', 0, 'the 1 transfer before that read went untested'],
+    ['T; read -> [6 13]; T; read -> [3 16]', 2, 'specify the initial total with --init'],
+    ['info T; read -> [6 13]; T; read -> [3 16]', 2, 'the total of 19 is only assumed'],
+    ['fail T; read -> [6 13]; T; read -> [3 16]', 2, 'the total of 19 is only assumed'],
+    ['T; read -> [6 13]; T; read -> [3 15]', 1, 'a total of 18'],
     ['read -> {}; read -> {0 10}; T; read -> {0 7, 1 3}', 0, 'true (passed)'],
   ] as const)('with %s exits with %i and says "%s"', async ([line, code, words]) => {
     const result = await check(sequentialEdn(line.replaceAll('T', transfer)));

@@ -6,7 +6,7 @@
 import { sum, wholeNumber, type Count } from '../data-types/counter.ts';
 import { InvalidInitialValue, malformed } from '../data-types/malformed.ts';
 import { describeLocation } from '../data-types/phrase.ts';
-import { count, pluralize } from '../wording.ts';
+import { count } from '../wording.ts';
 import { reportsNoEffect } from '../history/results.ts';
 import type { Operation, Value } from '../history/operation.ts';
 import { fieldOf, isList, sameValue, showKey, showValue } from '../history/value.ts';
@@ -29,6 +29,7 @@ interface WrongTotal {
 
 class Bank implements KeyChecker {
   readonly #allowsNegative: boolean;
+  readonly #precedes: InvariantOptions['precedes'];
   readonly #accounts: ReadonlySet<string> | undefined;
   #total: Count | undefined;
   /** The read from which the expected total was taken, if no initial total was given. */
@@ -38,10 +39,12 @@ class Bank implements KeyChecker {
   #reads = 0;
   #hasBalances = false;
   #lastReadReturned = -1;
-  /** The earliest call of a successful transfer. Those in `#earlyTransfers` are left out. */
+  /** The transfer that was called first, whatever its outcome. Even a failed one may lose money in a faulty store. */
+  #firstAttempt: Operation | undefined;
+  /** The earliest call of a successful transfer. */
   #firstTransferCalled = Infinity;
-  /** The positions at which transfers were acknowledged while the total was still unknown, in ascending order. */
-  readonly #earlyTransfers: number[] = [];
+  /** The earliest acknowledgment of a transfer. */
+  #firstTransferReturned = Infinity;
   /** The first read that found no accounts, although it started after a transfer had been acknowledged. */
   #emptyRead: Operation | undefined;
   /** For each account, the number of reads that list it, and the first read in which it holds money. */
@@ -51,7 +54,8 @@ class Bank implements KeyChecker {
   /** The first read with an invalid balance, whether or not the total was correct. */
   #badBalance: { readonly read: Operation; readonly what: string } | undefined;
 
-  constructor({ initial, allowNegativeBalances }: InvariantOptions) {
+  constructor({ initial, allowNegativeBalances, precedes }: InvariantOptions) {
+    this.#precedes = precedes;
     this.#allowsNegative = allowNegativeBalances;
     this.#total = wholeNumber(initial);
     if (initial === null || this.#total !== undefined) return;
@@ -73,7 +77,7 @@ class Bank implements KeyChecker {
       throw malformed(operation, 'the result of a read', 'a map or a list of whole numbers', output);
     // Ignore an early empty read, because the accounts may not have been created yet.
     if (balances.length === 0 && called < (this.#firstRead?.returned ?? (this.#total === undefined ? Infinity : -1))) {
-      if (called > (this.#earlyTransfers[0] ?? Infinity)) this.#emptyRead ??= operation;
+      if (called > this.#firstTransferReturned) this.#emptyRead ??= operation;
       return;
     }
     this.#listAccounts(operation, balances);
@@ -92,13 +96,15 @@ class Bank implements KeyChecker {
     this.#wrong ??= { read: operation, total };
   }
 
-  #addTransfer({ type, input, output, called, returned }: Operation): void {
+  #addTransfer(transfer: Operation): void {
+    const { type, input, output, called, returned } = transfer;
+    if (called < (this.#firstAttempt?.called ?? Infinity)) this.#firstAttempt = transfer;
     for (const account of [fieldOf(input, 'from'), fieldOf(input, 'to')])
       if (account === undefined) this.#named = undefined;
       else this.#named?.add(nameAccount(account));
     if (type !== 'ok' || reportsNoEffect(output)) return;
-    if (this.#total === undefined) this.#earlyTransfers.push(returned);
-    else this.#firstTransferCalled = Math.min(this.#firstTransferCalled, called);
+    this.#firstTransferCalled = Math.min(this.#firstTransferCalled, called);
+    this.#firstTransferReturned = Math.min(this.#firstTransferReturned, returned);
   }
 
   #listAccounts(read: Operation, balances: Balances): void {
@@ -134,34 +140,19 @@ class Bank implements KeyChecker {
 
   /** Returns why reads with equal totals do not show that the bank is correct, or undefined if they do. */
   #findDoubt(): string | undefined {
-    if (this.#firstTransferCalled === Infinity && this.#earlyTransfers.length === 0)
-      return 'no transfer succeeded, so the invariant was not tested';
-    if (this.#earlyTransfers.length === 0 && this.#lastReadReturned < this.#firstTransferCalled)
-      return 'no read succeeded after a transfer';
+    if (this.#firstTransferCalled === Infinity) return 'no transfer succeeded, so the invariant was not tested';
+    if (this.#lastReadReturned < this.#firstTransferCalled) return 'no read succeeded after a transfer';
     if (this.#firstRead !== undefined && this.#reads === 1)
       return 'only one read succeeded, and the total is unknown; specify it with --init';
     if (this.#emptyRead !== undefined)
       return `${describeRead(this.#emptyRead)}, an empty result, after a transfer was acknowledged. The read may be older than the accounts; if they existed from the start, specify their total with --init`;
-    if (this.#lastReadReturned < this.#firstTransferCalled && this.#countUntested() === this.#earlyTransfers.length)
-      return `no transfer succeeded between two reads, so the total of ${this.#total} is only assumed; specify the initial total with --init`;
+    if (this.#firstRead && this.#firstAttempt && !this.#precedes(this.#firstRead, this.#firstAttempt))
+      return `a transfer started before the first read of the balances had completed, and may have lost money, so the total of ${this.#total} is only assumed; specify the initial total with --init`;
     // A store may create an account with its first transfer, and delete it when it is empty.
     for (const [account, { reads, funded }] of this.#accounts === undefined ? this.#listed : [])
       if (funded !== undefined && reads < this.#reads && this.#named?.has(account) === false)
         return `${describeRead(funded)}, but other reads lack the account ${showKey(account)}, and no transfer names it; specify the initial balances with --init`;
     return undefined;
-  }
-
-  /** Counts the transfers that completed before the read from which the total was taken. No read can test them. */
-  #countUntested(): number {
-    return this.#earlyTransfers.filter((returned) => returned < (this.#firstRead?.called ?? 0)).length;
-  }
-
-  warnings(): readonly string[] {
-    const untested = this.#countUntested();
-    if (untested === 0) return [];
-    return [
-      `the total of ${this.#total} was taken from the first read, so the ${pluralize(untested, 'transfer')} before that read went untested. Specify the initial total with --init.`,
-    ];
   }
 
   #wrongTotal({ read, total }: WrongTotal): Verdict {

@@ -92,6 +92,18 @@ test.each<[string, Options, true | string]>([
   expect(outcome('bank', line, options)).toBe(expected);
 });
 
+test('a bank needs its initial total if a transfer overlaps the first read', () => {
+  const [call, ...later] = readHistory(sequentialEdn('transfer {}; read -> [5 4]; transfer {}; read -> [4 5]'));
+  // The first transfer never completes, so the checker gets it last.
+  const events = [call!, ...later.slice(1)];
+
+  expect([{}, { initial: 9 }, { initial: 10 }].map((options) => validity('bank', events, options))).toEqual([
+    'unknown',
+    true,
+    false,
+  ]);
+});
+
 test.each<[string, true | string]>([
   ['add 1; info add 2; read -> []; final-read -> [1 1]', true],
   [
