@@ -207,6 +207,75 @@ describe('mysql', needs(whyNoLinux), () => {
     expect(await commitAt(await rejecting(/commit$/, 1213, '40001', galera))).toBe(expected);
   });
 
+  /**
+   * Imitates a ProxySQL that loses the server's first reply to each write, and resends it unless a transaction is open or
+   * a comment forbids it.
+   */
+  async function resending(): Promise<number> {
+    const server = createServer((client) => {
+      const target = connect(port, '127.0.0.1').setNoDelay();
+      let isInTransaction = false;
+      let unanswered: Buffer | null = null;
+      target.on('error', () => client.destroy());
+      client.on('error', () => {}).on('close', () => target.destroy());
+      client.on('data', (request: Buffer) => {
+        const text = request.subarray(5).toString('latin1');
+        if (/^(?:begin|commit|rollback)$/.test(text)) isInTransaction = text === 'begin';
+        const mayResend = !isInTransaction && !text.startsWith('/* query_retries=0 */');
+        if (mayResend && /\b(?:insert|update|delete) /.test(text)) unanswered = request;
+        target.write(request);
+      });
+      target.on('data', (reply) => {
+        if (unanswered === null) client.write(reply);
+        else target.write(unanswered);
+        unanswered = null;
+      });
+    }).listen(0, '127.0.0.1');
+    onTestFinished(() => void server.close());
+    await once(server, 'listening');
+    return await rewriting((server.address() as AddressInfo).port, [
+      /^select @@version_comment limit 1$/,
+      "select '(ProxySQL)' as `@@version_comment`",
+    ]);
+  }
+
+  test('behind ProxySQL, each write takes effect once, and reports its true result', async () => {
+    const direct = addressAt(mysql, port);
+    await exercise(mysql, direct);
+    const results = await onConnection(mysql, addressAt(mysql, await resending()), async (own) => {
+      await own.increment('counter', 1);
+      await own.add('set', 1);
+      return [await own.insert('key', 1), await own.cas('key', 1, 2), await own.insert('key', 3)];
+    });
+    const stored = await onConnection(mysql, direct, async (own) => [
+      await own.count('counter'),
+      await own.elements('set'),
+      await own.read('key'),
+    ]);
+    expect({ results, stored }).toEqual({ results: [true, true, false], stored: [1, [1], 2] });
+  });
+
+  test("behind ProxySQL, a command and a user's statement are not rejected for their own first attempt", async () => {
+    await exercise(mysql, addressAt(mysql, port));
+    const address = addressAt(mysql, await resending());
+    const outcomes = await onConnection(mysql, address, async (own) => {
+      const insert = (key: string): string => `insert into ${own.table} values ('${key}', '1')`;
+      const command = { statements: [insert('command')] };
+      const attempt = (call: unknown) => outcomeOf(Promise.resolve(call).then(() => 'ok'));
+      return [
+        await attempt(own.query(insert('query'))),
+        await attempt(mysql.commands?.run(own, command as never, address)),
+      ];
+    });
+    expect(outcomes).toEqual(['ok', 'ok']);
+  });
+
+  test('behind ProxySQL, a write whose commit loses the server is indeterminate', async () => {
+    const address = addressAt(mysql, await rejecting(/commit$/, 2013, 'HY000', await resending()));
+    await exercise(mysql, addressAt(mysql, port));
+    expect(await onConnection(mysql, address, (own) => outcomeOf(own.write('lost', 1)))).toBe('indeterminate');
+  });
+
   test('a writable replica is recognized by its named connection, and by a user who may not ask for its status', async () => {
     await using second = new ServerFolder();
     const other = await startMariadb(second, '--server-id=2');

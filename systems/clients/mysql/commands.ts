@@ -11,8 +11,9 @@ import { type SqlFields, sqlCommands } from '../sql-commands/hooks.ts';
 import { LazyConnection } from '../sql-commands/lazy-connection.ts';
 import { dumpAccounts, trackAccounts } from './accounts.ts';
 import { type Session, connect } from './connection.ts';
+import type { ResendGuard } from './proxysql.ts';
 
-export interface CommandClient {
+export interface CommandClient extends Pick<ResendGuard, 'annotate'> {
   /** The commands have their own connection, so that their settings and temporary tables cannot affect a dump. */
   readonly session: LazyConnection<Session>;
   readonly reader: LazyConnection<Session>;
@@ -24,7 +25,7 @@ export interface CommandClient {
 
 const end = (session: Session): void => session.close();
 
-export function createConnections(main: Session, address: StoreAddress): Omit<CommandClient, 'isReplica'> {
+export function createConnections(main: Session, address: StoreAddress): Omit<CommandClient, 'isReplica' | 'annotate'> {
   const open = (settings: readonly string[]) => async (): Promise<Session> => {
     const session = await connect(address);
     try {
@@ -66,7 +67,7 @@ async function query(own: CommandClient, sql: string): Promise<readonly never[]>
   const { connection } = await own.session.get().catch((error: unknown) => {
     throw new Redirect(messageOf(error));
   });
-  await connection.query(sql).catch(reject);
+  await connection.query(await own.annotate(sql)).catch(reject);
   return [];
 }
 

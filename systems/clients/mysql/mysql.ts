@@ -23,6 +23,7 @@ import {
 import { tlsOptions } from '../tls.ts';
 import { type CommandClient, createConnections, mysqlCommands } from './commands.ts';
 import { type Session, classify, connect, errnoOf, isDeclined, loadMariadb } from './connection.ts';
+import { createResendGuard } from './proxysql.ts';
 import { createStatements } from './statements.ts';
 import { messageOf } from '../../../src/core/errors.ts';
 
@@ -173,7 +174,11 @@ async function client(address: StoreAddress): Promise<MysqlClient> {
     if (!isGalera && (await isReplica())) throw new Redirect('the node is a replica');
     return await operation();
   }
-  const query = (text: string, values?: readonly string[]) => atOwnPrimary(() => execute(text, values));
+  const { once, annotate } = createResendGuard(execute);
+  const query = (text: string, values?: readonly string[]) =>
+    atOwnPrimary(async () => execute(await annotate(text), values));
+  const change = <T>(operation: () => Promise<T>) => atOwnPrimary(() => once(operation));
+  const update = (text: string, values: readonly string[]) => change(() => execute(text, values));
   const { statements, write, append, increment } = createStatements(execute, table, address);
   // A replica may not have the table yet.
   const peek = (key: string) =>
@@ -188,24 +193,25 @@ async function client(address: StoreAddress): Promise<MysqlClient> {
     table,
     isGalera,
     isReplica,
+    annotate,
     statements,
     query,
     peek,
     read,
-    write: (key, value) => atOwnPrimary(() => write(key, value)),
+    write: (key, value) => change(() => write(key, value)),
     async cas(key, from, to) {
-      const update = `update ${table} set value = ? where id = ? and value = ?`;
-      return (await query(update, [JSON.stringify(to), key, JSON.stringify(from)])).affectedRows === 1;
+      const text = `update ${table} set value = ? where id = ? and value = ?`;
+      return (await update(text, [JSON.stringify(to), key, JSON.stringify(from)])).affectedRows === 1;
     },
-    delete: (key) => query(`delete from ${table} where id = ?`, [key]),
+    delete: (key) => update(`delete from ${table} where id = ?`, [key]),
     insert: (key, value) =>
-      query(`insert into ${table} values (?, ?)`, [key, JSON.stringify(value)]).then(
+      update(`insert into ${table} values (?, ?)`, [key, JSON.stringify(value)]).then(
         () => true,
         (error: unknown) => (errnoOf(error) === 1062 ? false : Promise.reject(error)),
       ),
-    add: (key, element) => atOwnPrimary(() => append(key, element)),
+    add: (key, element) => change(() => append(key, element)),
     elements: async (key) => ((await read(key)) ?? []) as Json[],
-    increment: (key, by) => atOwnPrimary(() => increment(key, by)),
+    increment: (key, by) => change(() => increment(key, by)),
     count: async (key) => Number(await read(key)),
     txn(parts) {
       const run = () => transact(statements, parts, address.options);
