@@ -13,7 +13,7 @@ export interface Tested {
   readonly options: string;
   /**
    * The folder of each option that names a file, because `options` has only the file's name. An option that an entry does
-   * not list here matches a file in any folder. Older entries list none.
+   * not list here matches a file in any folder.
    */
   readonly folders?: { readonly [option: string]: string } | undefined;
 }

@@ -11,7 +11,7 @@ export interface CheckAccount {
   readonly gap?: string;
   /** Set if the check was skipped: to `options` if the flags have ruled it out, and otherwise to a word for the check. */
   readonly skipped?: 'options' | 'progress' | 'tour' | 'comparison';
-  /** Why the check was skipped. The results of version 1.0 lack it. */
+  /** Why the check was skipped. */
   readonly because?: Exemption;
 }
 

@@ -23,7 +23,12 @@ interface FailedSeed {
 
 export function upgradeShard(file: Fields): Fields {
   const { asked, totals, sweep } = file as { asked: Fields; totals: Totals; sweep?: { cases: readonly Fields[] } };
-  return { ...file, asked: upgradeFlags(asked), totals: upgradeTotals(totals), ...(sweep && { sweep: { ...sweep, cases: objectToOpaqueSites(sweep.cases) } }) };
+  return {
+    ...file,
+    asked: upgradeFlags(asked),
+    totals: upgradeTotals(totals),
+    ...(sweep && { sweep: { ...sweep, cases: objectToOpaqueSites(sweep.cases) } }),
+  };
 }
 
 const upgradeTotals = ({ warning, ...totals }: Totals): Fields => ({

@@ -1,5 +1,5 @@
 /** What earlier versions have stored opens whole, with the verdicts that it had. */
-import { existsSync } from 'node:fs';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { whyNoServers } from '../../src/environments/supervisor/testing/facilities.ts';
 import { needs } from '../../src/environments/testing/needs.ts';
@@ -68,6 +68,12 @@ const archives: Record<string, Expected> = {
     commands: { 'merge shard-1 shard-2': 0 },
     failures: { 'unlogged-sort': true, 'unsorted-log': true },
   },
+  'format-2/each-kind': {
+    records: { runs: 2 },
+    commands: { 'merge shard-1 shard-2': 0 },
+    scripts: ['runs/raft-register-partition/20270106T061601.742Z/script.json'],
+    failures: { 'stale-read': true },
+  },
 };
 
 const summarize = ({ outcome, counts, faults, findings }: RunReport) => ({
@@ -123,6 +129,11 @@ describe.each(Object.entries(archives))('%s', (archive, { records = {}, commands
 
     it('each run keeps its verdict, and its new report agrees with its history', async () => {
       const problems: string[] = [];
+      const originals = project.runs
+        .flatMap((run) => ['history.jsonl', 'test.json', 'script.json'].map((name) => project.path(run, name)))
+        .filter((path) => existsSync(path));
+      const read = () => originals.map((path) => readFileSync(path, 'utf8'));
+      const stored = read();
       for (const run of project.runs) {
         const before = existsSync(project.path(run, 'results.json')) && project.readJson(run, 'results.json');
         const report = JSON.parse((await project.inProcess('check', run, '--json')).out);
@@ -130,6 +141,24 @@ describe.each(Object.entries(archives))('%s', (archive, { records = {}, commands
         problems.push(...findContradictions(await readRun(report, project.path(run))).map((one) => `${run}: ${one}`));
       }
       expect(problems.filter((problem) => !isExpected(problem))).toEqual([]);
+      expect(read()).toEqual(stored);
     });
   });
+});
+
+const shrunk = 'runs/raft-register-partition/20270106T061601.742Z';
+
+it.each([
+  [`${shrunk}/test.json`, 'schema', `check ${shrunk}`],
+  [`${shrunk}/script.json`, 'schema', `replay ${shrunk}/script.json`],
+  [`${shrunk}/results.json`, 'schema', `logs ${shrunk}`],
+  ['runs/records/20270106T061558.445Z-0aa4.json', 'format', 'runs --store runs'],
+  ['shard-1/parts/20270106T061604.253Z-cb58.json', 'schema', 'merge shard-1 shard-2'],
+  ['failures/stale-read.json', 'schema', 'replay failures'],
+])('%s is refused if it has a newer format', async (file, field, command) => {
+  using project = new StoredProject('format-2/each-kind');
+  writeFileSync(project.path(file), JSON.stringify({ ...project.readJson(file), [field]: 3 }));
+  const { code, err } = await project.inProcess(...command.split(' '));
+  expect(code).toBe(254);
+  expect(err.replaceAll(/\s+/g, ' ')).toContain('has format 3, but this version of harness reads formats up to 2.');
 });

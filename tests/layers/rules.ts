@@ -48,7 +48,10 @@ const engine = ['src/core', 'src/protocol', 'src/generators', 'src/nemesis', sch
 const stored = 'src/stored';
 /** The only files that may import those upgrades. Each reads one kind of file. */
 const fileReaders = [
+  'src/campaigns/known-failures/entries.ts',
   'src/campaigns/merge/shard-result.ts',
+  // A worker thread gets its plans from a reader in another thread, so it installs that thread's hooks.
+  'src/campaigns/seeds/serve-jobs.ts',
   'src/run/results/read-report.ts',
   'src/run/results/read-run.ts',
   'src/run/results/records.ts',
@@ -153,7 +156,11 @@ export const layers: readonly Layer[] = [
     ],
     external: true,
   },
-  { path: stored, allowed: ['src/core', 'src/report', 'src/environments', 'knossos-ts'], external: false },
+  {
+    path: stored,
+    allowed: ['src/core', 'src/report', 'src/environments', 'src/environments/simulation', 'knossos-ts'],
+    external: true,
+  },
   { path: schedule, allowed: ['src/core', 'src/nemesis', 'src/environments/faults.ts'], external: false },
   {
     path: 'src/catalogue',
