@@ -58,7 +58,7 @@ test('only a shrunk run has a cause, and its needed faults are not listed as "du
 
 test('diverged replicas are shown even if another incident comes first', () => {
   const { run } = withIncident(diverged(), { sentence: 'Replicas diverged on key k5.' });
-  const incidents = [...violated().run.incidents!, ...run.incidents!];
+  const incidents = [...violated().run.incidents, ...run.incidents];
   expect(summaryText({ ...run, incidents }, plain)).toContain(
     '\n  replicas    the nodes agree on 9 of 10 keys\n              Replicas diverged on key k5.\n',
   );

@@ -5,7 +5,7 @@ import { describeAffectedCall, describeFailure, findCause } from './failure-summ
 import { violated } from './testing/runs.ts';
 
 const { run } = violated();
-const incident = run.incidents![0]!;
+const incident = run.incidents[0]!;
 const { window } = incident;
 const step = { text: 'n1 voted twice.', at: 0, during: window, actors: [], messages: [], operations: [], faults: [] };
 

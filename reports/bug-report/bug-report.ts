@@ -194,7 +194,7 @@ function describeResult({
   if (crashed.length === 0) return { title: 'no failure', seen: escapeMarkdown(outcome.headline), expected: guarantee };
   return {
     title: 'crash',
-    seen: `${crashed.map(({ node, text = `${node} crashed.` }) => escapeMarkdown(text)).join(' ')} No loss of data was seen after the restart.`,
+    seen: `${crashed.map(({ text }) => escapeMarkdown(text)).join(' ')} No loss of data was seen after the restart.`,
     expected: 'The node does not crash, neither at the fault nor during its recovery. It may exit deliberately.',
   };
 }

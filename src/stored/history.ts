@@ -108,7 +108,7 @@ type OldExit = { readonly [Name in 'kind' | 'node' | 'service' | 'exit' | 'how']
 
 /** Converts a stored mark with such an observation. `time` is the time of the mark. Returns other marks unchanged. */
 function withExit(mark: Fields, time: number): Fields {
-  const old = (mark['observation'] ?? listFields(mark['observations'])[0]) as OldExit | undefined;
+  const old: OldExit | undefined = listFields([mark['observation'] ?? mark['observations']].flat())[0];
   const circumstance = oldExits[old?.kind ?? ''];
   if (old === undefined || circumstance === undefined) return mark;
   const { service, node = service, at = time, fault, isClean, how, lines = [] } = old;

@@ -21,7 +21,7 @@ function crowded(): Fixture {
 /** A run whose nodes log long JSON lines. */
 function jsonLog(): Fixture {
   const { run, history } = violated();
-  const incident = run.incidents![0]!;
+  const incident = run.incidents[0]!;
   const log = [
     { node: 'n1', text: JSON.stringify({ t: 1, msg: 'Election won', pad: 'x'.repeat(900), by: '<b>(vote' }) },
     { node: 'n2', text: 'election lost' },

@@ -31,7 +31,7 @@ it.each([
 
 it('a deleted key that comes back is named, and every model is decided', async () => {
   const request = { system: 'quorum', bug: 'lost-tombstone', nemesis: ['kill'], nemesisInterval: 2, rate: 100 };
-  const { incidents = [], models } = await simulate(request);
+  const { incidents, models } = await simulate(request);
   expect(incidents.map(({ anomaly, sentence }) => `${anomaly}: ${sentence}`)).toMatchInlineSnapshot(`
     [
       "stale read: Process 5 read 1 from key k4 at node n1, 139 ms after process 9's delete was acknowledged. The read returned 1.94 s after it was invoked, once the outage had ended.",

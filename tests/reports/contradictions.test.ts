@@ -39,7 +39,7 @@ function tamper(run: RecordedRun, change: Change): readonly string[] {
 
 const changeLoss =
   (change: (lost: LostWrites) => Partial<LostWrites>): Change =>
-  ({ incidents = [] }) => ({
+  ({ incidents }) => ({
     incidents: incidents.map(({ lostWrites: lost, ...incident }) =>
       lost === undefined ? incident : { ...incident, lostWrites: { ...lost, ...change(lost) } },
     ),
@@ -60,7 +60,7 @@ const changes: readonly (readonly [title: string, expected: RegExp, change: Chan
   [
     'a node is down for as long as its fault lasts',
     /^silence: n2 is down/,
-    ({ disruptions = [] }) => ({
+    ({ disruptions }) => ({
       disruptions: disruptions.map((one) => (one.fault === 4 ? { ...one, to: 78 * second } : one)),
     }),
   ],
@@ -73,17 +73,17 @@ const changes: readonly (readonly [title: string, expected: RegExp, change: Chan
   [
     'a disruption starts before its fault',
     /^downtime: .* outside the time of fault/,
-    ({ disruptions = [] }) => ({ disruptions: disruptions.map((one) => ({ ...one, from: one.from - 5 * second })) }),
+    ({ disruptions }) => ({ disruptions: disruptions.map((one) => ({ ...one, from: one.from - 5 * second })) }),
   ],
   [
     'a deposed leader keeps its role',
     /^leaders: n3 .* its claim ended/,
-    ({ roles = [] }) => ({ roles: roles.filter(({ node, leads }) => node !== 'n3' || leads) }),
+    ({ roles }) => ({ roles: roles.filter(({ node, leads }) => node !== 'n3' || leads) }),
   ],
   [
     'a leader keeps its role across a kill',
     /^restarts: n2 went down/,
-    ({ roles = [] }) => ({
+    ({ roles }) => ({
       roles: roles.map((one) =>
         one.node === 'n2' && one.role === 'up' ? { ...one, role: 'leader', leads: true } : one,
       ),
@@ -98,7 +98,7 @@ const changes: readonly (readonly [title: string, expected: RegExp, change: Chan
   [
     'two incidents share a write',
     /^totals: .* lost twice/,
-    ({ incidents = [] }) => ({ incidents: [...incidents, ...incidents] }),
+    ({ incidents }) => ({ incidents: [...incidents, ...incidents] }),
   ],
   ['a function is missing', /^totals: the sum of functions/, ({ functions }) => ({ functions: functions.slice(1) })],
   [
@@ -220,7 +220,7 @@ describe('a contradiction is found if', () => {
   it('the roles differ from the logs', async () => {
     const run = await simulateProtocol({ system: 'raft', seed: 1 }, true);
     expect(findContradictions(run)).toEqual([]);
-    const found = tamper(run, ({ roles = [] }) => ({ roles: roles.filter(({ leads }) => leads) }));
+    const found = tamper(run, ({ roles }) => ({ roles: roles.filter(({ leads }) => leads) }));
     for (const expected of [/^downtime: .* logged that it was down/, /^leaders: .* claim ended/, /^restarts: /])
       expect(found).toContainEqual(expect.stringMatching(expected));
   });

@@ -142,7 +142,7 @@ function* checkRestarts(facts: Facts): Found {
 
 /** Totals equal the sum of their parts. */
 function* checkTotals({ report }: Facts): Found {
-  const { counts, functions, operationErrors, losses, convergence, incidents = [], faults } = report;
+  const { counts, functions, operationErrors, losses, convergence, incidents, faults } = report;
   yield* expectRange('counts.operations', counts.operations, counts.ok + counts.fail + counts.info);
   for (const name of ['operations', 'ok', 'fail', 'info'] as const)
     yield* expectRange(`the sum of functions[].${name}`, sum(functions.map((one) => one[name])), counts[name]);

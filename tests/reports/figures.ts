@@ -83,7 +83,7 @@ function* checkConfirmedTime({ report, calls, successes, faults }: Facts): Found
 
 /** Checks the figures about the whole run, and its row in the index. */
 function* checkRunFigures({ report, history, calls, successes, marks }: Facts): Found {
-  const { availability, messages, staleness, convergence, leaderChanges, durations, incidents = [] } = report;
+  const { availability, messages, staleness, convergence, leaderChanges, durations, incidents } = report;
   if (availability && calls.length > 0)
     yield* expectRange('availability.okFraction', availability.okFraction, successes.length / calls.length);
   if (messages) yield* expectRange('messages.all', messages.all, messages.servers + messages.clients);

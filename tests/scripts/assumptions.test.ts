@@ -475,7 +475,7 @@ describe('Byzantine nodes', () => {
 
 it('omits clock faults from an incident if only other claims depend on clocks', async () => {
   const kindsOf = async (claims: readonly Partial<Claim>[]) => {
-    const { incidents = [], faults } = await reportOf(claims, { nemesis: ['clock', 'kill:one'] });
+    const { incidents, faults } = await reportOf(claims, { nemesis: ['clock', 'kill:one'] });
     const ids = incidents.flatMap((incident) => incident.faults.map(({ id }) => id));
     return new Set(faults.filter(({ id }) => ids.includes(id)).map(({ kind }) => kind));
   };

@@ -4,7 +4,7 @@ import { type Fixture, violated } from '../../testing/runs.ts';
 import type { Lane, Scene } from './scene.ts';
 import { buildScene } from './build-scene.ts';
 
-const sceneIn = ({ run, history }: Fixture): Scene => buildScene(run.incidents![0]!, run, history).scene;
+const sceneIn = ({ run, history }: Fixture): Scene => buildScene(run.incidents[0]!, run, history).scene;
 
 /** Formats a lane as `name: items`, with impossible items in capitals. */
 const formatLane = ({ name, items }: Lane): string =>
@@ -61,7 +61,7 @@ test('diverged replicas show each final value and its write', () => {
 
 test('a lost write is marked instead of the replicas if they agree', () => {
   const { run, history } = diverged();
-  const [incident] = run.incidents!;
+  const [incident] = run.incidents;
   const { evidence } = incident!;
   if (evidence.kind !== 'replicas') throw new Error('Expected evidence about replicas');
   const held = evidence.held.map((one) => ({ ...one, value: 105 }));
@@ -89,7 +89,7 @@ test('the role of a Byzantine node says so', () => {
 
 test('a fault band starts with the downtime that it causes, and ends as in the story', () => {
   const { run, history } = violated();
-  const { id } = run.incidents![0]!.faults[0]!;
+  const { id } = run.incidents[0]!.faults[0]!;
   const roles = [{ at: 18_061_999_900, node: 'n1', role: '', term: null, leads: false }];
   const messageTrace = {
     window: { from: 0, to: 0 },
@@ -98,6 +98,6 @@ test('a fault band starts with the downtime that it causes, and ends as in the s
     story: [],
     faultEnds: [{ id, at: 18.1e9 }],
   };
-  const { faults } = buildScene(run.incidents![0]!, { ...run, roles, messageTrace }, history).scene;
+  const { faults } = buildScene(run.incidents[0]!, { ...run, roles, messageTrace }, history).scene;
   expect(faults).toMatchObject([{ from: 18.0619999, to: 18.1, ends: true }]);
 });

@@ -120,7 +120,7 @@ test('anomalies that the claim allows are not called violations', () => {
 
 test("the summary labels the store's likely cause as a hint, escapes it, and shows it once", () => {
   const { run, history } = violated();
-  const incidents = run.incidents!.map((incident) => ({ ...incident, likelyCause: 'A <b>lease</b> ran out.' }));
+  const incidents = run.incidents.map((incident) => ({ ...incident, likelyCause: 'A <b>lease</b> ran out.' }));
   const root = parseStrictly(page({ ...run, incidents }, history));
   expect(byClass(root, 'dl', 'notes')[0]!.children.slice(-2).map(textOf)).toEqual([
     'Unverified hint',

@@ -103,7 +103,7 @@ test.each([
 });
 
 test('marks the lanes of Byzantine nodes, and shows the clock offsets of the incident', () => {
-  const incidents = run.incidents!.map((one) => ({ ...one, clockOffsets: [{ node: 'n1', by: -8e6 }] }));
+  const incidents = run.incidents.map((one) => ({ ...one, clockOffsets: [{ node: 'n1', by: -8e6 }] }));
   const { lanes } = buildDiagram({ ...run, incidents, byzantine: ['n2'] }, trace, history);
   expect(lanes.filter(({ isByzantine }) => isByzantine).map(({ name }) => name)).toEqual(['n2']);
   expect(lanes.flatMap(({ name, clock }) => (clock === '' ? [] : `${name} ${clock}`)).join()).toMatchInlineSnapshot(

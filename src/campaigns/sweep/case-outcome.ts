@@ -33,7 +33,7 @@ export function toCaseResult(one: PlannedCase, result: SeedResult): CaseResult {
     if (asserted !== undefined) return ['crashed', asserted.text];
     const crash = effects.find((found): found is Reaction => found.kind === 'crashed');
     // The text of a healed disk fault does not mention a crash during the recovery.
-    if (crash !== undefined) return ['crashed', isMessageCase(one) ? reaction : (crash.text ?? reaction)];
+    if (crash !== undefined) return ['crashed', isMessageCase(one) ? reaction : crash.text];
     return [effects.some((found) => found.kind === 'exited') ? 'exited' : 'passed', reaction];
   })();
   const excuses = result.excuses?.filter(isShownBesideOutcome) ?? [];

@@ -77,7 +77,7 @@ export const isSameWhenShrunk = (one: FindingIdentity, other: FindingIdentity): 
  * Returns a key that is equal for failed runs with the same worst violation, or else with the same first finding. The error
  * of a node that did not start again also tells violations apart, because every such error makes the node stop serving.
  */
-export function identifyInBuild({ models, findings, incidents = [] }: Failures): string {
+export function identifyInBuild({ models, findings, incidents }: Failures): string {
   const claims = models.flatMap(({ model, judged, valid }) => (judged && valid === false ? model : []));
   const worst = incidents.find((one) => one.promised && one.models.length > 0);
   const [first] = findings.toSorted((one, other) => one.at - other.at);
@@ -92,7 +92,7 @@ export function identifyInBuild({ models, findings, incidents = [] }: Failures):
 }
 
 /** Returns the symptoms of the violations, worst first, and then those of the findings. */
-export function listSymptoms({ models, findings, incidents = [] }: Failures): readonly FailureSymptom[] {
+export function listSymptoms({ models, findings, incidents }: Failures): readonly FailureSymptom[] {
   const violations = models.flatMap(({ model: claim, judged, valid }): readonly FailureSymptom[] => {
     if (!judged || valid !== false) return [];
     const own = incidents.filter((one) => one.promised && one.models.includes(claim));
