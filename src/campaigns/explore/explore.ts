@@ -298,7 +298,7 @@ async function runSearch(search: Search, pool: SeedPool, { emit }: Observer<Expl
   const campaign: Campaign<Exploration> = {
     seeds,
     requestFor: search.seeds.requestFor,
-    // The searches of protocols have no follow-ups, because their seeds must keep their runs.
+    // The searches of protocols have no follow-ups.
     runSeed: preparation && (async (seed, run) => withCase(search.cases, await search.seeds.runSeed(seed, run))),
     savesFirstRuns: search.kind.savesFirstRuns,
     determinism: checkDeterminism(search),

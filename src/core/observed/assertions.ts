@@ -1,6 +1,6 @@
 /**
  * The assertions inside a store or a node program, which it reports in the format of Antithesis's SDKs. They are stored
- * in histories, so never rename a field or a value.
+ * in histories, so a renamed field or value needs an upgrade of stored files.
  */
 import { groupBy } from '../group-by.ts';
 

@@ -1,6 +1,7 @@
 /**
  * The exits of nodes that harness did not cause, and what they mean for a run. Every environment records an exit in this
- * form, and `judgeExit` decides whether it is a failure. Exits are stored in histories, so never rename a value.
+ * form, and `judgeExit` decides whether it is a failure. Exits are stored in histories, so a renamed value
+ * needs an upgrade of stored files.
  */
 import { withPosition } from './stack-trace.ts';
 

@@ -7,8 +7,8 @@
  * 2. Write its message in observation-text.ts.
  * 3. Give it an effect in src/run/judge/observation-effects.ts. The effect decides the verdict, and where it is shown.
  *
- * Observations are stored in the history, so never rename a kind or a field, and `redact` any text from a node. Times
- * are in nanoseconds.
+ * Observations are stored in the history, so a renamed kind or field needs an upgrade of stored files, and any text
+ * from a node needs `redact`. Times are in nanoseconds.
  */
 import type { FailedAssertion, Property } from './assertions.ts';
 import type { NodeExit } from './exits.ts';
