@@ -203,7 +203,7 @@ function excerptOutput(run: RunReport, maxLines: number): readonly string[] {
  */
 const passRows = (run: RunReport, paint: Paint): readonly Row[] => [
   ['tested', [describeTested(run, paint)]],
-  ['figures', run.plan.workload === 'commands' ? figureLines(run) : []],
+  ['figures', run.commandTally === undefined ? [] : figureLines(run)],
   ['assertions', optionalLine(describeProperties(run))],
   ['settings', optionalLine(describeSettings(run))],
   ['lost', optionalLine(describeTotalLoss(run)).map((loss) => `${loss}; no enforced claim forbids this loss`)],

@@ -21,7 +21,7 @@ import type { StoreSystem } from '../protocol/system.ts';
 import { optionsWithByzantine } from '../run/plan/byzantine.ts';
 import { expand } from '../run/plan/expand.ts';
 import type { Source } from '../run/plan/plan.ts';
-import { needsOwnData } from '../run/plan/rounds.ts';
+import { needsOwnData } from '../run/plan/load.ts';
 import type { DefinedStore } from '../store-api/defined-store.ts';
 import { chooseOrigin } from '../store-api/origin.ts';
 import { type EnvironmentChoice, chooseEnvironment } from './environments.ts';

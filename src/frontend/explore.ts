@@ -50,6 +50,7 @@ import { describeAvoided, describeCrashCases, describeReach, describeSeedKinds }
 import { campaignRemarks, showEvents } from './show-events.ts';
 import { type Terminal, interruptible } from './terminal.ts';
 import type { Result } from './result.ts';
+import { searchesOnlyCommands } from '../campaigns/explore/tables/command-seeds.ts';
 
 /** The state of `explore` or `sweep` once the system under test is loaded. */
 export interface SearchView<Options> extends Omit<ExploreRecording, 'options'> {
@@ -129,7 +130,7 @@ async function observe(view: View, signal: AbortSignal): Promise<Observer<Explor
   const announce = json === true ? terminal.note : (text: string) => rows.print(text);
   let cases = noCrashCases;
   const repeat = (test: Test): string =>
-    test.workload.hasRounds === true ? repeatCommand(test, programName()) : shortCommandOf(view, cases, test.plan.seed);
+    searchesOnlyCommands(test) ? repeatCommand(test, programName()) : shortCommandOf(view, cases, test.plan.seed);
   const show = await showEvents(terminal, { progressEvery: rows.progressEvery, repeat });
   return {
     emit(event) {
@@ -255,7 +256,7 @@ function noteUnusedNemeses(
 ): void {
   const unused = faultNemesisNames(test).filter((name) => !used.includes(name) && proven[name] === undefined);
   // The workload `commands` has already said which nemeses it draws from.
-  if (unused.length > 0 && test.workload.hasRounds !== true)
+  if (unused.length > 0 && !searchesOnlyCommands(test))
     note(`No seed used ${unused.join(', ')}. Run more seeds, or select fewer nemeses with --nemesis.`);
   const functions = test.selections.find(callsAdmin)?.variants.map(({ name }) => `admin:${name}`) ?? [];
   for (const name of functions.filter((one) => provenVariants[one] === undefined))

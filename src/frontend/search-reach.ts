@@ -7,6 +7,7 @@ import { groupBy } from '../core/group-by.ts';
 import { adminFunctions, isStateless } from '../protocol/store-accessors.ts';
 import type { StoreSystem } from '../protocol/system.ts';
 import type { Test } from '../run/plan/plan.ts';
+import { loadOf } from '../run/plan/load.ts';
 
 /** Counts the seeds of each kind, and says what the other kinds would need. */
 export function describeSeedKinds(
@@ -49,7 +50,7 @@ export function describeReach(
   replacesLeader: boolean,
 ): readonly string[] {
   if (system.kind !== 'store' || reached === undefined || plan.nodes.length < 3 || isStateless(system)) return [];
-  if (workload.hasRounds === true) return [];
+  if (!loadOf({ workload }).callsDuringFaults) return [];
   const { leaderChange, stall, adminCall } = reached;
   const counts = `${formatCount(leaderChange)} had a change of leader, ${formatCount(stall)} a paused thread and ${formatCount(adminCall)} an admin call`;
   const missing = listMissingFields(system, replacesLeader);

@@ -95,7 +95,7 @@ export interface Workload {
   readonly sharesState?: true;
   /**
    * Set if the workload plays a fixed number of rounds with one client, and asks for a fault in each (see
-   * run/schedule/event-scheduler.ts). Its calls are not limited to a rate, and the main phase ends after its last round.
+   * run/schedule/event-scheduler.ts). run/plan/load.ts lists what that changes in a run.
    */
   readonly hasRounds?: true;
   /** Returns a copy of the workload that is adapted to the system. Needed if the system defines its own operations. */
@@ -286,4 +286,6 @@ export interface WorkloadPlan {
   readonly concurrency: number;
   /** How long the replicas may take to converge. Final reads that miss an update are repeated for that long. */
   readonly convergesWithin?: Duration | undefined;
+  /** Whether the operations so far violate the workload's property. It checks the whole history, so ask rarely. */
+  readonly hasFailed?: (() => boolean) | undefined;
 }

@@ -21,7 +21,7 @@ import type { Recording } from './facts/recording.ts';
 import { optionsWithByzantine } from './plan/byzantine.ts';
 import { boundedClocks } from './plan/clocks.ts';
 import { type Test, assumesNoFalseSuspicion, hasShortFaults, simulationSeed } from './plan/plan.ts';
-import { needsOwnData } from './plan/rounds.ts';
+import { needsOwnData } from './plan/load.ts';
 import { listFaults, listStartFaults } from './plan/scheduled-faults.ts';
 import { givenTiming } from './plan/timing.ts';
 import { hashBinaries } from './results/binaries.ts';

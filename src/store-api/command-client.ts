@@ -57,7 +57,7 @@ export class CommandClient implements ClientMachine {
   }
 
   #start(now: Now, call: Call): void {
-    const { random, clockLead } = this.#context;
+    const { random, clockLead, showDifference } = this.#context;
     if (this.#quietPoint !== undefined) this.#expected = this.#quietPoint.agreed;
     this.#call = call;
     this.#quietPoint = undefined;
@@ -69,7 +69,13 @@ export class CommandClient implements ClientMachine {
           : this.#lastServer;
     if (call.f !== readDump) return;
     this.#attempts.beginOperation();
-    const options = { nodes: this.#servers, attempts: this.#attempts, expected: this.#expected, clockLead };
+    const options = {
+      nodes: this.#servers,
+      attempts: this.#attempts,
+      expected: this.#expected,
+      clockLead,
+      showDifference,
+    };
     this.#quietPoint = new QuietPointCall({ ...options, request: call.value as DumpRequest }, now.monotonic);
   }
 }

@@ -97,3 +97,15 @@ it.each([
     err: expect.stringContaining(message),
   });
 });
+
+it('a run sends no command after its first failure', async () => {
+  using project = new TempProject();
+  const flags =
+    '--env local --seed 1 --set mistake=wrong-count,rounds=1000,burst=40,deadline=0.1 --nemesis-interval 0.1';
+  const { code, report } = await testCommands(project, lists, flags);
+  const [first] = report.incidents;
+  const history = readFileSync(project.path('store/latest/history.jsonl'), 'utf8').trim().split('\n');
+  const commands = history.map((line) => JSON.parse(line)).filter(({ f }) => f === 'runCommand');
+  expect([code, first?.anomaly]).toEqual([1, 'failed integrity check']);
+  expect(commands.at(-1).time).toBeLessThan(first!.window.to);
+});

@@ -21,3 +21,10 @@ it('a cluster that is already running is refused', async () => {
   const { code, err } = await project.harness('test', '--system', lists, '--nodes', await startIdleServer());
   expect([code, err]).toEqual([254, expect.stringContaining('only on nodes that harness has created')]);
 });
+
+it('a difference is pending while the store may still catch up, also in an interrupted run', async () => {
+  using project = new TempProject();
+  const flags = '--env local --seed 2 --nemesis none --set mistake=local-sort,deadline=3600'.split(' ');
+  const { code, out } = await project.interrupted('pending difference in', 'test', '--system', lists, ...flags);
+  expect([code, out]).toEqual([2, expect.stringMatching(/a difference in “\w” was pending/)]);
+});

@@ -9,5 +9,5 @@ export const lists = fileURLToPath(new URL('../../examples/commands/lists.mjs', 
 export async function testCommands(project: TempProject, system: string, flags: string) {
   const result = await project.harness('test', '--system', system, '--workload', 'commands', ...flags.split(' '));
   const report = JSON.parse(readFileSync(project.path('store/latest/results.json'), 'utf8')) as RunReport;
-  return { ...result, report, anomaly: report.incidents?.[0]?.anomaly };
+  return { ...result, report, anomaly: report.incidents[0]?.anomaly };
 }

@@ -30,3 +30,15 @@ test.each([
 ])('after a change of %s that repeats every %d s, idle dumps follow for %d s', (object, period, waited, goesOn) => {
   expect(watch(object, period)).toEqual({ waited, goesOn });
 });
+
+test.each([
+  ['a change that breaks a rule', { changes: [{ object: 'a' }] }, true, false],
+  ['a change that the judge excuses', { changes: [{ object: 'a' }] }, false, true],
+  ['a failed integrity check', { verified: { n1: 'bad page' } }, true, false],
+  ['equal dumps', {}, true, true],
+])('the run goes on only if the judge allows it after %s', (_, fields, hasFailed, goesOn) => {
+  const steps = new Calls({ settlesFor: 0, within: seconds(180) }, () => hasFailed).dump({});
+  steps.next();
+  const point = { end: 'deadline', absent: [], differences: [], digests: {}, changes: [], ...fields };
+  expect(steps.next({ type: 'ok', value: point })).toEqual({ done: true, value: goesOn });
+});

@@ -60,11 +60,14 @@ export class Calls {
   /** Whether no command has been sent since the latest dump. */
   isAfterDump = false;
   readonly #request: DumpRequest;
+  readonly #hasFailed: () => boolean;
   readonly #sent: Json[] = [];
   #hasWatched = false;
 
-  constructor(request: DumpRequest) {
+  /** `hasFailed` says whether the run has broken a rule. The first such quiet point ends the run. */
+  constructor(request: DumpRequest, hasFailed: () => boolean = () => false) {
     this.#request = request;
+    this.#hasFailed = hasFailed;
   }
 
   /** Returns the store's description of its commands, or undefined if no node has answered. */
@@ -91,15 +94,19 @@ export class Calls {
     const outcome = yield dumpCall({ ...this.#request, ...request });
     this.isAfterDump = true;
     if (outcome.type !== 'ok') return false;
-    const { digests, groups, changes, end } = outcome.value as QuietPoint;
+    const { digests, groups, changes, end, verified = {} } = outcome.value as QuietPoint;
     this.names = Object.keys(digests);
     this.hasReplicas = groups > 0;
+    if (!isUsable(outcome)) return false;
+    // Only the judge knows whether a fault or a command without a reply excuses the change.
+    const isSuspect = changes.length > 0 || Object.values(verified).some((problem) => problem !== null);
+    const hasFailed = isSuspect && this.#hasFailed();
     // A quiet point that has reached its deadline has already seen the data stay the same for a long time.
-    if (!isUsable(outcome) || changes.length === 0 || end === 'deadline' || this.#hasWatched) return isUsable(outcome);
+    if (changes.length === 0 || end === 'deadline' || (this.#hasWatched && !hasFailed)) return !hasFailed;
     this.#hasWatched = true;
     const isNamed = changes.every(({ object }) => this.#sent.some((command) => namesObject(command, object)));
     const long = Math.min(idleWatch.long, inSeconds(nanoseconds(this.#request.within)));
-    return yield* this.#watchIdle(isNamed ? idleWatch.short : Math.max(idleWatch.short, long));
+    return (yield* this.#watchIdle(isNamed ? idleWatch.short : Math.max(idleWatch.short, long))) && !hasFailed;
   }
 
   /** Takes dumps for `time` seconds, and longer once one has changed. Returns whether the run can go on. */

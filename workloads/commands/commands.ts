@@ -32,6 +32,7 @@ const planRounds = (support: CommandSupport, plan: WorkloadPlan): RoundsPlan => 
   avoided: parseAvoided(String(plan.values['avoid'])),
   file: plan.values['file'] ? support.readFile(String(plan.values['file'])) : undefined,
   dump: dumpRequest(plan),
+  hasFailed: plan.hasFailed,
 });
 
 const create = (support: CommandSupport): Workload => ({

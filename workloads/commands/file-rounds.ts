@@ -11,10 +11,11 @@ interface FilePlan {
   readonly support: CommandSupport;
   readonly rounds: number;
   readonly dump: DumpRequest;
+  readonly hasFailed?: (() => boolean) | undefined;
 }
 
 export function* playFile({ commands, skipped }: CommandFile, plan: FilePlan, random: Random): Steps {
-  const calls = new Calls(plan.dump);
+  const calls = new Calls(plan.dump, plan.hasFailed);
   const lifetimes = listLifetimes(commands);
   const dropped = lifetimes.map((one) => ({
     object: one.object,

@@ -33,6 +33,7 @@ export interface RoundsPlan {
   /** The user's own commands, which replace the generator's. */
   readonly file: CommandFile | undefined;
   readonly dump: DumpRequest;
+  readonly hasFailed?: (() => boolean) | undefined;
 }
 
 /** The probabilities that a round sends commands during its fault, verifies the data, or dumps after each command. */
@@ -57,7 +58,7 @@ class Rounds {
   constructor(plan: RoundsPlan, random: Random) {
     this.#plan = plan;
     this.#random = random;
-    this.#calls = new Calls(plan.dump);
+    this.#calls = new Calls(plan.dump, plan.hasFailed);
   }
 
   *play(): Steps {

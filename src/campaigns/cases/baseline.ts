@@ -20,6 +20,7 @@ import { note } from '../events.ts';
 import { userSettings } from '../request.ts';
 import { type Setup, planTest } from '../run-test.ts';
 import { type Listing, runListing } from './listing.ts';
+import { loadOf } from '../../run/plan/load.ts';
 
 export interface Baseline extends Listing {
   /** The times at which writes were acknowledged, in ascending order. They count from the start of the main phase. */
@@ -28,8 +29,8 @@ export interface Baseline extends Listing {
   readonly killedAt: number;
   /** When admin functions were running, since the start of the main phase. */
   readonly adminCalls: readonly { readonly nodes: readonly string[]; readonly from: number; readonly to: number }[];
-  /** Whether the workload is `commands`. */
-  readonly hasRounds: boolean;
+  /** Whether the workload finds lost data only by comparing dumps across a restart. */
+  readonly comparesDumps: boolean;
   readonly pace: Pace;
   readonly sizes: ValueSizes;
 }
@@ -136,7 +137,7 @@ async function runAtPace(given: Setup, sizes: ValueSizes, signal: AbortSignal): 
  */
 async function waitingForRounds(setup: Setup, signal: AbortSignal): Promise<Setup> {
   const { workload, plan } = planTest(setup, setup.request.seed);
-  if (workload.hasRounds !== true) return setup;
+  if (!loadOf({ workload }).endsItself) return setup;
   const loaded = withLoad(setup, { rate: 40, concurrency: '1', settings: roundSettings });
   const request = (): PlanRequest => ({ ...loaded, nemesis: ['none'], timeLimit: undefined });
   const { run } = await runListing(setup, { request, end: 0 }, signal);
@@ -226,8 +227,8 @@ async function listCalls(setup: Setup, sizes: ValueSizes, pace: Pace, signal: Ab
   const adminCalls = listing.run.report.faults.flatMap(({ kind, nodes, begunAt, endedAt }) =>
     kind === 'admin' ? { nodes, from: begunAt - mainAt, to: (endedAt ?? begunAt) - mainAt } : [],
   );
-  const hasRounds = planTest(setup, seed).workload.hasRounds === true;
-  return { ...listing, acknowledgedAt, adminCalls, hasRounds, sizes, killedAt, pace };
+  const comparesDumps = loadOf(planTest(setup, seed)).checksRecovery;
+  return { ...listing, acknowledgedAt, adminCalls, comparesDumps, sizes, killedAt, pace };
 }
 
 function measurePace({ run: { report, history }, pace }: Baseline): Pace {

@@ -204,7 +204,7 @@ function selectTargets(nodes: readonly NodeId[], latestFirst: Targets): readonly
  * has used it. A workload with rounds gets a restart after every fault, because it needs two dumps to compare.
  */
 function planCase(
-  { request, pace, killedAt, hasRounds }: Baseline,
+  { request, pace, killedAt, comparesDumps }: Baseline,
   effect: Effect,
   targets: Targets,
   all: readonly ListedCall[],
@@ -239,7 +239,7 @@ function planCase(
   const end = extra + (from < pause || isHang ? until + pace.recovery + pause : until);
   const secondRecovery: PlanRequest['secondRecovery'] = isCrashEffect(effect.effect)
     ? 'all'
-    : effect.effect === 'short' || hasRounds
+    : effect.effect === 'short' || comparesDumps
       ? 'restart'
       : undefined;
   // The replicas may be unable to follow a node that has lost what it had sent them.

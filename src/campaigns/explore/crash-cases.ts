@@ -17,6 +17,7 @@ import type { ExploreOptions } from '../options.ts';
 import { type Setup, planTest } from '../run-test.ts';
 import { type SeedResult, isConclusive, isFailing } from '../seed-result.ts';
 import { defaultSearch, searches } from '../searches.ts';
+import { loadOf } from '../../run/plan/load.ts';
 
 /** A failed baseline is a case too, which has no site. */
 export type CrashCase = Pick<SweepCase, 'request'> & Partial<Pick<SweepCase, 'siteId' | 'problem'>>;
@@ -123,13 +124,13 @@ const mayUse = ({ nemesis }: PlanRequest, name: string): boolean =>
 
 function allowsCases(request: PlanRequest, alone: Setup): boolean {
   const test = planTest(alone, request.seed);
-  const { system, workload } = test;
+  const { system } = test;
   if (system.kind !== 'store' || isStateless(system) || survivalOf(test) === 'nothing') return false;
   const needed = ['disk', 'kill', ...(adminFunctions(system).length > 0 ? ['admin'] : [])];
   return (
     needed.every((name) => mayUse(request, name)) &&
     (request.nodeCount ?? 1) === 1 &&
-    workload.hasRounds !== true &&
+    !loadOf(test).asksForFaults &&
     // A single node cannot stay available while it is down.
     request.availability === undefined
   );

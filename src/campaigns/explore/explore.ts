@@ -337,7 +337,7 @@ async function runSearch(search: Search, pool: SeedPool, { emit }: Observer<Expl
 
 /** One failure per symptom is saved, up to this many. A store's own commands often show many unrelated bugs. */
 const maxSavedRuns = (failures: readonly SeedResult[]): number =>
-  failures.some(({ workload }) => workload === 'commands') ? maxKeptRuns : 3;
+  failures.some(({ commandTally }) => commandTally !== undefined) ? maxKeptRuns : 3;
 
 function checkDeterminism(search: Search): DeterminismCheck {
   const { options, setup, kind, range } = search;

@@ -3,7 +3,7 @@ import { UnsupportedError } from '../../core/errors.ts';
 import { joinNames } from '../../core/format.ts';
 import { includesAll, namesNemesis, namesVariant } from '../../core/options/nemesis-list.ts';
 import { expandWidest } from './protocols/swarm.ts';
-import { commandNemeses } from './tables/command-seeds.ts';
+import { commandNemeses, searchesOnlyCommands } from './tables/command-seeds.ts';
 import { type PlanRequest, nemesesFor } from '../../run/plan/expand.ts';
 import { optInFaults } from '../../run/plan/fault-support.ts';
 import { type Test, byNameRemarks, survivalRemarks } from '../../run/plan/plan.ts';
@@ -19,7 +19,7 @@ export function describeOmittedFaults(
   const expand = (one: PlanRequest): Test => planTest({ ...setup, request: one }, one.seed);
   const widest = expandWidest(request, expand);
   const { plan, system } = widest;
-  if (widest.workload.hasRounds === true)
+  if (searchesOnlyCommands(widest))
     return `With the workload ${plan.workload}, --nemesis all draws only from ${joinNames(commandNemeses)}. Add others by name.`;
   const isSupported = (nemesis: string): boolean => {
     try {

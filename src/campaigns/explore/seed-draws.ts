@@ -12,7 +12,7 @@ import { drawLiveness } from '../calibration/recovery-time.ts';
 import { listAlternatives } from './draw-options.ts';
 import { type Search, defaultSearch, drawsWorkloads, searches } from '../searches.ts';
 import { drawSwarm, expandWidest } from './protocols/swarm.ts';
-import { commandSeeds, findCommandTest, offersCommands } from './tables/command-seeds.ts';
+import { commandSeeds, findCommandTest, offersCommands, searchesOnlyCommands } from './tables/command-seeds.ts';
 import { programSeeds, programTimeout } from './tables/program-seeds.ts';
 import { type SearchContext, type SeedKind, type SeedRotation, rotateKinds } from './tables/seed-kind.ts';
 import { storeSeeds } from './tables/store-seeds.ts';
@@ -64,7 +64,7 @@ export function createSwarm(
     const expandOther = (other: PlanRequest): Test => expandWidest(other, (one) => expand(one, choice, catalogue));
     const workloads = listWorkloads(request, widest, isOpen ? Object.keys(catalogue.workloads) : [], expandOther);
     const added = isOpen ? findCommandTest(request, widest, expandOther) : undefined;
-    const commands = widest.workload.hasRounds === true ? widest : added;
+    const commands = searchesOnlyCommands(widest) ? widest : added;
     const swarm = createTableSwarm({ base, widest, workloads, commands, policy: searches[search] }, measured);
     return Object.assign(swarm, { omitsCommands: isOpen && offersCommands(widest) && commands === undefined });
   }
@@ -91,7 +91,7 @@ export function createSwarm(
 
 /** Omits `commandSeeds` for a store without commands of its own, so that a search does not report it as unavailable. */
 function chooseStoreSeeds(test: Test): readonly SeedKind[] {
-  if (test.workload.hasRounds === true) return [commandSeeds];
+  if (searchesOnlyCommands(test)) return [commandSeeds];
   return offersCommands(test) ? [...storeSeeds, commandSeeds] : storeSeeds;
 }
 

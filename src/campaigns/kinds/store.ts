@@ -17,6 +17,7 @@ import { withStartLogs } from '../start-logs.ts';
 import type { Kind, Preparation } from './kind.ts';
 import { deadlinesOf, maxFailoverWait, minCallTimeout, roundTime } from '../../protocol/store-timing.ts';
 import { formatTiming, givenTiming } from '../../run/plan/timing.ts';
+import { loadOf } from '../../run/plan/load.ts';
 
 export const store: Kind = {
   seeds: { explore: 100, matrix: 3 },
@@ -46,7 +47,7 @@ async function prepareSearch(setup: Setup, signal: AbortSignal): Promise<Prepara
   const completed = (): Test => planCalibration(setup, nodeCount ?? 3, 60 + inSeconds(maxFailoverWait));
   const test = completed();
   // The rounds wait for as long as the store needs, so no time has to be measured.
-  if (test.workload.hasRounds === true)
+  if (loadOf(test).checksRecovery)
     return { request: { ...setup.request, nodeCount }, measured: unmeasured, remarks: [] };
   const { failover: given } = givenTiming({ ...test, plan: { ...test.plan, timing: setup.request.timing } });
   const whyNoFailover = given === null ? 'the store has no failover' : explainNoFailover(test);

@@ -24,6 +24,7 @@ import { type StoredPlan, readScriptFile, readStoredPlan, scriptFile } from '../
 import { type ReplayOptions, type StoreOption, defaultResultsFolder } from '../options.ts';
 import type { Failure } from '../trials/failure.ts';
 import { requireFolder } from '../writable.ts';
+import { loadOf } from '../../run/plan/load.ts';
 
 /** A saved run. Its plan is updated to point to the current location of the configuration file. */
 export interface SavedRun extends StoredPlan {
@@ -146,7 +147,7 @@ export function resolveSimulated({ plan, catalogue, path }: SavedRun): Test {
  * another run, but its seed draws the same commands and faults again, in any environment.
  */
 export const hasTimedOwnFaults = ({ plan, catalogue }: SavedRun): boolean =>
-  !hasFixedFaults(plan) && resolve(plan, catalogue).workload.hasRounds === true;
+  !hasFixedFaults(plan) && loadOf(resolve(plan, catalogue)).asksForFaults;
 
 /** Returns the name of the run if it is in `store`, the folder where new runs are saved. Otherwise returns null. */
 export function nameInStore({ store, name, folder }: SavedRun): string | null {

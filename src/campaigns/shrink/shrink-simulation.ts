@@ -7,10 +7,9 @@
 import { type NodeWarning, warningKinds } from '../../core/observed/node-warnings.ts';
 import { UsageError } from '../../core/errors.ts';
 import { inSeconds, nanoseconds } from '../../core/time.ts';
-import { membersOf } from '../../protocol/store-accessors.ts';
 import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
 import type { RunSize, Shrinkage } from '../../report/shrinkage.ts';
-import { isUnfoundedRead, lostWrite, staleRead } from '../../run/facts/anomalies.ts';
+import { lostWrite, staleRead } from '../../run/facts/anomalies.ts';
 import {
   type RunPlan,
   type Test,
@@ -26,21 +25,12 @@ import { kindOf } from '../kinds/kind-of.ts';
 import { type Candidate, filterDraws, withScript } from '../trials/edits.ts';
 import type { Failure } from '../trials/failure.ts';
 import { toRecipe } from '../trials/recipes.ts';
-import {
-  type Pass,
-  type PassPlan,
-  coarsePasses,
-  finePasses,
-  finalPasses,
-  removeIncidentalCauses,
-  removeSingleCauses,
-} from './passes.ts';
-import { commandPasses } from './command-passes.ts';
-import { programPasses } from './program-passes.ts';
+import { type Pass, type PassPlan, removeIncidentalCauses, removeSingleCauses } from './passes.ts';
 import { shortenScenarios } from './scenario-search.ts';
 import { type Budget, type Problem, Search, Trials, candidatePlan, withoutRepeats } from './search.ts';
 import type { FailedTrial, RunTrial, TrialRequest } from '../trials/trial.ts';
 import { withBriefWait, withFullWait } from './brief-waits.ts';
+import { shrinkingOf } from './load-shrinking.ts';
 
 export interface SimulationOptions {
   readonly test: Test;
@@ -111,7 +101,7 @@ export async function shrinkSimulation(options: SimulationOptions): Promise<RunP
 async function shrinkPlan(options: SimulationOptions): Promise<RunPlan | null> {
   const { test, failure, runners, budget, onProgress, onStage } = options;
   const { plan } = test;
-  const passes = choosePasses(test);
+  const passes = shrinkingOf(test).passes(test);
   let smallest = Infinity;
   const onChange = ({ problem, best, result }: Search): void => {
     if (cost(best) > smallest) return;
@@ -127,10 +117,10 @@ async function shrinkPlan(options: SimulationOptions): Promise<RunPlan | null> {
   const original = await trials.findFirst([{ plan, failure }]);
   if (original === null) return null;
   options.onRepeat?.(original.failed.trace);
-  trials.isSameFailure = (one) => isAllowedAnomaly(one.anomaly, original.failed.anomaly, test);
+  trials.isSameFailure = (one) => shrinkingOf(test).allowsAnomaly(one.anomaly, original.failed.anomaly);
   const anomaly = plan.shrunk?.anomaly?.before ?? original.failed.anomaly;
   const readyAt = shrinking.keepsCluster ? original.failed.script.actions[0]?.at : undefined;
-  const allows = shrinking.keepsCluster ? keepsCluster(countNeededNodes(test), readyAt) : claimsChecker(test);
+  const allows = shrinking.keepsCluster ? keepsCluster(shrinkingOf(test).minNodes(test), readyAt) : claimsChecker(test);
   const problem: Problem = {
     plan,
     failure,
@@ -184,13 +174,6 @@ const needsFinalReads = ({ test, failure }: SimulationOptions): boolean =>
   kindOf(test.system).shrinking.needsFinalReads &&
   failure.kind === 'violation' &&
   (test.workload.property !== undefined || failure.model === 'total-queue');
-
-function isAllowedAnomaly(anomaly: string | undefined, original: string | undefined, { workload }: Test): boolean {
-  // Arbitrary commands often reach several bugs in one run, and a smaller run must not drift to another.
-  if (workload.hasRounds === true) return anomaly === original;
-  // Without the write whose value an operation observed, the run fails in a way that the original did not.
-  return isUnfoundedRead(original) || !isUnfoundedRead(anomaly);
-}
 
 const isAsFundamental = (kind: NodeWarning['kind'] | undefined, than: NodeWarning['kind']): boolean =>
   kind !== undefined && warningKinds.indexOf(kind) <= warningKinds.indexOf(than);
@@ -359,25 +342,6 @@ const keepsCluster =
   (minNodes: number, readyAt = 0): Problem['allows'] =>
   ({ nodes, script }) =>
     nodes.length >= minNodes && (script.actions[0] ?? script.end).at >= readyAt;
-
-/**
- * A store's claims do not cover a smaller cluster. The rules of the workload `commands` hold for any size, but a store
- * that defines its size may not start with another.
- */
-const countNeededNodes = ({ system, workload, plan }: Test): number =>
-  workload.hasRounds === true && system.nodeCount === undefined && membersOf(system).length === 0
-    ? 1
-    : plan.nodes.length;
-
-function choosePasses({ system, workload }: Test): PassPlan {
-  if (workload.hasRounds === true && system.kind === 'store' && system.commands !== undefined)
-    return commandPasses(system.commands.syntax);
-  return {
-    coarse: capabilitiesOf(system).isSupervised ? programPasses : coarsePasses,
-    fine: finePasses,
-    final: finalPasses,
-  };
-}
 
 /** Drops the recorded random draws that the failure does not need, and returns the final plan. */
 async function toPlan(

@@ -40,6 +40,7 @@ import { reportVersions } from '../judge/coverage/upgrades.ts';
 import { discloseNotices } from '../judge/excuses/notices.ts';
 import { neverFailsOver } from '../plan/timing.ts';
 import { currentFormat } from '../../core/file-format.ts';
+import { loadOf } from '../plan/load.ts';
 
 /** The minimum checking time per operation, in milliseconds. This raises the time limit for long runs. */
 const timePerOperation = 0.02;
@@ -162,8 +163,7 @@ function measureImpact(
   const faults = withReleases(facts.faults, timeline);
   const shards = new GroupHistory(marks);
   const end = events.at(-1)?.time ?? 0;
-  // The client of a workload with rounds waits for each fault to heal, so its pauses are no outages.
-  const isMeasured = onlyClaims !== true && test.workload.hasRounds !== true;
+  const isMeasured = onlyClaims !== true && loadOf(test).callsDuringFaults;
   const services = !isMeasured ? [] : measureServices(operations, shards.divide(operations), marks, end);
   const roleOf = (node: NodeId): string | undefined => system.roleOf?.(node);
   const cluster = {

@@ -46,6 +46,7 @@ import type { Mark, MarkOf } from '../history/marks.ts';
 import { mayHaveLastingEffect } from '../plan/recovery-policy.ts';
 import type { EndedOperation, Operations } from './operations.ts';
 import type { Pacing } from '../schedule/scheduler-context.ts';
+import { loadOf } from '../plan/load.ts';
 
 export interface FaultInjectorOptions extends Pick<ScheduleEffects, 'finished'> {
   readonly clients: Pick<Operations, 'pauseClients' | 'sendRequest' | 'sendCall' | 'replaceKeys'>;
@@ -245,7 +246,7 @@ export function createSchedule(
       pacing,
       anyVariant: test.plan.nemeses,
       shortFaults: shortFaultOptions(test, onScenario),
-      hasRounds: test.workload.hasRounds === true,
+      waitsForWorkload: loadOf(test).asksForFaults,
       hasQuietPeriods: needsQuietPeriods(test),
     });
   return new RoundSchedule(schedulePlan(test, nodes), {
@@ -278,7 +279,7 @@ const schedulePlan = (test: Test, nodes: readonly NodeId[]): SchedulePlan => ({
  * leave their own gaps, and the faults of a schedule or a script have fixed times.
  */
 const needsQuietPeriods = (test: Test): boolean =>
-  faultNemesisNames(test).length > 1 && test.plan.pattern.kind === 'long' && test.workload.hasRounds !== true;
+  faultNemesisNames(test).length > 1 && test.plan.pattern.kind === 'long' && !loadOf(test).asksForFaults;
 
 function shortFaultOptions(
   { plan, system, workload, selections }: Test,

@@ -25,6 +25,8 @@ import { finalReadsBound } from '../plan/convergence-wait.ts';
 import { type Test, simulationSeed, systemOptionsOf, workloadPlanOf } from '../plan/plan.ts';
 import type { JournalEntry } from '../history/journal.ts';
 import { Repeats } from './repeats.ts';
+import { loadOf } from '../plan/load.ts';
+import { type WorkloadPlan } from '../../generators/workload.ts';
 
 export interface OperationsOptions {
   readonly interpreter: Interpreter;
@@ -87,15 +89,16 @@ export function createOperations(
     OperationsOptions,
     'world' | 'choices' | 'append' | 'called' | 'finding' | 'observe' | 'ended' | 'timeouts'
   > &
-    Pick<ClientContext, 'clockLead'>,
+    Pick<ClientContext, 'clockLead' | 'showDifference'> &
+    Pick<WorkloadPlan, 'hasFailed'>,
   main?: Generator,
 ): Operations {
   const { plan, system, workload } = test;
   const random = seeded(simulationSeed(plan));
-  const workloadPlan = { ...workloadPlanOf(plan), convergesWithin: finalReadsBound(test) };
+  const workloadPlan = { ...workloadPlanOf(plan), convergesWithin: finalReadsBound(test), hasFailed: hooks.hasFailed };
   const workloadRandom = random.fork('workload');
   const interpreter = new Interpreter({
-    main: main ?? rate(workload.hasRounds ? Infinity : plan.rate, workload.generator(workloadPlan)),
+    main: main ?? rate(loadOf(test).rate(plan), workload.generator(workloadPlan)),
     final: workload.final(workloadPlan),
     nodes,
     concurrency: plan.concurrency,
@@ -113,6 +116,7 @@ export function createOperations(
       attemptTimeout: plan.attemptTimeout,
       operationTimeout: plan.operationTimeout,
       clockLead: hooks.clockLead,
+      showDifference: hooks.showDifference,
     },
     maxLateSweeps,
   });

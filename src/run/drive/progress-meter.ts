@@ -6,6 +6,8 @@ import type { EndedOperation } from './operations.ts';
 import type { RunState } from './run-state.ts';
 import { readyLimit } from './time-limits.ts';
 import type { Progress } from './progress.ts';
+import { loadOf } from '../plan/load.ts';
+import { nameDifference } from './pending-difference.ts';
 
 export class ProgressMeter {
   /** When the last successful operation completed. Before any success, it is the time of the first completion. */
@@ -24,7 +26,7 @@ export class ProgressMeter {
     const active = run.injector.active.map(
       ({ nemesis, targets }) => `${nemesis} ${renamePrimary(targets, run.test.system.vocabulary)}`,
     );
-    const end = run.director === undefined && run.test.workload.hasRounds !== true ? run.deadline : instant(Infinity);
+    const end = run.director === undefined && !loadOf(run.test).endsItself ? run.deadline : instant(Infinity);
     const left = phase === 'main' ? Math.max(0, inSeconds(since(world.now(), end))) : 0;
     // Show no outage once a final read has succeeded. Only failed reads are retried, so a series of failures in this
     // phase does not mean that the cluster is down.
@@ -44,15 +46,20 @@ export class ProgressMeter {
   }
 
   /**
-   * Describes a call that has been open for at least 10 s. A workload with rounds makes one call at a time, so the run would
-   * otherwise appear to hang.
+   * Describes a quiet point whose dumps differ, or any call that has been open for at least 10 s. A workload with rounds
+   * makes one call at a time, so the run would otherwise appear to hang.
    */
-  #describeLongCall({ test, phase, injector }: RunState, now: Instant): Progress['outage'] {
+  #describeLongCall({ test, phase, injector, pendingDifference }: RunState, now: Instant): Progress['outage'] {
     const waited = now - Math.max(this.#lastCompletion, this.#lastFault);
     if (injector.active.length > 0 || phase === 'setup') this.#lastFault = now;
-    if (test.workload.hasRounds !== true || phase === 'end' || waited < seconds(10)) return undefined;
+    if (!loadOf(test).checksRecovery || phase === 'end') return undefined;
+    if (pendingDifference === undefined && waited < seconds(10)) return undefined;
+    const time = `${Math.floor(waited / seconds(1))} s`;
     return {
-      text: `waiting for a reply or for equal dumps for ${Math.floor(waited / seconds(1))} s`,
+      text:
+        pendingDifference === undefined
+          ? `waiting for a reply or for equal dumps for ${time}`
+          : `pending difference in ${nameDifference(pendingDifference)} after ${time}`,
       maxWait: Math.max(0, maxQuietPointTime(test) - waited) / seconds(1),
     };
   }

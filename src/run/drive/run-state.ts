@@ -9,7 +9,7 @@ import type { Phase } from '../history/phase.ts';
 import { type Test, scriptIn } from '../plan/plan.ts';
 import type { Journal } from '../history/journal.ts';
 import { type Mark, type MarkOf, markEvent } from '../history/marks.ts';
-import { hasUnexcusedFinding } from '../judge/judge-run.ts';
+import { hasUnexcusedFinding, hasViolatedProperty } from '../judge/judge-run.ts';
 import type { ScriptRecorder } from '../script/recorder.ts';
 import type { Position } from '../plan/script.ts';
 import type { Director } from './director.ts';
@@ -23,11 +23,12 @@ import { FaultInjector, createSchedule } from './fault-injector.ts';
 import { type Guard, guardedFaults, guardedWorld } from './guard.ts';
 import { type EndedOperation, type Operations, createOperations } from './operations.ts';
 import { withoutClockFaults } from './omitted-clock-faults.ts';
-import { readyLimit, roundTimeouts } from './time-limits.ts';
+import { readyLimit } from './time-limits.ts';
 import type { Progress } from './progress.ts';
 import { Rulings } from './rulings.ts';
 import { type PlayerTargets, ScriptPlayer } from './script-player.ts';
 import { Watches } from './watches/watches.ts';
+import { loadOf } from '../plan/load.ts';
 
 export interface DriveOptions {
   readonly test: Test;
@@ -76,6 +77,8 @@ export class RunState {
   readonly director: Director | undefined;
   readonly events: EventRecorder;
   readonly watches: Watches;
+  /** An object in which the dumps differ, while a quiet point still waits for them to agree. */
+  pendingDifference: string | undefined;
   /** Null unless the run follows a script. */
   readonly player: ScriptPlayer | null;
   readonly operations: Operations;
@@ -220,6 +223,7 @@ export class RunState {
   #createOperations(choices: Choices | undefined, { operationEnded }: RunHooks): Operations {
     const { world } = this;
     const { timing, violations, disks } = this.watches;
+    const { timeouts } = loadOf(this.test);
     const hooks: Parameters<typeof createOperations>[2] = {
       world,
       choices,
@@ -228,7 +232,9 @@ export class RunState {
       finding: (text) => this.addFinding('client', '', text),
       observe: (observation) => this.observe(observation),
       clockLead: () => this.injector.clockLead,
-      timeouts: this.test.workload.hasRounds ? (call) => roundTimeouts(this.test, call) : timing?.timeouts.bind(timing),
+      hasFailed: () => hasViolatedProperty(this.test, this.journal.events),
+      showDifference: (object) => void (this.pendingDifference = object),
+      timeouts: timeouts === undefined ? timing?.timeouts.bind(timing) : (call) => timeouts(this.test.plan, call),
       ended: (operation) => {
         // A quiet point consists of many requests and pauses, so it says nothing about the store's latency.
         if (operation.call.f !== readDump) timing?.ended(world.now(), operation);

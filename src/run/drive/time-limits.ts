@@ -2,8 +2,6 @@
 import { traitsOf } from '../../core/environment-traits.ts';
 import { maxPodRestart } from '../../protocol/store-timing.ts';
 import { type Duration, milliseconds, seconds } from '../../core/time.ts';
-import type { Call } from '../../protocol/client.ts';
-import { type DumpRequest, maxDumpTime, readDump } from '../../core/store-commands.ts';
 import type { Test } from '../plan/plan.ts';
 import type { Phase } from '../history/phase.ts';
 
@@ -24,11 +22,3 @@ export const finalLimit: Duration = seconds(30);
 /** How long it may take to kill the nodes and to start their processes again. */
 export const restartLimit = ({ plan }: Test): Duration =>
   traitsOf(plan.environment).restartsKilledNodes ? maxPodRestart : healLimit;
-
-/** Returns the timeouts of a call in a workload with rounds. They do not follow the store's measured latency. */
-export function roundTimeouts(
-  { plan }: Test,
-  { f, value }: Call,
-): Pick<Test['plan'], 'attemptTimeout' | 'operationTimeout'> {
-  return f === readDump ? { ...plan, operationTimeout: maxDumpTime(value as DumpRequest) } : plan;
-}

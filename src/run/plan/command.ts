@@ -27,9 +27,9 @@ import { usesConvergenceTime } from './convergence-wait.ts';
 import { claimDefaults, sharedFallbacks, withFallbacks, workloadFallbacks, workloadOptionsOf } from './options.ts';
 import { formatNetwork } from './network.ts';
 import { defaultNodes } from './nodes.ts';
-import { roundDefaults } from './rounds.ts';
 import { defaultsForSystem, formatTiming } from './timing.ts';
 import { usualWorkload } from './workload-support.ts';
+import { loadOf } from './load.ts';
 
 /** `program` is how the user invokes the harness, such as `./bin/harness`. */
 export function repeatCommand(test: Test, program: string, resultsFolder?: string): string {
@@ -60,7 +60,7 @@ function planFlags(test: Test): readonly string[] {
   const { plan, system, bug } = test;
   const defaults = {
     ...defaultsForSystem(system, plan),
-    ...(test.workload.hasRounds && roundDefaults({}, system, { name: plan.environment })),
+    ...loadOf(test).defaults({}, system, { name: plan.environment }),
   };
   // Without its flag, a time would follow the store's measurements.
   const usualTime = (name: (typeof derivableTimes)[number]): string =>

@@ -1,9 +1,9 @@
 /** Decides how long a run waits for the replicas to agree. Every wait ends as soon as they do. */
 import { defaultConvergenceTime } from 'knossos-ts';
 import { type Duration, nanoseconds, seconds } from '../../core/time.ts';
-import { maxDumpTime } from '../../core/store-commands.ts';
 import { type Test, claimsOf } from './plan.ts';
 import { isRealStore, recoveryGuarantee } from './recovery.ts';
+import { loadOf } from './load.ts';
 
 /** A protocol gets this long to converge even if it claims less, because a real machine may be slow. */
 const minClaimedBound = seconds(30);
@@ -27,7 +27,7 @@ export const decidesEventual = (test: Test): boolean =>
 /** Whether `--recovery-time` changes how long the run waits for the replicas. */
 export const usesConvergenceTime = (test: Test): boolean =>
   decidesEventual(test) ||
-  test.workload.hasRounds === true ||
+  loadOf(test).checksRecovery ||
   isRealStore(test) ||
   (test.system.kind === 'store' && test.system.converges === true);
 
@@ -37,7 +37,7 @@ export const usesConvergenceTime = (test: Test): boolean =>
  * workload. A node program gets more time only if the user asks for it, because Maelstrom allows just 10 s.
  */
 export function finalReadsBound(test: Test): Duration | undefined {
-  if (test.workload.hasRounds) return convergenceBound(test, 0);
+  if (loadOf(test).checksRecovery) return convergenceBound(test, 0);
   if (!decidesEventual(test)) return undefined;
   if (test.system.kind === 'program') return test.plan.convergenceTime;
   return test.workload.settlement && convergenceBound(test, Number(test.plan.workloadOptions['keys'] ?? 1));
@@ -45,12 +45,7 @@ export function finalReadsBound(test: Test): Duration | undefined {
 
 /** The longest time that one operation of a workload with rounds can take. It is 0 for any other workload. */
 export const maxQuietPointTime = (test: Test): Duration =>
-  test.workload.hasRounds
-    ? maxDumpTime({
-        settlesFor: seconds(Number(test.plan.workloadOptions['deadline'])),
-        within: convergenceBound(test, 0),
-      })
-    : seconds(0);
+  loadOf(test).quietPointTime(test.plan, convergenceBound(test, 0));
 
 /** The minimum wait for agreement. It allows for several rounds of polling. */
 const minAgreementWait = seconds(2);

@@ -47,13 +47,13 @@ import {
   ownClaims,
   rateLimits,
 } from './plan.ts';
-import { roundDefaults } from './rounds.ts';
 import { readSecrets } from './secret-options.ts';
 import { validate, validateClaim, validateSchedule } from './validate.ts';
 import { restrictTo, defaultWorkload, usualWorkload } from './workload-support.ts';
 import { defaultsForSystem } from './timing.ts';
 import type { Script } from './script.ts';
 import type { Timing } from '../../protocol/store-timing.ts';
+import { loadOf } from './load.ts';
 
 /** The command-line options of a run. Undefined fields get their defaults. */
 export interface PlanRequest {
@@ -170,8 +170,7 @@ export function expand(request: PlanRequest, environment: EnvironmentChoice, cat
     network: parseNetwork(request.network),
     nodeLimits: { memory: null, cpus: null, ...request.nodeLimits },
     ...readTiming(request, system),
-    // Rounds check after every fault that the store serves, so they need no liveness phase.
-    liveness: request.liveness === true && workload.hasRounds !== true,
+    liveness: request.liveness === true && !loadOf({ workload }).checksRecovery,
     ...readSecondRecovery(request, system, environment),
     ...readUpgrade(request, selections),
     ...readSimulation(request, system.kind === 'store' && traitsOf(environment.name).simulatesHardware),
@@ -212,7 +211,7 @@ const findDefaults = (
   environment: EnvironmentChoice,
 ): Defaults => ({
   ...defaultsForSystem(system, { ...givenTimes(request), environment: environment.name }),
-  ...(workload.hasRounds && roundDefaults(request, system, environment)),
+  ...loadOf({ workload }).defaults(request, system, environment),
 });
 
 const givenTimes = ({ timing, timeLimit = Infinity, operationTimeout = Infinity }: PlanRequest): Partial<RunPlan> => ({
@@ -268,7 +267,7 @@ function readRecovery(request: PlanRequest, test: Test): Pick<RunPlan, 'stallTim
   const stall = readDuration('stall-time', request.stallTime);
   const { claimsLiveness } = capabilitiesOf(test.system);
   const detectsStalls =
-    !claimsLiveness && test.workload.hasRounds !== true && traitsOf(test.plan.environment).hasVirtualTime;
+    !claimsLiveness && !loadOf(test).checksRecovery && traitsOf(test.plan.environment).hasVirtualTime;
   const convergenceTime = stated !== undefined && usesConvergenceTime(test) ? stated : undefined;
   if (!detectsStalls && (stall !== undefined || stated !== convergenceTime)) {
     const flag = stall === undefined ? '--recovery-time' : '--stall-time';

@@ -9,6 +9,7 @@ import { longestTimeout } from './options.ts';
 import { type PlannedPattern, type Test, isFaulty } from './plan.ts';
 import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
 import { givenTiming } from './timing.ts';
+import { loadOf } from './load.ts';
 
 /** Whether the test runs on real nodes that support rounds of short faults. */
 function supportsPatterns({ plan, system }: Test): boolean {
@@ -72,7 +73,7 @@ export function choosePattern(test: Test, request: PatternRequest | undefined, i
 
 /** Prefers quorum churn, which found the most violations in `npm run bench:patterns`. */
 function defaultPattern(test: Test, isAll: boolean): RealPatternName {
-  if (test.workload.hasRounds) return 'long';
+  if (loadOf(test).asksForFaults) return 'long';
   if (!supportsPatterns(test) || test.plan.pattern.kind === 'schedule' || isStateless(test.system)) return 'long';
   // Churn chooses its own targets, so it would not inject a named variant.
   if (!isAll || test.plan.nemeses.some((name) => name.includes(':')) || !hasTimeForChurn(test)) return 'long';

@@ -29,12 +29,7 @@ export function roundDefaults(
   };
 }
 
-/** Whether the store must be shown to be the run's own, because the user has not declared its data disposable. */
-export const needsOwnData = ({ plan, workload }: Test): boolean =>
-  workload.hasRounds === true && plan.workloadOptions['disposable'] !== true;
-
 export function validateRounds({ plan, system, workload }: Test): void {
-  if (workload.hasRounds !== true) return;
   const subject = `The workload ${workload.name}`;
   if (system.kind !== 'store' || system.commands === undefined)
     throw new UnsupportedError(

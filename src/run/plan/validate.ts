@@ -16,9 +16,9 @@ import {
   nameScenarios,
   paceIn,
 } from './plan.ts';
-import { validateRounds } from './rounds.ts';
 import { validateUpgrade } from './upgrade.ts';
 import { supportedBy, unsupported } from './workload-support.ts';
+import { loadOf } from './load.ts';
 
 export function validate(test: Test): void {
   const { plan, system, workload } = test;
@@ -29,7 +29,7 @@ export function validate(test: Test): void {
   if (plan.fileSystem !== undefined && (!simulatesHardware || !isSupervised))
     throw new UsageError('--file-system works only for stores and node programs, with --env sim.');
   validateUpgrade(test);
-  validateRounds(test);
+  loadOf(test).validate(test);
   if (plan.attemptTimeout > plan.operationTimeout)
     throw new UsageError(
       `--attempt-timeout ${inSeconds(plan.attemptTimeout)} must not be longer than --operation-timeout ` +

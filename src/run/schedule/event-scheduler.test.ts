@@ -26,7 +26,7 @@ function play(events: readonly DumpRequest['event'][], seed: number, nemeses = [
   const { faults } = run({
     nemeses,
     seed,
-    hasRounds: true,
+    waitsForWorkload: true,
     stopAt: seconds(60 * (events.length + 1)),
     completed: events.map((event, index) => ({
       at: seconds(60 * (index + 1)),

@@ -61,7 +61,7 @@ export interface SchedulePlan {
   /** The variants that wait until there is a leader, such as `kill:primary` (default: none). */
   readonly awaitsLeader?: readonly string[];
   /** Whether the workload asks for the faults, one in each of its rounds (default: false). */
-  readonly hasRounds?: boolean;
+  readonly waitsForWorkload?: boolean;
   /** Whether periodic faults wait while writes keep failing (default: false). */
   readonly hasQuietPeriods?: boolean;
   /** If set, the nemeses that support short faults inject those instead of their periodic faults. */
@@ -174,7 +174,7 @@ export class Schedule {
   get observesOperations(): boolean {
     const { shortFaults, selections } = this.#plan;
     return (
-      this.#plan.hasRounds === true ||
+      this.#plan.waitsForWorkload === true ||
       selections.some(corruptsData) ||
       this.#quiet !== undefined ||
       (shortFaults?.churn ?? shortFaults?.failovers) !== undefined ||
@@ -211,7 +211,9 @@ export class Schedule {
     if (script !== undefined) return [new ScriptedScheduler(script(now), this.#context, random, matchesRoles)];
     const withShortFaults = selections.filter((selection) => this.#hasShortFaults(selection));
     const faulty = selections.filter(({ variants }) => variants.length > 0);
-    const inRounds = faulty.filter((one) => this.#plan.hasRounds === true && !stallsThreads(one) && !corruptsData(one));
+    const inRounds = faulty.filter(
+      (one) => this.#plan.waitsForWorkload === true && !stallsThreads(one) && !corruptsData(one),
+    );
     const periodic = faulty.filter(
       (selection) => !withShortFaults.includes(selection) && !inRounds.includes(selection),
     );

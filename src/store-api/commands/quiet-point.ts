@@ -7,7 +7,7 @@ import type { NodeId } from '../../core/ids.ts';
 import type { Json } from '../../core/json.ts';
 import { type Duration, type Instant, inSeconds, milliseconds, nanoseconds, seconds } from '../../core/time.ts';
 import type { Attempts } from '../../protocol/attempts.ts';
-import type { Attempt, ClientEffects, ClientInput } from '../../protocol/client.ts';
+import type { Attempt, ClientContext, ClientEffects, ClientInput } from '../../protocol/client.ts';
 import {
   type Absence,
   type Difference,
@@ -57,6 +57,7 @@ export interface QuietPointOptions {
   readonly expected: AgreedDump | undefined;
   /** Returns the most by which a fault may have moved a node's clock ahead, which makes objects expire early. */
   readonly clockLead?: (() => Duration) | undefined;
+  readonly showDifference?: ClientContext['showDifference'];
 }
 
 export class QuietPointCall {
@@ -123,6 +124,7 @@ export class QuietPointCall {
     const isExpected = isAgreed && changes.length === 0;
     const error = { ...this.#findMistake(), ...this.#followInternalError(now) };
     const end = Object.keys(error).length > 0 ? 'unsettled' : this.#findEnd(now, poll, isExpected, isRepeated);
+    this.#options.showDifference?.(end === undefined ? (poll.differences[0] ?? changes[0])?.object : undefined);
     if (end === undefined) {
       const backoff = Math.min(pauses.max, Math.max(pauses.min, (now - this.#startedAt) / 4));
       const settling = isExpected && this.#isInStep(poll) ? this.#since + request.settlesFor - now : undefined;

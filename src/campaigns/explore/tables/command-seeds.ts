@@ -8,6 +8,7 @@ import { type Test, claimsOf, survivalOf } from '../../../run/plan/plan.ts';
 import { userSettings } from '../../request.ts';
 import { drawSystem } from '../../explored-options.ts';
 import type { SearchContext, SeedKind } from './seed-kind.ts';
+import { loadOf } from '../../../run/plan/load.ts';
 
 /** Whether the store has commands that a search may use although the user has not named their workload. */
 export const offersCommands = ({ system }: Test): boolean =>
@@ -85,3 +86,6 @@ export const commandSeeds: SeedKind = {
   ],
   draw,
 };
+
+/** Whether every seed of a search with this widest test comes from `commandSeeds`. */
+export const searchesOnlyCommands = (widest: Test): boolean => loadOf(widest).name === 'rounds';

@@ -5,6 +5,7 @@ import type { Random } from '../../../core/random.ts';
 import { areClaimsDecidable, isEnforceable } from '../../../run/plan/checkable-claims.ts';
 import type { PlanRequest } from '../../../run/plan/expand.ts';
 import { type Test, claimsOf, isFaulty } from '../../../run/plan/plan.ts';
+import { loadOf } from '../../../run/plan/load.ts';
 
 const functionsOf = ({ workload, plan }: Test): readonly string[] => workload.functions(plan.workloadOptions);
 
@@ -33,7 +34,8 @@ export function listWorkloads(
   for (const workload of names)
     try {
       const test = expand({ ...request, workload, nemesis: ['none'], pattern: undefined });
-      if (test.workload.hasRounds === true) continue;
+      // These seeds draw a pattern of faults.
+      if (loadOf(test).asksForFaults) continue;
       const isClaimed = areClaimsDecidable(test) && claimsOf(test).some((claim) => isEnforceable(claim, test));
       if (!isClaimed || tests.some((other) => addsNothingTo(other, test))) continue;
       if (isClaimedDuringFaults(test)) tests.push(expand({ ...request, workload }));

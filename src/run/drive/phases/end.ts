@@ -6,6 +6,7 @@ import { scriptIn } from '../../plan/plan.ts';
 import { checkFailovers, nameTarget } from '../../script/recorded-failure.ts';
 import { reviewCutAssertions } from '../cut-assertions.ts';
 import type { DriveOptions, RunState } from '../run-state.ts';
+import { describePending } from '../pending-difference.ts';
 
 /** Writes the last findings and the end mark. Call it after the cluster has stopped, when all node exits are known. */
 export function recordEnd(run: RunState, { signal, remarks = [] }: DriveOptions): void {
@@ -27,6 +28,8 @@ export function recordEnd(run: RunState, { signal, remarks = [] }: DriveOptions)
     ...remarks.map((text) => ({ kind: 'store-remark', text }) as const),
     ...final.filter(({ kind }) => kind !== 'node-warning'),
   ]);
+  if (run.interrupted && run.pendingDifference !== undefined)
+    mark({ mark: 'remark', text: describePending(run.pendingDifference) });
   for (const member of watches.members.values()) mark(member);
   if (watches.timing !== undefined) mark(watches.timing.toMark());
   const counters = cluster.simulation?.counters() ?? watches.leaders.counters;

@@ -7,6 +7,7 @@ import { maxQuietPointTime } from '../../plan/convergence-wait.ts';
 import { scriptIn } from '../../plan/plan.ts';
 import { healLimit } from '../time-limits.ts';
 import { RunPhase } from './phase.ts';
+import { loadOf } from '../../plan/load.ts';
 
 export class HealPhase extends RunPhase {
   #pending = 2;
@@ -29,7 +30,7 @@ export class HealPhase extends RunPhase {
     const { isLate, interrupted, test, injector } = this.run;
     if (isLate) this.go.end({ kind: 'late-healing' });
     // A quiet point can take minutes, so an interrupted run ends without waiting for it.
-    else if (interrupted && test.workload.hasRounds === true && injector.active.length === 0) this.go.end();
+    else if (interrupted && loadOf(test).checksRecovery && injector.active.length === 0) this.go.end();
   }
 
   /** Called twice: when the operations of the main phase have completed, and when its faults have ended. */

@@ -5,6 +5,7 @@ import { mainPhaseLength } from '../../plan/scheduled-faults.ts';
 import { checkGroupTargets } from '../../schedule/named-targets.ts';
 import { MainExtension } from './main-extension.ts';
 import { RunPhase } from './phase.ts';
+import { loadOf } from '../../plan/load.ts';
 
 export class MainPhase extends RunPhase {
   readonly #extension = new MainExtension(this.run.test, this.run.injector);
@@ -24,7 +25,7 @@ export class MainPhase extends RunPhase {
     this.run.enter('main', length);
     operations.start(() => {
       // The workload has played its last round. The faults of a schedule still get their time.
-      if (test.workload.hasRounds === true && this.run.phase === 'main' && !hasFixedFaults(test.plan))
+      if (loadOf(test).endsItself && this.run.phase === 'main' && !hasFixedFaults(test.plan))
         this.endAfter(seconds(0), true);
     });
     injector.start();

@@ -13,6 +13,7 @@ import type { Test } from '../../plan/plan.ts';
 import { isStartFault } from '../../plan/scheduled-faults.ts';
 import { exceedsSurvival } from '../../plan/survival.ts';
 import type { EndedOperation } from '../operations.ts';
+import { loadOf } from '../../plan/load.ts';
 
 interface DiskError {
   /** The affected nodes that have not recovered yet. */
@@ -22,9 +23,8 @@ interface DiskError {
   isHealed: boolean;
 }
 
-/** A workload with rounds has its own rules for restarts. */
 export const mayEndDiskExcuses = ({ system, workload }: Test): boolean =>
-  system.kind === 'store' && system.mayNeedRepair !== true && workload.hasRounds !== true;
+  system.kind === 'store' && system.mayNeedRepair !== true && !loadOf({ workload }).checksRecovery;
 
 export class DiskRecoveryWatch {
   readonly #test: Test;

@@ -19,6 +19,7 @@ import { type FaultCoverageInput, isUnavailable } from './fault-coverage.ts';
 import { type LoggedFault, withinAnyFault } from '../../facts/fault-log.ts';
 import { servingNodes } from '../../facts/recording.ts';
 import { valueId } from '../../facts/value-id.ts';
+import { loadOf } from '../../plan/load.ts';
 
 type Run = Pick<FaultCoverageInput, 'operations' | 'faults' | 'marks'>;
 
@@ -52,9 +53,8 @@ export function describePass(test: Test, run: Run): Pick<RunReport, 'settings' |
       ['linearizable', 'regular', 'strict-serializable'].includes(model),
     ),
   };
-  // Skip these caveats for a script, because it makes only the calls that it lists, and for rounds, whose client waits
-  // during most faults.
-  const coverage = plan.pattern.kind === 'script' || workload.hasRounds === true ? [] : findCaveats(run, context);
+  // Skip these caveats for a script, because it makes only the calls that it lists.
+  const coverage = plan.pattern.kind === 'script' || !loadOf(test).callsDuringFaults ? [] : findCaveats(run, context);
   const observed = ofKind(observationsIn(run.marks), 'exit').find(
     ({ exit }) => exit.circumstances.includes('disk-error') && isMemoryError(exit),
   );

@@ -10,6 +10,7 @@ import { readRecoveryFacts } from '../../facts/recovery-facts.ts';
 import { servingNodes } from '../../facts/recording.ts';
 import { type Ruling, declares, ruleOn } from '../../plan/recovery-policy.ts';
 import { type InjectedRun, listUnreturned } from './fault-coverage.ts';
+import { loadOf } from '../../plan/load.ts';
 
 function accountForFinalReads(input: FinalReadsInput, observations: readonly Observation[]): readonly CheckAccount[] {
   const { planned, ok } = tallyFinalReads(input);
@@ -57,8 +58,7 @@ export function accountForChecks(
   const finalReads = { ...run, finalFrom, clients: plan, servers: servingNodes(test), corrupted: run.damaged };
   const members = plan.nodes.filter((node) => !listUnreturned(run.faults).includes(node));
   const hasLiveness = run.marks.some(({ mark }) => mark.mark === 'phase' && mark.phase === 'liveness');
-  // A workload with rounds checks at each quiet point that the nodes serve and agree.
-  if (test.workload.hasRounds === true && plan.stallTime === undefined)
+  if (loadOf(test).checksRecovery && plan.stallTime === undefined)
     return accountForFinalReads(finalReads, observations);
   const accounts: readonly CheckAccount[] = [
     ...(plan.stallTime !== undefined && !hasLiveness ? [{ name: 'progress', skipped: 'progress' } as const] : []),

@@ -3,7 +3,6 @@ import { deadlinesOf } from '../../../protocol/store-timing.ts';
 import { capabilitiesOf } from '../../../protocol/system-capabilities.ts';
 import type { RunReport } from '../../../report/run-report.ts';
 import { findTiming } from '../../facts/measured-timing.ts';
-import { withRoundAdvice } from '../../../report/reasons.ts';
 import { byzantineNodes } from '../../plan/byzantine.ts';
 import { primaryTargets } from '../../plan/plan.ts';
 import { type MarkOf, observationsIn } from '../../history/marks.ts';
@@ -24,6 +23,7 @@ import {
   reachedTimeLimit,
 } from '../../facts/recording.ts';
 import { checkFixCoverage, checkScriptCoverage, checkSeedRepeated } from './script-coverage.ts';
+import { loadOf } from '../../plan/load.ts';
 
 export function findCoverage(
   { test, imported, events }: Recording,
@@ -85,7 +85,8 @@ export function findCoverage(
     reachedTimeLimit: reachedTimeLimit(plan, marks),
     churnEnd: plan.pattern.kind !== 'churn' ? undefined : (mainPhase(marks)?.to ?? Infinity),
   });
-  if (workload.hasRounds === true) return adaptToRounds(common);
+  const load = loadOf(test);
+  if (!load.callsDuringFaults) return withoutServing(common).map((item) => load.adaptAdvice(item));
   const main = imported === undefined ? mainPhase(marks) : null;
   // Quorum churn always leaves a working majority, so its faults do not excuse an outage. This rule does not apply to
   // protocol systems: they may need all their nodes, and the liveness phase checks their claimed availability.
@@ -102,6 +103,6 @@ export function findCoverage(
   ];
 }
 
-/** The property of a workload with rounds judges the quiet points itself, and its client waits during most faults. */
-const adaptToRounds = (items: readonly Coverage[]): readonly Coverage[] =>
-  items.filter(({ name, met }) => met || (name !== finalReadsItem && name !== servedItem)).map(withRoundAdvice);
+/** Drops the requirements that calls succeed during and after faults. The workload's property judges its quiet points. */
+const withoutServing = (items: readonly Coverage[]): readonly Coverage[] =>
+  items.filter(({ name, met }) => met || (name !== finalReadsItem && name !== servedItem));

@@ -13,6 +13,7 @@ import type { Test } from '../../plan/plan.ts';
 import { listStartFaults } from '../../plan/scheduled-faults.ts';
 import { whyMayStayDown } from '../../plan/survival.ts';
 import type { FaultCoverageInput } from '../coverage/fault-coverage.ts';
+import { loadOf } from '../../plan/load.ts';
 
 type Run = Pick<FaultCoverageInput, 'faults' | 'operations' | 'marks'>;
 type ExitEvent = ObservationOf<'exit'>;
@@ -69,9 +70,8 @@ const isAttemptOf = (finding: FindingReport, one: ExitEvent): boolean =>
   one.exit.circumstances.includes('restart') &&
   isSameWhenShrunk(toIdentity({ ...finding, kind: one.kind }), toIdentity(one));
 
-/** The workload `commands` requires that a store stops without a crash. */
-function withoutShutdown({ workload }: Test, one: ExitEvent): ExitEvent {
-  if (workload.hasRounds !== true) return one;
+function withoutShutdown(test: Test, one: ExitEvent): ExitEvent {
+  if (!loadOf(test).requiresCleanStop) return one;
   return { ...one, exit: { ...one.exit, circumstances: one.exit.circumstances.filter((name) => name !== 'shutdown') } };
 }
 

@@ -4,7 +4,7 @@ import { traitsOf } from '../../../core/environment-traits.ts';
 import { capitalize } from '../../../core/format.ts';
 import { ofKind } from '../../../core/observed/observations.ts';
 import { inSeconds, nanoseconds } from '../../../core/time.ts';
-import { type Statement, runLonger, withRoundAdvice } from '../../../report/reasons.ts';
+import { type Statement, runLonger } from '../../../report/reasons.ts';
 import { optionsWithByzantine } from '../../plan/byzantine.ts';
 import { estimatePace } from '../../plan/fault-pattern.ts';
 import {
@@ -43,6 +43,7 @@ import {
 import { neverFailsOver } from '../../plan/timing.ts';
 import { scriptRemarks } from '../coverage/script-coverage.ts';
 import { upgradeRemarks } from '../coverage/upgrades.ts';
+import { loadOf } from '../../plan/load.ts';
 
 const noFailover = 'Failover was not tested, because no node takes over from the leader (failover=none).';
 
@@ -55,8 +56,8 @@ function describeMissingVariants(test: Test, faults: FaultCoverageInput['faults'
   return missing.length === 0 ? [] : [{ text, advice: [runLonger('select fewer nemeses')] }];
 }
 
-const adaptAdvice = ({ workload }: Test, remarks: readonly Statement[]): readonly Note[] =>
-  workload.hasRounds === true ? remarks.map(withRoundAdvice) : remarks;
+const adaptAdvice = (test: Test, remarks: readonly Statement[]): readonly Note[] =>
+  remarks.map((remark) => loadOf(test).adaptAdvice(remark));
 
 /** Returns the remarks on a run. They do not affect the verdict. */
 export function collectNotes(
@@ -67,6 +68,7 @@ export function collectNotes(
   const { operations, marks, faults } = injected;
   const { system, workload, plan } = test;
   const { pattern } = plan;
+  const { callsDuringFaults } = loadOf(test);
   const timing =
     pattern.kind === 'rounds' ? { pattern: pattern.name, pace: pattern.pace ?? estimatePace(test) } : undefined;
   const lasting = traitsOf(plan.environment).restartsKilledNodes
@@ -99,8 +101,8 @@ export function collectNotes(
     ...(refusal === null ? [] : [`${capitalize(refusal)}.`]),
     ...(plan.pattern.kind !== 'script' ? upgradeRemarks(injected, plan.nodes) : []),
     ...leaderlessRemarks(injected).concat(membershipRemarks(injected)),
-    ...(failover === null || workload.hasRounds === true ? [] : [neverFailsOver(test) ? noFailover : failover]),
-    ...(plan.pattern.kind !== 'script' && workload.hasRounds !== true ? unservedRemarks(injected) : []),
+    ...(failover === null || !callsDuringFaults ? [] : [neverFailsOver(test) ? noFailover : failover]),
+    ...(plan.pattern.kind !== 'script' && callsDuringFaults ? unservedRemarks(injected) : []),
     ...(plan.pattern.kind !== 'script'
       ? finalReadRemarks({ operations, finalFrom, clients: plan, mayFailOften: workload.mayFailOften === true })
       : []),

@@ -33,7 +33,7 @@ interface Run
     Environment,
     Pick<
       SchedulePlan,
-      | 'hasRounds'
+      | 'waitsForWorkload'
       | 'shortFaults'
       | 'script'
       | 'matchesRoles'

@@ -1,0 +1,91 @@
+/**
+ * A workload loads a store in one of two ways: its clients call continuously while faults come and go, or one client
+ * plays rounds, each with one fault between two quiet points. Everything in which a run differs between the two is a
+ * member of `Load`.
+ */
+import { type DumpRequest, maxDumpTime, readDump } from '../../core/store-commands.ts';
+import { type Duration, seconds } from '../../core/time.ts';
+import type { Call } from '../../protocol/client.ts';
+import type { System } from '../../protocol/system.ts';
+import { type Statement, withRoundAdvice } from '../../report/reasons.ts';
+import type { EnvironmentFaults } from './fault-support.ts';
+import type { Defaults, RunPlan, Test } from './plan.ts';
+import { roundDefaults, validateRounds } from './rounds.ts';
+
+/** A layer above the plan keys its own tables by this name, such as the passes of shrinking. */
+export type LoadName = 'continuous' | 'rounds';
+
+export interface Load {
+  readonly name: LoadName;
+  /** Returns the defaults that replace those of the environment and the system. */
+  defaults(
+    request: { readonly operationTimeout?: number | undefined },
+    system: System,
+    environment: Pick<EnvironmentFaults, 'name'>,
+  ): Partial<Defaults>;
+  /** Throws a UsageError if the test cannot run under this load. */
+  validate(test: Test): void;
+  /** Returns the most calls per second. */
+  rate(plan: RunPlan): number;
+  /** Returns the timeouts of a call. Missing if they follow the latency that the run measures. */
+  readonly timeouts?: (plan: RunPlan, call: Call) => Pick<RunPlan, 'attemptTimeout' | 'operationTimeout'>;
+  /** Returns the longest time for which one call waits for equal dumps. The replicas get `within` to agree. */
+  quietPointTime(plan: RunPlan, within: Duration): Duration;
+  /** Rewords the advice to run longer. */
+  adaptAdvice<One extends Statement>(statement: One): One;
+  /** Whether the main phase ends with the workload's last call, so that the time limit is only a bound. */
+  readonly endsItself: boolean;
+  /** Whether the workload asks for each fault. Otherwise the nemeses choose the times. */
+  readonly asksForFaults: boolean;
+  /** Whether the clients keep calling during faults. Only then can a run measure outages and failovers. */
+  readonly callsDuringFaults: boolean;
+  /**
+   * Whether the workload checks after every fault that all nodes serve and agree. The run then needs no liveness phase,
+   * and no check of its own for stalls, restarts or convergence.
+   */
+  readonly checksRecovery: boolean;
+  /** Whether a crash during a graceful stop fails the run. */
+  readonly requiresCleanStop: boolean;
+  /** Whether the calls may destroy any data in the store, and not only keys that the run has created. */
+  readonly destroysData: boolean;
+}
+
+const continuous: Load = {
+  name: 'continuous',
+  defaults: () => ({}),
+  validate: () => {},
+  rate: (plan) => plan.rate,
+  quietPointTime: () => seconds(0),
+  adaptAdvice: (statement) => statement,
+  endsItself: false,
+  asksForFaults: false,
+  callsDuringFaults: true,
+  checksRecovery: false,
+  requiresCleanStop: false,
+  destroysData: false,
+};
+
+const rounds: Load = {
+  name: 'rounds',
+  defaults: roundDefaults,
+  validate: validateRounds,
+  rate: () => Infinity,
+  timeouts: (plan, { f, value }) =>
+    f === readDump ? { ...plan, operationTimeout: maxDumpTime(value as DumpRequest) } : plan,
+  quietPointTime: (plan, within) =>
+    maxDumpTime({ settlesFor: seconds(Number(plan.workloadOptions['deadline'])), within }),
+  adaptAdvice: withRoundAdvice,
+  endsItself: true,
+  asksForFaults: true,
+  callsDuringFaults: false,
+  checksRecovery: true,
+  requiresCleanStop: true,
+  destroysData: true,
+};
+
+export const loadOf = ({ workload }: Pick<Test, 'workload'>): Load =>
+  workload.hasRounds === true ? rounds : continuous;
+
+/** Whether the store must be shown to be the run's own, because the user has not declared its data disposable. */
+export const needsOwnData = (test: Test): boolean =>
+  loadOf(test).destroysData && test.plan.workloadOptions['disposable'] !== true;
