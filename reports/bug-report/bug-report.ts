@@ -161,7 +161,12 @@ function describeResult({
   claims,
   survivesPowerLoss,
 }: CaseFacts): Record<'title' | 'seen' | 'expected', string> {
-  const { outcome, incidents: [incident] = [], refusedToStart = [], faults } = report;
+  const {
+    outcome,
+    incidents: [incident],
+    refusedToStart = [],
+    faults,
+  } = report;
   const guarantee = `The test assumes ${claims.length === 0 ? '' : `the guarantee ${claims.map(codeSpan).join(' and ')}, and `}that acknowledged writes survive ${survivesPowerLoss ? 'a power loss' : 'a kill'}.`;
   if (outcome.exitCode === 1) {
     const lost = incident?.lostWrites?.count ?? 0;
@@ -314,7 +319,11 @@ function listFaultSteps(
 }
 
 function listSteps({ report, operations, hit }: DiskBugFacts): readonly string[] {
-  const { faults, incidents: [incident] = [], refusedToStart = [] } = report;
+  const {
+    faults,
+    incidents: [incident],
+    refusedToStart = [],
+  } = report;
   const evidence = incident !== undefined && 'operations' in incident.evidence ? incident.evidence.operations : [];
   const later = operations.filter(({ completedAt }) => completedAt >= hit.at);
   const restartAt = faults.find(({ kind }) => kind === 'disk')?.endedAt ?? Infinity;

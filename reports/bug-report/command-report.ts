@@ -8,7 +8,12 @@ import { formatVersion } from '../wording.ts';
 const block = (text: string, language: string): string => codeBlock(text.split('\n'), language);
 
 export function formatCommandReport(run: RunReport, { lines, script }: CommandSteps): string {
-  const { plan, versions, outcome, incidents: [incident] = [] } = run;
+  const {
+    plan,
+    versions,
+    outcome,
+    incidents: [incident],
+  } = run;
   const store = formatVersion({ system: plan.system, version: versions.store }) || plan.system;
   const refutation = run.models.find(({ valid }) => valid === false)?.refutation;
   const [seen = ''] = (refutation?.sentence ?? incident?.sentence ?? outcome.headline).split('\n');
