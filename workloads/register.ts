@@ -81,7 +81,7 @@ const parseWeights = (values: OptionValues): Weights => ({
   read: number(values, 'read'),
   write: number(values, 'write'),
   cas: number(values, 'cas'),
-  delete: number(values, 'delete'),
+  delete: Number(values['delete'] ?? 0),
 });
 
 /**

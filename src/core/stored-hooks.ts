@@ -1,5 +1,5 @@
 /**
- * The hooks for the parts of format 1 that cannot be upgraded without running the store. All are absent until a reader
+ * The hooks for the parts of format 1 that cannot be upgraded without loading or running the store. All are absent until a reader
  * loads a file that needs one, and `src/stored/install.ts` fills it in. A worker thread gets the hooks that its parent
  * has when the thread starts.
  */
@@ -54,7 +54,24 @@ export interface NodeGuesses {
   portsOf(node: ComposeService, nodes: readonly ComposeService[]): readonly number[];
 }
 
+/** A system or a workload. */
+export interface OptionOwner {
+  readonly name: string;
+  readonly options: readonly { readonly name: string }[];
+}
+
+/**
+ * Returns the values under the names that their owner declares. The upgrade of a plan renames the options of built-in
+ * definitions, but a user's own definition may have the same name as a built-in one, and an option with the former name.
+ */
+export type OwnOptionNames = <Value>(
+  kind: 'system' | 'workload',
+  owner: OptionOwner,
+  values: { readonly [name: string]: Value },
+) => { readonly [name: string]: Value };
+
 export interface StoredHooks {
+  options?: OwnOptionNames;
   sites?: SiteAliases;
   symptoms?: SymptomAliases;
   nodes?: NodeGuesses;

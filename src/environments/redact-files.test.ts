@@ -69,6 +69,7 @@ test.each([
 });
 
 const pack = (text: string, level = 6): string => gzipSync(Buffer.from(text, 'latin1'), { level }).toString('latin1');
+const toTar = (member: string): string => `${'app.log.gz'.padEnd(257, '\0')}ustar`.padEnd(512, '\0') + member;
 const unpackAll = (folder: string) =>
   Object.fromEntries(
     readdirSync(folder).map((name) => [name, gunzipSync(readFileSync(join(folder, name))).toString('latin1')]),
@@ -107,6 +108,9 @@ test('a gzip file keeps its bytes if it has no secret, or if it is data that is 
 test.each([
   ['has another format', '\x28\xB5\x2F\xFD\0\0'],
   ['is damaged', `${pack(long).slice(0, -8)}12345678`],
+  ['continues after padding', `${pack('started')}\0\0\0\0${pack(long)}`],
+  ['lies in a tar archive', toTar(pack(long))],
+  ['lies in a compressed tar archive', pack(toTar(pack(long)))],
   ['is compressed twice', pack(pack(long))],
   ['expands to over 256 MiB', pack('\0'.repeat(2 ** 20)).repeat(257)],
 ])('a compressed file that %s is deleted unless the data is spared', async (_, content) => {

@@ -13,7 +13,7 @@ import {
 } from 'node:fs/promises';
 import { join, relative } from 'node:path';
 import { promisify } from 'node:util';
-import { constants, gunzip, gzip } from 'node:zlib';
+import { type Gunzip, constants, gunzip, gzip } from 'node:zlib';
 import { messageOf } from '../core/errors.ts';
 import { logName, startsWithText } from '../core/logs/log-files.ts';
 import { hasSecrets, locateSecrets, redactDistinct, redactLog } from '../core/secrets.ts';
@@ -89,7 +89,19 @@ async function redactText(path: string, redact: typeof redactLog): Promise<void>
 /** Matches the first bytes of gzip, zstd, xz, LZ4, zip and bzip2 files, in hexadecimal. */
 const compressedStart = /^(?:1f8b08|28b52ffd|fd377a585a00|04224d18|504b0304|425a683[1-9]314159265359)/;
 const signatureBytes = 10;
-const isCompressed = (content: Buffer): boolean => compressedStart.test(content.toString('hex', 0, signatureBytes));
+const isCompressed = (content: Buffer, at = 0): boolean =>
+  compressedStart.test(content.toString('hex', at, at + signatureBytes));
+
+/** Each header of a tar archive, and each of its files, starts at a multiple of this size. */
+const tarBlockBytes = 512;
+const isTar = (content: Buffer): boolean => content.toString('latin1', 257, 262) === 'ustar';
+
+/** Whether the content is compressed, or is a tar archive with a compressed file. */
+function hidesText(content: Buffer): boolean {
+  for (let at = 0; at < (isTar(content) ? content.length : 1); at += tarBlockBytes)
+    if (isCompressed(content, at)) return true;
+  return false;
+}
 
 /** A small file can expand to any size, so decompression stops here. */
 const maxUnpackedBytes = 2 ** 28;
@@ -99,16 +111,27 @@ const unreadable = 'it is compressed, and harness cannot search it for secrets';
 async function unpack(path: string): Promise<Buffer | 'plain' | 'unreadable'> {
   const file = await open(path);
   try {
-    const { buffer: start } = await file.read({ buffer: Buffer.alloc(signatureBytes), position: 0 });
-    if (!isCompressed(start)) return 'plain';
+    const { buffer: start } = await file.read({ buffer: Buffer.alloc(tarBlockBytes), position: 0 });
+    if (!isCompressed(start) && !isTar(start)) return 'plain';
     if ((await file.stat()).size > maxUnpackedBytes) return 'unreadable';
-    // This kind of flush accepts a truncated file, which a node leaves if it is killed while it rotates its log.
-    const options = { maxOutputLength: maxUnpackedBytes, finishFlush: constants.Z_SYNC_FLUSH };
-    const content = await promisify(gunzip)(await file.readFile(), options).catch(() => null);
-    return content === null || isCompressed(content) ? 'unreadable' : content;
+    const bytes = await file.readFile();
+    if (!isCompressed(start)) return hidesText(bytes) ? 'unreadable' : 'plain';
+    const content = await gunzipWhole(bytes);
+    return content === null || hidesText(content) ? 'unreadable' : content;
   } finally {
     await file.close();
   }
+}
+
+/** Resolves to null if the bytes are damaged, expand too far, or continue after padding, where zlib stops reading. */
+async function gunzipWhole(bytes: Buffer): Promise<Buffer | null> {
+  // This kind of flush accepts a truncated file, which a node leaves if it is killed while it rotates its log.
+  const options = { maxOutputLength: maxUnpackedBytes, finishFlush: constants.Z_SYNC_FLUSH, info: true };
+  const result: unknown = await promisify(gunzip)(bytes, options).catch(() => null);
+  if (result === null) return null;
+  // Node's types omit this result of the option `info`.
+  const { buffer, engine } = result as { readonly buffer: Buffer; readonly engine: Gunzip };
+  return bytes.subarray(engine.bytesWritten).every((byte) => byte === 0) ? buffer : null;
 }
 
 /**

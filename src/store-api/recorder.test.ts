@@ -114,6 +114,7 @@ describe('an existing file', () => {
   it.each([
     ['a program', 'export const store = new Map();\n'],
     ['a history of another program', '{"process":0,"type":"invoke","f":"read","value":null}\n'],
+    ['a history without keys', `${event.replace('"key":"x",', '')}}\n`],
     ['the history of a run', `${event},"node":"n1"}\n`],
     ['a history with notes', `${event}}\nThis read is stale.`],
   ])('is left alone if it is %s', (_, text) => {

@@ -137,7 +137,7 @@ const sampleBytes = 2 ** 20;
 
 /** Matches a line that a recorder writes. The history of a run looks alike, but its lines also name a node. */
 const recordedLine =
-  /^\{"index":\d+,"time":\d+,"process":(?:\d+|"nemesis"),"type":"\w+","f":(?!.*,"node":"[^"]*"(?:,"final":true)?\}\r?$)/;
+  /^\{"index":\d+,"time":\d+,"process":(?:\d+|"nemesis"),"type":"\w+","f":"(?:[^"\\]|\\.)*","key":(?!.*,"node":"[^"]*"(?:,"final":true)?\}\r?$)/;
 
 /** Whether nothing would be lost by overwriting a file, other than an earlier recording. */
 function mayOverwrite(path: string): boolean {
@@ -152,8 +152,8 @@ function mayOverwrite(path: string): boolean {
   }
   const lines = sample.toString('latin1').split('\n');
   // The end of the sample may cut a line short.
-  if (lines.length > 1 && (lines.at(-1) === '' || stats.size > sampleBytes)) lines.pop();
-  return lines.every((line) => recordedLine.test(line));
+  if (lines.length > 1 && stats.size > sampleBytes) lines.pop();
+  return lines.every((line) => line === '' || recordedLine.test(line));
 }
 
 /** The open history files, by absolute path. */

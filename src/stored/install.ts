@@ -4,8 +4,14 @@ import type { Fault } from '../environments/faults.ts';
 import { nodeGuesses } from './compose-nodes.ts';
 import { hasMarkedSites, siteAliases } from './site-ids/site-aliases.ts';
 import { symptomAliases } from './symptoms/symptom-aliases.ts';
+import { ownOptionNames } from './names.ts';
 
-const all: Required<StoredHooks> = { sites: siteAliases, symptoms: symptomAliases, nodes: nodeGuesses };
+const all: Required<StoredHooks> = {
+  options: ownOptionNames,
+  sites: siteAliases,
+  symptoms: symptomAliases,
+  nodes: nodeGuesses,
+};
 
 /** The hooks stay installed for the life of the thread. */
 export function installHooks(names: readonly (keyof StoredHooks)[]): void {
@@ -18,6 +24,7 @@ export function installHooks(names: readonly (keyof StoredHooks)[]): void {
  */
 export function installHooksFor(faults: readonly Fault[], source: { readonly services?: unknown } | null): void {
   if (hasMarkedSites(faults)) installHooks(['sites']);
+  if (source !== null) installHooks(['options']);
   // A plan does not say whether its store is a Compose project. For any other store, this hook is never called.
   if (source !== null && source.services === undefined) installHooks(['nodes']);
 }

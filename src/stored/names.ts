@@ -5,6 +5,7 @@
 import { formatLatency } from '../core/options/latency.ts';
 import { formatFaultPattern } from '../core/options/settings.ts';
 import { type Fields, isFields } from './format.ts';
+import type { OwnOptionNames } from '../core/stored-hooks.ts';
 
 /** Maps each stored name to the current one. */
 type Aliases = ReadonlyMap<string, string>;
@@ -53,7 +54,10 @@ const optionAliases: ReadonlyMap<string, Aliases> = new Map([
 /** Both names are without the leading dashes. */
 export const upgradeFlagName = (flag: string): string => renamedFlags.get(flag) ?? flag;
 
-const renameKeys = (fields: Fields, rename: (key: string) => string): Fields =>
+const renameKeys = <Value>(
+  fields: { readonly [key: string]: Value },
+  rename: (key: string) => string,
+): { readonly [key: string]: Value } =>
   Object.fromEntries(Object.entries(fields).map(([key, value]) => [rename(key), value]));
 
 /** Returns the options of a plan under their current names. A field that is no object is left for the reader to refuse. */
@@ -65,6 +69,15 @@ export function upgradeOptions(plan: Fields): Fields {
   };
   return { systemOptions: upgrade('system'), workloadOptions: upgrade('workload') };
 }
+
+export const ownOptionNames: OwnOptionNames = (kind, { name, options }, values) => {
+  const isDeclared = (option: string): boolean => options.some((one) => one.name === option);
+  const renamed = [...(optionAliases.get(`${kind} ${name}`) ?? [])];
+  const reverted = new Map(
+    renamed.flatMap(([former, current]) => (isDeclared(former) && !isDeclared(current) ? [[current, former]] : [])),
+  );
+  return renameKeys(values, (option) => reverted.get(option) ?? option);
+};
 
 interface Tested {
   readonly system: string;
@@ -155,7 +168,7 @@ const flagWithValue = /(?<=^| )--([\w-]+)( '(?:[^']|'\\'')*'| (?!--)\S+)?/g;
 const separatePatternFlags =
   /(?: --fault-pattern (\w+))? --fault-bursts (\S+)(?: --quorum-churn (\d+))?(?: --churn-profile (\S+))?/;
 
-/** A command may also have these plural names. Stored flags keep them, because a matrix stores its lists under them. */
+/** Plural flags are renamed only in command lines, because a matrix still stores its lists under these names. */
 const pluralFlags = aliases({ systems: 'system', workloads: 'workload', nemeses: 'nemesis' });
 
 /** Rewrites a stored command line, or only its arguments, so that this version accepts it. */

@@ -19,22 +19,15 @@ export function upgradePlanFile(file: Fields): Fields {
   };
 }
 
-/** The workloads whose plans may lack the option `delete`. */
-const registerWorkloads: readonly unknown[] = ['register', 'lin-kv', 'kvraft1'];
-
 /** The result keeps fields such as `strikes` and `revision`, which the reader drops. */
 function upgradePlan(plan: Fields, isScriptFile: boolean): Fields {
   const { source = null, weather = {}, promise, recoveryTime } = plan;
-  const { systemOptions, workloadOptions } = upgradeOptions(plan);
-  const lacksDelete =
-    registerWorkloads.includes(plan['workload']) && isFields(workloadOptions) && !('delete' in workloadOptions);
   return {
     nodeLimits: { memory: null, cpus: null },
     liveness: false,
     ...plan,
     source: isFields(source) ? upgradeSource(source) : source,
-    systemOptions,
-    workloadOptions: lacksDelete ? { ...workloadOptions, delete: 0 } : workloadOptions,
+    ...upgradeOptions(plan),
     pattern: readPattern(plan, isScriptFile),
     network: weather,
     ...(promise !== undefined && { claim: promise }),
@@ -49,7 +42,7 @@ const upgradeSource = ({ startedIn = '', defaults, ...source }: Fields): Fields 
   defaults: Array.isArray(defaults) ? defaults.map((flag) => upgradeFlagName(String(flag))) : defaults,
 });
 
-/** Simulated bursts and churn have no `faultPattern`: `strikes`, which is the pace, and `shifts` imply them. */
+/** Simulated bursts and churn have no `faultPattern`. `strikes` alone means bursts, and with `shifts` it means churn. */
 function readPattern(plan: Fields, isScriptFile: boolean): Fields {
   const { strikes: pace, shifts, churnProfile, faultPattern = 'long', schedule, script, environment } = plan;
   // A script or a schedule takes precedence, because the fault settings of the original run may be stored beside it.

@@ -2,6 +2,11 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { TempProject } from './temp-project.ts';
+import { catalogue } from '../../src/catalogue/built-in.ts';
+import { simulation } from '../../src/environments/simulation/simulation.ts';
+import type { System } from '../../src/protocol/system.ts';
+import { expand, resolve } from '../../src/run/plan/expand.ts';
+import { readStoredPlan } from '../../src/run/results/stored-plan.ts';
 
 const brief = '--env sim --seed 1 --node-count 3 --time-limit 1 --nemesis-interval 0.2 --rate 20'.split(' ');
 const savedPlan = (project: TempProject): unknown =>
@@ -31,4 +36,18 @@ test('the defaults of a configuration may use an alias, and its own names are no
   );
   await project.inProcess('test', ...brief);
   expect(savedPlan(project)).toMatchObject({ system: 'two-phase-commit', nemeses: ['crash', 'clock'] });
+});
+
+test("a plan of format 1 keeps an option of the user's own system, although a built-in one of that name has renamed it", () => {
+  using project = new TempProject();
+  const quorum = catalogue.systems['quorum'] as System;
+  const own = { ...quorum, options: [{ name: 'patience', summary: '', fallback: 1 }] };
+  const { plan } = expand({ system: 'quorum', seed: 1 }, { ...simulation(), reason: '' }, catalogue);
+  const source = { flag: 'config', path: 'harness.config.mjs', defaults: [] };
+  const stored = { ...plan, source, systemOptions: { patience: 7 } };
+  const file = { schema: 1, startedAt: '', versions: { harness: '', node: '' }, command: '', plan: stored };
+  writeFileSync(project.path('test.json'), JSON.stringify(file));
+  const optionsOf = (system: System) =>
+    resolve(readStoredPlan(project.folder).plan, { ...catalogue, systems: { quorum: system } }).plan.systemOptions;
+  expect([optionsOf(own), optionsOf(quorum)]).toEqual([{ patience: 7 }, { timeout: 7 }]);
 });

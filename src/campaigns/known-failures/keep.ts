@@ -72,7 +72,7 @@ export function planEntry(folder: string, found: SavedSymptoms, options: KeepOpt
     tested: appliesTo({ tested }, found.tested) ? tested : [...tested, found.tested],
     symptoms: distinctSymptoms([...(known?.symptoms ?? []), ...found.symptoms]),
     script: open?.script,
-    // A symptom that the run has shown under its own name is no alias.
+    // Keep the flag unless this run has shown every recorded symptom in today's wording.
     ...(known?.matchesAliases && !areAllAmong(recorded, found.symptoms) && { matchesAliases: true }),
   };
 }

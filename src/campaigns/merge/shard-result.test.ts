@@ -66,3 +66,11 @@ it.each([
   );
   expect(judgeExploration(readShardResult(store, 'old')!.totals, 10).outcome.headline).toBe(headline);
 });
+
+it.each(['{"schema":2,', '{"schema":1}'])('names the damaged result %s', (text) => {
+  const store = mkdtempSync(join(tmpdir(), 'shards-'));
+  onTestFinished(() => rmSync(store, { recursive: true }));
+  mkdirSync(join(store, 'parts'));
+  writeFileSync(join(store, 'parts/a.json'), text);
+  expect(() => readShardResult(store, 'a')).toThrow('a.json is damaged');
+});

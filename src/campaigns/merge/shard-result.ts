@@ -13,6 +13,7 @@ import { upgradeShard } from '../../stored/shard.ts';
 import type { RunReport } from '../../report/run-report.ts';
 import type { Shard } from '../../report/run-summary.ts';
 import type { SweepResults } from '../sweep/results.ts';
+import { UsageError, messageOf } from '../../core/errors.ts';
 
 export interface ShardResult {
   /**
@@ -48,13 +49,20 @@ const resultPath = (store: string, record: string): string => join(store, 'parts
 export const writeShardResult = (store: string, record: string, part: ShardResult): void =>
   writeAtomically(resultPath(store, record), `${JSON.stringify({ schema: currentFormat, ...part })}\n`);
 
-/** Returns null if the file is missing or is no shard's result. Throws a UsageError if it has a newer format. */
+/** Returns null if the file is missing or is no shard's result. Throws a UsageError if it is damaged or too new. */
 export function readShardResult(store: string, record: string): ShardResult | null {
   const path = resultPath(store, record);
   if (!existsSync(path)) return null;
-  const content = upgraded(JSON.parse(readFileSync(path, 'utf8')), path, upgradeShard);
-  const part = content as (ShardResult & { readonly schema?: CurrentFormat }) | null;
-  return part?.schema === currentFormat ? part : null;
+  try {
+    const content = upgraded(JSON.parse(readFileSync(path, 'utf8')), path, upgradeShard);
+    const part = content as (ShardResult & { readonly schema?: CurrentFormat }) | null;
+    return part?.schema === currentFormat ? part : null;
+  } catch (cause) {
+    if (cause instanceof UsageError) throw cause;
+    throw new UsageError(`${path} is damaged: ${messageOf(cause)}. Copy it again, or delete it and rerun the shard.`, {
+      cause,
+    });
+  }
 }
 
 /** Returns how many seeds the shard has yet to run. A shard that stopped at a failure, or at the end of its time, has none left. */

@@ -13,6 +13,7 @@ import { loadRecords } from '../../frontend/records/load-records.ts';
 import type { Terminal } from '../../frontend/terminal.ts';
 import { findOldRuns, removeRun, runSize } from '../../run/results/old-runs.ts';
 import { readSeconds, readString } from '../flag-values.ts';
+import { refuseNewerRecords } from '../../run/results/records.ts';
 
 const flagsNeedingRuns = ['older-than', 'include-newest', 'dry-run', 'store'];
 
@@ -70,8 +71,10 @@ export async function cleanRuns(flags: FlagValues, { print, note }: Terminal): P
  * Returns, for each plan, the run that the index page links to. If several seeds failed, that is the first failure
  * rather than the newest run.
  */
-const findLinkedRuns = (store: string): ReadonlySet<string | null> =>
-  new Set(latestPerPlan(buildListing(loadRecords({ store }), () => true)).map(({ row }) => row.folder));
+function findLinkedRuns(store: string): ReadonlySet<string | null> {
+  refuseNewerRecords(store);
+  return new Set(latestPerPlan(buildListing(loadRecords({ store }), () => true)).map(({ row }) => row.folder));
+}
 
 /**
  * Reads `--older-than` and returns it in seconds. A unit is required, because a plain number could mean days or

@@ -36,8 +36,9 @@ export async function runsCommand(flags: FlagValues, { print, note }: Terminal):
   const verdict = readString(flags, 'verdict');
   if (verdict !== undefined && !verdicts.includes(verdict)) throw unknownName('verdict', verdict, verdicts);
   const limit = flags['limit'] === undefined && json ? Infinity : readCount(flags, 'limit', 20);
-  refuseNewerRecords(store);
-  const records = loadRecords({ store, history: readString(flags, 'past-results') });
+  const history = readString(flags, 'past-results');
+  refuseNewerRecords(store, history);
+  const records = loadRecords({ store, history });
   const changes = findChanges(records);
   const recorded = Object.fromEntries(records.flatMap(({ rows }) => rows.map((row) => [row.system, row])));
   const isWanted = (row: RunSummary): boolean =>

@@ -150,7 +150,7 @@ export interface RecordedRuling {
   readonly why?: Exemption;
 }
 
-/** Observations together with their description in `text`. Some texts describe none. */
+/** Observations together with their description in `text`. They are missing if the text has no structured form. */
 interface Worded {
   readonly text: string;
   readonly observations?: readonly Observation[];

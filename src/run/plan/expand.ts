@@ -54,6 +54,7 @@ import { defaultsForSystem } from './timing.ts';
 import type { Script } from './script.ts';
 import type { Timing } from '../../protocol/store-timing.ts';
 import { loadOf } from './load.ts';
+import { storedHooks } from '../../core/stored-hooks.ts';
 
 /** The command-line options of a run. Undefined fields get their defaults. */
 export interface PlanRequest {
@@ -397,9 +398,11 @@ export function resolve(plan: RunPlan, catalogue: Catalogue): Test {
   const system = findSystem(plan.system, catalogue);
   const nemeses = nemesesFor(system, catalogue);
   const workload = findWorkload(plan.workload, system, catalogue);
+  const values = storedHooks.options?.('system', system, plan.systemOptions) ?? plan.systemOptions;
+  const workloadOptions = storedHooks.options?.('workload', workload, plan.workloadOptions) ?? plan.workloadOptions;
   return {
-    plan: { ...plan, ...readSecrets(system, plan.systemOptions) },
-    system: restrictTo(systemFor(system, workload), { bug: plan.bug, values: plan.systemOptions }),
+    plan: { ...plan, ...readSecrets(system, values), workloadOptions },
+    system: restrictTo(systemFor(system, workload), { bug: plan.bug, values }),
     bug: plan.bug === null ? null : findBug(system, plan.bug),
     workload,
     selections: readSelection(plan.nemeses, nemeses, plan.nodes.length, hasFixedFaults(plan)),

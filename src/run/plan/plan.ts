@@ -43,7 +43,7 @@ export interface Source {
   readonly compose?: readonly string[] | undefined;
   /** The name of the store of `--client FILE`, whose folder may have another name in another checkout. */
   readonly name?: string | undefined;
-  /** The entries of `--services` for each Compose project, by system. Missing if the run has no such project. */
+  /** The entries of `--services` for each Compose project, by system. Missing if none were recorded. */
   readonly services?: { readonly [system: string]: readonly string[] } | undefined;
   /** Set if the store's nodes are the pods of a namespace. `services` lists them. */
   readonly kubernetes?: KubernetesTarget | undefined;

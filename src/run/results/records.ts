@@ -34,10 +34,13 @@ export const writeRecord = (resultsFolder: string, record: CommandRecord): void 
 export const readRecords = (resultsFolder: string, newest?: number): readonly CommandRecord[] =>
   readRecordsIn(recordsFolder(resultsFolder), newest);
 
-/** Throws a UsageError if a record has a newer format. A command whose result comes from records must not skip one. */
-export function refuseNewerRecords(resultsFolder: string): void {
-  for (const name of recordFiles(recordsFolder(resultsFolder))) {
-    const path = join(recordsFolder(resultsFolder), name);
+/**
+ * Throws a UsageError if a record in the results folder or in `--past-results` has a newer format. A command whose
+ * result comes from records must not skip one.
+ */
+export function refuseNewerRecords(resultsFolder: string, pastResults?: string): void {
+  const folders = [recordsFolder(resultsFolder), pastResults ?? []].flat();
+  for (const path of folders.flatMap((folder) => recordFiles(folder).map((name) => join(folder, name)))) {
     const content = ignoreErrors((): unknown => JSON.parse(readFileSync(path, 'utf8')));
     if (isFields(content)) refuseNewer(content['format'], path);
   }

@@ -46,7 +46,6 @@ describe('a stored plan', () => {
     write(stored);
     const { schema: format, ...fields } = stored;
     const added = {
-      workloadOptions: { delete: 0 },
       pattern: { kind: 'long' },
       source: null,
       network: {},

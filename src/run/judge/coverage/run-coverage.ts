@@ -85,8 +85,7 @@ export function findCoverage(
     reachedTimeLimit: reachedTimeLimit(plan, marks),
     churnEnd: plan.pattern.kind !== 'churn' ? undefined : (mainPhase(marks)?.to ?? Infinity),
   });
-  const load = loadOf(test);
-  if (!load.callsDuringFaults) return withoutServing(common).map((item) => load.adaptAdvice(item));
+  if (!loadOf(test).callsDuringFaults) return withoutServing(common).map((item) => loadOf(test).adaptAdvice(item));
   const main = imported === undefined ? mainPhase(marks) : null;
   // Quorum churn always leaves a working majority, so its faults do not excuse an outage. This rule does not apply to
   // protocol systems: they may need all their nodes, and the liveness phase checks their claimed availability.
