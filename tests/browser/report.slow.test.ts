@@ -15,7 +15,7 @@ const repeat = <T>(items: readonly T[], times: number): T[] => Array.from({ leng
 /** A run with as many faults and incidents as `explore` produces. */
 function crowded(): Fixture {
   const { run, history } = violated();
-  return { run: { ...run, faults: repeat(run.faults, 30), incidents: repeat(run.incidents ?? [], 6) }, history };
+  return { run: { ...run, faults: repeat(run.faults, 30), incidents: repeat(run.incidents, 6) }, history };
 }
 
 /** A run whose nodes log long JSON lines. */
@@ -177,7 +177,7 @@ describe('the page of a run, opened from disk', needs(whyNoBrowser), () => {
     });
 
     test('shows the counterexample of another key when it is selected', async () => {
-      const { page } = await open('older');
+      const { page } = await open('bare');
       await page.locator('[data-choose]').selectOption('1');
       expect(await page.locator(`${drawing} .value.offending`).textContent()).toBe('read null: impossible');
       await page.close();

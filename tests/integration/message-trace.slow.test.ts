@@ -47,7 +47,7 @@ it('a simulated failure saves its messages and its story, and check keeps them',
 
 it('the key step of a forgotten vote is the restart, and correct Raft breaks no rule under that seed', async () => {
   using project = new TempProject();
-  const explore = 'explore --system raft --bug forget-vote --seed 777002 --seeds 1 --jobs 1 --no-shrink';
+  const explore = 'explore --system raft --bug forget-vote --seed 777004 --seeds 1 --jobs 1 --no-shrink';
   const { out } = await project.inProcess(...explore.split(' '));
   expect(out).toMatch(/key step +n\d restarted in term \d+ after voting in term \d+\./);
 
