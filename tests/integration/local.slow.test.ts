@@ -52,7 +52,7 @@ describe('a run on local processes', () => {
       'churn',
     );
     expect(out).toMatch(/all confirmed and healed: .*packets/);
-    expect(readFileSync(project.path('churn', 'latest/test.json'), 'utf8')).toContain('"faultPattern": "churn"');
+    expect(readFileSync(project.path('churn', 'latest/test.json'), 'utf8')).toContain('"name": "churn"');
   });
 
   it('of correct Raft under partitions passes, and all faults are confirmed and healed', async () => {
