@@ -113,7 +113,7 @@ async function unpack(path: string): Promise<Buffer | 'plain' | 'unreadable'> {
   try {
     const { buffer: start } = await file.read({ buffer: Buffer.alloc(tarBlockBytes), position: 0 });
     if (!isCompressed(start) && !isTar(start)) return 'plain';
-    if ((await file.stat()).size > maxUnpackedBytes) return 'unreadable';
+    if ((await file.stat()).size > maxUnpackedBytes) return isCompressed(start) ? 'unreadable' : 'plain';
     const bytes = await file.readFile();
     if (!isCompressed(start)) return hidesText(bytes) ? 'unreadable' : 'plain';
     const content = await gunzipWhole(bytes);
@@ -123,7 +123,7 @@ async function unpack(path: string): Promise<Buffer | 'plain' | 'unreadable'> {
   }
 }
 
-/** Resolves to null if the bytes are damaged, expand too far, or continue after padding, where zlib stops reading. */
+/** Resolves to null if the file is damaged or too large, or has data after zero padding, which zlib would skip. */
 async function gunzipWhole(bytes: Buffer): Promise<Buffer | null> {
   // This kind of flush accepts a truncated file, which a node leaves if it is killed while it rotates its log.
   const options = { maxOutputLength: maxUnpackedBytes, finishFlush: constants.Z_SYNC_FLUSH, info: true };

@@ -263,6 +263,8 @@ export interface PropertyViolation {
   readonly hintNeedsBackgroundWork?: true;
   /** Set if the only anomaly is an update that had not arrived by the end of the run. More time might resolve it. */
   readonly isOverdue?: true;
+  /** Set if later operations may still excuse the anomaly, so that the run must not end because of it. */
+  readonly isProvisional?: true;
 }
 
 /**

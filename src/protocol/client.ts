@@ -57,7 +57,7 @@ export interface ClientContext {
   readonly operationTimeout: Duration;
   /** Returns the most by which the clock faults so far can have moved a node's wall clock ahead. */
   readonly clockLead?: (() => Duration) | undefined;
-  /** Names an object in which the dumps differ while a quiet point still waits, or undefined once none does. */
+  /** A quiet point calls this after each poll with an object that still differs, or with undefined if none does. */
   readonly showDifference?: ((object: string | undefined) => void) | undefined;
 }
 

@@ -36,7 +36,7 @@ test.each([
   ['a change that the judge excuses', { changes: [{ object: 'a' }] }, false, true],
   ['a failed integrity check', { verified: { n1: 'bad page' } }, true, false],
   ['equal dumps', {}, true, true],
-])('the run goes on only if the judge allows it after %s', (_, fields, hasFailed, goesOn) => {
+])('after %s, the judge decides whether the run goes on', (_, fields, hasFailed, goesOn) => {
   const steps = new Calls({ settlesFor: 0, within: seconds(180) }, () => hasFailed).dump({});
   steps.next();
   const point = { end: 'deadline', absent: [], differences: [], digests: {}, changes: [], ...fields };

@@ -64,7 +64,7 @@ export class Calls {
   readonly #sent: Json[] = [];
   #hasWatched = false;
 
-  /** `hasFailed` says whether the run has broken a rule. The first such quiet point ends the run. */
+  /** `hasFailed` asks the judge whether a rule is broken. If so, the rounds end. */
   constructor(request: DumpRequest, hasFailed: () => boolean = () => false) {
     this.#request = request;
     this.#hasFailed = hasFailed;

@@ -286,6 +286,11 @@ describe('another writer', () => {
     });
   });
 
+  test('may still explain one change between idle dumps, so that change does not end the run', () => {
+    expect(judge([...start, changed])).toMatchObject({ valid: false, violation: { isProvisional: true } });
+    expect(judge([...start, stop(), changed])).not.toHaveProperty('violation.isProvisional');
+  });
+
   test('is no excuse for data that changes at every fault', () => {
     expect(judge([...start, stop(), changed, dump('[2]'), stop(), again, stop(), changed]).valid).toBe(false);
   });

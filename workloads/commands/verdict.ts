@@ -58,7 +58,10 @@ export function judgeCommands(
     const otherNames = [...new Set(others.map((one) => describeBreach(one, support).name))].filter(
       (name) => name !== violation.name,
     );
-    return { valid: false, summary: violation.name, violation: { ...violation, otherNames }, figures, steps, tally };
+    // A second change without a command or a fault would show that another writer is at work.
+    const isIdle = breach.rule === 'stable' && breach.faults.length + breach.commands.length === 0;
+    const details = { ...violation, otherNames, ...(isIdle && { isProvisional: true as const }) };
+    return { valid: false, summary: violation.name, violation: details, figures, steps, tally };
   }
   const gap =
     findFailedDescribe(operations) ??

@@ -32,6 +32,7 @@ export class LongHistory {
       this.#nemesisPositions.push(this.#columns.read);
     }
     this.#columns.add(event);
+    this.#operations = undefined;
   }
 
   get length(): number {
@@ -57,7 +58,7 @@ export class LongHistory {
     return this.#register(lazyArray(length, at, () => this.#between(0, length)));
   }
 
-  /** The operations in invocation order. Use this and the members below only after the last event has been added. */
+  /** The operations so far, in invocation order. The list is out of date once another event has been added. */
   get operations(): readonly Operation[] {
     const columns = this.#columns;
     const all = function* all(): Generator<Operation> {

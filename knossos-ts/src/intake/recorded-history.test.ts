@@ -83,3 +83,13 @@ test('a long history cannot be modified through its array', () => {
   expect(() => (long as HistoryEvent[]).push(events[0] as HistoryEvent)).toThrow(TypeError);
   expect(long).toHaveLength(events.length);
 });
+
+test('a long history whose operations were read earlier has the later ones too', () => {
+  const events = randomEvents(600);
+  const history = new RecordedHistory(100);
+  for (const event of events) {
+    history.add(event);
+    if (event.index === 300) expect([...operationsIn(history.events)]).toEqual(operationsIn(events.slice(0, 301)));
+  }
+  expect([...operationsIn(history.events)]).toEqual(operationsIn(events));
+});

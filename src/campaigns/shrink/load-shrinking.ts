@@ -10,7 +10,7 @@ import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
 
 interface LoadShrinking {
   passes(test: Test): PassPlan;
-  /** Returns the fewest nodes on which a failure still counts, if the system is a store. */
+  /** Returns the fewest nodes to which shrinking may reduce a store. */
   minNodes(test: Test): number;
   /** Whether a smaller run that shows `anomaly` counts as the failure that showed `original`. */
   allowsAnomaly(anomaly: string | undefined, original: string | undefined): boolean;

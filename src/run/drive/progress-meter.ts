@@ -31,7 +31,8 @@ export class ProgressMeter {
     // Show no outage once a final read has succeeded. Only failed reads are retried, so a series of failures in this
     // phase does not mean that the cluster is down.
     const isRetrying = phase === 'final' && this.#lastOk > run.enteredAt;
-    const isDown = !isRetrying && this.#lastCompletion - this.#lastOk >= seconds(3);
+    const hasAnswered = isRetrying || run.pendingDifference !== undefined;
+    const isDown = !hasAnswered && this.#lastCompletion - this.#lastOk >= seconds(3);
     const outage = isDown ? this.#describeOutage(run, world.now()) : this.#describeLongCall(run, world.now());
     const convergenceLeft =
       phase === 'end' ? 0 : (run.enteredAt + (run.convergenceWait ?? 0) - world.now()) / seconds(1);

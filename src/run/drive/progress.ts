@@ -13,7 +13,8 @@ export interface Progress {
   readonly convergenceLeft?: number | undefined;
   /**
    * Set once operations have failed for 3 s without a success, except while final reads are retried, or once a call of a
-   * workload with rounds has been open for 10 s. `maxWait` is the number of seconds left for a recovery, and may be Infinity.
+   * workload with rounds has been open for 10 s or has seen different dumps. `maxWait` is the number of seconds left for
+   * a recovery, and may be Infinity.
    */
   readonly outage?: { readonly text: string; readonly maxWait: number } | undefined;
 }

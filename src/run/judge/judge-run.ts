@@ -141,12 +141,12 @@ export function hasUnexcusedFinding(recording: Pick<Recording, 'test' | 'events'
   return excuseAfterRefusals(facts.marks, [], findings).findings.some((finding) => finding.kind === kind);
 }
 
-/** Whether the operations of a run in progress already violate the workload's property. */
+/** Whether the operations of a run in progress violate the workload's property, whatever follows them. */
 export function hasViolatedProperty(test: Test, events: Recording['events']): boolean {
-  // The operations of a long history are paired only once, so read a copy while it still grows.
-  const facts = readHistoryFacts({ test, events: [...events] });
+  const facts = readHistoryFacts({ test, events });
   const run = describeRun(test, facts.faults, extractFindings(test, facts).findings);
-  return claimedProperty(test)?.check(facts.operations, null, run).valid === false;
+  const result = claimedProperty(test)?.check(facts.operations, null, run);
+  return result?.valid === false && result.violation.isProvisional !== true;
 }
 
 /** Keeps the failures that count against the system, and explains the others. */

@@ -37,7 +37,7 @@ export function checkProperty(
 function toModelResult(result: PropertyResult): ModelResult {
   const verdict = { valid: result.valid, summary: result.summary, keys: noKeys, counterexamples: [] };
   if (result.valid !== false) return verdict;
-  const { offending, others, isOverdue: _, ...description } = result.violation;
+  const { offending, others, isOverdue: _, isProvisional: _provisional, ...description } = result.violation;
   const operations = [...new Set([offending, ...others])].toSorted((one, other) => one.called - other.called);
   return {
     ...verdict,
