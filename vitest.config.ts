@@ -63,7 +63,7 @@ export default defineConfig(({ mode }) => {
       globalSetup: 'scripts/build/for-tests.js',
       reporters: ['default', './scripts/skip-reasons.js'],
       // Transforms each module once, instead of once per project and per run.
-      experimental: { fsModuleCache: true },
+      fsModuleCache: true,
       projects: [
         project('knossos-ts', 'knossos-ts', { ...shared, setupFiles: 'knossos-ts/src/testing/cpu-time.ts' }),
         project('unit', '{src,systems,workloads,nemeses,reports}', shared),

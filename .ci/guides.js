@@ -41,7 +41,7 @@ export default defineConfig({
 symlinkSync(join(checkout, 'node_modules/vitest'), 'node_modules/vitest');
 const rules = ['--strict', '--noEmit', '--allowImportingTsExtensions', '--skipLibCheck', '--types', ''];
 const options = { stdio: 'inherit' };
-execFileSync(tool('tsc'), [...rules, '--module', 'nodenext', '--target', 'es2023', ...files], options);
+execFileSync(tool('tsc'), [...rules, '--module', 'nodenext', '--target', 'esnext', ...files], options);
 execFileSync(tool('vitest'), ['run', '--root', '.'], options);
 
 /** Tests a system in simulation, and checks the exit status. */

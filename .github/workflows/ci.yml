@@ -16,18 +16,14 @@ concurrency:
 
 jobs:
   tests:
-    name: fast tests on Node ${{ matrix.node }}
+    name: fast tests
     runs-on: ubuntu-24.04
     timeout-minutes: 20
-    strategy:
-      fail-fast: false
-      matrix:
-        node: [20, 22, 24, 26]
     steps:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
         with:
-          node-version: ${{ matrix.node }}
+          node-version: 26
       # Ubuntu restricts user namespaces by default. Without them, the supervisor's tests are skipped.
       - run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
       - run: npm ci
@@ -41,7 +37,7 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
         with:
-          node-version: 20
+          node-version: 26
       # Simulated servers run in user namespaces, which Ubuntu restricts by default.
       - run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
       - run: sudo .ci/install-packages etcd-server gdb golang-go
@@ -56,7 +52,7 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
         with:
-          node-version: 20
+          node-version: 26
       # Simulated servers run in user namespaces, which Ubuntu restricts by default.
       - run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
       # Needs root to install missing packages and to inject network faults.

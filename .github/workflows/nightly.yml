@@ -39,7 +39,7 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
         with:
-          node-version: 20
+          node-version: 26
       - run: npm ci
       # A full run has every job. Other runs have one system, one store on every second night, and the weekly jobs on
       # every seventh night.
@@ -68,7 +68,7 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
         with:
-          node-version: 20
+          node-version: 26
       - run: npm ci
       - run: >-
           ./bin/harness matrix --env docker --system raft,quorum,two-phase-commit,craq --nemesis partition,kill,clock
@@ -105,7 +105,7 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
         with:
-          node-version: 20
+          node-version: 26
       - run: npm ci
       # Restore the results of earlier nights for comparison.
       - uses: actions/cache/restore@v6
@@ -149,7 +149,7 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
         with:
-          node-version: 20
+          node-version: 26
       - run: npm ci
       # Each night has new seeds. Faults that need root (power, disk, clock) are skipped; any other case that cannot start
       # fails the job.
@@ -174,7 +174,7 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
         with:
-          node-version: 20
+          node-version: 26
       - uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
@@ -211,7 +211,7 @@ jobs:
           init-shell: none
       - uses: actions/setup-node@v7
         with:
-          node-version: 20
+          node-version: 26
       - run: npm ci
       - run: sudo .ci/install-packages etcd-server
       # Simulated servers run in user namespaces, which Ubuntu restricts by default.
@@ -251,7 +251,7 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
         with:
-          node-version: 20
+          node-version: 26
       - run: npm ci
       - run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
       - run: npm run test:random
@@ -272,7 +272,7 @@ jobs:
           init-shell: none
       - uses: actions/setup-node@v7
         with:
-          node-version: 20
+          node-version: 26
       # Simulated servers run in user namespaces, which Ubuntu restricts by default.
       - run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
       # Needs root to install missing packages and to inject network faults.
@@ -293,7 +293,7 @@ jobs:
           init-shell: none
       - uses: actions/setup-node@v7
         with:
-          node-version: 20
+          node-version: 26
       - run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
       # The lane "kubernetes" has a job of its own, because its usual cluster needs cgroup v1, which the runners lack. The
       # lane "runner" imitates these runners, so it is not needed on them.
@@ -315,7 +315,7 @@ jobs:
           init-shell: none
       - uses: actions/setup-node@v7
         with:
-          node-version: 20
+          node-version: 26
       - run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
       # The four machines share the host's inotify limits, and Ubuntu's defaults can be too low for them.
       - run: sudo sysctl fs.inotify.max_user_instances=512 fs.inotify.max_user_watches=524288

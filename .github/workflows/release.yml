@@ -18,7 +18,7 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
         with:
-          node-version: 24
+          node-version: 26
       - name: Compare the tag with the versions
         run: |
           for manifest in package.json knossos-ts/package.json; do

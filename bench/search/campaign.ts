@@ -10,7 +10,7 @@ import { type PlanRequest, expand } from '../../src/run/plan/expand.ts';
 import { type RunPlan, faultNemesisNames } from '../../src/run/plan/plan.ts';
 import { isFailing, seedResult } from '../../src/campaigns/seed-result.ts';
 import { catalogue } from '../../src/catalogue/built-in.ts';
-import { seedEnvironment, tuneCompiler } from '../../src/campaigns/shortcuts.ts';
+import { seedEnvironment } from '../../src/campaigns/shortcuts.ts';
 import { createSwarm } from '../../src/campaigns/explore/seed-draws.ts';
 import { type ShrunkCase, replayExitCode, shrinkCase, simulate, startCpuClock } from './shrink-case.ts';
 
@@ -63,5 +63,4 @@ async function campaign({ request, bug, search, cpuSeconds, shrinkSeconds }: Cam
 }
 
 const plan = JSON.parse(readFileSync(0, 'utf8')) as CampaignPlan | ReplayPlan;
-tuneCompiler();
 process.stdout.write(`${JSON.stringify(await ('replay' in plan ? replayExitCode(plan.replay) : campaign(plan)))}\n`);

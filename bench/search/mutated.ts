@@ -36,7 +36,7 @@ export async function bundleMutated({ root, source, output }: Program, edits: re
     cwd: root,
     input: source,
     platform: 'node',
-    transform: { target: 'es2023' },
+    transform: { target: 'node26' },
     resolve: { alias: { 'knossos-ts': join(root, 'knossos-ts/src/index.ts') } },
     // Protocols never load the code that exports images, which would pull in dockerode's native addons.
     external: [/^node:/, /\/engine-images\.ts$/],

@@ -5,7 +5,7 @@
 # The image contains the export, and so any secrets of your store. Keep it in a private registry.
 
 # Use the version of Node with which you will replay failures, because the clients' steps depend on it.
-FROM node:24-bookworm-slim
+FROM node:26-bookworm-slim
 # harness compiles the simulation's supervisor when a pod starts.
 RUN apt-get update && apt-get install --yes --no-install-recommends gcc libc6-dev && rm -rf /var/lib/apt/lists/*
 USER node

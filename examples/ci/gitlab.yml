@@ -5,7 +5,7 @@
 # For your own runner, set privileged = true and add "/certs/client" to volumes, under [runners.docker].
 .harness:
   # Debian releases before trixie have only Compose 1.
-  image: node:24-trixie
+  image: node:26-trixie
   services:
     - docker:29-dind
   variables:

@@ -9,7 +9,7 @@ const { statSync } = require('node:fs');
 const laterTiers = '--invocation-count-for-turbofan=30000 --invocation-count-for-maglev=3000';
 
 /** The flags for each major version of V8. Other versions keep their defaults, because an unknown flag prints an error. */
-const flagsByVersion = { 11: '--interrupt-budget=500000', 12: laterTiers, 13: laterTiers };
+const flagsByVersion = { 14: laterTiers };
 
 /** Checking a smaller file usually ends before V8 optimizes anything, and `node:v8` is slow to load. */
 const maxSmallFileBytes = 2 ** 16;

@@ -48,7 +48,7 @@ export async function bundle(root) {
     treeshake: {
       moduleSideEffects: (id) => (pure.some((folder) => slashes(id).startsWith(folder)) ? false : undefined),
     },
-    transform: { target: 'es2023' },
+    transform: { target: 'node26' },
     logLevel: 'silent',
   };
   // The bundles are built one at a time, so that each reuses the memory of the previous one.
@@ -59,6 +59,7 @@ export async function bundle(root) {
       ...common,
       input: source,
       platform,
+      ...(platform === 'browser' && { transform: { target: 'es2023' } }),
       plugins: [moduleUrlPlugin(root, posix.dirname(file))],
       output: {
         file,

@@ -15,7 +15,7 @@ export async function compile(root) {
   for (const path of compareOutputs(root).stale) rmSync(join(root, path));
   // Import the compiler only now, so that `requirePackages` can first report if it is missing.
   const { transpile } = await import('./transpile.js');
-  const errors = await transpile(root);
+  const errors = transpile(root);
   if (errors.length > 0)
     throw new Error(`The sources do not compile.\n${stripVTControlCharacters(errors.join('\n')).trimEnd()}`);
   return bundle(root);

@@ -4,20 +4,19 @@
  */
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, posix } from 'node:path';
-import { build } from 'rolldown';
 import { transformSync } from 'rolldown/utils';
 import { listSources, readText } from './inputs.js';
 
-/** These options match tsconfig.base.json. */
-const target = 'es2023';
+/** These options match `engines` in package.json, and tsconfig.base.json. */
+const target = 'node26';
 const typescript = { onlyRemoveTypeImports: true, rewriteImportExtensions: true };
 
 /**
  * Transpiles all sources, and returns the error messages.
  * @param {string} root
- * @returns {Promise<readonly string[]>}
+ * @returns {readonly string[]}
  */
-export async function transpile(root) {
+export function transpile(root) {
   const messages = [];
   for (const { path, module } of listSources(root)) {
     if (module === null) continue;
@@ -32,7 +31,7 @@ export async function transpile(root) {
     });
     messages.push(...result.errors.map(({ message }) => message));
     if (result.errors.length > 0) continue;
-    const { code, map } = Object.keys(result.helpersUsed).length === 0 ? result : await inlineHelpers(root, path);
+    const { code, map } = result;
     const file = `${posix.basename(module)}.js`;
     const sources = [posix.relative(posix.dirname(module), path)];
     const sourceMap = { version: 3, file, sources, names: map?.names, mappings: map?.mappings };
@@ -41,28 +40,6 @@ export async function transpile(root) {
     writeIfChanged(join(root, `${module}.d.ts`), result.declaration ?? '');
   }
   return messages;
-}
-
-/**
- * Transpiles a source that needs a runtime helper, as `using` does. Only the bundler has the code of the helpers.
- * @param {string} root
- * @param {string} path
- */
-async function inlineHelpers(root, path) {
-  const { output } = await build({
-    cwd: root,
-    input: path,
-    external: (id, importer) => importer !== undefined && !id.includes('@oxc-project'),
-    makeAbsoluteExternalsRelative: false,
-    platform: 'node',
-    treeshake: false,
-    tsconfig: false,
-    transform: { target, typescript },
-    logLevel: 'silent',
-    write: false,
-    output: { sourcemap: 'hidden' },
-  });
-  return output[0];
 }
 
 /**

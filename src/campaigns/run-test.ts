@@ -1,6 +1,5 @@
 /** Plans and runs a single test, and saves it. Shared by all campaigns. */
 import { type Identity, identifyRun } from '../../reports/rows/summary.ts';
-import { traitsOf } from '../core/environment-traits.ts';
 import { inSeconds } from '../core/time.ts';
 import type { Environment } from '../environments/environment.ts';
 import { capabilitiesOf } from '../protocol/system-capabilities.ts';
@@ -21,7 +20,6 @@ import { programName, harnessVersion } from './installation.ts';
 import type { Comparison } from './known-verdict.ts';
 import { defaultResultsFolder } from './options.ts';
 import { StatusFile } from './running-tests.ts';
-import { tuneCompiler } from './shortcuts.ts';
 
 /** Everything that is needed to run the seeds of one plan. */
 export interface Setup extends Pick<RunSettings, 'onProgramLine' | 'keepData' | 'folder'> {
@@ -69,7 +67,6 @@ export async function runTest(
 ): Promise<FinishedRun> {
   const settings = buildRunSettings(setup, test, signal);
   const { plan } = test;
-  if (traitsOf(plan.environment).simulatesHardware) tuneCompiler();
   const { title } = identifyTest(test, repeatCommand(test, settings.program));
   const about = `${plan.environment}, seed ${plan.seed}`;
   using status = new StatusFile(setup.store, { title, about }, inSeconds(plan.timeLimit));

@@ -323,7 +323,7 @@ const setup: Commands = {
     flags: () => imagesFlags,
     examples: [
       ['images', 'Build from the best available base image'],
-      ['images --base node:24-bookworm-slim', 'Build from an image of your choice'],
+      ['images --base node:26-bookworm-slim', 'Build from an image of your choice'],
     ],
     run: async (flags, terminal) => (await import('./commands/images.ts')).imagesCommand(flags, terminal),
   },

@@ -85,7 +85,7 @@ async function run(
 function createHandlers(engine: Engine, building: BuildOptions): HostHandlers & AsyncDisposable {
   const images = engineImages(engine, engine.facts.architecture, building);
   const described = new Map<string, ImageDescription>();
-  const archives = new Map<string, AsyncIterator<Buffer>>();
+  const archives = new Map<string, AsyncIterator<Uint8Array>>();
   const variables = { GOOS: 'linux', GOARCH: toGoArchitecture(engine.facts.architecture) };
   return {
     async describeImages(request) {
@@ -98,7 +98,7 @@ function createHandlers(engine: Engine, building: BuildOptions): HostHandlers & 
         archives.get(digest) ?? images.read(described.get(digest) as ImageDescription)[Symbol.asyncIterator]();
       archives.set(digest, archive);
       // Large parts save round trips through the engine.
-      const parts: Buffer[] = [];
+      const parts: Uint8Array[] = [];
       for (let bytes = 0, next; bytes < 2 ** 22 && (next = await archive.next()).done !== true;) {
         parts.push(next.value);
         bytes += next.value.length;

@@ -361,7 +361,7 @@ test('publishes no port, and removes everything after SIGKILL', async () => {
 describe('a store with build and no command', () => {
   const run = async (fields: string, flags: string) => {
     using project = await copyExample('kv');
-    edit(project, 'Dockerfile', 'node:22-slim', image);
+    edit(project, 'Dockerfile', 'node:26-slim', image);
     edit(project, 'Dockerfile', 'VOLUME /var/lib/kv', '');
     const store = `import { defineStore } from 'harness-ts';
       import fields from './client.mjs';

@@ -88,7 +88,7 @@ it('an export names its secrets and has its mounts, and a search resumes only wi
 
 it('a definition with an image is exported too, and a reference system is refused', async () => {
   using project = await copyExample('kv');
-  replaceText(project, 'Dockerfile', 'node:22-slim', await exampleImage(await requireEngine(), 'NODE_IMAGE'));
+  replaceText(project, 'Dockerfile', 'node:26-slim', await exampleImage(await requireEngine(), 'NODE_IMAGE'));
   const definition = `import { defineStore } from 'harness-ts';
     import client from './client.mjs';
     export default defineStore({ ...client, name: 'kv', build: '.', ports: { client: 8080 } });`;

@@ -66,7 +66,7 @@ it('etcd repeats in an image without a shell, and the run records the digest', a
 
 it('explore builds once, and finds the unsynced writes in a data folder', async () => {
   using project = example('kv');
-  replaceText(project, 'Dockerfile', 'node:22-slim', variables.NODE_IMAGE);
+  replaceText(project, 'Dockerfile', 'node:26-slim', variables.NODE_IMAGE);
   replaceText(project, 'Dockerfile', 'VOLUME /var/lib/kv\n', '');
   replaceText(project, 'server.mjs', 'fsyncSync(log);', '');
   writeFileSync(

@@ -82,7 +82,7 @@ describe('bad arguments', () => {
     ],
     [
       ['images', '--base', ''],
-      '--base must be an image name, for example node:24-bookworm-slim. Omit it to use the best available image.',
+      '--base must be an image name, for example node:26-bookworm-slim. Omit it to use the best available image.',
     ],
     [
       ['test', '--system', 'raft', '--node-cpus', '0'],

@@ -63,9 +63,8 @@ test('each action has the same version everywhere', () => {
   expect(names.toSorted()).toEqual([...new Set(names)].toSorted());
 });
 
-test('every change is tested on each major version of Node that harness supports, and from a clean clone', () => {
+test('every change is tested with the fast tests, and from a clean clone', () => {
   const { tests, everything } = workflows.get(join(folder, 'ci.yml'))?.jobs ?? {};
-  expect(tests?.strategy?.matrix).toEqual({ node: [20, 22, 24, 26] });
   const commands = [tests, everything].map((job) => job?.steps.flatMap(({ run }) => run ?? []));
   expect(commands).toEqual([
     [allowNamespaces, 'npm ci', 'npm test'],

@@ -71,7 +71,7 @@ export async function deployEtcd() {
       for (let attempt = 0; attempt < 240; attempt++) {
         const { stdout } = await execa('sh', ['-c', `sleep 0.5; ${confirmed}`], { cwd: project.folder, reject: false });
         if (Number(stdout) === faults.length) return { child, results };
-        if (child.exitCode !== null) break;
+        if (child.nodeChildProcess.exitCode !== null) break;
       }
       child.kill();
       throw new Error(`The faults were not confirmed:\n${(await child).all}`);

@@ -9,7 +9,7 @@ import {
   isPropertyAssignment,
   isRegularExpressionLiteral,
   isStringLiteral,
-} from 'typescript/unstable/ast';
+} from 'typescript/ast';
 import { environmentNames } from '../../src/core/environment-traits.ts';
 import { type Source, lineNumberAt } from './program.ts';
 

@@ -5,8 +5,8 @@
  */
 import { existsSync, readdirSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { API, type Checker } from 'typescript/unstable/sync';
-import type { SourceFile } from 'typescript/unstable/ast';
+import { API, type Checker } from 'typescript/sync';
+import type { SourceFile } from 'typescript/ast';
 
 export const root: string = fileURLToPath(new URL('../../', import.meta.url));
 

@@ -3,8 +3,8 @@
  * the names, so a parameter called `process` is allowed and `globalThis['Date']` is not. All of Node's globals are
  * forbidden, as are the language built-ins listed below.
  */
-import { isIdentifier, isPropertyAccessExpression, SyntaxKind } from 'typescript/unstable/ast';
-import type { Identifier, Node } from 'typescript/unstable/ast';
+import { isIdentifier, isPropertyAccessExpression, SyntaxKind } from 'typescript/ast';
+import type { Identifier, Node } from 'typescript/ast';
 import { isTest, lineNumberAt, type Program, type Source } from './program.ts';
 
 export const pureLayers: readonly string[] = [

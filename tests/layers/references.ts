@@ -17,8 +17,8 @@ import {
   isStringLiteral,
   isLiteralTypeNode,
   SyntaxKind,
-} from 'typescript/unstable/ast';
-import type { Expression, ImportDeclaration, Node } from 'typescript/unstable/ast';
+} from 'typescript/ast';
+import type { Expression, ImportDeclaration, Node } from 'typescript/ast';
 import { lineNumberAt, type Source } from './program.ts';
 
 export interface Reference {

@@ -1,6 +1,6 @@
 import { constants, readdirSync, readFileSync, statSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { isExportAssignment, isExportSpecifier, ModifierFlags, SyntaxKind, type Node } from 'typescript/unstable/ast';
+import { isExportAssignment, isExportSpecifier, ModifierFlags, SyntaxKind, type Node } from 'typescript/ast';
 import { describe, expect, it } from 'vitest';
 import { isTest, listFiles, loadSources, openCanaries, root, type Source } from './program.ts';
 

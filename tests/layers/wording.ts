@@ -16,7 +16,7 @@ import {
   isStringLiteral,
   isTemplateExpression,
   isVariableDeclaration,
-} from 'typescript/unstable/ast';
+} from 'typescript/ast';
 import { type Source, isTest, lineNumberAt, listFiles, root } from './program.ts';
 
 export interface OwnMatch {

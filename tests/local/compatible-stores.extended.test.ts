@@ -57,7 +57,7 @@ async function relay(
     client.on('error', () => {}).on('close', () => target.destroy());
     client.on('data', (chunk) => {
       const reply = answer(chunk.toString('latin1'));
-      return reply === null ? target.write(edit(chunk)) : client.write(reply);
+      return reply === null ? target.write(edit(chunk as Buffer)) : client.write(reply);
     });
   }).listen(0, '127.0.0.1');
   onTestFinished(() => void server.close());

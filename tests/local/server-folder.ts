@@ -97,7 +97,7 @@ export class ServerFolder implements AsyncDisposable {
       if (!hasExited) process.kill(-(server.pid as number), 'SIGKILL');
       await exited;
     });
-    await once(server, 'spawn');
+    await once(server.nodeChildProcess, 'spawn');
   }
 
   /** Runs `harness test` without faults against the servers on these ports. */

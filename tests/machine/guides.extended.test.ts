@@ -42,7 +42,7 @@ describe("on a user's machine", needs(whyNoMachine), () => {
     const result = await run(checkout, findCommand('README.md', '--system raft --nemesis partition'));
     expect(result).toEqual(passes);
     expect(result.output).toContain('Environment: docker');
-    expect(await run(checkout, 'docker images node:24-bookworm-slim')).toEqual(ends(0, '24-bookworm-slim'));
+    expect(await run(checkout, 'docker images node:26-bookworm-slim')).toEqual(ends(0, '26-bookworm-slim'));
   });
 
   it('the built-in client tests a Compose project of PostgreSQL', async () => {
@@ -75,7 +75,7 @@ describe("on a user's machine", needs(whyNoMachine), () => {
     const folder = join(project, 'image-mount');
     cpSync(join(project, 'kv'), folder, { recursive: true });
     const kv = {
-      image: 'node:22-slim',
+      image: 'node:26-slim',
       command: ['sh', '-ec', 'test -x /redis/usr/bin/redis-server; mkdir /var/lib/kv; exec node /server.mjs'],
       volumes: ['./server.mjs:/server.mjs:ro', { type: 'image', source: 'redis:7', target: '/redis' }],
     };

@@ -47,7 +47,7 @@ touch mirror/etc/.wh.deleted mirror/opt/emptied/.wh..wh..opq
 echo 'deb [trusted=yes] http://172.17.0.1:8099 ./' >mirror/etc/apt/sources.list
 
 [ -d node/opt/node ] ||
-  micromamba create --quiet --yes --always-copy --prefix "$PWD/node/opt/node" --override-channels --channel conda-forge nodejs=22
+  micromamba create --quiet --yes --always-copy --prefix "$PWD/node/opt/node" --override-channels --channel conda-forge nodejs=26
 mkdir -p node/usr/local/bin
 ln -sf /opt/node/bin/{node,npm} node/usr/local/bin
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs a machine like those of harness's users: Debian unstable with a recent Docker on cgroup v2, Node 24, a mirror of
+# Runs a machine like those of harness's users: Debian unstable with a recent Docker on cgroup v2, Node 26, a mirror of
 # the image registry, a mirror of Debian's packages, and the ordinary account "user" in the group "docker". The machine
 # has its own namespaces and cgroup, reaches nothing outside, and changes no setting of the host.
 #
@@ -50,7 +50,7 @@ build() {
     id user || useradd --create-home --shell /bin/bash --groups docker user"
   echo '127.0.0.1 localhost machine' >"$root/etc/hosts"
   [ -e "$root/opt/node" ] ||
-    micromamba create --quiet --yes --always-copy --prefix "$root/opt/node" --override-channels --channel conda-forge nodejs=24
+    micromamba create --quiet --yes --always-copy --prefix "$root/opt/node" --override-channels --channel conda-forge nodejs=26
   "$here/images.sh" "$MACHINE/images" "$root/srv"
 }
 

@@ -1,5 +1,5 @@
 /**
- * Runs harness on the oldest Node 22 that `engines` allows, since the releases before it cannot require an ES module.
+ * Runs harness on the oldest Node that `engines` allows.
  * micromamba installs it from conda-forge.
  */
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';

@@ -1,4 +1,4 @@
-ARG NODE_IMAGE=node:22-slim
+ARG NODE_IMAGE=node:26-slim
 FROM ${NODE_IMAGE}
 RUN mkdir -p /var/lib/kv && chown node /var/lib/kv
 WORKDIR /app

@@ -5,7 +5,7 @@ services:
     image: ${REDIS_IMAGE:-redis:7}
     command: [redis-server, --protected-mode, 'no', --appendonly, 'yes', --appendfsync, always]
   api:
-    image: ${NODE_IMAGE:-node:22-slim}
+    image: ${NODE_IMAGE:-node:26-slim}
     command: [node, /app/server.mjs]
     volumes: ['./api:/app:ro']
     environment: { FIXED: '${FIXED:-}' }

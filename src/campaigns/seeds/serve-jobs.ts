@@ -11,7 +11,6 @@ import { requestImagesFrom } from '../../environments/unpacked-images/image-prov
 import type { Catalogue } from '../../run/plan/catalogue.ts';
 import type { PlanRequest } from '../../run/plan/expand.ts';
 import { installHooks } from '../../stored/install.ts';
-import { tuneCompiler } from '../shortcuts.ts';
 
 export interface WorkerTask {
   readonly reason: string;
@@ -38,7 +37,6 @@ export function loadCatalogue({
 
 /** Answers each message of the parent thread with the result of `run`, or with its error. */
 export function serveJobs(run: (job: never) => Promise<unknown>): void {
-  tuneCompiler();
   const { imagePort, hooks } = workerData as { readonly imagePort: MessagePort; readonly hooks: (keyof StoredHooks)[] };
   requestImagesFrom(imagePort);
   installHooks(hooks);

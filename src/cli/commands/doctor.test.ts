@@ -11,13 +11,13 @@ describe('the output of harness doctor', () => {
       usable: true,
       summary: 'Docker 27.',
       advice: null,
-      facts: ['Images: made from node:24-bookworm-slim.'],
+      facts: ['Images: made from node:26-bookworm-slim.'],
       faults: [supported('partition', 'dropped'), unsupported('packets:delay', 'no netem', 'sudo modprobe sch_netem')],
     });
     expect(text).toMatchInlineSnapshot(`
       "--env docker can be used
         Docker 27.
-        Images: made from node:24-bookworm-slim.
+        Images: made from node:26-bookworm-slim.
         yes  partition       dropped
          no  packets:delay   no netem
                              Fix: sudo modprobe sch_netem"

@@ -14,7 +14,7 @@ export async function imagesCommand(flags: FlagValues, { print, note }: Terminal
   const base = readString(flags, 'base');
   if (base?.trim() === '')
     throw new UsageError(
-      '--base must be an image name, for example node:24-bookworm-slim. Omit it to use the best available image.',
+      '--base must be an image name, for example node:26-bookworm-slim. Omit it to use the best available image.',
     );
   const pull = resolvePullPolicy(readString(flags, 'pull'));
   const engine = await requireEngine();

@@ -83,7 +83,7 @@ export class FaultScript {
     // The error for a script whose background program has inherited its output. Waiting longer would not help, and
     // closing the output would kill that program at its next write.
     const held = 'started a program that keeps its output open. Redirect it: >/dev/null 2>&1 </dev/null &';
-    child.once('exit', () => timers.push(setTimeout(() => giveUp(held), outputTimeoutMs)));
+    child.nodeChildProcess.once('exit', () => timers.push(setTimeout(() => giveUp(held), outputTimeoutMs)));
     const { exitCode, signal, all, shortMessage } = await child;
     for (const timer of timers) clearTimeout(timer);
     const output = all.trim().replaceAll(/\s*\n\s*/g, '; ');

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, statSync } from 'node:fs';
 import { join, posix, sep } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import type Docker from 'dockerode';
-import { Parser, type ReadEntry, create } from 'tar';
+import { create, entriesSync } from 'tar';
 import { corruptFolder } from '../corruption.ts';
 import type { Corruption } from '../faults.ts';
 import type { RunContext } from './node-containers.ts';
@@ -36,13 +36,9 @@ export async function corruptVolumes(
 /** Replaces a file with its version under `copy`, and keeps its owner and mode. */
 async function replaceFile(container: Docker.Container, path: string, copy: string): Promise<void> {
   const original = await buffer(await container.getArchive({ path }));
-  const { uid, gid, mode } = await new Promise<ReadEntry>((resolve, reject) => {
-    new Parser({ strict: true, onReadEntry: resolve }).on('error', reject).end(original);
-  });
+  const [stored] = entriesSync(original, { strict: true });
   const { dir, base } = posix.parse(path);
-  const archive = create(
-    { cwd: join(copy, dir), onWriteEntry: ({ stat }) => void Object.assign(stat ?? {}, { uid, gid, mode }) },
-    [`./${base}`],
-  );
-  await container.putArchive(await archive.concat(), { path: dir });
+  const owner = { uid: stored?.uid, gid: stored?.gid, mode: stored?.mode };
+  const archive = create({ cwd: join(copy, dir), strict: true, onWriteEntry: (entry) => void Object.assign(entry, owner) }, [`./${base}`]);
+  await container.putArchive(await buffer(archive), { path: dir });
 }

@@ -2,7 +2,8 @@ import { mkdirSync, mkdtempSync, readFileSync, readdirSync, rmSync, statSync } f
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
-import { Header, Pack, ReadEntry } from 'tar';
+import { buffer } from 'node:stream/consumers';
+import { WriteEntry, create } from 'tar';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import type { NodeId } from '../../core/ids.ts';
 import { nodeNames } from '../../core/ids.ts';
@@ -14,13 +15,9 @@ beforeEach(() => void (folder = mkdtempSync(join(tmpdir(), 'kept-'))));
 afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
 function pack(): Promise<Buffer> {
-  const archive = new Pack({ preservePaths: true });
-  archive.add(new ReadEntry(new Header({ path: 'data/link', type: 'SymbolicLink', linkpath: 'logs', size: 0 })).end());
-  for (const path of ['data/../outside', 'data/logs/server'])
-    archive.add(
-      new ReadEntry(new Header({ path, type: 'File', size: 4, mode: 0o4711, uid: 999 })).end(Buffer.from('text')),
-    );
-  return archive.end().concat();
+  const link = new WriteEntry({ path: 'data/link', type: 'SymbolicLink', linkpath: 'logs' });
+  const files = ['data/../outside', 'data/logs/server'].map((path) => new WriteEntry({ path, mode: 0o4711, uid: 999 }, 'text'));
+  return buffer(create({ preservePaths: true }, [link, ...files]));
 }
 
 const container = { getArchive: async () => Readable.from([await pack()]) };

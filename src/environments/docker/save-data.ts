@@ -1,7 +1,7 @@
 /** Copies the nodes' data from their volumes to the run's folder. */
 import { mkdirSync, readdirSync, rmdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { pipeline } from 'node:stream/promises';
+import { type Readable, addAbortSignal } from 'node:stream';
 import type Docker from 'dockerode';
 import { extract } from 'tar';
 import { HarnessError, clauseOf } from '../../core/errors.ts';
@@ -64,16 +64,16 @@ export async function saveData(folders: readonly DataFolder<Container>[], direct
 export async function saveNodeData(container: Container, path: string, folder: string): Promise<void> {
   const archive = await container.getArchive({ path });
   mkdirSync(folder, { recursive: true });
-  const files = extract({
+  await extract({
+    input: addAbortSignal(AbortSignal.timeout(timeoutMs), archive as Readable),
     cwd: folder,
     // The first part of each path is the name of the archived folder.
     strip: 1,
     strict: true,
     preserveOwner: false,
     // Links are skipped, because they would point to the host's files.
-    filter: (name, entry) => 'type' in entry && entry.type === 'File' && !name.split('/').includes('..'),
-    onReadEntry: (entry) => (entry.mode = 0o600 | ((entry.mode ?? 0) & 0o044)),
+    filter: (name, entry) => entry.type === 'File' && !name.split('/').includes('..'),
+    onEntry: (entry) => void (entry.mode = 0o600 | ((entry.mode ?? 0) & 0o044)),
   });
-  await pipeline(archive, files, { signal: AbortSignal.timeout(timeoutMs) });
   if (readdirSync(folder).length === 0) rmdirSync(folder);
 }

@@ -5,6 +5,6 @@
 export const defaultImages: { readonly agent: string; readonly relay: string } = {
   /** Needs bash, nsenter, flock, iptables, ip and ss. */
   agent: 'nicolaka/netshoot:v0.14',
-  /** Needs Node 18 or newer. */
-  relay: 'node:22-alpine',
+  /** Needs Node 26 or newer. */
+  relay: 'node:26-alpine',
 };

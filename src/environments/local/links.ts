@@ -1,6 +1,6 @@
 /** The control node's side of the link proxies. It sends commands to their worker thread, in order. */
 import { Worker } from 'node:worker_threads';
-import { HarnessError } from '../../core/errors.ts';
+import { HarnessError, messageOf } from '../../core/errors.ts';
 import type { Link } from '../faults.ts';
 import { type Body, encodeFrame } from '../../protocol/wire.ts';
 import { linkName } from '../link-evidence.ts';
@@ -40,7 +40,7 @@ export class Links implements LinkObserver {
       this.#waiting.clear();
     };
     this.#worker.on('message', (report: LinkReport) => this.#handleReport(report));
-    this.#worker.on('error', (error) => fail(error.message));
+    this.#worker.on('error', (error) => fail(messageOf(error)));
     this.#worker.on('exit', () => fail('their worker thread has exited'));
   }
 

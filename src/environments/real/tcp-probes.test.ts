@@ -55,7 +55,7 @@ describe('push', () => {
     const received: Buffer[] = [];
     const server = createServer((socket) =>
       socket.on('data', (chunk) => {
-        received.push(chunk);
+        received.push(chunk as Buffer);
         if (String(chunk).includes('ping')) socket.write('pong\n');
       }),
     );

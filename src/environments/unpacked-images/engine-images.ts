@@ -53,7 +53,7 @@ async function describeImage({ docker }: Engine, name: string, needed: string): 
 }
 
 /** Exports a container that is never started, so that the engine merges the image's layers. */
-async function* exportFiles(engine: Engine, id: string, signal: AbortSignal): AsyncIterable<Buffer> {
+async function* exportFiles(engine: Engine, id: string, signal: AbortSignal): AsyncIterable<Uint8Array> {
   await reapDeadRuns(engine);
   const container = await engine.docker.createContainer({
     Image: `sha256:${id}`,

@@ -5,7 +5,7 @@
 import { createHash } from 'node:crypto';
 import { constants, createReadStream, existsSync } from 'node:fs';
 import { join, posix, relative } from 'node:path';
-import { Parser, type ReadEntry } from 'tar';
+import { entries } from 'tar';
 import * as v from 'valibot';
 import { UnsupportedError, UsageError, clauseOf } from '../../core/errors.ts';
 import { MachineError } from '../../core/machine-error.ts';
@@ -43,7 +43,7 @@ export async function readManifest(file: string): Promise<ExportManifest> {
   if (!canAccess(file, constants.R_OK))
     throw new UsageError(`This user may not read ${file}, which ${exportVariable} names. Change its owner with chown.`);
   try {
-    const chunks: Buffer[] = [];
+    const chunks: Uint8Array[] = [];
     let bytes = 0;
     for await (const chunk of readEntry(file, manifestName)) {
       bytes += chunk.length;
@@ -128,7 +128,7 @@ async function unpackMounts(file: string, { mounts }: ExportedProject): Promise<
 }
 
 /** Throws after the last chunk if the blob is damaged, so that it does not reach the cache. */
-async function* readBlob(file: string, sha256: string): AsyncIterable<Buffer> {
+async function* readBlob(file: string, sha256: string): AsyncIterable<Uint8Array> {
   const hash = createHash('sha256');
   for await (const chunk of readEntry(file, blobName(sha256))) {
     hash.update(chunk);
@@ -138,27 +138,18 @@ async function* readBlob(file: string, sha256: string): AsyncIterable<Buffer> {
 }
 
 /** Streams one file of a tar archive, which may be compressed with gzip. */
-async function* readEntry(file: string, name: string): AsyncIterable<Buffer> {
-  const chunks: Buffer[] = [];
-  const errors: Error[] = [];
-  const entry = { isFound: false, hasEnded: false };
-  const parser = new Parser({
-    strict: true,
-    filter: (path) => posix.normalize(path) === name,
-    onReadEntry(found: ReadEntry) {
-      entry.isFound = true;
-      found.on('data', (chunk) => void chunks.push(chunk));
-      found.on('end', () => void (entry.hasEnded = true));
-    },
-  });
-  parser.on('error', (error: Error) => errors.push(error));
-  for await (const chunk of createReadStream(file, { highWaterMark: 2 ** 20 })) {
-    parser.write(chunk as Buffer);
-    yield* chunks.splice(0);
-    if (entry.hasEnded) return;
-    if (errors[0] !== undefined) throw new Error('it is not a tar archive, or is damaged', { cause: errors[0] });
+async function* readEntry(file: string, name: string): AsyncIterable<Uint8Array> {
+  let isFound = false;
+  try {
+    for await (const entry of entries(createReadStream(file, { highWaterMark: 2 ** 20 }), { strict: true })) {
+      isFound = posix.normalize(entry.path) === name;
+      if (isFound) return yield* entry.body;
+    }
+  } catch (cause) {
+    if (!(cause instanceof Error && 'tarCode' in cause)) throw cause;
+    if (!isFound && name === manifestName) throw new Error('it is not a tar archive, or is damaged', { cause });
   }
   throw new Error(
-    entry.isFound || name !== manifestName ? `${file} is incomplete, so copy it again` : `it lacks ${name}`,
+    isFound || name !== manifestName ? `${file} is incomplete, so copy it again` : `it lacks ${name}`,
   );
 }

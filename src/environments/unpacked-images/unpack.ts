@@ -1,7 +1,7 @@
 /** Unpacks the archives of images into the cache. */
 import { chmodSync, lstatSync, mkdirSync, symlinkSync } from 'node:fs';
 import { join, posix } from 'node:path';
-import { type ReadEntry, UnpackSync } from 'tar';
+import { type ReadEntry, extract } from 'tar';
 import { Interruption, UsageError, clauseOf } from '../../core/errors.ts';
 import { MachineError } from '../../core/machine-error.ts';
 import { waitingFor } from '../../core/waits.ts';
@@ -39,15 +39,12 @@ const leavesRoot = (path: string): boolean => path.startsWith('/') || path.split
  * Symbolic links keep their targets, which only make sense inside the root. They are created last, so that no entry is
  * written through a link.
  */
-export async function unpackRoot(archive: AsyncIterable<Buffer>, root: string): Promise<void> {
+export async function unpackRoot(archive: AsyncIterable<Uint8Array>, root: string): Promise<void> {
   const symlinks = new Map<string, string>();
   const modes = new Map<string, number>();
-  const errors: Error[] = [];
   const accept = ({ path, type, linkpath = '', mode = 0o755 }: ReadEntry): boolean => {
-    if (leavesRoot(path) || (type === 'Link' && leavesRoot(linkpath))) {
-      errors.push(new Error(`the entry ${JSON.stringify(path)} has a path that is absolute or contains '..'`));
-      return false;
-    }
+    if (leavesRoot(path) || (type === 'Link' && leavesRoot(linkpath)))
+      throw new Error(`the entry ${JSON.stringify(path)} has a path that is absolute or contains '..'`);
     const symlinkTarget =
       type === 'SymbolicLink' ? linkpath : type === 'Link' ? symlinks.get(posix.normalize(linkpath)) : undefined;
     if (symlinkTarget !== undefined) symlinks.set(posix.normalize(path), symlinkTarget);
@@ -55,20 +52,25 @@ export async function unpackRoot(archive: AsyncIterable<Buffer>, root: string): 
     if (fileTypes.has(type)) modes.set(path, (mode & 0o1777) | (type === 'Directory' ? 0o700 : 0o400));
     return symlinkTarget === undefined && (type === 'Link' || fileTypes.has(type));
   };
-  const filter = (_path: string, entry: unknown): boolean => accept(entry as ReadEntry);
+  const filter = (_path: string, entry: ReadEntry): boolean => accept(entry);
   // Without `preservePaths`, tar checks every parent folder of every file for a symbolic link, which doubles the time.
   // No such link exists yet, and `accept` checks the paths.
-  const unpack = new UnpackSync({ cwd: root, strict: true, preserveOwner: false, preservePaths: true, filter });
-  unpack.on('error', (error: Error) => errors.push(error));
-  for await (const chunk of archive) {
-    unpack.write(chunk);
-    if (errors.length > 0) break;
-  }
-  unpack.end();
-  if (errors[0] !== undefined) throw errors[0];
+  await readWhole(archive, (input) => extract({ input, cwd: root, strict: true, preserveOwner: false, preservePaths: true, filter }));
   // Set the modes explicitly, so that they do not depend on the umask.
   for (const [path, mode] of modes) chmodSync(join(root, path), mode);
   for (const [path, target] of symlinks) createSymlink(root, path, target);
+}
+
+/** Reads the rest of an archive after `use` has stopped at its end marker, because its source checks a hash at the last byte. */
+async function readWhole(archive: AsyncIterable<Uint8Array>, use: (input: AsyncIterable<Uint8Array>) => Promise<void>): Promise<void> {
+  const chunks = archive[Symbol.asyncIterator]();
+  const unclosable = { [Symbol.asyncIterator]: () => ({ next: () => chunks.next() }) };
+  try {
+    await use(unclosable);
+    for await (const _ of unclosable);
+  } finally {
+    await chunks.return?.();
+  }
 }
 
 function createSymlink(root: string, path: string, target: string): void {

@@ -33,5 +33,5 @@ export interface ImageArchives {
   /** Builds or pulls the images that are missing. The result has the order of an `ImageProvider`'s. */
   readonly describe: (request: ImageRequest) => Promise<readonly ImageDescription[]>;
   /** Returns the image's files as a tar archive. */
-  readonly read: (image: ImageDescription) => AsyncIterable<Buffer>;
+  readonly read: (image: ImageDescription) => AsyncIterable<Uint8Array>;
 }

@@ -151,7 +151,7 @@ async function addMounts(folder: string, { requests, file }: ExportOrder): Promi
   return mounts;
 }
 
-async function* packSource(source: string, omitted: readonly string[]): AsyncIterable<Buffer> {
+async function* packSource(source: string, omitted: readonly string[]): AsyncIterable<Uint8Array> {
   const cwd = dirname(source);
   const filter = (path: string): boolean => !omitted.includes(resolve(cwd, path));
   let bytes = 0;
@@ -165,7 +165,7 @@ async function* packSource(source: string, omitted: readonly string[]): AsyncIte
 async function addBlob(
   folder: string,
   type: string,
-  chunks: AsyncIterable<Buffer> | Iterable<Buffer>,
+  chunks: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
 ): Promise<Descriptor> {
   const path = join(folder, randomUUID());
   const hash = createHash('sha256');

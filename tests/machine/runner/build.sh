@@ -47,7 +47,7 @@ configure() {
   ln -sf gcc /usr/bin/cc
   ln -sf clang-tidy-18 /usr/bin/clang-tidy
   ln -sf /usr/lib/go-1.24/bin/* /usr/bin
-  ln -sf /opt/hostedtoolcache/node/22/bin/{node,npm,npx} /usr/local/bin
+  ln -sf /opt/hostedtoolcache/node/26/bin/{node,npm,npx} /usr/local/bin
   dpkg-divert --local --rename /usr/sbin/sysctl
 }
 
@@ -59,10 +59,8 @@ inside() {
 
 [ -x "$root/usr/bin/apt-get" ] || debootstrap --variant=minbase trixie "$root"
 [ -x "$root/usr/bin/docker-registry" ] || inside install_packages
-for version in 20 22 24 26; do
-  [ -e "$root$tools/node/$version" ] ||
-    micromamba create --quiet --yes --always-copy --prefix "$root$tools/node/$version" --override-channels --channel conda-forge "nodejs=$version"
-done
+[ -e "$root$tools/node/26" ] ||
+  micromamba create --quiet --yes --always-copy --prefix "$root$tools/node/26" --override-channels --channel conda-forge nodejs=26
 # The official builds of Node lack this program, and conda-forge's works only in the folder in which it was installed.
 rm -f "$root$tools"/node/*/bin/openssl
 inside configure
@@ -71,7 +69,7 @@ cp "${NODE_EXTRA_CA_CERTS:-/etc/ssl/certs/ca-certificates.crt}" "$root/etc/ssl/h
 cat "$root/etc/ssl/certs/ca-certificates.crt" >>"$root/etc/ssl/host.crt"
 # npm ignores its global settings under --prefix, and the user's settings if a test changes HOME, so both are written.
 printf 'registry=%s\ncafile=/etc/ssl/host.crt\n' "$(npm config get registry)" |
-  tee "$root$tools"/node/{20,22,24,26}/etc/npmrc "$root"/{root,home/runner}/.npmrc >/dev/null
+  tee "$root$tools"/node/26/etc/npmrc "$root"/{root,home/runner}/.npmrc >/dev/null
 echo 'ssl_verify: /etc/ssl/host.crt' | install -D -m 644 /dev/stdin "$root/etc/conda/.condarc"
 cp "$here/environment" "$here/ubuntu.specs" "$root/etc"
 install "$here/sysctl.sh" "$root/usr/sbin/sysctl"

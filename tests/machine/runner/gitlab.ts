@@ -11,7 +11,7 @@ const jobKeys = { extends: v.literal('.harness'), rules: v.unknown(), timeout: v
 const schema = v.strictObject({
   '.harness': v.strictObject({
     // The machine is Debian 13, and has this Node.
-    image: v.literal('node:24-trixie'),
+    image: v.literal('node:26-trixie'),
     services: v.strictTuple([v.pipe(v.string(), v.regex(/^docker:.*-dind$/))]),
     variables: v.record(v.string(), v.string()),
     before_script: strings,

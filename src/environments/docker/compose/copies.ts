@@ -3,11 +3,11 @@
  * this machine and the engine can see.
  */
 import { type Hash, createHash } from 'node:crypto';
-import { type Stats, constants, existsSync, lstatSync, readdirSync, realpathSync } from 'node:fs';
+import { constants, existsSync, lstatSync, readdirSync, realpathSync } from 'node:fs';
 import { basename, dirname, join, posix, relative } from 'node:path';
 import { Readable } from 'node:stream';
 import type Docker from 'dockerode';
-import { Header, Pack, ReadEntry, create as createArchive } from 'tar';
+import { WriteEntry, create as createArchive } from 'tar';
 import { type ComposeText, defaultTextMode } from '../../../protocol/compose-project.ts';
 import { canAccess } from '../../os/file-access.ts';
 import type { RunContext } from '../node-containers.ts';
@@ -22,17 +22,8 @@ const mountPath = '/copy';
 /** Writes a config or secret to its target, which is relative to the folder `root` of a container. */
 export async function writeText(container: Docker.Container, root: string, file: ComposeText): Promise<void> {
   const { target, text, uid = 0, gid = 0, mode = defaultTextMode } = file;
-  const bytes = Buffer.from(text);
-  const header = new Header({
-    path: posix.join('.', target),
-    type: 'File',
-    size: bytes.length,
-    uid,
-    gid,
-    mode,
-    mtime: new Date(),
-  });
-  await upload(container, new Pack().end(new ReadEntry(header).end(bytes)), root);
+  const entry = new WriteEntry({ path: posix.join('.', target), uid, gid, mode, mtime: new Date() }, text);
+  await upload(container, Readable.from(createArchive({}, [entry])), root);
 }
 
 /** Writes a config or secret to a volume, under the base name of its target. */
@@ -59,13 +50,9 @@ export async function copyToVolume(context: RunContext, volume: string, source: 
   const destination = (path: string) => (path === cwd ? top : posix.parse(posix.join(mountPath, relative(cwd, path))));
   const hashes = new Map(unreadable.map((path) => [path, createHash('sha256')]));
   await withMount(context, { Type: 'volume', Source: volume }, async (container) => {
-    const filter = (entry: string, stats: Pick<Stats, 'mode'> | ReadEntry): boolean => {
-      // Engines on macOS give every user of a container the owner's access to a shared file.
-      if (process.platform === 'darwin' && stats.mode !== undefined) stats.mode |= ((stats.mode >> 6) & 0o7) * 0o11;
-      return !hashes.has(join(cwd, entry)) && !isResultsFolder(join(cwd, entry));
-    };
-    if (!hashes.has(root))
-      await upload(container, createArchive({ cwd, prefix: top.base, filter }, [`./${file}`]), top.dir);
+    const filter = (entry: string): boolean => !hashes.has(join(cwd, entry)) && !isResultsFolder(join(cwd, entry));
+    const options = { cwd, prefix: top.base, filter, ...(process.platform === 'darwin' && { onWriteEntry: shareAccess }) };
+    if (!hashes.has(root)) await upload(container, Readable.from(createArchive(options, [`./${file}`])), top.dir);
     for (const [path, hash] of hashes) {
       const { dir, base } = destination(path);
       await readThroughEngine(context, { path, name: base, hash }, (archive) => upload(container, archive, dir));
@@ -81,6 +68,11 @@ export async function copyToVolume(context: RunContext, volume: string, source: 
     return scan(root).lastChange !== lastChange;
   };
   return { file, isStale };
+}
+
+/** Engines on macOS give every user of a container the owner's access to a shared file. */
+function shareAccess(entry: WriteEntry): void {
+  if (entry.mode !== undefined) entry.mode |= ((entry.mode >> 6) & 0o7) * 0o11;
 }
 
 /** Passes an archive of `path`, renamed to `name`, to `use`. Adds the archive's bytes to `hash`. */
@@ -121,12 +113,11 @@ async function withMount(
   await container.remove();
 }
 
-function upload(container: Docker.Container, archive: Readable | Pack, path: string): Promise<void> {
+function upload(container: Docker.Container, archive: Readable, path: string): Promise<void> {
   return new Promise((resolve, reject) => {
-    const stream = archive as Readable;
-    stream.on('error', reject);
+    archive.on('error', reject);
     // By default, Podman gives the files to the container's user.
-    container.putArchive(stream, { path, copyUIDGID: false }).then(() => resolve(), reject);
+    container.putArchive(archive, { path, copyUIDGID: false }).then(() => resolve(), reject);
   });
 }
 

@@ -18,7 +18,7 @@ import { ensurePulled } from './pull.ts';
 import { type ContextEntry, type ImageRole, type Recipe, baseLabel } from './recipe.ts';
 import type { ImageSource } from './sources.ts';
 
-export const registryImage = 'node:24-bookworm-slim';
+export const registryImage = 'node:26-bookworm-slim';
 
 /** The recipes for the base images. The node and sidecar programs are added on top of these images. */
 export interface BaseRecipes {

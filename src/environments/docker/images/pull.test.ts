@@ -75,7 +75,7 @@ test('--pull takes precedence over HARNESS_PULL, and an unknown value is rejecte
 
 describe('with --pull never', () => {
   test('neither a base nor the image of a store is pulled', async () => {
-    await expect(ensureImages(engine, { pull: 'never' })).rejects.toThrow('"docker pull node:24-bookworm-slim"');
+    await expect(ensureImages(engine, { pull: 'never' })).rejects.toThrow('"docker pull node:26-bookworm-slim"');
     await expect(ensureImages(engine, { pull: 'never', base: 'mine:1' })).rejects.toThrow('"docker pull mine:1"');
     expect(await storeImageError('never')).toMatchInlineSnapshot(`
       "The engine has no image kv:1, and it could not be pulled or built:

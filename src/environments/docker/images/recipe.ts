@@ -5,7 +5,7 @@
 import { type Hash, createHash } from 'node:crypto';
 import { open, readFile } from 'node:fs/promises';
 import { Readable } from 'node:stream';
-import { Header, Pax } from 'tar';
+import { WriteEntry, createSync } from 'tar';
 import { HarnessError } from '../../../core/errors.ts';
 
 /** An entry of the build context. `path` is relative to the context and uses forward slashes. */
@@ -101,27 +101,20 @@ async function addFileTo(hash: Hash, path: string, buffer: Buffer): Promise<void
  */
 export async function buildContext({ entries, dockerfile }: Recipe): Promise<Readable> {
   const first = { kind: 'text', path: 'Dockerfile', text: dockerfile, executable: false } as const;
-  const parts = await Promise.all([first, ...sortEntries(entries)].map(encodeEntry));
-  // Two empty blocks end an archive.
-  return Readable.from([...parts.flat(), Buffer.alloc(2 * blockBytes)], { objectMode: false });
+  const files = await Promise.all([first, ...sortEntries(entries)].map(toArchiveEntry));
+  return Readable.from([...createSync({}, files)], { objectMode: false });
 }
 
-const blockBytes = 512;
 const tarTypes = { copy: 'File', text: 'File', download: 'File', link: 'SymbolicLink', folder: 'Directory' } as const;
 
 /** A fixed timestamp, so that the classic builder's cache depends only on the content. */
 const mtime = new Date(0);
 
-/** Encodes one entry. tar's `Pack` is unsuitable, because it can drop an in-memory entry without content. */
-async function encodeEntry(entry: ContextEntry): Promise<readonly Buffer[]> {
+async function toArchiveEntry(entry: ContextEntry): Promise<WriteEntry> {
   const type = tarTypes[entry.kind];
-  const content = type === 'File' ? await readContent(entry) : Buffer.alloc(0);
   const mode = entry.kind === 'folder' || ('executable' in entry && entry.executable) ? 0o755 : 0o644;
   const names = { path: entry.path, ...(entry.kind === 'link' && { linkpath: entry.to }) };
-  const header = Buffer.alloc(blockBytes);
-  const needsPax = new Header({ ...names, type, mode, mtime, uid: 0, gid: 0, size: content.length }).encode(header);
-  const padding = Buffer.alloc((blockBytes - (content.length % blockBytes)) % blockBytes);
-  return [...(needsPax ? [new Pax(names).encode()] : []), header, content, padding];
+  return new WriteEntry({ ...names, type, mode, mtime, uid: 0, gid: 0 }, type === 'File' ? await readContent(entry) : '');
 }
 
 async function readContent(entry: ContextEntry): Promise<Buffer> {

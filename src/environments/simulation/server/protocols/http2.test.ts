@@ -1,6 +1,6 @@
 /** Lets Node's HTTP/2 client and server talk in memory. The captures have the tests with real gRPC libraries. */
 import { once } from 'node:events';
-import { type OutgoingHttpHeaders, connect, createServer } from 'node:http2';
+import { type ServerHttp2Stream, type OutgoingHttpHeaders, connect, createServer } from 'node:http2';
 import { Duplex } from 'node:stream';
 import { expect, test } from 'vitest';
 import { type SeenSite, nameMessage } from '../../../../core/observed/messages.ts';
@@ -24,7 +24,7 @@ function openSession() {
   // A larger table makes the client announce a new size in its next header block.
   const server = createServer({ settings: { headerTableSize: 65_536 }, paddingStrategy: 1 });
   server.on('stream', (stream, { ':path': path = '' }) => {
-    stream.once('data', () => stream.respond({ ':status': path === '/missing' ? 404 : 200 }));
+    stream.once('data', () => (stream as ServerHttp2Stream).respond({ ':status': path === '/missing' ? 404 : 200 }));
     stream.pipe(stream);
   });
   server.emit('connection', far);
