@@ -1,5 +1,5 @@
 /** `Map.groupBy`, with a type which says that no group is empty. */
-export const groupBy = Map.groupBy as unknown as <Item, Key>(
+export const groupBy = <Item, Key>(
   items: Iterable<Item>,
   keyOf: (item: Item) => Key,
-) => ReadonlyMap<Key, readonly [Item, ...Item[]]>;
+): ReadonlyMap<Key, readonly [Item, ...Item[]]> => Map.groupBy(items, keyOf) as Map<Key, [Item, ...Item[]]>;

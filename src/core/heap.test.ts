@@ -2,8 +2,8 @@ import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { Heap } from './heap.ts';
 
-test('items are removed by time, and items with the same time in insertion order', () => {
-  fc.assert(
+test('items are removed by time, and items with the same time in insertion order', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.nat(5)), (times) => {
       const heap = new Heap<{ at: number; order: number }>();
       for (const [order, at] of times.entries()) heap.push(at, { at, order });

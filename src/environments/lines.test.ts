@@ -3,9 +3,9 @@ import { describe, expect, test } from 'vitest';
 import { FrameTooLongError, Lines, decodeLines } from './lines.ts';
 
 describe('lines', () => {
-  test('are reassembled however the stream is split', () => {
+  test('are reassembled however the stream is split', async () => {
     const texts = fc.array(fc.string({ unit: 'grapheme', minLength: 1 }).filter((text) => !/[\r\n]/.test(text)));
-    fc.assert(
+    await fc.assert(
       fc.property(texts, fc.array(fc.integer({ min: 1, max: 7 }), { minLength: 1 }), (sent, sizes) => {
         const stream = Buffer.from(sent.map((text) => `${text}\n`).join(''));
         const lines = new Lines();

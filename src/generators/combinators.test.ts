@@ -29,8 +29,8 @@ test('a sequence does not wait for operations in flight', () => {
   ]);
 });
 
-test('a phase starts when the previous one is done and all its operations have completed', () => {
-  fc.assert(
+test('a phase starts when the previous one is done and all its operations have completed', async () => {
+  await fc.assert(
     fc.property(fc.record(seedAnd), ({ seed, concurrency }) => {
       const events = play({
         main: phases(limit(20, named('a')), limit(20, named('b')), limit(20, named('c'))),
@@ -102,8 +102,8 @@ describe('mix', () => {
 describe('rate', () => {
   const kinds = ['exponential', 'uniform'] as const;
 
-  test.for(kinds)('with %s gaps, a long run reaches the requested rate across all threads', (gaps) => {
-    fc.assert(
+  test.for(kinds)('with %s gaps, a long run reaches the requested rate across all threads', async (gaps) => {
+    await fc.assert(
       fc.property(
         fc.record({ ...seedAnd, perSecond: fc.integer({ min: 10, max: 10_000 }) }),
         ({ seed, concurrency, perSecond }) => {
@@ -154,8 +154,8 @@ describe('rate', () => {
   });
 });
 
-test('a time limit allows no call after its deadline, and stops waiting for later calls', () => {
-  fc.assert(
+test('a time limit allows no call after its deadline, and stops waiting for later calls', async () => {
+  await fc.assert(
     fc.property(
       fc.record({ ...seedAnd, limitMs: fc.integer({ min: 1, max: 50 }) }),
       ({ seed, concurrency, limitMs }) => {
@@ -196,8 +196,8 @@ test('a time limit counts from the first poll, not from the start of the run', (
   expect(functionsOf(events)).toEqual(['a', 'a', 'a', 'b', 'b', 'b']);
 });
 
-test('each thread runs a separate copy', () => {
-  fc.assert(
+test('each thread runs a separate copy', async () => {
+  await fc.assert(
     fc.property(fc.record(seedAnd), ({ seed, concurrency }) => {
       const main = eachThread(sequence(limit(2, named('a')), limit(1, named('b'))));
       const latency = (_: unknown, random: { below(bound: number): number }) => nanoseconds(1 + random.below(100));
@@ -209,8 +209,8 @@ test('each thread runs a separate copy', () => {
 });
 
 describe('reserve', () => {
-  test('runs each generator only on its own threads', () => {
-    fc.assert(
+  test('runs each generator only on its own threads', async () => {
+    await fc.assert(
       fc.property(fc.record({ ...seedAnd, count: fc.integer({ min: 0, max: 12 }) }), ({ seed, concurrency, count }) => {
         const main = reserve(count, named('reserved'), named('rest'));
         const events = invoked(play({ main, concurrency, seed, maxCalls: 300 }));
@@ -282,8 +282,8 @@ describe('purity', () => {
       ),
     );
 
-  test('a generator returns the same step when polled twice with the same context', () => {
-    fc.assert(
+  test('a generator returns the same step when polled twice with the same context', async () => {
+    await fc.assert(
       fc.property(fc.nat(1e6), fc.integer({ min: 0, max: 40 }), (seed, depth) => {
         let generator = composite();
         for (let turn = 0; turn < depth; turn++) {

@@ -37,8 +37,8 @@ test('a process that ended in info is retired, and its thread continues with the
   expect(effects.log.toSorted()).toEqual(['0 a', '0 a', '1 a', '3 a', '5 a']);
 });
 
-test('no process acts again after an info, and none has two operations at once', () => {
-  fc.assert(
+test('no process acts again after an info, and none has two operations at once', async () => {
+  await fc.assert(
     fc.property(fc.nat(1e6), fc.integer({ min: 1, max: 9 }), (seed, concurrency) => {
       const retired = new Set<ProcessId>();
       const busy = new Set<ProcessId>();

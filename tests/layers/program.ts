@@ -3,10 +3,11 @@
  * matching text. Tests can add canaries: virtual files that are overlaid on the real tree and are visible only to the
  * compiler.
  */
-import { existsSync, readdirSync } from 'node:fs';
+import { readdirSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { API, type Checker } from 'typescript/sync';
 import type { SourceFile } from 'typescript/ast';
+import { createFileSystemLayer } from 'typescript/fs';
 
 export const root: string = fileURLToPath(new URL('../../', import.meta.url));
 
@@ -67,16 +68,9 @@ export const openOverlay = (texts: readonly Canary[]): Program => {
 };
 
 function open(config: string, overlay: { readonly [path: string]: string }): Program {
-  const texts = new Map(Object.entries(overlay).map(([path, text]) => [root + path, text]));
-  const folders = new Set([...texts.keys()].flatMap(missingParents));
-  const fs = {
-    readFile: (file: string) => texts.get(file),
-    fileExists: (file: string) => texts.has(file) || undefined,
-    directoryExists: (folder: string) => folders.has(folder) || undefined,
-  };
-  // The callbacks cost a round trip per file, so pass them only if there is an overlay.
-  const api = new API({ cwd: root, ...(texts.size > 0 && { fs }) });
-  const project = api.updateSnapshot({ openProject: root + config }).getProject(root + config);
+  const fileSystem = createFileSystemLayer(Object.entries(overlay).map(([path, text]) => [root + path, text]));
+  const api = new API({ cwd: root });
+  const project = api.createSnapshot({ openProjects: [root + config], fileSystem }).getConfiguredProject(root + config);
   if (project === undefined) throw new Error(`The compiler did not open ${config}`);
   const { program, checker } = project;
   const sources = program
@@ -101,11 +95,6 @@ function requireTree(tree: SourceFile | undefined, name: string): SourceFile {
   if (tree === undefined) throw new Error(`The compiler listed ${name} but did not return its syntax tree`);
   return tree;
 }
-
-const missingParents = (path: string): string[] => {
-  const parts = path.split('/').slice(0, -1);
-  return parts.map((_, index) => parts.slice(0, index + 1).join('/')).filter((folder) => !existsSync(folder));
-};
 
 /** Returns the 1-based line number of a position. */
 export const lineNumberAt = (tree: SourceFile, position: number): number =>

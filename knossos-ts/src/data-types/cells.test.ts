@@ -16,7 +16,7 @@ test('a key that looks like two cells is not mistaken for them', () => {
   expect(cellsKey(one)).not.toBe(cellsKey(two));
 });
 
-test('cells have the same key only when each key holds the same value, regardless of their order', () => {
+test('cells have the same key only when each key holds the same value, regardless of their order', async () => {
   const text = fc.string({ unit: fc.constantFrom('x', '=', '[', ']', ';', '"', '1', ',', '\\'), maxLength: 4 });
   const entries = fc.array(fc.tuple(fc.oneof(text, fc.nat(2)), fc.oneof(text, fc.nat(2))), { maxLength: 3 });
   const plain = (cells: Cells): string =>
@@ -30,5 +30,5 @@ test('cells have the same key only when each key holds the same value, regardles
     expect(cellsKey(one) === cellsKey(other)).toBe(plain(one) === plain(other));
     expect(cellsKey(cellsOf([...one.values()].toReversed().map(({ key, value }) => [key, value])))).toBe(cellsKey(one));
   });
-  fc.assert(property, { numRuns: 2_000 });
+  await fc.assert(property, { numRuns: 2_000 });
 });

@@ -170,12 +170,12 @@ const mixedDraft: fc.Arbitrary<Draft> = (() => {
 
 test.each(['jsonl', 'edn', 'json'] as const)(
   'a history in %s with keys, without keys and with transactions is read back without options',
-  (name) => {
+  async (name) => {
     const property = fc.property(historyOf(mixedDraft, name), (events) => {
       const text = [...formats[name].write(events)].map((line) => `${line}\n`).join('');
       expect([...readHistory(text, { format: name })]).toEqual(events);
     });
-    fc.assert(property, { numRuns: 500 });
+    await fc.assert(property, { numRuns: 500 });
   },
 );
 
@@ -195,11 +195,11 @@ describe.each<[string, (lines: readonly string[]) => string]>([
   test.each([
     ['keys', history('jsonl')],
     ['keys, no keys and transactions', historyOf(mixedDraft, 'jsonl')],
-  ])("are distinguished from Jepsen's maps, with %s", (_name, histories) => {
+  ])("are distinguished from Jepsen's maps, with %s", async (_name, histories) => {
     const property = fc.property(histories, (events) => {
       expect(withoutRepeats(readHistory(save([...formats.jsonl.write(events)])))).toEqual(withoutRepeats(events));
     });
-    fc.assert(property, { numRuns: 300 });
+    await fc.assert(property, { numRuns: 300 });
   });
 });
 
@@ -209,8 +209,8 @@ describe.each(names)('%s', (name) => {
   const written = (events: readonly HistoryEvent[]): string =>
     [...format.write(events)].map((line) => `${line}\n`).join('');
 
-  test('every history survives a round trip', () => {
-    fc.assert(
+  test('every history survives a round trip', async () => {
+    await fc.assert(
       fc.property(history(name), (events) => {
         const reading = readHistory(written(events), { format: name, independent });
         expect([...reading]).toEqual(events);
@@ -220,7 +220,7 @@ describe.each(names)('%s', (name) => {
     );
   });
 
-  test('the text may be split anywhere, and may have CR LF, a byte order mark and no final newline', () => {
+  test('the text may be split anywhere, and may have CR LF, a byte order mark and no final newline', async () => {
     const property = fc.property(history(name), fc.array(fc.nat(1_000)), (events, cuts) => {
       const text = written(events).replaceAll('\n', '\r\n');
       // Without a final newline, a trailing number could be truncated.
@@ -229,11 +229,11 @@ describe.each(names)('%s', (name) => {
       const pieces = offsets.slice(1).map((offset, at) => whole.slice(offsets[at], offset));
       expect([...readHistory(pieces, { format: name, independent })]).toEqual(events);
     });
-    fc.assert(property, { numRuns: 300 });
+    await fc.assert(property, { numRuns: 300 });
   });
 
-  test('is detected from the start of the text', () => {
-    fc.assert(
+  test('is detected from the start of the text', async () => {
+    await fc.assert(
       fc.property(history(name), (events) => {
         const client = events.filter(({ process }) => process !== 'nemesis');
         fc.pre(client.length > 0);
@@ -243,7 +243,7 @@ describe.each(names)('%s', (name) => {
     );
   });
 
-  test('a torn text yields the events before the break and is reported as torn', () => {
+  test('a torn text yields the events before the break and is reported as torn', async () => {
     const property = fc.property(history(name), fc.nat(10_000), (events, cut) => {
       fc.pre(events.length > 0);
       const lines = [...format.write(events)];
@@ -263,6 +263,6 @@ describe.each(names)('%s', (name) => {
         name === 'json' ? left !== '' && left.trimEnd() !== text.trimEnd() : rest !== '' && read.length === whole;
       expect(reading.torn !== undefined).toBe(isTorn);
     });
-    fc.assert(property, { numRuns: 500 });
+    await fc.assert(property, { numRuns: 500 });
   });
 });

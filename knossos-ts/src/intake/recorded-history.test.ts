@@ -85,11 +85,10 @@ test('a long history cannot be modified through its array', () => {
 });
 
 test('a long history whose operations were read earlier has the later ones too', () => {
-  const events = randomEvents(600);
-  const history = new RecordedHistory(100);
-  for (const event of events) {
-    history.add(event);
-    if (event.index === 300) expect([...operationsIn(history.events)]).toEqual(operationsIn(events.slice(0, 301)));
+  const all = randomEvents(600);
+  const growing = new RecordedHistory(100);
+  for (const end of [300, 600]) {
+    for (const event of all.slice(growing.length, end)) growing.add(event);
+    expect([...operationsIn(growing.events)]).toEqual(operationsIn(all.slice(0, end)));
   }
-  expect([...operationsIn(history.events)]).toEqual(operationsIn(events));
 });

@@ -141,14 +141,14 @@ const counterHistory: fc.Arbitrary<Operation[]> = fc
     })),
   );
 
-test(`a data type whose operations accumulate is judged correctly (seed ${seed})`, () => {
+test(`a data type whose operations accumulate is judged correctly (seed ${seed})`, async () => {
   const seen = { true: 0, false: 0 };
   const property = fc.property(counterHistory, (history) => {
     const expected = hasLegalOrder(counter, history);
     seen[`${expected}`]++;
     expect(legal(history, counter as DataType<never>)).toBe(expected);
   });
-  fc.assert(property, { numRuns: runs, seed });
+  await fc.assert(property, { numRuns: runs, seed });
   expect(Math.min(seen.true, seen.false)).toBeGreaterThan(runs / 50);
 });
 

@@ -30,7 +30,7 @@ const kinds: { readonly [name in 'register' | 'cas-register']: readonly Violatio
 for (const name of Object.keys(kinds) as (keyof typeof kinds)[]) {
   const dataType = dataTypes[name](null);
 
-  test(`${name}: search and brute force agree on ${runs} small histories, and each violation has a minimal counterexample and a correct explanation (seed ${seed})`, () => {
+  test(`${name}: search and brute force agree on ${runs} small histories, and each violation has a minimal counterexample and a correct explanation (seed ${seed})`, async () => {
     const counts = { legal: 0, illegal: 0 };
     const explained = new Map<string, number>();
     let claims = 0;
@@ -49,14 +49,14 @@ for (const name of Object.keys(kinds) as (keyof typeof kinds)[]) {
         explained.set(kind, (explained.get(kind) ?? 0) + 1);
       } else mustBeLegalOrder(dataType, history, search.order() ?? []);
     });
-    fc.assert(property, { numRuns: runs, seed });
+    await fc.assert(property, { numRuns: runs, seed });
     console.log(name, counts, Object.fromEntries(explained));
     expect(Math.min(counts.legal, counts.illegal)).toBeGreaterThan(runs / 20);
     expect(claims).toBeGreaterThan(counts.illegal / 2);
     expect([...explained.keys()]).toEqual(expect.arrayContaining(isLargeSample ? [...kinds[name]] : []));
   });
 
-  test(`${name}: a legal history has no explanation of a violation, and stays legal when values are removed (seed ${seed})`, () => {
+  test(`${name}: a legal history has no explanation of a violation, and stays legal when values are removed (seed ${seed})`, async () => {
     let checked = 0;
     const property = fc.property(smallHistory(name), fc.nat(), (history, draw) => {
       if (searchFor(dataType, history).advance(1_000_000)?.legal !== true) return;
@@ -74,7 +74,7 @@ for (const name of Object.keys(kinds) as (keyof typeof kinds)[]) {
       const rest = certain.filter((operation) => !block.has(operation));
       must(hasLegalOrder(dataType, rest), () => `the history is illegal without ${String(value)}`);
     });
-    fc.assert(property, { numRuns: Math.ceil(runs / 2), seed });
+    await fc.assert(property, { numRuns: Math.ceil(runs / 2), seed });
     expect(checked).toBeGreaterThan(runs / 10);
   });
 }

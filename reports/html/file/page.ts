@@ -159,13 +159,11 @@ function orderSource(
 ): OrderSource {
   if (dataType === null) return { whyNone: 'The history was not checked against a sequential data type.' };
   if (analysis.realTime === false) return { whyNone: 'They depend on real time, which this history does not record.' };
-  if (
-    !(
-      'model' in analysis ||
-      analysis.verdicts.has('linearizable') ||
-      analysis.levels?.has('strict-serializable') === true
-    )
-  )
+  if (!(
+    'model' in analysis ||
+    analysis.verdicts.has('linearizable') ||
+    analysis.levels?.has('strict-serializable') === true
+  ))
     return { whyNone: 'The models that were checked do not require a single order that respects real time.' };
   return {
     operations,

@@ -39,6 +39,9 @@ async function replaceFile(container: Docker.Container, path: string, copy: stri
   const [stored] = entriesSync(original, { strict: true });
   const { dir, base } = posix.parse(path);
   const owner = { uid: stored?.uid, gid: stored?.gid, mode: stored?.mode };
-  const archive = create({ cwd: join(copy, dir), strict: true, onWriteEntry: (entry) => void Object.assign(entry, owner) }, [`./${base}`]);
+  const archive = create(
+    { cwd: join(copy, dir), strict: true, onWriteEntry: (entry) => void Object.assign(entry, owner) },
+    [`./${base}`],
+  );
   await container.putArchive(await buffer(archive), { path: dir });
 }

@@ -16,7 +16,9 @@ afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
 function pack(): Promise<Buffer> {
   const link = new WriteEntry({ path: 'data/link', type: 'SymbolicLink', linkpath: 'logs' });
-  const files = ['data/../outside', 'data/logs/server'].map((path) => new WriteEntry({ path, mode: 0o4711, uid: 999 }, 'text'));
+  const files = ['data/../outside', 'data/logs/server'].map(
+    (path) => new WriteEntry({ path, mode: 0o4711, uid: 999 }, 'text'),
+  );
   return buffer(create({ preservePaths: true }, [link, ...files]));
 }
 

@@ -149,7 +149,5 @@ async function* readEntry(file: string, name: string): AsyncIterable<Uint8Array>
     if (!(cause instanceof Error && 'tarCode' in cause)) throw cause;
     if (!isFound && name === manifestName) throw new Error('it is not a tar archive, or is damaged', { cause });
   }
-  throw new Error(
-    isFound || name !== manifestName ? `${file} is incomplete, so copy it again` : `it lacks ${name}`,
-  );
+  throw new Error(isFound || name !== manifestName ? `${file} is incomplete, so copy it again` : `it lacks ${name}`);
 }

@@ -55,14 +55,19 @@ export async function unpackRoot(archive: AsyncIterable<Uint8Array>, root: strin
   const filter = (_path: string, entry: ReadEntry): boolean => accept(entry);
   // Without `preservePaths`, tar checks every parent folder of every file for a symbolic link, which doubles the time.
   // No such link exists yet, and `accept` checks the paths.
-  await readWhole(archive, (input) => extract({ input, cwd: root, strict: true, preserveOwner: false, preservePaths: true, filter }));
+  await readWhole(archive, (input) =>
+    extract({ input, cwd: root, strict: true, preserveOwner: false, preservePaths: true, filter }),
+  );
   // Set the modes explicitly, so that they do not depend on the umask.
   for (const [path, mode] of modes) chmodSync(join(root, path), mode);
   for (const [path, target] of symlinks) createSymlink(root, path, target);
 }
 
 /** Reads the rest of an archive after `use` has stopped at its end marker, because its source checks a hash at the last byte. */
-async function readWhole(archive: AsyncIterable<Uint8Array>, use: (input: AsyncIterable<Uint8Array>) => Promise<void>): Promise<void> {
+async function readWhole(
+  archive: AsyncIterable<Uint8Array>,
+  use: (input: AsyncIterable<Uint8Array>) => Promise<void>,
+): Promise<void> {
   const chunks = archive[Symbol.asyncIterator]();
   const unclosable = { [Symbol.asyncIterator]: () => ({ next: () => chunks.next() }) };
   try {

@@ -108,8 +108,8 @@ describe('the command that repeats a run', () => {
     expect(repeatCommand(fakeTest({}), 'harness', '/my runs')).toMatch(/ --store '\/my runs'$/);
   });
 
-  it('reproduces any plan', () => {
-    fc.assert(
+  it('reproduces any plan', async () => {
+    await fc.assert(
       fc.property(requests, (request) => {
         const { system, seed } = request;
         const test = fakeTest(system === 'ledger' && Number(seed) % 2 === 0 ? { ...request, bug: 'blot' } : request);

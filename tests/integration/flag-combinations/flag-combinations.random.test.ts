@@ -84,7 +84,9 @@ async function runUntilPlanned(words: readonly string[], store: string): Promise
     reject: false,
     timeout: hangLimit,
   });
-  await expect.poll(() => running.nodeChildProcess.exitCode !== null || findRun(store) !== undefined, { interval: 50 }).toBe(true);
+  await expect
+    .poll(() => running.nodeChildProcess.exitCode !== null || findRun(store) !== undefined, { interval: 50 })
+    .toBe(true);
   running.kill('SIGINT');
   await running;
 }

@@ -80,8 +80,8 @@ const any: fc.Arbitrary<Value> = fc.letrec<{ value: Value }>((tie) => ({
   ),
 })).value;
 
-test('every value survives a round trip, and different values are written differently', () => {
-  fc.assert(
+test('every value survives a round trip, and different values are written differently', async () => {
+  await fc.assert(
     fc.property(any, any, (one, other) => {
       expect(read(writeEdn(one)).map(valueKey)).toEqual([valueKey(one)]);
       expect(writeEdn(one) === writeEdn(other)).toBe(valueKey(one) === valueKey(other));

@@ -48,7 +48,7 @@ const value: fc.Arbitrary<Value> = fc.letrec<{ value: Value }>((tie) => ({
   ),
 })).value;
 
-test('every value and key survives a round trip', () => {
+test('every value and key survives a round trip', async () => {
   const property = fc.property(
     value.filter((key) => key !== null),
     value,
@@ -63,7 +63,7 @@ test('every value and key survives a round trip', () => {
       expect(parseEdn([...formatEdnLines(events)].join('\n'))).toEqual(events);
     },
   );
-  fc.assert(property, { numRuns: 500 });
+  await fc.assert(property, { numRuns: 500 });
 });
 
 const single = { time: 0, process: 0, key: null } as const;

@@ -51,7 +51,12 @@ export async function copyToVolume(context: RunContext, volume: string, source: 
   const hashes = new Map(unreadable.map((path) => [path, createHash('sha256')]));
   await withMount(context, { Type: 'volume', Source: volume }, async (container) => {
     const filter = (entry: string): boolean => !hashes.has(join(cwd, entry)) && !isResultsFolder(join(cwd, entry));
-    const options = { cwd, prefix: top.base, filter, ...(process.platform === 'darwin' && { onWriteEntry: shareAccess }) };
+    const options = {
+      cwd,
+      prefix: top.base,
+      filter,
+      ...(process.platform === 'darwin' && { onWriteEntry: shareAccess }),
+    };
     if (!hashes.has(root)) await upload(container, Readable.from(createArchive(options, [`./${file}`])), top.dir);
     for (const [path, hash] of hashes) {
       const { dir, base } = destination(path);

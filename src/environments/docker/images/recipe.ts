@@ -114,7 +114,10 @@ async function toArchiveEntry(entry: ContextEntry): Promise<WriteEntry> {
   const type = tarTypes[entry.kind];
   const mode = entry.kind === 'folder' || ('executable' in entry && entry.executable) ? 0o755 : 0o644;
   const names = { path: entry.path, ...(entry.kind === 'link' && { linkpath: entry.to }) };
-  return new WriteEntry({ ...names, type, mode, mtime, uid: 0, gid: 0 }, type === 'File' ? await readContent(entry) : '');
+  return new WriteEntry(
+    { ...names, type, mode, mtime, uid: 0, gid: 0 },
+    type === 'File' ? await readContent(entry) : '',
+  );
 }
 
 async function readContent(entry: ContextEntry): Promise<Buffer> {

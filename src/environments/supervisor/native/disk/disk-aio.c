@@ -132,9 +132,9 @@ void aio_continue(uint32_t number, int error) {
 
 // The system call that does the same as a request, or 0.
 static long equivalent_call(const struct iocb *control) {
-  static const long calls[] = {
-      [IOCB_CMD_PREAD] = SYS_pread64,   [IOCB_CMD_PREADV] = SYS_preadv, [IOCB_CMD_PWRITE] = SYS_pwrite64,
-      [IOCB_CMD_PWRITEV] = SYS_pwritev, [IOCB_CMD_FSYNC] = SYS_fsync,   [IOCB_CMD_FDSYNC] = SYS_fsync};
+  static const long calls[] = {[IOCB_CMD_PREAD] = SYS_pread64,   [IOCB_CMD_PREADV] = SYS_preadv,
+                               [IOCB_CMD_PWRITE] = SYS_pwrite64, [IOCB_CMD_PWRITEV] = SYS_pwritev,
+                               [IOCB_CMD_FSYNC] = SYS_fsync,     [IOCB_CMD_FDSYNC] = SYS_fsync};
   return control->aio_lio_opcode < COUNT(calls) ? calls[control->aio_lio_opcode] : 0;
 }
 

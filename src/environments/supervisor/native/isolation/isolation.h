@@ -79,9 +79,9 @@ bool users_drop_capabilities(void);
 // The real capabilities of the supervisor and of a server in an image. users_drop_capabilities says why they match.
 enum {
   CAPABILITIES = CAP_TO_MASK(CAP_CHOWN) | CAP_TO_MASK(CAP_DAC_OVERRIDE) | CAP_TO_MASK(CAP_FOWNER) |
-                 CAP_TO_MASK(CAP_FSETID) | CAP_TO_MASK(CAP_KILL) | CAP_TO_MASK(CAP_SETGID) | CAP_TO_MASK(CAP_SETUID) |
-                 CAP_TO_MASK(CAP_SETPCAP) | CAP_TO_MASK(CAP_NET_BIND_SERVICE) | CAP_TO_MASK(CAP_SYS_CHROOT) |
-                 CAP_TO_MASK(CAP_SYS_PTRACE)
+  CAP_TO_MASK(CAP_FSETID) | CAP_TO_MASK(CAP_KILL) | CAP_TO_MASK(CAP_SETGID) | CAP_TO_MASK(CAP_SETUID) |
+  CAP_TO_MASK(CAP_SETPCAP) | CAP_TO_MASK(CAP_NET_BIND_SERVICE) | CAP_TO_MASK(CAP_SYS_CHROOT) |
+  CAP_TO_MASK(CAP_SYS_PTRACE)
 };
 
 // Finds out whether directory_enter may use namespaces.

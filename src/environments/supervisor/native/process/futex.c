@@ -80,9 +80,9 @@ static long change_and_wake(Thread *thread) {
   if (error < 0) return error;
   uint32_t code = argument(thread, 5);
   int32_t limit = (int32_t)(code << 20) >> 20;
-  const bool comparisons[16] = {
-      [FUTEX_OP_CMP_EQ] = old == limit, [FUTEX_OP_CMP_NE] = old != limit,  [FUTEX_OP_CMP_LT] = (old < limit),
-      [FUTEX_OP_CMP_LE] = old <= limit, [FUTEX_OP_CMP_GT] = (old > limit), [FUTEX_OP_CMP_GE] = old >= limit};
+  const bool comparisons[16] = {[FUTEX_OP_CMP_EQ] = old == limit,  [FUTEX_OP_CMP_NE] = old != limit,
+                                [FUTEX_OP_CMP_LT] = (old < limit), [FUTEX_OP_CMP_LE] = old <= limit,
+                                [FUTEX_OP_CMP_GT] = (old > limit), [FUTEX_OP_CMP_GE] = old >= limit};
   long woken = wake(thread, futex_in(thread, 0), (int)argument(thread, 2));
   return woken + (comparisons[code >> 24 & 15] ? wake(thread, futex_in(thread, 4), (int)argument(thread, 3)) : 0);
 }
