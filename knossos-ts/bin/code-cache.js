@@ -1,6 +1,5 @@
 /**
  * Loads a CommonJS bundle with V8's code cache, because compiling the CLI takes longer than checking a small history.
- * Node 20 does not have `module.enableCompileCache`.
  */
 'use strict';
 const { closeSync, openSync, readSync, renameSync, statSync, unlinkSync, writeFileSync } = require('node:fs');

@@ -27,9 +27,4 @@ export const plotsReportWith = (load: () => Promise<{ readonly plotFiles: Draw }
 });
 
 /** The plots reporter. It loads the drawing code lazily, because most commands draw nothing. */
-export const plotsReport: Reporter = plotsReportWith(async () => {
-  // Import the native library on its own first. If it fails as a dependency of another module, Node 20 reports the
-  // error again as an unhandled rejection, and the process exits.
-  await import('@napi-rs/canvas');
-  return import('./files.ts');
-});
+export const plotsReport: Reporter = plotsReportWith(() => import('./files.ts'));

@@ -6,7 +6,6 @@
  */
 import { invariant } from '../core/errors.ts';
 import type { Json } from '../core/json.ts';
-import { merge } from '../core/merge.ts';
 import type { Call } from './client.ts';
 import { classifyCode, codes } from './outcomes.ts';
 import type { OperationError } from './outcomes.ts';
@@ -86,7 +85,7 @@ function parseObservation(f: string, code: number | null, current: Json | undefi
   if (code === codes.keyDoesNotExist && f === 'cas') return { swapped: false, current: null };
   const refused = refusals.find((refusal) => refusal.f === f && refusal.code === code)?.refused;
   if (refused === undefined) return undefined;
-  return current === undefined ? refused : merge(refused, { current });
+  return current === undefined ? refused : { ...refused, current };
 }
 
 /**

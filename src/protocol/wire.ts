@@ -4,7 +4,6 @@
  */
 import type { Brand, NodeId } from '../core/ids.ts';
 import type { Json } from '../core/json.ts';
-import { merge } from '../core/merge.ts';
 import { type Encoded, decode } from './encoding.ts';
 
 /** `c0`, `c1`, ...: the address of a client process. */
@@ -47,8 +46,10 @@ export const encodeFrame = <B extends Body>(src: string, dest: string, body: B):
   JSON.stringify({ src, dest, body });
 
 /** Returns a copy of the body with one more field. */
-export const withField = (body: Body, field: { readonly msg_id: number } | { readonly in_reply_to: number }): Body =>
-  merge(body, field);
+export const withField = (body: Body, field: { readonly msg_id: number } | { readonly in_reply_to: number }): Body => ({
+  ...body,
+  ...field,
+});
 
 /** Throws a SyntaxError on text that is not a frame. */
 export function decodeFrame(encoded: Encoded): Frame {

@@ -1,6 +1,5 @@
 /** The options and planted bugs of CRAQ. */
 import { UsageError } from '../../src/core/errors.ts';
-import { merge } from '../../src/core/merge.ts';
 import { type Duration, nanoseconds } from '../../src/core/time.ts';
 import type { SystemOptions } from '../../src/protocol/protocol.ts';
 import { parseSettings as parseRaftSettings } from '../raft/settings.ts';
@@ -138,7 +137,7 @@ export function parseSettings(given: SystemOptions): Settings {
   if (heartbeat >= lease)
     throw new UsageError('craq: heartbeat must be shorter than lease, or leases would expire before they are renewed.');
   const maxSilentBeats = Math.ceil(failureTimeout / heartbeat);
-  return merge(settings, { leaseExpiryWait: withDriftMargin(lease, maxDrift), maxSilentBeats });
+  return { ...settings, leaseExpiryWait: withDriftMargin(lease, maxDrift), maxSilentBeats };
 }
 
 /** Returns the options for the embedded Raft. All others keep their defaults. */

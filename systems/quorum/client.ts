@@ -7,7 +7,6 @@
  * another client had overwritten it.
  */
 import type { Json } from '../../src/core/json.ts';
-import { merge } from '../../src/core/merge.ts';
 import type { Call, ClientContext, ClientMachine } from '../../src/protocol/client.ts';
 import { requestOf } from '../../src/protocol/key-value.ts';
 import { RetryingClient } from '../shared/retrying-client.ts';
@@ -22,7 +21,7 @@ export function quorumClient(context: ClientContext): ClientMachine {
     onInvoke: () => void (stamp = null),
     request: (call) => {
       if (!isUpdate(call)) return requestOf(call);
-      return stamp === null ? { type: 'stamp', key: call.key } : merge(requestOf(call), { stamp });
+      return stamp === null ? { type: 'stamp', key: call.key } : { ...requestOf(call), stamp };
     },
     preparation: {
       type: 'stamp',

@@ -1,6 +1,5 @@
 /** The options and planted bugs of the quorum store. */
 import { UsageError } from '../../src/core/errors.ts';
-import { merge } from '../../src/core/merge.ts';
 import type { SystemOptions } from '../../src/protocol/protocol.ts';
 import { type SettingsOf, readSettings } from '../shared/declarations.ts';
 
@@ -129,7 +128,8 @@ export function parseSettings(given: SystemOptions, n: number): Settings {
       `quorum: ${name}=${size} exceeds the number of nodes (${n}). Set it to ${n} or less, or raise --node-count.`,
     );
   };
-  return merge(settings, {
+  return {
+    ...settings,
     n,
     r: quorum('read'),
     w: quorum('write'),
@@ -137,7 +137,7 @@ export function parseSettings(given: SystemOptions, n: number): Settings {
     readRepair: settings.readRepair === 'on',
     handoff: settings.handoff === 'on',
     antiEntropy: settings.antiEntropy === 'on',
-  });
+  };
 }
 
 /** Whether every read quorum overlaps every write quorum, and so includes the latest write (Gifford 1979). */

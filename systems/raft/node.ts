@@ -9,7 +9,6 @@
  * sync.
  */
 import type { NodeId } from '../../src/core/ids.ts';
-import { merge } from '../../src/core/merge.ts';
 import { nanoseconds, type Duration, type Instant, type Now, since } from '../../src/core/time.ts';
 import { assertion } from '../../src/protocol/assertion.ts';
 import { codes } from '../../src/protocol/outcomes.ts';
@@ -249,7 +248,7 @@ export class RaftNode {
   /** Sends a state machine result. With reads=local, adds the applied index as the client's session token. */
   answer(request: RequestId, response: ResponseBody): void {
     const isLocal = this.settings.reads === 'local';
-    this.effects.reply(request, isLocal ? merge(response, { index: this.lastApplied }) : response);
+    this.effects.reply(request, isLocal ? { ...response, index: this.lastApplied } : response);
   }
 
   answerRead(request: RequestId, key: string, basis?: string): void {

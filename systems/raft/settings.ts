@@ -1,6 +1,5 @@
 /** The options and planted bugs of Raft. */
 import { UsageError } from '../../src/core/errors.ts';
-import { merge } from '../../src/core/merge.ts';
 import { type Duration, nanoseconds } from '../../src/core/time.ts';
 import type { SystemOptions } from '../../src/protocol/protocol.ts';
 import { type SettingsOf, readSettings } from '../shared/declarations.ts';
@@ -186,7 +185,7 @@ export function parseSettings(given: SystemOptions): Settings {
   if (electionMin >= electionMax)
     throw new UsageError('raft: electionMin must be below electionMax, or all nodes would campaign at once.');
   const lease = settings.bugs.has('lease-ignores-drift') ? electionMin : leaseDuration(electionMin, maxDrift);
-  return merge(settings, { lease });
+  return { ...settings, lease };
 }
 
 /**

@@ -3,7 +3,6 @@
  * derived from these tables, and so are the typed settings that the protocol reads.
  */
 import { invariant } from '../../src/core/errors.ts';
-import { merge } from '../../src/core/merge.ts';
 import { type Duration, milliseconds } from '../../src/core/time.ts';
 import type { OptionDefinition } from '../../src/protocol/option-definition.ts';
 import type { ProtocolTypes, SystemOptions } from '../../src/protocol/protocol.ts';
@@ -70,5 +69,5 @@ export function readSettings<Options extends OptionTable, Bugs extends BugTable>
     return [name, unit === 'ms' ? milliseconds(value as number) : value];
   });
   const bugs: PlantedBugs<string> = { has: (name) => name === given.bug };
-  return merge(Object.fromEntries(values), { bugs }) as SettingsOf<Options, Bugs>;
+  return { ...Object.fromEntries(values), bugs } as SettingsOf<Options, Bugs>;
 }

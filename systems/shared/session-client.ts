@@ -8,7 +8,6 @@
  * A store that serves reads from any replica adds `index`, the log position that a response reflects. The client sends
  * the highest index it has seen with each read, so it never reads an older state.
  */
-import { merge } from '../../src/core/merge.ts';
 import type { ClientContext, ClientMachine } from '../../src/protocol/client.ts';
 import { requestOf } from '../../src/protocol/key-value.ts';
 import type { OptionDefinition } from '../../src/protocol/option-definition.ts';
@@ -51,10 +50,9 @@ export function sessionClient(context: ClientContext): ClientMachine {
     retriesInDoubt: retry !== 'once',
     onInvoke: () => void sequence++,
     request: (call) => {
-      if (call.f === 'read')
-        return sessionToken === 0 ? requestOf(call) : merge(requestOf(call), { after: sessionToken });
+      if (call.f === 'read') return sessionToken === 0 ? requestOf(call) : { ...requestOf(call), after: sessionToken };
       if (session === null) return { type: 'open_session' };
-      return merge(requestOf(call), { session, sequence: retry === 'blind' ? ++sequence : sequence });
+      return { ...requestOf(call), session, sequence: retry === 'blind' ? ++sequence : sequence };
     },
     preparation: {
       type: 'open_session',

@@ -1,5 +1,4 @@
 /** The options and planted bugs of Spanner. To find a bug in the protocol, search for its name. */
-import { merge } from '../../src/core/merge.ts';
 import { type Duration, inMilliseconds, nanoseconds } from '../../src/core/time.ts';
 import type { SystemOptions } from '../../src/protocol/protocol.ts';
 import { type SettingsOf, readSettings } from '../shared/declarations.ts';
@@ -105,5 +104,5 @@ export function parseSettings(given: SystemOptions): Settings {
     electionMax: inMilliseconds(settings.electionMax),
     snapshotEvery: settings.snapshotEvery,
   };
-  return merge(settings, { maxCommitWait: nanoseconds(5 * settings.epsilon), raftOptions: { bug: null, values } });
+  return { ...settings, maxCommitWait: nanoseconds(5 * settings.epsilon), raftOptions: { bug: null, values } };
 }

@@ -173,7 +173,7 @@ export interface Provenance {
   readonly campaignSeconds: number;
   /** The hash of the measured code. */
   readonly code: string;
-  /** For example `Node 20.20.0, 2 processors`. */
+  /** For example `Node 26.1.0, 2 processors`. */
   readonly machine: string;
 }
 

@@ -3,7 +3,6 @@ import { chosenStream } from '../../core/choices.ts';
 import { messageOf } from '../../core/errors.ts';
 import type { NodeExit } from '../../core/observed/exits.ts';
 import type { NodeId } from '../../core/ids.ts';
-import { merge } from '../../core/merge.ts';
 import { type Observation, ofKind } from '../../core/observed/observations.ts';
 import { type Random, seeded } from '../../core/random.ts';
 import { type Encoded, type Encoder, encodeAsCopy, encodeAsText } from '../../protocol/encoding.ts';
@@ -94,7 +93,7 @@ export class ClusterNodes {
     const hooks = { choices, messages: this.#messages };
     const receive: NetworkParts['receive'] = (to, frame, transit) => this.#receive(to, frame, transit);
     this.#interruptions = createInterruptions(deployment, { timeline, random, profile });
-    const ofNodes = merge(hooks, { interruptions: this.#interruptions });
+    const ofNodes = { ...hooks, interruptions: this.#interruptions };
     const { network, networkWatchers } = createNetwork({ timeline, random, profile, hooks: ofNodes, receive });
     const reach = (id: NodeId, client: ClientId): SimulatedNode | undefined =>
       homeOf !== undefined && network.isCut(homeOf(client), id) ? undefined : this.#nodes.get(id);

@@ -1,6 +1,5 @@
 /** Creates the network of a simulated cluster from its profile. */
 import type { NodeId } from '../../core/ids.ts';
-import { merge } from '../../core/merge.ts';
 import type { Random } from '../../core/random.ts';
 import { type Duration, type Instant, milliseconds } from '../../core/time.ts';
 import type { Encoded } from '../../protocol/encoding.ts';
@@ -67,7 +66,7 @@ export function createNetwork({ timeline, random, profile, hooks, receive }: Net
     random.fork('network'),
     profile,
     (to, frame, transit) => echoes.watch(to, frame, () => receive(to, frame, transit)),
-    merge(hooks, { holder: stale }),
+    { ...hooks, holder: stale },
   );
   const replaying = echoes instanceof Echoes && profile.echoShare > 0 ? [echoes] : [];
   return { network, networkWatchers: stale === undefined ? replaying : [...replaying, stale] };
@@ -77,9 +76,7 @@ export function createNetwork({ timeline, random, profile, hooks, receive }: Net
 export function resolveProfile({ system, networkProfile = {} }: Deployment): NetworkProfile {
   const punctual = { lateShare: 0, latest: milliseconds(0), echoShare: 0, echoWithin: milliseconds(0) };
   const defaults =
-    system.kind === 'protocol'
-      ? merge(defaultProfile, { repairMessages: system.repair?.messages ?? [] })
-      : reliableProfile;
-  const profile = merge(merge(defaults, punctual), networkProfile);
+    system.kind === 'protocol' ? { ...defaultProfile, repairMessages: system.repair?.messages ?? [] } : reliableProfile;
+  const profile = { ...{ ...defaults, ...punctual }, ...networkProfile };
   return { ...profile, slowest: Math.max(profile.slowest, profile.delay[1]) as Duration };
 }

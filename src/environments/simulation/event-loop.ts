@@ -1,6 +1,5 @@
 /** Runs the timeline of a simulated cluster, and aborts the run on an event storm or an endless step. */
 import { HarnessError, Interruption } from '../../core/errors.ts';
-import { merge } from '../../core/merge.ts';
 import type { ScratchFolder } from './disk/scratch-folder.ts';
 import { RealTime } from './runtime/real-time.ts';
 import { type StepObserver, Timeline } from './runtime/timeline.ts';
@@ -58,9 +57,7 @@ export class EventLoop {
       options.kind === 'virtual' ? new Timeline(options.observe, options.isHashed) : new Timeline(null, false);
     this.timeline = timeline;
     this.#loop =
-      options.kind === 'real'
-        ? new RealTime(timeline)
-        : merge(options, { storm: new StormDetector(options.stormLimit) });
+      options.kind === 'real' ? new RealTime(timeline) : { ...options, storm: new StormDetector(options.stormLimit) };
     const trace: VirtualTime['trace'] = () => ({ events: timeline.events, hash: timeline.hash() });
     this.virtualTime = options.kind === 'virtual' ? { sequencer: timeline, trace } : undefined;
     this.#runaways = createRunawayDetector(deployment, options, timeline);

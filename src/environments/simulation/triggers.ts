@@ -7,7 +7,6 @@ import type { NodeId } from '../../core/ids.ts';
 import { increment } from '../../core/increment.ts';
 import { isLeading } from '../../core/inspection.ts';
 import { type Json, sameJson } from '../../core/json.ts';
-import { merge } from '../../core/merge.ts';
 import type { Random } from '../../core/random.ts';
 import type { Countdown, Trigger } from '../faults.ts';
 import { type NodeStep, type StepWatcher, messageShape, involvedNodes } from './node-step.ts';
@@ -65,7 +64,7 @@ export class TriggerDetector implements StepWatcher {
 
   /** Starts a countdown, replacing the previous one. */
   count(countdown: Countdown): void {
-    this.#countdown = merge(countdown, { left: countdown.steps });
+    this.#countdown = { ...countdown, left: countdown.steps };
   }
 
   onStep(step: NodeStep): void {
