@@ -55,7 +55,7 @@ test('a large file is checked without warnings, and with a code cache that later
   const script = new Script();
   for (let value = 0; value < 1_000; value++) script.does(0, 'write', value, null).does(1, 'read', null, value);
   writeFileSync(at('history'), script.events.map((event) => `${JSON.stringify(event)}\n`).join(''));
-  const hasFlags = Number.parseInt(process.versions.v8, 10) <= 13;
+  const hasFlags = Number.parseInt(process.versions.v8, 10) === 14;
   const checkAndStat = () => {
     const { status, stderr } = check();
     return [status, stderr, statSync(at(hasFlags ? 'dist/.code-cache-large' : 'dist/.code-cache')).ino];

@@ -15,9 +15,9 @@ export function clientFor({ endpoint, tls }: EngineLocation): Docker {
   if (socketPath !== undefined) return open({ socketPath, host: undefined });
   const { protocol, hostname: host, port, username } = new URL(endpoint);
   if (protocol === 'ssh:') {
-    // Suppress the deprecation warning that dockerode triggers for ssh addresses, because users cannot act on it.
-    process.noDeprecation = true;
-    return open({ protocol: 'ssh', host, port, username, sshOptions: { agent: process.env['SSH_AUTH_SOCK'] } });
+    // dockerode builds its request URLs from `host`, and Node refuses those with the scheme ssh. ssh2 prefers `hostname`.
+    const sshOptions = { hostname: host, agent: process.env['SSH_AUTH_SOCK'] };
+    return open({ protocol: 'ssh', host: `http://${host}`, port, username, sshOptions });
   }
   return open(tls === null ? { protocol: 'http', host, port } : { protocol: 'https', host, port, ...tlsOptions(tls) });
 }

@@ -77,6 +77,6 @@ export function resolveProfile({ system, networkProfile = {} }: Deployment): Net
   const punctual = { lateShare: 0, latest: milliseconds(0), echoShare: 0, echoWithin: milliseconds(0) };
   const defaults =
     system.kind === 'protocol' ? { ...defaultProfile, repairMessages: system.repair?.messages ?? [] } : reliableProfile;
-  const profile = { ...{ ...defaults, ...punctual }, ...networkProfile };
+  const profile = { ...defaults, ...punctual, ...networkProfile };
   return { ...profile, slowest: Math.max(profile.slowest, profile.delay[1]) as Duration };
 }
