@@ -2,7 +2,7 @@
 import { pluralize } from '../../src/core/format.ts';
 import type { CommandSteps } from '../../src/core/store-commands.ts';
 import type { RunReport } from '../../src/report/run-report.ts';
-import { codeBlock, escapeMarkdown } from '../rows/markdown.ts';
+import { codeBlock, codeSpan } from '../rows/markdown.ts';
 import { formatVersion } from '../wording.ts';
 
 const block = (text: string, language: string): string => codeBlock(text.split('\n'), language);
@@ -16,11 +16,13 @@ export function formatCommandReport(run: RunReport, { lines, script }: CommandSt
   } = run;
   const store = formatVersion({ system: plan.system, version: versions.store }) || plan.system;
   const refutation = run.models.find(({ valid }) => valid === false)?.refutation;
-  const [seen = ''] = (refutation?.sentence ?? incident?.sentence ?? outcome.headline).split('\n');
+  const seen = refutation?.sentence ?? incident?.sentence ?? outcome.headline;
   return `${[
-    `# ${escapeMarkdown(`${store}: ${incident?.anomaly ?? 'failure after a few commands'}`)}`,
-    escapeMarkdown(seen),
-    'The test expects that the data stays the same while no command is sent, that all replicas have the same data, and that the store keeps serving. The cause was not analyzed.',
+    `# ${codeSpan(`${store}: ${incident?.anomaly ?? 'failure after a few commands'}`)}`,
+    '## Seen',
+    block(seen, 'text'),
+    '## Expected',
+    'The data stays the same while no command is sent, all replicas have the same data, and the store keeps serving. The cause was not analyzed.',
     '## Steps',
     `Start ${pluralize(plan.nodes.length, 'node')} without data. A dump is all data that a node returns, once it has stopped changing.`,
     block(lines.join('\n'), 'text'),

@@ -55,10 +55,18 @@ export interface CommandFailure<Command = Json> {
   readonly steps: readonly CommandStep<Command>[];
   /** The object in which the dumps differed. Undefined if the store failed in another way. */
   readonly object: string | undefined;
+  /** Whether a node has crashed or exited by itself. */
+  readonly hasCrashed: boolean;
 }
 
 export type CommandStep<Command = Json> =
-  | { readonly type: 'command'; readonly command: Command; readonly node: string | undefined }
+  | {
+      readonly type: 'command';
+      readonly command: Command;
+      readonly node: string | undefined;
+      /** Set if the command must not change the dump: `neutral` if it never may, and `rejected` if it is rejected again. */
+      readonly keepsDump?: 'neutral' | 'rejected';
+    }
   | { readonly type: 'dump' }
   /** The start or the end of a fault. `variant` is the function's name if `nemesis` is `admin`. */
   | {

@@ -132,7 +132,7 @@ it('reports a partial result when interrupted, and removes its temporary files',
   const path = project.path('large.jsonl');
   const running = execa(
     process.execPath,
-    ['--max-old-space-size=32', program, 'check', path, '--model', 'cas-register'],
+    ['--max-old-space-size=32', '--max-semi-space-size=2', program, 'check', path, '--model', 'cas-register'],
     { cwd: project.folder, reject: false, timeout: hangLimit, env: { TMPDIR: project.folder } },
   );
   const hasTempFiles = (): boolean => readdirSync(project.folder).some((name) => name.startsWith('knossos-'));

@@ -8,6 +8,7 @@ import {
   type CommandSteps,
   type CommandSyntax,
   isRejected,
+  keepsDump,
   readDump,
   runCommand,
 } from '../../src/core/store-commands.ts';
@@ -27,7 +28,7 @@ interface TimedStep {
 export function listSteps(
   syntax: CommandSyntax,
   operations: readonly Operation[],
-  { nodes, faults, options }: RunContext,
+  { nodes, faults, options, crashedAt }: RunContext,
   object: string | undefined,
 ): CommandSteps | undefined {
   const commands = operations.filter(({ f, type }) => f === runCommand && type !== 'fail');
@@ -40,7 +41,7 @@ export function listSteps(
     ...faults.flatMap(fromFault),
   ].toSorted((one, other) => one.at - other.at);
   const distinct = timed.filter(({ step }, index) => step.type !== 'dump' || timed[index - 1]?.step.type !== 'dump');
-  const script = syntax.script?.({ nodes, options, steps: distinct.map(({ step }) => step), object });
+  const script = syntax.script?.({ nodes, options, steps: distinct.map(({ step }) => step), object, hasCrashed: crashedAt < Infinity });
   return { lines: distinct.flatMap(({ line }) => line ?? []), ...(script !== undefined && { script }) };
 }
 
@@ -51,7 +52,8 @@ function fromCommand(syntax: CommandSyntax, operation: Operation, namesNode: boo
   const remark = result === undefined ? ' (no reply)' : isRejected(result) ? ` (rejected: ${result.rejected})` : '';
   const prompt = namesNode && node !== undefined ? `${node}> ` : '';
   const line = `${prompt}${formatCommand(syntax, command)}${remark}`;
-  return { at: invokedAt, step: { type: 'command', command, node }, line };
+  const kept = result !== undefined && keepsDump(result) && ({ keepsDump: isRejected(result) ? 'rejected' : 'neutral' } as const);
+  return { at: invokedAt, step: { type: 'command', command, node, ...kept }, line };
 }
 
 function fromFault({ label, nemesis, variant, nodes, begunAt, healingAt, restarted }: PastFault): TimedStep[] {

@@ -8,6 +8,8 @@ const zero = Buffer.of(0);
 const allKeys = { key: zero, range_end: zero, serializable: true };
 /** The dump also has the keys as they were this many revisions ago. */
 const pastRevisions = 3;
+/** The name of the object that holds them. */
+export const pastKeys = 'of earlier keys';
 
 const textOf = (bytes: Buffer | undefined): string => bytes?.toString('latin1') ?? '';
 
@@ -26,7 +28,7 @@ export async function dumpMember(connection: Etcd3): Promise<Dump> {
     readRoles(connection),
   ]);
   const revision: Entry = ['of all keys', { type: 'history', revision: header.revision }];
-  return Object.fromEntries([...keys, ...others.flat(), revision, ['of earlier keys', past]]);
+  return Object.fromEntries([...keys, ...others.flat(), revision, [pastKeys, past]]);
 }
 
 const listVersions = ({ kvs }: IRangeResponse): Dump[string] => ({

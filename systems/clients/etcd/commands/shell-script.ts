@@ -1,37 +1,36 @@
 /** Writes a shell script that repeats a failure with only etcd and curl. */
-import type { CommandFailure, CommandStep } from '../../../../src/core/store-commands.ts';
+import type { CommandFailure } from '../../../../src/core/store-commands.ts';
+import { type ActiveStep, writeJudgingScript } from '../../judging-script.ts';
+import { pastKeys } from './dump.ts';
 import { type EtcdCommand, encodeBody } from './requests.ts';
 
-const functions = String.raw`ETCD=${'${ETCD:-etcd}'} PORT=${'${PORT:-7700}'}
-dir=$(mktemp -d)
+const definitions = String.raw`# Member N listens on PORT + N for clients, and on PORT + 100 + N for its peers.
+ETCD=${'${ETCD:-etcd}'} PORT=${'${PORT:-7700}'} error='"code":'
 url() { echo "http://127.0.0.1:$((PORT + ${'${1#n}'} + ${'${2:-0}'}))"; }
-post() { printf %s "$3" | curl -s "$(url "$1")/v3/$2" -d @-; echo; }
+post() { printf %s "$3" | curl -s -m 10 "$(url "$1")/v3/$2" -d @-; echo; }
 revision() { echo $(($(post "$1" kv/range '{"key":"AA=="}' | sed 's/.*"revision":"\([0-9]*\)".*/\1/') + $2)); }
-start() {
-  if curl -s "$(url "$1")" >/dev/null; then echo "$(url "$1") is in use. Set PORT." >&2; exit 2; fi
+launch() {
   cluster=$(for member in $nodes; do echo "$member=$(url "$member" 100)"; done | paste -s -d , -)
-  "$ETCD" --name "$1" --data-dir "$dir/$1" --initial-cluster "$cluster" $flags \
+  exec "$ETCD" --name "$1" --data-dir "$dir/$1" --initial-cluster "$cluster" $flags \
     --listen-client-urls "$(url "$1")" --advertise-client-urls "$(url "$1")" \
-    --listen-peer-urls "$(url "$1" 100)" --initial-advertise-peer-urls "$(url "$1" 100)" >>"$dir/$1.log" 2>&1 &
-  echo $! >"$dir/$1.pid"
+    --listen-peer-urls "$(url "$1" 100)" --initial-advertise-peer-urls "$(url "$1" 100)"
 }
-signal() {
-  pid=$(cat "$dir/$2.pid")
-  kill "-$1" "$pid"
-  case $1 in TERM | KILL) wait "$pid" ;; *) sleep 2 ;; esac
-}
-# Prints the data of every member. Keys and values are in Base64.
-show() {
-  sleep 3
-  for node in $nodes; do
-    echo "$node:"
-    post "$node" kv/range '{"key":"AA==","range_end":"AA==","serializable":true}'
-    for list in lease/leases auth/user/list auth/role/list; do post "$node" "$list" '{}'; done
-  done | sed 's/"cluster_id":"[0-9]*","member_id":"[0-9]*",//' | cut -c 1-1000
-}
-trap 'kill -9 $(cat "$dir"/*.pid) 2>/dev/null; echo "The logs are in $dir."' EXIT`;
-
-const signals: Readonly<Record<string, string>> = { stop: 'TERM', kill: 'KILL', power: 'KILL' };
+is_listening() { curl -s -m 10 "$(url "$1")" >/dev/null; }
+# A linearizable read returns once the member has applied every committed request.
+is_ready() { post "$1" kv/range '{"key":"AA=="}' | grep -q '"revision"'; }
+names() { post "$1" "auth/$2/list" '{}' | sed -n 's/.*\[\(.*\)\].*/\1/p' | tr '",' '  '; }
+# Keys and values are in Base64.
+data() {
+  is_ready "$1" || return
+  {
+    post "$1" kv/range '{"key":"AA==","range_end":"AA==","serializable":true}'
+    for id in $(post "$1" lease/leases '{}' | grep -o '"ID": *"[^"]*"' | cut -d '"' -f 4 | sort); do
+      echo "lease $id: $(post "$1" lease/timetolive "{\"ID\":\"$id\"}" | grep -o '"grantedTTL": *"[^"]*"')"
+    done
+    for name in $(names "$1" user); do echo "user $name: $(post "$1" auth/user/get "{\"name\":\"$name\"}")"; done
+    for name in $(names "$1" role); do echo "role $name: $(post "$1" auth/role/get "{\"role\":\"$name\"}")"; done
+  } | sed -E 's/"(cluster_id|member_id|raft_term)": *"[0-9]*",? *//g'
+}`;
 
 function formatCommand({ type, body }: EtcdCommand, node: string): string {
   const encoded = encodeBody(body, {
@@ -41,34 +40,20 @@ function formatCommand({ type, body }: EtcdCommand, node: string): string {
   return `post ${node} ${type} '${JSON.stringify(encoded)}'`;
 }
 
-function formatStep(step: CommandStep<EtcdCommand>): readonly string[] {
+function formatStep(step: ActiveStep<EtcdCommand>): readonly string[] | undefined {
   if (step.type === 'command') return [formatCommand(step.command, step.node ?? 'n1')];
-  if (step.type === 'dump') return ['show'];
-  const { type, nemesis, variant, nodes } = step;
-  const signal = signals[nemesis];
-  if (signal !== undefined)
-    return type === 'inject'
-      ? nodes.map((node) => `signal ${signal} ${node}`)
-      : [...nodes.map((node) => `start ${node}`), 'sleep 4'];
-  if (nemesis === 'admin' && type === 'heal') return [];
+  const { variant, nodes } = step;
   if (variant === 'defragment') return nodes.map((node) => `post ${node} maintenance/defragment '{}'`);
-  if (variant !== 'compact')
-    return [`# This script cannot ${type} the fault ${nemesis}:${variant} on ${nodes.join(' ')}.`];
   const compaction: EtcdCommand = { type: 'kv/compaction', body: { revision: '<revision+0>', physical: true } };
-  return nodes.map((node) => formatCommand(compaction, node));
+  return variant === 'compact' ? nodes.map((node) => formatCommand(compaction, node)) : undefined;
 }
 
-export function writeScript({ nodes, options, steps }: CommandFailure<EtcdCommand>): string {
-  const snapshotCount = Number(options['snapshot-count'] ?? 0);
-  return [
-    '#!/bin/sh',
-    '# The steps run one after another, without their timing. The script prints the data, but does not judge it.',
-    '# Member N listens on PORT + N for clients, and on PORT + 100 + N for its peers.',
-    functions,
-    `nodes='${nodes.join(' ')}' flags='${snapshotCount > 0 ? `--snapshot-count ${snapshotCount}` : ''}'`,
-    'for node in $nodes; do start "$node"; done',
-    'sleep 4',
-    '',
-    ...steps.flatMap(formatStep),
-  ].join('\n');
+export function writeScript(failure: CommandFailure<EtcdCommand>): string {
+  const snapshotCount = Number(failure.options['snapshot-count'] ?? 0);
+  return writeJudgingScript(failure, {
+    definitions: `flags='${snapshotCount > 0 ? `--snapshot-count ${snapshotCount}` : ''}'\n${definitions}`,
+    setup: [],
+    readsObject: failure.object !== pastKeys,
+    formatStep,
+  });
 }

@@ -7,9 +7,10 @@ import type { CommandStep } from '../../../../src/core/store-commands.ts';
 import { writeScript } from './shell-script.ts';
 import type { RedisCommand } from './syntax.ts';
 
-/** Runs the steps on one node, which gets the given port. */
-async function runScript(port: number, steps: readonly CommandStep<RedisCommand>[]) {
-  const input = writeScript({ nodes: ['n1'], options: { 'rewrite-bytes': 1024 }, object: 'h', steps });
+/** Runs the steps on one node, which gets the given port. The failure was a difference in the key `h`, or a crash. */
+async function runScript(port: number, steps: readonly CommandStep<RedisCommand>[], hasCrashed = false) {
+  const object = hasCrashed ? undefined : 'h';
+  const input = writeScript({ nodes: ['n1'], options: { 'rewrite-bytes': 1024 }, object, hasCrashed, steps });
   const result = await execa('sh', ['-c', input], { env: { PORT: String(port - 1) }, reject: false });
   rmSync(/The logs are in (\S+)\.$/.exec(result.stdout)![1]!, { recursive: true });
   return result;
@@ -23,22 +24,39 @@ async function listen() {
 
 const send = (command: RedisCommand) => ({ type: 'command', command, node: 'n1' }) as const;
 
-test('the script sends its commands, restarts the server and shows the key', async () => {
+async function findPort(): Promise<number> {
   const { server, port } = await listen();
   await once(server.close(), 'close');
-  const stop = { nemesis: 'stop', variant: 'one', nodes: ['n1'] };
-  const { stdout } = await runScript(port, [
-    send({ batch: 'pipeline', commands: [['HSET', 'h', "it's", '<x*500>'], ['PING']] }),
-    { type: 'inject', ...stop },
-    { type: 'heal', ...stop },
-    send(['CONFIG', 'GET', 'auto-aof-rewrite-min-size']),
-    { type: 'dump' },
-  ]);
-  expect(stdout).toMatch(/:1\r\n\+PONG.*"1024".*n1: .*"it's" 2\) "x+\.\.\. \(\d+ 5\d\d\)/s);
+  return port;
+}
+
+const dump = { type: 'dump' } as const;
+const fault = (nemesis: string) =>
+  (['inject', 'heal'] as const).map((type) => ({ type, nemesis, variant: 'one', nodes: ['n1'] }));
+const write = send({ batch: 'pipeline', commands: [['HSET', 'h', "it's", '<x*500>'], ['PING']] });
+const withoutLog = send(['CONFIG', 'SET', 'appendonly', 'no']);
+const rejected = (...words: [string, ...string[]]) => ({ ...send(words), keepsDump: 'rejected' }) as const;
+
+test.each([
+  ['data that survives a restart', [write, dump, ...fault('stop'), dump], 0, /:1\r\n\+PONG.*does not show/s],
+  ['data that a restart loses', [withoutLog, write, dump, ...fault('kill'), dump], 1, /before:.*"it's".*h is missing/s],
+  ['a command that is accepted this time', [rejected('SET', 'h', '1'), dump], 0, /does not show/],
+  ['a rejected command with an effect', [rejected('EVAL', "redis.call('SET', 'h', 1) error()", '0'), dump], 1, /has changed/],
+  ['a fault that it cannot inject', [...fault('partition'), dump], 125, /The logs/],
+])('the script judges %s', async (_, steps, code, output) => {
+  const { exitCode, stdout } = await runScript(await findPort(), steps);
+  expect([exitCode, stdout]).toEqual([code, expect.stringMatching(output)]);
+});
+
+test.each([
+  [['SHUTDOWN'], 1],
+  [['PING'], 0],
+] as const)('the script of a crash exits after %j with %i', async (command, code) => {
+  expect((await runScript(await findPort(), [send(command)], true)).exitCode).toBe(code);
 });
 
 test('the script leaves a server alone that it has not started', async () => {
   const { server, port } = await listen();
   const { exitCode, stderr } = await runScript(port, [send(['FLUSHALL'])]).finally(() => server.close());
-  expect([exitCode, stderr]).toEqual([2, expect.stringContaining('is in use')]);
+  expect([exitCode, stderr]).toEqual([125, expect.stringContaining('is in use')]);
 });

@@ -1,27 +1,26 @@
 /** Writes a shell script that repeats a failure with only a server, its command-line client and the usual tools. */
-import type { CommandFailure, CommandStep } from '../../../../src/core/store-commands.ts';
+import type { CommandFailure } from '../../../../src/core/store-commands.ts';
+import { type ActiveStep, writeJudgingScript } from '../../judging-script.ts';
 import { type RedisCommand, type Words, isWords, largeValue, quoteWord, serializedValue, toWire } from './syntax.ts';
 
-const functions = String.raw`SERVER=${'${SERVER:-redis-server}'} CLI=${'${CLI:-redis-cli}'} PORT=${'${PORT:-7700}'}
-dir=$(mktemp -d)
+const definitions = String.raw`# Set SERVER and CLI to other programs, such as valkey-server. Node N listens on PORT + N.
+SERVER=${'${SERVER:-redis-server}'} CLI=${'${CLI:-redis-cli}'} PORT=${'${PORT:-7700}'} error='^(error)'
 port() { echo $((PORT + ${'${1#n}'})); }
 # send NODE COMMAND... sends the commands on one connection.
 send() { to=$1; shift; printf '%s\n' "$@" | "$CLI" --no-raw -p "$(port "$to")"; }
-start() {
-  if "$CLI" -p "$(port "$1")" PING >/dev/null 2>&1; then echo "The port $(port "$1") is in use. Set PORT." >&2; exit 2; fi
+launch() {
   mkdir -p "$dir/$1"
   [ -e "$dir/$1/conf" ] || printf "bind 127.0.0.1\nappendonly yes\nrepl-diskless-sync-delay 0\n$settings" >"$dir/$1/conf"
-  "$SERVER" "$dir/$1/conf" --port "$(port "$1")" --dir "$dir/$1" >>"$dir/$1/log" 2>&1 &
-  echo $! >"$dir/$1/pid"
-  sleep 1
+  exec "$SERVER" "$dir/$1/conf" --port "$(port "$1")" --dir "$dir/$1"
 }
-signal() {
-  pid=$(cat "$dir/$2/pid")
-  kill "-$1" "$pid"
-  case $1 in TERM | KILL) wait "$pid" ;; *) sleep 1 ;; esac
-}
+is_listening() { "$CLI" -p "$(port "$1")" PING >/dev/null 2>&1; }
+is_ready() { "$CLI" -p "$(port "$1")" INFO persistence 2>/dev/null | grep -q '^loading:0'; }
+position() { "$CLI" -p "$(port "$1")" INFO replication 2>/dev/null | grep -E '^master_(replid:|repl_offset:|link_status:down)'; }
+has_caught_up() { is_ready "$1" && [ "$(position "$1")" = "$(position "$primary")" ]; }
 follow() { send "$1" "REPLICAOF $2" 'CONFIG REWRITE' >/dev/null; }
+has_rewritten() { ! "$CLI" -p "$(port "$1")" INFO persistence | grep -Eq '^aof_rewrite_(in_progress|scheduled):1'; }
 promote() {
+  primary=$1
   follow "$1" 'NO ONE'
   for node in $nodes; do [ "$node" = "$1" ] || follow "$node" "127.0.0.1 $(port "$1")"; done
 }
@@ -43,30 +42,26 @@ fields="local all = redis.call('HKEYS', KEYS[1]) table.sort(all) for i, name in 
   all[i] = {name, redis.call('HGET', KEYS[1], name), redis.pcall('HPEXPIRETIME', KEYS[1], 'FIELDS', 1, name)[1]} end return all"
 vectors="local all = redis.call('VRANDMEMBER', KEYS[1], 1000) table.sort(all) for i, name in ipairs(all) do \
   all[i] = {name, redis.call('VEMB', KEYS[1], name), redis.call('VGETATTR', KEYS[1], name)} end return all"
-# shorten replaces the end of each long line with its checksum and length.
-shorten() {
-  while IFS= read -r line; do
-    if [ ${'${#line}'} -le 100 ]; then printf '%s\n' "$line"; else printf '%.60s... (%s)\n' "$line" "$(printf %s "$line" | cksum)"; fi
-  done
-}
-# show KEY prints the key on every node.
-show() {
-  sleep 2
-  for node in $nodes; do
-    case $(send "$node" "TYPE $1") in
-      string) reads="GET $1" ;;
-      list) reads="LRANGE $1 0 -1" ;;
-      set) reads="SORT_RO $1 ALPHA" ;;
-      zset) reads="ZRANGE $1 0 -1 WITHSCORES" ;;
-      hash) reads="EVAL \"$fields\" 1 $1" ;;
-      vectorset) reads="EVAL \"$vectors\" 1 $1" ;;
-      stream) reads="XINFO STREAM $1 FULL" ;;
-      *) reads="DUMP $1" ;;
-    esac
-    printf '%s\n' "$node: $(send "$node" "$reads" "PEXPIRETIME $1" | shorten | tr -s ' \n' ' ')"
-  done
-}
-trap 'kill -9 $(cat "$dir"/*/pid) 2>/dev/null; echo "The logs are in $dir."' EXIT`;
+stream="local all, kept = redis.call('XINFO', 'STREAM', KEYS[1]), {} for i = 1, #all, 2 do \
+  if not all[i]:find('^radix') and not all[i]:find('^.ids') then kept[#kept + 1] = {all[i], all[i + 1]} end end \
+  return {kept, redis.call('XRANGE', KEYS[1], '-', '+'), redis.call('XINFO', 'GROUPS', KEYS[1])}"
+data() {
+  has_caught_up "$1" || return
+  [ -n "$key" ] || return 0
+  type=$(send "$1" "SELECT $database" "TYPE $key" | tail -n 1)
+  case $type in
+    none) printf '%s\n' "$key is missing"; return ;;
+    string) reads="GET $key" ;;
+    list) reads="LRANGE $key 0 -1" ;;
+    set) reads="SORT_RO $key ALPHA" ;;
+    zset) reads="ZRANGE $key 0 -1 WITHSCORES" ;;
+    hash) reads="EVAL \"$fields\" 1 $key" ;;
+    vectorset) reads="EVAL \"$vectors\" 1 $key" ;;
+    stream) reads="EVAL \"$stream\" 1 $key" ;;
+    *) unsure "it cannot read a key of the type $type." ;;
+  esac
+  printf '%s\n' "$type $key, and its expiry: $(send "$1" "SELECT $database" "$reads" "PEXPIRETIME $key" | tail -n +2 | tr -s ' \n' ' ')"
+}`;
 
 /** Formats a command as one argument of the shell. `quoteWord` has escaped every single quote. */
 function formatLine(words: Words, node: string): string {
@@ -92,8 +87,6 @@ function formatSettings({ fsync, 'rewrite-bytes': rewriteBytes }: CommandFailure
   return String.raw`appendfsync ${fsync === 'everysec' ? fsync : 'always'}\n${rewrites}`;
 }
 
-const signals: Readonly<Record<string, string>> = { stop: 'TERM', kill: 'KILL', power: 'KILL' };
-
 class Script {
   readonly #failure: CommandFailure<RedisCommand>;
   #primary: string;
@@ -104,32 +97,25 @@ class Script {
   }
 
   write(): string {
-    const { nodes, steps, options } = this.#failure;
-    return [
-      '#!/bin/sh',
-      '# Set SERVER and CLI to other programs, such as valkey-server. The steps run one after another, without their timing.',
-      functions,
-      `nodes='${nodes.join(' ')}'`,
-      `settings='${formatSettings(options)}'`,
-      'for node in $nodes; do start "$node"; done',
-      `promote ${this.#primary}`,
-      '',
-      ...steps.flatMap((step) => this.#formatStep(step)),
-    ].join('\n');
+    const { object = '', options } = this.#failure;
+    // dump.ts gives these names to the keys of other databases, and to the objects that are no keys.
+    const [, key = '', database = '0'] = /^(.*?)(?: \(database (\d+)\))?$/s.exec(object) ?? [];
+    const readsObject = !/^(?:library|index) /.test(object);
+    const compared = this.#failure.object !== undefined && readsObject ? quoteWord(key) : '';
+    return writeJudgingScript(this.#failure, {
+      definitions: `settings='${formatSettings(options)}' key='${compared}' database=${database}\n${definitions}`,
+      setup: [`promote ${this.#primary}`],
+      readsObject,
+      formatStep: (step) => this.#formatStep(step),
+    });
   }
 
-  #formatStep(step: CommandStep<RedisCommand>): readonly string[] {
-    const { object } = this.#failure;
+  #formatStep(step: ActiveStep<RedisCommand>): readonly string[] | undefined {
     if (step.type === 'command') return this.#formatCommand(step.command, step.node ?? this.#primary);
-    if (step.type === 'dump') return [object === undefined ? 'sleep 2' : `show '${quoteWord(object)}'`];
     const { type, nemesis, variant, nodes } = step;
-    const signal = signals[nemesis];
-    if (signal !== undefined)
-      return nodes.map((node) => (type === 'inject' ? `signal ${signal} ${node}` : `start ${node}`));
-    if (nemesis === 'pause') return nodes.map((node) => `signal ${type === 'inject' ? 'STOP' : 'CONT'} ${node}`);
-    if (nemesis === 'admin' && type === 'heal') return [];
-    const calls = nemesis === 'admin' ? this.#formatAdmin(variant, nodes[0] ?? this.#primary) : undefined;
-    return calls ?? [`# This script cannot ${type} the fault ${nemesis}:${variant} on ${nodes.join(' ')}.`];
+    if (nemesis === 'pause')
+      return nodes.map((node) => `kill -${type === 'inject' ? 'STOP' : 'CONT'} "$(cat "$dir/${node}.pid")"; sleep 1`);
+    return nemesis === 'admin' ? this.#formatAdmin(variant, nodes[0] ?? this.#primary) : undefined;
   }
 
   #formatCommand(command: RedisCommand, node: string): readonly string[] {
@@ -146,7 +132,7 @@ class Script {
 
   #formatAdmin(name: string, node: string): readonly string[] | undefined {
     const replica = node === this.#primary ? this.#failure.nodes.find((other) => other !== node) : node;
-    if (name === 'rewrite') return [`send ${node} BGREWRITEAOF; sleep 1`];
+    if (name === 'rewrite') return [`send ${node} BGREWRITEAOF; retry has_rewritten ${node}`];
     if (replica === undefined) return undefined;
     if (name === 'promote') return this.#promote(replica);
     return name === 'resync'
