@@ -23,6 +23,8 @@ export interface CommandTally {
   readonly bursts: Counts;
   /** If the run has failed, these kinds of command were sent just before the failure. */
   readonly suspects: readonly string[];
+  /** The object in which the dumps differed, if that is how the run has failed. */
+  readonly object?: string;
 }
 
 const maxListed = 12;

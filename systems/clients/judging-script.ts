@@ -83,10 +83,13 @@ compare() {
 /** A shell script cannot cut the power, so it kills the process. That keeps the writes that were not synced. */
 const signals: ReadonlyMap<string, string> = new Map(Object.entries({ stop: 'TERM', kill: 'KILL', power: 'KILL' }));
 
-function formatActiveStep<Command>(step: ActiveStep<Command>, store: ScriptedStore<Command>): readonly string[] | undefined {
+function formatActiveStep<Command>(
+  step: ActiveStep<Command>,
+  store: ScriptedStore<Command>,
+): readonly string[] | undefined {
   if (step.type === 'command') {
     const lines = store.formatStep(step) ?? [];
-    return step.keepsDump === 'rejected' ? lines.with(-1, `${lines.at(-1)} | expect_error`) : lines;
+    return step.keepsDump === 'rejected' ? [`${lines.join('\n')} | expect_error`] : lines;
   }
   const signal = signals.get(step.nemesis);
   if (signal !== undefined) return [`${step.type === 'inject' ? `stop ${signal}` : 'start'} ${step.nodes.join(' ')}`];

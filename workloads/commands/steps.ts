@@ -41,7 +41,13 @@ export function listSteps(
     ...faults.flatMap(fromFault),
   ].toSorted((one, other) => one.at - other.at);
   const distinct = timed.filter(({ step }, index) => step.type !== 'dump' || timed[index - 1]?.step.type !== 'dump');
-  const script = syntax.script?.({ nodes, options, steps: distinct.map(({ step }) => step), object, hasCrashed: crashedAt < Infinity });
+  const script = syntax.script?.({
+    nodes,
+    options,
+    steps: distinct.map(({ step }) => step),
+    object,
+    hasCrashed: crashedAt < Infinity,
+  });
   return { lines: distinct.flatMap(({ line }) => line ?? []), ...(script !== undefined && { script }) };
 }
 
@@ -52,7 +58,8 @@ function fromCommand(syntax: CommandSyntax, operation: Operation, namesNode: boo
   const remark = result === undefined ? ' (no reply)' : isRejected(result) ? ` (rejected: ${result.rejected})` : '';
   const prompt = namesNode && node !== undefined ? `${node}> ` : '';
   const line = `${prompt}${formatCommand(syntax, command)}${remark}`;
-  const kept = result !== undefined && keepsDump(result) && ({ keepsDump: isRejected(result) ? 'rejected' : 'neutral' } as const);
+  const kept =
+    result !== undefined && keepsDump(result) && ({ keepsDump: isRejected(result) ? 'rejected' : 'neutral' } as const);
   return { at: invokedAt, step: { type: 'command', command, node, ...kept }, line };
 }
 

@@ -63,8 +63,8 @@ export function tallyCommands(syntax: CommandSyntax, operations: readonly Operat
   const bursts = listBursts(operations.filter(({ called }) => called <= end));
   const last = bursts.at(-1) ?? [];
   const evident = listEvident(breach, last);
-  const naming =
-    breach !== undefined && 'difference' in breach ? listKindsNaming(syntax, last, breach.difference.object) : [];
+  const object = breach !== undefined && 'difference' in breach ? breach.difference.object : undefined;
+  const naming = object === undefined ? [] : listKindsNaming(syntax, last, object);
   return {
     counts: {
       commands: commands.length,
@@ -73,5 +73,6 @@ export function tallyCommands(syntax: CommandSyntax, operations: readonly Operat
     },
     bursts: countEach(bursts.flatMap(kindsOf)),
     suspects: evident.length === 0 && naming.length > 0 ? naming : kindsOf(evident.length > 0 ? evident : last),
+    ...(object !== undefined && { object }),
   };
 }

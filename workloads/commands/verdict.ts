@@ -51,8 +51,7 @@ export function judgeCommands(
     ],
   };
   const [breach, ...others] = ruling.breaches;
-  const object = breach !== undefined && 'difference' in breach ? breach.difference.object : undefined;
-  const steps = run.isScript ? listSteps(support.syntax, operations, run, object) : undefined;
+  const steps = run.isScript ? listSteps(support.syntax, operations, run, tally.object) : undefined;
   if (breach !== undefined) {
     const violation = describeBreach(breach, support);
     const otherNames = [...new Set(others.map((one) => describeBreach(one, support).name))].filter(

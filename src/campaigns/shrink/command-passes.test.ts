@@ -28,7 +28,7 @@ const listSteps = ({ actions }: Script) =>
 /** The command `sort` must be followed by a dump, a kill and another dump. */
 const fails = (script: Script): boolean => /sort.*dump.*inject.*dump/.test(JSON.stringify(listSteps(script)));
 
-const toFailure = (script: Script): FailedTrial => ({
+const toFailure = (script: Script, object?: string): FailedTrial => ({
   script,
   flatScript: null,
   trace: '',
@@ -36,12 +36,13 @@ const toFailure = (script: Script): FailedTrial => ({
   calls: script.actions.flatMap(({ type }) => (type === 'call' ? 'effect' : [])),
   unconfirmed: [],
   anomaly: undefined,
+  object,
   rule: undefined,
   scenarios: [],
   roles: [],
 });
 
-async function shrink(): Promise<{ script: Script; tried: Script[] }> {
+async function shrink(object?: string): Promise<{ script: Script; tried: Script[] }> {
   const script = scriptOf({
     actions: [call(second, 'readDump'), ...round(1, 'push'), ...round(2, 'sort'), ...round(3, 'pop')],
     end: { at: instant(304 * second) },
@@ -50,7 +51,7 @@ async function shrink(): Promise<{ script: Script; tried: Script[] }> {
   const runner: RunTrial = async ({ plan: { pattern } }) => {
     if (pattern.kind !== 'script') throw new Error('A trial must play a script');
     tried.push(pattern.script);
-    return { steps: 1, work: 1, failed: fails(pattern.script) ? toFailure(pattern.script) : null };
+    return { steps: 1, work: 1, failed: fails(pattern.script) ? toFailure(pattern.script, object) : null };
   };
   const problem: Problem = {
     plan: fakeTest().plan,
@@ -62,7 +63,7 @@ async function shrink(): Promise<{ script: Script; tried: Script[] }> {
     onChange: () => {},
   };
   const candidate = { nodes: [nodeId('n1')], concurrency: 1, script };
-  const search = new Search(problem, candidate, { failed: toFailure(script), steps: 1 });
+  const search = new Search(problem, candidate, { failed: toFailure(script, object), steps: 1 });
   for (const pass of commandPasses({ generator: () => () => null }).coarse) await pass(search);
   return { script: search.best.script, tried };
 }
@@ -80,4 +81,9 @@ it('the last fault is tried alone, at a distance from the quiet point before it'
   const first = (await shrink()).tried.find((script) => listSteps(script).includes('inject'))!;
   expect(listSteps(first)).toEqual(['dump', 'push', 'sort', 'pop', 'dump', 'inject', 'heal', 'dump']);
   expect(first.actions[5]!.at - first.actions[4]!.at).toBeGreaterThan(0.4 * second);
+});
+
+it('the commands that name the differing object are tried before any fault is removed', async () => {
+  const steps = (await shrink('sort')).tried.map(listSteps).find((one) => !one.includes('push'))!;
+  expect(steps.filter((step) => step !== 'dump' && step !== 'heal')).toEqual(['inject', 'sort', 'inject', 'inject']);
 });

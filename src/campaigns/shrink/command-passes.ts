@@ -2,6 +2,7 @@
  * The passes for the workload `commands`. Its rules hold for any subsequence of a run, so commands, quiet points and
  * faults can all be removed independently. Each trial starts the store, so the passes that remove the most come first.
  */
+import { namesObject } from '../../core/command-syntax.ts';
 import type { Json } from '../../core/json.ts';
 import { type CommandSyntax, readDump, runCommand } from '../../core/store-commands.ts';
 import { milliseconds } from '../../core/time.ts';
@@ -81,6 +82,16 @@ async function keepLastRound(search: Search): Promise<void> {
   await search.tryInOrder([0, 1].map(keepFaults));
 }
 
+/** Keeps only the commands that name the object in which the dumps differed. That loses the failure if, say, it was renamed. */
+async function keepNamingCommands(search: Search): Promise<void> {
+  const { best } = search;
+  const { object } = search.result;
+  if (object === undefined) return;
+  const all = commands.list(best);
+  const others = all.filter(({ value }) => !namesObject(value, object));
+  if (others.length > 0 && others.length < all.length) await search.attempt(timedCommands.remove(best, others));
+}
+
 /** Keeps only the last commands. Many failures need one command, and at most a few that prepare its object. */
 async function keepLastCommands(search: Search): Promise<void> {
   const { best } = search;
@@ -114,6 +125,7 @@ const simplifyCommands = (search: Search, syntax: CommandSyntax): Promise<void> 
 export const commandPasses = (syntax: CommandSyntax): PassPlan => ({
   coarse: [
     trimEnd,
+    keepNamingCommands,
     keepLastRound,
     (search) => removeChunks(search, timedFaults, 2),
     removeLastNodes,

@@ -62,6 +62,8 @@ export interface FailedTrial {
   readonly scenarios: readonly PlayedScenario[];
   /** The name of the violation, such as `lost write`. */
   readonly anomaly: string | undefined;
+  /** The object in which the dumps of the workload `commands` differed. */
+  readonly object?: string | undefined;
   /** The kind of rule that a node broke before the failure. */
   readonly rule: NodeWarning['kind'] | undefined;
 }
@@ -115,6 +117,7 @@ export async function runTrial(
     roles: recorder.roles,
     scenarios: recorder.scenarios,
     anomaly: findAnomaly(report.incidents),
+    object: report.commandTally?.object,
     // Do not count an exit after a thread stall as a broken rule. Shrinking preserves broken rules, so it would keep
     // the stall even if the failure does not need it.
     rule: warning === 'exit-after-stall' ? undefined : warning,

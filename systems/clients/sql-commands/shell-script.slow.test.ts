@@ -29,7 +29,10 @@ test("the script runs in SQLite's shell, kills it, and keeps the statements as t
 test('invisible characters are escaped in the script, and reach the shell unchanged', async () => {
   const value = 'é\u001B[2J\t\u009B\\n';
   const steps = [command(`SELECT hex('${value}')`)];
-  const script = writeScript({ nodes: ['n1'], options: {}, steps, object: undefined, hasCrashed: false }, sqlDialects.sqlite);
+  const script = writeScript(
+    { nodes: ['n1'], options: {}, steps, object: undefined, hasCrashed: false },
+    sqlDialects.sqlite,
+  );
   expect(script.replaceAll('\n', '')).not.toMatch(/\p{Cc}/u);
   expect((await execa('sh', ['-c', script])).stdout).toBe(Buffer.from(value).toString('hex').toUpperCase());
 });

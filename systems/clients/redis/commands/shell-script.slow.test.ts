@@ -41,7 +41,12 @@ test.each([
   ['data that survives a restart', [write, dump, ...fault('stop'), dump], 0, /:1\r\n\+PONG.*does not show/s],
   ['data that a restart loses', [withoutLog, write, dump, ...fault('kill'), dump], 1, /before:.*"it's".*h is missing/s],
   ['a command that is accepted this time', [rejected('SET', 'h', '1'), dump], 0, /does not show/],
-  ['a rejected command with an effect', [rejected('EVAL', "redis.call('SET', 'h', 1) error()", '0'), dump], 1, /has changed/],
+  [
+    'a rejected command with an effect',
+    [rejected('EVAL', "redis.call('SET', 'h', 1) error()", '0'), dump],
+    1,
+    /has changed/,
+  ],
   ['a fault that it cannot inject', [...fault('partition'), dump], 125, /The logs/],
 ])('the script judges %s', async (_, steps, code, output) => {
   const { exitCode, stdout } = await runScript(await findPort(), steps);
