@@ -64,7 +64,7 @@ export type CommandStep<Command = Json> =
       readonly type: 'command';
       readonly command: Command;
       readonly node: string | undefined;
-      /** Set if the command must not change the dump: `neutral` if it never may, and `rejected` if it is rejected again. */
+      /** Set if the command must leave the dump unchanged: always (`neutral`), or only if it is rejected again (`rejected`). */
       readonly keepsDump?: 'neutral' | 'rejected';
     }
   | { readonly type: 'dump' }

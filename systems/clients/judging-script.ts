@@ -8,7 +8,8 @@ export type ActiveStep<Command> = Exclude<CommandStep<Command>, { readonly type:
 
 export interface ScriptedStore<Command> {
   /**
-   * Defines the variable `error`, a pattern for the reply to a rejected command, and these shell functions:
+   * Defines the variables `PORT`, `programs` (the server, then the other tools that it needs) and `error` (a pattern for
+   * the reply to a rejected command), and these shell functions:
    * - `launch NODE` starts a server in the background.
    * - `is_listening NODE` succeeds if anything answers at the node's address.
    * - `is_ready NODE` succeeds if the node serves requests.
@@ -17,17 +18,20 @@ export interface ScriptedStore<Command> {
   readonly definitions: string;
   /** The lines that make a cluster of the new nodes. */
   readonly setup: readonly string[];
-  /** Whether `data` prints the object in which the dumps differed. */
-  readonly readsObject: boolean;
-  /** Returns the lines of a command, of which the last prints its reply, or of a fault. Undefined if a script cannot inject it. */
+  /** Why the script may miss this failure, such as `it does not read the library`. It then never exits with 0. */
+  readonly doubt: string | undefined;
+  /** Returns the lines of a step, or undefined for a fault that a script cannot inject. A command's last line prints its reply. */
   formatStep(step: ActiveStep<Command>): readonly string[] | undefined;
 }
 
-const functions = String.raw`dir=$(mktemp -d)
+const functions = String.raw`dir=$(mktemp -d) || exit 125
 trap 'kill -9 $(cat "$dir"/*.pid 2>/dev/null) 2>/dev/null; echo "The logs are in $dir."' EXIT
-trap 'exit 125' INT TERM
+trap 'exit 125' HUP INT PIPE QUIT TERM
 found() { echo "The bug shows: $1"; exit 1; }
 unsure() { echo "This script cannot tell whether the bug shows: $1" >&2; exit 125; }
+case $WAIT$PORT in *[!0-9]*) unsure 'WAIT and PORT must be whole numbers.' ;; esac
+for program in $programs; do command -v "$program" >/dev/null || unsure "$program is not installed."; done
+"${'${programs%% *}'}" --version | head -n 1
 on_exit=unsure
 check_running() {
   for one in $nodes; do
@@ -51,6 +55,7 @@ start() {
   done
   for node; do retry is_ready "$node" || unsure "$node was not ready after $WAIT s."; done
 }
+has_ended() { ! kill -0 "$1" 2>/dev/null; }
 # stop SIGNAL NODE...
 stop() {
   check_running
@@ -58,9 +63,11 @@ stop() {
   for node; do
     pid=$(cat "$dir/$node.pid")
     kill "-$signal" "$pid"
+    mv "$dir/$node.pid" "$dir/stopping.pid"
+    retry has_ended "$pid" || unsure "$node had not stopped after $WAIT s."
     wait "$pid" 2>/dev/null
     status=$?
-    rm "$dir/$node.pid"
+    rm "$dir/stopping.pid"
     case $signal$status in KILL* | TERM0 | TERM143) ;; *) $on_exit "$node has stopped with the status $status." ;; esac
   done
 }
@@ -118,12 +125,12 @@ export function writeJudgingScript<Command>(failure: CommandFailure<Command>, st
   const { nodes, object, hasCrashed } = failure;
   const { lines, doubts } = formatSteps(failure.steps, store);
   const isCrash = object === undefined && hasCrashed;
-  const isChecked = isCrash || (object !== undefined && store.readsObject);
-  const [doubt = isChecked ? undefined : 'it does not check for this kind of failure, so read its output'] = doubts;
+  const isChecked = isCrash || object !== undefined;
+  const [doubt = isChecked ? store.doubt : 'it does not check for this kind of failure, so read its output'] = doubts;
   return [
     '#!/bin/sh',
     '# Exits with 1 if the bug shows, with 0 if it does not, and with 125 if it cannot tell, as "git bisect run" expects.',
-    '# The steps run one after another, without their timing. WAIT is the most seconds that it waits for a node.',
+    '# The steps run one after another, without their timing. WAIT is how many seconds to wait for a node.',
     `nodes='${nodes.join(' ')}' first=${nodes[0]} WAIT=\${WAIT:-30}`,
     store.definitions,
     functions,

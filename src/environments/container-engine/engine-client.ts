@@ -15,7 +15,7 @@ export function clientFor({ endpoint, tls }: EngineLocation): Docker {
   if (socketPath !== undefined) return open({ socketPath, host: undefined });
   const { protocol, hostname: host, port, username } = new URL(endpoint);
   // Suppress the warning about dockerode's use of `url.parse` for a host, because users cannot act on it.
-  process.noDeprecation = true;
+  process.noDeprecation ||= true;
   if (protocol === 'ssh:') {
     // dockerode builds its request URLs from `host`, and Node refuses those with the scheme ssh. ssh2 prefers `hostname`.
     const sshOptions = { hostname: host, agent: process.env['SSH_AUTH_SOCK'] };

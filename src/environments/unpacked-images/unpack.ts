@@ -63,7 +63,7 @@ export async function unpackRoot(archive: AsyncIterable<Uint8Array>, root: strin
   for (const [path, target] of symlinks) createSymlink(root, path, target);
 }
 
-/** Reads the rest of an archive after `use` has stopped at its end marker, because its source checks a hash at the last byte. */
+/** Calls `use`, then reads to the end. tar stops at the end marker, but the source checks its hash after the last byte. */
 async function readWhole(
   archive: AsyncIterable<Uint8Array>,
   use: (input: AsyncIterable<Uint8Array>) => Promise<void>,

@@ -141,7 +141,7 @@ export function hasUnexcusedFinding(recording: Pick<Recording, 'test' | 'events'
   return excuseAfterRefusals(facts.marks, [], findings).findings.some((finding) => finding.kind === kind);
 }
 
-/** Whether the operations of a run in progress violate the workload's property, whatever follows them. */
+/** Whether the operations of a run in progress violate the workload's property, and no later one can excuse that. */
 export function hasViolatedProperty(test: Test, events: Recording['events']): boolean {
   const facts = readHistoryFacts({ test, events });
   const run = describeRun(test, facts.faults, extractFindings(test, facts).findings);

@@ -6,6 +6,7 @@ import { type EtcdCommand, encodeBody } from './requests.ts';
 
 const definitions = String.raw`# Member N listens on PORT + N for clients, and on PORT + 100 + N for its peers.
 ETCD=${'${ETCD:-etcd}'} PORT=${'${PORT:-7700}'} error='"code":'
+programs="$ETCD curl"
 url() { echo "http://127.0.0.1:$((PORT + ${'${1#n}'} + ${'${2:-0}'}))"; }
 post() { printf %s "$3" | curl -s -m 10 "$(url "$1")/v3/$2" -d @-; echo; }
 revision() { echo $(($(post "$1" kv/range '{"key":"AA=="}' | sed 's/.*"revision":"\([0-9]*\)".*/\1/') + $2)); }
@@ -15,7 +16,8 @@ launch() {
     --listen-client-urls "$(url "$1")" --advertise-client-urls "$(url "$1")" \
     --listen-peer-urls "$(url "$1" 100)" --initial-advertise-peer-urls "$(url "$1" 100)"
 }
-is_listening() { curl -s -m 10 "$(url "$1")" >/dev/null; }
+# curl exits with 7 if the connection is refused.
+is_listening() { curl -s -m 3 "$(url "$1")" >/dev/null; [ $? != 7 ]; }
 # A linearizable read returns once the member has applied every committed request.
 is_ready() { post "$1" kv/range '{"key":"AA=="}' | grep -q '"revision"'; }
 names() { post "$1" "auth/$2/list" '{}' | sed -n 's/.*\[\(.*\)\].*/\1/p' | tr '",' '  '; }
@@ -53,7 +55,7 @@ export function writeScript(failure: CommandFailure<EtcdCommand>): string {
   return writeJudgingScript(failure, {
     definitions: `flags='${snapshotCount > 0 ? `--snapshot-count ${snapshotCount}` : ''}'\n${definitions}`,
     setup: [],
-    readsObject: failure.object !== pastKeys,
+    doubt: failure.object === pastKeys ? 'it does not read earlier revisions' : undefined,
     formatStep,
   });
 }

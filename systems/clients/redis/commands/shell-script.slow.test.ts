@@ -35,6 +35,13 @@ const fault = (nemesis: string) =>
   (['inject', 'heal'] as const).map((type) => ({ type, nemesis, variant: 'one', nodes: ['n1'] }));
 const write = send({ batch: 'pipeline', commands: [['HSET', 'h', "it's", '<x*500>'], ['PING']] });
 const withoutLog = send(['CONFIG', 'SET', 'appendonly', 'no']);
+const delivery = [
+  send(['XADD', 'h', '1-1', 'a', '1']),
+  send(['XGROUP', 'CREATE', 'h', 'g', '0']),
+  send(['XGROUP', 'CREATECONSUMER', 'h', 'g', 'bob']),
+  send(['XREADGROUP', 'GROUP', 'g', 'alice', 'STREAMS', 'h', '>']),
+];
+const claim = { ...send(['XCLAIM', 'h', 'g', 'bob', '0', '1-1']), keepsDump: 'neutral' } as const;
 const rejected = (...words: [string, ...string[]]) => ({ ...send(words), keepsDump: 'rejected' }) as const;
 
 test.each([
@@ -47,6 +54,8 @@ test.each([
     1,
     /has changed/,
   ],
+  ['a time that may have passed', [send(['SET', 'h', '1', 'EXAT', '1790000000']), dump], 125, /The logs/],
+  ['a pending entry that changes its owner', [...delivery, dump, claim, dump], 1, /before:.*alice.*n1:.*bob/s],
   ['a fault that it cannot inject', [...fault('partition'), dump], 125, /The logs/],
 ])('the script judges %s', async (_, steps, code, output) => {
   const { exitCode, stdout } = await runScript(await findPort(), steps);

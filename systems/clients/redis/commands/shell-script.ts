@@ -1,24 +1,34 @@
 /** Writes a shell script that repeats a failure with only a server, its command-line client and the usual tools. */
 import type { CommandFailure } from '../../../../src/core/store-commands.ts';
 import { type ActiveStep, writeJudgingScript } from '../../judging-script.ts';
+import { mayDiffer } from './dump.ts';
 import { type RedisCommand, type Words, isWords, largeValue, quoteWord, serializedValue, toWire } from './syntax.ts';
+
+const ignoredFields = Object.keys(mayDiffer)
+  .map((facet) => facet.slice(facet.indexOf('.') + 1))
+  .join(' ');
+
+/** Matches the times from November 2023 to 2096, in seconds or milliseconds. The generator's own times lie later. */
+const absoluteTime = /^(?:1[7-9]|[23]\d)\d{8}(?:\d{3})?$/;
 
 const definitions = String.raw`# Set SERVER and CLI to other programs, such as valkey-server. Node N listens on PORT + N.
 SERVER=${'${SERVER:-redis-server}'} CLI=${'${CLI:-redis-cli}'} PORT=${'${PORT:-7700}'} error='^(error)'
+programs="$SERVER $CLI timeout"
 port() { echo $((PORT + ${'${1#n}'})); }
 # send NODE COMMAND... sends the commands on one connection.
-send() { to=$1; shift; printf '%s\n' "$@" | "$CLI" --no-raw -p "$(port "$to")"; }
+send() { to=$1; shift; printf '%s\n' "$@" | timeout "$WAIT" "$CLI" --no-raw -p "$(port "$to")"; }
 launch() {
   mkdir -p "$dir/$1"
   [ -e "$dir/$1/conf" ] || printf "bind 127.0.0.1\nappendonly yes\nrepl-diskless-sync-delay 0\n$settings" >"$dir/$1/conf"
   exec "$SERVER" "$dir/$1/conf" --port "$(port "$1")" --dir "$dir/$1"
 }
-is_listening() { "$CLI" -p "$(port "$1")" PING >/dev/null 2>&1; }
-is_ready() { "$CLI" -p "$(port "$1")" INFO persistence 2>/dev/null | grep -q '^loading:0'; }
-position() { "$CLI" -p "$(port "$1")" INFO replication 2>/dev/null | grep -E '^master_(replid:|repl_offset:|link_status:down)'; }
+ask() { timeout 3 "$CLI" -p "$(port "$1")" "$2" $3 2>/dev/null; }
+is_listening() { ask "$1" PING >/dev/null || [ $? = 124 ]; }
+is_ready() { ask "$1" INFO persistence | grep -q '^loading:0'; }
+position() { ask "$1" INFO replication | grep -E '^master_(replid:|repl_offset:|link_status:down)'; }
 has_caught_up() { is_ready "$1" && [ "$(position "$1")" = "$(position "$primary")" ]; }
 follow() { send "$1" "REPLICAOF $2" 'CONFIG REWRITE' >/dev/null; }
-has_rewritten() { ! "$CLI" -p "$(port "$1")" INFO persistence | grep -Eq '^aof_rewrite_(in_progress|scheduled):1'; }
+has_rewritten() { ! ask "$1" INFO persistence | grep -Eq '^aof_rewrite_(in_progress|scheduled):1'; }
 promote() {
   primary=$1
   follow "$1" 'NO ONE'
@@ -37,14 +47,19 @@ flush() {
   bash -c 'exec 3<>"/dev/tcp/127.0.0.1/$0"; cat >&3; timeout 3 cat <&3' "$(port "$1")" <"$dir/pipeline" | cut -c 1-300
   rm "$dir/pipeline"
 }
-# These Lua scripts list each field of a hash with its value and expiry, and each vector with its attributes.
+# These Lua scripts list each field of a hash with its value and expiry, each vector with its attributes, and each
+# stream with its groups. They leave out the fields of XINFO and VINFO that may rightly differ.
 fields="local all = redis.call('HKEYS', KEYS[1]) table.sort(all) for i, name in ipairs(all) do \
   all[i] = {name, redis.call('HGET', KEYS[1], name), redis.pcall('HPEXPIRETIME', KEYS[1], 'FIELDS', 1, name)[1]} end return all"
+info="local function info(...) local reply, kept = redis.call(...), {} for i = 1, #reply, 2 do \
+  if not (' ${ignoredFields} '):find(' ' .. (reply[i].ok or reply[i]) .. ' ', 1, true) then kept[#kept + 1] = {reply[i], reply[i + 1]} end end return kept end"
 vectors="local all = redis.call('VRANDMEMBER', KEYS[1], 1000) table.sort(all) for i, name in ipairs(all) do \
-  all[i] = {name, redis.call('VEMB', KEYS[1], name), redis.call('VGETATTR', KEYS[1], name)} end return all"
-stream="local all, kept = redis.call('XINFO', 'STREAM', KEYS[1]), {} for i = 1, #all, 2 do \
-  if not all[i]:find('^radix') and not all[i]:find('^.ids') then kept[#kept + 1] = {all[i], all[i + 1]} end end \
-  return {kept, redis.call('XRANGE', KEYS[1], '-', '+'), redis.call('XINFO', 'GROUPS', KEYS[1])}"
+  all[i] = {name, redis.call('VEMB', KEYS[1], name), redis.call('VGETATTR', KEYS[1], name)} end \
+  $info return {info('VINFO', KEYS[1]), all}"
+stream="$info local groups = redis.call('XINFO', 'GROUPS', KEYS[1]) for i, group in ipairs(groups) do \
+  local pending, consumers = redis.call('XPENDING', KEYS[1], group[2], '-', '+', 100000), redis.call('XINFO', 'CONSUMERS', KEYS[1], group[2]) \
+  for j, entry in ipairs(pending) do pending[j] = {entry[1], entry[2]} end for j, one in ipairs(consumers) do consumers[j] = one[2] end \
+  groups[i] = {group, pending, consumers} end return {info('XINFO', 'STREAM', KEYS[1]), redis.call('XRANGE', KEYS[1], '-', '+'), groups}"
 data() {
   has_caught_up "$1" || return
   [ -n "$key" ] || return 0
@@ -60,7 +75,9 @@ data() {
     stream) reads="EVAL \"$stream\" 1 $key" ;;
     *) unsure "it cannot read a key of the type $type." ;;
   esac
-  printf '%s\n' "$type $key, and its expiry: $(send "$1" "SELECT $database" "$reads" "PEXPIRETIME $key" | tail -n +2 | tr -s ' \n' ' ')"
+  value=$(send "$1" "SELECT $database" "$reads" "PEXPIRETIME $key" | tail -n +2 | tr -s ' \n' ' ')
+  case $value in '(error)'*) unsure "it cannot read $key: $value" ;; esac
+  printf '%s\n' "$type $key, and its expiry: $value"
 }`;
 
 /** Formats a command as one argument of the shell. `quoteWord` has escaped every single quote. */
@@ -105,9 +122,16 @@ class Script {
     return writeJudgingScript(this.#failure, {
       definitions: `settings='${formatSettings(options)}' key='${compared}' database=${database}\n${definitions}`,
       setup: [`promote ${this.#primary}`],
-      readsObject,
+      doubt: readsObject ? this.#findTimeDoubt() : 'it reads only keys',
       formatStep: (step) => this.#formatStep(step),
     });
+  }
+
+  /** The run had another date, so a time that lay in its future may have passed. */
+  #findTimeDoubt(): string | undefined {
+    const words = this.#failure.steps.flatMap((step) => (step.type === 'command' ? toWire(step.command).flat() : []));
+    const time = words.find((word) => absoluteTime.test(word));
+    return time && `${time} may be a time that has passed since the run`;
   }
 
   #formatStep(step: ActiveStep<RedisCommand>): readonly string[] | undefined {
