@@ -68,7 +68,7 @@ describe('the repository', () => {
       (path) => (JSON.parse(read(path)) as { engines: { node: string } }).engines.node,
     );
     expect(libraryRange).toBe(range);
-    const versions = `Node ${range?.match(/\d+/)?.[0]} or newer`;
+    const versions = `Node ${range?.match(/\d+\.\d+/)?.[0]} or newer`;
     const pages = [
       'README.md',
       'CONTRIBUTING.md',

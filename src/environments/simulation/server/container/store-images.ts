@@ -69,7 +69,7 @@ export function listImageFiles(images: StoreImages, project: ComposeProject | un
 /**
  * Serializes the settings of a Compose project, so that a run can record their hash. Paths on this machine are left
  * out, so that moving the project does not change the hash. Do not rename or reorder the fields, because the hash would
- * then differ from the hash in runs that earlier releases saved.
+ * then differ from the one in saved runs.
  */
 const formatSettings = ({ services }: ComposeProject): string =>
   JSON.stringify(
