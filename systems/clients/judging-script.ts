@@ -28,11 +28,11 @@ const functions = String.raw`dir=$(mktemp -d) || exit 125
 trap 'kill -9 $(cat "$dir"/*.pid 2>/dev/null) 2>/dev/null; echo "The logs are in $dir."' EXIT
 trap 'exit 125' HUP INT PIPE QUIT TERM
 found() { echo "The bug shows: $1"; exit 1; }
-unsure() { echo "This script cannot tell whether the bug shows: $1" >&2; exit 125; }
-case $WAIT$PORT in *[!0-9]*) unsure 'WAIT and PORT must be whole numbers.' ;; esac
-for program in $programs; do command -v "$program" >/dev/null || unsure "$program is not installed."; done
+undecided() { echo "This script cannot tell whether the bug shows: $1" >&2; exit 125; }
+case $WAIT$PORT in *[!0-9]*) undecided 'WAIT and PORT must be whole numbers.' ;; esac
+for program in $programs; do command -v "$program" >/dev/null || undecided "$program is not installed."; done
 "${'${programs%% *}'}" --version | head -n 1
-on_exit=unsure
+on_exit=undecided
 check_running() {
   for one in $nodes; do
     [ ! -e "$dir/$one.pid" ] || kill -0 "$(cat "$dir/$one.pid")" 2>/dev/null || $on_exit "$one has exited."
@@ -49,11 +49,11 @@ retry() {
 }
 start() {
   for node; do
-    if is_listening "$node"; then unsure "the port of $node is in use. Set PORT."; fi
+    if is_listening "$node"; then undecided "the port of $node is in use. Set PORT."; fi
     launch "$node" >>"$dir/$node.log" 2>&1 &
     echo $! >"$dir/$node.pid"
   done
-  for node; do retry is_ready "$node" || unsure "$node was not ready after $WAIT s."; done
+  for node; do retry is_ready "$node" || undecided "$node was not ready after $WAIT s."; done
 }
 has_ended() { ! kill -0 "$1" 2>/dev/null; }
 # stop SIGNAL NODE...
@@ -64,7 +64,7 @@ stop() {
     pid=$(cat "$dir/$node.pid")
     kill "-$signal" "$pid"
     mv "$dir/$node.pid" "$dir/stopping.pid"
-    retry has_ended "$pid" || unsure "$node had not stopped after $WAIT s."
+    retry has_ended "$pid" || undecided "$node had not stopped after $WAIT s."
     wait "$pid" 2>/dev/null
     status=$?
     rm "$dir/stopping.pid"
@@ -81,7 +81,7 @@ require_equal() {
 }
 # compare requires the same data on all nodes. "compare unchanged" also requires the data of the previous comparison.
 compare() {
-  retry read_data || unsure "the nodes had not caught up after $WAIT s."
+  retry read_data || undecided "the nodes had not caught up after $WAIT s."
   for node in $nodes; do require_equal "$first" "$node" "$first and $node have different data."; done
   if [ $# != 0 ] && [ -e "$dir/before.data" ]; then require_equal before "$first" 'the data has changed without a write.'; fi
   cp "$dir/$first.data" "$dir/before.data"
@@ -144,6 +144,6 @@ export function writeJudgingScript<Command>(failure: CommandFailure<Command>, st
     '',
     // A crash may follow the last reply, so give it a moment.
     ...(isCrash ? ['sleep 1', 'check_running'] : []),
-    doubt === undefined ? "echo 'The bug does not show.'" : `unsure '${doubt.replaceAll("'", '')}.'`,
+    doubt === undefined ? "echo 'The bug does not show.'" : `undecided '${doubt.replaceAll("'", '')}.'`,
   ].join('\n');
 }

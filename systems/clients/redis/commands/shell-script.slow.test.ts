@@ -74,3 +74,12 @@ test('the script leaves a server alone that it has not started', async () => {
   const { exitCode, stderr } = await runScript(port, [send(['FLUSHALL'])]).finally(() => server.close());
   expect([exitCode, stderr]).toEqual([125, expect.stringContaining('is in use')]);
 });
+
+test('the script cannot tell without bash, which sends its pipeline', async () => {
+  const script = writeScript({ nodes: ['n1'], options: {}, object: 'h', hasCrashed: false, steps: [write, dump] });
+  const withoutBash = 'command() { [ "$2" != bash ] && type "$2"; }';
+  const env = { PORT: String((await findPort()) - 1) };
+  const { exitCode, stdout, stderr } = await execa('sh', ['-c', `${withoutBash}\n${script}`], { env, reject: false });
+  rmSync(/The logs are in (\S+)\.$/.exec(stdout)![1]!, { recursive: true });
+  expect([exitCode, stderr]).toEqual([125, expect.stringContaining('needs bash')]);
+});

@@ -43,6 +43,7 @@ queue() {
 } >>"$dir/pipeline"
 # flush needs bash for /dev/tcp. The CLI's --pipe would send one more command, which can wake a server that has stalled.
 flush() {
+  command -v bash >/dev/null || undecided 'a pipeline needs bash.'
   echo "Replies received within 3 s (expect one per command):"
   bash -c 'exec 3<>"/dev/tcp/127.0.0.1/$0"; cat >&3; timeout 3 cat <&3' "$(port "$1")" <"$dir/pipeline" | cut -c 1-300
   rm "$dir/pipeline"
@@ -73,10 +74,10 @@ data() {
     hash) reads="EVAL \"$fields\" 1 $key" ;;
     vectorset) reads="EVAL \"$vectors\" 1 $key" ;;
     stream) reads="EVAL \"$stream\" 1 $key" ;;
-    *) unsure "it cannot read a key of the type $type." ;;
+    *) undecided "it cannot read a key of the type $type." ;;
   esac
   value=$(send "$1" "SELECT $database" "$reads" "PEXPIRETIME $key" | tail -n +2 | tr -s ' \n' ' ')
-  case $value in '(error)'*) unsure "it cannot read $key: $value" ;; esac
+  case $value in '(error)'*) undecided "it cannot read $key: $value" ;; esac
   printf '%s\n' "$type $key, and its expiry: $value"
 }`;
 
