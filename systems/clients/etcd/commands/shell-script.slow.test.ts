@@ -1,0 +1,33 @@
+import { rmSync } from 'node:fs';
+import { execa } from 'execa';
+import { expect, test } from 'vitest';
+import type { CommandStep } from '../../../../src/core/store-commands.ts';
+import type { EtcdCommand } from './requests.ts';
+import { writeScript } from './shell-script.ts';
+
+/** The members need four fixed ports, so these lie below the range from which the kernel picks free ones. */
+const env = { PORT: String(20_000 + (process.pid % 50) * 200) };
+
+const put = { type: 'command', command: { type: 'kv/put', body: { key: 'k', value: 'v' } }, node: 'n1' } as const;
+const dump = { type: 'dump' } as const;
+const restart = (['inject', 'heal'] as const).map((type) => ({
+  type,
+  nemesis: 'stop',
+  variant: 'all',
+  nodes: ['n1', 'n2'],
+}));
+
+test.each<[string, readonly CommandStep<EtcdCommand>[], number, RegExp]>([
+  ['data that survives a restart', [put, dump, ...restart, dump], 0, /does not show/],
+  [
+    'a change by a command that must change nothing',
+    [{ ...put, keepsDump: 'neutral' }, dump],
+    1,
+    /"aw==".*has changed/s,
+  ],
+])('the script judges %s', async (_, steps, code, output) => {
+  const script = writeScript({ nodes: ['n1', 'n2'], options: {}, object: 'k', hasCrashed: false, steps });
+  const { exitCode, stdout } = await execa('sh', ['-c', script], { env, reject: false });
+  rmSync(/The logs are in (\S+)\.$/.exec(stdout)![1]!, { recursive: true });
+  expect([exitCode, stdout]).toEqual([code, expect.stringMatching(output)]);
+});
