@@ -57,7 +57,7 @@ export interface ClientContext {
   readonly operationTimeout: Duration;
   /** Returns the most by which the clock faults so far can have moved a node's wall clock ahead. */
   readonly clockLead?: (() => Duration) | undefined;
-  /** A quiet point calls this after each poll with an object that still differs, or with undefined if none does. */
+  /** Called after each poll of a quiet point. `object` names one that still differs, or is undefined if none does. */
   readonly showDifference?: ((object: string | undefined) => void) | undefined;
 }
 

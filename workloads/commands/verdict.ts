@@ -57,7 +57,7 @@ export function judgeCommands(
     const otherNames = [...new Set(others.map((one) => describeBreach(one, support).name))].filter(
       (name) => name !== violation.name,
     );
-    // A second change without a command or a fault would show that another writer is at work.
+    // A change without a command or a fault is provisional, because a second one would point to another writer.
     const isIdle = breach.rule === 'stable' && breach.faults.length + breach.commands.length === 0;
     const details = { ...violation, otherNames, ...(isIdle && { isProvisional: true as const }) };
     return { valid: false, summary: violation.name, violation: details, figures, steps, tally };

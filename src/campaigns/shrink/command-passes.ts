@@ -82,7 +82,10 @@ async function keepLastRound(search: Search): Promise<void> {
   await search.tryInOrder([0, 1].map(keepFaults));
 }
 
-/** Keeps only the commands that name the object in which the dumps differed. That loses the failure if, say, it was renamed. */
+/**
+ * Keeps only the commands that name the object in which the dumps differed. The trial may not fail, for example if the
+ * object was renamed.
+ */
 async function keepNamingCommands(search: Search): Promise<void> {
   const { best } = search;
   const { object } = search.result;

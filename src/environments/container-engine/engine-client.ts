@@ -17,7 +17,8 @@ export function clientFor({ endpoint, tls }: EngineLocation): Docker {
   // Suppress the warning about dockerode's use of `url.parse` for a host, because users cannot act on it.
   process.noDeprecation ||= true;
   if (protocol === 'ssh:') {
-    // dockerode builds its request URLs from `host`, and Node refuses those with the scheme ssh. ssh2 prefers `hostname`.
+    // Node refuses the ssh URLs that dockerode builds from `host`, so give `host` the scheme http. ssh2 still connects
+    // to `hostname`, which overrides `host`.
     const sshOptions = { hostname: host, agent: process.env['SSH_AUTH_SOCK'] };
     return open({ protocol: 'ssh', host: `http://${host}`, port, username, sshOptions });
   }

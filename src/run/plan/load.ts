@@ -27,7 +27,7 @@ export interface Load {
   validate(test: Test): void;
   /** Returns the most calls per second. */
   rate(plan: RunPlan): number;
-  /** Returns the timeouts of a call. Undefined if the run derives them from the measured latency. */
+  /** Returns the timeouts of a call. A load omits this function if the run derives them from the measured latency. */
   readonly timeouts?: (plan: RunPlan, call: Call) => Pick<RunPlan, 'attemptTimeout' | 'operationTimeout'>;
   /** Returns the longest time for which one call waits for equal dumps. The replicas get `within` to agree. */
   quietPointTime(plan: RunPlan, within: Duration): Duration;

@@ -116,7 +116,7 @@ class Script {
 
   write(): string {
     const { object = '', options } = this.#failure;
-    // dump.ts gives these names to the keys of other databases, and to the objects that are no keys.
+    // dump.ts names a key of another database `KEY (database N)`, and other objects `library NAME` or `index NAME`.
     const [, key = '', database = '0'] = /^(.*?)(?: \(database (\d+)\))?$/s.exec(object) ?? [];
     const readsObject = !/^(?:library|index) /.test(object);
     const compared = this.#failure.object !== undefined && readsObject ? quoteWord(key) : '';
@@ -128,7 +128,7 @@ class Script {
     });
   }
 
-  /** The run had another date, so a time that lay in its future may have passed. */
+  /** An absolute time that was in the future during the run may have passed when the script runs. */
   #findTimeDoubt(): string | undefined {
     const words = this.#failure.steps.flatMap((step) => (step.type === 'command' ? toWire(step.command).flat() : []));
     const time = words.find((word) => absoluteTime.test(word));
