@@ -1,6 +1,6 @@
 /** Renders a short failure of the workload `commands` as Markdown, for maintainers who do not have harness. */
 import { pluralize } from '../../src/core/format.ts';
-import type { CommandSteps } from '../../src/core/store-commands.ts';
+import type { CommandSteps } from '../../src/core/command-steps.ts';
 import type { RunReport } from '../../src/report/run-report.ts';
 import { codeBlock, codeSpan } from '../rows/markdown.ts';
 import { formatVersion } from '../wording.ts';

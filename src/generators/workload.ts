@@ -2,7 +2,7 @@
 import type { Operation } from 'knossos-ts';
 import type { Json } from '../core/json.ts';
 import type { CommandTally } from '../core/command-tally.ts';
-import type { CommandSteps } from '../core/store-commands.ts';
+import type { CommandSteps } from '../core/command-steps.ts';
 import type { Call } from '../protocol/client.ts';
 import type { AnyConsistencyModel, Guarantee } from '../protocol/guarantees.ts';
 import type { OptionDefinition } from '../protocol/option-definition.ts';

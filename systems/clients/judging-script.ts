@@ -2,7 +2,7 @@
  * Assembles the shell script of a bug report that starts its own servers and judges their data. It exits with 1 if the bug
  * shows, with 0 if it does not, and with 125 if it cannot tell, which are the codes that `git bisect run` expects.
  */
-import type { CommandFailure, CommandStep } from '../../src/core/store-commands.ts';
+import type { CommandFailure, CommandStep } from '../../src/core/command-steps.ts';
 
 export type ActiveStep<Command> = Exclude<CommandStep<Command>, { readonly type: 'dump' }>;
 

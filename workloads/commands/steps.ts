@@ -3,15 +3,8 @@ import type { Operation } from 'knossos-ts';
 import type { Json } from '../../src/core/json.ts';
 import type { PastFault, RunContext } from '../../src/generators/workload.ts';
 import { formatCommand } from '../../src/core/command-syntax.ts';
-import {
-  type CommandStep,
-  type CommandSteps,
-  type CommandSyntax,
-  isRejected,
-  keepsDump,
-  readDump,
-  runCommand,
-} from '../../src/core/store-commands.ts';
+import type { CommandStep, CommandSteps } from '../../src/core/command-steps.ts';
+import { type CommandSyntax, isRejected, keepsDump, readDump, runCommand } from '../../src/core/store-commands.ts';
 import { resultOf } from './rules.ts';
 
 /** A longer run must be shrunk first. */

@@ -1,6 +1,6 @@
 import { execa } from 'execa';
 import { expect, test } from 'vitest';
-import type { CommandStep } from '../../../src/core/store-commands.ts';
+import type { CommandStep } from '../../../src/core/command-steps.ts';
 import type { SqlCommand } from './command.ts';
 import { sqlDialects } from './registry.ts';
 import { writeScript } from './shell-script.ts';

@@ -1,5 +1,5 @@
 /** Writes a shell script that repeats a failure with the engine's own shell. */
-import type { CommandFailure, CommandStep } from '../../../src/core/store-commands.ts';
+import type { CommandFailure, CommandStep } from '../../../src/core/command-steps.ts';
 import { type SqlCommand, listStatements } from './command.ts';
 import type { SqlDialect } from './dialect.ts';
 

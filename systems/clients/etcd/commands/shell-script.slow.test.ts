@@ -1,7 +1,7 @@
 import { rmSync } from 'node:fs';
 import { execa } from 'execa';
 import { expect, test } from 'vitest';
-import type { CommandStep } from '../../../../src/core/store-commands.ts';
+import type { CommandStep } from '../../../../src/core/command-steps.ts';
 import type { EtcdCommand } from './requests.ts';
 import { writeScript } from './shell-script.ts';
 

@@ -1,5 +1,5 @@
 /** Writes a shell script that repeats a failure with only etcd and curl. */
-import type { CommandFailure } from '../../../../src/core/store-commands.ts';
+import type { CommandFailure } from '../../../../src/core/command-steps.ts';
 import { type ActiveStep, writeJudgingScript } from '../../judging-script.ts';
 import { pastKeys } from './dump.ts';
 import { type EtcdCommand, encodeBody } from './requests.ts';

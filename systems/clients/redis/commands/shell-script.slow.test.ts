@@ -3,7 +3,7 @@ import { type AddressInfo, createServer } from 'node:net';
 import { rmSync } from 'node:fs';
 import { execa } from 'execa';
 import { expect, test } from 'vitest';
-import type { CommandStep } from '../../../../src/core/store-commands.ts';
+import type { CommandStep } from '../../../../src/core/command-steps.ts';
 import { writeScript } from './shell-script.ts';
 import type { RedisCommand } from './syntax.ts';
 

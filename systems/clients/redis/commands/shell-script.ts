@@ -1,5 +1,5 @@
 /** Writes a shell script that repeats a failure with only a server, its command-line client and the usual tools. */
-import type { CommandFailure } from '../../../../src/core/store-commands.ts';
+import type { CommandFailure } from '../../../../src/core/command-steps.ts';
 import { type ActiveStep, writeJudgingScript } from '../../judging-script.ts';
 import { mayDiffer } from './dump.ts';
 import { type RedisCommand, type Words, isWords, largeValue, quoteWord, serializedValue, toWire } from './syntax.ts';
