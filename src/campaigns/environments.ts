@@ -74,7 +74,7 @@ export async function chooseEnvironment(
 export async function openEnvironment(
   choice: EnvironmentChoice,
   tests: readonly Test[],
-  { pull, observer }: { readonly pull: PullPolicy; readonly observer: Observer },
+  { pull, observer }: { readonly pull: PullPolicy; readonly observer: Pick<Observer, 'emit'> },
   signal: AbortSignal,
 ): Promise<ChosenEnvironment> {
   const tryPackets = tests.some(({ selections }) => selections.some(shapesPackets));

@@ -8,11 +8,10 @@ import { isFailuresFolder } from '../campaigns/known-failures/entries.ts';
 import { findChangedBinaries, formatBinariesRow } from '../campaigns/replay/changed-binaries.ts';
 import { describeTargets, displayPath } from '../campaigns/saved-runs/real-runs.ts';
 import type { ReplayedRun } from '../campaigns/replay/replay-real.ts';
-import { type ReplayEvent, replay } from '../campaigns/replay/replay.ts';
+import { type ReplayEvent, hasOneResult, replay } from '../campaigns/replay/replay.ts';
 import type { SavedRun } from '../campaigns/saved-runs/saved-run.ts';
 import { formatRunCommand } from '../campaigns/run-test.ts';
 import { type Failure, describeFailure } from '../campaigns/trials/failure.ts';
-import { traitsOf } from '../core/environment-traits.ts';
 import { UsageError } from '../core/errors.ts';
 import { formatCount, pluralize } from '../core/format.ts';
 import { formatTime } from '../core/time-format.ts';
@@ -52,12 +51,10 @@ export async function showReplay(options: ReplayArguments, terminal: Terminal, {
     else if (repeat > 1) print(`Run ${event.number} of ${repeat}: ${describeRun(event.run, event.failure)}`);
   };
   // Of several real runs, the reports are only saved.
-  const output = traitsOf(plan.environment).isDeterministic
-    ? { json }
-    : { print: repeat === 1 && !json ? print : () => {} };
+  const output = hasOneResult(plan, repeat) ? { json } : { print: repeat === 1 && !json ? print : () => {} };
   const observer = { emit, writeReports: (run: FinishedRun) => showRun({ terminal, reports, ...output }, run) };
   const result = await interruptible(terminal, (signal) => replay(saved, options, observer, signal));
-  if (result.kind === 'simulated') return runResult(result.run.report.outcome, result.run, store);
+  if (result.kind === 'run') return runResult(result.run.report.outcome, result.run, store);
   const { summary, shown } = result;
   terminal.print(json ? JSON.stringify(summary, null, 2) : summary.headline);
   if (summary.recurred > 0 && plan.shrunk === undefined && !json)

@@ -1,5 +1,6 @@
 /** Prepares the comparison of a command's failures with the open entries of the folder of failures. */
 import { printable } from 'knossos-ts';
+import { traitsOf } from '../../core/environment-traits.ts';
 import { messageOf } from '../../core/errors.ts';
 import { withPeriod } from '../../core/format.ts';
 import { waitingFor } from '../../core/waits.ts';
@@ -167,7 +168,9 @@ async function confirm(
 ): Promise<string | undefined> {
   const file = scriptPathOf(entry);
   if (file === undefined) return undefined;
-  const limitation = system.kind === 'protocol' ? null : findLimitation(system.kind);
+  const saved = readScriptFile(file).plan;
+  const needsSupervisor = system.kind !== 'protocol' && traitsOf(saved.environment).isDeterministic;
+  const limitation = needsSupervisor ? findLimitation(system.kind) : null;
   if (limitation !== null) {
     note(
       observer,
@@ -176,7 +179,6 @@ async function confirm(
     return undefined;
   }
   using _ = waitingFor(`the replay of ${entry.name}`, 'run');
-  const saved = readScriptFile(file).plan;
   // Replay with the command's definition, unless it is for another system or for Kubernetes, which is not simulated.
   const isSame = saved.system === plan.system && plan.source?.kubernetes === undefined;
   const replayed = isSame ? { ...saved, source: plan.source, bug: plan.bug } : saved;

@@ -25,7 +25,7 @@ import type { FinishedRun } from '../../run/finish.ts';
 import { run } from '../../run/run.ts';
 import type { DebugOptions } from '../options.ts';
 import { savingSettings } from '../run-test.ts';
-import { type SavedRun, resolveSimulated } from '../saved-runs/saved-run.ts';
+import { type SavedRun, resolveSaved } from '../saved-runs/saved-run.ts';
 
 export interface SavedCore extends Pick<StoppedNode, 'node' | 'at' | 'line' | 'process'> {
   readonly step: { readonly number: number; readonly text: string } | undefined;
@@ -41,7 +41,7 @@ export function checkDebugOptions(saved: SavedRun, { step, at, node, last, break
     throw new UsageError(
       `${path} ran on real time, so its steps do not repeat. To stop a node, find the failure with explore or --env sim.`,
     );
-  if (!capabilitiesOf(resolveSimulated(saved).system).isSupervised)
+  if (!capabilitiesOf(resolveSaved(saved).system).isSupervised)
     throw new UsageError(
       `${plan.system} runs inside harness, so a node has no core file. Print its state with effects.log, replay the run, and read the output with \`harness logs\`.`,
     );

@@ -2,6 +2,7 @@
 import pLimit from 'p-limit';
 import { setMaxListeners } from 'node:events';
 import { availableParallelism } from 'node:os';
+import { traitsOf } from '../../core/environment-traits.ts';
 import { messageOf } from '../../core/errors.ts';
 import { waitingFor } from '../../core/waits.ts';
 import { describeSymptom } from '../../report/failure-symptom.ts';
@@ -21,9 +22,10 @@ import { appliesTo } from '../known-failures/tested.ts';
 import { type EntryStatus, judgeEntry, replayInThread } from '../known-failures/replay-entry.ts';
 import type { ReplayOptions } from '../options.ts';
 import { savingSettings } from '../run-test.ts';
-import { type SavedRun, resolveSimulated } from '../saved-runs/saved-run.ts';
+import { type SavedRun, resolveSaved } from '../saved-runs/saved-run.ts';
 import { errorRow } from '../seeds/campaign-row.ts';
 import type { ScriptReplay } from '../trials/replay-script.ts';
+import { repeatRealScript } from './replay-real.ts';
 
 /** An entry with a script. `saved` is an error message if the script or its system could not be loaded. */
 export interface OpenedEntry {
@@ -116,9 +118,11 @@ async function save(
 ): Promise<FinishedRun> {
   // This run has its own symptoms, so it must not refer to the run from which the script was shrunk.
   const shrunk = saved.plan.shrunk && { ...saved.plan.shrunk, from: null };
-  const test = resolveSimulated({ ...saved, plan: { ...saved.plan, shrunk } });
+  const test = resolveSaved({ ...saved, plan: { ...saved.plan, shrunk } });
   using grace = new GracePeriod(signal, test.system);
-  const finished = await run({ ...savingSettings(saved), environment: grace.cuttingOff, test, signal });
+  const finished = traitsOf(test.plan.environment).isDeterministic
+    ? await run({ ...savingSettings(saved), environment: grace.cuttingOff, test, signal })
+    : await repeatRealScript({ ...saved, plan: test.plan }, {}, observer, signal).then(({ shown }) => shown);
   const { symptoms } = finished.report;
   if (symptoms !== undefined && tested !== undefined) writeFailureFile(finished.folder?.path, { tested, symptoms });
   await observer.writeReports(finished, 'seed');

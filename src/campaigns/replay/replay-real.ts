@@ -2,13 +2,17 @@
 import { pluralize } from '../../core/format.ts';
 import type { RunOutcome } from '../../report/run-report.ts';
 import type { FinishedRun } from '../../run/finish.ts';
+import { type RunPlan, scriptIn } from '../../run/plan/plan.ts';
+import { discardRun } from '../../run/results/old-runs.ts';
+import { type Repetitions, countRunsToRuleOut, repeatUntilFailure } from '../trials/real-script.ts';
 import { unlessAborted } from '../environments.ts';
 import { type Observer, note } from '../events.ts';
-import type { ReplayOptions } from '../options.ts';
+import type { PullOption, ReplayOptions } from '../options.ts';
 import { type Failure, findFailure, showsFailure } from '../trials/failure.ts';
 import { type RecordedSchedule, withSchedule } from '../saved-runs/fault-schedule.ts';
-import { readFaultSchedule, rerun, scheduleFile, reopenEnvironment } from '../saved-runs/real-runs.ts';
-import { type SavedRun, hasTimedOwnFaults } from '../saved-runs/saved-run.ts';
+import { readFaultSchedule, rerun, scheduleFile } from '../saved-runs/real-runs.ts';
+import { reopenEnvironment } from '../reopen-environment.ts';
+import { type SavedRun, hasTimedOwnFaults, resolveSaved } from '../saved-runs/saved-run.ts';
 
 export interface ReplayedRun {
   /** Null if the run could not be saved. */
@@ -47,6 +51,45 @@ export interface RealReplay {
   readonly shown: Pick<FinishedRun, 'report' | 'folder'> | null;
 }
 
+function planFaults(saved: SavedRun, failure: Failure | null, observer: Observer<RealReplayEvent>): RunPlan {
+  const schedule = readFaultSchedule(saved);
+  const repeatsSeed = hasTimedOwnFaults(saved);
+  observer.emit({ type: 'planned', schedule, failure, repeatsSeed });
+  return repeatsSeed ? saved.plan : withSchedule(saved.plan, schedule, scheduleFile(saved));
+}
+
+export async function replayRealScript(
+  saved: SavedRun,
+  options: ReplayOptions,
+  observer: Observer,
+  signal: AbortSignal,
+): Promise<FinishedRun> {
+  const { plan } = resolveSaved(saved);
+  const limit = pluralize(countRunsToRuleOut(scriptIn(plan)?.rate), 'time');
+  note(observer, `Replaying the script on real nodes (${plan.environment}) until it fails, at most ${limit}.`);
+  const { shown, account } = await repeatRealScript({ ...saved, plan }, options, observer, signal);
+  await observer.writeReports(shown, 'result');
+  if (account !== undefined) note(observer, account);
+  return shown;
+}
+
+/** Repeats a script until it fails, or has passed often enough. Only the last run stays in the results folder. */
+export async function repeatRealScript(
+  saved: SavedRun,
+  options: PullOption,
+  observer: Observer,
+  signal: AbortSignal,
+): Promise<Repetitions<FinishedRun>> {
+  const { plan } = saved;
+  const chosen = await reopenEnvironment(saved, options, observer, signal);
+  let previous: FinishedRun | undefined;
+  const runOnce = async (): Promise<FinishedRun> => {
+    if (previous?.folder) discardRun(saved.store, previous.folder);
+    return (previous = await rerun({ saved, chosen, plan, resultsFolder: saved.store, observer }, signal));
+  };
+  return await repeatUntilFailure(plan, runOnce);
+}
+
 export async function replayOnRealNodes(
   saved: SavedRun,
   options: ReplayOptions,
@@ -54,11 +97,8 @@ export async function replayOnRealNodes(
   signal: AbortSignal,
 ): Promise<RealReplay> {
   const { repeat = 1 } = options;
-  const schedule = readFaultSchedule(saved);
-  const repeatsSeed = hasTimedOwnFaults(saved);
-  const plan = repeatsSeed ? saved.plan : withSchedule(saved.plan, schedule, scheduleFile(saved));
   const failure = saved.report && findFailure(saved.report);
-  observer.emit({ type: 'planned', schedule, failure, repeatsSeed });
+  const plan = scriptIn(saved.plan) === undefined ? planFaults(saved, failure, observer) : resolveSaved(saved).plan;
   const chosen = await reopenEnvironment(saved, options, observer, signal);
   const runs: ReplayedRun[] = [];
   const firstByExitCode = new Map<number, RealReplay['shown']>();

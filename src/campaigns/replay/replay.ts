@@ -17,7 +17,7 @@ import { dependsOnClockReads } from './clock-seed.ts';
 import type { SavedCore } from './debug.ts';
 import { writeScript } from './record-script.ts';
 import type { RealReplay, RealReplayEvent } from './replay-real.ts';
-import { type SavedRun, findOriginal, resolveSimulated } from '../saved-runs/saved-run.ts';
+import { type SavedRun, findOriginal, resolveSaved } from '../saved-runs/saved-run.ts';
 import { type Retries, retryScript } from '../trials/retries.ts';
 
 export type ReplayEvent =
@@ -34,7 +34,11 @@ export type ReplayEvent =
   | { readonly type: 'recorded'; readonly file: string }
   | ({ readonly type: 'stopped' } & SavedCore);
 
-export type ReplayResult = { readonly kind: 'simulated'; readonly run: FinishedRun } | RealReplay;
+export type ReplayResult = { readonly kind: 'run'; readonly run: FinishedRun } | RealReplay;
+
+/** Whether the result of a replay is one run. Otherwise it counts how many runs on real nodes have failed. */
+export const hasOneResult = (plan: RunPlan, repeat: number): boolean =>
+  traitsOf(plan.environment).isDeterministic || (scriptIn(plan) !== undefined && repeat === 1);
 
 export async function replay(
   original: SavedRun,
@@ -50,8 +54,13 @@ export async function replay(
   debug?.checkDebugOptions(saved, options);
   if (!traitsOf(saved.plan.environment).isDeterministic) {
     if (record !== undefined)
-      throw new UsageError(`Only a simulated run has a script, and ${saved.path} ran on real nodes. Remove --record.`);
-    return await (await import('./replay-real.ts')).replayOnRealNodes(saved, options, observer, signal);
+      throw new UsageError(
+        `Only a simulated run can be recorded, and ${saved.path} ran on real nodes. Remove --record.`,
+      );
+    const { replayOnRealNodes, replayRealScript } = await import('./replay-real.ts');
+    return hasOneResult(saved.plan, repeat)
+      ? { kind: 'run', run: await replayRealScript(saved, options, observer, signal) }
+      : await replayOnRealNodes(saved, options, observer, signal);
   }
   if (repeat > 1) note(observer, `A simulated run repeats exactly, so it is replayed once instead of ${repeat} times.`);
   if (record !== undefined) requireFile(record, '--record');
@@ -62,7 +71,7 @@ export async function replay(
   );
   if (debug !== undefined && !signal.aborted)
     observer.emit({ type: 'stopped', ...(await debug.saveCore(test, finished, options, signal)) });
-  return { kind: 'simulated', run: finished };
+  return { kind: 'run', run: finished };
 }
 
 /**
@@ -98,7 +107,7 @@ async function replaySimulation(
   observer: Observer<ReplayEvent>,
   signal: AbortSignal,
 ): Promise<{ readonly test: Test; readonly finished: FinishedRun }> {
-  const test = resolveSimulated(saved);
+  const test = resolveSaved(saved);
   using grace = new GracePeriod(signal, test.system);
   const runPlan = async (plan: RunPlan) => {
     const recorder = record === undefined ? undefined : new ScriptRecorder(plan);

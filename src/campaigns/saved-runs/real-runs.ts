@@ -3,19 +3,17 @@ import { existsSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { UsageError } from '../../core/errors.ts';
 import { instant } from '../../core/time.ts';
-import { resolvePullPolicy } from '../../environments/docker/images/pull-policy.ts';
 import type { Progress } from '../../run/drive/progress.ts';
 import { quote } from '../../run/plan/command.ts';
 import { resolve, resolveToRun } from '../../run/plan/expand.ts';
-import type { RunPlan } from '../../run/plan/plan.ts';
+import { type RunPlan, scriptIn } from '../../run/plan/plan.ts';
 import { injectedFaults } from '../../run/plan/scheduled-faults.ts';
 import { readSavedSchedule } from '../../run/results/schedule-file.ts';
 import type { FinishedRun } from '../../run/finish.ts';
 import { run } from '../../run/run.ts';
-import { type ChosenEnvironment, chooseEnvironment, openEnvironment } from '../environments.ts';
-import { type Observer, note, noteLogs } from '../events.ts';
+import type { ChosenEnvironment } from '../environments.ts';
+import { type Observer, noteLogs } from '../events.ts';
 import { programName } from '../installation.ts';
-import type { PullOption } from '../options.ts';
 import { savingSettings } from '../run-test.ts';
 import type { RecordedSchedule } from './fault-schedule.ts';
 import type { SavedRun } from './saved-run.ts';
@@ -51,26 +49,6 @@ export function describeTargets({ faults }: RecordedSchedule): readonly string[]
     : ['No leader was recorded, so the faults hit the same nodes.'];
 }
 
-/** Opens the kind of environment in which the run took place. */
-export async function reopenEnvironment(
-  { plan, catalogue }: SavedRun,
-  options: PullOption,
-  observer: Observer,
-  signal: AbortSignal,
-): Promise<ChosenEnvironment> {
-  const pull = resolvePullPolicy(options.pull);
-  const { nodeLimits, cluster } = plan;
-  const choice = await chooseEnvironment(plan.environment, { nodeLimits, cluster, source: plan.source ?? undefined });
-  const pods = plan.source?.kubernetes;
-  if (pods !== undefined) note(observer, `Testing the namespace ${pods.namespace} of the context ${pods.context}.`);
-  if (cluster !== undefined) {
-    const script = cluster.faults === null ? '' : `, with the fault script ${cluster.faults}`;
-    note(observer, `Testing the running cluster at ${cluster.nodes}${script}.`);
-  }
-  const chosen = await openEnvironment(choice, [resolve(plan, catalogue)], { pull, observer }, signal);
-  return { ...chosen, reason: plan.environmentReason };
-}
-
 export interface Rerun {
   readonly saved: SavedRun;
   readonly chosen: ChosenEnvironment;
@@ -84,7 +62,10 @@ export async function rerun(
   signal: AbortSignal,
 ): Promise<FinishedRun> {
   const { environment, reason } = chosen;
-  const test = resolveToRun(plan, { ...environment, reason }, saved.catalogue);
+  const test =
+    scriptIn(plan) === undefined
+      ? resolveToRun(plan, { ...environment, reason }, saved.catalogue)
+      : resolve(plan, saved.catalogue);
   const onProgress = (progress: Progress): void => observer.emit({ type: 'run-progressed', progress });
   try {
     return await run({ ...savingSettings(saved), resultsFolder, test, environment, signal, onProgress });

@@ -169,9 +169,7 @@ export class JobThread<Request> {
       this.#worker.once('message', (reply: WorkerReply<Value>) => {
         this.#worker.off('error', fail).off('exit', exited);
         if (reply.ok) resolve(reply.value);
-        else if (reply.kind === 'usage') reject(new UsageError(reply.error));
-        else if (reply.kind === 'machine') reject(new MachineError(reply.error));
-        else reject(new HarnessError(`${name}: ${reply.error}`));
+        else reject(toError(reply, name));
       });
       this.#worker.postMessage(job, ports);
     });
@@ -205,6 +203,12 @@ export class SeedWorker extends JobThread<Job> {
   async replay(script: ScriptJob): Promise<ScriptReplay> {
     return await this.send(script, script.file);
   }
+}
+
+/** Recreates the error of a job. `name` identifies the job. */
+export function toError({ kind, error }: WorkerReply<unknown> & { readonly ok: false }, name: string): Error {
+  if (kind === 'usage') return new UsageError(error);
+  return kind === 'machine' ? new MachineError(error) : new HarnessError(`${name}: ${error}`);
 }
 
 function explainCrash(error: NodeJS.ErrnoException, name: string): Error {

@@ -10,8 +10,9 @@ import type { Step } from './determinism.ts';
 import { type SeedResult, seedResult } from '../seed-result.ts';
 import { type PlanRequest, expand } from '../../run/plan/expand.ts';
 import { defaultCheckLimits } from '../../run/judge/models/model-reports.ts';
-import { type RunPlan, type Test, requiredNemesisNames } from '../../run/plan/plan.ts';
+import { type RunPlan, type Test, requiredNemesisNames, scriptIn } from '../../run/plan/plan.ts';
 import { run } from '../../run/run.ts';
+import { runSequenceTrial } from '../trials/sequence-trial.ts';
 import { type TrialRequest, type TrialResult, runTrial } from '../trials/trial.ts';
 import { seedEnvironment } from '../shortcuts.ts';
 import { type RecordingOptions, recordFirstRun } from './first-runs.ts';
@@ -94,7 +95,7 @@ async function runTrialJob({ trial }: TrialJob): Promise<TrialResult> {
     ...(stormLimit === undefined ? {} : { stormLimit }),
     ...(loops ? { stepLimitMs: trialStepLimitMs } : {}),
   });
-  return await runTrial(
+  return await (scriptIn(plan)?.isSequential === true ? runSequenceTrial : runTrial)(
     trial,
     environment,
     await loadCatalogue({ system: plan.system, source: plan.source ?? undefined }),

@@ -35,22 +35,27 @@ export function loadCatalogue({
   return known;
 }
 
+/** Returns the result of a job, or its error. `hooks` are those that the sender has installed for older files. */
+export async function answerJob<Value>(
+  hooks: readonly (keyof StoredHooks)[],
+  run: () => Promise<Value>,
+): Promise<WorkerReply<Value>> {
+  try {
+    installHooks(hooks);
+    return { ok: true, value: await run() };
+  } catch (thrown) {
+    // Attribute the error to the temporary folder, because the programs and servers of a job keep their files there.
+    const error = isExhausted(thrown) ? machineError(thrown, inTemporary(tmpdir())) : thrown;
+    const kind = error instanceof UsageError ? 'usage' : error instanceof MachineError ? 'machine' : 'internal';
+    return { ok: false, error: messageOf(error), kind };
+  }
+}
+
 /** Answers each message of the parent thread with the result of `run`, or with its error. */
 export function serveJobs(run: (job: never) => Promise<unknown>): void {
   const { imagePort, hooks } = workerData as { readonly imagePort: MessagePort; readonly hooks: (keyof StoredHooks)[] };
   requestImagesFrom(imagePort);
-  installHooks(hooks);
-  const answer = async (job: never): Promise<WorkerReply<unknown>> => {
-    try {
-      return { ok: true, value: await run(job) };
-    } catch (thrown) {
-      // Attribute the error to the temporary folder, because the programs and servers of this thread keep their files
-      // there.
-      const error = isExhausted(thrown) ? machineError(thrown, inTemporary(tmpdir())) : thrown;
-      const kind = error instanceof UsageError ? 'usage' : error instanceof MachineError ? 'machine' : 'internal';
-      return { ok: false, error: messageOf(error), kind };
-    }
-  };
+  const answer = (job: never): Promise<WorkerReply<unknown>> => answerJob(hooks, () => run(job));
   parentPort?.on('message', (job: unknown) => {
     // oxlint-disable-next-line unicorn/require-post-message-target-origin -- a worker thread has no origin
     void answer(job as never).then((reply) => parentPort?.postMessage(reply));

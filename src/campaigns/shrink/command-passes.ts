@@ -1,5 +1,5 @@
 /**
- * The passes for the workload `commands`. Its rules hold for any subsequence of a run, so commands, quiet points and
+ * The passes for a script of the workload `commands` that has exact times, as a power loss or a race needs. Its rules hold for any subsequence of a run, so commands, quiet points and
  * faults can all be removed independently. Each trial starts the store, so the passes that remove the most come first.
  */
 import { namesObject } from '../../core/command-syntax.ts';
@@ -20,15 +20,17 @@ import { type Parts, removeChunks, removeEach, tryEach } from './delta-debugging
 import { type PassPlan, calls, faults, trimEnd } from './passes.ts';
 import type { Search } from './search.ts';
 
-const callsOf = (name: string): Parts<CallAction> => ({
-  ...calls,
+type Calls = Pick<Parts<CallAction>, 'list'> & { readonly remove: typeof removeCalls };
+
+const callsOf = (name: string): Calls => ({
+  remove: removeCalls,
   list: (candidate) => calls.list(candidate).filter(({ f }) => f === name),
 });
 
-const commands = callsOf(runCommand);
+export const commands: Calls = callsOf(runCommand);
 
 /** The first quiet point shows that the store has started, so it is never removed. */
-const laterDumps: Parts<CallAction> = { ...calls, list: (candidate) => callsOf(readDump).list(candidate).slice(1) };
+export const laterDumps: Calls = { ...commands, list: (candidate) => callsOf(readDump).list(candidate).slice(1) };
 
 /**
  * Returns parts whose removal also closes the gap up to the next remaining action. A simulated store uses CPU
@@ -83,24 +85,26 @@ async function keepLastRound(search: Search): Promise<void> {
 }
 
 /**
- * Keeps only the commands that name the object in which the dumps differed. The trial may not fail, for example if the
- * object was renamed.
+ * Lists the commands that do not name the object in which the dumps differed, or none if no command names it. The failure
+ * may still need them, for example if the object was renamed.
  */
+export function listUnrelatedCommands(candidate: Candidate, object: string | undefined): readonly CallAction[] {
+  const all = commands.list(candidate);
+  const others = object === undefined ? [] : all.filter(({ value }) => !namesObject(value, object));
+  return others.length < all.length ? others : [];
+}
+
 async function keepNamingCommands(search: Search): Promise<void> {
-  const { best } = search;
-  const { object } = search.result;
-  if (object === undefined) return;
-  const all = commands.list(best);
-  const others = all.filter(({ value }) => !namesObject(value, object));
-  if (others.length > 0 && others.length < all.length) await search.attempt(timedCommands.remove(best, others));
+  const others = listUnrelatedCommands(search.best, search.result.object);
+  if (others.length > 0) await search.attempt(timedCommands.remove(search.best, others));
 }
 
 /** Keeps only the last commands. Many failures need one command, and at most a few that prepare its object. */
-async function keepLastCommands(search: Search): Promise<void> {
+export async function keepLastCommands(search: Search, { remove }: Parts<CallAction>): Promise<void> {
   const { best } = search;
   const all = commands.list(best);
   const counts = [1, 8, 64].filter((count) => 2 * count <= all.length);
-  await search.tryInOrder(counts.map((count) => timedCommands.remove(best, all.slice(0, -count))));
+  await search.tryInOrder(counts.map((count) => remove(best, all.slice(0, -count))));
 }
 
 /** Removes the last node, because the first one often has a fixed role. The workload requires that the concurrency stays 1. */
@@ -114,7 +118,7 @@ async function removeLastNodes(search: Search): Promise<void> {
     if (!(await search.attempt(withoutLastNode(search.best)))) return;
 }
 
-const simplifyCommands = (search: Search, syntax: CommandSyntax): Promise<void> =>
+export const simplifyCommands = (search: Search, syntax: CommandSyntax): Promise<void> =>
   tryEach(search, (best) =>
     commands
       .list(best)
@@ -132,7 +136,7 @@ export const commandPasses = (syntax: CommandSyntax): PassPlan => ({
     keepLastRound,
     (search) => removeChunks(search, timedFaults, 2),
     removeLastNodes,
-    keepLastCommands,
+    (search) => keepLastCommands(search, timedCommands),
     (search) => removeChunks(search, timedCommands, 4),
     (search) => removeChunks(search, timedFaults),
     (search) => removeChunks(search, timedDumps, 4),

@@ -9,6 +9,8 @@ import { coarsePasses, finePasses, finalPasses, type PassPlan } from './passes.t
 import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
 
 interface LoadShrinking {
+  /** Whether the calls and faults form one sequence, which can be repeated without its times, and so on real nodes. */
+  readonly isSequence: boolean;
   passes(test: Test): PassPlan;
   /** Returns the fewest nodes to which shrinking may reduce a store. */
   minNodes(test: Test): number;
@@ -17,6 +19,7 @@ interface LoadShrinking {
 }
 
 const continuous: LoadShrinking = {
+  isSequence: false,
   passes: ({ system }) => ({
     coarse: capabilitiesOf(system).isSupervised ? programPasses : coarsePasses,
     fine: finePasses,
@@ -29,6 +32,7 @@ const continuous: LoadShrinking = {
 };
 
 const rounds: LoadShrinking = {
+  isSequence: true,
   passes: (test) =>
     test.system.kind === 'store' && test.system.commands !== undefined
       ? commandPasses(test.system.commands.syntax)

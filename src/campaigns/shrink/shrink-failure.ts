@@ -4,6 +4,7 @@ import { summarizeShrunkRun } from '../../../reports/rows/summary.ts';
 import { messageOf } from '../../core/errors.ts';
 import type { ShrunkSummary } from '../../report/run-summary.ts';
 import type { FinishedRun } from '../../run/finish.ts';
+import { resolve } from '../../run/plan/expand.ts';
 import { scriptIn } from '../../run/plan/plan.ts';
 import { reportShrunkCase } from '../cases/bug-report.ts';
 import { note } from '../events.ts';
@@ -11,7 +12,9 @@ import { copyFailureFile } from '../failure-file.ts';
 import { type Setup, formatRunCommand } from '../run-test.ts';
 import { type SeedResult, isRepeatedBy } from '../seed-result.ts';
 import { findFailure } from '../trials/failure.ts';
-import { type ShrinkSettings, describeScript, shrinkRun } from './shrink-run.ts';
+import { shrinkingOf } from './load-shrinking.ts';
+import { type ShrinkSettings, describeScript } from './saved-result.ts';
+import { shrinkRun } from './shrink-run.ts';
 
 export interface FoundFailure extends Pick<ShrinkSettings, 'plan' | 'pool' | 'budget'> {
   /** The name of the failure in messages, such as `seed 7`. */
@@ -30,7 +33,7 @@ export interface ShrunkFailure {
 /** Returns null if there is no shrunk run. It never rejects, so that an error cannot affect the verdict. */
 export async function shrinkFailure(
   setup: Setup,
-  { name, result, run: { report, folder }, ...settings }: FoundFailure,
+  { name, result, run: { report, folder, history }, ...settings }: FoundFailure,
   signal: AbortSignal,
 ): Promise<ShrunkFailure | null> {
   const { catalogue, store, observer, keepData } = setup;
@@ -38,7 +41,11 @@ export async function shrinkFailure(
   // The script of a shared boot has the same history as that boot, but not the same trace.
   const isRepeated = scriptIn(settings.plan) !== undefined || isRepeatedBy(result, report);
   const isRepeatable = isRepeated && result.isNondeterministic !== true;
-  if (signal.aborted || failure === null || folder === null || !isRepeatable) return null;
+  if (signal.aborted || failure === null || folder === null) return null;
+  // A case fails because of its fault at one call, which needs the exact times of the simulation.
+  const isSequence = result.place === undefined && shrinkingOf(resolve(settings.plan, catalogue)).isSequence;
+  if (!isRepeatable && !isSequence) return null;
+  const recorded = isSequence ? { report, history } : undefined;
   const giveUp = (reason: string): null => {
     note(observer, `Could not shrink ${name}. ${reason}`);
     return null;
@@ -46,7 +53,7 @@ export async function shrinkFailure(
   note(observer, `Shrinking ${name} (Ctrl-C keeps the smallest run so far; --no-shrink skips this).`);
   try {
     const shrunk = await shrinkRun(
-      { ...settings, failure, from: folder.name, original: report, catalogue, store, keepData, observer },
+      { ...settings, failure, from: folder.name, original: report, recorded, catalogue, store, keepData, observer },
       signal,
     );
     if (shrunk.kind === 'gone') return giveUp('Its failure did not recur when it was replayed as a script.');

@@ -6,6 +6,7 @@
  */
 import { type NodeWarning, warningKinds } from '../../core/observed/node-warnings.ts';
 import { UsageError } from '../../core/errors.ts';
+import { describeCommands, readDump } from '../../core/store-commands.ts';
 import { inSeconds, nanoseconds } from '../../core/time.ts';
 import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
 import type { RunSize, Shrinkage } from '../../report/shrinkage.ts';
@@ -27,28 +28,21 @@ import type { Failure } from '../trials/failure.ts';
 import { toRecipe } from '../trials/recipes.ts';
 import { type Pass, type PassPlan, removeIncidentalCauses, removeSingleCauses } from './passes.ts';
 import { shortenScenarios } from './scenario-search.ts';
-import { type Budget, type Problem, Search, Trials, candidatePlan, withoutRepeats } from './search.ts';
-import type { FailedTrial, RunTrial, TrialRequest } from '../trials/trial.ts';
+import { type Problem, Search, Trials, candidatePlan, withoutRepeats } from './search.ts';
+import type { FailedTrial, TrialRequest } from '../trials/trial.ts';
 import { withBriefWait, withFullWait } from './brief-waits.ts';
+import type { SearchTools } from './shrink-session.ts';
 import { shrinkingOf } from './load-shrinking.ts';
 
-export interface SimulationOptions {
+export interface SimulationOptions extends SearchTools {
   readonly test: Test;
   readonly failure: Failure;
   /** The name of the run in the results folder. */
   readonly from: string | null;
-  /** One runner for each trial that may run at the same time. */
-  readonly runners: readonly RunTrial[];
-  /** When the budget is used up, shrinking returns the smallest run so far. */
-  readonly budget: Budget;
   /** The number of operations in the original run. A recording with a brief wait has fewer. */
   readonly operations?: number | undefined;
   /** Called with the trace hash of the original run's repetition. */
   readonly onRepeat?: ((trace: string) => void) | undefined;
-  /** Called with a phrase that says what shrinking does next. */
-  readonly onStage?: ((stage: string) => void) | undefined;
-  /** Called for each run that is the smallest so far, with its size and a function that returns its plan. */
-  readonly onProgress?: ((size: RunSize, getPlan: () => RunPlan) => void) | undefined;
 }
 
 /**
@@ -398,7 +392,7 @@ function measure({ nodes, script }: Candidate): RunSize {
   return {
     faults: faultsIn(script).length + (script.ending.kind === 'liveness' ? script.ending.faults.length : 0),
     disturbances: script.disturbances.length,
-    operations: calls.length,
+    operations: calls.filter(({ f }) => f !== readDump && f !== describeCommands).length,
     clients: new Set(calls.map(({ client }) => client)).size,
     nodes: nodes.length,
     seconds: inSeconds(nanoseconds(script.end.at)),

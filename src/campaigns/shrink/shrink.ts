@@ -2,12 +2,19 @@
 import { traitsOf } from '../../core/environment-traits.ts';
 import { UsageError } from '../../core/errors.ts';
 import { quote } from '../../run/plan/command.ts';
+import { resolve } from '../../run/plan/expand.ts';
+import { scriptIn } from '../../run/plan/plan.ts';
 import type { Observer } from '../events.ts';
 import { programName } from '../installation.ts';
 import type { ShrinkOptions } from '../options.ts';
-import { type FailedRun, type SavedRun, hasTimedOwnFaults } from '../saved-runs/saved-run.ts';
+import type { FailedRun, SavedRun } from '../saved-runs/saved-run.ts';
 import { findFailure, requireShrinkable } from '../trials/failure.ts';
+import { shrinkingOf } from './load-shrinking.ts';
 import type { ShrinkResult } from './shrink-result.ts';
+
+/** Whether the run can become a script. Otherwise shrinking removes only faults and idle time. */
+export const shrinksScript = ({ plan, catalogue }: SavedRun): boolean =>
+  traitsOf(plan.environment).isDeterministic || shrinkingOf(resolve(plan, catalogue)).isSequence;
 
 /** Aborting the signal saves the smallest failing run so far. */
 export async function shrink(
@@ -17,13 +24,13 @@ export async function shrink(
   signal: AbortSignal,
 ): Promise<ShrinkResult> {
   const isReal = !traitsOf(saved.plan.environment).isDeterministic;
-  // Only a simulated run has a script, from which single commands can be removed.
-  if (isReal && !hasTimedOwnFaults(saved))
+  if (!shrinksScript(saved))
     return await (await import('./shrink-real.ts')).shrinkOnRealNodes(requireFailure(saved), options, observer, signal);
   // A script file has no results, so its failure is found by running it.
-  const failure = saved.report === null && !isReal ? null : requireFailure(saved).failure;
-  const { shrinkSimulatedRun } = await import('./shrink-simulated.ts');
-  return await shrinkSimulatedRun(saved, failure, options, observer, signal);
+  const isUnknown = saved.report === null && (!isReal || scriptIn(saved.plan) !== undefined);
+  const failure = isUnknown ? null : requireFailure(saved).failure;
+  const { shrinkSavedRun } = await import('./shrink-saved.ts');
+  return await shrinkSavedRun(saved, failure, options, observer, signal);
 }
 
 function requireFailure(saved: SavedRun): FailedRun {

@@ -7,7 +7,7 @@ import { run } from '../../run/run.ts';
 import { markFailed } from '../../run/script/recorded-failure.ts';
 import { ScriptRecorder } from '../../run/script/recorder.ts';
 import { scriptedPlan } from './edits.ts';
-import { trialLimits } from './trial.ts';
+import { unsaved } from './trial.ts';
 
 export interface Attempt {
   /** The plan with the script that repeats the attempt. */
@@ -25,7 +25,6 @@ export async function runUnsaved(
   { environment, signal }: AttemptSettings,
   recorder?: ScriptRecorder,
 ): Promise<RunReport> {
-  const unsaved = { resultsFolder: null, version: '', program: '', limits: trialLimits };
   return (await run({ ...unsaved, test, environment, recorder, signal })).report;
 }
 

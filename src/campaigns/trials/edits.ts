@@ -289,5 +289,6 @@ export function scriptedPlan(plan: RunPlan, { nodes, concurrency, script }: Cand
   const { stopsEarly: _stopsEarly, shrunk: _shrunk, secondRecovery: _secondRecovery, ...rest } = plan;
   const pattern = { kind: 'script', script, pace: paceIn(plan) } as const;
   const { end, ending } = script;
-  return { ...rest, nodes, concurrency, pattern, timeLimit: nanoseconds(end.at), liveness: ending.kind === 'liveness' };
+  const timeLimit = script.isSequential === true ? plan.timeLimit : nanoseconds(end.at);
+  return { ...rest, nodes, concurrency, pattern, timeLimit, liveness: ending.kind === 'liveness' };
 }

@@ -108,7 +108,9 @@ function* nearbySchedules(
     };
     const moved = moveTimes(swapsNodes ? swapNodes(original, random) : original, scaleGaps(script, factorOf));
     const stretched = stretchTimeouts(plan, scale);
-    const failed = { ...moved, script: { ...moved.script, failedWith: listTiming(stretched) } };
+    // A sequential script has few pauses to scale. Its timing and its leaders depend on the seed.
+    const seed = script.isSequential === true ? script.seed + index + 1 : script.seed;
+    const failed = { ...moved, script: { ...moved.script, seed, failedWith: listTiming(stretched) } };
     const nearby = { ...scriptedPlan(stretched, failed), stopsEarly: plan.stopsEarly };
     if (findScriptProblem(moved.script, nearby) === null && moved.script.end.at <= maxLength)
       yield { plan: nearby, scale, swapsNodes };

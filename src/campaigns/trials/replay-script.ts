@@ -1,13 +1,17 @@
 /** Replays the script of a failure without saving the run, to find out whether it still fails. */
 import { summarizeRun } from '../../../reports/rows/summary.ts';
+import { traitsOf } from '../../core/environment-traits.ts';
 import { invariant } from '../../core/errors.ts';
 import { simulation } from '../../environments/simulation/simulation.ts';
+import type { RunReport } from '../../report/run-report.ts';
 import type { RunSummary } from '../../report/run-summary.ts';
 import type { Catalogue } from '../../run/plan/catalogue.ts';
 import { type RunPlan, scriptIn } from '../../run/plan/plan.ts';
 import { resolveScript } from '../../run/plan/script-plan.ts';
 import { hasFailedBefore } from '../../run/script/recorded-failure.ts';
+import { reopenEnvironment } from '../reopen-environment.ts';
 import { runUnsaved } from './attempt.ts';
+import { repeatUntilFailure } from './real-script.ts';
 import { retryScript } from './retries.ts';
 
 export interface ScriptReplay {
@@ -25,11 +29,21 @@ export async function replayScript(
   signal: AbortSignal,
 ): Promise<ScriptReplay> {
   const script = scriptIn(plan);
-  const environment = simulation();
   const start = performance.now();
   invariant(script !== undefined, () => `${file} has no script`);
   const test = resolveScript(plan, script, catalogue, file);
-  const settings = { environment, catalogue, signal };
+  const toRow = (report: RunReport): RunSummary => ({
+    ...summarizeRun(report, null),
+    seconds: (performance.now() - start) / 1000,
+  });
+  if (!traitsOf(plan.environment).isDeterministic) {
+    const real = await reopenEnvironment({ plan, catalogue }, {}, { emit: () => {} }, signal);
+    const { shown, account } = await repeatUntilFailure(plan, async () => ({
+      report: await runUnsaved(test, { ...real, signal }),
+    }));
+    return { plan: test.plan, account, row: toRow(shown.report) };
+  }
+  const settings = { environment: simulation(), catalogue, signal };
   const exact = await runUnsaved(test, settings);
   const mustRetry = hasFailedBefore(plan) && exact.outcome.exitCode !== 1;
   const { shown, account } = mustRetry ? await retryScript(test, script, exact, settings) : {};
@@ -38,9 +52,5 @@ export async function replayScript(
     shown?.report.outcome.exitCode === 2
       ? await runUnsaved({ ...test, plan: shown.plan }, settings)
       : (shown?.report ?? exact);
-  return {
-    plan: shown?.plan ?? test.plan,
-    account,
-    row: { ...summarizeRun(report, null), seconds: (performance.now() - start) / 1000 },
-  };
+  return { plan: shown?.plan ?? test.plan, account, row: toRow(report) };
 }

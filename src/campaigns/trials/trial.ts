@@ -10,11 +10,13 @@ import type { Catalogue } from '../../run/plan/catalogue.ts';
 import { resolve, resolveToRun } from '../../run/plan/expand.ts';
 import type { RunPlan } from '../../run/plan/plan.ts';
 import { run } from '../../run/run.ts';
+import type { RunSettings } from '../../run/settings.ts';
 import { ScriptRecorder } from '../../run/script/recorder.ts';
 import type { Script } from '../../run/plan/script.ts';
 import type { PlayedScenario } from '../../run/schedule/failovers/recording.ts';
 import type { RunReport } from '../../report/run-report.ts';
 import { type MarkEvent, marksOf } from '../../run/history/marks.ts';
+import type { Waits } from './brief-calls.ts';
 import { type Alignment, ElectionAlignment } from './election-alignment.ts';
 import { type Failure, showsFailure } from './failure.ts';
 import { measureWork } from './work.ts';
@@ -28,6 +30,8 @@ export interface TrialRequest {
   readonly alignment?: Alignment | undefined;
   /** The trial is aborted if it exceeds this number of steps per virtual second. */
   readonly stormLimit?: number | undefined;
+  /** Set if the trial of a sequential script waits less long than the script says. */
+  readonly waits?: Waits | undefined;
 }
 
 export interface TrialResult {
@@ -76,6 +80,14 @@ export type RunTrial = (request: TrialRequest) => Promise<TrialResult>;
 /** The check limits of a trial. They are tight, because a candidate that takes long to check is no improvement. */
 export const trialLimits: CheckLimits = { ...defaultCheckLimits, milliseconds: 10_000, workers: 0, onlyClaims: true };
 
+/** The settings of a run that writes nothing to disk. */
+export const unsaved: Pick<RunSettings, 'resultsFolder' | 'version' | 'program' | 'limits'> = {
+  resultsFolder: null,
+  version: '',
+  program: '',
+  limits: trialLimits,
+};
+
 export async function runTrial(
   { plan, failure, alignment }: TrialRequest,
   environment: Environment,
@@ -92,7 +104,6 @@ export async function runTrial(
       : undefined,
   );
   const { signal } = new AbortController();
-  const unsaved = { resultsFolder: null, version: '', program: '', limits: trialLimits };
   const { report, history } = await run({ ...unsaved, test, environment, recorder, signal });
   const steps = report.trace?.events ?? 0;
   const work = measureWork(test.system.kind, report);
@@ -138,7 +149,7 @@ function roleOf(operation: Operation, { updates = [] }: Workload): CallRole {
 }
 
 /** Returns the earliest counterexample or crash, and the time at which the failure became visible. */
-function findEvidence(
+export function findEvidence(
   { models, findings }: RunReport,
   failure: Failure,
 ): { readonly operations: readonly Operation[]; readonly at: number | null } {

@@ -12,7 +12,7 @@ import {
   writeEntry,
 } from '../../campaigns/known-failures/keep.ts';
 import { defaultResultsFolder } from '../../campaigns/options.ts';
-import { locateRun, readPlan, resolveSimulated } from '../../campaigns/saved-runs/saved-run.ts';
+import { locateRun, readPlan, resolveSaved } from '../../campaigns/saved-runs/saved-run.ts';
 import { requireFolder } from '../../campaigns/writable.ts';
 import { catalogue as builtIn } from '../../catalogue/built-in.ts';
 import { shrink } from '../../campaigns/shrink/shrink.ts';
@@ -94,7 +94,10 @@ async function findScriptedRun(
   // Shrinking moves the link `latest`.
   const folder = realpathSync(path);
   const { plan } = readPlan(path);
-  const isShrinkable = traitsOf(plan.environment).isDeterministic && readReport(path)?.outcome.exitCode === 1;
+  const report = readReport(path);
+  // Of the runs on real nodes, only one with commands can become a script.
+  const hasScript = traitsOf(plan.environment).isDeterministic || report?.commandTally !== undefined;
+  const isShrinkable = hasScript && report?.outcome.exitCode === 1;
   if (plan.shrunk !== undefined || !isShrinkable) return folder;
   const shrunk = findShrunkRun(folder);
   if (shrunk !== undefined || options.shrink === false) return shrunk ?? folder;
@@ -123,7 +126,7 @@ async function measureRecipe(
   terminal.note("Measuring how often the failure's scenarios fail under new seeds (--no-shrink skips this).");
   const measure = async (signal: AbortSignal): Promise<MeasuredRecipe> => {
     const saved = await openPlacedRun(path, { ...options, record: entry.path });
-    const { plan, system } = resolveSimulated(saved);
+    const { plan, system } = resolveSaved(saved);
     using grace = new GracePeriod(signal, system);
     const settings = { environment: grace.cuttingOff, catalogue: saved.catalogue, signal };
     return await measureRate(recipe, createSeedPlayer(plan, script, settings));

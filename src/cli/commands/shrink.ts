@@ -2,7 +2,7 @@
 import { findChangedBinaries, formatBinariesRow } from '../../campaigns/replay/changed-binaries.ts';
 import { formatRunCommand } from '../../campaigns/run-test.ts';
 import type { ShrunkSchedule } from '../../campaigns/shrink/schedule-search.ts';
-import { shrink } from '../../campaigns/shrink/shrink.ts';
+import { shrink, shrinksScript } from '../../campaigns/shrink/shrink.ts';
 import { traitsOf } from '../../core/environment-traits.ts';
 import { pluralize } from '../../core/format.ts';
 import { type FlagValues, readOptions } from '../../frontend/options/flag.ts';
@@ -23,8 +23,8 @@ export async function shrinkCommand(flags: FlagValues, terminal: Terminal): Prom
   const { plan, reports, store } = saved;
   const isSimulated = traitsOf(plan.environment).isDeterministic;
   const observer = {
-    // Each real run prints a line too, so its progress is rarely needed.
-    emit: await showEvents(terminal, { progressEvery: isSimulated ? 5_000 : 60_000 }),
+    // While faults are removed on real nodes, each run prints a line, so its progress is rarely needed.
+    emit: await showEvents(terminal, { progressEvery: shrinksScript(saved) ? 5_000 : 60_000 }),
     writeReports: (run: FinishedRun) => showRun({ terminal, reports, json }, run),
   };
   const interruption = `Interrupted: ${isSimulated ? '' : 'stopping the nodes, then '}saving the smallest failing run so far.`;

@@ -19,7 +19,7 @@ export abstract class LocalPlatform implements NodePlatform {
   readonly title: string = 'local';
   readonly epoch: number = Date.now();
   readonly folder: string;
-  readonly janitor: Janitor;
+  readonly janitor: Pick<Janitor, keyof Janitor>;
   readonly launchers: Map<NodeId, ProcessLauncher> = new Map();
   readonly cleanupSteps: NodePlatform['cleanupSteps'];
   abstract readonly links: NodePlatform['links'];
@@ -29,12 +29,16 @@ export abstract class LocalPlatform implements NodePlatform {
   #isClosing = false;
 
   /** `openFiles` is the number of file descriptors that this process needs for the cluster. */
-  constructor(deployment: Deployment, openFiles: number) {
+  constructor(
+    deployment: Deployment,
+    openFiles: number,
+    janitor: () => LocalPlatform['janitor'] = () => new Janitor(),
+  ) {
     requireOpenFiles(openFiles);
     this.deployment = deployment;
     this.folder = socketFolder(deployment.nodes);
     this.#owner = createOwnerFile(this.folder);
-    this.janitor = new Janitor();
+    this.janitor = janitor();
     for (const path of [this.folder, this.#owner.path]) this.janitor.register(path, { kind: 'path', path });
     this.cleanupSteps = [
       () => (this.#isClosing = true),

@@ -70,8 +70,8 @@ export class StorePlatform extends LocalPlatform {
   #assertions: LocalAssertions | undefined;
   #ports: ReadonlyMap<NodeId, { readonly client: number; readonly peer: number }> = new Map();
 
-  constructor(deployment: Deployment, system: StoreSystem) {
-    super(deployment, ((deployment.clients ?? 0) + 4) * deployment.nodes.length + spareFiles);
+  constructor(deployment: Deployment, system: StoreSystem, janitor?: () => LocalPlatform['janitor']) {
+    super(deployment, ((deployment.clients ?? 0) + 4) * deployment.nodes.length + spareFiles, janitor);
     this.#system = system;
     const clock = realClock(this.epoch);
     this.#assertionLog = new AssertionLog(

@@ -26,7 +26,9 @@ import { withoutClockFaults } from './omitted-clock-faults.ts';
 import { readyLimit } from './time-limits.ts';
 import type { Progress } from './progress.ts';
 import { Rulings } from './rulings.ts';
-import { type PlayerTargets, ScriptPlayer } from './script-player.ts';
+import type { Player, PlayerTargets } from './player.ts';
+import { ScriptPlayer } from './script-player.ts';
+import { SequencePlayer } from './sequence-player.ts';
 import { Watches } from './watches/watches.ts';
 import { loadOf } from '../plan/load.ts';
 
@@ -80,7 +82,7 @@ export class RunState {
   /** An object in which the dumps differ, while a quiet point still waits for them to agree. */
   pendingDifference: string | undefined;
   /** Null unless the run follows a script. */
-  readonly player: ScriptPlayer | null;
+  readonly player: Player | null;
   readonly operations: Operations;
   readonly injector: FaultInjector;
   readonly rulings: Rulings;
@@ -158,6 +160,7 @@ export class RunState {
     this.recorder?.mark(this.#position(), mark);
     this.journal.append(markEvent(now, mark));
     if (mark.mark === 'finding' && mark.kind === 'liveness') this.observeHalfOpen(mark.nodes);
+    this.player?.advance?.();
     return now;
   };
 
@@ -208,7 +211,7 @@ export class RunState {
     };
   }
 
-  #createPlayer(safe: Guard, { startMain, endMain }: RunHooks): ScriptPlayer | null {
+  #createPlayer(safe: Guard, { startMain, endMain }: RunHooks): Player | null {
     const script = scriptIn(this.test.plan);
     if (script === undefined) return null;
     const targets: PlayerTargets = {
@@ -217,6 +220,10 @@ export class RunState {
       startMain: safe(startMain),
       endMain: safe(endMain),
     };
+    if (script.isSequential === true) {
+      const after = this.world.after.bind(this.world);
+      return new SequencePlayer(script, { after, activeFaults: () => this.injector.active }, targets);
+    }
     return new ScriptPlayer(script, this.cluster.virtualTime?.sequencer, targets, this.recorder?.adapter);
   }
 
@@ -240,6 +247,7 @@ export class RunState {
         if (operation.call.f !== readDump) timing?.ended(world.now(), operation);
         disks?.ended(operation);
         this.injector.ended(operation);
+        this.player?.ended?.();
         operationEnded(operation);
       },
     };

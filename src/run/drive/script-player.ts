@@ -1,25 +1,15 @@
-/** Performs the actions of a script, in place of the nemesis and the generator. */
+/** Performs each action of a script at its instant of virtual time. */
 import { invariant } from '../../core/errors.ts';
 import type { Cancel } from '../../core/time.ts';
 import type { Sequencer } from '../../environments/environment.ts';
-import type { Generator, GeneratorContext, GeneratorStep } from '../../generators/generator.ts';
-import type { FaultOrder } from '../schedule/scheduler.ts';
+import type { GeneratorContext, GeneratorStep } from '../../generators/generator.ts';
 import { openEnd } from '../schedule/scripted-scheduler.ts';
 import type { Action, CallAction, Position, Script, ScriptAdapter } from '../plan/script.ts';
-
-export interface PlayerTargets {
-  /** Asks the generator for calls. */
-  readonly poll: () => void;
-  readonly order: (order: FaultOrder) => void;
-  /** Called before every action. The first call starts the main phase, even if the cluster is not ready. */
-  readonly startMain: () => void;
-  readonly endMain: () => void;
-}
+import type { Player, PlayerTargets } from './player.ts';
 
 type Entry = Action | (Position & { readonly type: 'end' });
 
-/** The player is also the generator of the main phase: it hands out the calls that are due. */
-export class ScriptPlayer implements Generator {
+export class ScriptPlayer implements Player {
   readonly #entries: readonly Entry[];
   readonly #sequencer: Sequencer;
   readonly #targets: PlayerTargets;
@@ -40,7 +30,7 @@ export class ScriptPlayer implements Generator {
     targets: PlayerTargets,
     adapter?: ScriptAdapter,
   ) {
-    invariant(sequencer !== undefined, () => 'scripts run only in simulation');
+    invariant(sequencer !== undefined, () => 'a script with times runs only in simulation');
     const later = actions.findIndex(({ at }) => at > end.at);
     const entries: readonly Entry[] = actions;
     this.#entries = entries.toSpliced(later === -1 ? actions.length : later, 0, { ...end, type: 'end' });
@@ -50,13 +40,13 @@ export class ScriptPlayer implements Generator {
     this.#adapter = adapter;
   }
 
-  /** Whether every call of the script has been invoked. */
   get isExhausted(): boolean {
     return this.#performed === this.#entries.length && this.#due.size === 0;
   }
 
-  start(): void {
-    this.#schedule(0);
+  /** The first action starts the main phase. */
+  start(phase: 'setup' | 'main'): void {
+    if (phase === 'setup') this.#schedule(0);
   }
 
   /**

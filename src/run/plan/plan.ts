@@ -180,7 +180,7 @@ export type PlannedPattern =
   | { readonly kind: 'rounds'; readonly name: Exclude<RealPatternName, 'long'>; readonly pace?: Duration | undefined }
   /** Exactly the listed faults. */
   | { readonly kind: 'schedule'; readonly schedule: PlannedSchedule }
-  /** Simulation only: a script replaces the nemeses and the workload's generator. `pace` is that of the recorded run. */
+  /** A script replaces the nemeses and the workload's generator. `pace` is that of the recorded run. */
   | { readonly kind: 'script'; readonly script: Script; readonly pace?: Duration | undefined };
 
 /** Returns the name that `--fault-pattern` has for these scenarios. */

@@ -2,6 +2,8 @@
  * A script is a simulated run as data: the clients' calls, the faults, and the random choices of the simulation. It
  * repeats the run step for step without the nemesis and the generator. Choices are looked up by time, so the run stays
  * close to the original even if parts of the script are removed. Times are nanoseconds since the start of the cluster.
+ *
+ * A sequential script fixes only the order of its calls and faults, so it runs on real nodes too.
  */
 import type { Choices, Route } from '../../core/choices.ts';
 import type { NodeId } from '../../core/ids.ts';
@@ -18,6 +20,13 @@ export interface Script {
   readonly seed: number;
   /** Whether faults are confirmed with brief checks. This affects when the faults end. See `Deployment.quickChecks`. */
   readonly quickChecks: boolean;
+  /**
+   * Set if each action starts once the previous one has completed, and the first one once the cluster is ready. The
+   * difference between the times of two actions is then the pause between them.
+   */
+  readonly isSequential?: true | undefined;
+  /** Set for a script on real nodes: how often it was run on the build with the bug, and how often it failed. */
+  readonly rate?: FailureRate | undefined;
   /** Set if the script tests consistency. It is then inconclusive unless some operation succeeds. */
   readonly needsSuccess?: true | undefined;
   /** Set if the recorded run failed. A replay that passes then also tries nearby schedules. */
@@ -47,6 +56,11 @@ export interface Script {
    * is a flat list of time and value pairs, sorted by time.
    */
   readonly draws: { readonly [stream: string]: readonly number[] };
+}
+
+export interface FailureRate {
+  readonly runs: number;
+  readonly failures: number;
 }
 
 /** A new leader, and when it was elected. */

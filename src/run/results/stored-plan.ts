@@ -327,8 +327,8 @@ export function readScriptFile(path: string): ReadPlan {
   const file = parsePlanFile(content, path, damaged);
   const { script, plan } = file;
   if (script === undefined || plan.pattern.kind !== 'script') throw damaged('plan.pattern.kind is not script');
-  const problem = plan.environment === 'sim' ? findScriptProblem(script, plan) : 'plan.environment is not sim';
-  if (typeof problem === 'string') throw damaged(problem);
+  const problem = findScriptProblem(script, plan);
+  if (problem !== null) throw damaged(problem);
   return fromPlanFile(file, { ...plan.pattern, script }, dirname(path));
 }
 

@@ -228,7 +228,7 @@ export class ScriptRecorder implements Choices {
   }
 }
 
-function toInjection(mark: MarkOf<'begin'>, all: readonly NodeId[]): Omit<InjectAction, 'at'> {
+export function toInjection(mark: MarkOf<'begin'>, all: readonly NodeId[]): Omit<InjectAction, 'at'> {
   const { id, nemesis, variant, fault } = mark;
   const nodes = mark.nodes as readonly NodeId[];
   // Drop notes such as `(primary)`, because the roles may be different once the script is edited.

@@ -80,6 +80,13 @@ const recipe = v.strictObject({
 export const scriptSchema: v.GenericSchema<unknown, Script> = v.strictObject({
   seed: count,
   quickChecks: v.boolean(),
+  isSequential: v.optional(v.literal(true)),
+  rate: v.optional(
+    v.pipe(
+      v.strictObject({ runs: v.pipe(count, v.maxValue(1_000)), failures: v.pipe(count, v.minValue(1)) }),
+      v.check(({ runs, failures }) => failures <= runs, 'expected no more failures than runs'),
+    ),
+  ),
   needsSuccess: v.optional(v.literal(true)),
   failed: v.optional(v.literal(true)),
   needsFailover: v.optional(v.literal(true)),
@@ -138,6 +145,8 @@ export function formatScript(script: Script): string {
     `"quickChecks": ${quickChecks}`,
     ...(
       [
+        'isSequential',
+        'rate',
         'needsSuccess',
         'failed',
         'needsFailover',

@@ -2,6 +2,7 @@
  * Finds the mistakes that manual editing can introduce into a well-formed script. Each message names the position in
  * the script file. Without these checks, an absurd call or fault would be reported as a failure of the system.
  */
+import { traitsOf } from '../../core/environment-traits.ts';
 import type { NodeId } from '../../core/ids.ts';
 import type { Json } from '../../core/json.ts';
 import { milliseconds, seconds } from '../../core/time.ts';
@@ -10,7 +11,7 @@ import { keyNumber } from '../../generators/key-rotation.ts';
 import { type RunPlan, durationLimits } from '../plan/plan.ts';
 import { type CallAction, type Script, type ScriptedDisturbance, maxTime } from '../plan/script.ts';
 
-type Plan = Pick<RunPlan, 'nodes' | 'concurrency' | 'attemptTimeout' | 'operationTimeout'>;
+type Plan = Pick<RunPlan, 'environment' | 'nodes' | 'concurrency' | 'attemptTimeout' | 'operationTimeout'>;
 
 /** The limits of `--node-count` and `--concurrency`. */
 const maxNodes = 99;
@@ -30,6 +31,7 @@ export function findScriptProblem(script: Script, plan: Plan): string | null {
   const { nodes } = plan;
   const { healthy = [], required = [], faults = [] } = ending.kind === 'liveness' ? ending : {};
   return (
+    findEnvironmentProblem(script, plan) ??
     findPlanProblem(plan) ??
     findActionProblem(script, plan) ??
     findIn('ending.healthy', healthy, (node) => findUnknownNode([node], nodes)) ??
@@ -37,6 +39,12 @@ export function findScriptProblem(script: Script, plan: Plan): string | null {
     findIn('ending.faults', faults, (one) => findFaultProblem(one, nodes)) ??
     findIn('disturbances', disturbances, (one) => findDisturbanceProblem(one, nodes))
   );
+}
+
+function findEnvironmentProblem({ isSequential }: Script, { environment }: Plan): string | null {
+  const { isDeterministic, startsCluster } = traitsOf(environment);
+  if (isSequential !== true) return isDeterministic ? null : 'plan.environment is not sim';
+  return startsCluster ? null : 'plan.environment must be sim, local or docker';
 }
 
 function findIn<Item>(

@@ -13,6 +13,8 @@
 // The command prints how to reach the launcher, followed by a line if runs may not repeat here. If this machine cannot
 // run it, the command prints the cause and exits with 1. The launcher stays in the background until harness closes its
 // channel.
+//
+// With the arguments `isolate COMMAND...`, it instead runs that command untraced (see isolation/enclosure.c).
 #include "session/session.h"
 
 #include <dirent.h>
@@ -77,7 +79,8 @@ static void close_inherited_descriptors(void) {
   closedir(folder);
 }
 
-int main(void) {
+int main(int count, char *arguments[]) {
+  if (count > 2 && strcmp(arguments[1], "isolate") == 0) enclosure_run(arguments + 2);
   close_inherited_descriptors();
   const char *cause = launch_check();
   if (cause != NULL) {

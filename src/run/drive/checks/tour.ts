@@ -33,7 +33,7 @@ import { GivenLiveness } from './given-liveness.ts';
 import { cutOff } from './healthy-nodes.ts';
 import type { Liveness, LivenessOptions, LivenessState } from './liveness.ts';
 import type { Operations } from '../operations.ts';
-import type { ScriptPlayer } from '../script-player.ts';
+import type { Player } from '../player.ts';
 
 export interface TourOptions extends LivenessOptions {
   readonly faults: Pick<Faults, 'inject' | 'heal' | 'peek'>;
@@ -42,7 +42,7 @@ export interface TourOptions extends LivenessOptions {
   /** The failover time of the store, if the run has measured it. */
   readonly failover: Duration | undefined;
   /** Null unless the run follows a script. */
-  readonly player: Pick<ScriptPlayer, 'isExhausted'> | null;
+  readonly player: Pick<Player, 'isExhausted'> | null;
   /** Called before each round starts. The new round heals the faults of the previous one. */
   readonly onRound: (round: Liveness) => void;
 }

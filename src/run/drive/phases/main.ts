@@ -30,6 +30,7 @@ export class MainPhase extends RunPhase {
     });
     injector.start();
     if (player === null) this.endAfter(length);
+    else player.start('main');
     const poll = () => operations.poll();
     const isOver = () => this.run.phase !== 'main';
     const countSteps = (): number => cluster.virtualTime?.trace().events ?? 0;

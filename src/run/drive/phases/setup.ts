@@ -9,7 +9,7 @@ import { RunPhase } from './phase.ts';
 
 export class SetupPhase extends RunPhase {
   start(): void {
-    this.run.player?.start();
+    this.run.player?.start('setup');
   }
 
   advance(): void {

@@ -7,6 +7,9 @@
 #include <string.h>
 #include <unistd.h>
 
+// The exit code with which env(1) and Docker say that they could not start a command.
+enum { EXIT_NOT_STARTED = 125 };
+
 static void (*stop_program)(void);
 static char final_reason[512];
 
@@ -18,6 +21,11 @@ bool session_has_reason(void) { return final_reason[0] != '\0'; }
 
 void session_end(EventKind kind, uint32_t number, const char *text) {
   if (session_has_reason()) kind = EVENT_UNSUPPORTED, number = UNSUPPORTED_SPIN, text = final_reason;
+  // An untraced command has no session, and no channel to harness.
+  if (stop_program == NULL) {
+    dprintf(STDERR_FILENO, "%s\n", text);
+    _exit(EXIT_NOT_STARTED);
+  }
   stop_program();
   memcpy(channel_add_event(kind, number, strlen(text)), text, strlen(text));
   channel_respond(NEVER);

@@ -64,6 +64,8 @@ const char *network_fixed_file(const char *path);
 bool users_enter_namespace(void);
 // Whether the namespace also has the ids of other users and groups, which only root can map.
 bool users_are_all_mapped(void);
+// Adds MS_RDONLY or MS_NOSUID to every mount of the namespace. It fails before Linux 5.12.
+bool mounts_restrict_all(uint64_t flags);
 // Limits the supervisor to the capabilities that the program will have. The program must open the supervisor's
 // descriptors in /proc, which is allowed only if the supervisor has no capability that the program lacks.
 bool users_drop_capabilities(void);
@@ -88,6 +90,13 @@ enum {
 void directory_probe(void);
 // Enters the working directory, and the namespaces of a program that has a network.
 void directory_enter(const char *directory, const char *program);
+
+// enclosure.c
+
+// A command that a signal has ended exits with this number plus that of the signal, as in a shell.
+enum { SIGNAL_EXIT_BASE = 128 };
+
+_Noreturn void enclosure_run(char *const command[]);
 
 // disk-location.c
 

@@ -11,6 +11,7 @@
 #include <sched.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/mount.h>
 #include <sys/param.h>
 #include <sys/prctl.h>
 #include <sys/syscall.h>
@@ -24,9 +25,8 @@ enum {
   ID_OFFSET = 1000000,
   ALL_USERS = 1,
   ALL_GROUPS = 2,
-  // Headers older than Linux 5.12 lack SYS_mount_setattr, MOUNT_ATTR_NOSUID and AT_RECURSIVE.
+  // Headers older than Linux 5.12 lack SYS_mount_setattr and AT_RECURSIVE.
   MOUNT_SETATTR = 442,
-  NO_SET_UID = 2,
   RECURSIVE = 0x8000,
 };
 
@@ -99,6 +99,12 @@ bool users_enter_namespace(void) {
 
 bool users_are_all_mapped(void) { return mapped == (ALL_USERS | ALL_GROUPS); }
 
+// These two flags of mount(2) have the same values as the attributes of mount_setattr(2).
+bool mounts_restrict_all(uint64_t flags) {
+  const uint64_t attributes[4] = {flags};
+  return syscall(MOUNT_SETATTR, AT_FDCWD, "/", RECURSIVE, attributes, sizeof attributes) == 0;
+}
+
 bool users_drop_capabilities(void) {
   if (geteuid() == 0) return true;
   // CAP_DAC_OVERRIDE would also let a server change other users' files, such as the data of an installed service.
@@ -108,8 +114,7 @@ bool users_drop_capabilities(void) {
     if (prctl(PR_SET_SECUREBITS, SECBIT_NO_SETUID_FIXUP) != 0) return false;
     // Remount everything nosuid, which disables file capabilities. Executing a file that has them would clear the
     // ambient set. The call fails before Linux 5.12, which matters only to such programs.
-    const uint64_t attributes[4] = {NO_SET_UID};
-    syscall(MOUNT_SETATTR, AT_FDCWD, "/", RECURSIVE, attributes, sizeof attributes);
+    mounts_restrict_all(MS_NOSUID);
   }
   struct __user_cap_header_struct header = {_LINUX_CAPABILITY_VERSION_3, 0};
   struct __user_cap_data_struct sets[_LINUX_CAPABILITY_U32S_3] = {{kept, kept, kept}};

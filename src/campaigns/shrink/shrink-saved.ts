@@ -1,41 +1,41 @@
-/** `shrink` for a simulated run, a script file, or a real run whose seed can be repeated in simulation. */
+/** `shrink` for whatever can become a script: a simulated run, a script file, or any run of the workload `commands`. */
 import { availableParallelism } from 'node:os';
 import { traitsOf } from '../../core/environment-traits.ts';
 import { formatDuration } from '../../core/time-format.ts';
 import { seconds } from '../../core/time.ts';
-import type { RunPlan } from '../../run/plan/plan.ts';
+import { resolve } from '../../run/plan/expand.ts';
+import { type Test, scriptIn } from '../../run/plan/plan.ts';
+import { readRecording } from '../../run/results/read-run.ts';
 import { run } from '../../run/run.ts';
 import { type Observer, note } from '../events.ts';
 import { GracePeriod } from '../grace-period.ts';
 import { programName } from '../installation.ts';
 import { kindOf } from '../kinds/kind-of.ts';
 import type { ShrinkOptions } from '../options.ts';
+import { reopenEnvironment } from '../reopen-environment.ts';
 import { displayPath } from '../saved-runs/real-runs.ts';
-import { type SavedRun, findOriginal, nameInStore, resolveSimulated } from '../saved-runs/saved-run.ts';
+import { type SavedRun, findOriginal, nameInStore, resolveSaved } from '../saved-runs/saved-run.ts';
 import { formatRunCommand, savingSettings } from '../run-test.ts';
 import { SeedPool } from '../seeds/seed-pool.ts';
 import { type Failure, describeFailure, findFailure } from '../trials/failure.ts';
+import { repeatUntilFailure } from '../trials/real-script.ts';
+import { shrinkingOf } from './load-shrinking.ts';
+import { type ShrinkSettings, describeScript } from './saved-result.ts';
 import { type ShrinkResult, giveUp } from './shrink-result.ts';
-import { describeScript, shrinkRun } from './shrink-run.ts';
-
-const inSimulation = (plan: RunPlan): RunPlan => ({
-  ...plan,
-  environment: 'sim',
-  environmentReason: 'only the simulation can shrink commands',
-});
+import { shrinkRun } from './shrink-run.ts';
 
 /** `known` is the failure in the run's results, or null if it has no results. */
-export async function shrinkSimulatedRun(
+export async function shrinkSavedRun(
   saved: SavedRun,
   known: Failure | null,
-  { for: timeLimit, jobs = availableParallelism() }: ShrinkOptions,
+  { for: timeLimit, jobs = availableParallelism(), pull }: ShrinkOptions,
   observer: Observer,
   signal: AbortSignal,
 ): Promise<ShrinkResult> {
   const { catalogue, store } = saved;
   const path = displayPath(saved);
   const isReal = !traitsOf(saved.plan.environment).isDeterministic;
-  const test = resolveSimulated(isReal ? { ...saved, plan: inSimulation(saved.plan) } : saved);
+  const test = isReal && scriptIn(saved.plan) === undefined ? resolve(saved.plan, catalogue) : resolveSaved(saved);
   const { plan } = test;
   const start = performance.now();
   const deadline = timeLimit === undefined ? undefined : AbortSignal.timeout(Math.ceil(1000 * timeLimit));
@@ -43,24 +43,31 @@ export async function shrinkSimulatedRun(
   const interrupted = 'Interrupted before the run had been repeated, so nothing was saved.';
   const tooSlow = 'Repeating the run takes too long, so nothing was saved. Raise --for.';
   using grace = new GracePeriod(signal, test.system, deadline);
-  const unsaved = { ...savingSettings(saved), resultsFolder: null, test, environment: grace.cuttingOff, signal };
-  const failure = known ?? findFailure((await run(unsaved)).report);
+  const repeat = async () => {
+    const unsaved = { ...savingSettings(saved), resultsFolder: null, test, signal };
+    if (!isReal) return await run({ ...unsaved, environment: grace.cuttingOff });
+    const { environment } = await reopenEnvironment(saved, { pull }, observer, signal);
+    return (await repeatUntilFailure(plan, () => run({ ...unsaved, environment }))).shown;
+  };
+  const repeated = known === null ? await repeat() : undefined;
+  const failure = repeated === undefined ? known : findFailure(repeated.report);
   if (signal.aborted) return giveUp(interrupted);
   if (grace.isOver) return giveUp(tooSlow);
   if (failure === null) return giveUp(`${path} does not fail, so there is nothing to shrink. ${replay}`);
   const limit = timeLimit === undefined ? '' : ` for up to ${formatDuration(seconds(timeLimit))}`;
-  note(observer, `Shrinking ${path}${isReal ? ' in simulation' : ''}${limit}: ${describeFailure(failure)}.`);
+  note(observer, `Shrinking ${path}${limit}: ${describeFailure(failure)}.`);
   await using pool = new SeedPool(plan.environmentReason, jobs);
   // If this run is itself a shrunk run, keep its link to the original run, and the original's size.
   const from = plan.shrunk === undefined ? nameInStore(saved) : findOriginal(saved);
   const budget = timeLimit === undefined ? 'shrink' : Math.max(0.001, timeLimit - (performance.now() - start) / 1000);
+  const recorded = shrinkingOf(test).isSequence ? (repeated ?? readRecorded(saved, test)) : undefined;
   const result = await shrinkRun(
-    { plan, failure, from, original: saved.report, catalogue, store, pool, budget, observer },
+    { plan, failure, from, original: saved.report, recorded, catalogue, store, pool, pull, budget, observer },
     signal,
   );
   if (result.kind === 'gone' && isReal)
     return giveUp(
-      `The seed of ${path} does not show ${describeFailure(failure)} in simulation, and commands cannot be removed on real nodes. To look for it with other seeds, use ${programName()} explore.`,
+      `The commands and faults of ${path} did not show ${describeFailure(failure)} again, so it probably depends on their timing. To search for it in simulation, which repeats the timing exactly, use ${programName()} explore.`,
     );
   if (result.kind === 'gone')
     return giveUp(
@@ -75,4 +82,9 @@ export async function shrinkSimulatedRun(
     });
   await observer.writeReports(result.run, 'result');
   return result;
+}
+
+function readRecorded({ folder, catalogue, report }: SavedRun, { plan }: Test): ShrinkSettings['recorded'] {
+  const { recording } = readRecording(folder, catalogue, programName(), plan.source ?? undefined);
+  return report === null ? undefined : { report, history: recording.events };
 }

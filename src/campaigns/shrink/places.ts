@@ -1,0 +1,122 @@
+/** The environments in which the commands of a failed run can be tried, the cheapest first. */
+import { traitsOf } from '../../core/environment-traits.ts';
+import { type Fault, isMessageFault, isThreadStall } from '../../environments/faults.ts';
+import type { Environment } from '../../environments/environment.ts';
+import { findLimitation } from '../../environments/supervisor/limitations.ts';
+import type { RunPlan } from '../../run/plan/plan.ts';
+import { type InjectAction, faultsIn } from '../../run/plan/script.ts';
+import { withOwnNemeses, runSequenceTrial } from '../trials/sequence-trial.ts';
+import { reopenEnvironment } from '../reopen-environment.ts';
+import { type Candidate, removeFaults, replaceActions, scriptedPlan } from '../trials/edits.ts';
+import type { RunTrial, TrialResult } from '../trials/trial.ts';
+import { IsolatedRunner } from './isolated-runner.ts';
+import type { ShrinkSettings } from './saved-result.ts';
+
+export interface Place {
+  /** Completes the sentence "The commands run ...". */
+  readonly label: string;
+  /** The plan of the original run, moved to this environment. */
+  readonly plan: RunPlan;
+  /** The original steps, without the faults that are not tried here. */
+  readonly original: Candidate;
+  /** How often to try the whole script before giving up. */
+  readonly maxAttempts: number;
+  readonly createRunners: (abandon: AbortSignal) => readonly RunTrial[];
+}
+
+const abandoned: TrialResult = { steps: 0, work: 0, failed: null };
+
+/** Turns each power loss into a kill, because many failures need only the restart. Then removes the faults that `keeps` rejects. */
+function restrictFaults(original: Candidate, keeps: (fault: Fault) => boolean): Candidate {
+  const toKill = (action: InjectAction): InjectAction =>
+    action.fault.kind === 'kill' && action.fault.power === true
+      ? { ...action, nemesis: 'kill', fault: { kind: 'kill', nodes: action.fault.nodes } }
+      : action;
+  const killed = replaceActions(original, (action) => [action.type === 'inject' ? toKill(action) : action]);
+  return removeFaults(
+    killed,
+    faultsIn(killed.script).filter(({ fault }) => !keeps(fault)),
+  );
+}
+
+const needsExactTimes = (fault: Fault): boolean =>
+  fault.kind === 'disk' || isThreadStall(fault) || isMessageFault(fault);
+
+const needsOnlySignals = (fault: Fault): boolean =>
+  ['kill', 'pause', 'admin', 'membership', 'corrupt'].includes(fault.kind) && !isThreadStall(fault);
+
+export class Places implements AsyncDisposable {
+  /** Null if this machine lacks the supervisor or user namespaces, which the simulation needs too. */
+  readonly isolated: Place | null;
+  readonly simulated: Place | null;
+  /** Where the failure was found. Null if that is the simulation. */
+  readonly real: Place | null;
+  readonly #settings: ShrinkSettings;
+  readonly #runner = new IsolatedRunner();
+  readonly #signal: AbortSignal;
+  #environment: Promise<Environment> | undefined;
+
+  constructor(settings: ShrinkSettings, original: Candidate, signal: AbortSignal) {
+    const { plan, pool, failure, catalogue } = settings;
+    const isReal = !traitsOf(plan.environment).isDeterministic;
+    const hasNamespaces = findLimitation('store') === null;
+    // Only the simulation notices an endless loop or allocation, and stops it before it harms the machine.
+    const isRunaway = failure.kind === 'crash' && ['runaway', 'storm'].includes(failure.finding);
+    this.#settings = settings;
+    this.#signal = signal;
+    const isolated: Place = {
+      label: 'on isolated processes',
+      plan: { ...plan, environment: 'local', prepared: undefined, fileSystem: undefined },
+      original: restrictFaults(original, needsOnlySignals),
+      maxAttempts: 2,
+      createRunners: (abandon) => [this.#runIsolated(abandon)],
+    };
+    const environmentReason = isReal ? 'the failure recurs in simulation' : plan.environmentReason;
+    const simulated: Place = {
+      label: 'in simulation',
+      plan: { ...plan, environment: 'sim', environmentReason },
+      // If a simulated failure needs one of these faults, its script with exact times is shrunk instead.
+      original: isReal ? original : restrictFaults(original, (fault) => !needsExactTimes(fault)),
+      maxAttempts: 1,
+      // Speculative trials on other threads would save little time, and cost as much CPU time as the others.
+      createRunners: (abandon) => pool.trialRunners(abandon).slice(0, 1),
+    };
+    const real: Place = {
+      label: `on real nodes (${plan.environment})`,
+      plan,
+      original,
+      maxAttempts: 5,
+      createRunners: (abandon) => [
+        async (request) =>
+          await runSequenceTrial(request, await this.openReal(original), catalogue, abandon).catch((error: unknown) =>
+            abandon.aborted ? abandoned : Promise.reject(error),
+          ),
+      ],
+    };
+    this.isolated = hasNamespaces && !isRunaway ? isolated : null;
+    this.simulated = hasNamespaces ? simulated : null;
+    this.real = isReal ? real : null;
+  }
+
+  /** Opens the environment of the original run, once. It must support the faults of `steps`. */
+  async openReal(steps: Candidate): Promise<Environment> {
+    const { plan, catalogue, pull, observer } = this.#settings;
+    const opened = { plan: withOwnNemeses(scriptedPlan(plan, steps)), catalogue };
+    this.#environment ??= reopenEnvironment(opened, { pull }, observer, this.#signal).then((one) => one.environment);
+    return await this.#environment;
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.#runner[Symbol.asyncDispose]();
+  }
+
+  #runIsolated(abandon: AbortSignal): RunTrial {
+    abandon.addEventListener('abort', () => void this.#runner[Symbol.asyncDispose]());
+    return async (request) =>
+      abandon.aborted
+        ? abandoned
+        : await this.#runner
+            .run(request)
+            .catch((error: unknown) => (abandon.aborted ? abandoned : Promise.reject(error)));
+  }
+}

@@ -1,0 +1,92 @@
+/** The outcomes of shrinking with scripts, and the run that saves the smallest script with its reports. */
+import type { HistoryEvent } from 'knossos-ts';
+import { formatRunSize } from '../../../reports/shrinkage.ts';
+import { Interruption } from '../../core/errors.ts';
+import { MachineError } from '../../core/machine-error.ts';
+import type { RunReport } from '../../report/run-report.ts';
+import type { RunSize } from '../../report/shrinkage.ts';
+import type { FinishedRun } from '../../run/finish.ts';
+import { resolve } from '../../run/plan/expand.ts';
+import type { RunPlan } from '../../run/plan/plan.ts';
+import type { RunFolder } from '../../run/results/run-folders.ts';
+import { run } from '../../run/run.ts';
+import { formatRunCommand, savingSettings } from '../run-test.ts';
+import type { SeedPool } from '../seeds/seed-pool.ts';
+import type { Failure } from '../trials/failure.ts';
+import type { SessionSettings, ShrinkSession } from './shrink-session.ts';
+import type { RunSettings } from '../../run/settings.ts';
+
+export interface ShrinkSettings extends SessionSettings {
+  readonly plan: RunPlan;
+  readonly failure: Failure;
+  /** The name of the original run in the results folder. */
+  readonly from: string | null;
+  /** The report of the original run, if it has one. */
+  readonly original?: Pick<RunReport, 'trace' | 'counts'> | null;
+  /** The original run, if its commands may be shrunk as a sequence. */
+  readonly recorded?: { readonly report: RunReport; readonly history: readonly HistoryEvent[] } | undefined;
+  readonly pool: Pick<SeedPool, 'trialRunners'>;
+  /** The value of `--pull`, for a run in containers. */
+  readonly pull?: string | undefined;
+}
+
+export type ShrinkRunResult =
+  /** Shrinking succeeded. The reports of the shrunk run have not been written yet. */
+  | { readonly kind: 'shrunk'; readonly run: FinishedRun }
+  /**
+   * An interruption, the time limit or `error` prevented the rerun of the shrunk run. The folder contains only the
+   * script.
+   */
+  | {
+      readonly kind: 'script';
+      readonly folder: RunFolder;
+      readonly size: RunSize | undefined;
+      readonly error: string | null;
+    }
+  /** The failure did not recur when the original run was repeated. */
+  | { readonly kind: 'gone' }
+  /**
+   * The shrunk run of a node program or a store was not reproducible in the simulation. `reason` consists of full
+   * sentences.
+   */
+  | { readonly kind: 'unrepeatable'; readonly reason: string }
+  /** The time limit or an interruption ended shrinking before it had a result that repeats. */
+  | { readonly kind: 'unfinished' };
+
+/** Runs a shrunk plan in a new folder. If that run is cut short, the folder keeps the script. */
+export async function runShrunk(
+  settings: ShrinkSettings,
+  session: ShrinkSession,
+  plan: RunPlan,
+  where: Pick<RunSettings, 'environment' | 'signal'>,
+): Promise<FinishedRun | (ShrinkRunResult & { readonly kind: 'script' })> {
+  const test = resolve(plan, settings.catalogue);
+  const folder = session.save(plan);
+  try {
+    const finished = await run({
+      ...savingSettings(settings),
+      ...(folder ? { folder } : { resultsFolder: null }),
+      test,
+      ...where,
+    });
+    where.signal.throwIfAborted();
+    return { ...finished, saveError: finished.saveError ?? session.saveError };
+  } catch (error) {
+    if (folder === null || !(error instanceof Interruption || error instanceof MachineError || where.signal.aborted))
+      throw error;
+    const unconfirmed =
+      plan.shrunk?.trace === undefined ? 'Its failure has not been confirmed with the full waiting times.' : null;
+    return {
+      kind: 'script',
+      folder,
+      size: plan.shrunk?.after,
+      error: error instanceof MachineError ? error.message : unconfirmed,
+    };
+  }
+}
+
+/** Describes a result of the kind `script`. */
+export const describeScript = ({ folder, size, error }: ShrinkRunResult & { kind: 'script' }, store: string): string =>
+  `The smallest failing run so far${size === undefined ? '' : ` (${formatRunSize(size)})`} was saved without a report.${error === null ? '' : ` ${error}`}
+  To write one: ${formatRunCommand('replay', folder.path, { store })}
+  To continue:  ${formatRunCommand('shrink', folder.path, { store })}`;

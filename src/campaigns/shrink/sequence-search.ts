@@ -1,0 +1,161 @@
+/**
+ * Shrinks a sequential script in one environment. The rules of the workload `commands` hold for any subsequence of a run,
+ * so commands, quiet points, faults and pauses can all be removed independently.
+ */
+import { UsageError } from '../../core/errors.ts';
+import { type CommandSyntax, readDump } from '../../core/store-commands.ts';
+import { inSeconds, instant, nanoseconds } from '../../core/time.ts';
+import type { RunSize } from '../../report/shrinkage.ts';
+import type { RunPlan } from '../../run/plan/plan.ts';
+import { type Action, faultsIn } from '../../run/plan/script.ts';
+import { type Candidate, removeFaults, removeNode, withScript } from '../trials/edits.ts';
+import type { Failure } from '../trials/failure.ts';
+import type { RunTrial } from '../trials/trial.ts';
+import { commands, keepLastCommands, laterDumps, listUnrelatedCommands, simplifyCommands } from './command-passes.ts';
+import { removeChunks, removeEach, tryEach } from './delta-debugging.ts';
+import { faults } from './passes.ts';
+import { type Budget, Search, Trials, candidatePlan, withoutRepeats } from './search.ts';
+
+export interface SequenceProblem {
+  /** The plan of the trials, apart from their nodes and scripts. */
+  readonly plan: RunPlan;
+  readonly original: Candidate;
+  readonly failure: Failure;
+  /** The result of `nameViolation`. Arbitrary commands often reach several bugs, and a smaller run must keep this one. */
+  readonly violation: string | undefined;
+  /** The object in which the dumps differed. */
+  readonly object: string | undefined;
+  readonly syntax: CommandSyntax;
+  readonly minNodes: number;
+  /** How often to try the whole script before giving up. */
+  readonly maxAttempts: number;
+  readonly runners: readonly RunTrial[];
+  readonly budget: Budget;
+  readonly onChange: (smallest: ShrunkSequence) => void;
+}
+
+export interface ShrunkSequence {
+  readonly candidate: Candidate;
+  readonly size: RunSize;
+  /** Whether the failure disappeared without each single command, fault and node. */
+  readonly isComplete: boolean;
+}
+
+export const measureSequence = (candidate: Candidate, duration: number): RunSize => ({
+  faults: faultsIn(candidate.script).length,
+  disturbances: 0,
+  operations: commands.list(candidate).length,
+  clients: 1,
+  nodes: candidate.nodes.length,
+  seconds: inSeconds(nanoseconds(Math.round(duration))),
+});
+
+/** A pause is represented by the action that follows it. */
+const pauses = {
+  list: ({ script: { actions } }: Candidate) => actions.filter(({ at }, index) => at > (actions[index - 1]?.at ?? 0)),
+  remove(candidate: Candidate, parts: readonly Action[]): Candidate {
+    const removed = new Set(parts);
+    let time = 0;
+    const actions = candidate.script.actions.map((action, index, all) => {
+      if (!removed.has(action)) time += action.at - (all[index - 1]?.at ?? 0);
+      return { ...action, at: instant(time) };
+    });
+    return withScript(candidate, { actions, end: { at: instant(time) } });
+  },
+};
+
+/** Most failures need only the last two quiet points, and the faults between them. */
+function keepLastRound(candidate: Candidate): Candidate {
+  const { actions } = candidate.script;
+  const dumps = laterDumps.list(candidate);
+  const from = actions.findLastIndex((one) => one.type === 'call' && one.f === readDump && one !== dumps.at(-1));
+  const earlier = actions.slice(0, Math.max(0, from)).filter((one) => one.type === 'inject');
+  return removeFaults(laterDumps.remove(candidate, dumps.slice(0, -2)), earlier);
+}
+
+/** Lists the scripts with which the search may start, the smallest first. */
+function listStarts({ original, object }: SequenceProblem): readonly Candidate[] {
+  const hurried = pauses.remove(original, pauses.list(original));
+  const lastRound = keepLastRound(hurried);
+  const naming = commands.remove(lastRound, listUnrelatedCommands(lastRound, object));
+  return [...new Map([naming, lastRound, hurried, original].map((one) => [JSON.stringify(one), one])).values()];
+}
+
+/** Tries the last node first, because the first one often has a fixed role. The workload has only one client. */
+const removeNodes = (search: Search): Promise<void> =>
+  tryEach(search, (best) =>
+    best.nodes.map((_, index) => () => {
+      const smaller = removeNode(best, best.nodes.length - 1 - index);
+      return smaller && { ...smaller, concurrency: 1 };
+    }),
+  );
+
+async function reduce(search: Search, syntax: CommandSyntax): Promise<void> {
+  // Faults, pauses and nodes make every later trial slow, so they come first.
+  await removeChunks(search, faults);
+  await removeChunks(search, pauses, 4);
+  await removeNodes(search);
+  await removeChunks(search, laterDumps, 4);
+  await keepLastCommands(search, commands);
+  await removeChunks(search, commands);
+  for (let version = -1; version !== search.version;) {
+    version = search.version;
+    await simplifyCommands(search, syntax);
+    await removeEach(search, commands, 1);
+    await removeEach(search, faults, 1);
+    await removeNodes(search);
+  }
+  await removeChunks(search, pauses);
+  await removeChunks(search, laterDumps);
+}
+
+/**
+ * Returns null if the failure does not recur.
+ * @throws UsageError if the store does not run in this environment.
+ */
+export async function shrinkSequence(problem: SequenceProblem): Promise<ShrunkSequence | null> {
+  const { plan, failure, original, violation, minNodes, budget } = problem;
+  const first = new Trials(problem.runners.slice(0, 1), budget);
+  first.limit = 1;
+  first.isSameFailure = ({ anomaly }) => anomaly === violation;
+  const starts = listStarts(problem);
+  const requests = [...starts, ...Array.from({ length: problem.maxAttempts - 1 }, () => original)].map(
+    (candidate, index) => ({ plan: candidatePlan(problem, candidate), failure, candidate, index }),
+  );
+  const found = await first.findFirst(requests);
+  if (found === null) return null;
+  // If the whole script has passed before it failed, a single pass says little about a smaller one.
+  const attempts = 1 + 2 * Math.max(0, found.request.index + 1 - starts.length);
+  const trials = new Trials(withoutRepeats(problem.runners.map((one) => repeating(one, attempts, violation))), budget);
+  trials.limit = 1;
+  trials.work = first.work;
+  const describe = ({ best, result }: Search, isComplete = false): ShrunkSequence => ({
+    candidate: best,
+    size: measureSequence(best, result.visibleAt ?? 0),
+    isComplete,
+  });
+  const allows = ({ nodes }: Candidate): boolean => nodes.length >= minNodes;
+  const onChange = (changed: Search): void => problem.onChange(describe(changed));
+  const settings = { plan, failure, pace: 0, isSlow: true, allows, trials, onChange };
+  const search = new Search(settings, found.request.candidate, found);
+  onChange(search);
+  await reduce(search, problem.syntax);
+  return describe(search, !trials.isOver);
+}
+
+/** Repeats a trial until it shows the violation. A candidate with which the store does not start has no failure. */
+const repeating =
+  (runner: RunTrial, attempts: number, violation: string | undefined): RunTrial =>
+  async (request) => {
+    let work = 0;
+    for (let attempt = 0; attempt < attempts; attempt++) {
+      const result = await runner(request).catch((error: unknown) => {
+        if (error instanceof UsageError) return null;
+        throw error;
+      });
+      if (result === null) break;
+      work += result.work;
+      if (result.failed !== null && result.failed.anomaly === violation) return { ...result, work };
+    }
+    return { steps: 0, work, failed: null };
+  };

@@ -1,0 +1,218 @@
+/**
+ * Shrinks a failure of the workload `commands`, wherever it was found. The commands and faults come from the history, and
+ * are tried as a sequential script in the cheapest environment in which the failure recurs. Those trials only suggest a
+ * result. It counts once a saved run with the full waiting times has shown the failure, in simulation if possible.
+ */
+import { UsageError, messageOf } from '../../core/errors.ts';
+import type { StoreSystem } from '../../protocol/system.ts';
+import type { RunReport } from '../../report/run-report.ts';
+import type { FinishedRun } from '../../run/finish.ts';
+import { resolve } from '../../run/plan/expand.ts';
+import { type RunPlan, scriptIn } from '../../run/plan/plan.ts';
+import { type FailureRate, type Script, faultsIn } from '../../run/plan/script.ts';
+import { formatScriptFile, scriptFile } from '../../run/results/stored-plan.ts';
+import { listTiming } from '../../run/script/recorded-failure.ts';
+import { readSequence } from '../../run/script/sequence.ts';
+import { note } from '../events.ts';
+import { type Waits, measureWaits } from '../trials/brief-calls.ts';
+import { type Candidate, scriptedPlan } from '../trials/edits.ts';
+import { showsFailure } from '../trials/failure.ts';
+import { countRunsToRuleOut } from '../trials/real-script.ts';
+import { findFailureEnd, nameViolation, withOwnNemeses } from '../trials/sequence-trial.ts';
+import type { RunTrial } from '../trials/trial.ts';
+import { shrinkingOf } from './load-shrinking.ts';
+import { type Place, Places } from './places.ts';
+import { type ShrinkRunResult, type ShrinkSettings, runShrunk } from './saved-result.ts';
+import { type ShrunkSequence, measureSequence, shrinkSequence } from './sequence-search.ts';
+import type { ShrinkSession } from './shrink-session.ts';
+
+type Settings = ShrinkSettings & { readonly recorded: NonNullable<ShrinkSettings['recorded']> };
+
+/** If brief waits have misled a search, or may have hidden the failure, the next search waits this many times as long. */
+const morePatience = 10;
+/** A failure may need a certain leader, so a result from real nodes gets this many seeds to recur in simulation. */
+const simulatedSeeds = 3;
+/** The rate of a script on real nodes is measured until either count is reached. */
+const rateSample: FailureRate = { runs: 20, failures: 5 };
+
+/** Returns null if no sequence of the commands shows the failure. */
+export async function shrinkCommands(settings: Settings, session: ShrinkSession): Promise<ShrinkRunResult | null> {
+  const { plan, failure, recorded } = settings;
+  const script = readSequence(recorded.history, plan, findFailureEnd(recorded.report, failure));
+  const original = { nodes: plan.nodes, concurrency: 1, script };
+  await using places = new Places(settings, original, session.ended);
+  return await new CommandShrinker(settings, session, places, original).shrink();
+}
+
+class CommandShrinker {
+  readonly #settings: Settings;
+  readonly #session: ShrinkSession;
+  readonly #places: Places;
+  readonly #original: Candidate;
+  readonly #violation: string | undefined;
+  /** The places in which the store does not run. */
+  readonly #unusable = new Set<Place>();
+  #waits: Waits;
+
+  constructor(settings: Settings, session: ShrinkSession, places: Places, original: Candidate) {
+    this.#settings = settings;
+    this.#session = session;
+    this.#places = places;
+    this.#original = original;
+    this.#violation = nameViolation(settings.recorded.report, settings.failure);
+    this.#waits = measureWaits(settings.recorded.history, 1);
+  }
+
+  async shrink(): Promise<ShrinkRunResult | null> {
+    const { isolated, simulated, real } = this.#places;
+    const patient = measureWaits(this.#settings.recorded.history, morePatience);
+    for (const place of [isolated, simulated, real].filter((one) => one !== null)) {
+      const result = await this.#shrinkIn(place);
+      if (typeof result === 'object') return result;
+      if (result === 'unconfirmed' && place !== real) this.#waits = patient;
+    }
+    if (real === null || this.#waits === patient) return null;
+    this.#waits = patient;
+    const result = await this.#shrinkIn(real);
+    return typeof result === 'object' ? result : null;
+  }
+
+  async #shrinkIn(place: Place): Promise<ShrinkRunResult | 'gone' | 'unconfirmed'> {
+    const { simulated, real } = this.#places;
+    if (this.#session.ended.aborted) return 'gone';
+    const found = await this.#tolerate(place, () => this.#search(place));
+    if (found === null) return 'gone';
+    const seeds = place === simulated ? 1 : simulatedSeeds;
+    const result =
+      (simulated && (await this.#tolerate(simulated, () => this.#confirmInSimulation(simulated, found, seeds)))) ??
+      (real && (await this.#confirmOnRealNodes(real, found)));
+    if (result === null) this.#session.discard();
+    return result ?? 'unconfirmed';
+  }
+
+  /** Returns null if the store does not run in that place. Where the failure was found, it must. */
+  async #tolerate<Result>(place: Place, work: () => Promise<Result | null>): Promise<Result | null> {
+    if (this.#unusable.has(place)) return null;
+    try {
+      return await work();
+    } catch (error) {
+      if (!(error instanceof UsageError) || place === (this.#places.real ?? this.#places.simulated)) throw error;
+      this.#unusable.add(place);
+      note(
+        this.#settings.observer,
+        `The commands cannot run ${place.label}. ${messageOf(error).split('\n', 1).join()}`,
+      );
+      return null;
+    }
+  }
+
+  #createRunners(place: Place, abandon: AbortSignal): readonly RunTrial[] {
+    return place.createRunners(abandon).map((runner) => (request) => runner({ ...request, waits: this.#waits }));
+  }
+
+  async #search(place: Place): Promise<ShrunkSequence | null> {
+    const { plan, failure, catalogue, recorded, observer } = this.#settings;
+    const test = resolve(plan, catalogue);
+    let smallest: ShrunkSequence | null = null;
+    const problem = {
+      ...place,
+      failure,
+      violation: this.#violation,
+      object: recorded.report.commandTally?.object,
+      syntax: ((test.system as StoreSystem).commands as NonNullable<StoreSystem['commands']>).syntax,
+      minNodes: shrinkingOf(test).minNodes(test),
+    };
+    // A script that is saved before its confirmation must name an environment that `replay` can open.
+    const home = place === this.#places.isolated ? (this.#places.real ?? this.#places.simulated ?? place) : place;
+    const { warning } = await this.#session.search(
+      `Repeating the commands ${place.label}`,
+      (abandon) => this.#createRunners(place, abandon),
+      async ({ runners, budget, onStage, onProgress }) => {
+        const onChange = (found: ShrunkSequence): void => {
+          smallest = found;
+          onStage?.(`Removing commands and faults ${place.label}`);
+          onProgress?.(found.size, () => this.#toPlan(home, found));
+        };
+        smallest = await shrinkSequence({ ...problem, runners, budget, onChange });
+        return smallest && this.#toPlan(home, smallest);
+      },
+    );
+    if (warning !== undefined) note(observer, warning);
+    return smallest;
+  }
+
+  #toPlan({ plan }: Place, { candidate, size, isComplete }: ShrunkSequence, more: Partial<Script> = {}): RunPlan {
+    const { from, recorded, plan: first } = this.#settings;
+    const script: Script = {
+      ...candidate.script,
+      failed: true,
+      failedWith: listTiming(plan),
+      rate: undefined,
+      ...more,
+    };
+    const before = first.shrunk?.before ?? measureSequence(this.#original, recorded.history.at(-1)?.time ?? 0);
+    const neededFaults = isComplete ? faultsIn(script).map((_, index) => index + 1) : [];
+    return {
+      ...withOwnNemeses(scriptedPlan(plan, { ...candidate, script })),
+      expectedTrace: undefined,
+      shrunk: { from, before, after: size, isComplete, neededFaults, neededDisturbances: [] },
+    };
+  }
+
+  #isSame(report: RunReport): boolean {
+    const { failure } = this.#settings;
+    return showsFailure(report, failure) && nameViolation(report, failure) === this.#violation;
+  }
+
+  async #confirmInSimulation(place: Place, found: ShrunkSequence, seeds: number): Promise<ShrinkRunResult | null> {
+    const where = { environment: this.#session.grace.abandoning, signal: new AbortController().signal };
+    for (let index = 0; index < seeds; index++) {
+      const plan = this.#toPlan(place, found, { seed: found.candidate.script.seed + index });
+      const finished = await runShrunk(this.#settings, this.#session, plan, where);
+      if ('kind' in finished) return finished;
+      if (this.#isSame(finished.report)) return { kind: 'shrunk', run: saveTrace(plan, finished) };
+    }
+    return null;
+  }
+
+  async #confirmOnRealNodes(place: Place, found: ShrunkSequence): Promise<ShrinkRunResult | null> {
+    const { ended: signal } = this.#session;
+    const rate = await this.#measureRate(place, this.#toPlan(place, found));
+    if (rate.failures === 0 && !signal.aborted) return null;
+    // A script that sometimes passes may have lost a step only by chance.
+    const isComplete = found.isComplete && rate.failures === rate.runs;
+    const plan = this.#toPlan(place, { ...found, isComplete }, rate.failures === 0 ? {} : { rate });
+    const environment = await this.#places.openReal(this.#original);
+    for (let left = countRunsToRuleOut(rate); left > 0; left--) {
+      const finished = await runShrunk(this.#settings, this.#session, plan, { environment, signal });
+      if ('kind' in finished) return finished;
+      if (this.#isSame(finished.report)) return { kind: 'shrunk', run: finished };
+    }
+    return null;
+  }
+
+  async #measureRate(place: Place, plan: RunPlan): Promise<FailureRate> {
+    const { failure, observer } = this.#settings;
+    const { ended } = this.#session;
+    const [runTrial] = this.#createRunners(place, ended) as [RunTrial];
+    note(observer, `The shrunk commands do not fail in simulation. Measuring how often they fail ${place.label}.`);
+    const rate = { runs: 0, failures: 0 };
+    while (rate.runs < rateSample.runs && rate.failures < rateSample.failures) {
+      const { failed } = await runTrial({ plan, failure });
+      if (ended.aborted) break;
+      rate.runs++;
+      if (failed !== null && failed.anomaly === this.#violation) rate.failures++;
+    }
+    return rate;
+  }
+}
+
+/** Adds the hash of the run's steps to its saved script, so that a replay can tell whether it takes the same steps. */
+function saveTrace(plan: RunPlan, finished: FinishedRun): FinishedRun {
+  const { folder, report } = finished;
+  const { startedAt, versions, trace } = report;
+  const shrunk = plan.shrunk && { ...plan.shrunk, ...(trace && { trace: trace.hash }) };
+  const stored = { startedAt, versions, plan: { ...plan, shrunk } };
+  folder?.write(scriptFile, formatScriptFile(stored, scriptIn(plan) as Script, folder.path));
+  return finished;
+}

@@ -1,0 +1,53 @@
+/**
+ * Lets the trials of a sequential script wait only briefly for late data and for replies. A brief wait also catches a
+ * store that is merely slow, so the result must be confirmed with the whole time.
+ */
+import { type HistoryEvent, type Operation, operationsIn } from 'knossos-ts';
+import { type DumpRequest, type QuietPoint, readDump, runCommand } from '../../core/store-commands.ts';
+import { type Duration, nanoseconds, seconds } from '../../core/time.ts';
+import { type RunPlan, scriptIn } from '../../run/plan/plan.ts';
+import type { Script } from '../../run/plan/script.ts';
+
+/** How long a trial waits for equal dumps, and for the reply to a command. */
+export interface Waits {
+  readonly dump: Duration;
+  readonly reply: Duration;
+}
+
+/** A trial waits this many times as long as the slowest call that succeeded in the original run. */
+const margin = 3;
+const minWait = seconds(1);
+
+const toWait = (times: readonly number[], patience: number): Duration =>
+  nanoseconds(Math.ceil(patience * times.reduce((wait, time) => Math.max(wait, margin * time), minWait)));
+
+/** `patience` multiplies both times. */
+export function measureWaits(history: readonly HistoryEvent[], patience: number): Waits {
+  const answered = operationsIn(history).filter(({ type }) => type === 'ok');
+  const timeToAgree = ({ output, invokedAt }: Operation): number[] => {
+    const { end, since } = output as unknown as QuietPoint;
+    return end === 'agreed' ? [since - invokedAt] : [];
+  };
+  const replies = answered.filter(({ f }) => f === runCommand).map((one) => one.completedAt - one.invokedAt);
+  return {
+    dump: toWait(answered.filter(({ f }) => f === readDump).flatMap(timeToAgree), patience),
+    reply: toWait(replies, patience),
+  };
+}
+
+/** Shortens the waits of a plan with a sequential script. It never lengthens one. */
+export function withWaits(plan: RunPlan, { dump, reply }: Waits): RunPlan {
+  const script = scriptIn(plan) as Script;
+  const actions = script.actions.map((action) => {
+    if (action.type !== 'call' || action.f !== readDump) return action;
+    const request = action.value as DumpRequest;
+    return { ...action, value: { ...request, within: Math.min(request.within, dump) } };
+  });
+  return {
+    ...plan,
+    pattern: { kind: 'script', script: { ...script, actions } },
+    attemptTimeout: nanoseconds(Math.min(plan.attemptTimeout, reply)),
+    // A command may have to wait for a restart or an election, as a quiet point does.
+    operationTimeout: nanoseconds(Math.min(plan.operationTimeout, reply + dump)),
+  };
+}

@@ -1,0 +1,43 @@
+/** A script on real nodes may fail only some of the time, so one pass does not show a fix. */
+import { pluralize } from '../../core/format.ts';
+import type { RunReport } from '../../report/run-report.ts';
+import { type RunPlan, scriptIn } from '../../run/plan/plan.ts';
+import type { FailureRate } from '../../run/plan/script.ts';
+
+const maxMissProbability = 0.01;
+/** Limits the repetitions of a script whose rate was edited by hand. */
+const maxRuns = 500;
+
+/**
+ * Returns how many runs must pass before a miss is less than 1% likely. The true rate is known only from a few runs, so
+ * this uses Laplace's rule of succession: after f failures in n runs, the next run fails with probability (f+1)/(n+2).
+ */
+export function countRunsToRuleOut({ runs, failures }: FailureRate = { runs: 1, failures: 1 }): number {
+  let passes = 0;
+  for (let miss = 1; miss >= maxMissProbability && passes < maxRuns; passes++)
+    miss *= 1 - (failures + 1) / (runs + passes + 2);
+  return passes;
+}
+
+export interface Repetitions<Run> {
+  /** The run that failed, or else one that was inconclusive, or else the last one. */
+  readonly shown: Run;
+  /** Says how often the script passed, if it never failed. */
+  readonly account: string | undefined;
+}
+
+/** Runs a plan's script until it fails, is inconclusive, or has passed often enough to rule out its failure. */
+export async function repeatUntilFailure<Run extends { readonly report: RunReport }>(
+  plan: RunPlan,
+  runOnce: () => Promise<Run>,
+): Promise<Repetitions<Run>> {
+  const needed = countRunsToRuleOut(scriptIn(plan)?.rate);
+  let shown = await runOnce();
+  // After an interruption, the next run is inconclusive or rejects, so too few passes never count as a fix.
+  for (let runs = 1; runs < needed && shown.report.outcome.exitCode === 0; runs++) shown = await runOnce();
+  const hasPassed = shown.report.outcome.exitCode === 0;
+  return { shown, account: hasPassed ? describePasses(needed) : undefined };
+}
+
+const describePasses = (runs: number): string =>
+  `The script passed ${pluralize(runs, 'time')} on real nodes. At its recorded rate, the bug would stay hidden that long with a probability below 1%.`;

@@ -1,0 +1,76 @@
+/** Runs a sequential script in any environment, and reports whether it still has the failure. */
+import { type QuietPoint, readDump } from '../../core/store-commands.ts';
+import type { Environment } from '../../environments/environment.ts';
+import type { RunReport } from '../../report/run-report.ts';
+import { findAnomaly } from '../../run/explain/explain-run.ts';
+import type { Catalogue } from '../../run/plan/catalogue.ts';
+import { resolve } from '../../run/plan/expand.ts';
+import { type RunPlan, scriptIn } from '../../run/plan/plan.ts';
+import { type Script, faultsIn } from '../../run/plan/script.ts';
+import { run } from '../../run/run.ts';
+import { withWaits } from './brief-calls.ts';
+import { type Failure, showsFailure } from './failure.ts';
+import { type TrialRequest, type TrialResult, findEvidence, unsaved } from './trial.ts';
+import { measureWork } from './work.ts';
+
+/** Real nodes get their own namespaces and disks only if the plan names a nemesis that needs them. */
+export function withOwnNemeses(plan: RunPlan): RunPlan {
+  const nemeses = new Set(faultsIn(scriptIn(plan) as Script).map(({ nemesis }) => nemesis));
+  return { ...plan, nemeses: nemeses.size === 0 ? ['none'] : [...nemeses] };
+}
+
+/**
+ * Names a violation so that runs with the same bug get the same name. Whether a replica has an extra object or a missing
+ * one depends on which node leads, which varies on real nodes.
+ */
+export function nameViolation(report: RunReport, failure: Failure): string | undefined {
+  const dump = findEvidence(report, failure).operations.findLast(({ f }) => f === readDump);
+  const [difference] = (dump?.output as unknown as QuietPoint | undefined)?.differences ?? [];
+  if (difference !== undefined) return `replicas ${difference.type} ${difference.facet}`;
+  return failure.kind === 'violation' ? findAnomaly(report.incidents) : undefined;
+}
+
+/** Returns the time from which no step matters to the failure. A crash may be noticed late, so it needs all steps. */
+export const findFailureEnd = (report: RunReport, failure: Failure): number =>
+  (failure.kind === 'violation' ? findEvidence(report, failure).at : null) ?? Infinity;
+
+/** Returns the script up to its last action that a run had started by the time `until`. */
+function cutAfter(script: Script, { faults }: RunReport, calls: number, until: number): Script {
+  const left = { call: calls, inject: faults.filter(({ begunAt }) => begunAt < until).length, heal: Infinity };
+  const end = script.actions.findIndex(({ type }) => left[type]-- === 0);
+  const actions = end < 0 ? script.actions : script.actions.slice(0, end);
+  return { ...script, actions, end: { at: actions.at(-1)?.at ?? script.end.at } };
+}
+
+export async function runSequenceTrial(
+  { plan, failure, waits }: TrialRequest,
+  environment: Environment,
+  catalogue: Catalogue,
+  signal: AbortSignal = new AbortController().signal,
+): Promise<TrialResult> {
+  const test = resolve(withOwnNemeses(waits === undefined ? plan : withWaits(plan, waits)), catalogue);
+  const start = performance.now();
+  const { report, history } = await run({ ...unsaved, test, environment, signal });
+  const steps = report.trace?.events ?? 0;
+  const work = report.trace === null ? (performance.now() - start) / 1000 : measureWork(test.system.kind, report);
+  if (signal.aborted || !showsFailure(report, failure)) return { steps, work, failed: null };
+  const until = findFailureEnd(report, failure);
+  const calls = history.filter(({ type, time }) => type === 'invoke' && time < until).length;
+  return {
+    steps,
+    work,
+    failed: {
+      script: cutAfter(scriptIn(plan) as Script, report, calls, until),
+      flatScript: null,
+      trace: report.trace?.hash ?? '',
+      visibleAt: Math.min(until, history.at(-1)?.time ?? 0),
+      calls: [],
+      unconfirmed: report.faults.flatMap(({ proof }, index) => (proof.held ? [] : [index])),
+      roles: [],
+      scenarios: [],
+      anomaly: nameViolation(report, failure),
+      object: report.commandTally?.object,
+      rule: undefined,
+    },
+  };
+}

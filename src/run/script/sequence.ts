@@ -1,0 +1,73 @@
+/** Reads the commands, quiet points and faults of a history as a sequential script, whichever environment recorded it. */
+import { type HistoryEvent, type Operation, operationsIn } from 'knossos-ts';
+import { noKey } from '../../core/ids.ts';
+import type { Json } from '../../core/json.ts';
+import { type DumpRequest, readDump, runCommand } from '../../core/store-commands.ts';
+import { instant, milliseconds } from '../../core/time.ts';
+import { type MarkEvent, marksOf } from '../history/marks.ts';
+import { type RunPlan, simulationSeed } from '../plan/plan.ts';
+import type { Action, Script } from '../plan/script.ts';
+import { toInjection } from './recorder.ts';
+
+/** A shorter gap between two steps is the overhead of harness, and not a pause. */
+const minPause = milliseconds(5);
+
+interface Step {
+  readonly action: Action;
+  /** The index of the event that determines the step's place in the sequence. */
+  readonly index: number;
+  readonly startedAt: number;
+  readonly endedAt: number;
+}
+
+const at = instant(0);
+
+/** A call that was answered during a fault or after it keeps that place, even if it was sent before. */
+function fromOperation({ f, type, input, called, returned, invokedAt, completedAt }: Operation): Step {
+  const { event: _event, ...request } = (f === readDump ? input : {}) as unknown as DumpRequest;
+  const value = f === readDump ? request : (input as Json);
+  const end = type === 'ok' ? { index: returned, endedAt: completedAt } : { index: called, endedAt: invokedAt };
+  return { action: { at, type: 'call', client: 0, f, key: noKey, value }, startedAt: invokedAt, ...end };
+}
+
+function listFaultSteps(marks: readonly MarkEvent[], nodes: RunPlan['nodes']): readonly Step[] {
+  const answers = new Map(
+    marks.flatMap((one) => ('held' in one.mark ? [[`${one.mark.mark} ${one.mark.id}`, one]] : [])),
+  );
+  return marks.flatMap(({ mark, index, at: startedAt }): Step[] => {
+    if (mark.mark !== 'begin' && mark.mark !== 'end') return [];
+    const answer = answers.get(`${mark.mark === 'begin' ? 'begun' : 'ended'} ${mark.id}`);
+    const times = { startedAt, endedAt: answer?.at ?? startedAt };
+    if (mark.mark === 'end') return [{ action: { at, type: 'heal', id: mark.id }, index, ...times }];
+    // A disk fault is confirmed only after the command whose write it affects.
+    const place = mark.fault.kind === 'disk' ? index : (answer?.index ?? index);
+    return [{ action: { at, ...toInjection(mark, nodes) }, index: place, ...times }];
+  });
+}
+
+/** Returns the steps that had started by the time `until`. It omits the commands that reached no node. */
+export function readSequence(history: readonly HistoryEvent[], plan: RunPlan, until: number): Script {
+  const operations = operationsIn(history).filter(
+    ({ f, type }) => f === readDump || (f === runCommand && type !== 'fail'),
+  );
+  const steps = [...operations.map(fromOperation), ...listFaultSteps(marksOf(history), plan.nodes)]
+    .filter(({ startedAt }) => startedAt < until)
+    .toSorted((one, other) => one.index - other.index);
+  let time = 0;
+  let idleSince = Infinity;
+  const actions = steps.map(({ action, startedAt, endedAt }, index): Action => {
+    if (startedAt - idleSince >= minPause) time += Math.round(startedAt - idleSince);
+    idleSince = index === 0 ? endedAt : Math.max(idleSince, endedAt);
+    return { ...action, at: instant(time) };
+  });
+  return {
+    seed: simulationSeed(plan),
+    quickChecks: true,
+    isSequential: true,
+    actions,
+    end: { at: instant(time) },
+    ending: { kind: 'stop' },
+    disturbances: [],
+    draws: {},
+  };
+}
