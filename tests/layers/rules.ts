@@ -142,6 +142,22 @@ export const layers: readonly Layer[] = [
     allowed: ['src/environments', real, janitor, 'src/environments/local', 'src/environments/simulation'],
     external: true,
   },
+  // Isolated processes run in the simulation's images.
+  {
+    path: 'src/environments/local/isolated',
+    allowed: [
+      'src/core',
+      'src/protocol',
+      'src/environments',
+      real,
+      stores,
+      discovery,
+      supervisor,
+      'src/environments/local',
+      'src/environments/simulation',
+    ],
+    external: true,
+  },
   { path: 'src/nemesis', allowed: ['src/core', 'src/environments/faults.ts'], external: false },
   { path: 'src/report', allowed: ['src/core', 'knossos-ts'], external: true },
   {
@@ -191,6 +207,7 @@ export const layers: readonly Layer[] = [
       'reports/shrinkage.ts',
       'reports/site/running-test.ts',
       `${real}/process-table.ts`,
+      'src/environments/local/isolated',
       'src/cli/node-bundle.ts',
     ],
     external: true,

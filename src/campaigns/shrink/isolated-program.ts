@@ -2,18 +2,20 @@
 import { getEachMessage, sendMessage } from 'execa';
 import type { StoredHooks } from '../../core/stored-hooks.ts';
 import { enclosed } from '../../environments/local/isolated/enclosed.ts';
+import type { StoreImages } from '../../environments/simulation/server/container/store-images.ts';
 import { answerJob, loadCatalogue } from '../seeds/serve-jobs.ts';
 import { runSequenceTrial } from '../trials/sequence-trial.ts';
 import type { TrialRequest } from '../trials/trial.ts';
 
 export interface IsolatedJob {
   readonly trial: TrialRequest;
+  readonly images: StoreImages;
   readonly hooks: readonly (keyof StoredHooks)[];
 }
 
-async function runJob({ trial }: IsolatedJob) {
+async function runJob({ trial, images }: IsolatedJob) {
   const { system, source } = trial.plan;
-  return await runSequenceTrial(trial, enclosed, await loadCatalogue({ system, source: source ?? undefined }));
+  return await runSequenceTrial(trial, enclosed(images), await loadCatalogue({ system, source: source ?? undefined }));
 }
 
 for await (const message of getEachMessage()) {

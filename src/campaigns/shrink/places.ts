@@ -3,12 +3,16 @@ import { traitsOf } from '../../core/environment-traits.ts';
 import { type Fault, isMessageFault, isThreadStall } from '../../environments/faults.ts';
 import type { Environment } from '../../environments/environment.ts';
 import { findLimitation } from '../../environments/supervisor/limitations.ts';
-import type { RunPlan } from '../../run/plan/plan.ts';
+import { provideImages } from '../../environments/simulation/server/container/store-images.ts';
+import type { StoreSystem } from '../../protocol/system.ts';
+import { resolve } from '../../run/plan/expand.ts';
+import { type RunPlan, systemOptionsOf } from '../../run/plan/plan.ts';
+import { unlessAborted } from '../environments.ts';
 import { type InjectAction, faultsIn } from '../../run/plan/script.ts';
 import { withOwnNemeses, runSequenceTrial } from '../trials/sequence-trial.ts';
 import { reopenEnvironment } from '../reopen-environment.ts';
 import { type Candidate, removeFaults, replaceActions, scriptedPlan } from '../trials/edits.ts';
-import type { RunTrial, TrialResult } from '../trials/trial.ts';
+import type { RunTrial } from '../trials/trial.ts';
 import { IsolatedRunner } from './isolated-runner.ts';
 import type { ShrinkSettings } from './saved-result.ts';
 
@@ -24,7 +28,11 @@ export interface Place {
   readonly createRunners: (abandon: AbortSignal) => readonly RunTrial[];
 }
 
-const abandoned: TrialResult = { steps: 0, work: 0, failed: null };
+/** An abandoned trial counts as one that did not fail. */
+const unlessAbandoned =
+  (run: RunTrial, abandon: AbortSignal): RunTrial =>
+  async (request) =>
+    (await unlessAborted(run(request), abandon)) ?? { steps: 0, work: 0, failed: null };
 
 /** Turns each power loss into a kill, because many failures need only the restart. Then removes the faults that `keeps` rejects. */
 function restrictFaults(original: Candidate, keeps: (fault: Fault) => boolean): Candidate {
@@ -87,10 +95,10 @@ export class Places implements AsyncDisposable {
       original,
       maxAttempts: 5,
       createRunners: (abandon) => [
-        async (request) =>
-          await runSequenceTrial(request, await this.openReal(original), catalogue, abandon).catch((error: unknown) =>
-            abandon.aborted ? abandoned : Promise.reject(error),
-          ),
+        unlessAbandoned(
+          async (request) => await runSequenceTrial(request, await this.openReal(original), catalogue, abandon),
+          abandon,
+        ),
       ],
     };
     this.isolated = hasNamespaces && !isRunaway ? isolated : null;
@@ -112,11 +120,13 @@ export class Places implements AsyncDisposable {
 
   #runIsolated(abandon: AbortSignal): RunTrial {
     abandon.addEventListener('abort', () => void this.#runner[Symbol.asyncDispose]());
-    return async (request) =>
-      abandon.aborted
-        ? abandoned
-        : await this.#runner
-            .run(request)
-            .catch((error: unknown) => (abandon.aborted ? abandoned : Promise.reject(error)));
+    const run: RunTrial = async (request) => {
+      const { plan, system } = resolve(request.plan, this.#settings.catalogue);
+      const layout = { nodes: plan.nodes, options: systemOptionsOf(plan) };
+      const images = await provideImages(system as StoreSystem, layout, abandon);
+      abandon.throwIfAborted();
+      return await this.#runner.run(request, images);
+    };
+    return unlessAbandoned(run, abandon);
   }
 }

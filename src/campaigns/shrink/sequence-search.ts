@@ -21,8 +21,6 @@ export interface SequenceProblem {
   readonly plan: RunPlan;
   readonly original: Candidate;
   readonly failure: Failure;
-  /** The result of `nameViolation`. Arbitrary commands often reach several bugs, and a smaller run must keep this one. */
-  readonly violation: string | undefined;
   /** The object in which the dumps differed. */
   readonly object: string | undefined;
   readonly syntax: CommandSyntax;
@@ -64,6 +62,12 @@ const pauses = {
   },
 };
 
+/** The last quiet point shows the failure, or gives a crash time to show. */
+const innerDumps: typeof laterDumps = {
+  ...laterDumps,
+  list: (candidate) => laterDumps.list(candidate).filter((one) => one !== candidate.script.actions.at(-1)),
+};
+
 /** Most failures need only the last two quiet points, and the faults between them. */
 function keepLastRound(candidate: Candidate): Candidate {
   const { actions } = candidate.script;
@@ -95,7 +99,7 @@ async function reduce(search: Search, syntax: CommandSyntax): Promise<void> {
   await removeChunks(search, faults);
   await removeChunks(search, pauses, 4);
   await removeNodes(search);
-  await removeChunks(search, laterDumps, 4);
+  if (innerDumps.list(search.best).length > 1) await removeChunks(search, innerDumps, 4);
   await keepLastCommands(search, commands);
   await removeChunks(search, commands);
   for (let version = -1; version !== search.version;) {
@@ -106,7 +110,7 @@ async function reduce(search: Search, syntax: CommandSyntax): Promise<void> {
     await removeNodes(search);
   }
   await removeChunks(search, pauses);
-  await removeChunks(search, laterDumps);
+  await removeChunks(search, innerDumps);
 }
 
 /**
@@ -114,10 +118,9 @@ async function reduce(search: Search, syntax: CommandSyntax): Promise<void> {
  * @throws UsageError if the store does not run in this environment.
  */
 export async function shrinkSequence(problem: SequenceProblem): Promise<ShrunkSequence | null> {
-  const { plan, failure, original, violation, minNodes, budget } = problem;
+  const { plan, failure, original, minNodes, budget } = problem;
   const first = new Trials(problem.runners.slice(0, 1), budget);
   first.limit = 1;
-  first.isSameFailure = ({ anomaly }) => anomaly === violation;
   const starts = listStarts(problem);
   const requests = [...starts, ...Array.from({ length: problem.maxAttempts - 1 }, () => original)].map(
     (candidate, index) => ({ plan: candidatePlan(problem, candidate), failure, candidate, index }),
@@ -126,7 +129,7 @@ export async function shrinkSequence(problem: SequenceProblem): Promise<ShrunkSe
   if (found === null) return null;
   // If the whole script has passed before it failed, a single pass says little about a smaller one.
   const attempts = 1 + 2 * Math.max(0, found.request.index + 1 - starts.length);
-  const trials = new Trials(withoutRepeats(problem.runners.map((one) => repeating(one, attempts, violation))), budget);
+  const trials = new Trials(withoutRepeats(problem.runners.map((one) => repeating(one, attempts))), budget);
   trials.limit = 1;
   trials.work = first.work;
   const describe = ({ best, result }: Search, isComplete = false): ShrunkSequence => ({
@@ -143,9 +146,9 @@ export async function shrinkSequence(problem: SequenceProblem): Promise<ShrunkSe
   return describe(search, !trials.isOver);
 }
 
-/** Repeats a trial until it shows the violation. A candidate with which the store does not start has no failure. */
+/** Repeats a trial until it fails. A candidate with which the store does not start has no failure. */
 const repeating =
-  (runner: RunTrial, attempts: number, violation: string | undefined): RunTrial =>
+  (runner: RunTrial, attempts: number): RunTrial =>
   async (request) => {
     let work = 0;
     for (let attempt = 0; attempt < attempts; attempt++) {
@@ -155,7 +158,7 @@ const repeating =
       });
       if (result === null) break;
       work += result.work;
-      if (result.failed !== null && result.failed.anomaly === violation) return { ...result, work };
+      if (result.failed !== null) return { ...result, work };
     }
     return { steps: 0, work, failed: null };
   };

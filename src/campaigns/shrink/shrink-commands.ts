@@ -16,9 +16,8 @@ import { readSequence } from '../../run/script/sequence.ts';
 import { note } from '../events.ts';
 import { type Waits, measureWaits } from '../trials/brief-calls.ts';
 import { type Candidate, scriptedPlan } from '../trials/edits.ts';
-import { showsFailure } from '../trials/failure.ts';
 import { countRunsToRuleOut } from '../trials/real-script.ts';
-import { findFailureEnd, nameViolation, withOwnNemeses } from '../trials/sequence-trial.ts';
+import { findFailureEnd, nameViolations, showsSameFailure, withOwnNemeses } from '../trials/sequence-trial.ts';
 import type { RunTrial } from '../trials/trial.ts';
 import { shrinkingOf } from './load-shrinking.ts';
 import { type Place, Places } from './places.ts';
@@ -59,7 +58,7 @@ class CommandShrinker {
     this.#session = session;
     this.#places = places;
     this.#original = original;
-    this.#violation = nameViolation(settings.recorded.report, settings.failure);
+    [this.#violation] = nameViolations(settings.recorded.report, settings.failure);
     this.#waits = measureWaits(settings.recorded.history, 1);
   }
 
@@ -107,7 +106,9 @@ class CommandShrinker {
   }
 
   #createRunners(place: Place, abandon: AbortSignal): readonly RunTrial[] {
-    return place.createRunners(abandon).map((runner) => (request) => runner({ ...request, waits: this.#waits }));
+    return place
+      .createRunners(abandon)
+      .map((runner) => (request) => runner({ ...request, waits: this.#waits, violation: this.#violation }));
   }
 
   async #search(place: Place): Promise<ShrunkSequence | null> {
@@ -117,7 +118,6 @@ class CommandShrinker {
     const problem = {
       ...place,
       failure,
-      violation: this.#violation,
       object: recorded.report.commandTally?.object,
       syntax: ((test.system as StoreSystem).commands as NonNullable<StoreSystem['commands']>).syntax,
       minNodes: shrinkingOf(test).minNodes(test),
@@ -160,8 +160,7 @@ class CommandShrinker {
   }
 
   #isSame(report: RunReport): boolean {
-    const { failure } = this.#settings;
-    return showsFailure(report, failure) && nameViolation(report, failure) === this.#violation;
+    return showsSameFailure(report, { failure: this.#settings.failure, violation: this.#violation });
   }
 
   async #confirmInSimulation(place: Place, found: ShrunkSequence, seeds: number): Promise<ShrinkRunResult | null> {
@@ -201,7 +200,7 @@ class CommandShrinker {
       const { failed } = await runTrial({ plan, failure });
       if (ended.aborted) break;
       rate.runs++;
-      if (failed !== null && failed.anomaly === this.#violation) rate.failures++;
+      if (failed !== null) rate.failures++;
     }
     return rate;
   }

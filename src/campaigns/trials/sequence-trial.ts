@@ -20,15 +20,23 @@ export function withOwnNemeses(plan: RunPlan): RunPlan {
 }
 
 /**
- * Names a violation so that runs with the same bug get the same name. Whether a replica has an extra object or a missing
- * one depends on which node leads, which varies on real nodes.
+ * Names the violations that a run shows first, without the names of objects. Which of two replicas has the extra object,
+ * and which difference comes first, depends on the leader, which varies on real nodes. So each difference gets a name.
  */
-export function nameViolation(report: RunReport, failure: Failure): string | undefined {
+export function nameViolations(report: RunReport, failure: Failure): readonly string[] {
+  if (failure.kind !== 'violation') return [];
   const dump = findEvidence(report, failure).operations.findLast(({ f }) => f === readDump);
-  const [difference] = (dump?.output as unknown as QuietPoint | undefined)?.differences ?? [];
-  if (difference !== undefined) return `replicas ${difference.type} ${difference.facet}`;
-  return failure.kind === 'violation' ? findAnomaly(report.incidents) : undefined;
+  const { differences = [] } = (dump?.output ?? {}) as Partial<QuietPoint>;
+  if (differences.length > 0) return differences.map(({ type, facet }) => JSON.stringify([type, facet]));
+  return [findAnomaly(report.incidents) ?? []].flat();
 }
+
+/** Arbitrary commands often reach several bugs, so a violation counts only if it has the name `violation`. */
+export const showsSameFailure = (
+  report: RunReport,
+  { failure, violation }: Pick<TrialRequest, 'failure' | 'violation'>,
+): boolean =>
+  showsFailure(report, failure) && (violation === undefined || nameViolations(report, failure).includes(violation));
 
 /** Returns the time from which no step matters to the failure. A crash may be noticed late, so it needs all steps. */
 export const findFailureEnd = (report: RunReport, failure: Failure): number =>
@@ -43,7 +51,7 @@ function cutAfter(script: Script, { faults }: RunReport, calls: number, until: n
 }
 
 export async function runSequenceTrial(
-  { plan, failure, waits }: TrialRequest,
+  { plan, failure, waits, violation }: TrialRequest,
   environment: Environment,
   catalogue: Catalogue,
   signal: AbortSignal = new AbortController().signal,
@@ -53,7 +61,7 @@ export async function runSequenceTrial(
   const { report, history } = await run({ ...unsaved, test, environment, signal });
   const steps = report.trace?.events ?? 0;
   const work = report.trace === null ? (performance.now() - start) / 1000 : measureWork(test.system.kind, report);
-  if (signal.aborted || !showsFailure(report, failure)) return { steps, work, failed: null };
+  if (signal.aborted || !showsSameFailure(report, { failure, violation })) return { steps, work, failed: null };
   const until = findFailureEnd(report, failure);
   const calls = history.filter(({ type, time }) => type === 'invoke' && time < until).length;
   return {
@@ -68,7 +76,7 @@ export async function runSequenceTrial(
       unconfirmed: report.faults.flatMap(({ proof }, index) => (proof.held ? [] : [index])),
       roles: [],
       scenarios: [],
-      anomaly: nameViolation(report, failure),
+      anomaly: undefined,
       object: report.commandTally?.object,
       rule: undefined,
     },

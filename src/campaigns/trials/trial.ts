@@ -32,6 +32,8 @@ export interface TrialRequest {
   readonly stormLimit?: number | undefined;
   /** Set if the trial of a sequential script waits less long than the script says. */
   readonly waits?: Waits | undefined;
+  /** The violation that the trial of a sequential script must show, as `nameViolations` names it. */
+  readonly violation?: string | undefined;
 }
 
 export interface TrialResult {

@@ -5,9 +5,9 @@ import { describeNextSteps } from './shrink-advice.ts';
 
 const { before, after } = shrunkOf('');
 
-function advise(changes: Partial<Shrinkage>, environment = 'sim'): string {
+function advise(changes: Partial<Shrinkage>, path = 'script.json'): string {
   const shrunk = { from: null, before, after, isComplete: true, neededFaults: [], neededDisturbances: [], ...changes };
-  const report = { shrunk, plan: { bug: null, environment } };
+  const report = { shrunk, plan: { bug: null }, files: [{ path, summary: '' }] };
   return describeNextSteps({ folder: { path: 'out/raft/1' }, report }, 'out').join('\n');
 }
 
@@ -17,5 +17,5 @@ test('an incomplete shrink shows how to continue', () => {
 });
 
 test('committing is advised only for a script that became smaller', () => {
-  expect([advise({ after: before }), advise({}, 'local')]).toEqual(['', '']);
+  expect([advise({ after: before }), advise({}, 'schedule.json')]).toEqual(['', '']);
 });

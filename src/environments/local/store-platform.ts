@@ -71,7 +71,7 @@ export class StorePlatform extends LocalPlatform {
   #ports: ReadonlyMap<NodeId, { readonly client: number; readonly peer: number }> = new Map();
 
   constructor(deployment: Deployment, system: StoreSystem, janitor?: () => LocalPlatform['janitor']) {
-    super(deployment, ((deployment.clients ?? 0) + 4) * deployment.nodes.length + spareFiles, janitor);
+    super(deployment, countOpenFiles(deployment), janitor);
     this.#system = system;
     const clock = realClock(this.epoch);
     this.#assertionLog = new AssertionLog(
@@ -246,7 +246,7 @@ export class StorePlatform extends LocalPlatform {
   }
 }
 
-const unconnected: NodePlatform['links'] = {
+export const unconnected: NodePlatform['links'] = {
   watch: async () => null,
   async cut(links) {
     if (links.length > 0)
@@ -262,6 +262,8 @@ function writeDurably(path: string, text: string): void {
 
 /** Extra file descriptors for pipes to processes and briefly opened files. */
 const spareFiles = 30;
+
+export const countOpenFiles = ({ clients = 0, nodes }: Deployment): number => (clients + 4) * nodes.length + spareFiles;
 
 /** This range is below the ephemeral ports, so a restarted node finds its port still free. */
 const minPort = 15_000;

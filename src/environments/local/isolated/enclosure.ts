@@ -8,9 +8,13 @@ import { buildSupervisor } from '../../supervisor/supervisor-build.ts';
 /**
  * Returns the program and the arguments that run a command in a new enclosure. If the machine cannot create one, that
  * program prints the reason and exits with 125.
+ * With `hasContainers`, the command may run servers in their images.
  * @throws SupervisorUnavailable
  */
-export const enclose = (command: readonly string[]): readonly [program: string, args: readonly string[]] => [
+export const enclose = (
+  command: readonly string[],
+  hasContainers = false,
+): readonly [program: string, args: readonly string[]] => [
   buildSupervisor(),
-  ['isolate', ...command],
+  [hasContainers ? 'isolate-containers' : 'isolate', ...command],
 ];

@@ -14,7 +14,7 @@
 // run it, the command prints the cause and exits with 1. The launcher stays in the background until harness closes its
 // channel.
 //
-// With the arguments `isolate COMMAND...`, it instead runs that command untraced (see isolation/enclosure.c).
+// With arguments, it instead runs a command untraced (see enclosure.c and container.c in isolation/).
 #include "session/session.h"
 
 #include <dirent.h>
@@ -80,7 +80,9 @@ static void close_inherited_descriptors(void) {
 }
 
 int main(int count, char *arguments[]) {
-  if (count > 2 && strcmp(arguments[1], "isolate") == 0) enclosure_run(arguments + 2);
+  if (count > 2 && strcmp(arguments[1], "isolate") == 0) enclosure_run(arguments + 2, false);
+  if (count > 2 && strcmp(arguments[1], "isolate-containers") == 0) enclosure_run(arguments + 2, true);
+  if (count > 2 && strcmp(arguments[1], "contain") == 0) container_run(arguments + 2);
   close_inherited_descriptors();
   const char *cause = launch_check();
   if (cause != NULL) {

@@ -201,10 +201,10 @@ function locateSubpath({ name, subpath = '' }: ComposeMount & { kind: 'volume' }
 
 /** Returns the container of each host, or undefined for a node that runs this machine's programs. */
 export function createContainers(
-  hosts: readonly StreamHost[],
+  hosts: readonly Pick<StreamHost, 'name' | 'address'>[],
   project: ComposeProject | undefined,
   images: StoreImages,
-  scratch: ScratchFolder,
+  scratch: Pick<ScratchFolder, 'subfolder' | 'beforeRemoval'>,
 ): readonly (Container | undefined)[] {
   const services = project?.services ?? [];
   // A service may itself be named n1 without being the first node.

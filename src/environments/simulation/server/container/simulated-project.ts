@@ -1,12 +1,12 @@
 /** Creates the simulated containers of a Compose project, and runs the services that are not nodes. */
 import type { Observation } from '../../../../core/observed/observations.ts';
 import { existsSync, readdirSync } from 'node:fs';
-import { basename, join, posix } from 'node:path';
+import { join } from 'node:path';
 import { StartupError, UnsupportedError, UsageError } from '../../../../core/errors.ts';
 import type { NodeId } from '../../../../core/ids.ts';
 import type { Random } from '../../../../core/random.ts';
 import { type Duration, inSeconds, milliseconds, seconds } from '../../../../core/time.ts';
-import type { ComposeMount, ComposeProject, ComposeService } from '../../../../protocol/compose-project.ts';
+import type { ComposeProject, ComposeService } from '../../../../protocol/compose-project.ts';
 import { type Dependency, isJob } from '../../../../protocol/members.ts';
 import type { Executable } from '../../../environment.ts';
 import type { AssertionLog } from '../../../assertions/assertion-log.ts';
@@ -23,7 +23,8 @@ import { explainServerEnd, toFailure } from '../server-end.ts';
 import type { StreamHost } from '../host-links.ts';
 import type { Streams } from '../streams.ts';
 import { AuxiliaryService } from './auxiliary-service.ts';
-import type { Container, MountUse } from './container.ts';
+import type { Container } from './container.ts';
+import { findMountUse } from './shared-volumes.ts';
 
 export interface ProjectOptions {
   readonly project: ComposeProject;
@@ -61,11 +62,11 @@ const pollInterval = milliseconds(100);
  * A service counts as healthy after this time at the latest. Its real health check may ask for less than harness does,
  * for example if a node answers clients only once the nodes that wait for it have formed a quorum.
  */
-const maxHealthWait = seconds(10);
+export const maxHealthWait: Duration = seconds(10);
 
 const skipAdvice = (name: string): string => `If the store does not need ${name}, list it in skipServices.`;
 
-function requireSupport({ name, node, sharingSettings, engineMounts = [] }: ComposeService): void {
+export function requireSupport({ name, node, sharingSettings, engineMounts = [] }: ComposeService): void {
   const unsupported = engineMounts.map(({ type, target }) => `has a mount of type ${type} at ${target}`);
   if (sharingSettings.length > 0)
     unsupported.push(`shares resources with another service through ${sharingSettings.join(' and ')}`);
@@ -215,7 +216,9 @@ export class SimulatedProject {
   }
 
   async #create(member: Member): Promise<void> {
-    member.container.create(member.service, (mount) => this.#findUse(member, mount));
+    member.container.create(member.service, (mount) =>
+      findMountUse(this.#options.project, member.service, mount, this.#options.sharedFolder),
+    );
     for (const [name, snapshot] of this.#unrestored) {
       const volume = join(this.#options.sharedFolder, name);
       if (existsSync(volume) && this.#unrestored.delete(name)) restoreSnapshot(snapshot, volume, () => {});
@@ -307,44 +310,4 @@ export class SimulatedProject {
   #isJob({ service }: Member): boolean {
     return service.node === null && isJob(service, this.#options.project.services);
   }
-
-  /** Returns null if no other service can see or make a change to the mounted files. */
-  #findUse(member: Member, mount: ComposeMount): MountUse | null {
-    const key = sharingKey(mount);
-    const all = this.#members.flatMap((user) => user.service.mounts.map((theirs) => ({ user, theirs })));
-    const index = all.findIndex(({ theirs }) => sharingKey(theirs) === key);
-    const others = all.filter(
-      ({ theirs, user }) => sharingKey(theirs) === key && (user !== member || theirs !== mount),
-    );
-    if (key === null || others.length === 0) return null;
-    if (mount.kind === 'bind' && isReadOnly(mount) && others.every(({ theirs }) => isReadOnly(theirs))) return null;
-    return {
-      volume: join(this.#options.sharedFolder, `${index}-${basename(key)}`),
-      isHandedOver:
-        !this.#isJob(member) &&
-        others.every(({ user, theirs }) => !overlap(theirs, mount) || this.#waitsFor(member, user)),
-    };
-  }
-
-  /** Whether a service starts only after the job has finished. Compose has rejected cyclic dependencies. */
-  #waitsFor({ service }: Member, job: Member): boolean {
-    return service.dependencies.some(({ service: name, condition }) =>
-      name === job.service.name
-        ? condition === 'service_completed_successfully'
-        : this.#waitsFor(this.#named(name), job),
-    );
-  }
 }
-
-/** Identifies a named volume or the source of a bind mount. Returns null for a mount that cannot be shared. */
-const sharingKey = (mount: ComposeMount): string | null =>
-  mount.kind === 'volume' ? mount.name : mount.kind === 'bind' ? mount.source : null;
-
-/** Returns the mounted part of a volume, with a slash at both ends. */
-const subpath = (mount: ComposeMount): string =>
-  posix.join('/', mount.kind === 'volume' ? (mount.subpath ?? '') : '', '/');
-
-const overlap = (one: ComposeMount, other: ComposeMount): boolean =>
-  subpath(one).startsWith(subpath(other)) || subpath(other).startsWith(subpath(one));
-
-const isReadOnly = (mount: ComposeMount): boolean => 'isReadOnly' in mount && mount.isReadOnly;

@@ -23,7 +23,7 @@ type Layout = Pick<Deployment, 'nodes' | 'options'>;
 
 export async function provideImages(
   system: StoreSystem,
-  deployment: Deployment,
+  deployment: Layout,
   signal: AbortSignal,
 ): Promise<StoreImages> {
   const images = new Map<string, UnpackedImage>();

@@ -54,7 +54,8 @@ void streams_feed(void) {
   if (input_offset == input.length || (count < 0 && errno == EPIPE)) input.length = input_offset = 0;
 }
 
-int streams_output_pipe(int stream) { return pipes[stream]; }
+// An untraced program has no pipes, and writes to the standard streams that it has inherited.
+int streams_output_pipe(int stream) { return pipes[stream] < 0 ? stream : pipes[stream]; }
 
 static size_t forward(int stream) {
   static char bytes[PIPE_BYTES];

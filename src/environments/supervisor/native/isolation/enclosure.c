@@ -17,7 +17,7 @@
 
 #define TEMPORARY_FOLDER PRIVATE_FOLDER "tmp"
 
-static void write_text(const char *path, const char *text) {
+void enclosure_write(const char *path, const char *text) {
   int file = open(path, O_WRONLY | O_CREAT | O_CLOEXEC, DEFFILEMODE);
   if (file < 0 || write(file, text, strlen(text)) < 0) fail("write");
   close(file);
@@ -29,7 +29,7 @@ static void replace_identity_files(void) {
   for (size_t i = 0; i < COUNT(targets); i++) {
     char source[64];
     snprintf(source, sizeof source, PRIVATE_FOLDER ".%s", basename(targets[i]));
-    write_text(source, network_fixed_file(targets[i]));
+    enclosure_write(source, network_fixed_file(targets[i]));
     if (mount(source, targets[i], NULL, MS_BIND, NULL) != 0 && errno != ENOENT) fail("mount");
   }
 }
@@ -59,7 +59,7 @@ static void continue_in_child(void) {
   _exit(WIFEXITED(status) ? WEXITSTATUS(status) : SIGNAL_EXIT_BASE + WTERMSIG(status));
 }
 
-void enclosure_run(char *const command[]) {
+void enclosure_run(char *const command[], bool has_containers) {
   network_enable("127.0.1.1 isolated");
   if (!users_enter_namespace() || unshare(CLONE_NEWUTS | CLONE_NEWIPC | CLONE_NEWNET | CLONE_NEWPID) != 0 ||
       !network_configure())
@@ -69,8 +69,9 @@ void enclosure_run(char *const command[]) {
   prctl(PR_SET_PDEATHSIG, SIGKILL);
   mount_files();
   // If a server exhausts the memory, the kernel should kill these processes first.
-  write_text("/proc/self/oom_score_adj", "1000");
+  enclosure_write("/proc/self/oom_score_adj", "1000");
   continue_in_child();
+  if (has_containers) users_keep_capabilities(CAP_TO_MASK(CAP_NET_ADMIN) | CAP_TO_MASK(CAP_SYS_ADMIN));
   if (!users_drop_capabilities()) fail("capset");
   execvp(command[0], command);
   fail("exec");

@@ -60,6 +60,10 @@ const char *network_fixed_file(const char *path);
 
 // users.c
 
+// Sets the ids that the caller gets in its new user namespace.
+void users_choose_ids(uid_t user, gid_t group);
+// Names further capabilities that users_drop_capabilities leaves to the program.
+void users_keep_capabilities(uint32_t mask);
 // Enters a new user namespace and a new mount namespace.
 bool users_enter_namespace(void);
 // Whether the namespace also has the ids of other users and groups, which only root can map.
@@ -96,7 +100,15 @@ void directory_enter(const char *directory, const char *program);
 // A command that a signal has ended exits with this number plus that of the signal, as in a shell.
 enum { SIGNAL_EXIT_BASE = 128 };
 
-_Noreturn void enclosure_run(char *const command[]);
+// With `has_containers`, the command may create network namespaces, and start containers in them.
+_Noreturn void enclosure_run(char *const command[], bool has_containers);
+void enclosure_write(const char *path, const char *text);
+
+// container.c
+
+// The arguments are the path of a network namespace, the server's folder, its host name, the kind, number and text of
+// each event that describes its image, `--`, and the command.
+_Noreturn void container_run(char *const arguments[]);
 
 // disk-location.c
 

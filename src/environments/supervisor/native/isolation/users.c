@@ -32,6 +32,26 @@ enum {
 
 // A mask of ALL_USERS and ALL_GROUPS.
 static int mapped;
+static uint32_t further_capabilities;
+static struct {
+  bool is_set;
+  uid_t user;
+  gid_t group;
+} chosen;
+
+void users_choose_ids(uid_t user, gid_t group) {
+  chosen.is_set = true;
+  chosen.user = user;
+  chosen.group = group;
+}
+
+void users_keep_capabilities(uint32_t mask) { further_capabilities = mask; }
+
+// Returns the id that the caller's own user or group gets in the namespace.
+static uint64_t inner_id(const char *map_name, uint64_t own) {
+  if (chosen.is_set) return strcmp(map_name, "uid_map") == 0 ? chosen.user : chosen.group;
+  return root_is_enabled() ? 0 : network_is_enabled() ? SERVER_ID : own;
+}
 
 static bool write_file(int folder, const char *name, const char *text, size_t length) {
   int file = openat(folder, name, O_WRONLY | O_CLOEXEC);
@@ -51,7 +71,7 @@ static void add_range(Buffer *map, uint64_t inside, uint64_t first, uint64_t end
 static bool write_map(int process, const char *name, uint64_t own, FILE *outer) {
   static Buffer map;
   map.length = 0;
-  add_range(&map, root_is_enabled() ? 0 : network_is_enabled() ? SERVER_ID : own, own, own + 1);
+  add_range(&map, inner_id(name, own), own, own + 1);
   for (uint64_t first = 0, count = 0; outer != NULL && fscanf(outer, "%lu %*u %lu", &first, &count) == 2;) {
     uint64_t end = MIN(first + count, UINT32_MAX - ID_OFFSET);
     add_range(&map, first + ID_OFFSET, first, MIN(end, own));
@@ -108,7 +128,7 @@ bool mounts_restrict_all(uint64_t flags) {
 bool users_drop_capabilities(void) {
   if (geteuid() == 0) return true;
   // CAP_DAC_OVERRIDE would also let a server change other users' files, such as the data of an installed service.
-  uint32_t kept = users_are_all_mapped() ? CAP_TO_MASK(CAP_DAC_READ_SEARCH) : 0;
+  uint32_t kept = further_capabilities | (users_are_all_mapped() ? CAP_TO_MASK(CAP_DAC_READ_SEARCH) : 0);
   if (kept != 0) {
     // Without this bit, access(2) ignores the capability.
     if (prctl(PR_SET_SECUREBITS, SECBIT_NO_SETUID_FIXUP) != 0) return false;
@@ -118,6 +138,8 @@ bool users_drop_capabilities(void) {
   }
   struct __user_cap_header_struct header = {_LINUX_CAPABILITY_VERSION_3, 0};
   struct __user_cap_data_struct sets[_LINUX_CAPABILITY_U32S_3] = {{kept, kept, kept}};
-  return syscall(SYS_capset, &header, sets) == 0 &&
-         (kept == 0 || prctl(PR_CAP_AMBIENT, PR_CAP_AMBIENT_RAISE, CAP_DAC_READ_SEARCH, 0, 0) == 0);
+  if (syscall(SYS_capset, &header, sets) != 0) return false;
+  for (int number = 0; kept != 0; number++, kept >>= 1)
+    if (kept & 1 && prctl(PR_CAP_AMBIENT, PR_CAP_AMBIENT_RAISE, number, 0, 0) != 0) return false;
+  return true;
 }
