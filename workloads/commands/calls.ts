@@ -89,6 +89,11 @@ export class Calls {
     return outcome;
   }
 
+  /** Whether the outcome of a command ends the rounds. Only the judge knows whether a fault excuses a missing reply. */
+  endsRounds(outcome: Outcome): boolean {
+    return outcome.type === 'info' ? this.#hasFailed() : hasInternalError(outcome);
+  }
+
   /** Waits until the dumps agree, and returns whether the run can go on. */
   *dump(request: Partial<DumpRequest>): Steps<boolean> {
     const outcome = yield dumpCall({ ...this.#request, ...request });

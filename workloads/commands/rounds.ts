@@ -20,7 +20,7 @@ import {
 import type { Call } from '../../src/protocol/client.ts';
 import type { Outcome } from '../../src/protocol/outcomes.ts';
 import { checkAvoided, isAvoided, withoutAvoided } from './avoided-kinds.ts';
-import { Calls, type Steps, hasInternalError, isUsable } from './calls.ts';
+import { Calls, type Steps, isUsable } from './calls.ts';
 import { playFile } from './file-rounds.ts';
 
 export interface RoundsPlan {
@@ -115,9 +115,9 @@ class Rounds {
       const dumpsAround = this.#plan.support.syntax.dumpsAround?.(command) === true;
       if (dumpsAround && !calls.isAfterDump && !(yield* calls.dump({}))) return false;
       const outcome = yield* calls.send(command);
+      if (calls.endsRounds(outcome)) return false;
       // A store that has stopped answering would make every further command wait for its timeout.
       if (outcome.type !== 'ok') break;
-      if (hasInternalError(outcome)) return false;
       if (dumpsAround && keepsDump(outcome.value as CommandResult) && !(yield* calls.dump({}))) return false;
     }
     return true;

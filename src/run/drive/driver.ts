@@ -111,6 +111,7 @@ class Driver {
       run.interrupted = true;
       this.#end();
     } else if (capabilitiesOf(test.system).endsAtFinding && cluster.findings().length > 0) this.#end();
+    else if (run.mayEndAtExit()) this.#end();
     else this.#advance();
     if (run.phase !== 'end') this.#cancelTick = run.world.after(tickInterval(run.phase), () => this.#tick());
   }

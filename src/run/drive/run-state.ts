@@ -12,6 +12,7 @@ import { type Mark, type MarkOf, markEvent } from '../history/marks.ts';
 import { hasUnexcusedFinding, hasViolatedProperty } from '../judge/judge-run.ts';
 import type { ScriptRecorder } from '../script/recorder.ts';
 import type { Position } from '../plan/script.ts';
+import { exitFindings } from '../../report/failure-symptom.ts';
 import type { Director } from './director.ts';
 import { EventRecorder } from './event-recorder.ts';
 import { readDump } from '../../core/store-commands.ts';
@@ -103,6 +104,8 @@ export class RunState {
   /** Whether a violation has ended the main phase early. */
   isViolated = false;
   readonly #findingKinds = new Set<string>();
+  /** Whether a node has exited since the judge was last asked about the exits. */
+  #hasNewExit = false;
 
   constructor(options: DriveOptions, safe: Guard, hooks: RunHooks) {
     const { test, cluster, journal, choices, recorder, director } = options;
@@ -150,10 +153,23 @@ export class RunState {
     return this.#findingKinds.has(kind) && hasUnexcusedFinding({ test: this.test, events: this.journal.events }, kind);
   }
 
+  /**
+   * Whether a node has exited in a way that fails the run, and the run may end for that. Its faults are healed first, and
+   * a script still makes all its calls.
+   */
+  mayEndAtExit(): boolean {
+    const { test, injector, player, journal } = this;
+    if (!this.#hasNewExit || !loadOf(test).endsAtFailure || injector.active.length > 0 || player?.isExhausted === false)
+      return false;
+    this.#hasNewExit = false;
+    return hasUnexcusedFinding({ test, events: journal.events }, ...exitFindings);
+  }
+
   /** Appends a mark to the history and returns its time. */
   readonly mark = (mark: Mark): Instant => {
     const now = this.world.now();
     if (mark.mark === 'finding') this.#findingKinds.add(mark.kind);
+    this.#hasNewExit ||= mark.mark === 'finding' || (mark.mark === 'observation' && mark.observation.kind === 'exit');
     if (mark.mark === 'begin') this.nextFaultId = Math.max(this.nextFaultId, mark.id + 1);
     this.rulings.marked({ index: this.journal.events.length, at: now, mark });
     this.watches.marked(now, mark);

@@ -130,15 +130,18 @@ export async function judgeRun(
 }
 
 /**
- * Whether a run in progress has a finding of this kind that nothing excuses. Only such a finding may end a run before its
- * remaining checks. A missed deadline does not count yet if a control run will decide on it.
+ * Whether a run in progress has a finding of one of these kinds that nothing excuses. Only such a finding may end a run
+ * before its remaining checks. A missed deadline does not count yet if a control run will decide on it.
  */
-export function hasUnexcusedFinding(recording: Pick<Recording, 'test' | 'events'>, kind: string): boolean {
+export function hasUnexcusedFinding(
+  recording: Pick<Recording, 'test' | 'events'>,
+  ...kinds: readonly string[]
+): boolean {
   const { test } = recording;
   const facts = readHistoryFacts(recording);
-  if (isMissedDeadline({ kind }) && needsClockControl(test, facts.marks)) return false;
+  if (kinds.some((kind) => isMissedDeadline({ kind })) && needsClockControl(test, facts.marks)) return false;
   const { findings } = judgeCorruption(test, facts, { models: [], findings: extractFindings(test, facts).findings });
-  return excuseAfterRefusals(facts.marks, [], findings).findings.some((finding) => finding.kind === kind);
+  return excuseAfterRefusals(facts.marks, [], findings).findings.some(({ kind }) => kinds.includes(kind));
 }
 
 /** Whether the operations of a run in progress violate the workload's property, and no later one can excuse that. */

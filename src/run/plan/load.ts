@@ -35,6 +35,8 @@ export interface Load {
   adaptAdvice<One extends Statement>(statement: One): One;
   /** Whether the main phase ends with the workload's last call, so that the time limit is only a bound. */
   readonly endsItself: boolean;
+  /** Whether the run ends at its first failure. Otherwise it goes on, and so shows what that failure leads to. */
+  readonly endsAtFailure: boolean;
   /** Whether the workload asks for each fault. Otherwise the nemeses choose the times. */
   readonly asksForFaults: boolean;
   /** Whether the clients keep calling during faults. Only then can a run measure outages and failovers. */
@@ -58,6 +60,7 @@ const continuous: Load = {
   quietPointTime: () => seconds(0),
   adaptAdvice: (statement) => statement,
   endsItself: false,
+  endsAtFailure: false,
   asksForFaults: false,
   callsDuringFaults: true,
   checksRecovery: false,
@@ -76,6 +79,7 @@ const rounds: Load = {
     maxDumpTime({ settlesFor: seconds(Number(plan.workloadOptions['deadline'])), within }),
   adaptAdvice: withRoundAdvice,
   endsItself: true,
+  endsAtFailure: true,
   asksForFaults: true,
   callsDuringFaults: false,
   checksRecovery: true,
