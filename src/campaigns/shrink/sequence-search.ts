@@ -99,7 +99,7 @@ async function reduce(search: Search, syntax: CommandSyntax): Promise<void> {
   await removeChunks(search, faults);
   await removeChunks(search, pauses, 4);
   await removeNodes(search);
-  if (innerDumps.list(search.best).length > 1) await removeChunks(search, innerDumps, 4);
+  await removeChunks(search, innerDumps, 4);
   await keepLastCommands(search, commands);
   await removeChunks(search, commands);
   for (let version = -1; version !== search.version;) {

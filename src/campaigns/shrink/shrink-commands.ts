@@ -59,12 +59,12 @@ class CommandShrinker {
     this.#places = places;
     this.#original = original;
     [this.#violation] = nameViolations(settings.recorded.report, settings.failure);
-    this.#waits = measureWaits(settings.recorded.history, 1);
+    this.#waits = this.#measureWaits(1);
   }
 
   async shrink(): Promise<ShrinkRunResult | null> {
     const { isolated, simulated, real } = this.#places;
-    const patient = measureWaits(this.#settings.recorded.history, morePatience);
+    const patient = this.#measureWaits(morePatience);
     for (const place of [isolated, simulated, real].filter((one) => one !== null)) {
       const result = await this.#shrinkIn(place);
       if (typeof result === 'object') return result;
@@ -74,6 +74,11 @@ class CommandShrinker {
     this.#waits = patient;
     const result = await this.#shrinkIn(real);
     return typeof result === 'object' ? result : null;
+  }
+
+  #measureWaits(patience: number): Waits {
+    const { report, history } = this.#settings.recorded;
+    return measureWaits(history, patience, report.findings[0]?.at);
   }
 
   async #shrinkIn(place: Place): Promise<ShrinkRunResult | 'gone' | 'unconfirmed'> {

@@ -21,9 +21,12 @@ const minWait = seconds(1);
 const toWait = (times: readonly number[], patience: number): Duration =>
   nanoseconds(Math.ceil(patience * times.reduce((wait, time) => Math.max(wait, margin * time), minWait)));
 
-/** `patience` multiplies both times. */
-export function measureWaits(history: readonly HistoryEvent[], patience: number): Waits {
-  const answered = operationsIn(history).filter(({ type }) => type === 'ok');
+/** `patience` multiplies both times. If a node has crashed, the waits also cover the time that it took to die. */
+export function measureWaits(history: readonly HistoryEvent[], patience: number, crashedAt = -1): Waits {
+  const operations = operationsIn(history);
+  const answered = operations.filter(({ type }) => type === 'ok');
+  const fatal = operations.findLast(({ f, invokedAt }) => f === runCommand && invokedAt <= crashedAt);
+  const dying = fatal?.type === 'info' ? [Math.min(fatal.completedAt, crashedAt) - fatal.invokedAt] : [];
   const timeToAgree = ({ output, invokedAt }: Operation): number[] => {
     const { end, since } = output as unknown as QuietPoint;
     return end === 'agreed' ? [since - invokedAt] : [];
@@ -31,7 +34,7 @@ export function measureWaits(history: readonly HistoryEvent[], patience: number)
   const replies = answered.filter(({ f }) => f === runCommand).map((one) => one.completedAt - one.invokedAt);
   return {
     dump: toWait(answered.filter(({ f }) => f === readDump).flatMap(timeToAgree), patience),
-    reply: toWait(replies, patience),
+    reply: toWait([...replies, ...dying], patience),
   };
 }
 

@@ -1,6 +1,7 @@
 /** Runs a sequential script in any environment, and reports whether it still has the failure. */
 import { type QuietPoint, readDump } from '../../core/store-commands.ts';
 import type { Environment } from '../../environments/environment.ts';
+import { exitFindings } from '../../report/failure-symptom.ts';
 import type { RunReport } from '../../report/run-report.ts';
 import { findAnomaly } from '../../run/explain/explain-run.ts';
 import type { Catalogue } from '../../run/plan/catalogue.ts';
@@ -31,12 +32,20 @@ export function nameViolations(report: RunReport, failure: Failure): readonly st
   return [findAnomaly(report.incidents) ?? []].flat();
 }
 
-/** Arbitrary commands often reach several bugs, so a violation counts only if it has the name `violation`. */
-export const showsSameFailure = (
+/**
+ * Arbitrary commands often reach several bugs, so a violation counts only if it has the name `violation`. A crash during
+ * a restart counts whether the environment reports it as an exit or as a failed restart.
+ */
+export function showsSameFailure(
   report: RunReport,
   { failure, violation }: Pick<TrialRequest, 'failure' | 'violation'>,
-): boolean =>
-  showsFailure(report, failure) && (violation === undefined || nameViolations(report, failure).includes(violation));
+): boolean {
+  if (failure.kind === 'crash' && exitFindings.includes(failure.finding))
+    return exitFindings.some((finding) => showsFailure(report, { ...failure, finding }));
+  return (
+    showsFailure(report, failure) && (violation === undefined || nameViolations(report, failure).includes(violation))
+  );
+}
 
 /** Returns the time from which no step matters to the failure. A crash may be noticed late, so it needs all steps. */
 export const findFailureEnd = (report: RunReport, failure: Failure): number =>
@@ -56,7 +65,8 @@ export async function runSequenceTrial(
   catalogue: Catalogue,
   signal: AbortSignal = new AbortController().signal,
 ): Promise<TrialResult> {
-  const test = resolve(withOwnNemeses(waits === undefined ? plan : withWaits(plan, waits)), catalogue);
+  const brief = waits === undefined ? plan : withWaits(plan, waits);
+  const test = resolve(withOwnNemeses({ ...brief, stopsEarly: true }), catalogue);
   const start = performance.now();
   const { report, history } = await run({ ...unsaved, test, environment, signal });
   const steps = report.trace?.events ?? 0;

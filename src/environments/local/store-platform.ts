@@ -37,6 +37,14 @@ import type { ProcessLauncher } from './process-launcher.ts';
 
 const loopback = '127.0.0.1';
 
+export type NodePorts = ReadonlyMap<NodeId, { readonly client: number; readonly peer: number }>;
+
+interface StoreOptions {
+  readonly janitor?: () => LocalPlatform['janitor'];
+  /** Set if the nodes have run once before, on these ports, and their folders still have that data. */
+  readonly earlierPorts?: NodePorts | undefined;
+}
+
 export class StorePlatform extends LocalPlatform {
   readonly links: NodePlatform['links'];
   readonly #system: StoreSystem;
@@ -68,11 +76,14 @@ export class StorePlatform extends LocalPlatform {
   readonly #assertionLog: AssertionLog;
   /** Created at the first launch, unless the deployment collects no assertions. */
   #assertions: LocalAssertions | undefined;
-  #ports: ReadonlyMap<NodeId, { readonly client: number; readonly peer: number }> = new Map();
+  readonly #earlierPorts: NodePorts | undefined;
+  /** Set by `prepare`. */
+  ports: NodePorts = new Map();
 
-  constructor(deployment: Deployment, system: StoreSystem, janitor?: () => LocalPlatform['janitor']) {
+  constructor(deployment: Deployment, system: StoreSystem, { janitor, earlierPorts }: StoreOptions = {}) {
     super(deployment, countOpenFiles(deployment), janitor);
     this.#system = system;
+    this.#earlierPorts = earlierPorts;
     const clock = realClock(this.epoch);
     this.#assertionLog = new AssertionLog(
       () => clock.monotonic(),
@@ -91,8 +102,12 @@ export class StorePlatform extends LocalPlatform {
     this.links = this.#network === null ? unconnected : new FirewalledLinks(this.#network.nodes, null);
   }
 
+  get isRestart(): boolean {
+    return this.#earlierPorts !== undefined;
+  }
+
   addressOf(node: NodeId): Address {
-    return { kind: 'tcp', host: this.#hostOf(node), port: this.#ports.get(node)?.client ?? 1 };
+    return { kind: 'tcp', host: this.#hostOf(node), port: this.ports.get(node)?.client ?? 1 };
   }
 
   folderOf(node: NodeId): string | undefined {
@@ -122,7 +137,7 @@ export class StorePlatform extends LocalPlatform {
         addressOf: (node) => this.#hostOf(node),
         clientOf: (node) => this.#clientOf(node),
         peerOf: (node) => this.#peerOf(node),
-        life: incarnation,
+        life: incarnation + Number(this.isRestart),
         upgradeFrom: this.#roster.oldVersion(self),
       });
       // On this machine, the nodes would share the folders in `data`, and might overwrite the user's own files there.
@@ -134,7 +149,8 @@ export class StorePlatform extends LocalPlatform {
         const content = join(this.#disks.get(self)?.content ?? root, relative(root, placement.directory));
         this.#folders.set(self, { content, provided: Object.keys(files ?? {}).map((path) => normalize(`./${path}`)) });
         mkdirSync(content, { recursive: true });
-        for (const [path, text] of Object.entries(files ?? {})) writeDurably(join(content, path), text);
+        if (!this.isRestart || placement.joins)
+          for (const [path, text] of Object.entries(files ?? {})) writeDurably(join(content, path), text);
         if (placement.joins) this.#disks.get(self)?.flushSync();
       }
       const timed = clock?.inside(command) ?? command;
@@ -185,7 +201,7 @@ export class StorePlatform extends LocalPlatform {
   async prepare(): Promise<void> {
     const { nodes } = this.deployment;
     if (this.#network !== null) {
-      this.#ports = new Map(
+      this.ports = new Map(
         nodes.map((node) => {
           const ports = portsOf(this.#system, node);
           return [node, { client: ports.clients, peer: peerPort(ports) }];
@@ -195,10 +211,7 @@ export class StorePlatform extends LocalPlatform {
       await this.#onDisks(nodes, (disk) => disk.attach());
       return;
     }
-    const ports = await freePorts(loopback, 2 * nodes.length);
-    this.#ports = new Map(
-      nodes.map((node, at) => [node, { client: ports[2 * at] as number, peer: ports[2 * at + 1] as number }]),
-    );
+    this.ports = this.#earlierPorts ?? (await choosePorts(nodes));
   }
 
   protected async closeLinks(): Promise<void> {
@@ -234,11 +247,11 @@ export class StorePlatform extends LocalPlatform {
   }
 
   #clientOf(node: NodeId): string {
-    return `${this.#hostOf(node)}:${this.#ports.get(node)?.client}`;
+    return `${this.#hostOf(node)}:${this.ports.get(node)?.client}`;
   }
 
   #peerOf(node: NodeId): string {
-    return `${this.#hostOf(node)}:${this.#ports.get(node)?.peer}`;
+    return `${this.#hostOf(node)}:${this.ports.get(node)?.peer}`;
   }
 
   #hostOf(node: NodeId): string {
@@ -269,6 +282,13 @@ export const countOpenFiles = ({ clients = 0, nodes }: Deployment): number => (c
 const minPort = 15_000;
 const maxPort = 32_000;
 const attemptsPerPort = 100;
+
+async function choosePorts(nodes: readonly NodeId[]): Promise<NodePorts> {
+  const ports = await freePorts(loopback, 2 * nodes.length);
+  return new Map(
+    nodes.map((node, at) => [node, { client: ports[2 * at] as number, peer: ports[2 * at + 1] as number }]),
+  );
+}
 
 /** Returns distinct TCP ports that are currently free, for programs that cannot choose their own. */
 async function freePorts(host: string, count: number): Promise<readonly number[]> {

@@ -59,6 +59,8 @@ export interface NodePlatform {
   /** The folder that holds the nodes' folders if the deployment specifies no directory. */
   readonly folder: string;
   readonly links: RealParts['links'];
+  /** Whether the nodes' folders have the data of an earlier start, so that the store's setup is skipped. */
+  readonly isRestart?: boolean;
   addressOf(node: NodeId): Address;
   /** Further addresses that clients may use, such as the names of Compose services. */
   aliases?(): AddressMap;
@@ -223,9 +225,11 @@ export class RealCluster implements Cluster {
       await this.#locateNodes(signal);
       const hasFailed = (): boolean =>
         ofKind(this.observations(), 'environment-error').length + this.#findings.length > 0;
-      const first = system.startFirst ?? [];
+      const isRestart = this.#platform.isRestart === true;
+      const first = isRestart ? [] : (system.startFirst ?? []);
+      if (isRestart) this.#restartHook.enable(system);
       const guard = this.#needsOwnData ? this.#checkOwnData() : undefined;
-      const start = { system, nodes, first, world, control: this.#control, startNode, hasFailed, guard };
+      const start = { system, nodes, first, isRestart, world, control: this.#control, startNode, hasFailed, guard };
       await startStore(start, signal).catch((error: unknown) => {
         throw error instanceof UsageError ? (this.#platform.project?.explainFailedStart(error) ?? error) : error;
       });

@@ -155,12 +155,12 @@ export class RunState {
 
   /**
    * Whether a node has exited in a way that fails the run, and the run may end for that. Its faults are healed first, and
-   * a script still makes all its calls.
+   * a replay still makes all the calls of its script.
    */
   mayEndAtExit(): boolean {
     const { test, injector, player, journal } = this;
-    if (!this.#hasNewExit || !loadOf(test).endsAtFailure || injector.active.length > 0 || player?.isExhausted === false)
-      return false;
+    const hasCallsLeft = player?.isExhausted === false && test.plan.stopsEarly !== true;
+    if (!this.#hasNewExit || !loadOf(test).endsAtFailure || injector.active.length > 0 || hasCallsLeft) return false;
     this.#hasNewExit = false;
     return hasUnexcusedFinding({ test, events: journal.events }, ...exitFindings);
   }

@@ -6,6 +6,7 @@ import { basicFaultKinds } from '../../real/real-faults.ts';
 import type { StoreImages } from '../../simulation/server/container/store-images.ts';
 import { StorePlatform } from '../store-platform.ts';
 import { ImagePlatform } from './image-platform.ts';
+import { startInitialized } from './initialized-folders.ts';
 
 /** Nothing outlives an enclosure, so it needs no process that cleans up after it. */
 const noJanitor = () => ({ pid: undefined, register: () => {}, forget: () => {}, close: async () => {} });
@@ -14,13 +15,17 @@ const noJanitor = () => ({ pid: undefined, register: () => {}, forget: () => {},
 export const enclosed = (images: StoreImages): Environment => ({
   name: 'local',
   faults: new Set(basicFaultKinds),
-  deploy(deployment, signal) {
+  async deploy(deployment, signal) {
     const { system } = deployment;
     invariant(system.kind === 'store', () => 'only a store runs in an enclosure');
-    const createPlatform = () =>
-      images.size === 0
-        ? new StorePlatform(deployment, system, noJanitor)
-        : new ImagePlatform(deployment, system, images, noJanitor);
-    return startCluster(() => new RealCluster(deployment, createPlatform()), signal);
+    if (images.size > 0)
+      return await startCluster(
+        () => new RealCluster(deployment, new ImagePlatform(deployment, system, images, noJanitor)),
+        signal,
+      );
+    return await startInitialized(deployment, async (placed, earlierPorts) => {
+      const platform = new StorePlatform(placed, system, { janitor: noJanitor, earlierPorts });
+      return { cluster: await startCluster(() => new RealCluster(placed, platform), signal), ports: platform.ports };
+    });
   },
 });
