@@ -55,3 +55,9 @@ test('names both anomalies if shrinking changed it', () => {
     'from 70 faults and 2,700 operations to 1 fault and 8 operations. Anomaly: stale read (lost update in the original run).',
   );
 });
+
+test('counts commands if the sizes do', () => {
+  const before = { ...shrinkage.before, unit: 'command' } as const;
+  const sizes = { ...shrinkage, before, after: { ...before, faults: 0, operations: 1 } };
+  expect(shrinkageRow(sizes)).toEqual(['shrunk', 'from 70 faults and 2,700 commands to 0 faults and 1 command']);
+});

@@ -3,11 +3,13 @@ import { formatDuration } from '../src/core/time-format.ts';
 import { pluralize } from '../src/core/format.ts';
 import type { RunSize, Shrinkage } from '../src/report/shrinkage.ts';
 
+const formatCalls = ({ operations, unit }: RunSize): string => pluralize(operations, unit ?? 'operation');
+
 export const formatRunSize = (size: RunSize, hasDisturbances: boolean = size.disturbances > 0): string =>
   [
     pluralize(size.faults, 'fault'),
     ...(hasDisturbances ? [pluralize(size.disturbances, 'network or clock event')] : []),
-    pluralize(size.operations, 'operation'),
+    formatCalls(size),
     pluralize(size.clients, 'client'),
     pluralize(size.nodes, 'node'),
     formatDuration(Math.round(size.seconds * 1e9)),
@@ -49,7 +51,7 @@ function isBarelyShrunk({ before, after, isComplete }: Sizes): boolean {
 /** Returns the label and the text of the console's line about shrinking. */
 export function shrinkageRow(sizes: Sizes): readonly [label: string, text: string] {
   const [before, after] = [sizes.before, sizes.after].map(
-    ({ faults, operations }) => `${pluralize(faults, 'fault')} and ${pluralize(operations, 'operation')}`,
+    (size) => `${pluralize(size.faults, 'fault')} and ${formatCalls(size)}`,
   );
   const change = sizes.anomaly === undefined ? '' : `.${describeAnomalyChange(sizes)}`;
   if (isBarelyShrunk(sizes))

@@ -37,7 +37,8 @@ const readable = { faults: 8, operations: 25 };
 
 function formatTotals(title: string, all: readonly ShrinkResult[]): readonly string[] {
   const found = all.filter(({ result }) => result !== null);
-  const size = ({ result }: ShrinkResult, part: keyof RunSize): number => result?.shrinkage?.after[part] ?? Infinity;
+  const size = ({ result }: ShrinkResult, part: Exclude<keyof RunSize, 'unit'>): number =>
+    result?.shrinkage?.after[part] ?? Infinity;
   const median = (value: (one: ShrinkResult) => number): number =>
     found.map(value).toSorted((one, other) => one - other)[Math.floor(found.length / 2)] ?? Number.NaN;
   const small = found.filter(

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { quote } from '../../run/plan/command.ts';
 import { scriptFile } from '../../run/results/stored-plan.ts';
 import type { RunReport } from '../../report/run-report.ts';
-import type { RunSize, Shrinkage } from '../../report/shrinkage.ts';
+import type { Shrinkage } from '../../report/shrinkage.ts';
 import { formatRunCommand } from '../../campaigns/run-test.ts';
 
 interface ShrunkRun {
@@ -27,6 +27,6 @@ export function describeNextSteps(
   ];
 }
 
-const measures: readonly (keyof RunSize)[] = ['faults', 'disturbances', 'operations', 'clients', 'nodes', 'seconds'];
+const measures = ['faults', 'disturbances', 'operations', 'clients', 'nodes', 'seconds'] as const;
 
 const isSmaller = ({ before, after }: Shrinkage): boolean => measures.some((name) => after[name] < before[name]);

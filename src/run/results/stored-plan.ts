@@ -139,6 +139,7 @@ export const runSizeSchema: v.GenericSchema<unknown, RunSize> = v.object({
   faults: count(0),
   disturbances: count(0),
   operations: count(0),
+  unit: v.exactOptional(v.literal('command')),
   clients: count(0),
   nodes: count(1),
   seconds: number,
