@@ -1,5 +1,6 @@
 /** The rows and the formatting that the short summary of a run shares with that of `--verbose`. */
 import { printable } from 'knossos-ts';
+import type { EvidenceStep } from '../src/core/command-evidence.ts';
 import { formatDuration, formatTime } from '../src/core/time-format.ts';
 import { formatCount, pluralize } from '../src/core/format.ts';
 import { describeCaveat } from '../src/report/caveats.ts';
@@ -7,6 +8,7 @@ import { qualifyHolding } from '../src/report/checks.ts';
 import type { Incident } from '../src/report/incident.ts';
 import { modelNoun } from '../src/report/labels.ts';
 import type { ModelReport, RunReport } from '../src/report/run-report.ts';
+import { describeChoice, describeShrinking, findCommandEvidence, listCommands } from './command-evidence.ts';
 import { groupName } from './groups.ts';
 import { endedBefore, findDivergence, getIncidentFaults, incidentTime, isNeeded } from './incidents.ts';
 import { formatRequest, requestCaveat } from './request-lines.ts';
@@ -21,8 +23,37 @@ export const maxIncidentText = 900;
 
 const maxCommandLines = 20;
 
-export const commandLines = (run: RunReport): readonly string[] =>
-  listFirst(run.commandSteps?.lines ?? [], maxCommandLines, (line) => sanitize(line), run);
+/** The limits of the short list of commands, which stands for a run with too many steps. */
+const brief = { commands: 4, length: 160, answer: 80 } as const;
+
+/** Lists all steps of a short script. Of a longer run, it lists the suspects and the last related commands. */
+export function commandLines(run: RunReport): readonly string[] {
+  const lines = run.commandSteps?.lines;
+  const evidence = findCommandEvidence(run.incidents[0], run);
+  if (evidence === undefined || (lines !== undefined && lines.length <= maxCommandLines))
+    return listFirst(lines ?? [], maxCommandLines, (line) => sanitize(line), run);
+  const commands = listCommands(evidence);
+  const suspects = commands.filter(({ suspicion }) => suspicion !== undefined);
+  const kept = new Set<EvidenceStep>([...new Set([...suspects, ...commands.toReversed()])].slice(0, brief.commands));
+  const steps = evidence.steps.filter((step) => step.type === 'fault' || kept.has(step));
+  const shown = { ...evidence, steps };
+  return [
+    sanitize(`${describeChoice(shown)}:`),
+    ...steps.flatMap(formatStep),
+    ...optionalLine(describeShrinking(evidence, run)),
+  ];
+}
+
+function formatStep(step: EvidenceStep): readonly string[] {
+  if (step.type !== 'command') return step.type === 'fault' ? [sanitize(`(${step.label})`)] : [];
+  const { node, text, outcome, answer = '', suspicion } = step;
+  const remarks = [
+    ...{ accepted: [], rejected: [`rejected: ${sanitize(answer, brief.answer)}`], unanswered: ['no reply'] }[outcome],
+    ...(suspicion === undefined ? [] : ['suspect']),
+  ];
+  const prompt = node === undefined ? '' : `${sanitize(node)}> `;
+  return [`${prompt}${sanitize(text, brief.length)}${remarks.length === 0 ? '' : ` (${remarks.join('; ')})`}`];
+}
 
 /** Returns the row with the calls and messages around a message fault or a repeated call, if the run has one. */
 export const requestRows = ({ requestTrace }: RunReport): readonly Row[] =>

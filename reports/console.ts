@@ -25,6 +25,8 @@ import {
   claimStatus,
   formatVersion,
   serviceNamer,
+  countAccepted,
+  countCalls,
   countSuccesses,
   describeRejected,
 } from './wording.ts';
@@ -257,11 +259,13 @@ const paragraph = (sentences: readonly string[]): readonly string[] =>
 const asSentence = (clause: string): string => (clause.endsWith('.') ? clause : `${capitalize(clause)}.`);
 
 function describeTested(run: RunReport, paint: Paint): string {
-  const { plan, counts, versions, byzantine, faults } = run;
+  const { plan, counts, versions, byzantine, faults, commandTally } = run;
   const version = formatVersion({ system: plan.system, version: versions.store });
   const nodes = `${pluralize(plan.nodes.length, 'node')}${byzantine === undefined ? '' : ` (${byzantine.length} Byzantine)`}`;
   const operations = [
-    `${formatCount(countSuccesses(counts))} of ${pluralize(counts.operations, 'operation')} ok`,
+    commandTally === undefined
+      ? `${formatCount(countSuccesses(counts))} of ${countCalls(run)} ok`
+      : `${formatCount(countAccepted(commandTally))} of ${countCalls(run)} accepted`,
     ...describeRejected(counts),
   ].join(', ');
   const changes = describeLeaderChanges(run);

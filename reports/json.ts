@@ -13,8 +13,8 @@ export const jsonReport: Reporter = {
   },
 };
 
-/** Keeps only the messages to which the story refers. The run's folder has the others in files of their own. */
-function withStoryMessages({ requestTrace: _requestTrace, ...run }: RunReport): RunReport {
+/** Keeps only the messages to which the story refers. The run's folder has the others, and the commands, in files of their own. */
+function withStoryMessages({ requestTrace: _requestTrace, commandTexts: _commandTexts, ...run }: RunReport): RunReport {
   const { messageTrace: trace } = run;
   if (trace === undefined) return run;
   const ids = new Set(trace.story.flatMap((sentence) => sentence.messages));

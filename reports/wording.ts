@@ -1,5 +1,6 @@
 /** Formats times, values and operations for reports. Text from the system under test is made printable. */
 import { type Operation, printable, type Value, effectsOf, phrase } from 'knossos-ts';
+import type { CommandTally } from '../src/core/command-tally.ts';
 import { formatDuration } from '../src/core/time-format.ts';
 import { serviceLabel } from '../src/core/ids.ts';
 import { capitalize, formatCount, formatPercentFloor, pluralize } from '../src/core/format.ts';
@@ -114,6 +115,16 @@ export const faultName = ({
 
 /** Returns the number of operations that succeeded. The history also records a rejected command as `ok`. */
 export const countSuccesses = ({ ok, rejected = 0 }: Pick<Counts, 'ok' | 'rejected'>): number => ok - rejected;
+
+/** Returns the size of a run: `447 commands` for the workload `commands`, and otherwise `447 operations`. */
+export const countCalls = ({ counts, commandTally }: Pick<RunReport, 'counts' | 'commandTally'>): string =>
+  commandTally === undefined
+    ? pluralize(counts.operations, 'operation')
+    : pluralize(commandTally.counts.commands, 'command');
+
+/** Returns the number of commands that the store has accepted. */
+export const countAccepted = ({ counts }: CommandTally): number =>
+  Object.values(counts.accepted).reduce((sum, count) => sum + count, 0);
 
 /** Returns `57 rejected`, or nothing if no command was rejected. */
 export const describeRejected = ({ rejected }: Pick<Counts, 'rejected'>): readonly string[] =>

@@ -4,7 +4,14 @@ import { formatDuration } from '../../src/core/time-format.ts';
 import { formatSettings } from '../../src/core/options/settings.ts';
 import { formatCount, formatPercent, pluralize } from '../../src/core/format.ts';
 import type { RunReport } from '../../src/report/run-report.ts';
-import { countSuccesses, formatAvailability, formatRequirement, listOutcomes } from '../wording.ts';
+import {
+  countAccepted,
+  countSuccesses,
+  describeRejected,
+  formatAvailability,
+  formatRequirement,
+  listOutcomes,
+} from '../wording.ts';
 import { type Content, type Markup, html } from './markup.ts';
 import { describeTiming } from '../../src/report/labels.ts';
 
@@ -15,7 +22,7 @@ export function facts(run: RunReport): Markup {
   const bug = plan.bug === null ? 'no planted bug' : `planted bug ${plan.bug}`;
   const version = versions.store === undefined ? null : `version ${versions.store ?? 'unknown'}`;
   return html`<dl class="facts">
-    ${fact('Operations', formatCount(counts.operations), listOutcomes(counts).join(' · '))}
+    ${callsFact(run)}
     ${fact('System', plan.system, `${version ?? bug} · ${plan.environment}, ${pluralize(plan.nodes.length, 'node')}`)}
     ${fact(traitsOf(plan.environment).hasVirtualTime ? 'Virtual time' : 'Duration', formatDuration(durations.run * 1e9), `setup ${formatDuration(durations.setup * 1e9)} · checked in ${formatDuration(durations.check * 1e9)}`)}
     ${fact('Seed', String(plan.seed), `harness ${versions.harness} · Node ${versions.node}`)}
@@ -39,6 +46,13 @@ export function facts(run: RunReport): Markup {
       </div>`
     }
   </dl>`;
+}
+
+function callsFact({ counts, commandTally }: RunReport): Markup {
+  if (commandTally === undefined)
+    return fact('Operations', formatCount(counts.operations), listOutcomes(counts).join(' · '));
+  const outcomes = [`${formatCount(countAccepted(commandTally))} accepted`, ...describeRejected(counts)];
+  return fact('Commands', formatCount(commandTally.counts.commands), outcomes.join(' · '));
 }
 
 function messageFacts({ messages }: RunReport): Content {

@@ -26,6 +26,8 @@ const orderCharacters = 300_000;
 
 export interface ShownHistory {
   readonly all: WholeRun;
+  /** The number of commands, if the workload is `commands`. */
+  readonly commands?: number | undefined;
   readonly orders: OrderSource;
   /**
    * The time intervals of the violations. If not all operations fit in the page, operations in these intervals take
@@ -54,6 +56,7 @@ export function operationsSection(
   const incidents = run.incidents;
   const shown: ShownHistory = {
     all,
+    commands: run.commandTally?.counts.commands,
     orders: runOrderSource(run, operationsIn(history), all.operations.f.names.includes('txn')),
     windows: incidents.map(({ window: { from, to } }) => ({ from: from / 1e9, to: to / 1e9 })),
     counterexamples: incidents.flatMap(({ evidence }) =>
@@ -79,18 +82,22 @@ export function historySection(shown: ShownHistory, budget: Budget = pageBudget)
     <div class="section-head">
       <div>
         <h2 id="operations-title">History</h2>
-        <p data-introduction>${introduction(fitted, total, all.concurrency)}</p>
+        <p data-introduction>${introduction(fitted, shown)}</p>
       </div>
     </div>
     ${total === 0 ? html`<p class="card empty">The clients invoked no operations.</p>` : card(shown, fitted.packed, budget)}
   </section>`;
 }
 
-function introduction({ shown, isComplete }: Fitted, total: number, concurrency: number): string {
+function introduction({ shown, isComplete }: Fitted, { all, commands }: ShownHistory): string {
+  const { concurrency } = all;
+  const total = all.operations.length;
   if (total === 0) return 'There is nothing to list.';
   const lines =
     concurrency > maxClients ? '' : ' The vertical lines in the list show which operations were concurrent.';
   const order = `in invocation order.${lines}`;
+  if (shown === total && commands !== undefined)
+    return `${pluralize(commands, 'command')} and the dumps between them, in invocation order. Select a row to see all of it.`;
   if (shown === total) return `${total === 1 ? '' : 'All '}${pluralize(total, 'operation')} ${order}`;
   const kept = isComplete
     ? 'All failed, indeterminate and stale operations are included, as are all operations around incidents.'

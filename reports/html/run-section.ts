@@ -7,7 +7,7 @@ import type { ModelReport, RunReport } from '../../src/report/run-report.ts';
 import { findCause } from '../failure-summary.ts';
 import { describeGroup, groupName } from '../groups.ts';
 import { getReasons } from '../verdict.ts';
-import { claimStatus, formatDate, modelTitle } from '../wording.ts';
+import { countCalls, claimStatus, formatDate, modelTitle } from '../wording.ts';
 import { coverageFold, errorsFold } from './checks.ts';
 import { facts } from './facts.ts';
 import { faultsFolds } from './faults.ts';
@@ -38,7 +38,7 @@ export function runSection(run: RunReport): Markup {
     ${figureList('Figures of the workload', run.workloadFigures?.lines.map(capitalize))}
     ${figureList('Figures of the system', run.figures?.map(capitalize))} ${clusterContext(run)}
     <div class="card folds">
-      ${fold('Figures', `${pluralize(run.counts.operations, 'operation')}, seed ${run.plan.seed}, ${formatDate(run.startedAt)}`, facts(run))}
+      ${fold('Figures', `${countCalls(run)}, seed ${run.plan.seed}, ${formatDate(run.startedAt)}`, facts(run))}
       ${warningsFold(warnings)} ${faultsFolds(run)} ${versionsFold(run)} ${modelsFold(run)} ${coverageFold(run)}
       ${propertiesFold(run)} ${errorsFold(run)} ${filesFold(run.files.slice(0, maxFiles))}
     </div>

@@ -4,7 +4,9 @@
  */
 import { type Operation, type Value, printable } from 'knossos-ts';
 import { findRejection } from '../../src/core/store-commands.ts';
+import type { RunReport } from '../../src/report/run-report.ts';
 import { formatOperation, clip, formatValue, formatKey, isTransaction } from '../wording.ts';
+import { formatCommandOperation, maxCommandText } from './command-texts.ts';
 
 /** Each column has one entry per operation, in invocation order. */
 export interface OperationColumns {
@@ -57,6 +59,7 @@ export function toColumns(
   operations: readonly Operation[],
   marks: Marks,
   errors: ReadonlyMap<number, string> = new Map(),
+  commandTexts?: RunReport['commandTexts'],
 ): OperationColumns {
   const { length } = operations;
   const invoked = new Float64Array(length);
@@ -106,11 +109,15 @@ export function toColumns(
     marked,
     text(position) {
       const operation = operations[position] as Operation;
-      return formatOperation(operation, isTransaction(operation) ? maxTransactionLength : maxValueLength);
+      const limit = isTransaction(operation) ? maxTransactionLength : maxValueLength;
+      return formatCommandOperation(operation, commandTexts) ?? formatOperation(operation, limit);
     },
     error(position) {
       const operation = operations[position] as Operation;
-      return clip(printable(errors.get(operation.id) ?? findRejection(operation) ?? ''), 200);
+      return clip(
+        printable(errors.get(operation.id) ?? findRejection(operation) ?? ''),
+        commandTexts === undefined ? 200 : maxCommandText,
+      );
     },
   };
 }

@@ -56,7 +56,7 @@ export function runOperations(run: RunReport, history: readonly HistoryEvent[]):
   const final = history.findLast(startsFinalPhase);
   return {
     finalReadsAt: final && toSeconds(final.time),
-    ...historyColumns(history, operations, findMarks(run, operations)),
+    ...historyColumns(history, operations, findMarks(run, operations), run.commandTexts),
     concurrency: run.plan.concurrency,
     faults: withObservedEnds(run.faults, run)
       .map(faultSpan)
@@ -75,11 +75,12 @@ export function historyColumns(
   history: readonly HistoryEvent[],
   operations: readonly Operation[],
   marks: Marks,
+  commandTexts?: RunReport['commandTexts'],
 ): Pick<WholeRun, 'operations' | 'pick'> {
   const errors = collectErrors(history);
   return {
-    operations: toColumns(operations, marks, errors),
-    pick: (indexes) => toColumns(chosen(operations, indexes), marks, errors),
+    operations: toColumns(operations, marks, errors, commandTexts),
+    pick: (indexes) => toColumns(chosen(operations, indexes), marks, errors, commandTexts),
   };
 }
 

@@ -102,15 +102,29 @@ export type CommandResult = 'accepted' | 'neutral' | Rejection;
 
 export type Rejection = { readonly rejected: string; readonly isAtomic: boolean; readonly isInternal?: true };
 
-export const isRejected = (result: CommandResult): result is Rejection => typeof result === 'object';
+/** The output of `runCommand` in the history. `reply` is the JSON that the hook `run` has returned, cut if it is long. */
+export type CommandOutput = CommandResult | { readonly result: 'accepted' | 'neutral'; readonly reply: string };
+
+export const isRejected = (output: CommandOutput): output is Rejection =>
+  typeof output === 'object' && 'rejected' in output;
+
+export const withoutReply = (output: CommandOutput): CommandResult =>
+  typeof output === 'string' || isRejected(output) ? output : output.result;
+
+/** Returns the store's reply as JSON if an operation is a command that has one. */
+export const findReply = ({ f, output }: { readonly f: string; readonly output: unknown }): string | undefined =>
+  f === runCommand ? (output as { readonly reply?: string } | null)?.reply : undefined;
+
+/** Only this many characters identify an error, because a longer one may end with addresses or a stack trace. */
+export const identifyError = (text: string): string => text.slice(0, 400);
 
 /** Returns the store's error if an operation is a command that it has rejected. */
 export const findRejection = ({ f, output }: { readonly f: string; readonly output: unknown }): string | undefined =>
   f === runCommand ? (output as Partial<Rejection> | null)?.rejected : undefined;
 
 /** Whether the dump must be the same as before the command. */
-export const keepsDump = (result: CommandResult): boolean =>
-  isRejected(result) ? result.isAtomic : result === 'neutral';
+export const keepsDump = (output: CommandOutput): boolean =>
+  isRejected(output) ? output.isAtomic : withoutReply(output) === 'neutral';
 
 /** The input of `readDump`. Times are in nanoseconds. */
 export type DumpRequest = {
@@ -152,7 +166,26 @@ export type Difference = {
   readonly facet?: string;
   /** The two values as JSON, shortened to the part that differs. Null for a missing object or facet. */
   readonly values: readonly [string | null, string | null];
+  /** The smallest part of the facet that differs. Missing if the values differ as a whole. */
+  readonly part?: DifferingPart;
+  /** The object's facets that differ, for a report. If it is missing, the report shows `values`. */
+  readonly rows?: readonly FacetRow[];
 };
+
+/** `path` leads from a facet to its part, as in `[2].name`. The values are shortened JSON, or null if they are missing. */
+export type DifferingPart = { readonly path: string } &
+  /** `order` means that two lists have the same elements, and that the path leads to the first that has moved. */
+  (
+    | { readonly kind: 'value' | 'order'; readonly values: readonly [string | null, string | null] }
+    /** The list of one dump has `count` elements that the other list lacks. */
+    | { readonly kind: 'elements'; readonly side: 0 | 1; readonly first: string; readonly count: number }
+  );
+
+/** A text in pieces. Those with an odd index differ from the other dump. */
+export type MarkedText = readonly string[];
+
+/** A facet in two dumps. A value is null if its dump lacks the facet. */
+export type FacetRow = { readonly facet: string; readonly values: readonly [MarkedText | null, MarkedText | null] };
 
 /** A node that gave no dump. */
 export type Absence = {
@@ -190,6 +223,10 @@ export type QuietPoint = {
   readonly differences: readonly (Difference & { readonly nodes: readonly [string, string] })[];
   /** What has changed since the previous quiet point, if the client had sent no command that could change it. */
   readonly changes: readonly Difference[];
+  /** The differences or changes after the first few. Only reports show them, so they add no symptom to a failure. */
+  readonly further?: readonly (Difference & { readonly nodes?: readonly [string, string] })[];
+  /** Set if there were even more than `further` has. */
+  readonly hasMoreDifferences?: true;
   /** A facet that was still changing, if `end` is `unsettled`. */
   readonly changing?: Difference;
   /** The result of `verify` on each node on which it has returned: a problem, or null. */

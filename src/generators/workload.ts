@@ -2,6 +2,7 @@
 import type { Operation } from 'knossos-ts';
 import type { Json } from '../core/json.ts';
 import type { CommandTally } from '../core/command-tally.ts';
+import type { CommandEvidences } from '../core/command-evidence.ts';
 import type { CommandSteps } from '../core/command-steps.ts';
 import type { Call } from '../protocol/client.ts';
 import type { AnyConsistencyModel, Guarantee } from '../protocol/guarantees.ts';
@@ -194,6 +195,8 @@ export interface RunContext {
   readonly mayStayDown: (node: string) => boolean;
   /** The time of the first exit that fails the run, or Infinity. */
   readonly crashedAt: number;
+  /** The time of the first finding of any kind, such as a crash or a failed assertion. */
+  readonly findingAt?: number | undefined;
   /** The values of the system's options. */
   readonly options: OptionValues;
   readonly isScript: boolean;
@@ -233,6 +236,8 @@ export type PropertyResult = {
   readonly steps?: CommandSteps | undefined;
   /** Set by the workload `commands`. */
   readonly tally?: CommandTally;
+  /** Set by the workload `commands` for a run with a violation or a finding. */
+  readonly evidence?: CommandEvidences | undefined;
 } & (
   | {
       /**
@@ -251,6 +256,8 @@ export interface PropertyViolation {
   readonly otherNames?: readonly string[];
   /** One sentence that names the operations, their nodes and their times. */
   readonly sentence: string;
+  /** A shorter form of the sentence, for a headline. Missing if the sentence is short enough. */
+  readonly brief?: string;
   /** The operation that reveals the violation. */
   readonly offending: Operation;
   /** The few operations that the offending operation contradicts. */

@@ -16,6 +16,7 @@ import type {
 import type { Property } from '../core/observed/assertions.ts';
 import type { NodeExit } from '../core/observed/exits.ts';
 import type { CommandTally } from '../core/command-tally.ts';
+import type { CommandEvidences } from '../core/command-evidence.ts';
 import type { CommandSteps } from '../core/command-steps.ts';
 import type { NodeWarning } from '../core/observed/node-warnings.ts';
 import type { CurrentFormat } from '../core/file-format.ts';
@@ -171,6 +172,13 @@ export interface RunReport {
   readonly commandSteps?: CommandSteps;
   /** Set for the workload `commands`. */
   readonly commandTally?: CommandTally;
+  /** Set for a failure of the workload `commands`. */
+  readonly commandEvidence?: CommandEvidences;
+  /**
+   * The commands of a saved run of the workload `commands` in the store's own syntax, by the id of their operation.
+   * Omitted from results.json.
+   */
+  readonly commandTexts?: { readonly [id: number]: string };
   /** The workload's own measurements, such as stable latencies, as data and as lines of text. Missing if it has none. */
   readonly workloadFigures?: { readonly values: { readonly [name: string]: Json }; readonly lines: readonly string[] };
   /**

@@ -1,7 +1,10 @@
 /** Turns a recording into a finished run, and passes that to the reporters. */
-import { type HistoryEvent, formatEdnLines } from 'knossos-ts';
+import { type HistoryEvent, formatEdnLines, operationsIn } from 'knossos-ts';
+import { formatCommand } from '../core/command-syntax.ts';
 import { messageOf } from '../core/errors.ts';
+import type { Json } from '../core/json.ts';
 import { MachineError } from '../core/machine-error.ts';
+import { runCommand } from '../core/store-commands.ts';
 import { waitingFor } from '../core/waits.ts';
 import type { ReportFiles, Reporter } from '../report/reporter.ts';
 import type { RunReport } from '../report/run-report.ts';
@@ -107,6 +110,7 @@ export async function finish(
     report: {
       ...report,
       ...(requestTrace && { requestTrace }),
+      ...(folder && analyzed.commandTally && formatCommands(recording)),
       ...(folder && (await readStacks(folder.path, analyzed, logs))),
       files: saved === null ? [] : [...files, ...traceFiles, ...listLogFiles(saved.path, nodes)],
     },
@@ -115,6 +119,16 @@ export async function finish(
     saveError,
     inputs: null,
     warnings,
+  };
+}
+
+/** Formats the commands here, because the reporters do not have the store's definition. */
+function formatCommands({ test: { system }, events }: Recording): Pick<RunReport, 'commandTexts'> {
+  const syntax = system.kind === 'store' ? system.commands?.syntax : undefined;
+  if (syntax === undefined) return {};
+  const commands = operationsIn(events).filter(({ f }) => f === runCommand);
+  return {
+    commandTexts: Object.fromEntries(commands.map(({ id, input }) => [id, formatCommand(syntax, input as Json)])),
   };
 }
 

@@ -19,12 +19,13 @@ it.each([
   expect(findContradictions(await readRun(report, project.path('store', report.name)))).toEqual([]);
 });
 
-it('a run of commands, which has rejections and calls two nodes at once', async () => {
+it('a failure of commands, which has rejections, and shows its commands instead of its polls', async () => {
   using project = new TempProject();
   const store = join(import.meta.dirname, '../../examples/commands/lists.mjs');
   const { report } = await simulate(project, `--system ${store} --set mistake=unlogged-sort,rounds=3 --seed 1`);
   const run = await readRun(report, project.path('store', report.name));
   expect(report.counts.rejected).toBeGreaterThan(0);
-  expect(run.messages?.map(({ type }) => type)).toContain('readDump_ok');
+  expect(report.messageTrace).toBeUndefined();
+  expect(report.commandEvidence?.breach?.steps).toContainEqual(expect.objectContaining({ type: 'command' }));
   expect(findContradictions(run)).toEqual([]);
 });

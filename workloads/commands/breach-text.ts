@@ -1,10 +1,17 @@
 /** Puts a breach of a rule, or a difference between two dumps, into words. */
 import type { Operation } from 'knossos-ts';
 import { formatCommand, kindOfCommand } from '../../src/core/command-syntax.ts';
-import { joinNames } from '../../src/core/format.ts';
+import { joinNames, pluralize } from '../../src/core/format.ts';
 import type { Json } from '../../src/core/json.ts';
 import { generalizeLine } from '../../src/core/observed/thread-stalls.ts';
-import { type CommandSupport, type Difference, type QuietPoint, runCommand } from '../../src/core/store-commands.ts';
+import {
+  type CommandSupport,
+  type Difference,
+  type DifferingPart,
+  type QuietPoint,
+  identifyError,
+  runCommand,
+} from '../../src/core/store-commands.ts';
 import { formatElapsed } from '../../src/core/time-format.ts';
 import type { PropertyViolation } from '../../src/generators/workload.ts';
 import { type Breach, isAccepted, pointOf } from './rules.ts';
@@ -15,24 +22,41 @@ const maxErrorWords = 12;
 export const shorten = (text: string): string =>
   text.length > maxTextLength ? `${text.slice(0, maxTextLength)}...` : text;
 
-const nameObject = ({ object, type }: Difference): string => `the ${type ?? 'object'} ${shorten(object)}`;
+/** Returns the start of an error's first line. */
+export const shortenError = (text: string): string => shorten(text.trim().replace(/\n.*/s, '...'));
 
-const nameObjectFacet = (facet: string, { object, type }: Difference): string =>
-  `the facet “${facet}” of the ${type ?? 'object'} “${shorten(object)}”`;
+const nameObject = ({ object, type }: Difference): string => `the ${type ?? 'object'} “${shorten(object)}”`;
+
+const namePlace = ({ facet, part }: Difference): string => `“${facet}${shorten(part?.path ?? '')}”`;
+
+const nameElements = ({ first, count }: Extract<DifferingPart, { readonly kind: 'elements' }>): string =>
+  count === 1 ? first : `${first} and ${pluralize(count - 1, 'more element')}`;
+
+const noteOrder = ({ part }: Difference): string =>
+  part?.kind === 'order' ? ' (the same elements in another order)' : '';
 
 export function describeChange(difference: Difference): string {
-  const { facet, values } = difference;
-  if (facet !== undefined)
-    return `${nameObjectFacet(facet, difference)} changed from ${values[0] ?? 'nothing'} to ${values[1] ?? 'nothing'}`;
-  return values[1] === null
-    ? `${nameObject(difference)} disappeared. It was ${values[0]}`
-    : `${nameObject(difference)} appeared as ${values[1]}`;
+  const { facet, part } = difference;
+  const object = nameObject(difference);
+  const place = namePlace(difference);
+  if (facet === undefined) return `${object} ${difference.values[1] === null ? 'disappeared' : 'appeared'}`;
+  if (part?.kind === 'elements')
+    return part.side === 0
+      ? `${object} lost ${nameElements(part)} from ${place}`
+      : `${object} gained ${nameElements(part)} in ${place}`;
+  const { values } = part ?? difference;
+  return `${place} of ${object} changed from ${values[0] ?? 'nothing'} to ${values[1] ?? 'nothing'}${noteOrder(difference)}`;
 }
 
 export function describeDivergence(difference: QuietPoint['differences'][number]): string {
-  const { facet, values, nodes } = difference;
-  const subject = facet === undefined ? nameObject(difference) : nameObjectFacet(facet, difference);
-  return `${subject} is ${values[0] ?? 'missing'} on ${nodes[0]} and ${values[1] ?? 'missing'} on ${nodes[1]}`;
+  const { facet, part, nodes } = difference;
+  const object = nameObject(difference);
+  const place = namePlace(difference);
+  const onlyOn = (isFirst: boolean): string => `on ${nodes[isFirst ? 0 : 1]} and not on ${nodes[isFirst ? 1 : 0]}`;
+  if (facet === undefined) return `${object} exists ${onlyOn(difference.values[1] === null)}`;
+  if (part?.kind === 'elements') return `${object} has ${nameElements(part)} in ${place} ${onlyOn(part.side === 0)}`;
+  const { values } = part ?? difference;
+  return `${place} of ${object} is ${values[0] ?? 'missing'} on ${nodes[0]} and ${values[1] ?? 'missing'} on ${nodes[1]}${noteOrder(difference)}`;
 }
 
 /** Names a difference without the name of its object, so that the same bug gets the same name in every run. */
@@ -41,15 +65,24 @@ const nameFacet = ({ type = 'object', facet, values }: Difference): string =>
 
 /** Names an error by its first words. Quoted names are left out, because they differ between runs with the same bug. */
 const nameError = (text: string): string =>
-  generalizeLine(text.replaceAll(/"[^"]*"|'[^']*'/g, ''))
+  generalizeLine(identifyError(text).replaceAll(/"[^"]*"|'[^']*'/g, ''))
     .split(' ')
     .slice(0, maxErrorWords)
     .join(' ');
 
-export function describeBreach(breach: Breach, { syntax }: CommandSupport): PropertyViolation {
+/** The sentence quotes the store's error and the commands whole. Its brief form, for a headline, shortens them. */
+export function describeBreach(breach: Breach, support: CommandSupport): PropertyViolation {
+  const whole = wordBreach(breach, support, { command: (text) => text, error: (text) => text });
+  const { sentence } = wordBreach(breach, support, { command: shorten, error: shortenError });
+  return sentence === whole.sentence ? whole : { ...whole, brief: sentence };
+}
+
+type Quoting = Readonly<Record<'command' | 'error', (text: string) => string>>;
+
+function wordBreach(breach: Breach, { syntax }: CommandSupport, quoting: Quoting): PropertyViolation {
   const { offending } = breach;
   const time = formatElapsed(offending.completedAt - offending.invokedAt);
-  const quote = ({ input }: Operation): string => shorten(formatCommand(syntax, input as Json));
+  const quote = ({ input }: Operation): string => quoting.command(formatCommand(syntax, input as Json));
   const base = { offending, others: [] };
   switch (breach.rule) {
     case 'stable': {
@@ -73,7 +106,7 @@ export function describeBreach(breach: Breach, { syntax }: CommandSupport): Prop
     }
     case 'internal': {
       const request = offending.f === runCommand ? `“${quote(offending)}”` : 'the request for its dump';
-      const sentence = `${breach.node} answered ${request} with an internal error: ${shorten(breach.text.split('\n', 1).join())}`;
+      const sentence = `${breach.node} answered ${request} with an internal error: ${quoting.error(breach.text)}`;
       const hint =
         "If the store uses this error for an ordinary refusal, exclude it in the definition's commands.isInternalError.";
       return { ...base, name: `internal error (${nameError(breach.text)})`, sentence, hint };
@@ -88,7 +121,7 @@ export function describeBreach(breach: Breach, { syntax }: CommandSupport): Prop
       return {
         ...base,
         name: 'failed integrity check',
-        sentence: `The integrity check failed on ${breach.node}: ${shorten(breach.text)}`,
+        sentence: `The integrity check failed on ${breach.node}: ${quoting.error(breach.text)}`,
       };
     case 'absent': {
       const { node, text, command } = breach;
@@ -97,9 +130,9 @@ export function describeBreach(breach: Breach, { syntax }: CommandSupport): Prop
         return {
           ...base,
           name,
-          sentence: `${node} gave no dump for ${time}, although no fault was active: ${shorten(text)}`,
+          sentence: `${node} gave no dump for ${time}, although no fault was active: ${quoting.error(text)}`,
         };
-      const sentence = `${node} answered, but refused its dump for ${time}: ${shorten(text)}. No fault had occurred since its last dump. The likely cause is the command “${quote(command)}”.`;
+      const sentence = `${node} answered, but refused its dump for ${time}: ${quoting.error(text)}. No fault had occurred since its last dump. The likely cause is the command “${quote(command)}”.`;
       const hint =
         'If the store may rightly refuse that request after this command, let dump handle the error, or do not draw the command.';
       return { ...base, name, sentence, hint, others: [command] };

@@ -344,3 +344,112 @@ describe('what a dump has skipped', () => {
     });
   });
 });
+
+const violationOf = (steps: readonly Step[]) =>
+  (judge([...start, ...steps]) as { violation: PropertyViolation }).violation;
+
+test('a reply changes no ruling', () => {
+  const neutral = command({ result: 'neutral', reply: '{"rejected":"no"}' });
+  expect(violationOf([neutral, changed]).name).toBe('data changed without a write (list items)');
+  expect(judge([...start, command({ result: 'accepted', reply: '1' }), stop(), changed]).valid).toBe(true);
+});
+
+describe('the sentence', () => {
+  test('names only the part that differs', () => {
+    const differences = [
+      difference,
+      { object: 'a', type: 'list', values: [null, '{"items":[1]}'] },
+      { ...difference, part: { kind: 'order', path: '[3]', values: ['1', '2'] } },
+      { ...difference, part: { kind: 'elements', path: '', side: 0, first: '7', count: 3 } },
+      { ...difference, part: { kind: 'elements', path: '', side: 1, first: '7', count: 1 } },
+    ];
+    const points = differences.flatMap((one) => [
+      dump('[2]', { changes: [one] }),
+      dump('[1]', { end: 'caught-up', differences: [{ ...one, nodes: ['n1', 'n2'] }] }),
+    ]);
+    expect(points.map((point) => violationOf([point]).sentence.split(', but ')[1])).toMatchInlineSnapshot(`
+      [
+        "“items” of the list “a” changed from [1] to [2].",
+        "“items” of the list “a” is [1] on n1 and [2] on n2.",
+        "the list “a” appeared.",
+        "the list “a” exists on n2 and not on n1.",
+        "“items[3]” of the list “a” changed from 1 to 2 (the same elements in another order).",
+        "“items[3]” of the list “a” is 1 on n1 and 2 on n2 (the same elements in another order).",
+        "the list “a” lost 7 and 2 more elements from “items”.",
+        "the list “a” has 7 and 2 more elements in “items” on n1 and not on n2.",
+        "the list “a” gained 7 in “items”.",
+        "the list “a” has 7 in “items” on n2 and not on n1.",
+      ]
+    `);
+  });
+
+  test('has the whole error, and its brief form only the first line', () => {
+    const error = `corrupt page\n${'frame '.repeat(500)}`;
+    const { sentence, brief } = violationOf([command({ rejected: error, isAtomic: false, isInternal: true })]);
+    expect([sentence, brief]).toEqual([
+      `n1 answered “push a 1” with an internal error: ${error}`,
+      'n1 answered “push a 1” with an internal error: corrupt page...',
+    ]);
+  });
+
+  test('of a long error has a symptom that depends only on its start', () => {
+    const error = `bad value "${'x'.repeat(400)}" found later`;
+    const nameOf = (text: string) => violationOf([command({ rejected: text, isAtomic: false, isInternal: true })]).name;
+    expect(nameOf(error)).toBe(nameOf(error.slice(0, 400)));
+  });
+});
+
+describe('the evidence', () => {
+  const send = (input: string, output: unknown = 'accepted') => command(output, { input });
+  const filler = Array.from({ length: 12 }, () => send('push b 1'));
+
+  function listSteps(steps: readonly Step[], context = {}) {
+    const { breach, finding } = judge([dump('[]'), ...steps], { isScript: false, ...context }).evidence ?? {};
+    return (breach ?? finding)?.steps.map((step) =>
+      step.type === 'command'
+        ? [step.text, step.suspicion ?? []].flat().join(': ')
+        : step.type === 'fault'
+          ? step.label
+          : 'dump',
+    );
+  }
+
+  test('of a change has the commands that name the object, the fault and both dumps', () => {
+    const commands = [send('push a 1'), send('push a 2'), send('sort a'), ...filler];
+    expect(listSteps([...commands, dump('[1]'), stop(), changed])).toEqual([
+      'push a 1',
+      'push a 2: it is the last push that names a',
+      'sort a: it is the last sort that names a',
+      'dump',
+      'stop n1',
+      'dump',
+    ]);
+  });
+
+  test('of a lost element suspects the command that names it', () => {
+    const part = { kind: 'elements', path: '', side: 0, first: '"7"', count: 1 };
+    const lost = dump('[2]', { changes: [{ ...difference, object: 'a (database 1)', part }] });
+    expect(listSteps([send('push a 7'), send('push a 8'), ...filler, dump('[1]'), lost])?.slice(0, 2)).toEqual([
+      'push a 7: it is the last command that names a (database 1) and "7"',
+      'push a 8',
+    ]);
+  });
+
+  test('of a crash suspects the command without a reply, and has no later one', () => {
+    const steps = [send('push a 1'), { ...timedOut, input: 'pop a' }, send('push b 1')];
+    expect(listSteps(steps, { findingAt: 200.5 * second })).toEqual(['push a 1', 'pop a: it got no reply']);
+  });
+
+  test('has every difference, and joins the replicas that deviate alike', () => {
+    const on = (node: string, object: string) => ({ ...difference, object, nodes: ['n1', node] });
+    const point = {
+      end: 'caught-up',
+      differences: [on('n2', 'a'), on('n3', 'a'), on('n4', 'a')],
+      further: [on('n4', 'b')],
+    };
+    expect(judge([...start, dump('[1]', point)]).evidence?.breach?.comparisons).toMatchObject([
+      { replicas: { first: 'n1', others: ['n2', 'n3'] }, objects: [{ name: 'a' }] },
+      { replicas: { first: 'n1', others: ['n4'] }, objects: [{ name: 'a' }, { name: 'b' }] },
+    ]);
+  });
+});

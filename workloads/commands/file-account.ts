@@ -13,6 +13,7 @@ import {
 } from '../../src/core/store-commands.ts';
 import { formatElapsed } from '../../src/core/time-format.ts';
 import type { PastFault } from '../../src/generators/workload.ts';
+import { shortenError } from './breach-text.ts';
 import { resultOf } from './rules.ts';
 
 export interface FileAccount {
@@ -42,7 +43,9 @@ export function accountForFile(
   );
   const rejections = [...answered].flatMap(([fileLine, [first]]) => {
     const result = resultOf(first);
-    return isRejected(result) ? `${fileLine} (${kindOfCommand(syntax, commandOf(first))}): ${result.rejected}` : [];
+    return isRejected(result)
+      ? `${fileLine} (${kindOfCommand(syntax, commandOf(first))}): ${shortenError(result.rejected)}`
+      : [];
   });
   const share = `${formatCount(rejections.length)} of the ${pluralize(summary.commands, 'command')} in the file`;
   const unlisted = rejections.length - maxListed;

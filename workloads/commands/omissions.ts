@@ -12,7 +12,7 @@ import {
   runCommand,
   unreadable,
 } from '../../src/core/store-commands.ts';
-import { shorten } from './breach-text.ts';
+import { shorten, shortenError } from './breach-text.ts';
 import { pointOf, resultOf } from './rules.ts';
 
 /** With fewer calls, a kind of command may have been rejected by chance. */
@@ -22,7 +22,7 @@ const minRejections = 10;
 function listAlwaysRejected(syntax: CommandSupport['syntax'], operations: readonly Operation[]): readonly string[] {
   const answered = operations.filter(({ f, type }) => f === runCommand && type === 'ok');
   return [...groupBy(answered, ({ input }) => kindOfCommand(syntax, input as Json))].flatMap(([kind, calls]) => {
-    const reasons = calls.map(resultOf).flatMap((result) => (isRejected(result) ? result.rejected : []));
+    const reasons = calls.map(resultOf).flatMap((result) => (isRejected(result) ? shortenError(result.rejected) : []));
     return reasons.length === calls.length && calls.length >= minRejections ? `${kind} (${reasons.at(-1)})` : [];
   });
 }

@@ -12,6 +12,7 @@ import type { Operation } from 'knossos-ts';
 import type { Comparisons } from '../../src/core/command-tally.ts';
 import type { PastFault, RunContext } from '../../src/generators/workload.ts';
 import {
+  type CommandOutput,
   type CommandResult,
   type CommandSyntax,
   type Difference,
@@ -21,6 +22,7 @@ import {
   keepsDump,
   readDump,
   runCommand,
+  withoutReply,
 } from '../../src/core/store-commands.ts';
 import { minIdleChanges } from './calls.ts';
 import { findLikelyCommand } from './refusals.ts';
@@ -57,7 +59,7 @@ export interface Ruling {
 
 export const pointOf = (dump: Operation): QuietPoint => dump.output as unknown as QuietPoint;
 
-export const resultOf = (command: Operation): CommandResult => command.output as unknown as CommandResult;
+export const resultOf = (command: Operation): CommandResult => withoutReply(command.output as unknown as CommandOutput);
 
 export const isAccepted = (command: Operation): boolean => command.type === 'ok' && !isRejected(resultOf(command));
 

@@ -47,7 +47,7 @@ function listKindsNaming(syntax: CommandSyntax, burst: readonly Operation[], obj
 }
 
 /** A command of a user's file counts once, although it may be sent again to set up a new connection. */
-function withoutRepeats(commands: readonly Operation[]): readonly Operation[] {
+export function withoutRepeats(commands: readonly Operation[]): readonly Operation[] {
   const groups = groupBy(commands, (one) => (isFileCommand(one.input) ? one.input.fileLine : one));
   return [...groups.values()].map((sent) => sent.find(({ type }) => type === 'ok') ?? sent[0]);
 }

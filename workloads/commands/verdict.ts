@@ -15,6 +15,7 @@ import {
 import { formatCommand } from '../../src/core/command-syntax.ts';
 import { describeCommandCounts } from '../../src/core/command-tally.ts';
 import { describeBreach, describeChange, describeDivergence, shorten } from './breach-text.ts';
+import { collectEvidence } from './evidence.ts';
 import { accountForFile } from './file-account.ts';
 import { describeOmissions, findUnreadFacet } from './omissions.ts';
 import { listSteps } from './steps.ts';
@@ -52,6 +53,7 @@ export function judgeCommands(
   };
   const [breach, ...others] = ruling.breaches;
   const steps = run.isScript ? listSteps(support.syntax, operations, run, tally.object) : undefined;
+  const evidence = collectEvidence(support.syntax, operations, run, breach);
   if (breach !== undefined) {
     const violation = describeBreach(breach, support);
     const otherNames = [...new Set(others.map((one) => describeBreach(one, support).name))].filter(
@@ -60,7 +62,7 @@ export function judgeCommands(
     // A change without a command or a fault is provisional, because a second one would point to another writer.
     const isIdle = breach.rule === 'stable' && breach.faults.length + breach.commands.length === 0;
     const details = { ...violation, otherNames, ...(isIdle && { isProvisional: true as const }) };
-    return { valid: false, summary: violation.name, violation: details, figures, steps, tally };
+    return { valid: false, summary: violation.name, violation: details, figures, steps, tally, evidence };
   }
   const gap =
     findFailedDescribe(operations) ??
@@ -68,7 +70,7 @@ export function judgeCommands(
     findBrokenDump(support.syntax, ruling) ??
     findGap(ruling, file === undefined ? findLowCount(accepted) : file.gap, dumps, run);
   const summary = gap ?? `no difference in the dumps after ${pluralize(accepted, 'accepted command')}`;
-  return { valid: gap === undefined ? true : 'unknown', summary, figures, steps, tally };
+  return { valid: gap === undefined ? true : 'unknown', summary, figures, steps, tally, evidence };
 }
 
 /**

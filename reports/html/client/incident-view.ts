@@ -23,8 +23,10 @@ export class IncidentView {
     // change event.
     if (select !== null) this.#show(select.value);
     root.closest('details')?.addEventListener('toggle', () => this.draw());
-    for (const log of root.querySelectorAll('.node-log'))
+    for (const log of root.querySelectorAll('.node-log')) {
+      enableLogFilter(page.document, log);
       log.closest('details')?.addEventListener('toggle', () => this.#scrollToFailure());
+    }
   }
 
   /** Draws the incident, unless it is collapsed. */
@@ -34,7 +36,7 @@ export class IncidentView {
   }
 
   #scrollToFailure(): void {
-    const log = this.#root.querySelector('[data-case]:not([hidden]) .scroll');
+    const log = this.#root.querySelector(this.#cases.length > 0 ? '[data-case]:not([hidden]) .scroll' : '.scroll');
     const failure = log?.querySelector('[data-failure]');
     if (log === null || failure === null || failure === undefined) return;
     const below = failure.getBoundingClientRect().bottom - log.getBoundingClientRect().bottom;
@@ -81,7 +83,6 @@ class CaseView {
     for (const controls of root.querySelectorAll('[data-scripted]')) controls.hidden = false;
     for (const linked of root.querySelectorAll('[data-operation], [data-before]')) this.#linkHighlight(linked);
     for (const token of root.querySelectorAll('.token')) this.#addTooltip(token, tooltip);
-    for (const log of root.querySelectorAll('.node-log')) enableLogFilter(page.document, log);
     this.#listen();
     this.#showStep();
   }

@@ -73,5 +73,8 @@ function outcomeTest({ type, marked }: OperationColumns, outcome: Outcome): Test
   return (index) => type[index] === wanted && ((marked[index] as number) & flags.rejected) === 0;
 }
 
-const searchText = ({ key, node, text, error }: OperationColumns, index: number): string =>
-  [key.names[key.index[index] as number], text(index), node.names[node.index[index] as number], error(index)].join(' ');
+function searchText({ key, node, text, error, marked }: OperationColumns, index: number): string {
+  const rejected = ((marked[index] as number) & flags.rejected) === 0 ? '' : 'rejected: ';
+  const place = node.names[node.index[index] as number];
+  return [key.names[key.index[index] as number], text(index), place, rejected + error(index)].join(' ');
+}

@@ -19,6 +19,7 @@ import { endedBefore, getIncidentFaults, incidentTime, isNeeded } from '../../in
 import {
   formatOperation,
   clip,
+  countCalls,
   tally,
   faultName,
   serviceNamer,
@@ -122,11 +123,7 @@ export function runContext(run: RunReport): Markup {
       : `${faults.length} injected, ${confirmed} confirmed, ${healed} healed`;
   return contextList(
     html`<dt>Nodes</dt>
-      <dd>
-        ${formatNodes(plan.nodes, run)}<small
-          >${pluralize(run.counts.operations, 'operation')}, environment ${plan.environment}</small
-        >
-      </dd>`,
+      <dd>${formatNodes(plan.nodes, run)}<small>${countCalls(run)}, environment ${plan.environment}</small></dd>`,
     html`<dt>Faults</dt>
       <dd>
         ${faults.length === 0 ? 'No fault was injected.' : html`${tally(faults.map(({ nemesis }) => nemesis))}<small>${faultSummary}${changes && `; ${changes}`}</small>`}

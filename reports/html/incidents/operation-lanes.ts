@@ -1,6 +1,5 @@
 /** Builds the operation lanes of a drawing: a lane per process and an arrow per ordering constraint. */
 import { type Operation, printable } from 'knossos-ts';
-import { readDump } from '../../../src/core/store-commands.ts';
 import { formatDuration, formatExactTime } from '../../../src/core/time-format.ts';
 import type { CycleEvidence, OperationEvidence, Reason } from '../../../src/report/incident.ts';
 import { formatOperation, clip, formatKey, isTransaction } from '../../wording.ts';
@@ -110,9 +109,8 @@ function operationItem(operation: Operation, look: Item['look'], until: number, 
 }
 
 /**
- * Returns a function that labels operations. A transaction is labeled by its id, as in the checker's messages. The
- * input of a quiet point has only time limits, and is left out. Other operations are labeled by their call, plus the key
- * if `operations` span several keys.
+ * Returns a function that labels operations. A transaction is labeled by its id, as in the checker's messages.
+ * Other operations are labeled by their call, plus the key if `operations` span several keys.
  */
 export function operationLabeler(
   operations: readonly Operation[],
@@ -121,7 +119,6 @@ export function operationLabeler(
   const hasKeys = new Set(operations.map(keyId)).size > 1;
   return (operation) => {
     if (isTransaction(operation)) return `transaction #${operation.id}`;
-    if (operation.f === readDump) return 'dumps';
     return hasKeys && operation.key !== null
       ? `${formatOperation(operation, maxValueLength)} (${formatKey(operation.key, 12)})`
       : formatOperation(operation, maxValueLength);

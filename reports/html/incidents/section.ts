@@ -5,6 +5,7 @@ import { capitalize, pluralize } from '../../../src/core/format.ts';
 import { type Incident, keyEvidence, nameAnomaly } from '../../../src/report/incident.ts';
 import { modelNoun } from '../../../src/report/labels.ts';
 import type { RunReport } from '../../../src/report/run-report.ts';
+import { findCommandEvidence } from '../../command-evidence.ts';
 import { describeFailure, findCause } from '../../failure-summary.ts';
 import { groupName } from '../../groups.ts';
 import { incidentTime } from '../../incidents.ts';
@@ -12,7 +13,9 @@ import { clip, formatKey } from '../../wording.ts';
 import { fold } from '../fold.ts';
 import { type Content, type Markup, html } from '../markup.ts';
 import { renderCase } from './case.ts';
+import { commandFigure } from './command-figure.ts';
 import { incidentContext } from './context.ts';
+import { nodeLog } from './log.ts';
 import { valueId } from './node-lanes.ts';
 
 const sectionLimits = { incidents: 11, cases: 10, log: 200, logOfOthers: 40 } as const;
@@ -88,8 +91,12 @@ export function incidentBody(
   const lines = isFirst ? sectionLimits.log : sectionLimits.logOfOthers;
   const { likelyCause, cause } = incident;
   const isHintShown = likelyCause === findFirstViolation(run)?.likelyCause;
-  return html`${cases.length > 1 && keySelector(cases, incident.keyCount)}
-  ${cases.map((one, index) => renderCase(one, run, history, index > 0, lines))}
+  const commands = findCommandEvidence(incident, run);
+  const picture =
+    commands === undefined
+      ? cases.map((one, index) => renderCase(one, run, history, index > 0, lines))
+      : [commandFigure(commands, incident, run), nodeLog(incident, run, lines)];
+  return html`${cases.length > 1 && keySelector(cases, incident.keyCount)} ${picture}
   ${fold('Circumstances', '', [
     cause !== undefined && cause !== findCause(incident, run)?.text && html`<p class="introduction">${cause}</p>`,
     incidentContext(incident, run, isHintShown ? undefined : likelyCause),

@@ -1,5 +1,6 @@
 /** The complete stylesheet of the page of a run. */
 import { baseStyle } from './base.ts';
+import { commandFigureStyle } from './command-figure.ts';
 import { frameStyle } from './frame.ts';
 import { verdictStyle } from './verdict.ts';
 import { drawingStyle } from './drawing.ts';
@@ -29,4 +30,5 @@ export const stylesheet: string = [
   operationsStyle,
   historyStyle,
   tablesStyle,
+  commandFigureStyle,
 ].join('');

@@ -1,11 +1,11 @@
 /** Calls the hooks of the workload `commands` on one connection. */
 import { formatCommand } from '../../core/command-syntax.ts';
-import { findLoginDenial, messageOf } from '../../core/errors.ts';
+import { findLoginDenial, ignoreErrors, messageOf } from '../../core/errors.ts';
 import type { Json } from '../../core/json.ts';
 import type { Random } from '../../core/random.ts';
 import { formatUuid } from '../../core/uuid.ts';
 import {
-  type CommandResult,
+  type CommandOutput,
   type CommandSupport,
   describeCommands,
   isFileCommand,
@@ -38,7 +38,7 @@ export type NodeDump =
   | { readonly mistake: string; readonly isTooLarge?: true };
 
 /** A node's reply to a command. Only `result` goes into the history. `lockout` is a message that ends the run. */
-export type CommandReply = { readonly result: CommandResult; readonly inspected?: Json; readonly lockout?: string };
+export type CommandReply = { readonly result: CommandOutput; readonly inspected?: Json; readonly lockout?: string };
 
 type ServiceCommand = { readonly type: string; readonly input: Json; readonly id: string };
 
@@ -103,15 +103,38 @@ export interface CommandConnection<C, Address> {
   readonly isRejection: (error: unknown) => boolean;
 }
 
-const maxErrorLength = 120;
-const maxInternalErrorLength = 400;
+/** The limits in characters. They only keep a huge error or reply from filling the history. */
+const maxErrorLength = 4000;
+const maxReplyLength = 1000;
+const maxQuotedCommand = 120;
+
+type Quoting = Pick<CommandConnection<unknown, unknown>, 'quote'>;
+
+const cut = (text: string, maxLength: number): string =>
+  text.length > maxLength ? `${text.slice(0, maxLength)}...` : text;
 
 /** Removes the secrets first, because a secret that was cut in two would not be found. */
-const quoteError = async (
-  { quote }: Pick<CommandConnection<unknown, unknown>, 'quote'>,
-  error: unknown,
-  maxLength: number,
-): Promise<string> => (await quote(async () => messageOf(error))).slice(0, maxLength);
+const quoteError = async ({ quote }: Quoting, error: unknown): Promise<string> =>
+  cut(await quote(async () => messageOf(error)), maxErrorLength);
+
+/** A replacer for `JSON.stringify` that throws at an instance of a class, such as a buffer or an HTTP response. */
+function requirePlain(this: Readonly<Record<string, unknown>>, key: string, converted: unknown): unknown {
+  const value = this[key];
+  const isInstance =
+    typeof value === 'object' &&
+    value !== null &&
+    !Array.isArray(value) &&
+    ![Object.prototype, null].includes(Object.getPrototypeOf(value) as null);
+  if (isInstance) throw new TypeError('The value is not JSON');
+  return converted;
+}
+
+/** Returns what the hook `run` has returned as JSON without secrets, or undefined if it is not JSON. */
+async function quoteReply({ quote }: Quoting, reply: unknown): Promise<string | undefined> {
+  const text = ignoreErrors(() => JSON.stringify(reply, requirePlain));
+  if (typeof text !== 'string') return undefined;
+  return cut(JSON.stringify(await quote(async () => JSON.parse(text) as Json)), maxReplyLength);
+}
 
 /** Answers a request of one of the `commandFunctions`. */
 export async function callCommandHook<C, Address>(
@@ -130,7 +153,7 @@ export async function callCommandHook<C, Address>(
     const isInternal = hooks.isInternalError?.(error) === true;
     const isRefusedDump = type === readDump && value === null && connection.isRejection(error);
     if (!isInternal && !isRefusedDump) throw error;
-    const text = await quoteError(connection, error, maxInternalErrorLength);
+    const text = await quoteError(connection, error);
     if (!isInternal) return reply({ error: text, isRefused: true, hasAnswered: true });
     if (type === runCommand) return reply({ result: { rejected: text, isAtomic: false, isInternal: true } });
     return reply(value === 'verify' ? { problem: text } : { error: text, isRefused: false, isInternal: true });
@@ -176,7 +199,7 @@ async function findLockout<C, Address>(
 ): Promise<string | undefined> {
   if (!isFileCommand(command) || !accountChange.test(JSON.stringify(command.command))) return undefined;
   const denial = await reconnect().then(() => undefined, findLoginDenial);
-  const quoted = formatCommand(hooks, command).slice(0, maxErrorLength);
+  const quoted = formatCommand(hooks, command).slice(0, maxQuotedCommand);
   return denial && `After “${quoted}”, the store rejects harness's own login: ${denial}. Remove that command.`;
 }
 
@@ -184,16 +207,19 @@ async function run<C, Address>(
   hooks: CommandHooks<C, Address>,
   connection: CommandConnection<C, Address>,
   command: Json,
-): Promise<CommandResult> {
+): Promise<CommandOutput> {
   const { client, address, checkResult, isRejection } = connection;
   const isNeutral = hooks.isNeutral?.(command) === true;
   try {
-    checkResult(await hooks.run(client, command, address));
-    return isNeutral ? 'neutral' : 'accepted';
+    const returned = await hooks.run(client, command, address);
+    checkResult(returned);
+    const result = isNeutral ? 'neutral' : 'accepted';
+    const reply = await quoteReply(connection, returned);
+    return reply === undefined ? result : { result, reply };
   } catch (error) {
     if (!isRejection(error) || hooks.isInternalError?.(error) === true) throw error;
     const isAtomic = isNeutral || hooks.isAtomic?.(command) === true;
-    return { rejected: await quoteError(connection, error, maxErrorLength), isAtomic };
+    return { rejected: await quoteError(connection, error), isAtomic };
   }
 }
 

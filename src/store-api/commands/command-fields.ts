@@ -21,7 +21,8 @@ export interface CommandHooks<C, Address, Command = Json, Description = Json> ex
   describe?(client: C, address: Address): Promise<Description>;
   /**
    * Runs a command. Returning means that the store accepted it. Throw `Refused` if the store rejected it, and `Redirect`
-   * if another node must run it. Any other error leaves the outcome unknown.
+   * if another node must run it. Any other error leaves the outcome unknown. The history records the returned value
+   * if it is JSON, but no rule reads it.
    */
   run(client: C, command: Command, address: Address): Promise<unknown>;
   /** Whether the store guarantees that this command changes nothing if it is rejected. Default: false. */

@@ -6,13 +6,24 @@ const compare = (one: unknown, other: unknown, mayDiffer = {}) =>
 
 test('the order of fields does not matter, but that of a list does', () => {
   expect(compare({ a: { rows: { x: 1, y: 2 } } }, { a: { rows: { y: 2, x: 1 } } })).toEqual([]);
-  expect(compare({ a: { type: 'list', items: [1, 2] } }, { a: { type: 'list', items: [2, 1] } })).toEqual([
+  expect(compare({ a: { type: 'list', items: [1, 2] } }, { a: { type: 'list', items: [2, 1] } })).toMatchObject([
     { object: 'a', type: 'list', facet: 'items', values: ['[1,2]', '[2,1]'] },
   ]);
 });
 
 test('a missing object differs, unless it may expire', () => {
-  expect(compare({ a: { value: 1 }, b: null }, {})).toEqual([{ object: 'a', values: ['{"value":1}', null] }]);
+  expect(compare({ a: { value: 1 }, b: null }, {})).toEqual([
+    { object: 'a', values: ['{"value":1}', null], rows: [{ facet: 'value', values: [['', '1'], null] }] },
+  ]);
+});
+
+test('a difference has its smallest part, and a row for each facet that differs', () => {
+  const [difference] = compare(
+    { a: { items: [1, 2], owner: 'x', size: 2 } },
+    { a: { items: [1], owner: 'x', size: 1 } },
+  );
+  expect(difference?.part).toMatchObject({ kind: 'elements', first: '2' });
+  expect(difference?.rows?.map(({ facet }) => facet)).toEqual(['items', 'size']);
 });
 
 test('a facet in mayDiffer is ignored only for its type', () => {

@@ -1,7 +1,8 @@
 /** Brings the result of a `dump` hook into a canonical form, and compares two dumps. */
 import { createHash } from 'node:crypto';
 import { redactCut } from '../../core/secrets.ts';
-import type { Difference, Digests } from '../../core/store-commands.ts';
+import type { Difference, Digests, FacetRow } from '../../core/store-commands.ts';
+import { excerpt, findPart, markDifferences } from './value-differences.ts';
 
 /** A dump in which each facet is its canonical JSON. */
 export type CanonicalDump = Digests;
@@ -12,8 +13,8 @@ const maxDumpLength = 16 * 2 ** 20;
 /** A longer string is replaced by its start, its length and its hash. */
 const maxStringLength = 200;
 const maxDigestLength = 24;
-/** How many characters a report shows before and after the first one in which two values differ. */
-const shown = { before: 60, after: 120 };
+/** How many facets of an object a report shows. */
+const maxRows = 12;
 
 /** Thrown for a result that the user must fix in the definition. The message is a clause that follows `dump`. */
 export class InvalidDump extends Error {}
@@ -121,11 +122,14 @@ function compareObjects(one: Facets, other: Facets): Omit<Difference, 'object'> 
   const typeText = (one ?? other)?.['type'];
   const type = typeText === undefined ? {} : { type: String(JSON.parse(typeText)) };
   if (one === undefined || other === undefined)
-    return { ...type, values: excerpt(formatObject(one), formatObject(other)) };
+    return { ...type, values: excerpt(formatObject(one), formatObject(other)), rows: listRows(one, other) };
   const facet = ['type', ...Object.keys(one), ...Object.keys(other)].find(
     (name) => name !== lifetime && one[name] !== other[name],
   );
-  return facet === undefined ? undefined : { ...type, facet, values: excerpt(one[facet], other[facet]) };
+  if (facet === undefined) return undefined;
+  const part = findPart(one[facet], other[facet]);
+  const values = excerpt(one[facet], other[facet]);
+  return { ...type, facet, values, ...(part && { part }), rows: listRows(one, other) };
 }
 
 function formatObject(facets: Readonly<Record<string, string>> | undefined): string | undefined {
@@ -135,13 +139,12 @@ function formatObject(facets: Readonly<Record<string, string>> | undefined): str
   return facets && `{${fields.join()}}`;
 }
 
-/** Shortens two texts to the surroundings of the first character in which they differ. */
-function excerpt(one: string | undefined, other: string | undefined): Difference['values'] {
-  let at = 0;
-  while (one?.[at] !== undefined && one[at] === other?.[at]) at++;
-  const start = Math.max(0, at - shown.before);
-  const end = at + shown.after;
-  const cut = (text: string | undefined): string | null =>
-    text === undefined ? null : `${start > 0 ? '...' : ''}${text.slice(start, end)}${text.length > end ? '...' : ''}`;
-  return [cut(one), cut(other)];
+function listRows(one: Facets, other: Facets): readonly FacetRow[] {
+  const differing = Object.keys(withoutLifetime({ ...one, ...other })).filter((name) => one?.[name] !== other?.[name]);
+  // The report names the type of a missing object above its rows.
+  const isTypeKnown = (one === undefined || other === undefined) && differing.length > 1;
+  return differing
+    .filter((facet) => facet !== 'type' || !isTypeKnown)
+    .slice(0, maxRows)
+    .map((facet) => ({ facet, values: markDifferences(one?.[facet], other?.[facet]) }));
 }

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { nodeNames } from '../../core/ids.ts';
+import type { QuietPoint } from '../../core/store-commands.ts';
 import { instant, seconds } from '../../core/time.ts';
 import { Attempts } from '../../protocol/attempts.ts';
 import { QuietPointCall } from './quiet-point.ts';
@@ -61,4 +62,22 @@ test('the remaining time of an object is no change, and an object that is about 
   expect(poll([answer(90), answer(89), answer(88)])).toEqual(
     expect.objectContaining({ end: 'agreed', since: 0, digests: { session: { value: '1' }, lock: null } }),
   );
+});
+
+test('an internal error persists although the end of its long text varies', () => {
+  const answers = Array.from({ length: 100 }, (_, index) => ({ ...internal, error: `${'e'.repeat(400)} at ${index}` }));
+  expect(poll(answers)).toMatchObject({ internal: { node: 'n1' } });
+});
+
+test.each([
+  [8, 3, undefined],
+  [60, 45, true],
+])('of %i changes, the rules get five, and the report %i more', (count, further, hasMoreDifferences) => {
+  const objects = Object.fromEntries(Array.from({ length: count }, (_, index) => [`k${index}`, { value: '1' }]));
+  const point = poll([dump], { expected: { objects, askedAt: instant(0) } }) as QuietPoint;
+  expect([point.changes.length, point.further?.length, point.hasMoreDifferences]).toEqual([
+    5,
+    further,
+    hasMoreDifferences,
+  ]);
 });

@@ -13,6 +13,7 @@ import {
   type Difference,
   type DumpRequest,
   type QuietPoint,
+  identifyError,
   pollTimeout,
   readDump,
 } from '../../core/store-commands.ts';
@@ -26,7 +27,9 @@ const confirmationTime = seconds(1);
 const pauses = { min: milliseconds(20), max: seconds(5) };
 /** Unexpected dumps count as final at the deadline only if they have not changed for this fraction of the wait. */
 const minStableFraction = 1 / 3;
+/** The rules judge the first few differences of a quiet point. A report also shows the further ones. */
 const maxDifferences = 5;
+const maxRecorded = 50;
 /** An object that expires within this time may be gone before the other nodes, or the next poll, have read it. */
 const minLifetime = pollTimeout + pauses.max;
 
@@ -117,7 +120,7 @@ export class QuietPointCall {
   #judgePoll(now: Instant, effects: ClientEffects): void {
     const { request, nodes } = this.#options;
     const expected = this.#findExpected(now);
-    const poll = comparePoll(nodes, this.#answers);
+    const poll = comparePoll(nodes, this.#answers, maxDifferences);
     const isRepeated = this.#follow(now, poll);
     const isAgreed = poll.absent.length === 0 && poll.differences.length === 0;
     const changes = isAgreed && expected !== undefined ? compareDumps(expected, poll.objects, maxDifferences) : [];
@@ -139,6 +142,7 @@ export class QuietPointCall {
       // The judge compares the digests too, and must know which objects may have expired.
       digests: toDigests({ ...objects, ...listExpired(this.#options.expected?.objects, expected) }),
       changes,
+      ...this.#findFurther(poll, changes, expected),
       ...changing,
       ...error,
     };
@@ -150,6 +154,22 @@ export class QuietPointCall {
       'verify',
       effects,
     );
+  }
+
+  #findFurther(
+    { differences, objects }: Poll,
+    changes: readonly Difference[],
+    expected: CanonicalDump = {},
+  ): Pick<QuietPoint, 'further' | 'hasMoreDifferences'> {
+    if (differences.length + changes.length < maxDifferences) return {};
+    const all =
+      changes.length > 0
+        ? compareDumps(expected, objects, maxRecorded + 1)
+        : comparePoll(this.#options.nodes, this.#answers, maxRecorded + 1).differences;
+    return {
+      further: all.slice(maxDifferences, maxRecorded),
+      ...(all.length > maxRecorded && { hasMoreDifferences: true }),
+    };
   }
 
   /** Returns the previous dump, without the objects that may have expired since then on some node's clock. */
@@ -205,7 +225,8 @@ export class QuietPointCall {
     const [internal] = [...this.#answers].flatMap(([node, answer]) =>
       'isInternal' in answer ? { node, error: answer.error } : [],
     );
-    if (internal?.error !== this.#internal?.error) this.#internal = internal && { ...internal, since: now };
+    const [current, previous] = [internal, this.#internal].map((one) => one && identifyError(one.error));
+    if (current !== previous) this.#internal = internal && { ...internal, since: now };
     return internal !== undefined && now - (this.#internal?.since ?? now) >= confirmationTime ? { internal } : {};
   }
 
@@ -242,7 +263,7 @@ const listExpired = (previous: CanonicalDump = {}, expected: CanonicalDump = {})
 const haveSamePosition = (members: readonly Dumped[]): boolean =>
   new Set(members.map(({ position }) => JSON.stringify(position))).size === 1;
 
-function comparePoll(nodes: readonly NodeId[], answers: ReadonlyMap<NodeId, Answer>): Poll {
+function comparePoll(nodes: readonly NodeId[], answers: ReadonlyMap<NodeId, Answer>, limit: number): Poll {
   const all = nodes.map((node) => ({ node, ...(answers.get(node) as Answer) }));
   const dumps = all
     .filter((one): one is Dumped => 'objects' in one)
@@ -252,7 +273,7 @@ function comparePoll(nodes: readonly NodeId[], answers: ReadonlyMap<NodeId, Answ
   const groups = [...groupBy(leadersFirst, ({ group }) => group).values()];
   const differences = groups.flatMap(([first, ...others]) =>
     others.flatMap(({ node, objects }) =>
-      compareDumps(first.objects, objects, maxDifferences).map((one) => ({
+      compareDumps(first.objects, objects, limit).map((one) => ({
         ...one,
         nodes: [first.node, node] as const,
       })),
@@ -269,7 +290,7 @@ function comparePoll(nodes: readonly NodeId[], answers: ReadonlyMap<NodeId, Answ
     abstained: all.filter((one) => 'abstains' in one).map(({ node }) => node),
     absent: all.filter((one) => 'error' in one),
     groups: groups.filter(({ length }) => length > 1).length,
-    differences: differences.slice(0, maxDifferences),
+    differences: differences.slice(0, limit),
     isCaughtUp: hasPositions ? groups.every(haveSamePosition) : undefined,
   };
 }

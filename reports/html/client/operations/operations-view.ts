@@ -1,5 +1,6 @@
 /** Controls the list of operations: its filters, its rows, and navigation to an operation. */
 import { formatCount, pluralize } from '../../../../src/core/format.ts';
+import { runCommand } from '../../../../src/core/store-commands.ts';
 import { flags } from '../../../operations/columns.ts';
 import type { RunOperations } from '../../../operations/run-operations.ts';
 import type { PageWindow, PageElement } from '../dom.ts';
@@ -107,8 +108,9 @@ export class OperationsView {
   #count(): void {
     const all = this.#run.operations.length;
     const listed = this.#rows.operations.length;
-    this.#part('count').textContent =
-      listed === all ? pluralize(all, 'operation') : `${formatCount(listed)} of ${pluralize(all, 'operation')}`;
+    // The operations of the workload `commands` include its dumps, so their number is not that of the commands.
+    const total = pluralize(all, this.#run.operations.f.names.includes(runCommand) ? 'row' : 'operation');
+    this.#part('count').textContent = listed === all ? total : `${formatCount(listed)} of ${total}`;
     this.#part('empty').hidden = listed > 0;
   }
 

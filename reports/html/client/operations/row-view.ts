@@ -1,4 +1,5 @@
 /** Creates the row elements. Text from the run is only ever inserted as text nodes. */
+import { runCommand } from '../../../../src/core/store-commands.ts';
 import { formatDuration } from '../../../../src/core/time-format.ts';
 import { lowerBound } from '../../../operations/lower-bound.ts';
 import type { RunOperations } from '../../../operations/run-operations.ts';
@@ -46,11 +47,13 @@ export class RowView {
     const nodeName = node.names[node.index[index] as number] as string;
     const role = leadersAt(this.#run.leaders, time).find((leader) => leader.node === nodeName)?.role ?? '';
     const { mark, label } = displayOutcome(operations, index);
+    // A store's own command is shown without the name under which the history records it.
+    const call = name === runCommand ? [text(index)] : [this.#part('f', name), text(index).slice(name.length)];
     const row = this.#row(time, this.#waiting('operation', index, time, next), [
       this.#cell('process', `process ${process[index]}`),
       this.#cell('node', nodeName, this.#part('more', role)),
       this.#cell('key', key.names[key.index[index] as number] as string),
-      this.#cell(`call ${functionClass(name)}`, this.#part('f', name), text(index).slice(name.length)),
+      this.#cell(`call ${functionClass(name)}`, ...call),
       this.#cell(
         `latency ${functionClass(name)}`,
         isUntimed ? this.#part('') : this.#bar(latency),

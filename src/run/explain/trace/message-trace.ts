@@ -47,6 +47,8 @@ export async function buildMessageTrace(
 ): Promise<MessageTrace | null> {
   const { plan, outcome, roles } = report;
   if (!traitsOf(plan.environment).isDeterministic || outcome.exitCode === 2) return null;
+  // The messages before a failure of the workload `commands` are only its polls for dumps.
+  if (report.commandTally !== undefined && outcome.exitCode === 1) return null;
   const operations = operationsIn(recording.events);
   const built = await (outcome.exitCode === 0 ? tracePass : traceFailure)(
     report,

@@ -20,17 +20,21 @@ export function checkProperty(
   finalFrom: number | null,
   fellBehind: boolean,
   run?: RunContext,
-): { readonly property?: ModelResult } & Pick<RunReport, 'workloadFigures' | 'commandSteps' | 'commandTally'> {
+): { readonly property?: ModelResult } & Pick<
+  RunReport,
+  'workloadFigures' | 'commandSteps' | 'commandTally' | 'commandEvidence'
+> {
   if (property === undefined) return {};
   const checked = property.check(operations, finalFrom, run);
   const isExcused = fellBehind && checked.valid === false && checked.violation.isOverdue === true;
   const result = isExcused ? excuseOverdue(checked, 'the run fell far behind the real clock') : checked;
-  const { figures, steps, tally } = result;
+  const { figures, steps, tally, evidence } = result;
   return {
     property: toModelResult(result),
     ...(figures && { workloadFigures: figures }),
     ...(steps && { commandSteps: steps }),
     ...(tally && { commandTally: tally }),
+    ...(evidence && { commandEvidence: evidence }),
   };
 }
 

@@ -19,6 +19,7 @@ export function describeRun(
     faults: faults.map((fault) => toPastFault(test, fault)),
     mayStayDown: (node) => whyMayStayDown(test, injected, node) !== null,
     crashedAt: findings.find(({ kind }) => kind === 'exit')?.at ?? Infinity,
+    findingAt: findings[0]?.at,
     options: plan.systemOptions,
     isScript: scriptIn(plan) !== undefined,
     timeout: plan.attemptTimeout,

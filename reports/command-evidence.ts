@@ -1,0 +1,38 @@
+/** The wording that the console and the page share for a failure of the workload `commands`. */
+import type { CommandEvidence, ShownCommand } from '../src/core/command-evidence.ts';
+import { formatCount, pluralize } from '../src/core/format.ts';
+import type { Incident } from '../src/report/incident.ts';
+import type { RunReport } from '../src/report/run-report.ts';
+import { clip } from './wording.ts';
+
+/** Returns the evidence of an incident. Of several findings, only the first has any. */
+export function findCommandEvidence(
+  incident: Incident | undefined,
+  { commandEvidence, incidents }: Pick<RunReport, 'commandEvidence' | 'incidents'>,
+): CommandEvidence | undefined {
+  if (incident === undefined) return undefined;
+  if (incident.models.length > 0) return commandEvidence?.breach;
+  const findings = incidents.filter(({ models }) => models.length === 0);
+  return findings.every(({ window }) => window.to >= incident.window.to) ? commandEvidence?.finding : undefined;
+}
+
+export const listCommands = ({ steps }: CommandEvidence): readonly ShownCommand[] =>
+  steps.filter((step) => step.type === 'command');
+
+/** Says which commands the evidence has, as in `7 of 447 commands, naming “a”`. */
+export function describeChoice(evidence: CommandEvidence): string {
+  const { commandCount, object } = evidence;
+  const { length } = listCommands(evidence);
+  if (length === commandCount) return pluralize(length, 'command');
+  const choice = object === undefined ? 'shortly before the failure' : `naming “${clip(object, 59)}”`;
+  return `${formatCount(length)} of ${pluralize(commandCount, 'command')}, ${choice}`;
+}
+
+/** Returns the advice to shrink the run, unless it has been shrunk. */
+export const describeShrinking = (
+  { commandCount }: CommandEvidence,
+  { shrunk }: Pick<RunReport, 'shrunk'>,
+): string | undefined =>
+  shrunk === undefined && commandCount > 1
+    ? '“harness shrink” reduces the commands to those that the failure needs.'
+    : undefined;

@@ -1,0 +1,110 @@
+/**
+ * Finds the commands that may have caused a failure. Only shrinking can prove a cause, so each suspect has a reason
+ * that says no more than the history shows.
+ */
+import type { Operation } from 'knossos-ts';
+import { kindOfCommand, namesObject } from '../../src/core/command-syntax.ts';
+import { groupBy } from '../../src/core/group-by.ts';
+import type { Json } from '../../src/core/json.ts';
+import {
+  type CommandSyntax,
+  type Difference,
+  isFileCommand,
+  readDump,
+  runCommand,
+} from '../../src/core/store-commands.ts';
+import type { RunContext } from '../../src/generators/workload.ts';
+import { type Breach, isAccepted } from './rules.ts';
+
+export interface Suspects {
+  /** The commands that are worth showing, in the order of the history. */
+  readonly candidates: readonly Operation[];
+  /** Set if the candidates are the commands that name this object. */
+  readonly object?: string;
+  /** The suspects, the most likely first, each with a clause that says why it is one. */
+  readonly reasons: ReadonlyMap<Operation, string>;
+}
+
+const maxSuspects = 3;
+
+const blame = (commands: readonly Operation[], reason: string): Suspects['reasons'] =>
+  new Map(commands.toReversed().map((command) => [command, reason]));
+
+/**
+ * `operations` are those up to the failure, and `sent` are the commands among them that have reached a node. `breach` is
+ * undefined if the failure is a finding, such as a crash.
+ */
+export function findSuspects(
+  syntax: CommandSyntax,
+  operations: readonly Operation[],
+  sent: readonly Operation[],
+  run: RunContext,
+  breach: Breach | undefined,
+): Suspects {
+  const among = (suspects: readonly Operation[], reason: string): Suspects => ({
+    candidates: sent,
+    reasons: blame(suspects, reason),
+  });
+  if (breach === undefined) {
+    const since = operations.findLast(({ f, type }) => f === readDump && type === 'ok')?.called ?? -1;
+    const unanswered = sent.filter(({ type, called }) => type === 'info' && called > since).slice(0, 1);
+    if (unanswered.length > 0) return among(unanswered, 'it got no reply');
+  } else if (breach.offending.f === runCommand)
+    return among([breach.offending], breach.rule === 'internal' ? 'it got the internal error' : 'it got no reply');
+  else if (breach.rule === 'absent' && breach.command !== undefined)
+    return among([breach.command], 'it is the best match for the error');
+  else if ('difference' in breach) return findForDifference(syntax, operations, sent, run, breach);
+  return among(run.isScript ? sent.slice(-1) : [], 'it was the last command');
+}
+
+/** The name of a user's file may look like that of an object, so it is left out. */
+const commandOf = (input: unknown): Json => (isFileCommand(input) ? input.command : (input as Json));
+
+/** A command may leave out the qualifier in the name of an object, as in `bank.sessions` or `copy (database 1)`. */
+function listNaming(commands: readonly Operation[], object: string): readonly Operation[] {
+  const naming = (name: string): readonly Operation[] =>
+    commands.filter(({ input }) => namesObject(commandOf(input), name));
+  const exact = naming(object);
+  return exact.length > 0 ? exact : naming(object.replace(/ \(.*\)$/, '').replace(/^[^.]*\./, ''));
+}
+
+function findForDifference(
+  syntax: CommandSyntax,
+  operations: readonly Operation[],
+  sent: readonly Operation[],
+  run: RunContext,
+  breach: Extract<Breach, { readonly difference: unknown }>,
+): Suspects {
+  const { object } = breach.difference;
+  const naming = listNaming(sent, object);
+  const shown = naming.length === 0 ? { candidates: sent } : { candidates: naming, object };
+  if (breach.rule === 'rejected') {
+    const own = breach.commands.filter((command) => naming.includes(command));
+    const suspects = (own.length > 0 ? own : breach.commands).slice(-maxSuspects);
+    return { ...shown, reasons: blame(suspects, 'it must not change the data') };
+  }
+  if (naming.length === 0)
+    return { ...shown, reasons: blame(run.isScript ? sent.slice(-1) : [], 'it was the last command') };
+  // The replicas agreed at the previous quiet point, so a later command is more likely to have made them differ.
+  const previous = operations.findLast((one) => one.f === readDump && one !== breach.offending);
+  const later = naming.filter(({ called }) => breach.rule === 'replicas' && called > (previous?.called ?? -1));
+  return { ...shown, reasons: rankNaming(syntax, later.length > 0 ? later : naming, breach.difference, run.isScript) };
+}
+
+/** Chooses the suspects among the commands that name the object which differs. */
+function rankNaming(
+  syntax: CommandSyntax,
+  naming: readonly Operation[],
+  { object, facet, part }: Difference,
+  isScript: boolean,
+): Suspects['reasons'] {
+  const element = part?.kind === 'elements' ? part.first : undefined;
+  const writer = naming.findLast(({ input }) => element !== undefined && namesObject(commandOf(input), element));
+  if (writer !== undefined) return blame([writer], `it is the last command that names ${object} and ${element}`);
+  if (isScript || facet === undefined) return blame(naming.slice(-1), `it is the last command that names ${object}`);
+  // A wrong value outlasts many later commands, so several kinds of command remain possible.
+  const effective = naming.some(isAccepted) ? naming.filter(isAccepted) : naming;
+  const kinds = groupBy(effective.toReversed(), ({ input }) => kindOfCommand(syntax, input as Json));
+  const latest = [...kinds].slice(0, maxSuspects);
+  return new Map(latest.map(([kind, [command]]) => [command, `it is the last ${kind} that names ${object}`]));
+}
