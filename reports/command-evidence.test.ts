@@ -31,7 +31,7 @@ const withEvidence = ({ run, history }: Fixture, commandEvidence: object): Fixtu
   history,
 });
 
-/** Returns the texts of the elements with a name in the picture. */
+/** Returns the texts of the elements with a name in the picture. An element's own text precedes that of its children. */
 function texts({ run, history }: Fixture, name: string): readonly string[] {
   const [figure] = byClass(parseStrictly(page(run, history)), 'figure', 'command-figure');
   return elements(figure!)

@@ -90,10 +90,11 @@ function comparison({ replicas, objects }: DumpComparison): Markup {
   }`;
 }
 
+const missing = (span: number): Markup => html`<td rowspan="${span}"><mark class="missing">missing</mark></td>`;
+
 /** If one dump lacks the whole object, a single cell beside all rows says so. */
 function objectRows(rows: readonly FacetRow[]): Content {
   const lacking = [0, 1].find((side) => rows.every(({ values }) => values[side] === null));
-  const missing = (span: number): Markup => html`<td rowspan="${span}"><mark class="missing">missing</mark></td>`;
   return rows.map(
     ({ facet, values }, index) =>
       html`<tr>

@@ -109,14 +109,15 @@ class Pieces {
 
 /** Returns both JSON texts with their differences marked, and with long equal stretches shortened. */
 export function markDifferences(one: string | undefined, other: string | undefined): Pair<MarkedText | null> {
-  const markSide = (own: Json | undefined, opposite: Json | undefined): MarkedText | null => {
-    if (own === undefined) return null;
-    const pieces = new Pieces();
-    mark(own, opposite, pieces);
-    return pieces.shortened;
-  };
   const values = [parse(one), parse(other)] as const;
   return [markSide(values[0], values[1]), markSide(values[1], values[0])];
+}
+
+function markSide(own: Json | undefined, opposite: Json | undefined): MarkedText | null {
+  if (own === undefined) return null;
+  const pieces = new Pieces();
+  mark(own, opposite, pieces);
+  return pieces.shortened;
 }
 
 function mark(own: Json, opposite: Json | undefined, pieces: Pieces): void {
