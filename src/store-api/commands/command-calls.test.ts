@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { type CommandOutput, keepsDump } from '../../core/store-commands.ts';
 import { callCommandHook } from './command-calls.ts';
 
 /** Runs one command, and returns what the history would record. The connection redacts the word `hunter2`. */
@@ -40,4 +41,9 @@ test.each([[false], [true]])('an error is kept whole up to 4,000 characters (int
     record(() => Promise.reject(new Error('e'.repeat(length))), { isInternalError: () => isInternal });
   expect(await reject(4000)).toMatchObject({ rejected: 'e'.repeat(4000) });
   expect(await reject(9000)).toMatchObject({ rejected: `${'e'.repeat(4000)}...` });
+});
+
+test('a neutral command with a reply must still keep the dump', async () => {
+  const output = await record(() => 'OK', { isNeutral: () => true });
+  expect([output, keepsDump(output as CommandOutput)]).toEqual([{ result: 'neutral', reply: '"OK"' }, true]);
 });
