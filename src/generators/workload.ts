@@ -3,7 +3,7 @@ import type { Operation } from 'knossos-ts';
 import type { Json } from '../core/json.ts';
 import type { CommandTally } from '../core/command-tally.ts';
 import type { CommandEvidences } from '../core/command-evidence.ts';
-import type { CommandSteps } from '../core/command-steps.ts';
+import type { CommandSteps, StoreSetup } from '../core/command-steps.ts';
 import type { Call } from '../protocol/client.ts';
 import type { AnyConsistencyModel, Guarantee } from '../protocol/guarantees.ts';
 import type { OptionDefinition } from '../protocol/option-definition.ts';
@@ -202,6 +202,8 @@ export interface RunContext {
   readonly isScript: boolean;
   /** How long a client waits for the reply of a node. */
   readonly timeout: number;
+  /** Describes how a store was started, for a bug report. */
+  readonly describeSetup?: () => StoreSetup | undefined;
 }
 
 export interface PastFault {

@@ -52,8 +52,8 @@ export function judgeCommands(
     ],
   };
   const [breach, ...others] = ruling.breaches;
-  const steps = run.isScript ? listSteps(support.syntax, operations, run, tally.object) : undefined;
   const evidence = collectEvidence(support.syntax, operations, run, breach);
+  const steps = run.isScript ? listSteps(support.syntax, operations, run, breach) : undefined;
   if (breach !== undefined) {
     const violation = describeBreach(breach, support);
     const otherNames = [...new Set(others.map((one) => describeBreach(one, support).name))].filter(
