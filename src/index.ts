@@ -25,7 +25,7 @@ export type { Dump, FileEntry } from './store-api/commands/command-fields.ts';
 export { type Grammar, type SqlDialect, extendGrammar } from '../systems/clients/sql-commands/dialect.ts';
 export { type SqlEngine, sqlCommands } from '../systems/clients/sql-commands/hooks.ts';
 export { sqlDialects } from '../systems/clients/sql-commands/registry.ts';
-export type { CommandFailure, CommandStep } from './core/command-steps.ts';
+export type { CommandFailure, CommandStep, NodeSetup } from './core/command-steps.ts';
 export type { Violation } from './protocol/system.ts';
 export { program } from './store-api/program.ts';
 export { Redirect, Refused } from './store-api/failures.ts';

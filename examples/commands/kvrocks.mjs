@@ -11,9 +11,8 @@ async function compact({ server }) {
 export default defineStore({
   ...clients.redis,
   name: 'kvrocks',
-  // This makes commands the default workload, so the definition needs no claim. The client's script for bug reports would
-  // start a Redis server.
-  commands: { ...clients.redis.commands, onlyIfNamed: false, script: undefined },
+  // This makes commands the default workload, so the definition needs no claim.
+  commands: { ...clients.redis.commands, onlyIfNamed: false },
   options: {
     ...clients.redis.options,
     commandDocs: { value: '', summary: "A file with a Redis server's reply to COMMAND DOCS." },

@@ -13,8 +13,8 @@ export default defineStore({
   claim: 'linearizable',
   nodeCount: 1,
   ports: { client: 6666, peer: 6667 },
-  files: ({ folder }) => ({
-    'kvrocks.conf': `bind 0.0.0.0\ndir ${folder}\nlog-dir stdout\nworkers 2\nrocksdb.write_options.sync yes\n`,
+  files: ({ folder, client }) => ({
+    'kvrocks.conf': `bind ${client.replace(':', '\nport ')}\ndir ${folder}\nlog-dir stdout\nworkers 2\nrocksdb.write_options.sync yes\n`,
   }),
   command: ({ folder }) => ['kvrocks', '-c', `${folder}/kvrocks.conf`],
   admin: { compact },

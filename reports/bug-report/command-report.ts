@@ -1,31 +1,155 @@
-/** Renders a short failure of the workload `commands` as Markdown, for maintainers who do not have harness. */
-import { pluralize } from '../../src/core/format.ts';
-import type { CommandSteps } from '../../src/core/command-steps.ts';
+/** Renders a failure of the workload `commands` as Markdown, for maintainers who do not have harness. */
+import { printableLines } from 'knossos-ts';
+import type { CommandRule, CommandSteps, NodeSetup, StoreSetup } from '../../src/core/command-steps.ts';
+import { joinNames, pluralize } from '../../src/core/format.ts';
+import { groupBy } from '../../src/core/group-by.ts';
+import { quoteLiteral } from '../../src/core/shell-quote.ts';
 import type { RunReport } from '../../src/report/run-report.ts';
-import { codeBlock, codeSpan } from '../rows/markdown.ts';
-import { formatVersion } from '../wording.ts';
+import { codeSpan } from '../rows/markdown.ts';
 
-const block = (text: string, language: string): string => codeBlock(text.split('\n'), language);
+type Run = Pick<RunReport, 'plan' | 'versions' | 'outcome' | 'incidents' | 'models' | 'findings'>;
 
-export function formatCommandReport(run: RunReport, { lines, script }: CommandSteps): string {
-  const {
-    plan,
-    versions,
-    outcome,
-    incidents: [incident],
-  } = run;
-  const store = formatVersion({ system: plan.system, version: versions.store }) || plan.system;
-  const refutation = run.models.find(({ valid }) => valid === false)?.refutation;
-  const seen = refutation?.sentence ?? incident?.sentence ?? outcome.headline;
+/** Unlike `codeBlock`, this keeps tabs, because a reader saves these blocks as files. */
+function block(text: string, language = 'text'): string {
+  const body = printableLines(text.replaceAll('\r\n', '\n').replace(/\n$/, ''));
+  const longest = (body.match(/`+/g) ?? []).reduce((max, { length }) => Math.max(max, length), 2);
+  const fence = '`'.repeat(longest + 1);
+  return `${fence}${language}\n${body}\n${fence}`;
+}
+
+const expectations: { readonly [Rule in CommandRule]: string } = {
+  stable: 'The last dump equals the one before it, because no command between them may change the data.',
+  replicas: 'All replicas return the same data once they have received all writes.',
+  rejected:
+    'The last dump equals the one before it. A command that the store rejects has no effect, and neither has a rollback or maintenance.',
+  verify: "The store's own integrity check passes.",
+  internal: 'The store runs each request, or rejects it with an ordinary error. It reports no internal error or corruption.',
+  absent: 'Each node returns its data while no fault is active.',
+  unanswered: 'The store answers each command while no fault is active.',
+};
+
+const scriptOutcomes = {
+  shown: 'harness ran this script once, and it showed the bug.',
+  'not-shown': 'harness ran this script once, and it did not show the bug, which may depend on timing or on a setting.',
+  undecided: 'harness ran this script once, and it could not tell whether the bug shows.',
+  none: 'harness has not run this script.',
+};
+
+export function formatCommandReport(run: Run, steps: CommandSteps): string {
+  const { plan, versions, incidents } = run;
+  const { lines, script, scriptOutcome = 'none', setup } = steps;
+  const version = typeof versions.store === 'string' ? versions.store : undefined;
+  const store = [plan.system, version ?? []].flat().join(' ');
   return `${[
-    `# ${codeSpan(`${store}: ${incident?.anomaly ?? 'failure after a few commands'}`)}`,
-    '## Seen',
-    block(seen, 'text'),
-    '## Expected',
-    'The data stays the same while no command is sent, all replicas have the same data, and the store keeps serving. The cause was not analyzed.',
+    `# ${codeSpan(`${store}: ${incidents[0]?.anomaly ?? 'failure'}`)}`,
+    `${version === undefined ? 'The store did not report its version.' : `The version is ${codeSpan(version)}.`} The test tool harness found this failure${plan.environment === 'sim' ? ' by running the unmodified programs with a simulated clock, network and disk' : ''}. The cause was not analyzed.`,
+    ...describeResult(run, steps),
     '## Steps',
-    `Start ${pluralize(plan.nodes.length, 'node')} without data. A dump is all data that a node returns, once it has stopped changing.`,
-    block(lines.join('\n'), 'text'),
-    ...(script === undefined ? [] : ['## A script with these steps', block(script, 'sh')]),
+    `Start ${pluralize(plan.nodes.length, 'node')} without data${setup?.starts[0] === undefined ? '' : ', as the section Setup shows'}. ${explainSteps(lines)}`,
+    block(lines.join('\n')),
+    ...(script === undefined
+      ? []
+      : ['## Script', `This script takes the steps without harness. ${scriptOutcomes[scriptOutcome]}`, block(script, 'sh')]),
+    ...(setup === undefined ? [] : [...describeStarts(setup), ...describeDefinition(setup, script !== undefined)]),
   ].join('\n\n')}\n`;
+}
+
+function describeResult({ models, findings, incidents, outcome }: Run, { rule }: CommandSteps): readonly string[] {
+  const refutation = models.find(({ valid }) => valid === false)?.refutation;
+  // The text of such a finding ends with the last lines of the node's log.
+  const crash = findings.find(({ kind }) => kind === 'exit');
+  const seen = [refutation?.sentence, crash?.text].filter((text) => text !== undefined);
+  const expected = [
+    ...(rule === undefined ? [] : [expectations[rule]]),
+    ...(crash === undefined ? [] : ['No node crashes or exits by itself, and each node starts again after it was stopped.']),
+  ];
+  return [
+    '## Seen',
+    ...(seen.length > 0 ? seen : [incidents[0]?.sentence ?? outcome.headline]).map((text) => block(text)),
+    '## Expected',
+    expected.join(' ') || 'The store keeps its data, and keeps serving.',
+  ];
+}
+
+/** Explains only the terms that the steps use. */
+function explainSteps(lines: readonly string[]): string {
+  const terms = [
+    ['(take dumps', 'A dump is all data that a node returns, once it has stopped changing.'],
+    ['(stop ', 'To stop a node, send it SIGTERM, and wait until it has exited.'],
+    ['(kill ', 'To kill a node, send it SIGKILL.'],
+    ['(power ', 'A power loss kills a node, and drops the writes that it has not synced.'],
+    ['(pause ', 'To pause a node, send it SIGSTOP, and later SIGCONT.'],
+    ['(admin ', 'An admin step runs the maintenance task that it names.'],
+  ] as const;
+  const used = terms.flatMap(([start, text]) => (lines.some((line) => line.startsWith(start)) ? text : []));
+  return ['Take these steps in order.', ...used].join(' ');
+}
+
+function describeStarts({ starts, composeFiles }: StoreSetup): readonly string[] {
+  if (starts.length === 0) return [];
+  if (starts.some(({ service }) => service !== undefined)) {
+    const files = composeFiles.length === 0 ? '' : ` of ${joinNames(composeFiles.map(codeSpan))}`;
+    const nodes = starts.map(
+      ({ node, service = '', image }) =>
+        `- ${node} is the service ${codeSpan(service)}${image === undefined ? '' : `, with the image ${codeSpan(image)}`}.`,
+    );
+    return ['## Setup', `Start the Compose project${files} with empty volumes.`, nodes.join('\n')];
+  }
+  const files = starts.flatMap(({ folder, files: own }) =>
+    Object.entries(own).map(([path, text]) => ({ path: `${folder}/${path}`, text })),
+  );
+  const all = JSON.stringify(starts);
+  const notes = [
+    'Start each node in a shell of its own. The run itself had other folders and addresses.',
+    ...(files.length === 0 ? [] : ['Save the files below first.']),
+    ...(all.includes('[redacted]') ? ['Replace `[redacted]` with a secret of your own.'] : []),
+    ...(all.includes('/path/to/') ? ['Replace `/path/to/` with the place of that file on your machine.'] : []),
+  ];
+  return [
+    '## Setup',
+    notes.join(' '),
+    ...formatCommands(starts),
+    ...[...groupBy(files, ({ text }) => text)].flatMap(([text, copies]) => [
+      `${joinNames(copies.map(({ path }) => codeSpan(path)))}:`,
+      block(text),
+    ]),
+  ];
+}
+
+/** An argument of several lines, such as a shell script, is shown once, because the nodes usually share it. */
+function formatCommands(starts: readonly NodeSetup[]): readonly string[] {
+  const texts = [...new Set(starts.flatMap(({ command }) => command.filter((word) => word.includes('\n'))))];
+  const nameText = (text: string): string => `/tmp/data/argument-${texts.indexOf(text) + 1}`;
+  const formatStart = ({ node, folder, client, command, environment, image, build }: NodeSetup): string => {
+    const variables = Object.entries(environment).map(([name, value]) => quoteLiteral(`${name}=${value}`));
+    const words = command.map((word) => (texts.includes(word) ? `"$(cat ${nameText(word)})"` : quoteLiteral(word)));
+    const heading = `# ${node} serves clients at ${client}.`;
+    if ((image ?? build) === undefined) {
+      const line = [...(variables.length === 0 ? [] : ['env', ...variables]), ...words].join(' ');
+      return `${heading}\nmkdir -p ${folder} && cd ${folder} && ${line}`;
+    }
+    const [program, ...rest] = words;
+    return [
+      `${heading}\ndocker run --rm --network host -v ${folder}:${folder}`,
+      ...variables.map((variable) => `-e ${variable}`),
+      ...(program === undefined ? [] : [`--entrypoint ${program}`]),
+      image === undefined ? `"$(docker build -q ${quoteLiteral(build ?? '')})"` : quoteLiteral(image),
+      ...rest,
+    ].join(' ');
+  };
+  return [
+    block(starts.map(formatStart).join('\n\n'), 'sh'),
+    ...texts.flatMap((text) => [`${codeSpan(nameText(text))}:`, block(text)]),
+  ];
+}
+
+/** A script already shows how to send the commands and read the data, but it does not run the definition's `setup`. */
+function describeDefinition({ definition, hasOwnSetup }: StoreSetup, hasScript: boolean): readonly string[] {
+  const files = Object.entries(definition);
+  if (files.length === 0 || (hasScript && !hasOwnSetup)) return [];
+  return [
+    '## The code of the test',
+    `This code shows what was sent; you need not run it. \`commands.run\` sends a command, \`dump\` reads the data of a node, and any \`admin\` has the maintenance tasks.${hasOwnSetup ? ' `setup` ran once before the steps.' : ''}`,
+    ...files.flatMap(([name, code]) => [`${codeSpan(name)}:`, block(code, 'js')]),
+  ];
 }

@@ -1,6 +1,39 @@
 /** The steps of a failure of the workload `commands`, as a bug report lists them. */
 import type { Json } from './json.ts';
 
+/** How a node was started. Its folder and addresses work on any machine, and `[redacted]` stands for each secret. */
+export interface NodeSetup {
+  readonly node: string;
+  /** The node's data folder. It is empty for a service of a Compose project, like `client` and `command`. */
+  readonly folder: string;
+  /** The `host:port` at which the node serves clients. */
+  readonly client: string;
+  readonly command: readonly string[];
+  readonly environment: { readonly [name: string]: string };
+  /** The contents of the files that the node needs, by their path in its folder. */
+  readonly files: { readonly [path: string]: string };
+  /** The image in which the node ran. */
+  readonly image?: string;
+  /** The name of the folder from which the node's image was built. */
+  readonly build?: string;
+  /** The node's service in a Compose project. */
+  readonly service?: string;
+}
+
+/** What a reader needs to set up the store without harness. */
+export interface StoreSetup {
+  readonly starts: readonly NodeSetup[];
+  /** The names of the Compose files, without their folders. */
+  readonly composeFiles: readonly string[];
+  /** The source code of a user's definition, by the name of each file. */
+  readonly definition: { readonly [name: string]: string };
+  /** Whether those files have a `setup` function. */
+  readonly hasOwnSetup: boolean;
+}
+
+/** The rules of the workload. A crash breaks none of them, because it fails any run. */
+export type CommandRule = 'stable' | 'replicas' | 'rejected' | 'verify' | 'internal' | 'absent' | 'unanswered';
+
 /** The steps that lead to a failure. */
 export interface CommandFailure<Command = Json> {
   readonly nodes: readonly string[];
@@ -11,6 +44,15 @@ export interface CommandFailure<Command = Json> {
   readonly object: string | undefined;
   /** Whether a node has crashed or exited by itself. */
   readonly hasCrashed: boolean;
+  /** The first rule that the store has broken. */
+  readonly rule?: CommandRule | undefined;
+  /** The facet of `object` that differed. Undefined if one of the dumps lacked the whole object. */
+  readonly facet?: string | undefined;
+  /** The value of the object's facet `type`. */
+  readonly objectType?: string | undefined;
+  /** The store's own words, for the rules `verify`, `internal` and `absent`. */
+  readonly error?: string | undefined;
+  readonly starts?: readonly NodeSetup[] | undefined;
 }
 
 export type CommandStep<Command = Json> =
@@ -20,6 +62,10 @@ export type CommandStep<Command = Json> =
       readonly node: string | undefined;
       /** Set if the command must leave the dump unchanged: always (`neutral`), or only if it is rejected again (`rejected`). */
       readonly keepsDump?: 'neutral' | 'rejected';
+      /** How the store answered. Missing if it gave no reply, or an internal error. */
+      readonly reply?: 'accepted' | 'rejected';
+      /** Set for the command that has broken the rule `internal` or `unanswered`. */
+      readonly isOffending?: true;
     }
   | { readonly type: 'dump' }
   /** The start or the end of a fault. `variant` is the function's name if `nemesis` is `admin`. */
@@ -30,10 +76,16 @@ export type CommandStep<Command = Json> =
       readonly nodes: readonly string[];
     };
 
-/** The steps of a short run, for people. */
+/** The steps of a run that follows a script, for people. */
 export interface CommandSteps {
   /** The commands in the store's own syntax. The faults and the quiet points stand between them, in parentheses. */
   readonly lines: readonly string[];
   /** A shell script that takes those steps without harness. Missing if the definition cannot write one. */
   readonly script?: string;
+  /** What the script reported when harness ran it: exit code 1, 0 or any other. Missing if harness has not run it. */
+  readonly scriptOutcome?: 'shown' | 'not-shown' | 'undecided';
+  /** The first rule that the store has broken. */
+  readonly rule?: CommandRule;
+  /** Missing in the reports of earlier versions. */
+  readonly setup?: StoreSetup;
 }

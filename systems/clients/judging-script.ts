@@ -2,90 +2,153 @@
  * Assembles the shell script of a bug report that starts its own servers and judges their data. It exits with 1 if the bug
  * shows, with 0 if it does not, and with 125 if it cannot tell, which are the codes that `git bisect run` expects.
  */
-import type { CommandFailure, CommandStep } from '../../src/core/command-steps.ts';
+import type { CommandFailure, CommandRule, CommandStep } from '../../src/core/command-steps.ts';
+import { quoteText } from './shell-text.ts';
 
 export type ActiveStep<Command> = Exclude<CommandStep<Command>, { readonly type: 'dump' }>;
 
 export interface ScriptedStore<Command> {
   /**
-   * Defines the variables `PORT`, `programs` (the server, then the other tools that it needs) and `error` (a pattern for
-   * the reply to a rejected command), and these shell functions:
-   * - `launch NODE` starts a server in the background.
+   * Defines the variables `programs` (the server, then the other tools that it needs) and `error` (an extended regular
+   * expression for the reply to a rejected command), and these shell functions:
+   * - `launch NODE` replaces the shell with a server.
    * - `is_listening NODE` succeeds if anything answers at the node's address.
    * - `is_ready NODE` succeeds if the node serves requests.
    * - `data NODE` prints the node's data, or fails if the node has not caught up.
+   * It may also replace what `defaults` defines.
    */
   readonly definitions: string;
   /** The lines that make a cluster of the new nodes. */
   readonly setup: readonly string[];
+  /** The line that follows each comparison, such as an integrity check. */
+  readonly check?: string | undefined;
+  /** The line that follows the steps. It may set the variable `doubt`. */
+  readonly lastCheck?: string | undefined;
+  /**
+   * The rules that the script checks, besides those about differing data. For `unanswered`, a command must exit with 124
+   * after a timeout.
+   */
+  readonly rules: readonly CommandRule[];
+  /**
+   * Matches the start command, the files or the image of a node that runs the same server as the script. Missing if the
+   * script uses the nodes' own start commands.
+   */
+  readonly software?: RegExp | undefined;
   /** Why the script may miss this failure, such as `it does not read the library`. It then never exits with 0. */
   readonly doubt: string | undefined;
-  /** Returns the lines of a step, or undefined for a fault that a script cannot inject. A command's last line prints its reply. */
+  /**
+   * Returns the lines of a step, or undefined for a fault that a script cannot inject. A command's last line is a simple
+   * command of the shell, which prints the reply.
+   */
   formatStep(step: ActiveStep<Command>): readonly string[] | undefined;
 }
 
-const functions = String.raw`dir=$(mktemp -d) || exit 125
-trap 'kill -9 $(cat "$dir"/*.pid 2>/dev/null) 2>/dev/null; echo "The logs are in $dir."' EXIT
-trap 'exit 125' HUP INT PIPE QUIT TERM
-found() { echo "The bug shows: $1"; exit 1; }
-undecided() { echo "This script cannot tell whether the bug shows: $1" >&2; exit 125; }
-case $WAIT$PORT in *[!0-9]*) undecided 'WAIT and PORT must be whole numbers.' ;; esac
+/** A failure of the shell itself must not look like a verdict, so the exit code comes from a variable. */
+const preamble = String.raw`export LC_ALL=C
+dir=$(mktemp -d) && dir=$(cd "$dir" && pwd -P) || exit 125
+exec 3>&1
+verdict=125 on_exit=undecided doubt=
+trap 'clean_up; echo "The logs are in $dir." >&3; exit $verdict' EXIT
+trap exit HUP INT PIPE QUIT TERM
+clean_up() { for one in "$dir"/*.pid; do [ ! -e "$one" ] || send_signal KILL "$(cat "$one")" 2>/dev/null; done; }
+found() { printf 'The bug shows: %s\n' "$1" >&3; verdict=1; exit; }
+undecided() { printf 'This script cannot tell whether the bug shows: %s\n' "$1" >&2; exit; }`;
+
+/**
+ * `before_start` runs in the script's own shell, unlike `launch`. `excuse_difference` gets the two files of data that
+ * differ. `clean_exits` lists the statuses of a server that has stopped as it should.
+ */
+const defaults = `send_signal() { kill "-$1" "$2"; }
+before_start() { :; }
+excuse_difference() { :; }
+clean_exits='0 143'`;
+
+const functions = String.raw`case $WAIT$PORT in *[!0-9]*) undecided 'WAIT and PORT must be whole numbers.' ;; esac
 for program in $programs; do command -v "$program" >/dev/null || undecided "$program is not installed."; done
 "${'${programs%% *}'}" --version | head -n 1
-on_exit=undecided
+has_ended() { ! kill -0 "$1" 2>/dev/null; }
+report_exit() { tail -n 20 "$dir/$1.log" >&3; $on_exit "$1 $2."; }
 check_running() {
   for one in $nodes; do
-    [ ! -e "$dir/$one.pid" ] || kill -0 "$(cat "$dir/$one.pid")" 2>/dev/null || $on_exit "$one has exited."
+    if [ -e "$dir/$one.pid" ] && has_ended "$(cat "$dir/$one.pid")"; then rm "$dir/$one.pid"; report_exit "$one" 'has exited'; fi
   done
 }
 # retry COMMAND... repeats a command until it succeeds, for up to WAIT seconds.
 retry() {
-  deadline=$(($(date +%s) + WAIT))
-  until "$@"; do
+  set -- $(($(date +%s) + WAIT)) "$@"
+  until attempt "$@"; do
     check_running
-    [ "$(date +%s)" -lt "$deadline" ] || return 1
-    sleep 0.1
+    [ "$(date +%s)" -lt "$1" ] || return 1
+    sleep 0.02
   done
 }
+attempt() { shift; "$@"; }
 start() {
   for node; do
     if is_listening "$node"; then undecided "the port of $node is in use. Set PORT."; fi
-    launch "$node" >>"$dir/$node.log" 2>&1 &
+    before_start "$node"
+    launch "$node" >>"$dir/$node.log" 2>&1 3>&- 4>&- &
     echo $! >"$dir/$node.pid"
   done
   for node; do retry is_ready "$node" || undecided "$node was not ready after $WAIT s."; done
 }
-has_ended() { ! kill -0 "$1" 2>/dev/null; }
 # stop SIGNAL NODE...
 stop() {
   check_running
   signal=$1; shift
   for node; do
     pid=$(cat "$dir/$node.pid")
-    kill "-$signal" "$pid"
+    send_signal "$signal" "$pid"
     mv "$dir/$node.pid" "$dir/stopping.pid"
     retry has_ended "$pid" || undecided "$node had not stopped after $WAIT s."
     wait "$pid" 2>/dev/null
     status=$?
     rm "$dir/stopping.pid"
-    case $signal$status in KILL* | TERM0 | TERM143) ;; *) $on_exit "$node has stopped with the status $status." ;; esac
+    case " $signal $clean_exits " in ' KILL '* | *" $status "*) ;; *) report_exit "$node" "has stopped with the status $status" ;; esac
   done
 }
-# If the store accepts a command that it was expected to reject, the data may change.
-expect_error() { tee "$dir/reply"; grep -q "$error" "$dir/reply" || rm -f "$dir/before.data"; }
+# accepted and rejected send a command. After another reply than in the original run, the steps may test something else.
+accepted() { "$@" >"$dir/reply" && grep -q . "$dir/reply" && ! grep -aEq "$error" "$dir/reply"; show_reply $? accepted; }
+rejected() { "$@" >"$dir/reply"; grep -aEq "$error" "$dir/reply"; show_reply $? rejected; }
+show_reply() {
+  cut -c 1-1000 "$dir/reply"
+  [ "$1" = 0 ] || { doubt="a command was not $2, unlike in the original run."; rm -f "$dir/before.data"; }
+}
 read_data() { for node in $nodes; do data "$node" >"$dir/$node.data" || return 1; done; }
-require_equal() {
-  cmp -s "$dir/$1.data" "$dir/$2.data" && return
-  for one in "$1" "$2"; do echo "$one:"; cut -c 1-1000 "$dir/$one.data"; done
-  found "$3"
+# find_difference sets left, right and problem if two copies of the data differ.
+find_difference() {
+  retry read_data || undecided "the nodes had not caught up after $WAIT s."
+  left=$first
+  for right in $nodes; do
+    cmp -s "$dir/$left.data" "$dir/$right.data" || { problem="$left and $right have different data."; return; }
+  done
+  left=before right=$first problem='the data has changed without a write.'
+  [ $# != 0 ] && [ -e "$dir/before.data" ] && ! cmp -s "$dir/before.data" "$dir/$first.data"
 }
 # compare requires the same data on all nodes. "compare unchanged" also requires the data of the previous comparison.
+# A difference counts only if it is still there a second later.
 compare() {
-  retry read_data || undecided "the nodes had not caught up after $WAIT s."
-  for node in $nodes; do require_equal "$first" "$node" "$first and $node have different data."; done
-  if [ $# != 0 ] && [ -e "$dir/before.data" ]; then require_equal before "$first" 'the data has changed without a write.'; fi
+  if find_difference "$@" && sleep 1 && find_difference "$@"; then
+    echo "--- $left"; echo "+++ $right"
+    diff -a -U 3 "$dir/$left.data" "$dir/$right.data" | tail -n +3 | head -n 40 | cut -c 1-1000
+    check_running
+    excuse_difference "$dir/$left.data" "$dir/$right.data"
+    found "$problem"
+  fi
   cp "$dir/$first.data" "$dir/before.data"
 }`;
+
+const answered = `answered() { "$@"; [ $? != 124 ] || { check_running; found "a command had no reply after $WAIT s."; }; }`;
+
+/** A server that is writing its crash report still runs, but does not answer. */
+const awaitCrash = `# A crash may follow the last reply.
+sleep 1
+for node in $nodes; do [ ! -e "$dir/$node.pid" ] || retry is_ready "$node" || undecided "$node does not answer."; done
+check_running`;
+
+const ending = `[ -z "$doubt" ] || undecided "$doubt"
+echo 'The bug does not show.'
+verdict=0`;
 
 /** A shell script cannot cut the power, so it kills the process. That keeps the writes that were not synced. */
 const signals: ReadonlyMap<string, string> = new Map(Object.entries({ stop: 'TERM', kill: 'KILL', power: 'KILL' }));
@@ -93,10 +156,13 @@ const signals: ReadonlyMap<string, string> = new Map(Object.entries({ stop: 'TER
 function formatActiveStep<Command>(
   step: ActiveStep<Command>,
   store: ScriptedStore<Command>,
+  awaitsReply: boolean,
 ): readonly string[] | undefined {
   if (step.type === 'command') {
     const lines = store.formatStep(step) ?? [];
-    return step.keepsDump === 'rejected' ? [`${lines.join('\n')} | expect_error`] : lines;
+    const expected = step.keepsDump === 'rejected' && step.isOffending !== true ? 'rejected' : step.reply;
+    const check = awaitsReply && step.isOffending === true ? 'answered' : expected;
+    return check === undefined ? lines : lines.with(-1, `${check} ${lines.at(-1)}`);
   }
   const signal = signals.get(step.nemesis);
   if (signal !== undefined) return [`${step.type === 'inject' ? `stop ${signal}` : 'start'} ${step.nodes.join(' ')}`];
@@ -104,46 +170,68 @@ function formatActiveStep<Command>(
 }
 
 /** Returns the lines of the steps, and the reasons why the script may miss the bug. */
-function formatSteps<Command>(steps: readonly CommandStep<Command>[], store: ScriptedStore<Command>) {
+function formatSteps<Command>(steps: readonly CommandStep<Command>[], store: ScriptedStore<Command>, awaitsReply: boolean) {
   const lines: string[] = [];
   const doubts: string[] = [];
   let hasWritten = false;
   for (const step of steps) {
-    if (step.type === 'dump') lines.push(hasWritten ? 'compare' : 'compare unchanged');
+    if (step.type === 'dump')
+      lines.push(hasWritten ? 'compare' : 'compare unchanged', ...(store.check === undefined ? [] : [store.check]));
     else {
-      const own = formatActiveStep(step, store);
+      const own = formatActiveStep(step, store, awaitsReply);
       const isOmitted = step.type !== 'command' && (own === undefined || step.nemesis === 'power');
       if (isOmitted) doubts.push(`it cannot inject the fault ${step.nemesis}:${step.variant}`);
       lines.push(...(own ?? []));
     }
-    hasWritten = step.type !== 'dump' && (hasWritten || (step.type === 'command' && step.keepsDump === undefined));
+    // After an internal error, a correct store may accept the command.
+    const mayWrite = step.type === 'command' && (step.keepsDump === undefined || step.isOffending === true);
+    hasWritten = step.type !== 'dump' && (hasWritten || mayWrite);
   }
   return { lines, doubts };
 }
 
+/** Returns a text in which to look for the name of the software that the nodes ran. It is empty if that is unknown. */
+export const describeSoftware = ({ starts = [] }: Pick<CommandFailure, 'starts'>): string =>
+  starts.map((start) => JSON.stringify(start)).join('\n');
+
+function findDoubt<Command>(failure: CommandFailure<Command>, store: ScriptedStore<Command>): string | undefined {
+  const { object, hasCrashed, rule } = failure;
+  const isChecked = object !== undefined || hasCrashed || (rule !== undefined && store.rules.includes(rule));
+  if (!isChecked) return 'it does not check for this kind of failure, so read its output';
+  const software = describeSoftware(failure);
+  const isOther = software !== '' && store.software?.test(software) === false;
+  return isOther ? 'the original run seems to have tested another server' : store.doubt;
+}
+
 export function writeJudgingScript<Command>(failure: CommandFailure<Command>, store: ScriptedStore<Command>): string {
-  const { nodes, object, hasCrashed } = failure;
-  const { lines, doubts } = formatSteps(failure.steps, store);
-  const isCrash = object === undefined && hasCrashed;
-  const isChecked = isCrash || object !== undefined;
-  const [doubt = isChecked ? store.doubt : 'it does not check for this kind of failure, so read its output'] = doubts;
+  const { nodes, hasCrashed, rule } = failure;
+  const awaitsReply = rule === 'unanswered' && store.rules.includes(rule);
+  const { lines, doubts } = formatSteps(failure.steps, store, awaitsReply);
+  const [doubt = findDoubt(failure, store)] = doubts;
   return [
     '#!/bin/sh',
     '# Exits with 1 if the bug shows, with 0 if it does not, and with 125 if it cannot tell, as "git bisect run" expects.',
-    '# The steps run one after another, without their timing. WAIT is how many seconds to wait for a node.',
-    `nodes='${nodes.join(' ')}' first=${nodes[0]} WAIT=\${WAIT:-30}`,
+    '# It works in a temporary folder. The steps are at the end, and run one after another, without their timing.',
+    '# WAIT is how many seconds to wait for a node.',
+    `nodes='${nodes.join(' ')}' first=${nodes[0]} WAIT=\${WAIT:-30} PORT=\${PORT:-7700}`,
+    preamble,
+    defaults,
+    '',
     store.definitions,
+    '',
     functions,
+    ...(awaitsReply ? [answered] : []),
     '',
     'start $nodes',
     ...store.setup,
     'compare',
-    ...(isCrash ? ['on_exit=found'] : []),
+    ...(hasCrashed ? ['on_exit=found'] : []),
     '',
+    '# The steps:',
     ...lines,
     '',
-    // A crash may follow the last reply, so give it a moment.
-    ...(isCrash ? ['sleep 1', 'check_running'] : []),
-    doubt === undefined ? "echo 'The bug does not show.'" : `undecided '${doubt.replaceAll("'", '')}.'`,
+    ...(store.lastCheck === undefined ? [] : [store.lastCheck]),
+    hasCrashed ? awaitCrash : 'check_running',
+    doubt === undefined ? ending : `undecided ${quoteText(`${doubt}.`)}`,
   ].join('\n');
 }

@@ -1,14 +1,11 @@
-/** Lists the steps of a short run, so that a person can repeat it without harness. */
+/** Lists the steps of a run, so that a person can repeat it without harness. */
 import type { Operation } from 'knossos-ts';
 import type { Json } from '../../src/core/json.ts';
 import type { PastFault, RunContext } from '../../src/generators/workload.ts';
 import { formatCommand } from '../../src/core/command-syntax.ts';
 import type { CommandStep, CommandSteps } from '../../src/core/command-steps.ts';
 import { type CommandSyntax, isRejected, keepsDump, readDump, runCommand } from '../../src/core/store-commands.ts';
-import { resultOf } from './rules.ts';
-
-/** A longer run must be shrunk first. */
-const maxCommands = 100;
+import { type Breach, resultOf } from './rules.ts';
 
 interface TimedStep {
   readonly at: number;
@@ -17,43 +14,62 @@ interface TimedStep {
   readonly line?: string;
 }
 
-/** `object` is the object in which the dumps differed. Returns undefined if the run has too many commands. */
+/** `breach` is the first breach of a rule, if the run has one. */
 export function listSteps(
   syntax: CommandSyntax,
   operations: readonly Operation[],
-  { nodes, faults, options, crashedAt }: RunContext,
-  object: string | undefined,
-): CommandSteps | undefined {
+  { nodes, faults, options, crashedAt, describeSetup }: RunContext,
+  breach: Breach | undefined,
+): CommandSteps {
   const commands = operations.filter(({ f, type }) => f === runCommand && type !== 'fail');
-  if (commands.length > maxCommands) return undefined;
   const dumps = operations.filter(({ f }) => f === readDump).slice(1);
   const timed = [
-    ...commands.map((one) => fromCommand(syntax, one, nodes.length > 1)),
+    ...commands.map((one) => fromCommand(syntax, one, nodes.length > 1, one === breach?.offending)),
     // A quiet point waits for a fault to heal, so its end says when the dumps were taken.
     ...dumps.map(({ completedAt }): TimedStep => ({ at: completedAt, step: { type: 'dump' }, line: '(take dumps)' })),
     ...faults.flatMap(fromFault),
   ].toSorted((one, other) => one.at - other.at);
   const distinct = timed.filter(({ step }, index) => step.type !== 'dump' || timed[index - 1]?.step.type !== 'dump');
+  const difference = breach !== undefined && 'difference' in breach ? breach.difference : undefined;
+  const setup = describeSetup?.();
   const script = syntax.script?.({
     nodes,
     options,
     steps: distinct.map(({ step }) => step),
-    object,
+    object: difference?.object,
     hasCrashed: crashedAt < Infinity,
+    rule: breach?.rule,
+    facet: difference?.facet,
+    objectType: difference?.type,
+    error: breach !== undefined && 'text' in breach ? breach.text : undefined,
+    starts: setup?.starts,
   });
-  return { lines: distinct.flatMap(({ line }) => line ?? []), ...(script !== undefined && { script }) };
+  return {
+    lines: distinct.flatMap(({ line }) => line ?? []),
+    ...(script !== undefined && { script }),
+    ...(breach && { rule: breach.rule }),
+    ...(setup && { setup }),
+  };
 }
 
-function fromCommand(syntax: CommandSyntax, operation: Operation, namesNode: boolean): TimedStep {
-  const { node, invokedAt, type } = operation;
+function fromCommand(syntax: CommandSyntax, operation: Operation, namesNode: boolean, isOffending: boolean): TimedStep {
+  const { node, invokedAt: at, type } = operation;
   const command = operation.input as Json;
-  const result = type === 'ok' ? resultOf(operation) : undefined;
-  const remark = result === undefined ? ' (no reply)' : isRejected(result) ? ` (rejected: ${result.rejected})` : '';
-  const prompt = namesNode && node !== undefined ? `${node}> ` : '';
-  const line = `${prompt}${formatCommand(syntax, command)}${remark}`;
-  const kept =
-    result !== undefined && keepsDump(result) && ({ keepsDump: isRejected(result) ? 'rejected' : 'neutral' } as const);
-  return { at: invokedAt, step: { type: 'command', command, node, ...kept }, line };
+  const line = `${namesNode && node !== undefined ? `${node}> ` : ''}${formatCommand(syntax, command)}`;
+  const step = { type: 'command', command, node, ...(isOffending && { isOffending }) } as const;
+  if (type !== 'ok') return { at, step, line: `${line} (no reply)` };
+  const result = resultOf(operation);
+  if (!isRejected(result))
+    return { at, step: { ...step, reply: 'accepted', ...(keepsDump(result) && { keepsDump: 'neutral' }) }, line };
+  return {
+    at,
+    step: {
+      ...step,
+      ...(result.isInternal !== true && { reply: 'rejected' }),
+      ...(keepsDump(result) && { keepsDump: 'rejected' }),
+    },
+    line: `${line} (rejected: ${result.rejected})`,
+  };
 }
 
 function fromFault({ label, nemesis, variant, nodes, begunAt, healingAt, restarted }: PastFault): TimedStep[] {

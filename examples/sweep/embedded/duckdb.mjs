@@ -8,4 +8,5 @@ export default defineSqlEngine({
   title: 'DuckDB',
   program: npmServer('duckdb'),
   dialect: sqlDialects.duckdb,
+  version: async (client) => (await client.post('read', 'select version()'))[0][0],
 });

@@ -1,4 +1,5 @@
 /** What the workload `commands` must know about one dialect of SQL. */
+import type { CommandFailure } from '../../../src/core/command-steps.ts';
 import type { Json } from '../../../src/core/json.ts';
 import type { Dump } from '../../../src/store-api/commands/command-fields.ts';
 
@@ -54,25 +55,40 @@ export interface SqlDialect {
   /** Whether the engine also uses this internal error for bad input, which a user's file may have. */
   mayBeRejection?(error: Error): boolean;
   readonly mayDiffer?: { readonly [facet: string]: string };
-  readonly shell: {
-    /** The command line of the engine's shell. */
-    readonly command: string;
-    /** Set if the shell opens the database file itself. It then takes that file as its last argument. */
-    readonly isEmbedded?: true;
-    /** For a server: how the script works in a database of its own. */
-    readonly server?: {
-      /** The flags with which the shell prints only rows, and fails at an error. */
-      readonly strictFlags: string;
-      /** The flags with which it goes on after an error. */
-      readonly lenientFlags: string;
-      /** The command that switches to a database, whose name follows. */
-      readonly use: string;
-      /** A query for the column `name`. It lists what a statement can reach from any database, such as roles. */
-      readonly sharedNames: string;
-    };
-    /** A statement that checks the integrity of the whole database. */
-    readonly check?: string;
-  };
+  readonly shell: SqlShell;
+}
+
+/** What the script of a bug report must know about an engine's own programs. Patterns are extended regular expressions. */
+export interface SqlShell {
+  /** Matches the start command, the files or the image of a node that runs this engine. */
+  readonly software: RegExp;
+  /** Set if the engine's shell opens the database file itself. */
+  readonly isEmbedded?: true;
+  /**
+   * Returns shell code that defines the variable `programs` and the function `launch` of `ScriptedStore`. For an embedded
+   * engine, `launch` reads from `$dir/input`, and the variable `opening` has its first statements. A server also needs
+   * `is_listening`, `has_caught_up NODE`, and `client NODE WRAPPER...`, which replaces the shell with its client.
+   */
+  define(failure: CommandFailure<unknown>): string;
+  /** Returns the lines that make a cluster of the new nodes. */
+  setup?(failure: CommandFailure<unknown>): readonly string[];
+  /** Returns why the script's nodes may differ from those of the run. */
+  findDoubt?(failure: CommandFailure<unknown>): string | undefined;
+  /** The patterns for the first line of any error, and of an internal one, as the shell prints them. */
+  readonly error: string;
+  readonly internalError: string;
+  /** A format of `printf` for input that makes the shell print a text, even in a failed transaction. */
+  readonly endMark: string;
+  /** Returns the query for a facet of the dump, or without a facet for the object's definition. Undefined if there is none. */
+  read(object: string, facet: string | undefined, type: string | undefined): string | undefined;
+  /** A command that prints a file with the result of `read`, without the parts that may rightly differ. */
+  readonly filter?: string;
+  /** A query that returns one statement for each table, which reads all of its rows. */
+  readonly listReads: string;
+  /** Shell code that prepares the integrity check, and that runs it on `$node` and calls `found` if it fails. */
+  readonly integrity?: { readonly setup?: readonly string[]; readonly check: string };
+  /** The statement for each admin function of the built-in stores and the examples. */
+  readonly admin?: ReadonlyMap<string, string>;
 }
 
 /** Adds the templates of later grammars to the rules of earlier ones. */

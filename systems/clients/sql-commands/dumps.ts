@@ -53,6 +53,14 @@ export async function readCatalogs({ tryRead }: Reader, queries: Readonly<Record
   return objects;
 }
 
+/** Returns a query for the rows of `query` that belong to an object, and to one of its facets. `query` is as for `collectFacets`. */
+export function filterFacets(query: string, object: string, facet: string | undefined): string {
+  const conditions = [`o = ${quoteString(object)}`, ...(facet === undefined ? [] : [`f = ${quoteString(facet)}`])];
+  return `WITH facets (o, f, v) AS (${query})\n  SELECT f, v FROM facets WHERE ${conditions.join(' AND ')}`;
+}
+
+export const quoteString = (text: string): string => `'${text.replaceAll("'", "''")}'`;
+
 /** Quotes a name, unless it is a letter and a number, as the generator's names are. Any other may be a keyword. */
 export const quoteName = (name: string, quote: string = '"'): string =>
   /^[a-z]\d+$/.test(name) ? name : `${quote}${name.replaceAll(quote, quote + quote)}${quote}`;

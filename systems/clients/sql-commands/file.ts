@@ -12,6 +12,9 @@ import { type Piece, type Statement, findRunnable, splitSql } from './split.ts';
 const displayCommand =
   /^(?:\\(?:d\w*\+?|l\+?|s[fv]\+?|[atxz]|q?echo|pset|timing|(?:un)?restrict|(?:un)?set (?:ON_ERROR_STOP|VERBOSITY|SHOW_CONTEXT|QUIET|ECHO))|\.(?:headers?|mode|print|echo|bail|timer|width|nullvalue|tables|schema))(?:\s(?:'[^']*'|[^\\`'])*)?$/;
 
+/** SQLite's shell adds these functions, which use files or run a program. */
+const shellFunction = /\b(?:writefile|readfile|edit|fsdir|zipfile)\W{0,3}\(/i;
+
 /** A stretch of statements that must be sent as one command. `advice` names the statement that ends it. */
 interface Bracket {
   readonly end: (code: string) => boolean;
@@ -64,6 +67,14 @@ function findEscape(statements: readonly Statement[], { unsafe, dynamic, lexicon
   );
   const [found] = built.flatMap((text) => unsafe.exec(text.trim())?.[0] ?? []);
   return found === undefined ? {} : { escape: `dynamic SQL like “${shorten(found)}” can ${unsafeEffects}` };
+}
+
+/** Whether the engine's shell may do more with a text than change its own database. */
+export function mayReachOutside(text: string, dialect: SqlDialect): boolean {
+  const pieces = [...splitSql(`${text}\n`, dialect.lexicon)];
+  const statements = pieces.filter((piece) => piece.type === 'statement');
+  return pieces.some((piece) => findProblem(piece, dialect) !== undefined) || 'escape' in findEscape(statements, dialect) ||
+    (dialect.lexicon.family === 'sqlite' && shellFunction.test(text));
 }
 
 /** Yields the statements that are sent, and entries for the other lines. */

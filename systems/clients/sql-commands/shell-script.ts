@@ -1,107 +1,160 @@
-/** Writes a shell script that repeats a failure with the engine's own shell. */
-import type { CommandFailure, CommandStep } from '../../../src/core/command-steps.ts';
+/** Writes a shell script that repeats a failure with only the engine's own programs. */
+import type { CommandFailure } from '../../../src/core/command-steps.ts';
+import { type ActiveStep, writeJudgingScript } from '../judging-script.ts';
+import { quoteText } from '../shell-text.ts';
 import { type SqlCommand, listStatements } from './command.ts';
 import type { SqlDialect } from './dialect.ts';
+import { mayReachOutside } from './file.ts';
 
-type Fault = Extract<CommandStep, { readonly type: 'inject' | 'heal' }>;
+/**
+ * All commands use one connection, as in the original run. Its client reads them from a named pipe, which the script holds
+ * open as file 4.
+ */
+const sessionFunctions = String.raw`open_pipe() { exec 4>&-; rm -f "$dir/input"; mkfifo "$dir/input" && exec 4<>"$dir/input" || exit; }
+has_answered() { tail -c "+$offset" "$output" | grep -aq "end of reply $offset\." || has_ended "$session"; }
+# exchange SQL sends statements on the connection, and saves their output as the answer.
+exchange() {
+  offset=$(($(wc -c <"$output") + 1))
+  { printf "%s\n$end_mark\n" "$1" "end of reply $offset." 2>/dev/null 3>&- 4>&- & } >"$dir/input"
+  retry has_answered || undecided "a statement had no reply after $WAIT s."
+  tail -c "+$offset" "$output" >"$dir/received"
+  grep -av 'end of reply [0-9]*\.' "$dir/received" >"$dir/answer"
+  check_answer && ! cmp -s "$dir/received" "$dir/answer"
+}
+# send STATEMENT... stops at the first error.
+send() {
+  connect
+  for statement; do
+    printf '%.200s\n' "> $statement" >&3
+    exchange "$statement" || { cat "$dir/answer"; return 1; }
+  done
+  echo ok
+}
+# transaction BEGIN END STATEMENT... goes to the end after an error, and rolls back if it cannot begin or end.
+transaction() {
+  begin=$1 end=$2; shift 2
+  send "$begin" && { send "$@"; send "$end"; } || send 'ROLLBACK;'
+}
+# ask_each NODE QUERY runs the statements that a query returns.
+ask_each() { ask "$1" "$2" && ask "$1" "$(sed "s/^'\(.*\)'$/\1/" "$dir/answer")"; }`;
 
-const embeddedFunctions = `# Set CLIENT to the engine's shell. Each block opens the database, and then closes it or is killed.
-file=$(mktemp -d)/db
-run() { $CLIENT "$file"; }
-run_and_kill() { { cat; sleep 4; } | timeout -s KILL 3 $CLIENT "$file"; }`;
+const embeddedFunctions = String.raw`output=$dir/$first.log
+# The engine's shell is the node. It closes the database at the end of its input, and exits with 1 after any error.
+before_start() { open_pipe; printf '%s\n' "$opening" >&4; }
+send_signal() { if [ "$1" = TERM ]; then exec 4>&-; else kill "-$1" "$2"; fi; }
+clean_exits='0 1'
+is_listening() { false; }
+connect() { session=$(cat "$dir/$first.pid") || undecided 'the database is closed.'; : >>"$output"; }
+ask() { connect; exchange "$2"; }
+is_ready() { ask "$1" 'SELECT count(*) FROM sqlite_master;' || { check_running; report_exit "$1" 'cannot read its database'; }; }
+has_caught_up() { :; }`;
 
-type Server = NonNullable<SqlDialect['shell']['server']>;
+const serverFunctions = String.raw`output=$dir/session.log session=
+connect() {
+  [ -z "$session" ] || has_ended "$session" || [ "$server_pid" != "$(cat "$dir/$first.pid" 2>/dev/null)" ] || return 0
+  server_pid=$(cat "$dir/$first.pid" 2>/dev/null)
+  open_pipe
+  : >>"$output"
+  client "$first" <"$dir/input" >>"$output" 2>&1 3>&- 4>&- &
+  session=$!
+}
+# ask NODE SQL uses a new connection.
+ask() {
+  printf '%s\n' "$2" | client "$1" timeout "$WAIT" >"$dir/answer" 2>&1
+  status=$?
+  [ $status != 124 ] || { check_running; undecided "$1 did not answer within $WAIT s."; }
+  check_answer && [ $status = 0 ]
+}
+is_ready() { ask "$1" 'SELECT 1;'; }`;
 
-/** Lists the words and the quoted names in the statements, as SQL strings. */
-function listNames({ steps }: CommandFailure<SqlCommand>): string {
-  const text = steps.flatMap((step) => (step.type === 'command' ? listStatements(step.command) : [])).join('\n');
-  const names = [
-    ...(text.match(/[\p{L}_][\p{L}\d_]*/gu) ?? []),
-    ...(text.match(/(?<=["`'])[\p{L}\d_ .-]{1,64}(?=["`'])/gu) ?? []),
+/** Returns a pattern for the start of an error. Its numbers and paths may differ in another run. */
+const toPattern = (error: string): string =>
+  error
+    .replace(/^\w+ failed: /, '')
+    .replace(/\n.*/s, '')
+    .slice(0, 100)
+    .split(/(\d+|(?<!\w)\/[^\s"']+)/)
+    .map((part, index) => (index % 2 === 1 ? '.*' : part.replaceAll(/[$()*+.?[\\^{|]/g, String.raw`\$&`)))
+    .join('');
+
+/** Only the error of the original run proves the bug, because an engine may use an internal error to refuse a statement. */
+function formatAnswerCheck({ rule, error = '' }: CommandFailure<SqlCommand>, { shell }: SqlDialect): string {
+  const internalChecks = [
+    `  ! grep -aE ${quoteText(toPattern(error))} "$dir/errors" >&3 || found 'the engine has reported an internal error.'`,
+    `  ! grep -aE ${quoteText(shell.internalError)} "$dir/errors" >&3 || doubt='the engine has reported another internal error.'`,
   ];
-  return [...new Set(['', ...names].map((name) => `'${name.toLowerCase()}'`))].join(', ');
+  return [
+    'check_answer() {',
+    '  grep -aE "$error" "$dir/answer" >"$dir/errors" || return 0',
+    ...(rule === 'internal' && error.trim() !== '' ? internalChecks : []),
+    '  false',
+    '}',
+  ].join('\n');
 }
 
-/** The statements may drop tables, so they run in a new database, and only if they name nothing that lies outside it. */
-const formatServerFunctions = (failure: CommandFailure<SqlCommand>, server: Server): string =>
-  `# Set CLIENT to a command that connects to the primary. The script creates a database of its own, and leaves it there. It
-# asks you to inject each fault.
-database=harness_bug_$(date +%s)_$$
-query() { printf '%s\\n' "$1" | $CLIENT ${server.strictFlags}; }
-shared=$(query "SELECT name FROM (${server.sharedNames}) AS names WHERE lower(name) IN (${listNames(failure)});") || exit 2
-if [ -n "$shared" ]; then echo "The statements could change what this server has under these names:" $shared >&2; exit 2; fi
-query "CREATE DATABASE $database;" || exit 2
-use='${server.use} '$database
-run() { query "$use" >/dev/null || exit 2; { printf '%s\\n' "$use"; cat; } | $CLIENT ${server.lenientFlags}; }
-ask() { printf '%s, and press Enter. ' "$1"; read -r _; }`;
-
-const refusal = `echo 'This script cannot create a database of its own, and its statements may destroy data. Run them by hand.' >&2
-exit 2`;
-
-const actions: Readonly<Record<string, string>> = { stop: 'Stop', kill: 'Kill', power: 'Cut the power of' };
-
-function describeFault({ type, nemesis, variant, nodes }: Fault): string {
-  const action = actions[nemesis];
-  const names = nodes.join(' ');
-  if (action !== undefined) return type === 'inject' ? `${action} ${names}` : `Start ${names}`;
-  return `${type === 'inject' ? 'Inject' : 'Heal'} the fault ${nemesis}:${variant} on ${names}`;
+/**
+ * The script compares only the facet that differed, because others may rightly differ, as the rows of an unlogged table
+ * do. Without one, it reads all tables, which may be what crashes the engine.
+ */
+function formatData(query: string | undefined, { shell }: SqlDialect): string {
+  const read =
+    query === undefined
+      ? `  ask_each "$1" ${quoteText(`${shell.listReads};`)} || is_ready "$1"`
+      : `  if ask "$1" ${quoteText(`${query};`)}; then ${shell.filter ?? 'cat'} "$dir/answer" | sort; else is_ready "$1" && echo unreadable; fi`;
+  return `data() {\n  has_caught_up "$1" || return\n${read}\n}`;
 }
 
 function terminate(sql: string, { lexicon }: SqlDialect): string {
   if (sql.endsWith('\n\\.')) return sql;
-  return lexicon.family === 'mysql' && sql.includes(';') ? `DELIMITER $$$\n${sql}$$$\nDELIMITER ;` : `${sql};`;
+  const end = /(?:--|#).*$/.test(sql) ? '\n' : '';
+  return lexicon.family === 'mysql' && sql.includes(';')
+    ? `DELIMITER $$$\n${sql}${end}$$$\nDELIMITER ;`
+    : `${sql}${end};`;
 }
 
-/** Returns the statements that stand for a dump. They read the object that differed, or else every table and view. */
-function listReads({ object, steps }: CommandFailure<SqlCommand>, { shell }: SqlDialect): readonly string[] {
-  if (object !== undefined) return [`SELECT count(*) FROM ${object};`, `SELECT * FROM ${object} LIMIT 40;`];
-  const names = steps
-    .flatMap((step) => (step.type === 'command' ? step.command.statements : []))
-    .flatMap((sql) => /^CREATE [a-z ]*?(?:TABLE|VIEW) (?:IF NOT EXISTS )?((?:"[^"]*"|[^\s("])+)/i.exec(sql)?.[1] ?? []);
-  const reads = [...new Set(names)].map((name) => `SELECT * FROM ${name} LIMIT 40;`);
-  return [...reads, ...(shell.check === undefined ? [] : [`${shell.check};`])];
+function formatCommand({ begin = [], statements, end = [], continues }: SqlCommand, dialect: SqlDialect): string {
+  const join = (list: readonly string[]): string => quoteText(list.map((sql) => terminate(sql, dialect)).join('\n'));
+  const body = continues === true ? [join(statements)] : statements.map((sql) => join([sql]));
+  const words = begin.length + end.length === 0 ? ['send', ...body] : ['transaction', join(begin), join(end), ...body];
+  return words.join(body.length > 1 ? ' \\\n  ' : ' ');
 }
 
-const hasInvisible = (text: string): boolean => /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/u.test(text);
-
-/** Writes each byte as an escape of `printf %b`. */
-const toOctal = (text: string): string =>
-  Array.from(Buffer.from(text), (byte) => `\\0${byte.toString(8).padStart(3, '0')}`).join('');
-
-/**
- * Returns a here-document whose end mark does not occur in the statements. Invisible characters are escaped, because they
- * could control the reader's terminal, and because a report would not keep them as they are.
- */
-function formatBlock(name: string, lines: readonly string[]): string {
-  const plain = lines.join('\n');
-  const isEscaped = plain.split('\n').some(hasInvisible);
-  const text = isEscaped
-    ? plain.replaceAll(/[^\n -[\]-~]/gu, (one) => (one === '\\' || hasInvisible(one) ? toOctal(one) : one))
-    : plain;
-  const longest = Math.max(0, ...(text.match(/^SQL_*$/gm) ?? []).map(({ length }) => length));
-  const mark = 'SQL'.padEnd(longest + 1, '_');
-  const start = isEscaped ? `{ printf '%b\\n' "$(cat)" | ${name} || [ $? != 2 ] || exit 2; }` : name;
-  return `${start} <<'${mark}'\n${text}\n${mark}`;
+/** A server's commands all go to the first node, which stays the primary. */
+function formatStep(step: ActiveStep<SqlCommand>, dialect: SqlDialect): readonly string[] | undefined {
+  if (step.type === 'command') return [formatCommand(step.command, dialect)];
+  const sql = step.nemesis === 'admin' ? dialect.shell.admin?.get(step.variant) : undefined;
+  return sql === undefined ? undefined : step.nodes.map((node) => `ask ${node} ${quoteText(`${sql};`)}`);
 }
+
+const unreadable = 'it cannot read the data that differed';
+
+const refusal = `#!/bin/sh
+echo 'This script cannot tell whether the bug shows: a statement may reach outside the database. Run the steps by hand.' >&2
+exit 125`;
 
 export function writeScript(failure: CommandFailure<SqlCommand>, dialect: SqlDialect): string {
-  const { command, isEmbedded = false, server } = dialect.shell;
-  const functions = isEmbedded ? embeddedFunctions : server ? formatServerFunctions(failure, server) : refusal;
-  const script = ['#!/bin/sh', `CLIENT=\${CLIENT:-${command}}`, functions, ''];
-  let lines: string[] = [];
-  const endBlock = (name: string): void => {
-    if (lines.length > 0) script.push(formatBlock(name, lines));
-    lines = [];
-  };
-  for (const step of failure.steps)
-    if (step.type === 'command') lines.push(...listStatements(step.command).map((sql) => terminate(sql, dialect)));
-    else if (step.type === 'dump') lines.push(...listReads(failure, dialect));
-    else if (!isEmbedded) {
-      endBlock('run');
-      script.push(`ask '${describeFault(step).replaceAll("'", '')}'`);
-    } else if (!Object.hasOwn(actions, step.nemesis))
-      lines.push(`-- The script cannot do this: ${describeFault(step)}.`);
-    else if (step.type === 'inject') endBlock(step.nemesis === 'stop' ? 'run' : 'run_and_kill');
-  endBlock('run');
-  return script.join('\n');
+  const { object, facet, objectType, rule } = failure;
+  const { shell } = dialect;
+  const statements = failure.steps.flatMap((step) => (step.type === 'command' ? listStatements(step.command) : []));
+  if (statements.some((sql) => mayReachOutside(terminate(sql, dialect), dialect))) return refusal;
+  const query = object === undefined ? undefined : shell.read(object, facet, objectType);
+  const integrity = rule === 'verify' || rule === 'internal' ? shell.integrity : undefined;
+  return writeJudgingScript(failure, {
+    definitions: [
+      shell.define(failure),
+      `error=${quoteText(shell.error)} end_mark=${quoteText(shell.endMark)}`,
+      sessionFunctions,
+      shell.isEmbedded ? embeddedFunctions : serverFunctions,
+      formatAnswerCheck(failure, dialect),
+      formatData(query, dialect),
+      ...(integrity === undefined ? [] : [`check_integrity() {\n  for node in $nodes; do\n${integrity.check}\n  done\n}`]),
+    ].join('\n'),
+    setup: [...(shell.setup?.(failure) ?? []), ...(integrity?.setup ?? [])],
+    check: integrity && 'check_integrity',
+    lastCheck: query && `! grep -qsx unreadable "$dir/before.data" || doubt='${unreadable}.'`,
+    rules: shell.integrity === undefined ? ['internal'] : ['internal', 'verify'],
+    software: shell.software,
+    doubt: object !== undefined && query === undefined ? unreadable : shell.findDoubt?.(failure),
+    formatStep: (step) => formatStep(step, dialect),
+  });
 }

@@ -6,6 +6,7 @@ import type { FindingReport } from '../../../report/run-report.ts';
 import type { LoggedFault } from '../../facts/fault-log.ts';
 import { type Test, scriptIn } from '../../plan/plan.ts';
 import { exceedsSurvival, whyMayStayDown } from '../../plan/survival.ts';
+import { describeSetup } from './store-setup.ts';
 
 export function describeRun(
   test: Test,
@@ -23,6 +24,7 @@ export function describeRun(
     options: plan.systemOptions,
     isScript: scriptIn(plan) !== undefined,
     timeout: plan.attemptTimeout,
+    describeSetup: () => describeSetup(test),
   };
 }
 

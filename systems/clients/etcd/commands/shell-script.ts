@@ -5,10 +5,12 @@ import { pastKeys } from './dump.ts';
 import { type EtcdCommand, encodeBody } from './requests.ts';
 
 const definitions = String.raw`# Member N listens on PORT + N for clients, and on PORT + 100 + N for its peers.
-ETCD=${'${ETCD:-etcd}'} PORT=${'${PORT:-7700}'} error='"code":'
+ETCD=${'${ETCD:-etcd}'} error='"code":'
 programs="$ETCD curl"
+# These variables could send a member to other data, or curl to a proxy.
+unset $(env | sed -n 's/^\(ETCD_[A-Z0-9_]*\)=.*/\1/p') http_proxy all_proxy ALL_PROXY
 url() { echo "http://127.0.0.1:$((PORT + ${'${1#n}'} + ${'${2:-0}'}))"; }
-post() { printf %s "$3" | curl -s -m 10 "$(url "$1")/v3/$2" -d @-; echo; }
+post() { printf %s "$3" | curl -q -s -m "$WAIT" "$(url "$1")/v3/$2" -d @-; echo; }
 revision() { echo $(($(post "$1" kv/range '{"key":"AA=="}' | sed 's/.*"revision":"\([0-9]*\)".*/\1/') + $2)); }
 launch() {
   cluster=$(for member in $nodes; do echo "$member=$(url "$member" 100)"; done | paste -s -d , -)
@@ -17,7 +19,7 @@ launch() {
     --listen-peer-urls "$(url "$1" 100)" --initial-advertise-peer-urls "$(url "$1" 100)"
 }
 # curl exits with 7 if the connection is refused.
-is_listening() { curl -s -m 3 "$(url "$1")" >/dev/null; [ $? != 7 ]; }
+is_listening() { curl -q -s -m 3 "$(url "$1")" >/dev/null; [ $? != 7 ]; }
 # A linearizable read returns once the member has applied every committed request.
 is_ready() { post "$1" kv/range '{"key":"AA=="}' | grep -q '"revision"'; }
 names() { post "$1" "auth/$2/list" '{}' | sed -n 's/.*\[\(.*\)\].*/\1/p' | tr '",' '  '; }
@@ -39,7 +41,11 @@ function formatCommand({ type, body }: EtcdCommand, node: string): string {
     bytes: (bytes) => bytes.toString('base64'),
     revision: (offset) => `'$(revision ${node} ${offset})'`,
   });
-  return `post ${node} ${type} '${JSON.stringify(encoded)}'`;
+  // A quote or an invisible character in the name of a user or a role becomes an escape of JSON.
+  const json = JSON.stringify(encoded).replaceAll(/'\$\(revision \w+ -?\d+\)'|[^ -&(-~]/g, (text) =>
+    text.length > 1 ? text : `\\u${text.charCodeAt(0).toString(16).padStart(4, '0')}`,
+  );
+  return `post ${node} ${type} '${json}'`;
 }
 
 function formatStep(step: ActiveStep<EtcdCommand>): readonly string[] | undefined {
@@ -55,6 +61,8 @@ export function writeScript(failure: CommandFailure<EtcdCommand>): string {
   return writeJudgingScript(failure, {
     definitions: `flags='${snapshotCount > 0 ? `--snapshot-count ${snapshotCount}` : ''}'\n${definitions}`,
     setup: [],
+    rules: [],
+    software: /etcd/i,
     doubt: failure.object === pastKeys ? 'it does not read earlier revisions' : undefined,
     formatStep,
   });

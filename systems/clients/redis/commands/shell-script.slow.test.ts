@@ -3,15 +3,14 @@ import { type AddressInfo, createServer } from 'node:net';
 import { rmSync } from 'node:fs';
 import { execa } from 'execa';
 import { expect, test } from 'vitest';
-import type { CommandStep } from '../../../../src/core/command-steps.ts';
+import type { CommandFailure, CommandStep } from '../../../../src/core/command-steps.ts';
 import { writeScript } from './shell-script.ts';
 import type { RedisCommand } from './syntax.ts';
 
-/** Runs the steps on one node, which gets the given port. The failure was a difference in the key `h`, or a crash. */
-async function runScript(port: number, steps: readonly CommandStep<RedisCommand>[], hasCrashed = false) {
-  const object = hasCrashed ? undefined : 'h';
-  const input = writeScript({ nodes: ['n1'], options: { 'rewrite-bytes': 1024 }, object, hasCrashed, steps });
-  const result = await execa('sh', ['-c', input], { env: { PORT: String(port - 1) }, reject: false });
+/** Runs the steps on one node, which gets the given port. The failure was a difference in the key `h`, unless `more` says otherwise. */
+async function runScript(port: number, steps: readonly CommandStep<RedisCommand>[], more: Partial<CommandFailure<RedisCommand>> = {}, env = {}) {
+  const input = writeScript({ nodes: ['n1'], options: { 'rewrite-bytes': 1024 }, object: 'h', hasCrashed: false, steps, ...more });
+  const result = await execa('sh', ['-c', input], { env: { PORT: String(port - 1), ...env }, reject: false });
   rmSync(/The logs are in (\S+)\.$/.exec(result.stdout)![1]!, { recursive: true });
   return result;
 }
@@ -46,8 +45,10 @@ const rejected = (...words: [string, ...string[]]) => ({ ...send(words), keepsDu
 
 test.each([
   ['data that survives a restart', [write, dump, ...fault('stop'), dump], 0, /:1\r\n\+PONG.*does not show/s],
-  ['data that a restart loses', [withoutLog, write, dump, ...fault('kill'), dump], 1, /before:.*"it's".*h is missing/s],
-  ['a command that is accepted this time', [rejected('SET', 'h', '1'), dump], 0, /does not show/],
+  ['data that a restart loses', [withoutLog, write, dump, ...fault('kill'), dump], 1, /before.*"it's".*h is missing/s],
+  ['a command that is accepted this time', [rejected('SET', 'h', '1'), dump], 125, /not rejected/],
+  ['a command that is unknown this time', [{ ...send(['NEWER', 'h']), reply: 'accepted' } as const, dump], 125, /not accepted/],
+  ['a key that expires', [send(['SET', 'h', '1', 'PX', '900']), dump, { ...send(['BLPOP', 'l', '1']), keepsDump: 'neutral' } as const, dump], 125, /has expired/],
   [
     'a rejected command with an effect',
     [rejected('EVAL', "redis.call('SET', 'h', 1) error()", '0'), dump],
@@ -55,18 +56,50 @@ test.each([
     /has changed/,
   ],
   ['a time that may have passed', [send(['SET', 'h', '1', 'EXAT', '1790000000']), dump], 125, /The logs/],
-  ['a pending entry that changes its owner', [...delivery, dump, claim, dump], 1, /before:.*alice.*n1:.*bob/s],
+  ['a pending entry that changes its owner', [...delivery, dump, claim, dump], 1, /^-.*alice.*^\+.*bob/ms],
   ['a fault that it cannot inject', [...fault('partition'), dump], 125, /The logs/],
 ])('the script judges %s', async (_, steps, code, output) => {
-  const { exitCode, stdout } = await runScript(await findPort(), steps);
-  expect([exitCode, stdout]).toEqual([code, expect.stringMatching(output)]);
+  const { exitCode, stdout, stderr } = await runScript(await findPort(), steps);
+  expect([exitCode, stdout + stderr]).toEqual([code, expect.stringMatching(output)]);
 });
 
 test.each([
   [['SHUTDOWN'], 1],
   [['PING'], 0],
 ] as const)('the script of a crash exits after %j with %i', async (command, code) => {
-  expect((await runScript(await findPort(), [send(command)], true)).exitCode).toBe(code);
+  expect((await runScript(await findPort(), [send(command)], { object: undefined, hasCrashed: true })).exitCode).toBe(code);
+});
+
+test.each([
+  ['0', 1],
+  ['0.1', 0],
+])('the script of an unanswered pipeline, which blocks for %s s, exits with %i', async (time, code) => {
+  const commands = [['ECHO', 'a\r\n*9'], ['MGET', 'a', 'b'], ['BLPOP', 'l', time]];
+  const steps = [{ ...send({ batch: 'pipeline', commands }), isOffending: true } as const];
+  const { exitCode } = await runScript(await findPort(), steps, { object: undefined, rule: 'unanswered' }, { WAIT: '2' });
+  expect(exitCode).toBe(code);
+});
+
+const ownStart = (conf: string) => ({
+  node: 'n1',
+  folder: '/tmp/data/n1',
+  client: '127.0.0.1:7701',
+  command: ['redis-server', '/tmp/data/n1/my.conf'],
+  environment: {},
+  files: { 'my.conf': `bind 127.0.0.1\nport 7701\nsave ''\n${conf}\n` },
+});
+
+test.each([
+  ['its own settings, which lose the key', ownStart('dir /tmp/data/n1'), 1],
+  ['plain settings, because it names another folder', ownStart('dir /var/lib/other'), 0],
+  ['plain settings, which prove nothing about another image', { ...ownStart(''), command: [], files: {}, image: 'kvrocks' }, 125],
+])('the script starts a node with %s', async (_, start, code) => {
+  const { exitCode } = await runScript(await findPort(), [write, dump, ...fault('stop'), dump], { starts: [start] });
+  expect(exitCode).toBe(code);
+});
+
+test('an error of the shell is no verdict', async () => {
+  expect((await runScript(await findPort(), [dump], {}, { WAIT: '08' })).exitCode).toBe(125);
 });
 
 test('the script leaves a server alone that it has not started', async () => {

@@ -1,6 +1,7 @@
 /** Writes a shell script that repeats a failure with only a server, its command-line client and the usual tools. */
-import type { CommandFailure } from '../../../../src/core/command-steps.ts';
-import { type ActiveStep, writeJudgingScript } from '../../judging-script.ts';
+import type { CommandFailure, CommandStep } from '../../../../src/core/command-steps.ts';
+import { type ActiveStep, describeSoftware, writeJudgingScript } from '../../judging-script.ts';
+import { formatOwnStart } from '../../own-start.ts';
 import { mayDiffer } from './dump.ts';
 import { type RedisCommand, type Words, isWords, largeValue, quoteWord, serializedValue, toWire } from './syntax.ts';
 
@@ -11,24 +12,41 @@ const ignoredFields = Object.keys(mayDiffer)
 /** Matches the times from November 2023 to 2096, in seconds or milliseconds. The generator's own times lie later. */
 const absoluteTime = /^(?:1[7-9]|[23]\d)\d{8}(?:\d{3})?$/;
 
-const definitions = String.raw`# Set SERVER and CLI to other programs, such as valkey-server. Node N listens on PORT + N.
-SERVER=${'${SERVER:-redis-server}'} CLI=${'${CLI:-redis-cli}'} PORT=${'${PORT:-7700}'} error='^(error)'
+/** Starts a server with settings of the script's own, if it cannot use the definition's start command. */
+const plainLaunch = String.raw`launch() {
+  mkdir -p "$dir/$1"
+  [ -e "$dir/$1/conf" ] || printf "bind 127.0.0.1\nappendonly yes\nrepl-diskless-sync-delay 0\n$settings" >"$dir/$1/conf"
+  exec "$SERVER" "$dir/$1/conf" --port "$(port "$1")" --dir "$dir/$1"
+}`;
+
+const integrityCheck = `check_integrity() {
+  for node in $nodes; do
+    count=$(ask "$node" INFO stats | tr -d '\\r' | sed -n 's/^unexpected_error_replies://p')
+    [ -n "$count" ] || undecided "$node does not report unexpected_error_replies."
+    [ "$count" = 0 ] || found "$node could not run a command from its primary or its append-only file."
+  done
+}`;
+
+const definitions = String.raw`command -v redis-cli >/dev/null || CLI=${'${CLI:-valkey-cli}'}
+CLI=${'${CLI:-redis-cli}'} error='^\(error\)'
 programs="$SERVER $CLI timeout"
 port() { echo $((PORT + ${'${1#n}'})); }
 # send NODE COMMAND... sends the commands on one connection.
 send() { to=$1; shift; printf '%s\n' "$@" | timeout "$WAIT" "$CLI" --no-raw -p "$(port "$to")"; }
-launch() {
-  mkdir -p "$dir/$1"
-  [ -e "$dir/$1/conf" ] || printf "bind 127.0.0.1\nappendonly yes\nrepl-diskless-sync-delay 0\n$settings" >"$dir/$1/conf"
-  exec "$SERVER" "$dir/$1/conf" --port "$(port "$1")" --dir "$dir/$1"
-}
 ask() { timeout 3 "$CLI" -p "$(port "$1")" "$2" $3 2>/dev/null; }
 is_listening() { ask "$1" PING >/dev/null || [ $? = 124 ]; }
 is_ready() { ask "$1" INFO persistence | grep -q '^loading:0'; }
 position() { ask "$1" INFO replication | grep -E '^master_(replid:|repl_offset:|link_status:down)'; }
 has_caught_up() { is_ready "$1" && [ "$(position "$1")" = "$(position "$primary")" ]; }
+# A node that forwards to another server, or keeps its data elsewhere, must get no command.
+require_own_data() {
+  for node in $nodes; do
+    case $(send "$node" 'CONFIG GET dir') in *"\"$dir/$node"*) ;; *) undecided "$node does not keep its data in $dir." ;; esac
+  done
+}
 follow() { send "$1" "REPLICAOF $2" 'CONFIG REWRITE' >/dev/null; }
 has_rewritten() { ! ask "$1" INFO persistence | grep -Eq '^aof_rewrite_(in_progress|scheduled):1'; }
+has_compacted() { ! ask "$1" INFO rocksdb | grep -q '^is_compacting:yes'; }
 promote() {
   primary=$1
   follow "$1" 'NO ONE'
@@ -42,11 +60,15 @@ queue() {
   for word; do printf '$%d\r\n%b\r\n' "$(printf %b "$word" | wc -c)" "$word"; done
 } >>"$dir/pipeline"
 # flush needs bash for /dev/tcp. The CLI's --pipe would send one more command, which can wake a server that has stalled.
+# It reads one reply for each of COUNT commands, and exits with 124 if one is overdue: flush NODE COUNT
 flush() {
   command -v bash >/dev/null || undecided 'a pipeline needs bash.'
-  echo "Replies received within 3 s (expect one per command):"
-  bash -c 'exec 3<>"/dev/tcp/127.0.0.1/$0"; cat >&3; timeout 3 cat <&3' "$(port "$1")" <"$dir/pipeline" | cut -c 1-300
-  rm "$dir/pipeline"
+  mv "$dir/pipeline" "$dir/sent"
+  timeout "$WAIT" bash -c 'exec 3<>"/dev/tcp/127.0.0.1/$0" && cat >&3 || exit; left=$1
+    while ((left-- > 0)); do
+      IFS= read -r line <&3 || exit; echo "${'${line:0:300}'}"; size=${'${line:1:${#line}-2}'}
+      case $line in [*][1-9]*) ((left += size)) ;; [$][0-9]*) dd bs=1 count=$((size + 2)) <&3 2>/dev/null | cut -c 1-300 ;; esac
+    done; true' "$(port "$1")" "$2" <"$dir/sent"
 }
 # These Lua scripts list each field of a hash with its value and expiry, each vector with its attributes, and each
 # stream with its groups. They leave out the fields of XINFO and VINFO that may rightly differ.
@@ -65,20 +87,31 @@ data() {
   has_caught_up "$1" || return
   [ -n "$key" ] || return 0
   type=$(send "$1" "SELECT $database" "TYPE $key" | tail -n 1)
+  size=EXISTS
   case $type in
     none) printf '%s\n' "$key is missing"; return ;;
-    string) reads="GET $key" ;;
-    list) reads="LRANGE $key 0 -1" ;;
-    set) reads="SORT_RO $key ALPHA" ;;
-    zset) reads="ZRANGE $key 0 -1 WITHSCORES" ;;
-    hash) reads="EVAL \"$fields\" 1 $key" ;;
+    '') return 1 ;;
+    string | bitmap) reads="GET $key" ;;
+    list) reads="LRANGE $key 0 -1" size=LLEN ;;
+    set) reads="SORT_RO $key ALPHA" size=SCARD ;;
+    zset) reads="ZRANGE $key 0 -1 WITHSCORES" size=ZCARD ;;
+    hash) reads="EVAL \"$fields\" 1 $key" size=HLEN ;;
     vectorset) reads="EVAL \"$vectors\" 1 $key" ;;
     stream) reads="EVAL \"$stream\" 1 $key" ;;
+    ReJSON-RL) reads="JSON.GET $key" ;;
+    sortedint) reads="SIRANGE $key 0 100000" ;;
+    hyperloglog) reads="PFCOUNT $key" ;;
     *) undecided "it cannot read a key of the type $type." ;;
   esac
-  value=$(send "$1" "SELECT $database" "$reads" "PEXPIRETIME $key" | tail -n +2 | tr -s ' \n' ' ')
-  case $value in '(error)'*) undecided "it cannot read $key: $value" ;; esac
-  printf '%s\n' "$type $key, and its expiry: $value"
+  value=$(send "$1" "SELECT $database" "$reads" "$size $key" "PEXPIRETIME $key" | tail -n +2 | tr -s ' \n' ' ')
+  case $value in '') return 1 ;; '(error)'*) undecided "it cannot read $key: $value" ;; esac
+  printf '%s\n' "$type $key, its size and its expiry: $value"
+}
+# A key or a field may rightly be gone once its expiry, a time in milliseconds, has passed.
+excuse_difference() {
+  for time in $(cat "$@" | grep -Eo '\(integer\) [0-9]{13}( |$)' | cut -c 11-20); do
+    [ "$time" -gt "$(date +%s)" ] || undecided "a part of $key has expired."
+  done
 }`;
 
 /** Formats a command as one argument of the shell. `quoteWord` has escaped every single quote. */
@@ -105,6 +138,13 @@ function formatSettings({ fsync, 'rewrite-bytes': rewriteBytes }: CommandFailure
   return String.raw`appendfsync ${fsync === 'everysec' ? fsync : 'always'}\n${rewrites}`;
 }
 
+/** A pipeline and a change of settings count as accepted even if the server rejects a part, so their replies are not checked. */
+function withCheckableReply(step: CommandStep<RedisCommand>): CommandStep<RedisCommand> {
+  if (step.type !== 'command' || isWords(step.command)) return step;
+  const { reply: _, ...unchecked } = step;
+  return 'settings' in step.command || step.command.batch === 'pipeline' ? unchecked : step;
+}
+
 class Script {
   readonly #failure: CommandFailure<RedisCommand>;
   #primary: string;
@@ -115,14 +155,26 @@ class Script {
   }
 
   write(): string {
-    const { object = '', options } = this.#failure;
+    const { object = '', options, nodes, steps, rule, starts = [] } = this.#failure;
     // dump.ts names a key of another database `KEY (database N)`, and other objects `library NAME` or `index NAME`.
     const [, key = '', database = '0'] = /^(.*?)(?: \(database (\d+)\))?$/s.exec(object) ?? [];
     const readsObject = !/^(?:library|index) /.test(object);
     const compared = this.#failure.object !== undefined && readsObject ? quoteWord(key) : '';
-    return writeJudgingScript(this.#failure, {
-      definitions: `settings='${formatSettings(options)}' key='${compared}' database=${database}\n${definitions}`,
-      setup: [`promote ${this.#primary}`],
+    const own = formatOwnStart(starts);
+    const program = own?.program ?? (/valkey/i.test(describeSoftware(this.#failure)) ? 'valkey-server' : 'redis-server');
+    const verifies = rule === 'verify';
+    return writeJudgingScript({ ...this.#failure, steps: steps.map(withCheckableReply) }, {
+      definitions: [
+        '# Set SERVER and CLI to use other programs. Node N listens on PORT + N.',
+        `SERVER=\${SERVER:-${program}} primary=$first key='${compared}' database=${database}`,
+        own?.launch ?? `settings='${formatSettings(options)}'\n${plainLaunch}`,
+        definitions,
+        ...(verifies ? [integrityCheck] : []),
+      ].join('\n'),
+      setup: ['require_own_data', ...(nodes.length > 1 ? [`promote ${this.#primary}`] : [])],
+      check: verifies ? 'check_integrity' : undefined,
+      rules: ['verify', 'unanswered'],
+      software: own === undefined ? /redis|valkey/i : undefined,
       doubt: readsObject ? this.#findTimeDoubt() : 'it reads only keys',
       formatStep: (step) => this.#formatStep(step),
     });
@@ -146,18 +198,19 @@ class Script {
   #formatCommand(command: RedisCommand, node: string): readonly string[] {
     const lines = toWire(command).map((words) => formatLine(words, node));
     if (!isWords(command) && 'settings' in command)
-      return [`for node in $nodes; do send "$node" ${lines.join(' ')} 'CONFIG REWRITE'; done`];
+      return this.#failure.nodes.map((one) => `send ${one} ${lines.join(' ')} 'CONFIG REWRITE'`);
     const promotion = node === this.#primary ? [] : this.#promote(node);
     const sent = toWire(command);
     // `queue` cannot ask for a serialized value, so such a pipeline is sent one command at a time.
     if (isWords(command) || command.batch !== 'pipeline' || sent.flat().some((word) => serializedValue.test(word)))
       return [...promotion, `send ${node} ${lines.join(' ')}`];
-    return [...promotion, ...sent.map((words) => `queue ${words.map(formatQueued).join(' ')}`), `flush ${node}`];
+    return [...promotion, ...sent.map((words) => `queue ${words.map(formatQueued).join(' ')}`), `flush ${node} ${sent.length}`];
   }
 
   #formatAdmin(name: string, node: string): readonly string[] | undefined {
     const replica = node === this.#primary ? this.#failure.nodes.find((other) => other !== node) : node;
-    if (name === 'rewrite') return [`send ${node} BGREWRITEAOF; retry has_rewritten ${node}`];
+    if (name === 'rewrite') return [`send ${node} BGREWRITEAOF; retry has_rewritten ${node} || undecided 'the rewrite did not end.'`];
+    if (name === 'compact') return [`accepted send ${node} COMPACT; retry has_compacted ${node} || undecided 'the compaction did not end.'`];
     if (replica === undefined) return undefined;
     if (name === 'promote') return this.#promote(replica);
     return name === 'resync'

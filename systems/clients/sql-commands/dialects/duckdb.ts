@@ -1,9 +1,10 @@
 /** The dialect of DuckDB. It has no savepoints, and no integrity check. */
 import { pluralize } from '../../../../src/core/format.ts';
 import type { Dump } from '../../../../src/store-api/commands/command-fields.ts';
-import { type Reader, type SqlDialect, extendGrammar } from '../dialect.ts';
-import { collectFacets, readCatalogs, readRows } from '../dumps.ts';
+import { type Reader, type SqlDialect, type SqlShell, extendGrammar } from '../dialect.ts';
+import { collectFacets, filterFacets, readCatalogs, readRows } from '../dumps.ts';
 import { commonGrammar, postgresLikeGrammar, richTypeGrammar } from './common-grammar.ts';
+import { defineEmbeddedShell } from './embedded-shell.ts';
 
 const grammar = extendGrammar(commonGrammar, postgresLikeGrammar, richTypeGrammar, {
   setting: [
@@ -66,6 +67,26 @@ async function dump(reader: Reader): Promise<Dump> {
   return { ...objects, ...(await readCatalogs(reader, catalogQueries)) };
 }
 
+const shell: SqlShell = {
+  software: /duckdb/i,
+  isEmbedded: true,
+  define: () =>
+    defineEmbeddedShell(
+      'duckdb',
+      '-batch -init /dev/null -list -noheader',
+      'SET threads = 1; SET autoinstall_known_extensions = false; SET enable_external_access = false;',
+    ),
+  error: '^[A-Za-z ]*Error:',
+  internalError: '(INTERNAL|FATAL|Serialization) Error|IO Error: Corrupt',
+  endMark: '.print %s',
+  read(object, facet) {
+    if (Object.hasOwn(catalogQueries, object)) return catalogQueries[object as keyof typeof catalogQueries];
+    return facet === 'rows' ? `SELECT whole_row::VARCHAR FROM ${object} whole_row` : filterFacets(schemaQuery, object, facet);
+  },
+  listReads: `SELECT 'SELECT sum(hash(x::VARCHAR)) FROM ' || ${nameOf('table_name')} || ' x;' FROM duckdb_tables()`,
+  admin: new Map([['compact', 'CHECKPOINT']]),
+};
+
 export const duckdb: SqlDialect = {
   grammar,
   lexicon: { family: 'postgres', metaPrefix: '.' },
@@ -86,5 +107,5 @@ export const duckdb: SqlDialect = {
   // Only the start of a message counts, because the rest may be a user's text.
   isInternalError: ({ message }) =>
     /^(?:\w+ Error: Failed to commit: )?(?:(?:INTERNAL|FATAL|Serialization) Error|IO Error: Corrupt)/i.test(message),
-  shell: { command: 'duckdb', isEmbedded: true },
+  shell,
 };

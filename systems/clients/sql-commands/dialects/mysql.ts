@@ -3,9 +3,12 @@ import { pluralize } from '../../../../src/core/format.ts';
 import { unreadable } from '../../../../src/core/store-commands.ts';
 import type { Dump } from '../../../../src/store-api/commands/command-fields.ts';
 import { isRefused } from '../../../../src/store-api/failures.ts';
-import { type Reader, type SqlDialect, extendGrammar } from '../dialect.ts';
-import { collectFacets, readRows } from '../dumps.ts';
+import { describeSoftware } from '../../judging-script.ts';
+import { quoteText } from '../../shell-text.ts';
+import { type Reader, type SqlDialect, type SqlShell, extendGrammar } from '../dialect.ts';
+import { collectFacets, filterFacets, readRows } from '../dumps.ts';
 import { commonGrammar, savepointGrammar } from './common-grammar.ts';
+import { defineMysqlShell } from './mysql-shell.ts';
 
 /** A schema change commits the open transaction, so it is never a `step`. Galera needs a primary key in every table. */
 const grammar = extendGrammar(commonGrammar, savepointGrammar, {
@@ -142,6 +145,36 @@ async function verify({ read }: Reader): Promise<string | undefined> {
  */
 const internalErrors = new Set<unknown>([1032, 1033, 1034, 1194, 1712, 1815, 1877, 1932]);
 
+/** Returns a query for one statement per table with transactions. `start` is the text before the table's name. */
+const listPerTable = (start: string): string =>
+  `WITH t (name, facet, kind) AS (${tablesQuery})\n  SELECT concat('${start} ', name, ';') FROM t WHERE kind = 'table'`;
+
+const shell: SqlShell = {
+  software: /mysql|mariadb|percona/i,
+  define: defineMysqlShell,
+  setup: ({ nodes }) => nodes.slice(1).map((node) => `follow ${node}`),
+  findDoubt(failure) {
+    if (/wsrep|galera|xtradb|group.replication/i.test(describeSoftware(failure))) return 'it sets up only asynchronous replication';
+    // The client of the original run commits after each command, if a transaction is still open.
+    return /autocommit|\bcall\b/i.test(JSON.stringify(failure.steps)) ? 'it may have left a transaction open' : undefined;
+  },
+  error: '^ERROR',
+  internalError: `^ERROR (${[...internalErrors].join('|')}) `,
+  endMark: "SELECT '%s';",
+  read(object, facet, type) {
+    if (type?.endsWith('account') === true || object.includes('\\')) return undefined;
+    if (facet === 'rows') return `SET time_zone = '+00:00'; SELECT * FROM ${object}`;
+    if (facet === 'schema' && type === 'table') return `SHOW CREATE TABLE ${object}`;
+    return schemaQueries.map((query) => filterFacets(query, object, facet)).join(';\n');
+  },
+  filter: "sed 's/ AUTO_INCREMENT=[0-9]*//'",
+  listReads: listPerTable('CHECKSUM TABLE'),
+  integrity: {
+    check: `    ask_each "$node" ${quoteText(`${listPerTable('CHECK TABLE')};`)} || doubt='CHECK TABLE could not run.'
+    ! cut -f 3- "$dir/answer" | grep -i '^error[[:space:]]' || found 'CHECK TABLE has failed.'`,
+  },
+};
+
 export const mysql: SqlDialect = {
   grammar,
   lexicon: { family: 'mysql', metaPrefix: '\\' },
@@ -166,14 +199,5 @@ export const mysql: SqlDialect = {
       'Only the accounts that a file creates are compared, and only without replication filters, because each node may have its own.',
     'nontransactional table.rows': 'A crash may empty or damage a table of an engine such as MEMORY or MyISAM.',
   },
-  shell: {
-    command: 'mysql',
-    server: {
-      strictFlags: '--batch --skip-column-names --skip-force',
-      lenientFlags: '--force',
-      use: 'USE',
-      sharedNames:
-        "SELECT schema_name AS name FROM information_schema.schemata WHERE schema_name <> 'information_schema' UNION SELECT user FROM mysql.user WHERE user <> '' UNION SELECT 'current_user' UNION SELECT 'password'",
-    },
-  },
+  shell,
 };

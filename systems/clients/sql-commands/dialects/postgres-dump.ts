@@ -2,7 +2,7 @@
 import { pluralize } from '../../../../src/core/format.ts';
 import type { Dump } from '../../../../src/store-api/commands/command-fields.ts';
 import type { Reader, SqlDialect } from '../dialect.ts';
-import { collectFacets, readCatalogs, readRows } from '../dumps.ts';
+import { collectFacets, filterFacets, readCatalogs, readRows } from '../dumps.ts';
 
 /** The condition on the name of a schema that users have made. The names that start with harness_ are harness's own. */
 const ownSpace = "!~ '^(pg_|harness_|information_schema$)'";
@@ -107,11 +107,31 @@ export const surveyData: NonNullable<SqlDialect['surveyData']> = async ({ read, 
   return { found, path: (await tryRead('SHOW data_directory'))?.[0]?.[0] };
 };
 
+const selectRows = (table: string): string => `SELECT ROW(x.*)::text AS whole FROM ONLY ${table} x`;
+
+/** Returns the query for one facet of the dump, or without a facet for the definition of an object. */
+export function selectFacet(object: string, facet: string | undefined): string {
+  if (Object.hasOwn(catalogQueries, object)) return catalogQueries[object as keyof typeof catalogQueries];
+  return facet === 'rows' ? selectRows(object) : filterFacets(schemaQuery, object, facet);
+}
+
+export const amcheckSetup: readonly string[] = ['CREATE SCHEMA harness_checks', 'CREATE EXTENSION amcheck SCHEMA harness_checks'];
+
+/** OFFSET 0 keeps the planner from calling a function before it has filtered the relations. */
+const checkedTables = `SELECT id, name FROM relations WHERE relkind IN ('r', 'm') AND relpersistence = 'p' OFFSET 0`;
+const checkedIndexes = `SELECT indexrelid FROM (${checkedTables}) AS t JOIN pg_index ON indrelid = id JOIN pg_class i ON i.oid = indexrelid
+    WHERE i.relam = (SELECT oid FROM pg_am WHERE amname = 'btree') AND indisvalid OFFSET 0`;
+
+export const amcheckQueries: { readonly indexes: string; readonly tables: string } = {
+  indexes: `WITH ${relations} SELECT harness_checks.bt_index_check(indexrelid, true) FROM (${checkedIndexes}) AS indexes`,
+  tables: `WITH ${relations} SELECT name || ': ' || msg FROM (${checkedTables}) AS t, harness_checks.verify_heapam(id) LIMIT 1`,
+};
+
 export async function dump(reader: Reader): Promise<Dump> {
   const objects = collectFacets(await reader.read(schemaQuery));
   for (const [name, facets] of Object.entries(objects)) {
     if (!['table', 'unlogged table', 'materialized view'].includes(facets['type'] as string)) continue;
-    const rows = `SELECT ROW(x.*)::text AS whole FROM ONLY ${name} x`;
+    const rows = selectRows(name);
     const checksum = `SELECT count(*), sum(hashtextextended(whole, 0)) FROM (${rows}) AS rows`;
     facets['rows'] = await readRows(reader, rows, checksum);
   }

@@ -1,7 +1,8 @@
 /** The dialect of PostgreSQL. */
 import { type Reader, type SqlDialect, extendGrammar } from '../dialect.ts';
 import { commonGrammar, postgresLikeGrammar, richTypeGrammar, savepointGrammar } from './common-grammar.ts';
-import { dump, relations, surveyData } from './postgres-dump.ts';
+import { amcheckQueries, amcheckSetup, dump, relations, surveyData } from './postgres-dump.ts';
+import { postgresShell } from './postgres-shell.ts';
 
 const grammar = extendGrammar(commonGrammar, postgresLikeGrammar, richTypeGrammar, savepointGrammar, {
   setting: [
@@ -64,14 +65,8 @@ const grammar = extendGrammar(commonGrammar, postgresLikeGrammar, richTypeGramma
 
 /** Runs amcheck. It reports a broken index as an internal error, and has checked tables only since PostgreSQL 14. */
 async function verify({ read, tryRead }: Reader): Promise<string | undefined> {
-  // OFFSET 0 keeps the planner from calling a function before it has filtered the relations.
-  const tables = `SELECT id, name FROM relations WHERE relkind IN ('r', 'm') AND relpersistence = 'p' OFFSET 0`;
-  const indexes = `SELECT indexrelid FROM (${tables}) AS t JOIN pg_index ON indrelid = id JOIN pg_class i ON i.oid = indexrelid
-    WHERE i.relam = (SELECT oid FROM pg_am WHERE amname = 'btree') AND indisvalid OFFSET 0`;
-  await read(`WITH ${relations} SELECT harness_checks.bt_index_check(indexrelid, true) FROM (${indexes}) AS indexes`);
-  const problems = await tryRead(
-    `WITH ${relations} SELECT name || ': ' || msg FROM (${tables}) AS t, harness_checks.verify_heapam(id) LIMIT 1`,
-  );
+  await read(amcheckQueries.indexes);
+  const problems = await tryRead(amcheckQueries.tables);
   return problems?.[0]?.[0] as string | undefined;
 }
 
@@ -96,20 +91,11 @@ export const postgres: SqlDialect = {
       WHERE relkind IN ('r', 'p') AND attnum > 0 AND NOT attisdropped ORDER BY name, attnum`),
   dump,
   surveyData,
-  preparation: ['CREATE SCHEMA harness_checks', 'CREATE EXTENSION amcheck SCHEMA harness_checks'],
+  preparation: amcheckSetup,
   verify,
   isInternalError: (error) => codeOf(error).startsWith('XX') && !ordinaryErrors.test(error.message),
   // XX000 is the default code of an error, which extensions such as hstore also raise for bad input.
   mayBeRejection: (error) => codeOf(error) === 'XX000',
   mayDiffer: { 'unlogged table.rows': 'An unlogged table is not replicated, and a crash empties it.' },
-  shell: {
-    command: 'psql',
-    server: {
-      strictFlags: '-X -q -At -v ON_ERROR_STOP=1',
-      lenientFlags: '-X',
-      use: '\\connect',
-      sharedNames:
-        "SELECT datname AS name FROM pg_database UNION SELECT rolname FROM pg_roles UNION VALUES ('current_user'), ('session_user'), ('current_role')",
-    },
-  },
+  shell: postgresShell,
 };

@@ -1,9 +1,10 @@
 /** The dialects of SQLite and of Turso, which reimplements it. */
 import { pluralize } from '../../../../src/core/format.ts';
 import type { Dump } from '../../../../src/store-api/commands/command-fields.ts';
-import { type Grammar, type Reader, type SqlDialect, extendGrammar } from '../dialect.ts';
-import { collectFacets, quoteName, readRows } from '../dumps.ts';
+import { type Grammar, type Reader, type SqlDialect, type SqlShell, extendGrammar } from '../dialect.ts';
+import { collectFacets, quoteName, quoteString, readRows } from '../dumps.ts';
 import { commonGrammar, postgresLikeGrammar, savepointGrammar } from './common-grammar.ts';
+import { defineEmbeddedShell } from './embedded-shell.ts';
 
 /** The conflict clause FAIL is missing, because it keeps the rows that a rejected statement has already changed. */
 const shared: Grammar = extendGrammar(commonGrammar, postgresLikeGrammar, savepointGrammar, {
@@ -148,6 +149,47 @@ async function dump(reader: Reader): Promise<Dump> {
 const internalError =
   /^(?:\w+ failed: )?(?:database disk image is malformed|malformed database schema|file is not a database|fts5: corrupt|corrupt database:|internal error:|i\/o error: short read)/i;
 
+/** The spaces in the text of the schema are left out, because Turso's VACUUM changes them. */
+function selectFacet(object: string, facet: string | undefined, type: string | undefined): string {
+  if (type === 'header field') return `PRAGMA main.${object}`;
+  if (facet === 'rows') return `SELECT * FROM main.${object}`;
+  const name = object.replace(/^"(.*)"$/s, '$1').replaceAll('""', '"');
+  return `SELECT type, replace(replace(replace(coalesce(sql, name), ' ', ''), char(9), ''), char(10), '')
+    FROM main.sqlite_master WHERE lower(tbl_name) = ${quoteString(name)}`;
+}
+
+const shell: SqlShell = {
+  software: /sqlite/i,
+  isEmbedded: true,
+  define: () => defineEmbeddedShell('sqlite3', '-batch -init /dev/null', '.mode quote'),
+  error: '^(Parse error|Runtime error|Error)[ :]',
+  internalError: 'malformed|not a database|[Cc]orrupt|[Ii]nternal error|short read',
+  endMark: '.print %s',
+  read: selectFacet,
+  listReads: `SELECT 'SELECT * FROM main."' || replace(name, '"', '""') || '";' FROM main.sqlite_master WHERE type = 'table'`,
+  integrity: {
+    check: `    if ask "$node" 'PRAGMA integrity_check;'; then ! grep -Evx "'?ok'?" "$dir/answer" || found 'the integrity check has failed.'
+    else cat "$dir/answer"; doubt='the integrity check could not run.'; fi`,
+  },
+  admin: new Map([['compact', 'VACUUM']]),
+};
+
+/** The features that Turso's shell enables with a flag. An option of the definition with such a name enables it too. */
+const tursoFeatures = ['views', 'generated_columns', 'without_rowid', 'index_method', 'vacuum', 'autovacuum'];
+
+const tursoShell: SqlShell = {
+  ...shell,
+  software: /turso/i,
+  define({ options }) {
+    const features = tursoFeatures.filter((name) => options[name] === true);
+    const flags = ['-q -m list', ...features.map((name) => `--experimental-${name.replace('_', '-')}`)];
+    return defineEmbeddedShell('tursodb', flags.join(' '), '');
+  },
+  error: '^(Error:| +× )',
+  endMark: "SELECT '%s';",
+  admin: new Map([['compact', 'PRAGMA wal_checkpoint(truncate)']]),
+};
+
 export const sqlite: SqlDialect = {
   grammar: sqliteGrammar,
   lexicon: { family: 'sqlite', metaPrefix: '.' },
@@ -174,7 +216,7 @@ export const sqlite: SqlDialect = {
     return problems === 'ok' ? undefined : problems;
   },
   isInternalError: ({ message }) => internalError.test(message),
-  shell: { command: 'sqlite3', isEmbedded: true, check: 'PRAGMA integrity_check' },
+  shell,
 };
 
-export const turso: SqlDialect = { ...sqlite, grammar: tursoGrammar, shell: { ...sqlite.shell, command: 'tursodb' } };
+export const turso: SqlDialect = { ...sqlite, grammar: tursoGrammar, shell: tursoShell };

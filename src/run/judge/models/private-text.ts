@@ -1,0 +1,56 @@
+/** Removes secrets and the paths of this machine from the commands and files that a bug report quotes. */
+import { existsSync } from 'node:fs';
+import { basename } from 'node:path';
+import type { NodeSetup } from '../../../core/command-steps.ts';
+import { hideCredentials } from '../../../core/hide-credentials.ts';
+
+const mask = '[redacted]';
+
+/** Matches the settings of Redis that take a password, whose names do not reveal that. */
+const redisPassword = /\b((?:requirepass|masterauth|primaryauth|auth-pass \S+)[ =]+)(?:"[^"\n]*"|[^\s"']+)/g;
+
+/**
+ * Matches what follows a word such as `password` without being one: a variable, a flag, a redirection, a mask, or the
+ * name before a mask. A start script would stop working without them.
+ */
+const notSecret = /(?<=pass(?:word)?["']?[ =]+)(?:["']?\$\{?[a-z_]\w*\}?(?=["'\s]|$)|--(?=[a-z])|>|(?:\S+ )?\[redacted\])/gi;
+
+/** `hideCredentials` takes no value that starts with a parenthesis, so this mark protects the text after it. */
+const guard = '(\u{E000}';
+
+const hideSecrets = (text: string): string =>
+  hideCredentials(text.replaceAll(redisPassword, `$1${mask}`).replaceAll(notSecret, `${guard}$&`)).replaceAll(guard, '');
+
+/** Matches the folders that have the same meaning on every machine, and the neutral folders of the nodes. */
+const commonPath = /^\/(?:usr|s?bin|lib\w*|etc|dev|proc|sys|run|tmp\/data)\//;
+
+/** Only a path that exists is replaced, because a URL's path or a key may look the same. */
+const hidePaths = (text: string): string =>
+  text.replaceAll(/(?<![\w.$)}/])(?:\/[\w.@+-]+){2,}/g, (path) =>
+    commonPath.test(path) || !existsSync(path) ? path : `/path/to/${basename(path)}`,
+  );
+
+export const hidePrivateText = (text: string): string => hidePaths(hideSecrets(text));
+
+/** Whether the value of a variable or a flag with this name is a secret. */
+const namesSecret = (name: string): boolean => /^[\w-]+$/.test(name) && hideSecrets(`${name} x`).endsWith(mask);
+
+/** The program loses its folder, so that the reader's `PATH` decides which version runs. */
+export function hideStartDetails(start: NodeSetup): NodeSetup {
+  const { command, environment, files, folder } = start;
+  const isOnHost = (start.image ?? start.build) === undefined;
+  const hide = isOnHost ? hidePrivateText : hideSecrets;
+  const hideWord = (word: string, index: number): string => {
+    if (index === 0) return isOnHost && !word.startsWith(folder) ? basename(word) : word;
+    const previous = command[index - 1] ?? '';
+    return previous.startsWith('-') && !word.startsWith('--') && namesSecret(previous) ? mask : hide(word);
+  };
+  return {
+    ...start,
+    command: command.map(hideWord),
+    environment: Object.fromEntries(
+      Object.entries(environment).map(([name, value]) => [name, namesSecret(name) ? mask : hide(value)]),
+    ),
+    files: Object.fromEntries(Object.entries(files).map(([path, text]) => [path, hide(text)])),
+  };
+}

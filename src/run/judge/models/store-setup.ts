@@ -1,0 +1,101 @@
+/** Describes how the nodes of a store were started, in a form that works on any machine and may be published. */
+import { readFileSync } from 'node:fs';
+import { basename, dirname, resolve } from 'node:path';
+import type { NodeSetup, StoreSetup } from '../../../core/command-steps.ts';
+import { ignoreErrors } from '../../../core/errors.ts';
+import type { NodeId } from '../../../core/ids.ts';
+import { describeServer } from '../../../protocol/server-addresses.ts';
+import { launchNode, membersOf, projectOf } from '../../../protocol/store-accessors.ts';
+import type { StoreSystem } from '../../../protocol/system.ts';
+import { type RunPlan, type Test, systemOptionsOf } from '../../plan/plan.ts';
+import { hidePrivateText, hideStartDetails } from './private-text.ts';
+
+/** A longer file of source code is only named. */
+const maxSourceLength = 32_768;
+const maxDefinitionFiles = 5;
+
+const sourceName = /^\S+\.(?:py|[cm]?[jt]s|sh|rb|pl|lua)$/;
+
+function readSource(path: string): string | undefined {
+  const text = sourceName.test(basename(path)) ? ignoreErrors(() => readFileSync(path, 'utf8')) : null;
+  return text === null || text.length > maxSourceLength ? undefined : text;
+}
+
+/** Returns undefined if the system is not a store. */
+export function describeSetup({ system, plan }: Test): StoreSetup | undefined {
+  if (system.kind !== 'store') return undefined;
+  const files = readDefinition(plan);
+  // The module loader may rewrite the references to imports in a function, so only its first line is searched for.
+  const setupStart = system.sources?.()['setup']?.split('\n', 1)[0];
+  return {
+    starts: listStarts(system, plan),
+    composeFiles: (projectOf(system)?.files ?? []).map((path) => basename(path)),
+    definition: Object.fromEntries([...files].map(([path, text]) => [basename(path), hidePrivateText(text)])),
+    hasOwnSetup: setupStart !== undefined && files.values().some((text) => text.includes(setupStart)),
+  };
+}
+
+/** Reads the user's module that defines the store, and the modules that it imports by a relative path. */
+function readDefinition({ source }: RunPlan): ReadonlyMap<string, string> {
+  const files = new Map<string, string>();
+  const paths = new Set(source === null || source.client !== undefined ? [] : [resolve(source.path)]);
+  for (const path of paths) {
+    const text = readSource(path);
+    if (text === undefined || files.size === maxDefinitionFiles) continue;
+    files.set(path, text);
+    for (const [, imported = ''] of text.matchAll(/\bfrom ['"](\.\.?\/[^'"\n]+)['"]/g))
+      paths.add(resolve(dirname(path), imported));
+  }
+  return files;
+}
+
+function listStarts(system: StoreSystem, plan: RunPlan): readonly NodeSetup[] {
+  if (system.origin.kind !== 'launched') return listServices(system);
+  // With a port of its own for each node, a script can move all of them to one address. Some definitions ignore the port.
+  const moved = ignoreErrors(() => plan.nodes.map((node) => describeStart(system, plan, node, true)));
+  const usesPort = ({ client, command, environment, files }: NodeSetup): boolean =>
+    JSON.stringify([command, environment, files]).includes(client.split(':')[1] ?? '');
+  if (moved?.every(usesPort) === true) return moved;
+  // A definition may fail without the variables of the original run, and the run must still be checked.
+  return ignoreErrors(() => plan.nodes.map((node) => describeStart(system, plan, node, false))) ?? [];
+}
+
+function listServices(system: StoreSystem): readonly NodeSetup[] {
+  const model = projectOf(system)?.model as { services?: Record<string, { image?: string } | undefined> } | undefined;
+  return membersOf(system).flatMap(({ node, service }) => {
+    const image = model?.services?.[service]?.image;
+    const empty = { folder: '', client: '', command: [], environment: {}, files: {} };
+    return node === null ? [] : { node, ...empty, service, ...(image !== undefined && { image }) };
+  });
+}
+
+function describeStart(system: StoreSystem, plan: RunPlan, node: NodeId, movesPorts: boolean): NodeSetup {
+  const { nodes } = plan;
+  const addressOf = (one: NodeId): string => `127.0.0.${nodes.indexOf(one) + 1}`;
+  const locate = (side: 'client' | 'peer', firstPort: number) => (one: NodeId) =>
+    movesPorts
+      ? `${addressOf(one)}:${firstPort + nodes.indexOf(one)}`
+      : describeServer(system, one, addressOf(one))[side];
+  const addresses = { addressOf, clientOf: locate('client', 7701), peerOf: locate('peer', 7801) };
+  const context = { self: node, nodes, joins: false, options: systemOptionsOf(plan), life: 1, ...addresses };
+  const folder = `/tmp/data/${node}`;
+  const { command, environment = {}, files = {}, image, build } = launchNode(system, { ...context, directory: folder });
+  // A reader does not have the scripts that the command names, so they become files of the node.
+  const scripts = new Map(
+    command.map(String).map((word) => {
+      const isLocal = (image ?? build) === undefined && !word.startsWith(folder) && !Object.hasOwn(files, word);
+      return [word, isLocal ? readSource(word) : undefined];
+    }),
+  );
+  const copies = [...scripts].flatMap(([word, text]) => (text === undefined ? [] : [[basename(word), text] as const]));
+  return hideStartDetails({
+    node,
+    folder,
+    client: addresses.clientOf(node),
+    command: command.map(String).map((word) => (scripts.get(word) === undefined ? word : `${folder}/${basename(word)}`)),
+    environment: Object.fromEntries(Object.entries(environment).map(([name, value]) => [name, `${value}`])),
+    files: { ...Object.fromEntries(copies), ...files },
+    ...(image !== undefined && { image }),
+    ...(build !== undefined && { build: basename(build) }),
+  });
+}

@@ -1,0 +1,71 @@
+/** Turns the start commands and files of a store's definition into the function `launch` of a bug report's script. */
+import type { NodeSetup } from '../../src/core/command-steps.ts';
+import { quoteText } from './shell-text.ts';
+
+/**
+ * Whether a script can safely start the node in another folder and at another port. The node must be one program, because
+ * the script signals only that, and must name no secret and no path outside its folder.
+ */
+function isMovable({ command, environment, files, folder, client, image, build }: NodeSetup): boolean {
+  const text = [...command, ...Object.values(environment), ...Object.values(files)].join('\n');
+  return (
+    (image ?? build) === undefined &&
+    /^(?!(?:\w*sh|env)$)[\w.-]+$/.test(command[0] ?? '') &&
+    [folder, ...client.split(':')].every((part) => text.includes(part)) &&
+    !/\[redacted\]|\.\.\/|(?<![\w/])\/\w/.test(text.replaceAll(folder, 'folder')) &&
+    Object.keys(files).every((path) => /^\w[\w.-]*$/.test(path))
+  );
+}
+
+/** Quotes a text, in which the folders and addresses of the nodes become those of the script. */
+function relocate(text: string, starts: readonly NodeSetup[]): string {
+  const places = new Map(
+    starts.flatMap(({ node, folder, client }, index) => {
+      const [host = '', port = ''] = client.split(':');
+      return [
+        [folder, `"$dir/${node}"`],
+        [host, '127.0.0.1'],
+        [port, `$((PORT + ${index + 1}))`],
+        [String(Number(port) + 100), `$((PORT + ${index + 101}))`],
+      ];
+    }),
+  );
+  const place = new RegExp(`((?<!\\w)(?:${[...places.keys()].map(RegExp.escape).join('|')})(?!\\d))`);
+  const parts = text.split(place).map((part, index) => (index % 2 === 1 ? places.get(part) : part && quoteText(part)));
+  return parts.join('') || "''";
+}
+
+/**
+ * Returns the default of the variable SERVER and the function `launch`, which runs that program. Returns undefined unless
+ * a script can start all nodes as the definition does.
+ */
+export function formatOwnStart(
+  starts: readonly NodeSetup[],
+): { readonly program: string; readonly launch: string } | undefined {
+  const program = starts[0]?.command[0];
+  if (program === undefined || !starts.every((start) => isMovable(start) && start.command[0] === program))
+    return undefined;
+  const quote = (text: string): string => relocate(text, starts);
+  const cases = starts.flatMap(({ node, command, environment, files }) => [
+    `    ${node})`,
+    ...Object.entries(files).map(([path, text]) => `      [ -e ${path} ] || printf %s ${quote(text)} >${path}`),
+    [
+      '      exec env',
+      ...Object.entries(environment).map(([name, value]) => quote(`${name}=${value}`)),
+      '"$server"',
+      ...command.slice(1).map(quote),
+      ';;',
+    ].join(' '),
+  ]);
+  const launch = [
+    'launch() {',
+    '  server=$(command -v "$SERVER")',
+    '  case $server in /*) ;; *) server=$PWD/$server ;; esac',
+    '  mkdir -p "$dir/$1" && cd "$dir/$1" || exit',
+    '  case $1 in',
+    ...cases,
+    '  esac',
+    '}',
+  ];
+  return { program, launch: launch.join('\n') };
+}
