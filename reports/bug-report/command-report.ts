@@ -4,6 +4,7 @@ import type { CommandRule, CommandSteps, NodeSetup, StoreSetup } from '../../src
 import { joinNames, pluralize } from '../../src/core/format.ts';
 import { groupBy } from '../../src/core/group-by.ts';
 import { quoteLiteral } from '../../src/core/shell-quote.ts';
+import { hidePaths } from '../../src/report/private-text.ts';
 import type { RunReport } from '../../src/report/run-report.ts';
 import { codeSpan } from '../rows/markdown.ts';
 
@@ -23,7 +24,8 @@ const expectations: { readonly [Rule in CommandRule]: string } = {
   rejected:
     'The last dump equals the one before it. A command that the store rejects has no effect, and neither has a rollback or maintenance.',
   verify: "The store's own integrity check passes.",
-  internal: 'The store runs each request, or rejects it with an ordinary error. It reports no internal error or corruption.',
+  internal:
+    'The store runs each request, or rejects it with an ordinary error. It reports no internal error or corruption.',
   absent: 'Each node returns its data while no fault is active.',
   unanswered: 'The store answers each command while no fault is active.',
 };
@@ -49,7 +51,11 @@ export function formatCommandReport(run: Run, steps: CommandSteps): string {
     block(lines.join('\n')),
     ...(script === undefined
       ? []
-      : ['## Script', `This script takes the steps without harness. ${scriptOutcomes[scriptOutcome]}`, block(script, 'sh')]),
+      : [
+          '## Script',
+          `This script starts ${plan.nodes.length === 1 ? 'a node' : 'nodes'} of its own, takes the steps, and judges the result. ${scriptOutcomes[scriptOutcome]}`,
+          block(script, 'sh'),
+        ]),
     ...(setup === undefined ? [] : [...describeStarts(setup), ...describeDefinition(setup, script !== undefined)]),
   ].join('\n\n')}\n`;
 }
@@ -61,11 +67,13 @@ function describeResult({ models, findings, incidents, outcome }: Run, { rule }:
   const seen = [refutation?.sentence, crash?.text].filter((text) => text !== undefined);
   const expected = [
     ...(rule === undefined ? [] : [expectations[rule]]),
-    ...(crash === undefined ? [] : ['No node crashes or exits by itself, and each node starts again after it was stopped.']),
+    ...(crash === undefined
+      ? []
+      : ['No node crashes or exits by itself, and each node starts again after it was stopped.']),
   ];
   return [
     '## Seen',
-    ...(seen.length > 0 ? seen : [incidents[0]?.sentence ?? outcome.headline]).map((text) => block(text)),
+    ...(seen.length > 0 ? seen : [incidents[0]?.sentence ?? outcome.headline]).map((text) => block(hidePaths(text))),
     '## Expected',
     expected.join(' ') || 'The store keeps its data, and keeps serving.',
   ];
@@ -82,7 +90,10 @@ function explainSteps(lines: readonly string[]): string {
     ['(admin ', 'An admin step runs the maintenance task that it names.'],
   ] as const;
   const used = terms.flatMap(([start, text]) => (lines.some((line) => line.startsWith(start)) ? text : []));
-  return ['Take these steps in order.', ...used].join(' ');
+  const hasLongValue = lines.some((line) => /<x\*\d+>/.test(line));
+  return ['Take these steps in order.', ...used, ...(hasLongValue ? ['`<x*N>` is the letter x, N times.'] : [])].join(
+    ' ',
+  );
 }
 
 function describeStarts({ starts, composeFiles }: StoreSetup): readonly string[] {
@@ -116,13 +127,26 @@ function describeStarts({ starts, composeFiles }: StoreSetup): readonly string[]
   ];
 }
 
+const folderMark = '@FOLDER@';
+
 /** An argument of several lines, such as a shell script, is shown once, because the nodes usually share it. */
 function formatCommands(starts: readonly NodeSetup[]): readonly string[] {
-  const texts = [...new Set(starts.flatMap(({ command }) => command.filter((word) => word.includes('\n'))))];
+  const texts = [
+    ...new Set(
+      starts.flatMap(({ command, folder }) =>
+        command.flatMap((word) => (word.includes('\n') ? word.replaceAll(folder, folderMark) : [])),
+      ),
+    ),
+  ];
   const nameText = (text: string): string => `/tmp/data/argument-${texts.indexOf(text) + 1}`;
+  const formatWord = (word: string, folder: string): string => {
+    if (!word.includes('\n')) return quoteLiteral(word);
+    const reader = word.includes(folder) ? `sed s,${folderMark},${folder},g` : 'cat';
+    return `"$(${reader} ${nameText(word.replaceAll(folder, folderMark))})"`;
+  };
   const formatStart = ({ node, folder, client, command, environment, image, build }: NodeSetup): string => {
     const variables = Object.entries(environment).map(([name, value]) => quoteLiteral(`${name}=${value}`));
-    const words = command.map((word) => (texts.includes(word) ? `"$(cat ${nameText(word)})"` : quoteLiteral(word)));
+    const words = command.map((word) => formatWord(word, folder));
     const heading = `# ${node} serves clients at ${client}.`;
     if ((image ?? build) === undefined) {
       const line = [...(variables.length === 0 ? [] : ['env', ...variables]), ...words].join(' ');

@@ -67,7 +67,7 @@ const functions = String.raw`case $WAIT$PORT in *[!0-9]*) undecided 'WAIT and PO
 for program in $programs; do command -v "$program" >/dev/null || undecided "$program is not installed."; done
 "${'${programs%% *}'}" --version | head -n 1
 has_ended() { ! kill -0 "$1" 2>/dev/null; }
-report_exit() { tail -n 20 "$dir/$1.log" >&3; $on_exit "$1 $2."; }
+report_exit() { tail -n 60 "$dir/$1.log" | cut -c 1-200 >&3; $on_exit "$1 $2."; }
 check_running() {
   for one in $nodes; do
     if [ -e "$dir/$one.pid" ] && has_ended "$(cat "$dir/$one.pid")"; then rm "$dir/$one.pid"; report_exit "$one" 'has exited'; fi
@@ -138,7 +138,10 @@ compare() {
   cp "$dir/$first.data" "$dir/before.data"
 }`;
 
-const answered = `answered() { "$@"; [ $? != 124 ] || { check_running; found "a command had no reply after $WAIT s."; }; }`;
+const answered = `answered() {
+  "$@"
+  case $? in 0) ;; 124) check_running; found "a command had no reply after $WAIT s." ;; *) doubt='a command could not be sent.' ;; esac
+}`;
 
 /** A server that is writing its crash report still runs, but does not answer. */
 const awaitCrash = `# A crash may follow the last reply.
@@ -170,7 +173,11 @@ function formatActiveStep<Command>(
 }
 
 /** Returns the lines of the steps, and the reasons why the script may miss the bug. */
-function formatSteps<Command>(steps: readonly CommandStep<Command>[], store: ScriptedStore<Command>, awaitsReply: boolean) {
+function formatSteps<Command>(
+  steps: readonly CommandStep<Command>[],
+  store: ScriptedStore<Command>,
+  awaitsReply: boolean,
+) {
   const lines: string[] = [];
   const doubts: string[] = [];
   let hasWritten = false;

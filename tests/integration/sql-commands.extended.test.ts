@@ -119,5 +119,5 @@ it('a failure shrinks inside its statements, and its report has a script for the
   const { code } = await explore(project, '--nemesis stop --set file=a.sql,rounds=1');
   expect(code).toBe(1);
   const report = readFileSync(project.path('store/latest/bug-report.md'), 'utf8');
-  expect(report).toContain("run <<'SQL'\nCREATE TABLE t (a);\nINSERT INTO t (a) VALUES (7);\n");
+  expect(report).toContain("accepted send 'CREATE TABLE t (a);'\naccepted send 'INSERT INTO t (a) VALUES (7);'\n");
 });

@@ -147,30 +147,4 @@ describe('PostgreSQL', () => {
     using project = plantPostgres(`CREATE TABLE t (id int);\n${sql};`);
     expect(await project.harness(...onPostgres)).toMatchObject({ code: 254, err: expect.stringMatching(message) });
   });
-
-  it("runs the script of a bug report in a new database, and refuses one that names the server's own", async () => {
-    const module = `import { spawnSync } from 'node:child_process';
-      import { definition as store } from './store.mjs';
-      import { defineStore } from 'harness-ts';
-      const attempt = (sql, { host, port }, env) => {
-        const steps = [{ type: 'command', command: { statements: [sql] } }];
-        const script = store.commands.script({ nodes: ['n1'], options: {}, steps });
-        return spawnSync('sh', ['-c', script], { env: { ...process.env, ...env, PGHOST: host, PGPORT: port } }).status;
-      };
-      export default defineStore({ ...store, async setup({ connection }, address) {
-        await connection.query('CREATE TABLE accounts (id int)');
-        const codes = ['DROP TABLE accounts', 'ALTER ROLE postgres NOLOGIN'].map((sql) => attempt(sql, address, store.environment()));
-        const { rows } = await connection.query("SELECT to_regclass('accounts') AS name");
-        throw new Error(codes + ' ' + rows[0].name);
-      } });`;
-    using project = plantPostgres('SELECT 1');
-    await writeFile(project.path('scripts.mjs'), module);
-    const example = readFileSync(project.path('store.mjs'), 'utf8');
-    await writeFile(
-      project.path('store.mjs'),
-      example.replace('export default defineStore', 'export const definition = '),
-    );
-    const { err } = await project.harness(...onPostgres.with(2, './scripts.mjs'));
-    expect(err).toContain('failed: 0,2 accounts');
-  });
 });

@@ -73,8 +73,11 @@ function findEscape(statements: readonly Statement[], { unsafe, dynamic, lexicon
 export function mayReachOutside(text: string, dialect: SqlDialect): boolean {
   const pieces = [...splitSql(`${text}\n`, dialect.lexicon)];
   const statements = pieces.filter((piece) => piece.type === 'statement');
-  return pieces.some((piece) => findProblem(piece, dialect) !== undefined) || 'escape' in findEscape(statements, dialect) ||
-    (dialect.lexicon.family === 'sqlite' && shellFunction.test(text));
+  return (
+    pieces.some((piece) => findProblem(piece, dialect) !== undefined) ||
+    'escape' in findEscape(statements, dialect) ||
+    (dialect.lexicon.family === 'sqlite' && shellFunction.test(text))
+  );
 }
 
 /** Yields the statements that are sent, and entries for the other lines. */

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { seeded } from '../../../src/core/random.ts';
 import { listStatements } from './command.ts';
 import type { Grammar } from './dialect.ts';
-import { parseSql } from './file.ts';
+import { mayReachOutside, parseSql } from './file.ts';
 import { createGenerator, toTables } from './generator.ts';
 import { sqlDialects } from './registry.ts';
 
@@ -19,6 +19,10 @@ describe.each(Object.entries(sqlDialects))('the grammar of %s', (_, dialect) => 
     expect(commands.flatMap(listStatements).filter((sql) => /\{[\w.]+[?,]?\}|\{[^{}]*\|[^{}]*\}/.test(sql))).toEqual(
       [],
     );
+  });
+
+  test("draws no statement that a bug report's script would refuse", () => {
+    expect(commands.flatMap(listStatements).filter((sql) => mayReachOutside(`${sql};`, dialect))).toEqual([]);
   });
 
   test("draws single statements that a user's file could have too", () => {

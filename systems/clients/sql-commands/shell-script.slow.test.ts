@@ -14,7 +14,12 @@ const fault = (nemesis: string, node = 'n1'): Step[] =>
 const send = (...statements: string[]) =>
   ({ type: 'command', command: { statements }, node: 'n1', reply: 'accepted' }) as const;
 const rejected = (sql: string): Step => ({ ...send(sql), reply: 'rejected', keepsDump: 'rejected' });
-const offending = (sql: string): Step => ({ type: 'command', command: { statements: [sql] }, node: 'n1', isOffending: true });
+const offending = (sql: string): Step => ({
+  type: 'command',
+  command: { statements: [sql] },
+  node: 'n1',
+  isOffending: true,
+});
 const dump = { type: 'dump' } as const;
 
 const rows = { object: 't', facet: 'rows', objectType: 'table' };
@@ -45,17 +50,43 @@ describe('for SQLite', () => {
   const index = [table, send('CREATE INDEX x ON t (a + 1)')];
   const failedTransaction: Step = {
     ...rejected(''),
-    command: { begin: ['BEGIN'], statements: ['INSERT OR ROLLBACK INTO t VALUES (1)', 'DELETE FROM t'], end: ['COMMIT'] },
+    command: {
+      begin: ['BEGIN'],
+      statements: ['INSERT OR ROLLBACK INTO t VALUES (1)', 'DELETE FROM t'],
+      end: ['COMMIT'],
+    },
   } as Step;
-  const failedCheck = send('CREATE TABLE c (a CHECK (a > 0))', 'PRAGMA ignore_check_constraints = 1', 'INSERT INTO c VALUES (0)');
+  const failedCheck = send(
+    'CREATE TABLE c (a CHECK (a > 0))',
+    'PRAGMA ignore_check_constraints = 1',
+    'INSERT INTO c VALUES (0)',
+  );
   const error = { rule: 'internal', error: 'no such table: t12' } as const;
 
   test.each<Case>([
     ['rows that survive restarts', [table, dump, ...fault('kill'), dump, ...fault('stop'), dump], rows, 0, /not show/],
-    ['rows that a kill loses', [table, send('BEGIN', 'INSERT INTO t VALUES (2)'), dump, ...fault('kill'), dump], rows, 1, /^-2$/m],
-    ['a rejected statement with an effect', [table, dump, rejected('INSERT OR FAIL INTO t VALUES (2), (1)'), dump], rows, 1, /^\+2$/m],
+    [
+      'rows that a kill loses',
+      [table, send('BEGIN', 'INSERT INTO t VALUES (2)'), dump, ...fault('kill'), dump],
+      rows,
+      1,
+      /^-2$/m,
+    ],
+    [
+      'a rejected statement with an effect',
+      [table, dump, rejected('INSERT OR FAIL INTO t VALUES (2), (1)'), dump],
+      rows,
+      1,
+      /^\+2$/m,
+    ],
     ['a transaction that ends at its first error', [table, dump, failedTransaction, dump], rows, 0, /not show/],
-    ['a lost index', [...index, dump, { ...send('DROP INDEX x'), keepsDump: 'neutral' }, dump], { object: 't', facet: 'indexes' }, 1, /INDEXx/],
+    [
+      'a lost index',
+      [...index, dump, { ...send('DROP INDEX x'), keepsDump: 'neutral' }, dump],
+      { object: 't', facet: 'indexes' },
+      1,
+      /INDEXx/,
+    ],
     ['a statement that is rejected this time', [table, send('NONSENSE'), dump], rows, 125, /not accepted/],
     ['a table that it cannot read', [dump], rows, 125, /cannot read/],
     ['a failed integrity check', [failedCheck, ...fault('stop'), dump], { rule: 'verify' }, 1, /CHECK constraint/],
@@ -68,7 +99,11 @@ describe('for SQLite', () => {
   test('any text reaches the engine unchanged, and invisible characters are escaped in the script', async () => {
     const value = 'é\u001B[2J\u009B\\n $HOME `date` "\n.quit\n';
     const check = `CREATE TABLE t (a CHECK (hex(a) = '${Buffer.from(value).toString('hex').toUpperCase()}'))`;
-    const { exitCode, script } = await runScript('sqlite', [send(check, `INSERT INTO t VALUES ('${value}')`), dump], rows);
+    const { exitCode, script } = await runScript(
+      'sqlite',
+      [send(check, `INSERT INTO t VALUES ('${value}')`), dump],
+      rows,
+    );
     expect([exitCode, script.replaceAll('\n', '')]).toEqual([0, expect.not.stringMatching(/\p{Cc}/u)]);
   });
 });
@@ -86,7 +121,13 @@ describe('for PostgreSQL', () => {
   test.each<Case>([
     ['a standby that has all rows', [table, dump, ...restarts], { ...twoNodes, hasCrashed: true }, 0, /not show/],
     ['rows that a kill loses', [unlogged, dump, ...fault('kill'), dump], rows, 1, /^-\(7\)$/m],
-    ['only the facet that differed', [unlogged, dump, ...fault('kill'), dump], { ...rows, facet: 'columns' }, 0, /not show/],
+    [
+      'only the facet that differed',
+      [unlogged, dump, ...fault('kill'), dump],
+      { ...rows, facet: 'columns' },
+      0,
+      /not show/,
+    ],
     ['a corrupt index', [table, brokenIndex, dump], { rule: 'verify' }, 1, /index is corrupt/],
   ])('the script judges %s', judges('postgres'));
 });
@@ -96,7 +137,19 @@ describe('for MariaDB', () => {
   const local = [send('SET sql_log_bin = 0'), send('INSERT INTO t VALUES (2)')];
 
   test.each<Case>([
-    ['a replica that lacks a row', [table, dump, ...fault('kill', 'n2'), dump, ...local, dump], twoNodes, 1, /sql_log_bin.*^-2$/ms],
-    ['a table that survives a kill', [table, rejected('INSERT INTO t VALUES (1)'), dump, ...fault('kill'), dump], { rule: 'verify' }, 0, /not show/],
+    [
+      'a replica that lacks a row',
+      [table, dump, ...fault('kill', 'n2'), dump, ...local, dump],
+      twoNodes,
+      1,
+      /sql_log_bin.*^-2$/ms,
+    ],
+    [
+      'a table that survives a kill',
+      [table, rejected('INSERT INTO t VALUES (1)'), dump, ...fault('kill'), dump],
+      { rule: 'verify' },
+      0,
+      /not show/,
+    ],
   ])('the script judges %s', judges('mysql'));
 });

@@ -46,7 +46,10 @@ clean_exits='0 1'
 is_listening() { false; }
 connect() { session=$(cat "$dir/$first.pid") || undecided 'the database is closed.'; : >>"$output"; }
 ask() { connect; exchange "$2"; }
-is_ready() { ask "$1" 'SELECT count(*) FROM sqlite_master;' || { check_running; report_exit "$1" 'cannot read its database'; }; }
+is_ready() {
+  if [ -s "$dir/db" ]; then ask "$1" 'SELECT count(*) FROM sqlite_master;'; else ask "$1" 'SELECT 1;'; fi ||
+    { check_running; report_exit "$1" 'cannot read its database'; }
+}
 has_caught_up() { :; }`;
 
 const serverFunctions = String.raw`output=$dir/session.log session=
@@ -147,7 +150,9 @@ export function writeScript(failure: CommandFailure<SqlCommand>, dialect: SqlDia
       shell.isEmbedded ? embeddedFunctions : serverFunctions,
       formatAnswerCheck(failure, dialect),
       formatData(query, dialect),
-      ...(integrity === undefined ? [] : [`check_integrity() {\n  for node in $nodes; do\n${integrity.check}\n  done\n}`]),
+      ...(integrity === undefined
+        ? []
+        : [`check_integrity() {\n  for node in $nodes; do\n${integrity.check}\n  done\n}`]),
     ].join('\n'),
     setup: [...(shell.setup?.(failure) ?? []), ...(integrity?.setup ?? [])],
     check: integrity && 'check_integrity',

@@ -7,8 +7,8 @@ import type { NodeId } from '../../../core/ids.ts';
 import { describeServer } from '../../../protocol/server-addresses.ts';
 import { launchNode, membersOf, projectOf } from '../../../protocol/store-accessors.ts';
 import type { StoreSystem } from '../../../protocol/system.ts';
+import { hidePrivateText, hideStartDetails } from '../../../report/private-text.ts';
 import { type RunPlan, type Test, systemOptionsOf } from '../../plan/plan.ts';
-import { hidePrivateText, hideStartDetails } from './private-text.ts';
 
 /** A longer file of source code is only named. */
 const maxSourceLength = 32_768;
@@ -92,7 +92,9 @@ function describeStart(system: StoreSystem, plan: RunPlan, node: NodeId, movesPo
     node,
     folder,
     client: addresses.clientOf(node),
-    command: command.map(String).map((word) => (scripts.get(word) === undefined ? word : `${folder}/${basename(word)}`)),
+    command: command
+      .map(String)
+      .map((word) => (scripts.get(word) === undefined ? word : `${folder}/${basename(word)}`)),
     environment: Object.fromEntries(Object.entries(environment).map(([name, value]) => [name, `${value}`])),
     files: { ...Object.fromEntries(copies), ...files },
     ...(image !== undefined && { image }),

@@ -8,8 +8,20 @@ import { writeScript } from './shell-script.ts';
 import type { RedisCommand } from './syntax.ts';
 
 /** Runs the steps on one node, which gets the given port. The failure was a difference in the key `h`, unless `more` says otherwise. */
-async function runScript(port: number, steps: readonly CommandStep<RedisCommand>[], more: Partial<CommandFailure<RedisCommand>> = {}, env = {}) {
-  const input = writeScript({ nodes: ['n1'], options: { 'rewrite-bytes': 1024 }, object: 'h', hasCrashed: false, steps, ...more });
+async function runScript(
+  port: number,
+  steps: readonly CommandStep<RedisCommand>[],
+  more: Partial<CommandFailure<RedisCommand>> = {},
+  env = {},
+) {
+  const input = writeScript({
+    nodes: ['n1'],
+    options: { 'rewrite-bytes': 1024 },
+    object: 'h',
+    hasCrashed: false,
+    steps,
+    ...more,
+  });
   const result = await execa('sh', ['-c', input], { env: { PORT: String(port - 1), ...env }, reject: false });
   rmSync(/The logs are in (\S+)\.$/.exec(result.stdout)![1]!, { recursive: true });
   return result;
@@ -47,8 +59,18 @@ test.each([
   ['data that survives a restart', [write, dump, ...fault('stop'), dump], 0, /:1\r\n\+PONG.*does not show/s],
   ['data that a restart loses', [withoutLog, write, dump, ...fault('kill'), dump], 1, /before.*"it's".*h is missing/s],
   ['a command that is accepted this time', [rejected('SET', 'h', '1'), dump], 125, /not rejected/],
-  ['a command that is unknown this time', [{ ...send(['NEWER', 'h']), reply: 'accepted' } as const, dump], 125, /not accepted/],
-  ['a key that expires', [send(['SET', 'h', '1', 'PX', '900']), dump, { ...send(['BLPOP', 'l', '1']), keepsDump: 'neutral' } as const, dump], 125, /has expired/],
+  [
+    'a command that is unknown this time',
+    [{ ...send(['NEWER', 'h']), reply: 'accepted' } as const, dump],
+    125,
+    /not accepted/,
+  ],
+  [
+    'a key that expires',
+    [send(['SET', 'h', '1', 'PX', '900']), dump, { ...send(['BLPOP', 'l', '1']), keepsDump: 'neutral' } as const, dump],
+    125,
+    /has expired/,
+  ],
   [
     'a rejected command with an effect',
     [rejected('EVAL', "redis.call('SET', 'h', 1) error()", '0'), dump],
@@ -67,16 +89,27 @@ test.each([
   [['SHUTDOWN'], 1],
   [['PING'], 0],
 ] as const)('the script of a crash exits after %j with %i', async (command, code) => {
-  expect((await runScript(await findPort(), [send(command)], { object: undefined, hasCrashed: true })).exitCode).toBe(code);
+  expect((await runScript(await findPort(), [send(command)], { object: undefined, hasCrashed: true })).exitCode).toBe(
+    code,
+  );
 });
 
 test.each([
   ['0', 1],
   ['0.1', 0],
 ])('the script of an unanswered pipeline, which blocks for %s s, exits with %i', async (time, code) => {
-  const commands = [['ECHO', 'a\r\n*9'], ['MGET', 'a', 'b'], ['BLPOP', 'l', time]];
+  const commands = [
+    ['ECHO', 'a\r\n*9'],
+    ['MGET', 'a', 'b'],
+    ['BLPOP', 'l', time],
+  ];
   const steps = [{ ...send({ batch: 'pipeline', commands }), isOffending: true } as const];
-  const { exitCode } = await runScript(await findPort(), steps, { object: undefined, rule: 'unanswered' }, { WAIT: '2' });
+  const { exitCode } = await runScript(
+    await findPort(),
+    steps,
+    { object: undefined, rule: 'unanswered' },
+    { WAIT: '2' },
+  );
   expect(exitCode).toBe(code);
 });
 
@@ -92,7 +125,11 @@ const ownStart = (conf: string) => ({
 test.each([
   ['its own settings, which lose the key', ownStart('dir /tmp/data/n1'), 1],
   ['plain settings, because it names another folder', ownStart('dir /var/lib/other'), 0],
-  ['plain settings, which prove nothing about another image', { ...ownStart(''), command: [], files: {}, image: 'kvrocks' }, 125],
+  [
+    'plain settings, which prove nothing about another image',
+    { ...ownStart(''), command: [], files: {}, image: 'kvrocks' },
+    125,
+  ],
 ])('the script starts a node with %s', async (_, start, code) => {
   const { exitCode } = await runScript(await findPort(), [write, dump, ...fault('stop'), dump], { starts: [start] });
   expect(exitCode).toBe(code);

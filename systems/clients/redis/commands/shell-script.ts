@@ -161,23 +161,27 @@ class Script {
     const readsObject = !/^(?:library|index) /.test(object);
     const compared = this.#failure.object !== undefined && readsObject ? quoteWord(key) : '';
     const own = formatOwnStart(starts);
-    const program = own?.program ?? (/valkey/i.test(describeSoftware(this.#failure)) ? 'valkey-server' : 'redis-server');
+    const program =
+      own?.program ?? (/valkey/i.test(describeSoftware(this.#failure)) ? 'valkey-server' : 'redis-server');
     const verifies = rule === 'verify';
-    return writeJudgingScript({ ...this.#failure, steps: steps.map(withCheckableReply) }, {
-      definitions: [
-        '# Set SERVER and CLI to use other programs. Node N listens on PORT + N.',
-        `SERVER=\${SERVER:-${program}} primary=$first key='${compared}' database=${database}`,
-        own?.launch ?? `settings='${formatSettings(options)}'\n${plainLaunch}`,
-        definitions,
-        ...(verifies ? [integrityCheck] : []),
-      ].join('\n'),
-      setup: ['require_own_data', ...(nodes.length > 1 ? [`promote ${this.#primary}`] : [])],
-      check: verifies ? 'check_integrity' : undefined,
-      rules: ['verify', 'unanswered'],
-      software: own === undefined ? /redis|valkey/i : undefined,
-      doubt: readsObject ? this.#findTimeDoubt() : 'it reads only keys',
-      formatStep: (step) => this.#formatStep(step),
-    });
+    return writeJudgingScript(
+      { ...this.#failure, steps: steps.map(withCheckableReply) },
+      {
+        definitions: [
+          '# Set SERVER and CLI to use other programs. Node N listens on PORT + N.',
+          `SERVER=\${SERVER:-${program}} primary=$first key='${compared}' database=${database}`,
+          own?.launch ?? `settings='${formatSettings(options)}'\n${plainLaunch}`,
+          definitions,
+          ...(verifies ? [integrityCheck] : []),
+        ].join('\n'),
+        setup: ['require_own_data', ...(nodes.length > 1 ? [`promote ${this.#primary}`] : [])],
+        check: verifies ? 'check_integrity' : undefined,
+        rules: ['verify', 'unanswered'],
+        software: own === undefined ? /redis|valkey/i : undefined,
+        doubt: readsObject ? this.#findTimeDoubt() : 'it reads only keys',
+        formatStep: (step) => this.#formatStep(step),
+      },
+    );
   }
 
   /** An absolute time that was in the future during the run may have passed when the script runs. */
@@ -204,13 +208,19 @@ class Script {
     // `queue` cannot ask for a serialized value, so such a pipeline is sent one command at a time.
     if (isWords(command) || command.batch !== 'pipeline' || sent.flat().some((word) => serializedValue.test(word)))
       return [...promotion, `send ${node} ${lines.join(' ')}`];
-    return [...promotion, ...sent.map((words) => `queue ${words.map(formatQueued).join(' ')}`), `flush ${node} ${sent.length}`];
+    return [
+      ...promotion,
+      ...sent.map((words) => `queue ${words.map(formatQueued).join(' ')}`),
+      `flush ${node} ${sent.length}`,
+    ];
   }
 
   #formatAdmin(name: string, node: string): readonly string[] | undefined {
     const replica = node === this.#primary ? this.#failure.nodes.find((other) => other !== node) : node;
-    if (name === 'rewrite') return [`send ${node} BGREWRITEAOF; retry has_rewritten ${node} || undecided 'the rewrite did not end.'`];
-    if (name === 'compact') return [`accepted send ${node} COMPACT; retry has_compacted ${node} || undecided 'the compaction did not end.'`];
+    if (name === 'rewrite')
+      return [`send ${node} BGREWRITEAOF; retry has_rewritten ${node} || undecided 'the rewrite did not end.'`];
+    if (name === 'compact')
+      return [`accepted send ${node} COMPACT; retry has_compacted ${node} || undecided 'the compaction did not end.'`];
     if (replica === undefined) return undefined;
     if (name === 'promote') return this.#promote(replica);
     return name === 'resync'

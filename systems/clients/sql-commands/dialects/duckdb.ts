@@ -81,7 +81,9 @@ const shell: SqlShell = {
   endMark: '.print %s',
   read(object, facet) {
     if (Object.hasOwn(catalogQueries, object)) return catalogQueries[object as keyof typeof catalogQueries];
-    return facet === 'rows' ? `SELECT whole_row::VARCHAR FROM ${object} whole_row` : filterFacets(schemaQuery, object, facet);
+    return facet === 'rows'
+      ? `SELECT whole_row::VARCHAR FROM ${object} whole_row`
+      : filterFacets(schemaQuery, object, facet);
   },
   listReads: `SELECT 'SELECT sum(hash(x::VARCHAR)) FROM ' || ${nameOf('table_name')} || ' x;' FROM duckdb_tables()`,
   admin: new Map([['compact', 'CHECKPOINT']]),

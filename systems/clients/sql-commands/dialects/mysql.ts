@@ -154,9 +154,12 @@ const shell: SqlShell = {
   define: defineMysqlShell,
   setup: ({ nodes }) => nodes.slice(1).map((node) => `follow ${node}`),
   findDoubt(failure) {
-    if (/wsrep|galera|xtradb|group.replication/i.test(describeSoftware(failure))) return 'it sets up only asynchronous replication';
+    if (/wsrep|galera|xtradb|group.replication/i.test(describeSoftware(failure)))
+      return 'it sets up only asynchronous replication';
     // The client of the original run commits after each command, if a transaction is still open.
-    return /autocommit|\bcall\b/i.test(JSON.stringify(failure.steps)) ? 'it may have left a transaction open' : undefined;
+    return /autocommit|\bcall\b/i.test(JSON.stringify(failure.steps))
+      ? 'it may have left a transaction open'
+      : undefined;
   },
   error: '^ERROR',
   internalError: `^ERROR (${[...internalErrors].join('|')}) `,

@@ -115,7 +115,10 @@ export function selectFacet(object: string, facet: string | undefined): string {
   return facet === 'rows' ? selectRows(object) : filterFacets(schemaQuery, object, facet);
 }
 
-export const amcheckSetup: readonly string[] = ['CREATE SCHEMA harness_checks', 'CREATE EXTENSION amcheck SCHEMA harness_checks'];
+export const amcheckSetup: readonly string[] = [
+  'CREATE SCHEMA harness_checks',
+  'CREATE EXTENSION amcheck SCHEMA harness_checks',
+];
 
 /** OFFSET 0 keeps the planner from calling a function before it has filtered the relations. */
 const checkedTables = `SELECT id, name FROM relations WHERE relkind IN ('r', 'm') AND relpersistence = 'p' OFFSET 0`;

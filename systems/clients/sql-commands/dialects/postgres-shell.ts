@@ -60,7 +60,9 @@ export const postgresShell: SqlShell = {
   read: (object, facet) => `SET search_path = public; ${selectFacet(object, facet)}`,
   listReads: `WITH ${relations} SELECT 'SELECT max(length(x::text)) FROM ONLY ' || name || ' x;' FROM relations WHERE relkind IN ('r', 'm')`,
   integrity: {
-    setup: [`ask "$first" ${quoteText(`${amcheckSetup.join('; ')};`)} || undecided 'the extension amcheck is missing.'`],
+    setup: [
+      `ask "$first" ${quoteText(`${amcheckSetup.join('; ')};`)} || undecided 'the extension amcheck is missing.'`,
+    ],
     check,
   },
   admin: new Map(Object.entries({ checkpoint: 'CHECKPOINT', vacuum: 'VACUUM FULL' })),

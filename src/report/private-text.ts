@@ -1,8 +1,8 @@
 /** Removes secrets and the paths of this machine from the commands and files that a bug report quotes. */
 import { existsSync } from 'node:fs';
 import { basename } from 'node:path';
-import type { NodeSetup } from '../../../core/command-steps.ts';
-import { hideCredentials } from '../../../core/hide-credentials.ts';
+import type { NodeSetup } from '../core/command-steps.ts';
+import { hideCredentials } from '../core/hide-credentials.ts';
 
 const mask = '[redacted]';
 
@@ -13,21 +13,25 @@ const redisPassword = /\b((?:requirepass|masterauth|primaryauth|auth-pass \S+)[ 
  * Matches what follows a word such as `password` without being one: a variable, a flag, a redirection, a mask, or the
  * name before a mask. A start script would stop working without them.
  */
-const notSecret = /(?<=pass(?:word)?["']?[ =]+)(?:["']?\$\{?[a-z_]\w*\}?(?=["'\s]|$)|--(?=[a-z])|>|(?:\S+ )?\[redacted\])/gi;
+const notSecret =
+  /(?<=pass(?:word)?["']?[ =]+)(?:["']?\$\{?[a-z_]\w*\}?(?=["'\s]|$)|--(?=[a-z])|>|(?:\S+ )?\[redacted\])/gi;
 
 /** `hideCredentials` takes no value that starts with a parenthesis, so this mark protects the text after it. */
 const guard = '(\u{E000}';
 
 const hideSecrets = (text: string): string =>
-  hideCredentials(text.replaceAll(redisPassword, `$1${mask}`).replaceAll(notSecret, `${guard}$&`)).replaceAll(guard, '');
+  hideCredentials(text.replaceAll(redisPassword, `$1${mask}`).replaceAll(notSecret, `${guard}$&`)).replaceAll(
+    guard,
+    '',
+  );
 
 /** Matches the folders that have the same meaning on every machine, and the neutral folders of the nodes. */
-const commonPath = /^\/(?:usr|s?bin|lib\w*|etc|dev|proc|sys|run|tmp\/data)\//;
+const commonPath = /^\/(?:usr|s?bin|lib\w*|etc|dev|proc|sys|run|var\/(?:lib|log|run)|tmp\/data)\//;
 
-/** Only a path that exists is replaced, because a URL's path or a key may look the same. */
-const hidePaths = (text: string): string =>
-  text.replaceAll(/(?<![\w.$)}/])(?:\/[\w.@+-]+){2,}/g, (path) =>
-    commonPath.test(path) || !existsSync(path) ? path : `/path/to/${basename(path)}`,
+/** A path is replaced only if its first two parts exist here, because a URL's path or a key may look the same. */
+export const hidePaths = (text: string): string =>
+  text.replaceAll(/(?:(?<![\w.$)}/])|(?<=file:\/\/))((?:\/[\w.@+-]+){2})(?:\/[\w.@+-]+)*/g, (path, start: string) =>
+    commonPath.test(`${path}/`) || !existsSync(start) ? path : `/path/to/${basename(path)}`,
   );
 
 export const hidePrivateText = (text: string): string => hidePaths(hideSecrets(text));

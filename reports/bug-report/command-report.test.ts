@@ -1,0 +1,60 @@
+import { expect, test } from 'vitest';
+import type { CommandSteps, NodeSetup, StoreSetup } from '../../src/core/command-steps.ts';
+import { formatCommandReport } from './command-report.ts';
+
+type Run = Parameters<typeof formatCommandReport>[0];
+
+const run = {
+  plan: { system: 'lists', nodes: ['n1', 'n2'], environment: 'sim' },
+  versions: { store: '1.0 <beta>' },
+  outcome: { headline: 'Lists failed.' },
+  incidents: [{ anomaly: 'replicas differ', sentence: 'The replicas differ.' }],
+  models: [{ valid: false, refutation: { sentence: `The list is <b> & \`\`\`${'x'.repeat(300)}.` } }],
+  findings: [],
+} as unknown as Run;
+
+const start = (node: string, more: Partial<NodeSetup> = {}): NodeSetup => ({
+  node,
+  folder: `/tmp/data/${node}`,
+  client: '127.0.0.1:7701',
+  command: ['sh', '-c', `cd /tmp/data/${node}\nexec lists`, '$HOME'],
+  environment: { PASSWORD: '[redacted]' },
+  files: { conf: 'a\tb\n' },
+  ...more,
+});
+
+const setupOf = (starts: readonly NodeSetup[], composeFiles: readonly string[] = []): StoreSetup => ({
+  starts,
+  composeFiles,
+  definition: { 'lists.mjs': 'export default store;' },
+  hasOwnSetup: false,
+});
+
+const lines = ['n1> push a 1', '(stop n1)', '(start n1)', '(take dumps)'];
+const format = (steps: Partial<CommandSteps>, more: Partial<Run> = {}): string =>
+  formatCommandReport({ ...run, ...more }, { lines, ...steps });
+
+test('without a script, the report has the start of each node and the code of the test', () => {
+  expect(format({ rule: 'replicas', setup: setupOf([start('n1'), start('n2')]) })).toMatchSnapshot();
+});
+
+test('the report of a crash in a Compose project has the end of the log, the files and the images', () => {
+  const text = `n1 crashed: boom\nIts log ends with\n    at ${import.meta.filename}:1`;
+  const setup = setupOf([start('n1', { service: 'db', image: 'lists:1' })], ['compose.yaml']);
+  const findings = [{ kind: 'exit', node: 'n1', at: 0, text }];
+  expect(format({ setup, script: 'exit 1' }, { models: [], findings })).toMatchSnapshot();
+});
+
+test('a node in an image gets a command for Docker', () => {
+  expect(format({ setup: setupOf([start('n1', { image: 'lists:1', command: ['lists', '-v'] })]) })).toContain(
+    "docker run --rm --network host -v /tmp/data/n1:/tmp/data/n1 -e 'PASSWORD=[redacted]' --entrypoint lists lists:1 -v\n",
+  );
+});
+
+test.each([
+  ['shown', 'and it showed the bug'],
+  ['not-shown', 'did not show the bug'],
+  ['undecided', 'could not tell'],
+] as const)('the report says that its script had the outcome %s', (scriptOutcome, text) => {
+  expect(format({ script: 'exit 1', scriptOutcome })).toContain(text);
+});

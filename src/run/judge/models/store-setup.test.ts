@@ -1,0 +1,57 @@
+import { mkdtempDisposableSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import type { LaunchContext, NodeLaunch } from '../../../protocol/store-node.ts';
+import type { Test } from '../../plan/plan.ts';
+import { describeSetup } from './store-setup.ts';
+
+function describe(origin: object, source: object | null = null) {
+  const sources = () => ({ setup: 'setup(client) {\n}' });
+  const system = { kind: 'store', origin, ports: { clients: 8080, peers: [] }, sources };
+  const plan = { nodes: ['n1', 'n2'], source, systemOptions: {}, workloadOptions: {} };
+  return describeSetup({ system, plan } as unknown as Test);
+}
+
+const launched = (launch: (context: LaunchContext) => NodeLaunch) => ({ kind: 'launched', launch });
+
+test('a script that the command names becomes a file of the node, and the definition is quoted with its imports', () => {
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'store-setup-'));
+  const files = {
+    'store.mjs': "import { a } from './login.mjs';\nsetup(client) {",
+    'login.mjs': "const token = 'abc';",
+  };
+  for (const [name, text] of Object.entries({ ...files, 'server.py': 'serve()' }))
+    writeFileSync(join(folder.path, name), text);
+  const origin = launched(({ self, clientOf }) => ({
+    command: ['/opt/bin/python3', join(folder.path, 'server.py'), clientOf(self)],
+    environment: { LIBRARY: join(folder.path, 'lib') },
+  }));
+  const { starts, ...rest } = describe(origin, { flag: 'system', path: join(folder.path, 'store.mjs') })!;
+  expect(starts[1]).toEqual({
+    node: 'n2',
+    folder: '/tmp/data/n2',
+    client: '127.0.0.2:7702',
+    command: ['python3', '/tmp/data/n2/server.py', '127.0.0.2:7702'],
+    environment: { LIBRARY: '/path/to/lib' },
+    files: { 'server.py': 'serve()' },
+  });
+  const definition = { ...files, 'login.mjs': "const token = '[redacted]';" };
+  expect(rest).toEqual({ composeFiles: [], definition, hasOwnSetup: true });
+});
+
+test("a command that ignores its port keeps the store's own", () => {
+  expect(describe(launched(() => ({ command: ['server'] })))?.starts[1]?.client).toBe('127.0.0.2:8080');
+});
+
+test('a Compose project is described by its files, services and images', () => {
+  const services = [
+    { node: 'n1', service: 'db' },
+    { node: null, service: 'job' },
+  ];
+  const project = { files: ['/home/me/compose.yaml'], services, model: { services: { db: { image: 'db:1' } } } };
+  expect(describe({ kind: 'compose', project, nodes: [] })).toMatchObject({
+    composeFiles: ['compose.yaml'],
+    starts: [{ node: 'n1', service: 'db', image: 'db:1' }],
+  });
+});
