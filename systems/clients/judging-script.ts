@@ -165,7 +165,7 @@ function formatActiveStep<Command>(
     const lines = store.formatStep(step) ?? [];
     const expected = step.keepsDump === 'rejected' && step.isOffending !== true ? 'rejected' : step.reply;
     const check = awaitsReply && step.isOffending === true ? 'answered' : expected;
-    return check === undefined ? lines : lines.with(-1, `${check} ${lines.at(-1)}`);
+    return check === undefined ? lines : [...lines.slice(0, -1), `${check} ${lines.at(-1)}`];
   }
   const signal = signals.get(step.nemesis);
   if (signal !== undefined) return [`${step.type === 'inject' ? `stop ${signal}` : 'start'} ${step.nodes.join(' ')}`];

@@ -30,7 +30,7 @@ function relocate(text: string, starts: readonly NodeSetup[]): string {
       ];
     }),
   );
-  const place = new RegExp(`((?<!\\w)(?:${[...places.keys()].map(RegExp.escape).join('|')})(?!\\d))`);
+  const place = new RegExp(`((?<!\\w)(?:${[...places.keys()].map((key) => RegExp.escape(key)).join('|')})(?!\\d))`);
   const parts = text.split(place).map((part, index) => (index % 2 === 1 ? places.get(part) : part && quoteText(part)));
   return parts.join('') || "''";
 }

@@ -39,11 +39,7 @@ async function runScript(name: keyof typeof sqlDialects, steps: readonly Step[],
 
 type Case = [title: string, steps: readonly Step[], failure: Failure, code: number, output: RegExp];
 
-const judges =
-  (name: keyof typeof sqlDialects) =>
-  async (...[, steps, failure, code, output]: Case): Promise<void> => {
-    expect(await runScript(name, steps, failure)).toMatchObject({ exitCode: code, all: expect.stringMatching(output) });
-  };
+const verdict = (exitCode: number, output: RegExp) => ({ exitCode, all: expect.stringMatching(output) });
 
 describe('for SQLite', () => {
   const table = send('CREATE TABLE t (a UNIQUE) -- a comment', 'INSERT INTO t VALUES (1)');
@@ -94,7 +90,9 @@ describe('for SQLite', () => {
     ['the same internal error', [offending('DELETE FROM t7')], error, 1, /internal error/],
     ['an ordinary error in its place', [offending('NONSENSE')], error, 0, /not show/],
     ['a statement that uses a file', [send("SELECT readfile('x')")], rows, 125, /outside the database/],
-  ])('the script judges %s', judges('sqlite'));
+  ])('the script judges %s', async (_, steps, failure, code, output) => {
+    expect(await runScript('sqlite', steps, failure)).toMatchObject(verdict(code, output));
+  });
 
   test('any text reaches the engine unchanged, and invisible characters are escaped in the script', async () => {
     const value = 'é\u001B[2J\u009B\\n $HOME `date` "\n.quit\n';
@@ -129,7 +127,9 @@ describe('for PostgreSQL', () => {
       /not show/,
     ],
     ['a corrupt index', [table, brokenIndex, dump], { rule: 'verify' }, 1, /index is corrupt/],
-  ])('the script judges %s', judges('postgres'));
+  ])('the script judges %s', async (_, steps, failure, code, output) => {
+    expect(await runScript('postgres', steps, failure)).toMatchObject(verdict(code, output));
+  });
 });
 
 describe('for MariaDB', () => {
@@ -151,5 +151,7 @@ describe('for MariaDB', () => {
       0,
       /not show/,
     ],
-  ])('the script judges %s', judges('mysql'));
+  ])('the script judges %s', async (_, steps, failure, code, output) => {
+    expect(await runScript('mysql', steps, failure)).toMatchObject(verdict(code, output));
+  });
 });

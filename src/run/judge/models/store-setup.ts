@@ -49,12 +49,13 @@ function readDefinition({ source }: RunPlan): ReadonlyMap<string, string> {
   return files;
 }
 
+const usesPort = ({ client, command, environment, files }: NodeSetup): boolean =>
+  JSON.stringify([command, environment, files]).includes(client.split(':')[1] ?? '');
+
 function listStarts(system: StoreSystem, plan: RunPlan): readonly NodeSetup[] {
   if (system.origin.kind !== 'launched') return listServices(system);
   // With a port of its own for each node, a script can move all of them to one address. Some definitions ignore the port.
   const moved = ignoreErrors(() => plan.nodes.map((node) => describeStart(system, plan, node, true)));
-  const usesPort = ({ client, command, environment, files }: NodeSetup): boolean =>
-    JSON.stringify([command, environment, files]).includes(client.split(':')[1] ?? '');
   if (moved?.every(usesPort) === true) return moved;
   // A definition may fail without the variables of the original run, and the run must still be checked.
   return ignoreErrors(() => plan.nodes.map((node) => describeStart(system, plan, node, false))) ?? [];
@@ -95,7 +96,7 @@ function describeStart(system: StoreSystem, plan: RunPlan, node: NodeId, movesPo
     command: command
       .map(String)
       .map((word) => (scripts.get(word) === undefined ? word : `${folder}/${basename(word)}`)),
-    environment: Object.fromEntries(Object.entries(environment).map(([name, value]) => [name, `${value}`])),
+    environment: Object.fromEntries(Object.entries<unknown>(environment).map(([name, value]) => [name, String(value)])),
     files: { ...Object.fromEntries(copies), ...files },
     ...(image !== undefined && { image }),
     ...(build !== undefined && { build: basename(build) }),
