@@ -50,7 +50,7 @@ exec 3>&1
 verdict=125 on_exit=undecided doubt=
 trap 'clean_up; echo "The logs are in $dir." >&3; exit $verdict' EXIT
 trap exit HUP INT PIPE QUIT TERM
-clean_up() { for one in "$dir"/*.pid; do [ ! -e "$one" ] || send_signal KILL "$(cat "$one")" 2>/dev/null; done; }
+clean_up() { for pid in $(cat "$dir"/*.pid); do send_signal KILL "$pid" && wait "$pid"; done; } 2>/dev/null
 found() { printf 'The bug shows: %s\n' "$1" >&3; verdict=1; exit; }
 undecided() { printf 'This script cannot tell whether the bug shows: %s\n' "$1" >&2; exit; }`;
 
