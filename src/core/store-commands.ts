@@ -44,6 +44,11 @@ export interface CommandSyntax<Command = Json, Description = Json> {
   readonly mayBeSlow?: boolean;
   /** Returns a shell script that repeats a failure without harness, for `bug-report.md`. */
   script?(failure: CommandFailure<Command>): string;
+  /**
+   * Set if that script starts its own servers, and exits with 1 if the bug shows and with 0 if it does not. harness then
+   * runs it once after shrinking. Default: false.
+   */
+  readonly scriptJudges?: boolean;
   /** Set if `harness explore` must use these commands only with `--workload commands`. Default: false. */
   readonly onlyIfNamed?: boolean;
 }

@@ -291,6 +291,7 @@ const commandKinds: { readonly [field in keyof Required<NonNullable<StoreDefinit
   fileSuffix: 'string',
   script: 'function',
   mayBeSlow: 'boolean',
+  scriptJudges: 'boolean',
   onlyIfNamed: 'boolean',
 };
 

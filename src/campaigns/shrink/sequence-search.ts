@@ -3,11 +3,12 @@
  * so commands, quiet points, faults and pauses can all be removed independently.
  */
 import { UsageError } from '../../core/errors.ts';
+import type { Json } from '../../core/json.ts';
 import { type CommandSyntax, readDump } from '../../core/store-commands.ts';
 import { inSeconds, instant, nanoseconds } from '../../core/time.ts';
 import type { RunSize } from '../../report/shrinkage.ts';
 import type { RunPlan } from '../../run/plan/plan.ts';
-import { type Action, faultsIn } from '../../run/plan/script.ts';
+import { type Action, type CallAction, faultsIn } from '../../run/plan/script.ts';
 import { type Candidate, removeFaults, removeNode, withScript } from '../trials/edits.ts';
 import type { Failure } from '../trials/failure.ts';
 import type { RunTrial } from '../trials/trial.ts';
@@ -23,6 +24,8 @@ export interface SequenceProblem {
   readonly failure: Failure;
   /** The object in which the dumps differed. */
   readonly object: string | undefined;
+  /** The command during which the store failed, if there is one. */
+  readonly lastCommand: Json | undefined;
   readonly syntax: CommandSyntax;
   readonly minNodes: number;
   /** How often to try the whole script before giving up. */
@@ -43,6 +46,7 @@ export const measureSequence = (candidate: Candidate, duration: number): RunSize
   faults: faultsIn(candidate.script).length,
   disturbances: 0,
   operations: commands.list(candidate).length,
+  unit: 'command',
   clients: 1,
   nodes: candidate.nodes.length,
   seconds: inSeconds(nanoseconds(Math.round(duration))),
@@ -77,11 +81,29 @@ function keepLastRound(candidate: Candidate): Candidate {
   return removeFaults(laterDumps.remove(candidate, dumps.slice(0, -2)), earlier);
 }
 
+const listWords = (command: Json): readonly string[] => JSON.stringify(command).match(/[a-z_]\w*/gi) ?? [];
+
+/** A word that more than this fraction of the commands have is probably a keyword, and not the name of an object. */
+const maxNameFrequency = 0.25;
+
+/** Lists the commands that share no rare word with `last`, and so probably work on other objects. */
+function listUnlike(candidate: Candidate, last: Json): readonly CallAction[] {
+  const all = commands.list(candidate).map((call) => ({ call, words: new Set(listWords(call.value)) }));
+  const isRare = (word: string): boolean =>
+    all.filter(({ words }) => words.has(word)).length <= maxNameFrequency * all.length;
+  const names = new Set([...new Set(listWords(last))].filter(isRare));
+  return names.size === 0 ? [] : all.filter(({ words }) => words.isDisjointFrom(names)).map(({ call }) => call);
+}
+
 /** Lists the scripts with which the search may start, the smallest first. */
-function listStarts({ original, object }: SequenceProblem): readonly Candidate[] {
+function listStarts({ original, object, lastCommand }: SequenceProblem): readonly Candidate[] {
   const hurried = pauses.remove(original, pauses.list(original));
   const lastRound = keepLastRound(hurried);
-  const naming = commands.remove(lastRound, listUnrelatedCommands(lastRound, object));
+  const unrelated =
+    object === undefined && lastCommand !== undefined
+      ? listUnlike(lastRound, lastCommand)
+      : listUnrelatedCommands(lastRound, object);
+  const naming = commands.remove(lastRound, unrelated);
   return [...new Map([naming, lastRound, hurried, original].map((one) => [JSON.stringify(one), one])).values()];
 }
 

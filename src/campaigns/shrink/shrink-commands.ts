@@ -3,7 +3,10 @@
  * are tried as a sequential script in the cheapest environment in which the failure recurs. Those trials only suggest a
  * result. It counts once a saved run with the full waiting times has shown the failure, in simulation if possible.
  */
+import { operationsIn } from 'knossos-ts';
 import { UsageError, messageOf } from '../../core/errors.ts';
+import type { Json } from '../../core/json.ts';
+import { runCommand } from '../../core/store-commands.ts';
 import type { StoreSystem } from '../../protocol/system.ts';
 import type { RunReport } from '../../report/run-report.ts';
 import type { FinishedRun } from '../../run/finish.ts';
@@ -14,8 +17,9 @@ import { formatScriptFile, scriptFile } from '../../run/results/stored-plan.ts';
 import { listTiming } from '../../run/script/recorded-failure.ts';
 import { readSequence } from '../../run/script/sequence.ts';
 import { note } from '../events.ts';
-import { type Waits, measureWaits } from '../trials/brief-calls.ts';
+import { type Waits, lengthen, measureWaits } from '../trials/brief-calls.ts';
 import { type Candidate, scriptedPlan } from '../trials/edits.ts';
+import type { Failure } from '../trials/failure.ts';
 import { countRunsToRuleOut } from '../trials/real-script.ts';
 import { findFailureEnd, nameViolations, showsSameFailure, withOwnNemeses } from '../trials/sequence-trial.ts';
 import type { RunTrial } from '../trials/trial.ts';
@@ -27,8 +31,6 @@ import type { ShrinkSession } from './shrink-session.ts';
 
 type Settings = ShrinkSettings & { readonly recorded: NonNullable<ShrinkSettings['recorded']> };
 
-/** If brief waits have misled a search, or may have hidden the failure, the next search waits this many times as long. */
-const morePatience = 10;
 /** A failure may need a certain leader, so a result from real nodes gets this many seeds to recur in simulation. */
 const simulatedSeeds = 3;
 /** The rate of a script on real nodes is measured until either count is reached. */
@@ -59,26 +61,22 @@ class CommandShrinker {
     this.#places = places;
     this.#original = original;
     [this.#violation] = nameViolations(settings.recorded.report, settings.failure);
-    this.#waits = this.#measureWaits(1);
+    this.#waits = measureWaits(settings.recorded.history, settings.recorded.report.findings[0]?.at);
   }
 
   async shrink(): Promise<ShrinkRunResult | null> {
     const { isolated, simulated, real } = this.#places;
-    const patient = this.#measureWaits(morePatience);
+    const patient = lengthen(this.#waits);
     for (const place of [isolated, simulated, real].filter((one) => one !== null)) {
       const result = await this.#shrinkIn(place);
       if (typeof result === 'object') return result;
+      // The brief waits may have misled the search.
       if (result === 'unconfirmed' && place !== real) this.#waits = patient;
     }
     if (real === null || this.#waits === patient) return null;
     this.#waits = patient;
     const result = await this.#shrinkIn(real);
     return typeof result === 'object' ? result : null;
-  }
-
-  #measureWaits(patience: number): Waits {
-    const { report, history } = this.#settings.recorded;
-    return measureWaits(history, patience, report.findings[0]?.at);
   }
 
   async #shrinkIn(place: Place): Promise<ShrinkRunResult | 'gone' | 'unconfirmed'> {
@@ -124,6 +122,7 @@ class CommandShrinker {
       ...place,
       failure,
       object: recorded.report.commandTally?.object,
+      lastCommand: findLastCommand(recorded, failure),
       syntax: ((test.system as StoreSystem).commands as NonNullable<StoreSystem['commands']>).syntax,
       minNodes: shrinkingOf(test).minNodes(test),
     };
@@ -209,6 +208,15 @@ class CommandShrinker {
     }
     return rate;
   }
+}
+
+/** Returns the command that broke a rule, or that a crash left without a reply. */
+function findLastCommand({ report, history }: Settings['recorded'], failure: Failure): Json | undefined {
+  const until = findFailureEnd(report, failure);
+  const last = operationsIn(history).findLast(({ f, type, invokedAt }) =>
+    until === Infinity ? type === 'info' && f === runCommand : invokedAt < until,
+  );
+  return last?.f === runCommand ? (last.input as Json) : undefined;
 }
 
 /** Adds the hash of the run's steps to its saved script, so that a replay can tell whether it takes the same steps. */

@@ -6,6 +6,7 @@ import { resolve } from '../../run/plan/expand.ts';
 import type { Test } from '../../run/plan/plan.ts';
 import { programName } from '../installation.ts';
 import { requireShrinkable, showsFailure } from '../trials/failure.ts';
+import { withScriptOutcome } from './bug-script.ts';
 import { type ShrinkRunResult, type ShrinkSettings, runShrunk } from './saved-result.ts';
 import { shrinkCommands } from './shrink-commands.ts';
 import { ShrinkSession } from './shrink-session.ts';
@@ -13,16 +14,22 @@ import { shrinkSimulation } from './shrink-simulation.ts';
 
 /** Shrinks a run. Aborting the signal ends the search early, and the smallest run so far is saved. */
 export async function shrinkRun(settings: ShrinkSettings, signal: AbortSignal): Promise<ShrinkRunResult> {
-  const { catalogue, failure, plan, recorded } = settings;
-  requireShrinkable(failure, plan);
-  const test = resolve(plan, catalogue);
+  requireShrinkable(settings.failure, settings.plan);
+  const test = resolve(settings.plan, settings.catalogue);
   using session = new ShrinkSession(settings, test.system, signal);
+  const result = await shrinkScript(settings, test, session);
+  return result.kind === 'shrunk'
+    ? { ...result, run: await withScriptOutcome(result.run, test, session.ended) }
+    : result;
+}
+
+async function shrinkScript(settings: ShrinkSettings, test: Test, session: ShrinkSession): Promise<ShrinkRunResult> {
+  const { plan, recorded } = settings;
   const result = recorded === undefined ? null : await shrinkCommands({ ...settings, recorded }, session);
   if (result !== null) return result;
   if (recorded !== undefined && session.ended.aborted) return { kind: 'unfinished' };
-  return traitsOf(plan.environment).isDeterministic
-    ? await shrinkTimedScript(settings, test, session)
-    : { kind: 'gone' };
+  if (!traitsOf(plan.environment).isDeterministic) return { kind: 'gone' };
+  return await shrinkTimedScript(settings, test, session);
 }
 
 /** Records the simulated run with its exact times and random choices, and shrinks that script. */

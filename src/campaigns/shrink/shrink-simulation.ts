@@ -6,7 +6,7 @@
  */
 import { type NodeWarning, warningKinds } from '../../core/observed/node-warnings.ts';
 import { UsageError } from '../../core/errors.ts';
-import { describeCommands, readDump } from '../../core/store-commands.ts';
+import { readDump, runCommand } from '../../core/store-commands.ts';
 import { inSeconds, nanoseconds } from '../../core/time.ts';
 import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
 import type { RunSize, Shrinkage } from '../../report/shrinkage.ts';
@@ -392,7 +392,9 @@ function measure({ nodes, script }: Candidate): RunSize {
   return {
     faults: faultsIn(script).length + (script.ending.kind === 'liveness' ? script.ending.faults.length : 0),
     disturbances: script.disturbances.length,
-    operations: calls.filter(({ f }) => f !== readDump && f !== describeCommands).length,
+    ...(calls.some(({ f }) => f === readDump)
+      ? { operations: calls.filter(({ f }) => f === runCommand).length, unit: 'command' }
+      : { operations: calls.length }),
     clients: new Set(calls.map(({ client }) => client)).size,
     nodes: nodes.length,
     seconds: inSeconds(nanoseconds(script.end.at)),

@@ -18,25 +18,39 @@ export interface Waits {
 const margin = 3;
 const minWait = seconds(1);
 
-const toWait = (times: readonly number[], patience: number): Duration =>
-  nanoseconds(Math.ceil(patience * times.reduce((wait, time) => Math.max(wait, margin * time), minWait)));
+const toWait = (times: readonly number[]): Duration =>
+  nanoseconds(Math.ceil(times.reduce((wait, time) => Math.max(wait, margin * time), minWait)));
 
-/** `patience` multiplies both times. If a node has crashed, the waits also cover the time that it took to die. */
-export function measureWaits(history: readonly HistoryEvent[], patience: number, crashedAt = -1): Waits {
+/** If a node has crashed, the waits also cover the time that it took to die. */
+export function measureWaits(history: readonly HistoryEvent[], crashedAt = -1): Waits {
   const operations = operationsIn(history);
   const answered = operations.filter(({ type }) => type === 'ok');
   const fatal = operations.findLast(({ f, invokedAt }) => f === runCommand && invokedAt <= crashedAt);
   const dying = fatal?.type === 'info' ? [Math.min(fatal.completedAt, crashedAt) - fatal.invokedAt] : [];
-  const timeToAgree = ({ output, invokedAt }: Operation): number[] => {
-    const { end, since } = output as unknown as QuietPoint;
-    return end === 'agreed' ? [since - invokedAt] : [];
+  const timeToAgree = ({ input, output, invokedAt, completedAt }: Operation): number[] => {
+    const { settlesFor } = input as unknown as DumpRequest;
+    return (output as unknown as QuietPoint).end === 'agreed' ? [completedAt - invokedAt - settlesFor] : [];
   };
   const replies = answered.filter(({ f }) => f === runCommand).map((one) => one.completedAt - one.invokedAt);
   return {
-    dump: toWait(answered.filter(({ f }) => f === readDump).flatMap(timeToAgree), patience),
-    reply: toWait([...replies, ...dying], patience),
+    dump: toWait(answered.filter(({ f }) => f === readDump).flatMap(timeToAgree)),
+    reply: toWait([...replies, ...dying]),
   };
 }
+
+/** Whether a quiet point ran out of time before the nodes had settled. Such a trial says nothing about the failure. */
+export const hasUnsettledDump = (history: readonly HistoryEvent[]): boolean =>
+  operationsIn(history).some(
+    ({ f, type, output }) => f === readDump && type === 'ok' && (output as unknown as QuietPoint).end === 'unsettled',
+  );
+
+/** The factor by which waits grow once they have proved too brief. */
+const morePatience = 10;
+
+export const lengthen = ({ dump, reply }: Waits): Waits => ({
+  dump: nanoseconds(morePatience * dump),
+  reply: nanoseconds(morePatience * reply),
+});
 
 /** Shortens the waits of a plan with a sequential script. It never lengthens one. */
 export function withWaits(plan: RunPlan, { dump, reply }: Waits): RunPlan {

@@ -4,12 +4,13 @@ import type { Environment } from '../../environments/environment.ts';
 import { exitFindings } from '../../report/failure-symptom.ts';
 import type { RunReport } from '../../report/run-report.ts';
 import { findAnomaly } from '../../run/explain/explain-run.ts';
+import type { FinishedRun } from '../../run/finish.ts';
 import type { Catalogue } from '../../run/plan/catalogue.ts';
 import { resolve } from '../../run/plan/expand.ts';
 import { type RunPlan, scriptIn } from '../../run/plan/plan.ts';
 import { type Script, faultsIn } from '../../run/plan/script.ts';
 import { run } from '../../run/run.ts';
-import { withWaits } from './brief-calls.ts';
+import { type Waits, hasUnsettledDump, lengthen, withWaits } from './brief-calls.ts';
 import { type Failure, showsFailure } from './failure.ts';
 import { type TrialRequest, type TrialResult, findEvidence, unsaved } from './trial.ts';
 import { measureWork } from './work.ts';
@@ -65,12 +66,21 @@ export async function runSequenceTrial(
   catalogue: Catalogue,
   signal: AbortSignal = new AbortController().signal,
 ): Promise<TrialResult> {
-  const brief = waits === undefined ? plan : withWaits(plan, waits);
-  const test = resolve(withOwnNemeses({ ...brief, stopsEarly: true }), catalogue);
   const start = performance.now();
-  const { report, history } = await run({ ...unsaved, test, environment, signal });
+  const runWith = (given: Waits | undefined): Promise<FinishedRun> => {
+    const brief = given === undefined ? plan : withWaits(plan, given);
+    return run({
+      ...unsaved,
+      test: resolve(withOwnNemeses({ ...brief, stopsEarly: true }), catalogue),
+      environment,
+      signal,
+    });
+  };
+  const first = await runWith(waits);
+  const isTooBrief = waits !== undefined && first.report.outcome.exitCode !== 1 && hasUnsettledDump(first.history);
+  const { report, history } = isTooBrief && !signal.aborted ? await runWith(lengthen(waits)) : first;
   const steps = report.trace?.events ?? 0;
-  const work = report.trace === null ? (performance.now() - start) / 1000 : measureWork(test.system.kind, report);
+  const work = report.trace === null ? (performance.now() - start) / 1000 : measureWork('store', report);
   if (signal.aborted || !showsSameFailure(report, { failure, violation })) return { steps, work, failed: null };
   const until = findFailureEnd(report, failure);
   const calls = history.filter(({ type, time }) => type === 'invoke' && time < until).length;

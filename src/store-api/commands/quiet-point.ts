@@ -50,6 +50,8 @@ interface Poll extends Pick<QuietPoint, 'nodes' | 'abstained' | 'absent' | 'grou
 export interface AgreedDump {
   readonly objects: CanonicalDump;
   readonly askedAt: Instant;
+  /** The position of each replication group, if the store reports them. */
+  readonly positions?: ReadonlyMap<string, Json | undefined>;
 }
 
 export interface QuietPointOptions {
@@ -146,7 +148,12 @@ export class QuietPointCall {
       ...changing,
       ...error,
     };
-    if (isAgreed && end !== 'unsettled') this.agreed = { objects, askedAt: this.#askedAt };
+    if (isAgreed && end !== 'unsettled')
+      this.agreed = {
+        objects,
+        askedAt: this.#askedAt,
+        positions: new Map(dumps.map(({ group, position }) => [group, position])),
+      };
     if (request.verifies !== true || end !== 'agreed' || dumps.length === 0) return this.#end(result, effects);
     this.#result = result;
     this.#ask(
@@ -207,10 +214,23 @@ export class QuietPointCall {
     const stableFor = now - this.#since;
     const hasSettled = isRepeated && stableFor >= settlesFor;
     if (isExpected && hasSettled && this.#isInStep(poll)) return 'agreed';
-    if (hasSettled && poll.isCaughtUp === true && now - (this.#caughtUpAt ?? now) >= confirmationTime)
-      return 'caught-up';
-    if (now - this.#startedAt < within + settlesFor) return undefined;
+    const isLate = now - this.#startedAt >= within + settlesFor;
+    const isConfirmed = poll.isCaughtUp === true && now - (this.#caughtUpAt ?? now) >= confirmationTime;
+    if (hasSettled && isConfirmed && (isLate || !this.#mayBeLoading(poll))) return 'caught-up';
+    if (!isLate) return undefined;
     return !isExpected && hasSettled && stableFor >= minStableFraction * within ? 'deadline' : 'unsettled';
+  }
+
+  /**
+   * Nodes that have restarted together may all be at the same position while they are still replaying their logs. Equal
+   * dumps that lack data therefore count early only if the position is known to have reached the previous one.
+   */
+  #mayBeLoading({ dumps, differences }: Poll): boolean {
+    const earlier = this.#options.expected?.positions;
+    return (
+      differences.length === 0 &&
+      dumps.some(({ group, position }) => !hasReached(position, earlier?.get(group) ?? position))
+    );
   }
 
   #findMistake(): Pick<QuietPoint, 'mistake' | 'isTooLarge'> {
@@ -259,6 +279,10 @@ function readAnswer(input: Extract<ClientInput, { readonly attempt: Attempt }>):
 /** Returns a null for each object that the previous dump has, and that is no longer expected. */
 const listExpired = (previous: CanonicalDump = {}, expected: CanonicalDump = {}): CanonicalDump =>
   Object.fromEntries(Object.entries(expected).filter(([name, facets]) => facets === null && previous[name] !== null));
+
+/** Only numbers, which may be written as strings, have an order. */
+const hasReached = (position: Json | undefined, earlier: Json | undefined): boolean =>
+  JSON.stringify(position) === JSON.stringify(earlier) || Number(position) >= Number(earlier);
 
 const haveSamePosition = (members: readonly Dumped[]): boolean =>
   new Set(members.map(({ position }) => JSON.stringify(position))).size === 1;

@@ -93,6 +93,7 @@ export function sqlCommands<C>(engine: SqlEngine<C>): SqlFields<C> {
     parts: listParts,
     simplify: (command) => simplify(command, dialect.lexicon),
     script: (failure) => writeScript(failure, dialect),
+    scriptJudges: true,
     parse: (text) => parseSql(text, dialect),
     fileSuffix: '.sql',
   };

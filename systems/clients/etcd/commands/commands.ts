@@ -4,6 +4,7 @@ import { pluralize } from '../../../../src/core/format.ts';
 import type { CommandFields } from '../../../../src/store-api/commands/command-fields.ts';
 import type { StoreAddress } from '../../../../src/store-api/definition.ts';
 import { Redirect, Refused } from '../../../../src/store-api/failures.ts';
+import { withTexts } from '../../reply-texts.ts';
 import { dumpMember } from './dump.ts';
 import { generator } from './generator.ts';
 import { type Body, type EtcdCommand, encodeBody, hasRevision, senders, simplify } from './requests.ts';
@@ -18,15 +19,17 @@ interface Client {
 /** The gRPC statuses with which etcd rejects a request. After any other error, the request may still take effect. */
 const rejections = /\b(?:INVALID_ARGUMENT|OUT_OF_RANGE|NOT_FOUND|FAILED_PRECONDITION|ALREADY_EXISTS)\b/;
 
-async function run({ connection }: Client, { type, body }: EtcdCommand): Promise<void> {
+async function run({ connection }: Client, { type, body }: EtcdCommand): Promise<unknown> {
   const request = encodeBody(body, {
     bytes: (bytes) => bytes,
     revision: await findRevisions(connection, body),
   });
-  await senders[type](connection, request as never).catch((error: Error) => {
+  const reply = await senders[type](connection, request as never).catch((error: Error) => {
     if (error.message.includes('No connection established')) throw new Redirect(error.message);
     throw rejections.test(error.message) ? new Refused(error.message.replace(/.*etcdserver: /, '')) : error;
   });
+  // The header is the same for most requests, and would hide the rest of a reply in a report.
+  return withTexts({ ...(reply as object), header: undefined });
 }
 
 /** Throws `Redirect` if the node does not tell its revision, because the request has not been sent then. */
@@ -96,6 +99,7 @@ export const etcdCommands: Required<Omit<CommandFields<Client, StoreAddress>, 'm
     format: ({ type, body }: EtcdCommand) => `${type} ${JSON.stringify(body)}`,
     simplify,
     script: writeScript,
+    scriptJudges: true,
     onlyIfNamed: true,
   },
   dump: ({ connection }) => dumpMember(connection),

@@ -11,6 +11,7 @@ import { dumpServer, listDatabases, mayDiffer, readFunctions } from './dump.ts';
 import { parse } from './file.ts';
 import { generator } from './generator.ts';
 import { askerOf, encode, fieldsOf, textOf } from './replies.ts';
+import { withTexts } from '../../reply-texts.ts';
 import { writeScript } from './shell-script.ts';
 import {
   type RedisCommand,
@@ -65,18 +66,21 @@ async function applySettings(own: CommandClient, command: Settings): Promise<voi
   });
 }
 
-async function run(own: CommandClient, command: RedisCommand): Promise<void> {
-  if (isWords(command)) return void (await own.server.callBuffer(...encode(await expand(own, command))).catch(reject));
+async function run(own: CommandClient, command: RedisCommand): Promise<unknown> {
+  if (isWords(command))
+    return withTexts(await own.server.callBuffer(...encode(await expand(own, command))).catch(reject));
   if ('settings' in command) return await applySettings(own, command);
   // Check the role first, because a batch can hide the error READONLY.
   const role = await own.role();
   if (role?.isReplica === true) throw new Redirect('the node is a replica', role.primary);
   const pipeline = own.server.pipeline();
   for (const words of toWire(command)) pipeline.callBuffer(...encode(await expand(own, words)));
-  const errors = ((await pipeline.exec()) ?? []).map(([error]) => error);
+  const replies = (await pipeline.exec()) ?? [];
+  const errors = replies.map(([error]) => error);
   const lost = errors.find((error) => error !== null && error.name !== 'ReplyError');
   const rejection = command.batch === 'pipeline' && errors.includes(null) ? null : errors.at(-1);
   if (lost ?? rejection) reject((lost ?? rejection) as Error);
+  return withTexts(replies.map(([error, reply]) => error ?? reply));
 }
 
 /** Returns the fields of `INFO replication`. Throws `Refused` for a replica that is not in sync with its primary. */
@@ -117,6 +121,7 @@ export const redisCommands: Required<CommandFields<CommandClient, StoreAddress>>
     format,
     simplify,
     script: writeScript,
+    scriptJudges: true,
     parse,
     fileSuffix: '.redis',
     onlyIfNamed: true,
