@@ -44,6 +44,18 @@ export function commandLines(run: RunReport): readonly string[] {
   ];
 }
 
+const scriptOutcomes = {
+  shown: 'showed the bug',
+  'not-shown': 'did not show the bug',
+  undecided: 'could not tell whether the bug shows',
+};
+
+/** Says what the script of the bug report found, if harness has run it. */
+export const scriptLines = ({ commandSteps }: RunReport): readonly string[] =>
+  commandSteps?.scriptOutcome === undefined
+    ? []
+    : [`The shell script in bug-report.md ${scriptOutcomes[commandSteps.scriptOutcome]}.`];
+
 function formatStep(step: EvidenceStep): readonly string[] {
   if (step.type !== 'command') return step.type === 'fault' ? [sanitize(`(${step.label})`)] : [];
   const { node, text, outcome, answer = '', suspicion } = step;

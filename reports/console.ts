@@ -48,6 +48,7 @@ import {
   outageLines,
   optionalLine,
   replicaLines,
+  scriptLines,
   errorLines,
   faultLines,
   warningLines,
@@ -163,6 +164,7 @@ export function explanationRows(run: RunReport, maxLines: number): readonly Row[
   const rest: readonly Row[] = [
     ['intended?', declarable.map((reason) => sanitize(describeReason(reason)))],
     ['commands', commandLines(run)],
+    ['script', scriptLines(run)],
     ['also', optionalLine(describeOtherKind(run))],
     ...after,
     ['stacks', stackLines(run)],

@@ -137,6 +137,8 @@ export type DumpRequest = {
   readonly settlesFor: number;
   /** How long the nodes may take to give equal dumps. */
   readonly within: number;
+  /** Set only in a trial of shrinking. Unexpected dumps of all nodes count once they have stayed the same for this long. */
+  readonly givesUpAfter?: number;
   readonly verifies?: true;
   /**
    * Asks for a fault after this quiet point. A number is the time for which the clients keep sending commands during the

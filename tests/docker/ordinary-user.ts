@@ -18,7 +18,10 @@ const checkout = join(import.meta.dirname, '../..');
 const uid = 54_321;
 
 /** Runs the CLI without HOME, as a user whose only privilege is the group of the engine's socket. */
-class OrdinaryProject extends TempProject {
+export class OrdinaryProject extends TempProject {
+  /** Further environment variables. */
+  variables: { readonly [name: string]: string } = {};
+
   override async harness(...words: readonly string[]): Promise<CommandResult> {
     const { endpoint } = (await requireEngine()).location;
     // The checkout and the programs may be in root's home folder. They are mounted in a new mount namespace.
@@ -42,6 +45,7 @@ class OrdinaryProject extends TempProject {
       DOCKER_HOST: endpoint,
       HARNESS_BUILT: `${this.path('.tools/harness')}/`,
       TMPDIR: this.path('.tmp'),
+      ...this.variables,
     };
     const options = { cwd: this.folder, reject: false, timeout: hangLimit, extendEnv: false, env } as const;
     const { exitCode, stdout, stderr } = await execa('unshare', command, options);

@@ -99,12 +99,13 @@ it('a search whose seeds accept too few commands says so, and does not blame the
   expect(out).not.toContain('No checker');
 });
 
-it('a failure on local processes recurs in a replay, and is shrunk in simulation', async () => {
+it('a failure on local processes recurs in a replay, and is shrunk to a script for the simulation', async () => {
   using project = new TempProject();
   const flags = '--env local --node-count 1 --seed 1 --nemesis none --set mistake=wrong-count,rounds=1,burst=40';
   expect((await testCommands(project, lists, flags)).anomaly).toBe('failed integrity check');
   expect((await project.harness('replay', 'store/latest')).out).toContain('The failure recurred in 1 of 1 run.');
   const { out, err } = await project.harness('shrink', 'store/latest');
-  expect(err).toContain(' in simulation: ');
+  expect(err).not.toContain('cannot run');
+  expect(readFileSync(project.path('store/latest/script.json'), 'utf8')).toContain('"environment": "sim"');
   expect(out).toMatch(/commands +push [^\n]+\n +drop /);
 });

@@ -38,13 +38,7 @@ export function measureWaits(history: readonly HistoryEvent[], crashedAt = -1): 
   };
 }
 
-/** Whether a quiet point ran out of time before the nodes had settled. Such a trial says nothing about the failure. */
-export const hasUnsettledDump = (history: readonly HistoryEvent[]): boolean =>
-  operationsIn(history).some(
-    ({ f, type, output }) => f === readDump && type === 'ok' && (output as unknown as QuietPoint).end === 'unsettled',
-  );
-
-/** The factor by which waits grow once they have proved too brief. */
+/** The factor by which waits grow once they have proved too brief. Nodes that are not yet back get that much longer too. */
 const morePatience = 10;
 
 export const lengthen = ({ dump, reply }: Waits): Waits => ({
@@ -58,13 +52,16 @@ export function withWaits(plan: RunPlan, { dump, reply }: Waits): RunPlan {
   const actions = script.actions.map((action) => {
     if (action.type !== 'call' || action.f !== readDump) return action;
     const request = action.value as DumpRequest;
-    return { ...action, value: { ...request, within: Math.min(request.within, dump) } };
+    return {
+      ...action,
+      value: { ...request, within: Math.min(request.within, morePatience * dump), givesUpAfter: dump },
+    };
   });
   return {
     ...plan,
     pattern: { kind: 'script', script: { ...script, actions } },
     attemptTimeout: nanoseconds(Math.min(plan.attemptTimeout, reply)),
     // A command may have to wait for a restart or an election, as a quiet point does.
-    operationTimeout: nanoseconds(Math.min(plan.operationTimeout, reply + dump)),
+    operationTimeout: nanoseconds(Math.min(plan.operationTimeout, reply + morePatience * dump)),
   };
 }

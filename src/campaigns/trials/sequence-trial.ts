@@ -4,13 +4,12 @@ import type { Environment } from '../../environments/environment.ts';
 import { exitFindings } from '../../report/failure-symptom.ts';
 import type { RunReport } from '../../report/run-report.ts';
 import { findAnomaly } from '../../run/explain/explain-run.ts';
-import type { FinishedRun } from '../../run/finish.ts';
 import type { Catalogue } from '../../run/plan/catalogue.ts';
 import { resolve } from '../../run/plan/expand.ts';
 import { type RunPlan, scriptIn } from '../../run/plan/plan.ts';
 import { type Script, faultsIn } from '../../run/plan/script.ts';
 import { run } from '../../run/run.ts';
-import { type Waits, hasUnsettledDump, lengthen, withWaits } from './brief-calls.ts';
+import { withWaits } from './brief-calls.ts';
 import { type Failure, showsFailure } from './failure.ts';
 import { type TrialRequest, type TrialResult, findEvidence, unsaved } from './trial.ts';
 import { measureWork } from './work.ts';
@@ -67,18 +66,9 @@ export async function runSequenceTrial(
   signal: AbortSignal = new AbortController().signal,
 ): Promise<TrialResult> {
   const start = performance.now();
-  const runWith = (given: Waits | undefined): Promise<FinishedRun> => {
-    const brief = given === undefined ? plan : withWaits(plan, given);
-    return run({
-      ...unsaved,
-      test: resolve(withOwnNemeses({ ...brief, stopsEarly: true }), catalogue),
-      environment,
-      signal,
-    });
-  };
-  const first = await runWith(waits);
-  const isTooBrief = waits !== undefined && first.report.outcome.exitCode !== 1 && hasUnsettledDump(first.history);
-  const { report, history } = isTooBrief && !signal.aborted ? await runWith(lengthen(waits)) : first;
+  const brief = waits === undefined ? plan : withWaits(plan, waits);
+  const test = resolve(withOwnNemeses({ ...brief, stopsEarly: true }), catalogue);
+  const { report, history } = await run({ ...unsaved, test, environment, signal });
   const steps = report.trace?.events ?? 0;
   const work = report.trace === null ? (performance.now() - start) / 1000 : measureWork('store', report);
   if (signal.aborted || !showsSameFailure(report, { failure, violation })) return { steps, work, failed: null };

@@ -5,6 +5,7 @@ import type { ShrunkSchedule } from '../../campaigns/shrink/schedule-search.ts';
 import { shrink, shrinksScript } from '../../campaigns/shrink/shrink.ts';
 import { traitsOf } from '../../core/environment-traits.ts';
 import { pluralize } from '../../core/format.ts';
+import { formatBugReportPath } from '../../frontend/campaign-text.ts';
 import { type FlagValues, readOptions } from '../../frontend/options/flag.ts';
 import { shrinkFlags } from '../../frontend/options/saved-run-flags.ts';
 import { openPlacedRun } from '../../frontend/placement.ts';
@@ -40,7 +41,7 @@ export async function shrinkCommand(flags: FlagValues, terminal: Terminal): Prom
   for (const line of formatBinariesRow(changed ?? [])) print(line);
   linkShrunkRun(store, run, terminal.note);
   if (run.saveError !== null) terminal.note(`The shrunk run could not be saved: ${run.saveError}`);
-  for (const line of describeNextSteps(run, store)) print(line);
+  for (const line of [...formatBugReportPath(run.folder?.path), ...describeNextSteps(run, store)]) print(line);
   if (evidence === undefined) return run.report.outcome.exitCode;
   const sentences = describeEvidence(evidence);
   if (sentences.length > 0) print(sentences.join(terminal.verbose === true ? '\n' : ' '));

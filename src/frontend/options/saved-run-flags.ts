@@ -83,7 +83,7 @@ export const shrinkFlags: FlagsFor<ShrinkArguments> = {
   for: withReader(
     asShrinkTime,
     'TIME',
-    'time to spend on shrinking (default: in simulation a fixed amount of work; on real nodes 10m, or 20 runs if that is longer)',
+    'time to spend on shrinking (default: in simulation and for the workload commands a fixed amount of work; otherwise 10m, or 20 runs if that is longer)',
   ),
   jobs: withReader(asCount(1), 'N', 'in simulation: trials to run at once (default: one per CPU)'),
   pull,
@@ -97,9 +97,7 @@ export const keepFlags: FlagsFor<KeepArguments> = {
   tolerate: toggle(
     'let commands exit with 0 despite failures that are like this one, although they may hide another bug',
   ),
-  shrink: onByDefault(
-    'do not shrink a simulated run to get its script, and do not measure how often its scenarios fail',
-  ),
+  shrink: onByDefault('do not shrink the run to get its script, and do not measure how often its scenarios fail'),
   failures: withPath('DIR', 'folder of failures (default: the one in the configuration, or ./failures)'),
   config: savedRunFlags.config,
   store,

@@ -81,3 +81,34 @@ test.each([
     hasMoreDifferences,
   ]);
 });
+
+const atPosition = (position: unknown) => ({
+  expected: { objects: { key: { value: '1' } }, askedAt: 0, positions: new Map([['', position]]) },
+});
+
+test('a node that is behind its earlier position gets the whole time to load its data', () => {
+  const loading = Array.from({ length: 30 }, () => dump);
+  const loaded = { ...dump, objects: { key: { value: '1' } }, position: 7 };
+  expect(poll([...loading, loaded], atPosition(7))).toMatchObject({ end: 'agreed', changes: [] });
+  expect(poll([dump], atPosition('epoch 1'))).toMatchObject({ end: 'caught-up', changes: [{ object: 'key' }] });
+});
+
+test.each([
+  [7, 7],
+  ['9', '10'],
+  ['0/1A', '0/1A'],
+])('after the position %o, data that is missing at %o is not waited for', (earlier, position) => {
+  const lacking = Array.from({ length: 30 }, () => ({ ...dump, position }));
+  const late = { ...dump, objects: { key: { value: '1' } }, position };
+  expect(poll([...lacking, late], atPosition(earlier))).toMatchObject({ end: 'caught-up' });
+});
+
+test('a trial gives up on dumps that stay wrong, but not on a node that is still away', () => {
+  const request = { settlesFor: seconds(0.02), within: seconds(60), givesUpAfter: seconds(1) };
+  const options = { request, ...atPosition(undefined) };
+  const lacking = { ...dump, position: undefined };
+  const whole = { ...lacking, objects: { key: { value: '1' } } };
+  const thirty = (answer: object) => Array.from({ length: 30 }, () => answer);
+  expect(poll([...thirty(lacking), whole], options)).toMatchObject({ end: 'deadline', changes: [{ object: 'key' }] });
+  expect(poll([...thirty({ error: 'down', isRefused: true }), whole], options)).toMatchObject({ end: 'agreed' });
+});

@@ -210,15 +210,18 @@ export class QuietPointCall {
   }
 
   #findEnd(now: Instant, poll: Poll, isExpected: boolean, isRepeated: boolean): QuietPoint['end'] | undefined {
-    const { settlesFor, within } = this.#options.request;
+    const { settlesFor, within, givesUpAfter = Infinity } = this.#options.request;
     const stableFor = now - this.#since;
     const hasSettled = isRepeated && stableFor >= settlesFor;
     if (isExpected && hasSettled && this.#isInStep(poll)) return 'agreed';
-    const isLate = now - this.#startedAt >= within + settlesFor;
+    const hasGivenUp = hasSettled && stableFor >= givesUpAfter && poll.absent.length === 0 && poll.isCaughtUp !== false;
+    const isLate = hasGivenUp || now - this.#startedAt >= within + settlesFor;
     const isConfirmed = poll.isCaughtUp === true && now - (this.#caughtUpAt ?? now) >= confirmationTime;
     if (hasSettled && isConfirmed && (isLate || !this.#mayBeLoading(poll))) return 'caught-up';
     if (!isLate) return undefined;
-    return !isExpected && hasSettled && stableFor >= minStableFraction * within ? 'deadline' : 'unsettled';
+    return !isExpected && hasSettled && (hasGivenUp || stableFor >= minStableFraction * within)
+      ? 'deadline'
+      : 'unsettled';
   }
 
   /**

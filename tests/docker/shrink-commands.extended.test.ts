@@ -1,0 +1,25 @@
+/** Shrinks a failure of the workload `commands` in a Compose project, on isolated processes that run in its images. */
+import { cpSync, readFileSync } from 'node:fs';
+import { expect, it } from 'vitest';
+import { needs } from '../../src/environments/testing/needs.ts';
+import { copyExample } from './compose-example.ts';
+import { whyNoEngine } from './engine.ts';
+import { OrdinaryProject, whyNoOtherUser } from './ordinary-user.ts';
+
+it('a failure in containers is shrunk without root, from an export', needs(whyNoEngine ?? whyNoOtherUser), async () => {
+  using project = await copyExample('etcd');
+  const store = '--compose compose.yaml --client etcd --services etcd*:2379'.split(' ');
+  const flags = '--workload commands --env docker --nemesis none --seed 8'.split(' ');
+  expect((await project.harness('test', ...store, ...flags)).code).toBe(1);
+  expect((await project.harness('export', 'store.tar', ...store)).code).toBe(0);
+  using runner = new OrdinaryProject();
+  runner.variables = { HARNESS_EXPORT: 'store.tar', DOCKER_HOST: 'unix:///none' };
+  for (const name of ['store.tar', 'compose.yaml', 'store'])
+    cpSync(project.path(name), runner.path(name), { recursive: true, verbatimSymlinks: true });
+
+  const { code, out, err } = await runner.harness('shrink');
+  expect([code, out]).toEqual([1, expect.stringContaining('to 0 faults and 1 command')]);
+  expect(err).toContain('Removing commands and faults on isolated processes');
+  expect(err).not.toContain('Removing commands and faults in simulation');
+  expect(JSON.parse(readFileSync(runner.path('store/latest/script.json'), 'utf8')).plan.environment).toBe('sim');
+});
