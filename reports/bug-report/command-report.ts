@@ -1,6 +1,7 @@
 /** Renders a failure of the workload `commands` as Markdown, for maintainers who do not have harness. */
 import { printableLines } from 'knossos-ts';
 import type { CommandRule, CommandSteps, NodeSetup, StoreSetup } from '../../src/core/command-steps.ts';
+import { traitsOf } from '../../src/core/environment-traits.ts';
 import { joinNames, pluralize } from '../../src/core/format.ts';
 import { groupBy } from '../../src/core/group-by.ts';
 import { quoteLiteral } from '../../src/core/shell-quote.ts';
@@ -44,7 +45,7 @@ export function formatCommandReport(run: Run, steps: CommandSteps): string {
   const store = [plan.system, version ?? []].flat().join(' ');
   return `${[
     `# ${codeSpan(`${store}: ${incidents[0]?.anomaly ?? 'failure'}`)}`,
-    `${version === undefined ? 'The store did not report its version.' : `The version is ${codeSpan(version)}.`} The test tool harness found this failure${plan.environment === 'sim' ? ' by running the unmodified programs with a simulated clock, network and disk' : ''}. The cause was not analyzed.`,
+    `${version === undefined ? 'The store did not report its version.' : `The version is ${codeSpan(version)}.`} The test tool harness found this failure${traitsOf(plan.environment).simulatesHardware ? ' by running the unmodified programs with a simulated clock, network and disk' : ''}. The cause was not analyzed.`,
     ...describeResult(run, steps),
     '## Steps',
     `Start ${pluralize(plan.nodes.length, 'node')} without data${setup?.starts[0] === undefined ? '' : ', as the section Setup shows'}. ${explainSteps(lines)}`,

@@ -2,21 +2,14 @@ import { describe, expect, it } from 'vitest';
 import { findNameUses } from './environment-names.ts';
 import { isTest, loadSources, openCanaries } from './program.ts';
 
-const storedPlan = 'src/run/results/stored-plan.ts';
-
 describe('the engine and the reports', () => {
   const program = loadSources();
   const uses = program.sources
     .filter(({ path }) => /^(src\/run|src\/report|reports)\//.test(path) && !isTest(path))
     .flatMap(findNameUses);
 
-  it("ask for an environment's traits with traitsOf, and compare its name only to read a stored plan", () => {
-    const forbidden = uses.filter(({ path }) => path !== storedPlan);
-    expect(forbidden.map(({ path, line, name }) => `${path}:${line} depends on the name "${name}"`)).toEqual([]);
-  });
-
-  it('still need the exception for stored plans', () => {
-    expect(uses.map(({ path }) => path)).toContain(storedPlan);
+  it("ask for an environment's traits with traitsOf, and never compare its name", () => {
+    expect(uses.map(({ path, line, name }) => `${path}:${line} depends on the name "${name}"`)).toEqual([]);
   });
 });
 

@@ -156,6 +156,11 @@ const canaries: readonly (readonly [path: string, code: string, expected: string
     'src/environments/local may not import src/run/a.ts',
   ],
   ['src/environments/local/x.ts', "import { a } from '../faults.ts';", null],
+  [
+    'src/environments/local/isolated/x.ts',
+    "import { a } from '../../docker/a.ts';",
+    'src/environments/local/isolated may not import src/environments/docker/a.ts',
+  ],
   ['src/environments/local/program-cluster.ts', "import { a } from '../simulation/a.ts';", null],
   [
     'src/environments/local/program-cluster.ts',

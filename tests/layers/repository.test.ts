@@ -32,8 +32,8 @@ describe('the repository', () => {
     const offending = sources.filter((path) =>
       /process\.(?:stdout|stderr|exit)\b|\bconsole\.\w|'yargs\b/.test(read(path)),
     );
-    // This file is the entry point of a process of its own.
-    expect(offending).toEqual(['src/catalogue/store-client.ts']);
+    // Each of these files is the entry point of a process of its own.
+    expect(offending).toEqual(['src/campaigns/shrink/isolated-program.ts', 'src/catalogue/store-client.ts']);
   });
 
   it('has executable entry points', () => {

@@ -18,7 +18,8 @@ const oneNode = '--env local --node-count 1 --seed 1 --nemesis-interval 0.2';
 
 it('a node that loads its data for 10 s after it is ready passes', async () => {
   using project = copyLists();
-  writeFileSync(project.path('a.txt'), 'push a 1\n');
+  writeFileSync(project.path('a.txt'), 'push a 1');
+  replaceText(project, 'lists.mjs', 'isAtomic:', 'parse: (command) => [{ line: 1, command }], isAtomic:');
   replaceText(
     project,
     'server.mjs',
@@ -84,13 +85,14 @@ it('a slow first start is not repeated for every trial', async () => {
   expect(readScript(project).plan.shrunk).toMatchObject({ isComplete: true, after: { operations: 2 } });
 });
 
-it("Redis's lost consumer is found in a file, and the script of its bug report shows it", async () => {
+it('a key that Redis does not replicate is found in a file, and the script of its bug report shows it', async () => {
   const noise = Array.from({ length: 100 }, (_, index) => `SET key${index % 7} ${index}`);
-  const bug = ['XGROUP CREATE stream g $ MKSTREAM', 'XAUTOCLAIM stream g c 0 0-0'];
-  using project = new ApiProject({ 'a.redis': [...noise, bug[0], ...noise, bug[1], ...noise].join('\n') });
+  // A rejected overflow creates the key only on the primary.
+  const bug = 'BITFIELD bits OVERFLOW FAIL SET u1 1 100';
+  using project = new ApiProject({ 'a.redis': [...noise, bug, ...noise].join('\n') });
   expect((await testCommands(project, 'redis', '--env local --seed 1 --nemesis none --set file=a.redis')).code).toBe(1);
   const { out } = await project.harness('shrink');
-  expect(out).toContain('to 0 faults and 2 commands');
+  expect(out).toContain('to 0 faults and 1 command');
   expect(readScript(project).plan).toMatchObject({ environment: 'sim', nodes: ['n1', 'n2'] });
   expect(readFileSync(project.path('store/latest/bug-report.md'), 'utf8')).toContain('and it showed the bug');
   expect((await project.harness('replay', 'store/latest/script.json')).out).toMatch(/steps +the same/);

@@ -34,12 +34,13 @@ const unlessAbandoned =
   async (request) =>
     (await unlessAborted(run(request), abandon)) ?? { steps: 0, work: 0, failed: null };
 
+const toKill = (action: InjectAction): InjectAction =>
+  action.fault.kind === 'kill' && action.fault.power === true
+    ? { ...action, nemesis: 'kill', fault: { kind: 'kill', nodes: action.fault.nodes } }
+    : action;
+
 /** Turns each power loss into a kill, because many failures need only the restart. Then removes the faults that `keeps` rejects. */
 function restrictFaults(original: Candidate, keeps: (fault: Fault) => boolean): Candidate {
-  const toKill = (action: InjectAction): InjectAction =>
-    action.fault.kind === 'kill' && action.fault.power === true
-      ? { ...action, nemesis: 'kill', fault: { kind: 'kill', nodes: action.fault.nodes } }
-      : action;
   const killed = replaceActions(original, (action) => [action.type === 'inject' ? toKill(action) : action]);
   return removeFaults(
     killed,

@@ -20,7 +20,9 @@ const noise = Array.from({ length: 20 }, (_, index) => `push b ${index}`);
 const actions = [call(0, 'readDump'), ...round(1, ...noise, 'push a 1'), ...round(2, 'sort a', ...noise)];
 
 const listSteps = (script: Script): string =>
-  script.actions.map((one) => (one.type !== 'call' ? one.type : one.f === 'readDump' ? 'dump' : one.value)).join();
+  script.actions
+    .map((one) => (one.type !== 'call' ? one.type : one.f === 'readDump' ? 'dump' : (one.value as string)))
+    .join();
 
 const losesSort = (steps: string): boolean => /push a.*sort a.*dump.*inject.*dump/.test(steps);
 

@@ -135,6 +135,12 @@ async function reduce(search: Search, syntax: CommandSyntax): Promise<void> {
   await removeChunks(search, innerDumps);
 }
 
+const describe = ({ best, result }: Search, isComplete = false): ShrunkSequence => ({
+  candidate: best,
+  size: measureSequence(best, result.visibleAt ?? 0),
+  isComplete,
+});
+
 /**
  * Returns null if the failure does not recur.
  * @throws UsageError if the store does not run in this environment.
@@ -154,11 +160,6 @@ export async function shrinkSequence(problem: SequenceProblem): Promise<ShrunkSe
   const trials = new Trials(withoutRepeats(problem.runners.map((one) => repeating(one, attempts))), budget);
   trials.limit = 1;
   trials.work = first.work;
-  const describe = ({ best, result }: Search, isComplete = false): ShrunkSequence => ({
-    candidate: best,
-    size: measureSequence(best, result.visibleAt ?? 0),
-    isComplete,
-  });
   const allows = ({ nodes }: Candidate): boolean => nodes.length >= minNodes;
   const onChange = (changed: Search): void => problem.onChange(describe(changed));
   const settings = { plan, failure, pace: 0, isSlow: true, allows, trials, onChange };

@@ -30,7 +30,9 @@ function play(actions: readonly Action[]): readonly string[] {
     {
       poll() {
         const step = player.next({ free: [{ process: 0 }] } as unknown as GeneratorContext);
-        if (step.kind === 'call') (note(step.call.f), after(3 * second, answer));
+        if (step.kind !== 'call') return;
+        note(step.call.f);
+        after(3 * second, answer);
       },
       order({ inject: injected }) {
         note(injected === null ? 'heal' : 'inject');

@@ -82,6 +82,8 @@ test.each([
   ]);
 });
 
+const thirty = (answer: object) => Array.from({ length: 30 }, () => answer);
+
 const atPosition = (position: unknown) => ({
   expected: { objects: { key: { value: '1' } }, askedAt: 0, positions: new Map([['', position]]) },
 });
@@ -108,7 +110,6 @@ test('a trial gives up on dumps that stay wrong, but not on a node that is still
   const options = { request, ...atPosition(undefined) };
   const lacking = { ...dump, position: undefined };
   const whole = { ...lacking, objects: { key: { value: '1' } } };
-  const thirty = (answer: object) => Array.from({ length: 30 }, () => answer);
   expect(poll([...thirty(lacking), whole], options)).toMatchObject({ end: 'deadline', changes: [{ object: 'key' }] });
   expect(poll([...thirty({ error: 'down', isRefused: true }), whole], options)).toMatchObject({ end: 'agreed' });
 });

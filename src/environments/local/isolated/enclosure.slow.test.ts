@@ -29,7 +29,7 @@ describe.for([
     const copy = join(createFolder('/var/tmp'), 'supervisor');
     copyFileSync(program, copy);
     const [first, ...rest] = [...prefix, copy, ...args];
-    return execa(first!, rest, { cwd: '/', reject: false, extendEnv: false, env: { PATH: '/usr/bin:/bin' } });
+    return execa(first, rest, { cwd: '/', reject: false, extendEnv: false, env: { PATH: '/usr/bin:/bin' } });
   }
   const options = needs(whyNoServers ?? reason);
 
@@ -63,7 +63,7 @@ describe.for([
         ignoreErrors(() => readFileSync(`/proc/${pid}/cmdline`, 'utf8'))?.startsWith(name),
       );
     const child = start('setsid bash -c "exec -a $1 sleep 60" & echo started; wait', name);
-    await firstOutput(child);
+    await firstOutput(child.stdout);
     await expect.poll(isRunning).toBe(true);
     child.kill('SIGKILL');
     await expect.poll(isRunning).toBe(false);

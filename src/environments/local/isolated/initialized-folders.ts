@@ -8,7 +8,6 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { UsageError } from '../../../core/errors.ts';
 import type { Deployment } from '../../environment.ts';
-import type { FaultId } from '../../faults.ts';
 import type { RealCluster } from '../../real/real-cluster.ts';
 import type { NodePorts } from '../store-platform.ts';
 
@@ -50,7 +49,7 @@ export async function startInitialized(deployment: Deployment, start: Start): Pr
   copies.set(nodes.length, null);
   if (firstMs < minSlowStartMs) return cluster;
 
-  await new Promise((done) => cluster.faults.inject(1 as FaultId, { kind: 'kill', nodes, graceful: true }, done));
+  await new Promise((done) => cluster.faults.inject(1, { kind: 'kill', nodes, graceful: true }, done));
   await cluster[Symbol.asyncDispose]();
   const copy = { folder: `${directory}-${nodes.length}`, ports };
   await copyFolder(directory, copy.folder);
