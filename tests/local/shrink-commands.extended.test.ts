@@ -19,7 +19,7 @@ const oneNode = '--env local --node-count 1 --seed 1 --nemesis-interval 0.2';
 it('a node that loads its data for 10 s after it is ready passes', async () => {
   using project = copyLists();
   writeFileSync(project.path('a.txt'), 'push a 1');
-  replaceText(project, 'lists.mjs', 'isAtomic:', 'parse: (command) => [{ line: 1, command }], isAtomic:');
+  replaceText(project, 'lists.mjs', 'isAtomic:', 'parse: (text) => [{ line: 1, command: text.trim() }], isAtomic:');
   replaceText(
     project,
     'server.mjs',

@@ -25,7 +25,7 @@ export interface Place {
   readonly original: Candidate;
   /** How often to try the whole script before giving up. */
   readonly maxAttempts: number;
-  readonly createRunners: (abandon: AbortSignal) => readonly RunTrial[];
+  readonly createRunner: (abandon: AbortSignal) => RunTrial;
 }
 
 /** An abandoned trial counts as one that did not fail. */
@@ -78,7 +78,7 @@ export class Places implements AsyncDisposable {
       plan: { ...plan, environment: 'local', prepared: undefined, fileSystem: undefined },
       original: restrictFaults(original, needsOnlySignals),
       maxAttempts: 2,
-      createRunners: (abandon) => [this.#runIsolated(abandon)],
+      createRunner: (abandon) => this.#runIsolated(abandon),
     };
     const environmentReason = isReal ? 'the failure recurs in simulation' : plan.environmentReason;
     const simulated: Place = {
@@ -87,20 +87,18 @@ export class Places implements AsyncDisposable {
       // If a simulated failure needs one of these faults, its script with exact times is shrunk instead.
       original: isReal ? original : restrictFaults(original, (fault) => !needsExactTimes(fault)),
       maxAttempts: 1,
-      // Speculative trials on other threads would save little time, and cost as much CPU time as the others.
-      createRunners: (abandon) => pool.trialRunners(abandon).slice(0, 1),
+      createRunner: (abandon) => pool.trialRunners(abandon)[0] as RunTrial,
     };
     const real: Place = {
       label: `on real nodes (${plan.environment})`,
       plan,
       original,
       maxAttempts: 5,
-      createRunners: (abandon) => [
+      createRunner: (abandon) =>
         unlessAbandoned(
           async (request) => await runSequenceTrial(request, await this.openReal(original), catalogue, abandon),
           abandon,
         ),
-      ],
     };
     this.isolated = hasNamespaces && !isRunaway ? isolated : null;
     this.simulated = hasNamespaces ? simulated : null;

@@ -37,14 +37,12 @@ async function shrink(fails: (steps: string, plan: RunPlan) => boolean, more: Pa
     syntax: { generator: () => () => null },
     minNodes: 1,
     maxAttempts: 3,
-    runners: [
-      async ({ plan }) => {
-        const script = scriptIn(plan)!;
-        tried.push(listSteps(script));
-        const failed = { script, roles: [], unconfirmed: [] } as unknown as FailedTrial;
-        return { steps: 0, work: 1, failed: fails(listSteps(script), plan) ? failed : null };
-      },
-    ],
+    runner: async ({ plan }) => {
+      const script = scriptIn(plan)!;
+      tried.push(listSteps(script));
+      const failed = { script, roles: [], unconfirmed: [] } as unknown as FailedTrial;
+      return { steps: 0, work: 1, failed: fails(listSteps(script), plan) ? failed : null };
+    },
     budget: { work: Infinity, timeUsed: () => 0 },
     onChange: () => {},
     ...more,
@@ -83,6 +81,21 @@ it('repeats each candidate if the whole script did not fail at once', async () =
   let runs = 0;
   const { steps } = await shrink((text) => losesSort(text) && ++runs > 3 && runs % 2 === 0);
   expect(steps).toBe(minimal);
+});
+
+it('on real nodes, tries once more to remove each remaining command', async () => {
+  let hasMissed = false;
+  const fails = (steps: string): boolean => {
+    const isMiss = !hasMissed && steps === 'dump,sort a,dump,inject,heal,dump';
+    hasMissed ||= isMiss;
+    return !isMiss && /sort a.*dump.*inject/.test(steps);
+  };
+  const { result } = await shrink(fails, {
+    object: 'a',
+    plan: { ...fakeTest().plan, environment: 'local' },
+    minNodes: 3,
+  });
+  expect([hasMissed, result?.size.operations]).toEqual([true, 1]);
 });
 
 it('returns nothing if the failure does not recur', async () => {

@@ -2,6 +2,7 @@
  * Shrinks a sequential script in one environment. The rules of the workload `commands` hold for any subsequence of a run,
  * so commands, quiet points, faults and pauses can all be removed independently.
  */
+import { traitsOf } from '../../core/environment-traits.ts';
 import { UsageError } from '../../core/errors.ts';
 import type { Json } from '../../core/json.ts';
 import { type CommandSyntax, readDump } from '../../core/store-commands.ts';
@@ -30,7 +31,7 @@ export interface SequenceProblem {
   readonly minNodes: number;
   /** How often to try the whole script before giving up. */
   readonly maxAttempts: number;
-  readonly runners: readonly RunTrial[];
+  readonly runner: RunTrial;
   readonly budget: Budget;
   readonly onChange: (smallest: ShrunkSequence) => void;
 }
@@ -116,7 +117,12 @@ const removeNodes = (search: Search): Promise<void> =>
     }),
   );
 
-async function reduce(search: Search, syntax: CommandSyntax): Promise<void> {
+/** `retry` runs a pass whose trials are repeated even if they have passed before. */
+async function reduce(
+  search: Search,
+  syntax: CommandSyntax,
+  retry: (pass: () => Promise<void>) => Promise<void>,
+): Promise<void> {
   // Faults, pauses and nodes make every later trial slow, so they come first.
   await removeChunks(search, faults);
   await removeChunks(search, pauses, 4);
@@ -130,6 +136,8 @@ async function reduce(search: Search, syntax: CommandSyntax): Promise<void> {
     await removeEach(search, commands, 1);
     await removeEach(search, faults, 1);
     await removeNodes(search);
+    if (version === search.version && commands.list(search.best).length > 1)
+      await retry(() => removeEach(search, commands, 1));
   }
   await removeChunks(search, pauses);
   await removeChunks(search, innerDumps);
@@ -147,7 +155,7 @@ const describe = ({ best, result }: Search, isComplete = false): ShrunkSequence 
  */
 export async function shrinkSequence(problem: SequenceProblem): Promise<ShrunkSequence | null> {
   const { plan, failure, original, minNodes, budget } = problem;
-  const first = new Trials(problem.runners.slice(0, 1), budget);
+  const first = new Trials([problem.runner], budget);
   first.limit = 1;
   const starts = listStarts(problem);
   const requests = [...starts, ...Array.from({ length: problem.maxAttempts - 1 }, () => original)].map(
@@ -157,7 +165,16 @@ export async function shrinkSequence(problem: SequenceProblem): Promise<ShrunkSe
   if (found === null) return null;
   // If the whole script has passed before it failed, a single pass says little about a smaller one.
   const attempts = 1 + 2 * Math.max(0, found.request.index + 1 - starts.length);
-  const trials = new Trials(withoutRepeats(problem.runners.map((one) => repeating(one, attempts))), budget);
+  const fresh = repeating(problem.runner, attempts);
+  const [cached] = withoutRepeats([fresh]) as [RunTrial];
+  let runner = cached;
+  // On real time, a trial can miss by chance, and would then leave a command that the failure does not need.
+  const retry = async (pass: () => Promise<void>): Promise<void> => {
+    runner = traitsOf(plan.environment).isDeterministic ? cached : fresh;
+    await pass();
+    runner = cached;
+  };
+  const trials = new Trials([(request) => runner(request)], budget);
   trials.limit = 1;
   trials.work = first.work;
   const allows = ({ nodes }: Candidate): boolean => nodes.length >= minNodes;
@@ -165,7 +182,7 @@ export async function shrinkSequence(problem: SequenceProblem): Promise<ShrunkSe
   const settings = { plan, failure, pace: 0, isSlow: true, allows, trials, onChange };
   const search = new Search(settings, found.request.candidate, found);
   onChange(search);
-  await reduce(search, problem.syntax);
+  await reduce(search, problem.syntax, retry);
   return describe(search, !trials.isOver);
 }
 

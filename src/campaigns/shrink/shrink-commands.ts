@@ -108,10 +108,9 @@ class CommandShrinker {
     }
   }
 
-  #createRunners(place: Place, abandon: AbortSignal): readonly RunTrial[] {
-    return place
-      .createRunners(abandon)
-      .map((runner) => (request) => runner({ ...request, waits: this.#waits, violation: this.#violation }));
+  #createRunner(place: Place, abandon: AbortSignal): RunTrial {
+    const runner = place.createRunner(abandon);
+    return (request) => runner({ ...request, waits: this.#waits, violation: this.#violation });
   }
 
   async #search(place: Place): Promise<ShrunkSequence | null> {
@@ -130,14 +129,14 @@ class CommandShrinker {
     const home = place === this.#places.isolated ? (this.#places.real ?? this.#places.simulated ?? place) : place;
     const { warning } = await this.#session.search(
       `Repeating the commands ${place.label}`,
-      (abandon) => this.#createRunners(place, abandon),
+      (abandon) => [this.#createRunner(place, abandon)],
       async ({ runners, budget, onStage, onProgress }) => {
         const onChange = (found: ShrunkSequence): void => {
           smallest = found;
           onStage?.(`Removing commands and faults ${place.label}`);
           onProgress?.(found.size, () => this.#toPlan(home, found));
         };
-        smallest = await shrinkSequence({ ...problem, runners, budget, onChange });
+        smallest = await shrinkSequence({ ...problem, runner: runners[0] as RunTrial, budget, onChange });
         return smallest && this.#toPlan(home, smallest);
       },
     );
@@ -197,7 +196,7 @@ class CommandShrinker {
   async #measureRate(place: Place, plan: RunPlan): Promise<FailureRate> {
     const { failure, observer } = this.#settings;
     const { ended } = this.#session;
-    const [runTrial] = this.#createRunners(place, ended) as [RunTrial];
+    const runTrial = this.#createRunner(place, ended);
     note(observer, `The shrunk commands do not fail in simulation. Measuring how often they fail ${place.label}.`);
     const rate = { runs: 0, failures: 0 };
     while (rate.runs < rateSample.runs && rate.failures < rateSample.failures) {
