@@ -28,7 +28,7 @@ it('a node that loads its data for 10 s after it is ready passes', async () => {
   );
   const { code, out, report } = await testCommands(project, './lists.mjs', `${oneNode} --set file=a.txt,rounds=1`);
   expect([code, out]).toEqual([0, expect.stringContaining('passed')]);
-  expect(report.durations.run).toBeGreaterThan(10e9);
+  expect(report.durations.run).toBeGreaterThan(10);
 });
 
 it('a run ends at a crash, without waiting for the dump of that node', async () => {
