@@ -42,7 +42,7 @@ test('the report of a crash in a Compose project has the end of the log, the fil
   const text = `n1 crashed: boom\nIts log ends with\n    at ${import.meta.filename}:1`;
   const setup = setupOf([start('n1', { service: 'db', image: 'lists:1' })], ['compose.yaml']);
   const findings = [{ kind: 'exit', node: 'n1', at: 0, text }];
-  expect(format({ setup, script: 'exit 1' }, { models: [], findings })).toMatchSnapshot();
+  expect(format({ setup, script: 'exit 1', scriptJudges: true }, { models: [], findings })).toMatchSnapshot();
 });
 
 test('a node in an image gets a command for Docker', () => {

@@ -5,7 +5,7 @@ import { traitsOf } from '../../src/core/environment-traits.ts';
 import { joinNames, pluralize } from '../../src/core/format.ts';
 import { groupBy } from '../../src/core/group-by.ts';
 import { quoteLiteral } from '../../src/core/shell-quote.ts';
-import { hidePaths } from '../../src/report/private-text.ts';
+import { hidePaths, hidePrivateText } from '../../src/report/private-text.ts';
 import type { RunReport } from '../../src/report/run-report.ts';
 import { codeSpan } from '../rows/markdown.ts';
 
@@ -49,12 +49,12 @@ export function formatCommandReport(run: Run, steps: CommandSteps): string {
     ...describeResult(run, steps),
     '## Steps',
     `Start ${pluralize(plan.nodes.length, 'node')} without data${setup?.starts[0] === undefined ? '' : ', as the section Setup shows'}. ${explainSteps(lines)}`,
-    block(lines.join('\n')),
+    block(hidePaths(lines.join('\n'))),
     ...(script === undefined
       ? []
       : [
           '## Script',
-          `This script starts ${plan.nodes.length === 1 ? 'a node' : 'nodes'} of its own, takes the steps, and judges the result. ${scriptOutcomes[scriptOutcome]}`,
+          `${steps.scriptJudges === true ? `This script starts ${plan.nodes.length === 1 ? 'a node' : 'nodes'} of its own, takes the steps, and judges the result.` : "The store's definition has written this script."} ${scriptOutcomes[scriptOutcome]}`,
           block(script, 'sh'),
         ]),
     ...(setup === undefined ? [] : [...describeStarts(setup), ...describeDefinition(setup, script !== undefined)]),
@@ -74,7 +74,9 @@ function describeResult({ models, findings, incidents, outcome }: Run, { rule }:
   ];
   return [
     '## Seen',
-    ...(seen.length > 0 ? seen : [incidents[0]?.sentence ?? outcome.headline]).map((text) => block(hidePaths(text))),
+    ...(seen.length > 0 ? seen : [incidents[0]?.sentence ?? outcome.headline]).map((text) =>
+      block(hidePrivateText(text)),
+    ),
     '## Expected',
     expected.join(' ') || 'The store keeps its data, and keeps serving.',
   ];

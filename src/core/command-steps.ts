@@ -82,6 +82,8 @@ export interface CommandSteps {
   readonly lines: readonly string[];
   /** A shell script that takes those steps without harness. Missing if the definition cannot write one. */
   readonly script?: string;
+  /** Set if that script starts its own servers, and judges the result. */
+  readonly scriptJudges?: true;
   /** What the script reported when harness ran it: exit code 1, 0 or any other. Missing if harness has not run it. */
   readonly scriptOutcome?: 'shown' | 'not-shown' | 'undecided';
   /** The first rule that the store has broken. */

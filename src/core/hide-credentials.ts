@@ -16,7 +16,9 @@ const assignment =
 const isCredential = (name: string): boolean =>
   isSecretName(name) ||
   /(?:encryption|private|access|master|signing)[-_]?key$/i.test(name) ||
-  /^[A-Z\d_]+_KEY$/.test(name);
+  /^[A-Z\d_]+_KEY$/.test(name) ||
+  // The settings of Redis and Valkey.
+  /^-*(?:requirepass|masterauth|primaryauth)$/.test(name);
 
 export function hideCredentials(text: string): string {
   const masked = text

@@ -1,8 +1,15 @@
-import { expect, test } from 'vitest';
-import { hidePrivateText, hideStartDetails } from './private-text.ts';
+import { expect, test, vi } from 'vitest';
+
+// Another test in this process may have made the word `password` itself a known secret.
+vi.resetModules();
+const { hidePrivateText, hideStartDetails } = await import('./private-text.ts');
 
 test.each([
-  ['requirepass "two words"\nmasterauth abc', 'requirepass [redacted]\nmasterauth [redacted]'],
+  ['requirepass "two words"\nmasterauth abc', 'requirepass "[redacted]"\nmasterauth [redacted]'],
+  [
+    "['--requirepass', 'abc'], { requirepass: 'abc' }",
+    "['--requirepass', '[redacted]'], { requirepass: '[redacted]' }",
+  ],
   ['sentinel auth-pass main abc', 'sentinel auth-pass main [redacted]'],
   ['password: hunter2', 'password: [redacted]'],
   ['password=$2a$10$abc', 'password=[redacted]'],

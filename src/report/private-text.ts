@@ -6,11 +6,11 @@ import { hideCredentials } from '../core/hide-credentials.ts';
 
 const mask = '[redacted]';
 
-/** Matches the settings of Redis that take a password, whose names do not reveal that. */
-const redisPassword = /\b((?:requirepass|masterauth|primaryauth|auth-pass \S+)[ =]+)(?:"[^"\n]*"|[^\s"']+)/g;
+/** Matches the password in a setting of Redis Sentinel, where it follows the name of the primary. */
+const sentinelPassword = /\b(auth-pass \S+ +)(?:"[^"\n]*"|'[^'\n]*'|[^\s"']+)/g;
 
 /**
- * Matches what follows a word such as `password` without being one: a variable, a flag, a redirection, a mask, or the
+ * Matches text after a word such as `password` that is not a password: a variable, a flag, a redirection, a mask, or the
  * name before a mask. A start script would stop working without them.
  */
 const notSecret =
@@ -20,7 +20,7 @@ const notSecret =
 const guard = '(\u{E000}';
 
 const hideSecrets = (text: string): string =>
-  hideCredentials(text.replaceAll(redisPassword, `$1${mask}`).replaceAll(notSecret, `${guard}$&`)).replaceAll(
+  hideCredentials(text.replaceAll(sentinelPassword, `$1${mask}`).replaceAll(notSecret, `${guard}$&`)).replaceAll(
     guard,
     '',
   );

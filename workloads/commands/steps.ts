@@ -46,7 +46,7 @@ export function listSteps(
   });
   return {
     lines: distinct.flatMap(({ line }) => line ?? []),
-    ...(script !== undefined && { script }),
+    ...(script !== undefined && { script, ...(syntax.scriptJudges === true && { scriptJudges: true }) }),
     ...(breach && { rule: breach.rule }),
     ...(setup && { setup }),
   };

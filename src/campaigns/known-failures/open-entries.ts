@@ -181,7 +181,12 @@ async function confirm(
   using _ = waitingFor(`the replay of ${entry.name}`, 'run');
   // Replay with the command's definition, unless it is for another system or for Kubernetes, which is not simulated.
   const isSame = saved.system === plan.system && plan.source?.kubernetes === undefined;
-  const replayed = isSame ? { ...saved, source: plan.source, bug: plan.bug } : saved;
+  // Only the user of this command can say whether the data behind its definition may be destroyed.
+  const disposable = plan.workloadOptions['disposable'] === true;
+  const workloadOptions = { ...saved.workloadOptions, ...('disposable' in saved.workloadOptions && { disposable }) };
+  const replayed = isSame ? { ...saved, source: plan.source, bug: plan.bug, workloadOptions } : saved;
+  if (!traitsOf(saved.environment).isDeterministic)
+    note(observer, `Replaying the script of the entry ${entry.name} on real nodes (${saved.environment}).`);
   const refusal = await replayInThread({ plan: replayed, file }, signal).then(
     ({ row }) => explainRefusal(judgeEntry(entry, row)),
     (error: unknown) => `its script could not be replayed: ${messageOf(error)}`,

@@ -1,5 +1,6 @@
 /** Replays the script of an entry, and says what the result means for that entry. */
 import { Interruption } from '../../core/errors.ts';
+import { configuredPull } from '../../environments/unpacked-images/image-provider.ts';
 import { areAllAmong } from '../../report/failure-symptom.ts';
 import type { RunSummary } from '../../report/run-summary.ts';
 import { isFailing } from '../seed-result.ts';
@@ -23,7 +24,7 @@ export async function replayInThread(job: ScriptJob, signal: AbortSignal): Promi
   signal.addEventListener('abort', close);
   try {
     signal.throwIfAborted();
-    return await worker.replay(job);
+    return await worker.replay({ ...job, pull: configuredPull() });
   } catch (error) {
     throw signal.aborted ? new Interruption('The replay was interrupted.') : error;
   } finally {

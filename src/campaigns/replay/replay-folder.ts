@@ -5,6 +5,7 @@ import { availableParallelism } from 'node:os';
 import { traitsOf } from '../../core/environment-traits.ts';
 import { messageOf } from '../../core/errors.ts';
 import { waitingFor } from '../../core/waits.ts';
+import { configuredPull } from '../../environments/unpacked-images/image-provider.ts';
 import { describeSymptom } from '../../report/failure-symptom.ts';
 import type { Likeness } from '../../report/known-failures.ts';
 import type { RunSummary } from '../../report/run-summary.ts';
@@ -122,7 +123,9 @@ async function save(
   using grace = new GracePeriod(signal, test.system);
   const finished = traitsOf(test.plan.environment).isDeterministic
     ? await run({ ...savingSettings(saved), environment: grace.cuttingOff, test, signal })
-    : await repeatRealScript({ ...saved, plan: test.plan }, {}, observer, signal).then(({ shown }) => shown);
+    : await repeatRealScript({ ...saved, plan: test.plan }, { pull: configuredPull() }, observer, signal).then(
+        ({ shown }) => shown,
+      );
   const { symptoms } = finished.report;
   if (symptoms !== undefined && tested !== undefined) writeFailureFile(finished.folder?.path, { tested, symptoms });
   await observer.writeReports(finished, 'seed');

@@ -2,17 +2,19 @@
 import { pluralize } from '../../core/format.ts';
 import type { RunOutcome } from '../../report/run-report.ts';
 import type { FinishedRun } from '../../run/finish.ts';
-import { type RunPlan, scriptIn } from '../../run/plan/plan.ts';
+import { resolve } from '../../run/plan/expand.ts';
+import { loadOf } from '../../run/plan/load.ts';
+import { type RunPlan, hasFixedFaults, scriptIn } from '../../run/plan/plan.ts';
 import { discardRun } from '../../run/results/old-runs.ts';
 import { type Repetitions, countRunsToRuleOut, repeatUntilFailure } from '../trials/real-script.ts';
 import { unlessAborted } from '../environments.ts';
 import { type Observer, note } from '../events.ts';
-import type { PullOption, ReplayOptions } from '../options.ts';
+import type { ReplayOptions } from '../options.ts';
 import { type Failure, findFailure, showsFailure } from '../trials/failure.ts';
 import { type RecordedSchedule, withSchedule } from '../saved-runs/fault-schedule.ts';
 import { readFaultSchedule, rerun, scheduleFile } from '../saved-runs/real-runs.ts';
 import { reopenEnvironment } from '../reopen-environment.ts';
-import { type SavedRun, hasTimedOwnFaults, resolveSaved } from '../saved-runs/saved-run.ts';
+import { type SavedRun, resolveSaved } from '../saved-runs/saved-run.ts';
 
 export interface ReplayedRun {
   /** Null if the run could not be saved. */
@@ -53,7 +55,8 @@ export interface RealReplay {
 
 function planFaults(saved: SavedRun, failure: Failure | null, observer: Observer<RealReplayEvent>): RunPlan {
   const schedule = readFaultSchedule(saved);
-  const repeatsSeed = hasTimedOwnFaults(saved);
+  // If the workload asked for each fault, their times mean nothing in another run, but the seed draws them again.
+  const repeatsSeed = !hasFixedFaults(saved.plan) && loadOf(resolve(saved.plan, saved.catalogue)).asksForFaults;
   observer.emit({ type: 'planned', schedule, failure, repeatsSeed });
   return repeatsSeed ? saved.plan : withSchedule(saved.plan, schedule, scheduleFile(saved));
 }
@@ -76,7 +79,7 @@ export async function replayRealScript(
 /** Repeats a script until it fails, or has passed often enough. Only the last run stays in the results folder. */
 export async function repeatRealScript(
   saved: SavedRun,
-  options: PullOption,
+  options: { readonly pull?: string | undefined },
   observer: Observer,
   signal: AbortSignal,
 ): Promise<Repetitions<FinishedRun>> {

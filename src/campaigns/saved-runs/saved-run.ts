@@ -15,8 +15,8 @@ import { labName } from '../../protocol/maelstrom/lab-system.ts';
 import type { Reporter } from '../../report/reporter.ts';
 import type { RunReport } from '../../report/run-report.ts';
 import type { Catalogue } from '../../run/plan/catalogue.ts';
-import { resolve, resolveToRun } from '../../run/plan/expand.ts';
-import { type RunPlan, type Test, hasFixedFaults } from '../../run/plan/plan.ts';
+import { resolveToRun } from '../../run/plan/expand.ts';
+import type { RunPlan, Test } from '../../run/plan/plan.ts';
 import { resolveScript } from '../../run/plan/script-plan.ts';
 import { readReport } from '../../run/results/read-report.ts';
 import { latestRun } from '../../run/results/run-folders.ts';
@@ -24,7 +24,6 @@ import { type StoredPlan, readScriptFile, readStoredPlan, scriptFile } from '../
 import { type ReplayOptions, type StoreOption, defaultResultsFolder } from '../options.ts';
 import type { Failure } from '../trials/failure.ts';
 import { requireFolder } from '../writable.ts';
-import { loadOf } from '../../run/plan/load.ts';
 
 /** A saved run. Its plan is updated to point to the current location of the configuration file. */
 export interface SavedRun extends StoredPlan {
@@ -141,13 +140,6 @@ export function resolveSaved({ plan, catalogue, path }: SavedRun): Test {
     return resolveToRun(plan, { ...simulation(), reason: plan.environmentReason }, catalogue);
   return resolveScript(plan, plan.pattern.script, catalogue, isScriptFile(path) ? path : join(path, scriptFile));
 }
-
-/**
- * Whether the run's workload asked for each fault at one of its quiet points. The times of those faults mean nothing in
- * another run, but its seed draws the same commands and faults again, in any environment.
- */
-export const hasTimedOwnFaults = ({ plan, catalogue }: SavedRun): boolean =>
-  !hasFixedFaults(plan) && loadOf(resolve(plan, catalogue)).asksForFaults;
 
 /** Returns the name of the run if it is in `store`, the folder where new runs are saved. Otherwise returns null. */
 export function nameInStore({ store, name, folder }: SavedRun): string | null {

@@ -44,6 +44,8 @@ export interface ScriptJob {
   readonly plan: RunPlan;
   /** The script's file, for error messages. */
   readonly file: string;
+  /** The value of `--pull`, for a script that runs in containers. */
+  readonly pull?: string | undefined;
 }
 
 export type Job = SeedJob | TrialJob | ScriptJob;
@@ -102,9 +104,9 @@ async function runTrialJob({ trial }: TrialJob): Promise<TrialResult> {
   );
 }
 
-async function runScriptJob({ plan, file }: ScriptJob): Promise<ScriptReplay> {
+async function runScriptJob({ plan, file, pull }: ScriptJob): Promise<ScriptReplay> {
   const catalogue = await loadCatalogue({ system: plan.system, source: plan.source ?? undefined });
-  return await (await import('../trials/replay-script.ts')).replayScript(plan, file, catalogue, signal);
+  return await (await import('../trials/replay-script.ts')).replayScript(plan, file, catalogue, signal, pull);
 }
 
 serveJobs((job: Job) => ('trial' in job ? runTrialJob(job) : 'plan' in job ? runScriptJob(job) : runSeed(job)));

@@ -4,7 +4,6 @@ import type { CommandSteps } from '../../core/command-steps.ts';
 import { enclose } from '../../environments/local/isolated/enclosure.ts';
 import { findLimitation } from '../../environments/supervisor/limitations.ts';
 import type { FinishedRun } from '../../run/finish.ts';
-import type { Test } from '../../run/plan/plan.ts';
 
 const timeoutMs = 120_000;
 
@@ -29,10 +28,9 @@ async function runScript(script: string, signal: AbortSignal): Promise<CommandSt
  * Adds the script's outcome to the report. A script runs this machine's programs, so it is not tried for a store that ran
  * in an image, whose version may differ.
  */
-export async function withScriptOutcome(run: FinishedRun, { system }: Test, signal: AbortSignal): Promise<FinishedRun> {
+export async function withScriptOutcome(run: FinishedRun, signal: AbortSignal): Promise<FinishedRun> {
   const steps = run.report.commandSteps;
-  if (steps?.script === undefined || system.kind !== 'store' || system.commands?.syntax.scriptJudges !== true)
-    return run;
+  if (steps?.script === undefined || steps.scriptJudges !== true) return run;
   const hasImage = steps.setup?.starts.some(({ image, build, service }) => (image ?? build ?? service) !== undefined);
   if (hasImage === true || signal.aborted || findLimitation('store') !== null) return run;
   const scriptOutcome = await runScript(steps.script, signal);

@@ -1,6 +1,6 @@
 /**
- * The passes for a script of the workload `commands` that has exact times, as a power loss or a race needs. Its rules hold for any subsequence of a run, so commands, quiet points and
- * faults can all be removed independently. Each trial starts the store, so the passes that remove the most come first.
+ * The passes for the workload `commands`. Sequential scripts share some of them. The full list is for a script with exact
+ * times, which a power loss or a race needs. Each trial starts the store, so the passes that remove the most come first.
  */
 import { namesObject } from '../../core/command-syntax.ts';
 import type { Json } from '../../core/json.ts';

@@ -12,6 +12,7 @@ import { type InjectAction, faultsIn } from '../../run/plan/script.ts';
 import { withOwnNemeses, runSequenceTrial } from '../trials/sequence-trial.ts';
 import { reopenEnvironment } from '../reopen-environment.ts';
 import { type Candidate, removeFaults, replaceActions, scriptedPlan } from '../trials/edits.ts';
+import { isLoop } from '../trials/failure.ts';
 import type { RunTrial } from '../trials/trial.ts';
 import { IsolatedRunner } from './isolated-runner.ts';
 import type { ShrinkSettings } from './saved-result.ts';
@@ -70,7 +71,7 @@ export class Places implements AsyncDisposable {
     const isReal = !traitsOf(plan.environment).isDeterministic;
     const hasNamespaces = findLimitation('store') === null;
     // Only the simulation notices an endless loop or allocation, and stops it before it harms the machine.
-    const isRunaway = failure.kind === 'crash' && ['runaway', 'storm'].includes(failure.finding);
+    const isRunaway = isLoop(failure);
     this.#settings = settings;
     this.#signal = signal;
     const isolated: Place = {
@@ -84,7 +85,7 @@ export class Places implements AsyncDisposable {
     const simulated: Place = {
       label: 'in simulation',
       plan: { ...plan, environment: 'sim', environmentReason },
-      // If a simulated failure needs one of these faults, its script with exact times is shrunk instead.
+      // If a simulated failure needs a disk, stall or message fault, its script with exact times is shrunk instead.
       original: isReal ? original : restrictFaults(original, (fault) => !needsExactTimes(fault)),
       maxAttempts: 1,
       createRunner: (abandon) => pool.trialRunners(abandon)[0] as RunTrial,

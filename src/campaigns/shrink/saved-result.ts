@@ -53,6 +53,8 @@ export type ShrinkRunResult =
   /** The time limit or an interruption ended shrinking before it had a result that repeats. */
   | { readonly kind: 'unfinished' };
 
+export const unconfirmed = 'Its failure has not been confirmed with the full waiting times.';
+
 /** Runs a shrunk plan in a new folder. If that run is cut short, the folder keeps the script. */
 export async function runShrunk(
   settings: ShrinkSettings,
@@ -74,13 +76,12 @@ export async function runShrunk(
   } catch (error) {
     if (folder === null || !(error instanceof Interruption || error instanceof MachineError || where.signal.aborted))
       throw error;
-    const unconfirmed =
-      plan.shrunk?.trace === undefined ? 'Its failure has not been confirmed with the full waiting times.' : null;
+    const doubt = plan.shrunk?.trace === undefined ? unconfirmed : null;
     return {
       kind: 'script',
       folder,
       size: plan.shrunk?.after,
-      error: error instanceof MachineError ? error.message : unconfirmed,
+      error: error instanceof MachineError ? error.message : doubt,
     };
   }
 }

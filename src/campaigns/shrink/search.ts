@@ -5,7 +5,7 @@ import type { Recipe } from '../../run/plan/script.ts';
 import { listElections } from '../../run/script/recorded-failure.ts';
 import { type Candidate, scriptedPlan } from '../trials/edits.ts';
 import { alignTo } from '../trials/election-alignment.ts';
-import type { Failure } from '../trials/failure.ts';
+import { type Failure, isLoop } from '../trials/failure.ts';
 import type { FailedTrial, RunTrial, TrialRequest, TrialResult } from '../trials/trial.ts';
 
 /** Shrinking stops when it has used up its work or its time. */
@@ -217,8 +217,7 @@ export class Search {
 
   *#requests(candidates: Iterable<Candidate | null>): Iterable<TrialRequest & { candidate: Candidate; index: number }> {
     const { failure, allows, pace } = this.problem;
-    const isStorm = failure.kind === 'crash' && ['storm', 'runaway'].includes(failure.finding);
-    const stormLimit = isStorm ? undefined : Math.max(minStormLimit, stormFactor * this.#steps);
+    const stormLimit = isLoop(failure) ? undefined : Math.max(minStormLimit, stormFactor * this.#steps);
     let index = 0;
     for (const candidate of candidates) {
       const alignment = this.#aligns ? alignTo(candidate?.elections, pace) : undefined;

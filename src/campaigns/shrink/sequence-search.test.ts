@@ -65,7 +65,7 @@ it('keeps the nodes that the definition requires, and those without which the st
     if (nodes.length === 1) throw new UsageError('The store needs two nodes.');
     return losesSort(steps);
   });
-  expect(result?.size.nodes).toBe(2);
+  expect(result).toMatchObject({ isComplete: true, size: { nodes: 2 } });
 });
 
 it.each([{ object: 'a' }, { lastCommand: 'sort a' }])('starts with the commands that %o points to', async (hint) => {
@@ -96,6 +96,14 @@ it('on real nodes, tries once more to remove each remaining command', async () =
     minNodes: 3,
   });
   expect([hasMissed, result?.size.operations]).toEqual([true, 1]);
+});
+
+it('is incomplete if a candidate could not be tested', async () => {
+  const { result } = await shrink((steps) => {
+    if (!steps.includes('inject')) throw new UsageError('The isolated processes have ended.');
+    return losesSort(steps);
+  });
+  expect(result).toMatchObject({ isComplete: false, size: { operations: 2 } });
 });
 
 it('returns nothing if the failure does not recur', async () => {

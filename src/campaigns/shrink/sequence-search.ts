@@ -165,7 +165,17 @@ export async function shrinkSequence(problem: SequenceProblem): Promise<ShrunkSe
   if (found === null) return null;
   // If the whole script has passed before it failed, a single pass says little about a smaller one.
   const attempts = 1 + 2 * Math.max(0, found.request.index + 1 - starts.length);
-  const fresh = repeating(problem.runner, attempts);
+  let hasUndecided = false;
+  const fresh: RunTrial = (request) =>
+    repeating(
+      problem.runner,
+      attempts,
+    )(request).catch((error: unknown) => {
+      if (!(error instanceof UsageError)) throw error;
+      // A store may rightly refuse to start with fewer nodes. After any other error, the candidate was not tested.
+      hasUndecided ||= request.plan.nodes.length === search.best.nodes.length;
+      return { steps: 0, work: 1, failed: null };
+    });
   const [cached] = withoutRepeats([fresh]) as [RunTrial];
   let runner = cached;
   // On real time, a trial can miss by chance, and would then leave a command that the failure does not need.
@@ -180,23 +190,19 @@ export async function shrinkSequence(problem: SequenceProblem): Promise<ShrunkSe
   const allows = ({ nodes }: Candidate): boolean => nodes.length >= minNodes;
   const onChange = (changed: Search): void => problem.onChange(describe(changed));
   const settings = { plan, failure, pace: 0, isSlow: true, allows, trials, onChange };
-  const search = new Search(settings, found.request.candidate, found);
+  const search: Search = new Search(settings, found.request.candidate, found);
   onChange(search);
   await reduce(search, problem.syntax, retry);
-  return describe(search, !trials.isOver);
+  return describe(search, !trials.isOver && !hasUndecided);
 }
 
-/** Repeats a trial until it fails. A candidate with which the store does not start has no failure. */
+/** Repeats a trial until it fails. */
 const repeating =
   (runner: RunTrial, attempts: number): RunTrial =>
   async (request) => {
     let work = 0;
     for (let attempt = 0; attempt < attempts; attempt++) {
-      const result = await runner(request).catch((error: unknown) => {
-        if (error instanceof UsageError) return null;
-        throw error;
-      });
-      if (result === null) break;
+      const result = await runner(request);
       work += result.work;
       if (result.failed !== null) return { ...result, work };
     }

@@ -25,7 +25,7 @@ import { findFailureEnd, nameViolations, showsSameFailure, withOwnNemeses } from
 import type { RunTrial } from '../trials/trial.ts';
 import { shrinkingOf } from './load-shrinking.ts';
 import { type Place, Places } from './places.ts';
-import { type ShrinkRunResult, type ShrinkSettings, runShrunk } from './saved-result.ts';
+import { type ShrinkRunResult, type ShrinkSettings, runShrunk, unconfirmed } from './saved-result.ts';
 import { type ShrunkSequence, measureSequence, shrinkSequence } from './sequence-search.ts';
 import type { ShrinkSession } from './shrink-session.ts';
 
@@ -81,13 +81,15 @@ class CommandShrinker {
 
   async #shrinkIn(place: Place): Promise<ShrinkRunResult | 'gone' | 'unconfirmed'> {
     const { simulated, real } = this.#places;
-    if (this.#session.ended.aborted) return 'gone';
+    if (this.#session.isOver) return 'gone';
     const found = await this.#tolerate(place, () => this.#search(place));
     if (found === null) return 'gone';
     const seeds = place === simulated ? 1 : simulatedSeeds;
-    const result =
-      (simulated && (await this.#tolerate(simulated, () => this.#confirmInSimulation(simulated, found, seeds)))) ??
-      (real && (await this.#confirmOnRealNodes(real, found)));
+    const inSimulation =
+      simulated && (await this.#tolerate(simulated, () => this.#confirmInSimulation(simulated, found, seeds)));
+    // Unless the simulation has shown the failure, the script stays in the environment in which it was found.
+    const isSimulated = inSimulation?.kind === 'shrunk' || (inSimulation !== null && place === simulated);
+    const result = real === null || isSimulated ? inSimulation : await this.#confirmOnRealNodes(real, found);
     if (result === null) this.#session.discard();
     return result ?? 'unconfirmed';
   }
@@ -98,7 +100,9 @@ class CommandShrinker {
     try {
       return await work();
     } catch (error) {
-      if (!(error instanceof UsageError) || place === (this.#places.real ?? this.#places.simulated)) throw error;
+      const { isolated, simulated, real } = this.#places;
+      const isTolerated = place === isolated || (error instanceof UsageError && place !== (real ?? simulated));
+      if (!isTolerated) throw error;
       this.#unusable.add(place);
       note(
         this.#settings.observer,
@@ -118,7 +122,9 @@ class CommandShrinker {
     const test = resolve(plan, catalogue);
     let smallest: ShrunkSequence | null = null;
     const problem = {
-      ...place,
+      plan: place.plan,
+      original: place.original,
+      maxAttempts: place.maxAttempts,
       failure,
       object: recorded.report.commandTally?.object,
       lastCommand: findLastCommand(recorded, failure),
@@ -126,7 +132,7 @@ class CommandShrinker {
       minNodes: shrinkingOf(test).minNodes(test),
     };
     // A script that is saved before its confirmation must name an environment that `replay` can open.
-    const home = place === this.#places.isolated ? (this.#places.real ?? this.#places.simulated ?? place) : place;
+    const home = place === this.#places.isolated ? ((this.#places.real ?? this.#places.simulated) as Place) : place;
     const { warning } = await this.#session.search(
       `Repeating the commands ${place.label}`,
       (abandon) => [this.#createRunner(place, abandon)],
@@ -179,11 +185,17 @@ class CommandShrinker {
 
   async #confirmOnRealNodes(place: Place, found: ShrunkSequence): Promise<ShrinkRunResult | null> {
     const { ended: signal } = this.#session;
-    const rate = await this.#measureRate(place, this.#toPlan(place, found));
-    if (rate.failures === 0 && !signal.aborted) return null;
+    const unmeasured = this.#toPlan(place, { ...found, isComplete: false });
+    const folder = this.#session.save(unmeasured);
+    const rate = signal.aborted ? { runs: 0, failures: 0 } : await this.#measureRate(place, unmeasured);
+    if (signal.aborted)
+      return folder === null
+        ? { kind: 'unfinished' }
+        : { kind: 'script', folder, size: found.size, error: unconfirmed };
+    if (rate.failures === 0) return null;
     // A script that sometimes passes may have lost a step only by chance.
     const isComplete = found.isComplete && rate.failures === rate.runs;
-    const plan = this.#toPlan(place, { ...found, isComplete }, rate.failures === 0 ? {} : { rate });
+    const plan = this.#toPlan(place, { ...found, isComplete }, { rate });
     const environment = await this.#places.openReal(this.#original);
     for (let left = countRunsToRuleOut(rate); left > 0; left--) {
       const finished = await runShrunk(this.#settings, this.#session, plan, { environment, signal });

@@ -18,16 +18,14 @@ export async function shrinkRun(settings: ShrinkSettings, signal: AbortSignal): 
   const test = resolve(settings.plan, settings.catalogue);
   using session = new ShrinkSession(settings, test.system, signal);
   const result = await shrinkScript(settings, test, session);
-  return result.kind === 'shrunk'
-    ? { ...result, run: await withScriptOutcome(result.run, test, session.ended) }
-    : result;
+  return result.kind === 'shrunk' ? { ...result, run: await withScriptOutcome(result.run, session.ended) } : result;
 }
 
 async function shrinkScript(settings: ShrinkSettings, test: Test, session: ShrinkSession): Promise<ShrinkRunResult> {
   const { plan, recorded } = settings;
   const result = recorded === undefined ? null : await shrinkCommands({ ...settings, recorded }, session);
   if (result !== null) return result;
-  if (recorded !== undefined && session.ended.aborted) return { kind: 'unfinished' };
+  if (recorded !== undefined && session.isOver) return { kind: 'unfinished' };
   if (!traitsOf(plan.environment).isDeterministic) return { kind: 'gone' };
   return await shrinkTimedScript(settings, test, session);
 }

@@ -46,13 +46,14 @@ export async function shrinkSavedRun(
   const repeat = async () => {
     const unsaved = { ...savingSettings(saved), resultsFolder: null, test, signal };
     if (!isReal) return await run({ ...unsaved, environment: grace.cuttingOff });
+    const limited = AbortSignal.any([signal, ...(deadline === undefined ? [] : [deadline])]);
     const { environment } = await reopenEnvironment(saved, { pull }, observer, signal);
-    return (await repeatUntilFailure(plan, () => run({ ...unsaved, environment }))).shown;
+    return (await repeatUntilFailure(plan, () => run({ ...unsaved, environment, signal: limited }))).shown;
   };
   const repeated = known === null ? await repeat() : undefined;
   const failure = repeated === undefined ? known : findFailure(repeated.report);
   if (signal.aborted) return giveUp(interrupted);
-  if (grace.isOver) return giveUp(tooSlow);
+  if (grace.isOver || (failure === null && deadline?.aborted === true)) return giveUp(tooSlow);
   if (failure === null) return giveUp(`${path} does not fail, so there is nothing to shrink. ${replay}`);
   const limit = timeLimit === undefined ? '' : ` for up to ${formatDuration(seconds(timeLimit))}`;
   note(observer, `Shrinking ${path}${limit}: ${describeFailure(failure)}.`);

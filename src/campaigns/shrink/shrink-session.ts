@@ -1,4 +1,4 @@
-/** What all ways of shrinking one failure share: the budget, the progress line, and the saved script of the smallest run. */
+/** What all ways of shrinking one failure share: the time limit, the progress line, and the saved script of the smallest run. */
 import { messageOf } from '../../core/errors.ts';
 import type { RunSize } from '../../report/shrinkage.ts';
 import { resolve } from '../../run/plan/expand.ts';
@@ -92,6 +92,11 @@ export class ShrinkSession implements Disposable {
     }
     this.saveError = null;
     return this.#folder;
+  }
+
+  /** Whether no further search can start, after an interruption or at the time limit. */
+  get isOver(): boolean {
+    return this.#signal.aborted || performance.now() - this.#start >= this.#timeLimitMs;
   }
 
   /** Removes the folder that was saved last. */

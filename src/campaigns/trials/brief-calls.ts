@@ -1,6 +1,6 @@
 /**
  * Lets the trials of a sequential script wait only briefly for late data and for replies. A brief wait also catches a
- * store that is merely slow, so the result must be confirmed with the whole time.
+ * store that is merely slow, so the result must be confirmed with the full timeouts.
  */
 import { type HistoryEvent, type Operation, operationsIn } from 'knossos-ts';
 import { type DumpRequest, type QuietPoint, readDump, runCommand } from '../../core/store-commands.ts';

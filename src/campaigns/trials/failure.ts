@@ -41,6 +41,10 @@ export const findFailure = (report: Verdicts): Failure | null => listFailures(re
 export const showsFailure = (report: Verdicts, failure: Failure): boolean =>
   listFailures(report).some((found) => isSameFailure(found, failure));
 
+/** Whether the failure is a message storm, or an endless loop or allocation. */
+export const isLoop = (failure: Failure): boolean =>
+  failure.kind === 'crash' && ['storm', 'runaway'].includes(failure.finding);
+
 /** Returns a name that stays the same across builds, such as `stall` or `linearizable`. A crash's name includes its message. */
 export function nameFailure(failure: Failure): string {
   if (failure.kind === 'crash') return `${failure.finding} ${failure.message}`.trim();

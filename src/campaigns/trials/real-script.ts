@@ -31,13 +31,14 @@ export async function repeatUntilFailure<Run extends { readonly report: RunRepor
   plan: RunPlan,
   runOnce: () => Promise<Run>,
 ): Promise<Repetitions<Run>> {
-  const needed = countRunsToRuleOut(scriptIn(plan)?.rate);
+  const rate = scriptIn(plan)?.rate;
+  const needed = countRunsToRuleOut(rate);
   let shown = await runOnce();
   // After an interruption, the next run is inconclusive or rejects, so too few passes never count as a fix.
   for (let runs = 1; runs < needed && shown.report.outcome.exitCode === 0; runs++) shown = await runOnce();
   const hasPassed = shown.report.outcome.exitCode === 0;
-  return { shown, account: hasPassed ? describePasses(needed) : undefined };
+  return { shown, account: hasPassed ? describePasses(needed, rate !== undefined && needed < maxRuns) : undefined };
 }
 
-const describePasses = (runs: number): string =>
-  `The script passed ${pluralize(runs, 'time')} on real nodes. At its recorded rate, the bug would stay hidden that long with a probability below 1%.`;
+const describePasses = (runs: number, isRuledOut: boolean): string =>
+  `The script passed ${pluralize(runs, 'time')} on real nodes. ${isRuledOut ? 'At its recorded rate, the bug would stay hidden that long with a probability below 1%.' : 'That does not prove a fix, because the script may fail only rarely.'}`;

@@ -27,6 +27,7 @@ export async function replayScript(
   file: string,
   catalogue: Catalogue,
   signal: AbortSignal,
+  pull?: string,
 ): Promise<ScriptReplay> {
   const script = scriptIn(plan);
   const start = performance.now();
@@ -37,7 +38,7 @@ export async function replayScript(
     seconds: (performance.now() - start) / 1000,
   });
   if (!traitsOf(plan.environment).isDeterministic) {
-    const real = await reopenEnvironment({ plan, catalogue }, {}, { emit: () => {} }, signal);
+    const real = await reopenEnvironment({ plan, catalogue }, { pull }, { emit: () => {} }, signal);
     const { shown, account } = await repeatUntilFailure(plan, async () => ({
       report: await runUnsaved(test, { ...real, signal }),
     }));

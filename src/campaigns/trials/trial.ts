@@ -30,7 +30,7 @@ export interface TrialRequest {
   readonly alignment?: Alignment | undefined;
   /** The trial is aborted if it exceeds this number of steps per virtual second. */
   readonly stormLimit?: number | undefined;
-  /** Set if the trial of a sequential script waits less long than the script says. */
+  /** Shorter timeouts for the trial of a sequential script. */
   readonly waits?: Waits | undefined;
   /** The violation that the trial of a sequential script must show, as `nameViolations` names it. */
   readonly violation?: string | undefined;

@@ -20,11 +20,16 @@ type Reply = { readonly images: readonly UnpackedImage[] } | { readonly error: s
 
 /** The provider of this thread, which runs one command at a time. */
 let provider = createProvider({});
+let pullFlag: string | undefined;
 
 /** Must be called at the start of a command. Forgets the images of earlier commands. */
 export function configureImages(options: ProviderOptions): void {
   provider = createProvider(options);
+  pullFlag = options.pull;
 }
+
+/** Returns the value of `--pull` of this thread's command. */
+export const configuredPull = (): string | undefined => pullFlag;
 
 let hostArchives: ImageArchives | undefined;
 

@@ -83,9 +83,13 @@ export const shrinkFlags: FlagsFor<ShrinkArguments> = {
   for: withReader(
     asShrinkTime,
     'TIME',
-    'time to spend on shrinking (default: in simulation and for the workload commands a fixed amount of work; otherwise 10m, or 20 runs if that is longer)',
+    'time to spend on shrinking (default: in simulation and for the workload commands a fixed amount of work in each environment; otherwise 10m, or 20 runs if that is longer)',
   ),
-  jobs: withReader(asCount(1), 'N', 'in simulation: trials to run at once (default: one per CPU)'),
+  jobs: withReader(
+    asCount(1),
+    'N',
+    'in simulation: trials to run at once (default: one per CPU; the workload commands usually runs one)',
+  ),
   pull,
   ...otherProgram,
   ...savedRunFlags,

@@ -154,7 +154,7 @@ export class RunState {
   }
 
   /**
-   * Whether a node has exited in a way that fails the run, and the run may end for that. Its faults are healed first, and
+   * Whether a node has exited in a way that fails the run, and the run may end for that. That waits until no fault is active, and
    * a replay still makes all the calls of its script.
    */
   mayEndAtExit(): boolean {

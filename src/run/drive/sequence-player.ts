@@ -42,7 +42,7 @@ export class SequencePlayer implements Player {
   }
 
   get isExhausted(): boolean {
-    return this.#remaining.length === 0 && this.#due === undefined;
+    return this.#remaining.length === 0 && this.#due === undefined && this.#state !== 'pausing';
   }
 
   start(phase: 'setup' | 'main'): void {

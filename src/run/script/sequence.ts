@@ -22,7 +22,7 @@ interface Step {
 
 const at = instant(0);
 
-/** A call that was answered during a fault or after it keeps that place, even if it was sent before. */
+/** An answered call is ordered by its reply, so it follows a fault that began while it was open. */
 function fromOperation({ f, type, input, called, returned, invokedAt, completedAt }: Operation): Step {
   const { event: _event, ...request } = (f === readDump ? input : {}) as unknown as DumpRequest;
   const value = f === readDump ? request : (input as Json);

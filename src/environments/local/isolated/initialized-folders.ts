@@ -19,7 +19,7 @@ interface Copy {
   readonly ports: NodePorts;
 }
 
-/** A faster first start is not worth the two further starts that show whether a copy helps. */
+/** If the first start takes less than this, trying a copy is not worth two more starts. */
 const minSlowStartMs = 2_000;
 const minSpeedup = 2;
 

@@ -39,3 +39,11 @@ it('a script that tests consistency is not covered if none of its calls succeeds
     )[0]?.met;
   expect([covers('fail', 'info'), covers('fail', 'ok')]).toEqual([false, true]);
 });
+
+it('a sequential script is not covered if the store left its commands unanswered', () => {
+  const covers = (...types: string[]) => {
+    const operations = [{ f: 'readDump', type: 'ok' }, ...types.map((type) => ({ f: 'runCommand', type }))];
+    return checkScriptCoverage(scriptOf({ isSequential: true }), operations as Operation[], [], {}, [])[0]?.met;
+  };
+  expect([covers('ok', 'fail'), covers('info'), covers('ok', 'info'), covers()]).toEqual([false, false, true, true]);
+});

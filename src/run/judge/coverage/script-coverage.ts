@@ -4,6 +4,7 @@
  */
 import type { HistoryEvent, Operation } from 'knossos-ts';
 import { pluralize } from '../../../core/format.ts';
+import { runCommand } from '../../../core/store-commands.ts';
 import { exemptions } from '../../../report/checks.ts';
 import type { CoverageItem } from '../../../report/run-report.ts';
 import { recoveryGuarantee } from '../../plan/recovery.ts';
@@ -43,6 +44,20 @@ export function checkScriptCoverage(
         name,
         met: false,
         text: 'No call of the script succeeded, so consistency was not tested.',
+        advice: quoteCommonError(operations, events),
+      },
+    ];
+  const commands = script.isSequential === true ? operations.filter(({ f }) => f === runCommand) : [];
+  // A rejected command has been answered, and a fix may consist in rejecting it.
+  if (
+    commands.some(({ type }) => type === 'fail') ||
+    (commands.length > 0 && commands.every(({ type }) => type !== 'ok'))
+  )
+    return [
+      {
+        name,
+        met: false,
+        text: "The store did not answer all of the script's commands.",
         advice: quoteCommonError(operations, events),
       },
     ];

@@ -6,7 +6,8 @@ import { amcheckQueries, amcheckSetup, relations, selectFacet } from './postgres
 
 const definitions = String.raw`# The script uses the programs beside the first "postgres" on the PATH. Set SERVER to use others.
 SERVER=${'${SERVER:-$(command -v postgres || ls /usr/lib/postgresql/*/bin/postgres 2>/dev/null | sort -V | tail -n 1)}'}
-SERVER=$(command -v "$SERVER") && PATH=$(dirname "$(readlink -f "$SERVER")"):$PATH
+SERVER=$(command -v "$SERVER") || { echo 'postgres was not found. Set SERVER.' >&2; exit; }
+PATH=$(dirname "$(readlink -f "$SERVER")"):$PATH
 programs='postgres initdb pg_basebackup psql timeout'
 # These variables could send psql to another server.
 unset $(env | sed -n 's/^\(PG[A-Z_]*\)=.*/\1/p')
