@@ -8,18 +8,20 @@ import { type Duration, nanoseconds, seconds } from '../../core/time.ts';
 import { type RunPlan, scriptIn } from '../../run/plan/plan.ts';
 import type { Script } from '../../run/plan/script.ts';
 
-/** How long a trial waits for equal dumps, and for the reply to a command. */
+/** How long a trial waits for equal dumps, for those dumps to stay the same, and for the reply to a command. */
 export interface Waits {
   readonly dump: Duration;
+  readonly settling: Duration;
   readonly reply: Duration;
 }
 
 /** A trial waits this many times as long as the slowest call that succeeded in the original run. */
 const margin = 3;
 const minWait = seconds(1);
+const minSettling = seconds(0.1);
 
-const toWait = (times: readonly number[]): Duration =>
-  nanoseconds(Math.ceil(times.reduce((wait, time) => Math.max(wait, margin * time), minWait)));
+const toWait = (times: readonly number[], min: Duration = minWait): Duration =>
+  nanoseconds(Math.ceil(times.reduce((wait, time) => Math.max(wait, margin * time), min)));
 
 /** If a node has crashed, the waits also cover the time that it took to die. */
 export function measureWaits(history: readonly HistoryEvent[], crashedAt = -1): Waits {
@@ -31,9 +33,15 @@ export function measureWaits(history: readonly HistoryEvent[], crashedAt = -1): 
     const { settlesFor } = input as unknown as DumpRequest;
     return (output as unknown as QuietPoint).end === 'agreed' ? [completedAt - invokedAt - settlesFor] : [];
   };
+  // The dumps that follow a command show how long the store goes on changing its data after a reply.
+  const lags = operations.flatMap(({ f, type, output, invokedAt }, index) => {
+    const point = f === readDump && type === 'ok' ? (output as unknown as QuietPoint) : undefined;
+    return point?.end === 'agreed' && operations[index - 1]?.f === runCommand ? point.since - invokedAt : [];
+  });
   const replies = answered.filter(({ f }) => f === runCommand).map((one) => one.completedAt - one.invokedAt);
   return {
     dump: toWait(answered.filter(({ f }) => f === readDump).flatMap(timeToAgree)),
+    settling: toWait(lags, minSettling),
     reply: toWait([...replies, ...dying]),
   };
 }
@@ -41,20 +49,26 @@ export function measureWaits(history: readonly HistoryEvent[], crashedAt = -1): 
 /** The factor by which waits grow once they have proved too brief. Nodes that are not yet back get that much longer too. */
 const morePatience = 10;
 
-export const lengthen = ({ dump, reply }: Waits): Waits => ({
+export const lengthen = ({ dump, settling, reply }: Waits): Waits => ({
+  settling: nanoseconds(morePatience * settling),
   dump: nanoseconds(morePatience * dump),
   reply: nanoseconds(morePatience * reply),
 });
 
 /** Shortens the waits of a plan with a sequential script. It never lengthens one. */
-export function withWaits(plan: RunPlan, { dump, reply }: Waits): RunPlan {
+export function withWaits(plan: RunPlan, { dump, settling, reply }: Waits): RunPlan {
   const script = scriptIn(plan) as Script;
   const actions = script.actions.map((action) => {
     if (action.type !== 'call' || action.f !== readDump) return action;
     const request = action.value as DumpRequest;
     return {
       ...action,
-      value: { ...request, within: Math.min(request.within, morePatience * dump), givesUpAfter: dump },
+      value: {
+        ...request,
+        settlesFor: Math.min(request.settlesFor, settling),
+        within: Math.min(request.within, morePatience * dump),
+        givesUpAfter: dump,
+      },
     };
   });
   return {
