@@ -68,7 +68,7 @@ test('a crash gets the commands before the crash, and not those of a later viola
 test('the console lists the commands of a run that has not been shrunk', () => {
   expect(commandLines(withEvidence(transactions(), { breach: evidence }).run)).toMatchInlineSnapshot(`
     [
-      "2 of 400 commands, naming “a”:",
+      "2 of 400 commands, from those that name “a”:",
       "n1> push a <b> (suspect)",
       "n1> rename a b (rejected: b exists)",
       "(stop n1)",

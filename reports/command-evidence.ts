@@ -19,12 +19,12 @@ export function findCommandEvidence(
 export const listCommands = ({ steps }: CommandEvidence): readonly ShownCommand[] =>
   steps.filter((step) => step.type === 'command');
 
-/** Says which commands the evidence has, as in `7 of 447 commands, naming “a”`. */
+/** Says which commands the evidence has, as in `7 of 447 commands, from those that name “a”`. */
 export function describeChoice(evidence: CommandEvidence): string {
   const { commandCount, object } = evidence;
   const { length } = listCommands(evidence);
   if (length === commandCount) return pluralize(length, 'command');
-  const choice = object === undefined ? 'shortly before the failure' : `naming “${clip(object, 59)}”`;
+  const choice = object === undefined ? 'shortly before the failure' : `from those that name “${clip(object, 59)}”`;
   return `${formatCount(length)} of ${pluralize(commandCount, 'command')}, ${choice}`;
 }
 

@@ -45,10 +45,10 @@ export function formatCommandReport(run: Run, steps: CommandSteps): string {
   const store = [plan.system, version ?? []].flat().join(' ');
   return `${[
     `# ${codeSpan(`${store}: ${incidents[0]?.anomaly ?? 'failure'}`)}`,
-    `${version === undefined ? 'The store did not report its version.' : `The version is ${codeSpan(version)}.`} The test tool harness found this failure${traitsOf(plan.environment).simulatesHardware ? ' by running the unmodified programs with a simulated clock, network and disk' : ''}. The cause was not analyzed.`,
+    `${version === undefined ? 'The store did not report its version.' : `The version is ${codeSpan(version)}.`} The test tool harness observed this failure${traitsOf(plan.environment).simulatesHardware ? ' while running the unmodified programs with a simulated clock, network and disk' : ''}. The cause was not analyzed.`,
     ...describeResult(run, steps),
     '## Steps',
-    `Start ${pluralize(plan.nodes.length, 'node')} without data${setup?.starts[0] === undefined ? '' : ', as the section Setup shows'}. ${explainSteps(lines)}`,
+    `Start ${pluralize(plan.nodes.length, 'node')} without data${setup?.starts[0] === undefined ? '' : ', as the section Setup shows'}. ${explainSteps(steps)}`,
     block(hidePaths(lines.join('\n'))),
     ...(script === undefined
       ? []
@@ -83,7 +83,7 @@ function describeResult({ models, findings, incidents, outcome }: Run, { rule }:
 }
 
 /** Explains only the terms that the steps use. */
-function explainSteps(lines: readonly string[]): string {
+function explainSteps({ lines, notation }: CommandSteps): string {
   const terms = [
     ['(take dumps', 'A dump is all data that a node returns, once it has stopped changing.'],
     ['(stop ', 'To stop a node, send it SIGTERM, and wait until it has exited.'],
@@ -94,9 +94,12 @@ function explainSteps(lines: readonly string[]): string {
   ] as const;
   const used = terms.flatMap(([start, text]) => (lines.some((line) => line.startsWith(start)) ? text : []));
   const hasLongValue = lines.some((line) => /<x\*\d+>/.test(line));
-  return ['Take these steps in order.', ...used, ...(hasLongValue ? ['`<x*N>` is the letter x, N times.'] : [])].join(
-    ' ',
-  );
+  return [
+    'Take these steps in order.',
+    ...(notation === undefined ? [] : [notation]),
+    ...used,
+    ...(hasLongValue ? ['`<x*N>` is the letter x, N times.'] : []),
+  ].join(' ');
 }
 
 function describeStarts({ starts, composeFiles }: StoreSetup): readonly string[] {

@@ -80,6 +80,8 @@ export type CommandStep<Command = Json> =
 export interface CommandSteps {
   /** The commands in the store's own syntax. The faults and the quiet points stand between them, in parentheses. */
   readonly lines: readonly string[];
+  /** Markdown that says how to send a command as the lines show it. */
+  readonly notation?: string;
   /** A shell script that takes those steps without harness. Missing if the definition cannot write one. */
   readonly script?: string;
   /** Set if that script starts its own servers, and judges the result. */

@@ -34,6 +34,8 @@ export interface CommandSyntax<Command = Json, Description = Json> {
   kinds?(description: Description): Iterable<string>;
   /** Returns a command in the store's own syntax, for reports. Default: its JSON. */
   format?(command: Command): string;
+  /** Markdown for `bug-report.md` that says how to send a command as `format` writes it, if that is not obvious. */
+  readonly notation?: string;
   /** Returns simpler forms of a command, such as the parts of a transaction, which shrinking tries in its place. */
   simplify?(command: Command): readonly Command[];
   /** Returns the commands inside a command, such as those of a transaction. Default: the result of `simplify`. */

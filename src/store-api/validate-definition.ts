@@ -292,6 +292,7 @@ const commandKinds: { readonly [field in keyof Required<NonNullable<StoreDefinit
   script: 'function',
   mayBeSlow: 'boolean',
   scriptJudges: 'boolean',
+  notation: 'string',
   onlyIfNamed: 'boolean',
 };
 

@@ -426,6 +426,16 @@ describe('the evidence', () => {
     ]);
   });
 
+  test('of a shrunk script also suspects a last command that names no object', () => {
+    expect(listSteps([send('push a 1'), send('compact'), dump('[1]'), stop(), changed], { isScript: true })).toEqual([
+      'push a 1: it is the last command that names a',
+      'compact: it was the last command',
+      'dump',
+      'stop n1',
+      'dump',
+    ]);
+  });
+
   test('of a lost element suspects the command that names it', () => {
     const part = { kind: 'elements', path: '', side: 0, first: '"7"', count: 1 };
     const lost = dump('[2]', { changes: [{ ...difference, object: 'a (database 1)', part }] });

@@ -46,6 +46,7 @@ export function listSteps(
   });
   return {
     lines: distinct.flatMap(({ line }) => line ?? []),
+    ...(syntax.notation !== undefined && { notation: syntax.notation }),
     ...(script !== undefined && { script, ...(syntax.scriptJudges === true && { scriptJudges: true }) }),
     ...(breach && { rule: breach.rule }),
     ...(setup && { setup }),

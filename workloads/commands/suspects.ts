@@ -26,6 +26,8 @@ export interface Suspects {
 }
 
 const maxSuspects = 3;
+/** A script with at most this many commands has probably been shrunk to those that the failure needs. */
+const maxShrunk = 10;
 
 const blame = (commands: readonly Operation[], reason: string): Suspects['reasons'] =>
   new Map(commands.toReversed().map((command) => [command, reason]));
@@ -83,12 +85,16 @@ function findForDifference(
     const suspects = (own.length > 0 ? own : breach.commands).slice(-maxSuspects);
     return { ...shown, reasons: blame(suspects, 'it must not change the data') };
   }
-  if (naming.length === 0)
-    return { ...shown, reasons: blame(run.isScript ? sent.slice(-1) : [], 'it was the last command') };
+  const isShrunk = run.isScript && sent.length <= maxShrunk;
+  // A command without a key, such as a compaction, is in a shrunk script only because the failure needs it.
+  const last = isShrunk ? sent.slice(-1).filter((command) => !naming.includes(command)) : [];
+  const keyless = blame(last, 'it was the last command');
+  if (naming.length === 0) return { ...shown, reasons: keyless };
   // The replicas agreed at the previous quiet point, so a later command is more likely to have made them differ.
   const previous = operations.findLast((one) => one.f === readDump && one !== breach.offending);
   const later = naming.filter(({ called }) => breach.rule === 'replicas' && called > (previous?.called ?? -1));
-  return { ...shown, reasons: rankNaming(syntax, later.length > 0 ? later : naming, breach.difference, run.isScript) };
+  const ranked = rankNaming(syntax, later.length > 0 ? later : naming, breach.difference, isShrunk);
+  return { ...shown, reasons: new Map([...keyless, ...ranked]) };
 }
 
 /** Chooses the suspects among the commands that name the object which differs. */
@@ -96,12 +102,12 @@ function rankNaming(
   syntax: CommandSyntax,
   naming: readonly Operation[],
   { object, facet, part }: Difference,
-  isScript: boolean,
+  isShrunk: boolean,
 ): Suspects['reasons'] {
   const element = part?.kind === 'elements' ? part.first : undefined;
   const writer = naming.findLast(({ input }) => element !== undefined && namesObject(commandOf(input), element));
   if (writer !== undefined) return blame([writer], `it is the last command that names ${object} and ${element}`);
-  if (isScript || facet === undefined) return blame(naming.slice(-1), `it is the last command that names ${object}`);
+  if (isShrunk || facet === undefined) return blame(naming.slice(-1), `it is the last command that names ${object}`);
   // A wrong value outlasts many later commands, so several kinds of command remain possible.
   const effective = naming.some(isAccepted) ? naming.filter(isAccepted) : naming;
   const kinds = groupBy(effective.toReversed(), ({ input }) => kindOfCommand(syntax, input as Json));

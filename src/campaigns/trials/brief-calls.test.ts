@@ -1,4 +1,3 @@
-import type { HistoryEvent } from 'knossos-ts';
 import { expect, it } from 'vitest';
 import { seconds } from '../../core/time.ts';
 import { scriptIn } from '../../run/plan/plan.ts';
@@ -20,10 +19,7 @@ const history = (
     [202, 'ok', 'readDump', { end: 'deadline', since: seconds(17) }],
     [202, 'invoke', 'runCommand', 'fatal'],
   ] as const
-).map(
-  ([time, type, f, value], index) =>
-    ({ index, time: seconds(time), type, f, value, process: 0, key: null }) as HistoryEvent,
-);
+).map(([time, type, f, value], index) => ({ index, time: seconds(time), type, f, value, process: 0, key: null }));
 
 it('a trial waits three times as long as the calls that succeeded, or as a node took to crash', () => {
   expect(measureWaits(history)).toEqual({ dump: seconds(12), settling: seconds(3), reply: seconds(6) });

@@ -23,16 +23,17 @@ const minSettling = seconds(0.1);
 const toWait = (times: readonly number[], min: Duration = minWait): Duration =>
   nanoseconds(Math.ceil(times.reduce((wait, time) => Math.max(wait, margin * time), min)));
 
+function timeToAgree({ input, output, invokedAt, completedAt }: Operation): number[] {
+  const { settlesFor } = input as unknown as DumpRequest;
+  return (output as unknown as QuietPoint).end === 'agreed' ? [completedAt - invokedAt - settlesFor] : [];
+}
+
 /** If a node has crashed, the waits also cover the time that it took to die. */
 export function measureWaits(history: readonly HistoryEvent[], crashedAt = -1): Waits {
   const operations = operationsIn(history);
   const answered = operations.filter(({ type }) => type === 'ok');
   const fatal = operations.findLast(({ f, invokedAt }) => f === runCommand && invokedAt <= crashedAt);
   const dying = fatal?.type === 'info' ? [Math.min(fatal.completedAt, crashedAt) - fatal.invokedAt] : [];
-  const timeToAgree = ({ input, output, invokedAt, completedAt }: Operation): number[] => {
-    const { settlesFor } = input as unknown as DumpRequest;
-    return (output as unknown as QuietPoint).end === 'agreed' ? [completedAt - invokedAt - settlesFor] : [];
-  };
   // The dumps that follow a command show how long the store goes on changing its data after a reply.
   const lags = operations.flatMap(({ f, type, output, invokedAt }, index) => {
     const point = f === readDump && type === 'ok' ? (output as unknown as QuietPoint) : undefined;

@@ -29,7 +29,7 @@ export function recordEnd(run: RunState, { signal, remarks = [] }: DriveOptions)
     ...final.filter(({ kind }) => kind !== 'node-warning'),
   ]);
   if (run.interrupted && run.pendingDifference !== undefined)
-    mark({ mark: 'remark', text: describePending(run.pendingDifference) });
+    mark({ mark: 'note', text: describePending(run.pendingDifference) });
   for (const member of watches.members.values()) mark(member);
   if (watches.timing !== undefined) mark(watches.timing.toMark());
   const counters = cluster.simulation?.counters() ?? watches.leaders.counters;

@@ -100,6 +100,8 @@ export const etcdCommands: Required<Omit<CommandFields<Client, StoreAddress>, 'm
     simplify,
     script: writeScript,
     scriptJudges: true,
+    notation:
+      'A command is a path below `/v3/` and the JSON to post to it. The fields `key`, `range_end` and `value` are shown as text, and must be sent in Base64. `<revision+N>` is the current revision plus N.',
     onlyIfNamed: true,
   },
   dump: ({ connection }) => dumpMember(connection),
