@@ -73,7 +73,7 @@ FUNCTION LOAD "#!lua name=shop\\nredis.register_function('one', function() retur
   it.each([
     ['PING', 0, 'could have expired: lock'],
     ['DEL session', 1, '“session” disappeared'],
-    ['FUNCTION FLUSH', 1, 'library “shop” disappeared'],
+    ['FUNCTION FLUSH', 1, '“library shop” disappeared'],
     ['SELECT 1\\nFLUSHDB', 1, '“copy (database 1)” disappeared'],
   ])('that runs %s at every start exits with %i', async (loss, code, text) => {
     using project = new ApiProject({ 'store.mjs': defineRedis(offline(loss)), 'a.redis': file });
