@@ -54,8 +54,10 @@ static void continue_in_child(void) {
   if (pid < 0) fail("fork");
   if (pid == 0) return;
   int status = 0;
-  for (pid_t ended = 0; ended != pid;)
-    if ((ended = wait(&status)) < 0 && errno != EINTR) fail("wait");
+  for (pid_t ended = 0; ended != pid;) {
+    ended = wait(&status);
+    if (ended < 0 && errno != EINTR) fail("wait");
+  }
   _exit(WIFEXITED(status) ? WEXITSTATUS(status) : SIGNAL_EXIT_BASE + WTERMSIG(status));
 }
 
