@@ -25,9 +25,8 @@ import {
   claimStatus,
   formatVersion,
   serviceNamer,
-  countAccepted,
+  summarizeCalls,
   countCalls,
-  countSuccesses,
   describeRejected,
 } from './wording.ts';
 import { detailRows } from './console-statistics.ts';
@@ -207,7 +206,7 @@ function excerptOutput(run: RunReport, maxLines: number): readonly string[] {
  */
 const passRows = (run: RunReport, paint: Paint): readonly Row[] => [
   ['tested', [describeTested(run, paint)]],
-  ['figures', run.commandTally === undefined ? [] : figureLines(run)],
+  ['figures', summarizeCalls(run).needsFigures ? figureLines(run) : []],
   ['assertions', optionalLine(describeProperties(run))],
   ['settings', optionalLine(describeSettings(run))],
   ['lost', optionalLine(describeTotalLoss(run)).map((loss) => `${loss}; no enforced claim forbids this loss`)],
@@ -261,15 +260,13 @@ const paragraph = (sentences: readonly string[]): readonly string[] =>
 const asSentence = (clause: string): string => (clause.endsWith('.') ? clause : `${capitalize(clause)}.`);
 
 function describeTested(run: RunReport, paint: Paint): string {
-  const { plan, counts, versions, byzantine, faults, commandTally } = run;
+  const { plan, counts, versions, byzantine, faults } = run;
+  const { successes, success } = summarizeCalls(run);
   const version = formatVersion({ system: plan.system, version: versions.store });
   const nodes = `${pluralize(plan.nodes.length, 'node')}${byzantine === undefined ? '' : ` (${byzantine.length} Byzantine)`}`;
-  const operations = [
-    commandTally === undefined
-      ? `${formatCount(countSuccesses(counts))} of ${countCalls(run)} ok`
-      : `${formatCount(countAccepted(commandTally))} of ${countCalls(run)} accepted`,
-    ...describeRejected(counts),
-  ].join(', ');
+  const operations = [`${formatCount(successes)} of ${countCalls(run)} ${success}`, ...describeRejected(counts)].join(
+    ', ',
+  );
   const changes = describeLeaderChanges(run);
   const injected = faults.length === 0 ? 'no faults' : `faults: ${faultLines(run, paint).join('; ')}`;
   return `${version && `${version}, `}${nodes}, ${operations}${changes && `, ${changes}`}; ${injected}`;

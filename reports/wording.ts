@@ -1,6 +1,5 @@
 /** Formats times, values and operations for reports. Text from the system under test is made printable. */
 import { type Operation, printable, type Value, effectsOf, phrase } from 'knossos-ts';
-import type { CommandTally } from '../src/core/command-tally.ts';
 import { formatDuration } from '../src/core/time-format.ts';
 import { serviceLabel } from '../src/core/ids.ts';
 import { capitalize, formatCount, formatPercentFloor, pluralize } from '../src/core/format.ts';
@@ -116,15 +115,45 @@ export const faultName = ({
 /** Returns the number of operations that succeeded. The history also records a rejected command as `ok`. */
 export const countSuccesses = ({ ok, rejected = 0 }: Pick<Counts, 'ok' | 'rejected'>): number => ok - rejected;
 
-/** Returns the size of a run: `447 commands` for the workload `commands`, and otherwise `447 operations`. */
-export const countCalls = ({ counts, commandTally }: Pick<RunReport, 'counts' | 'commandTally'>): string =>
-  commandTally === undefined
-    ? pluralize(counts.operations, 'operation')
-    : pluralize(commandTally.counts.commands, 'command');
+/** The calls of a run, in the unit that its user counts. */
+interface CallSummary {
+  readonly unit: 'operation' | 'command';
+  readonly total: number;
+  readonly successes: number;
+  readonly success: 'ok' | 'accepted';
+  /** The number of calls by outcome, such as `14 ok`. */
+  readonly outcomes: readonly string[];
+  /** Whether the total says little without the workload's own figures, such as the number of comparisons. */
+  readonly needsFigures: boolean;
+}
 
-/** Returns the number of commands that the store has accepted. */
-export const countAccepted = ({ counts }: CommandTally): number =>
-  Object.values(counts.accepted).reduce((sum, count) => sum + count, 0);
+/** For the workload `commands`, only the commands count as calls, and the requests for dumps do not. */
+export function summarizeCalls({ counts, commandTally }: Pick<RunReport, 'counts' | 'commandTally'>): CallSummary {
+  if (commandTally === undefined)
+    return {
+      unit: 'operation',
+      total: counts.operations,
+      successes: countSuccesses(counts),
+      success: 'ok',
+      outcomes: listOutcomes(counts),
+      needsFigures: false,
+    };
+  const successes = Object.values(commandTally.counts.accepted).reduce((sum, count) => sum + count, 0);
+  return {
+    unit: 'command',
+    total: commandTally.counts.commands,
+    successes,
+    success: 'accepted',
+    outcomes: [`${formatCount(successes)} accepted`, ...describeRejected(counts)],
+    needsFigures: true,
+  };
+}
+
+/** Returns the size of a run, such as `447 operations`. */
+export function countCalls(run: Pick<RunReport, 'counts' | 'commandTally'>): string {
+  const { total, unit } = summarizeCalls(run);
+  return pluralize(total, unit);
+}
 
 /** Returns `57 rejected`, or nothing if no command was rejected. */
 export const describeRejected = ({ rejected }: Pick<Counts, 'rejected'>): readonly string[] =>

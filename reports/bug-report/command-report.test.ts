@@ -45,6 +45,14 @@ test('the report of a crash in a Compose project has the end of the log, the fil
   expect(format({ setup, script: 'exit 1', scriptJudges: true }, { models: [], findings })).toMatchSnapshot();
 });
 
+test('if a node does not start again, the report quotes its error before the failed dump', () => {
+  const findings = [{ kind: 'no-restart', node: 'n1', at: 0, text: 'n1 did not start again: bad schema' }];
+  const models = [{ valid: false, refutation: { sentence: 'n1 gave no dump' } }] as unknown as Run['models'];
+  expect(format({}, { models, findings })).toMatch(
+    /## Seen\s+```text\nn1 did not start again: bad schema\n[^#]+no dump/,
+  );
+});
+
 test('a node in an image gets a command for Docker', () => {
   expect(format({ setup: setupOf([start('n1', { image: 'lists:1', command: ['lists', '-v'] })]) })).toContain(
     "docker run --rm --network host -v /tmp/data/n1:/tmp/data/n1 -e 'PASSWORD=[redacted]' --entrypoint lists lists:1 -v\n",

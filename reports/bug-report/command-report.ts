@@ -5,6 +5,7 @@ import { traitsOf } from '../../src/core/environment-traits.ts';
 import { joinNames, pluralize } from '../../src/core/format.ts';
 import { groupBy } from '../../src/core/group-by.ts';
 import { quoteLiteral } from '../../src/core/shell-quote.ts';
+import { exitFindings } from '../../src/report/failure-symptom.ts';
 import { hidePaths, hidePrivateText } from '../../src/report/private-text.ts';
 import type { RunReport } from '../../src/report/run-report.ts';
 import { codeSpan } from '../rows/markdown.ts';
@@ -64,8 +65,8 @@ export function formatCommandReport(run: Run, steps: CommandSteps): string {
 function describeResult({ models, findings, incidents, outcome }: Run, { rule }: CommandSteps): readonly string[] {
   const refutation = models.find(({ valid }) => valid === false)?.refutation;
   // The text of such a finding ends with the last lines of the node's log.
-  const crash = findings.find(({ kind }) => kind === 'exit');
-  const seen = [refutation?.sentence, crash?.text].filter((text) => text !== undefined);
+  const crash = findings.find(({ kind }) => exitFindings.includes(kind));
+  const seen = [crash?.text, refutation?.sentence].filter((text) => text !== undefined);
   const expected = [
     ...(rule === undefined ? [] : [expectations[rule]]),
     ...(crash === undefined

@@ -2,16 +2,9 @@
 import { traitsOf } from '../../src/core/environment-traits.ts';
 import { formatDuration } from '../../src/core/time-format.ts';
 import { formatSettings } from '../../src/core/options/settings.ts';
-import { formatCount, formatPercent, pluralize } from '../../src/core/format.ts';
+import { capitalize, formatCount, formatPercent, pluralize } from '../../src/core/format.ts';
 import type { RunReport } from '../../src/report/run-report.ts';
-import {
-  countAccepted,
-  countSuccesses,
-  describeRejected,
-  formatAvailability,
-  formatRequirement,
-  listOutcomes,
-} from '../wording.ts';
+import { summarizeCalls, countSuccesses, formatAvailability, formatRequirement } from '../wording.ts';
 import { type Content, type Markup, html } from './markup.ts';
 import { describeTiming } from '../../src/report/labels.ts';
 
@@ -48,11 +41,9 @@ export function facts(run: RunReport): Markup {
   </dl>`;
 }
 
-function callsFact({ counts, commandTally }: RunReport): Markup {
-  if (commandTally === undefined)
-    return fact('Operations', formatCount(counts.operations), listOutcomes(counts).join(' · '));
-  const outcomes = [`${formatCount(countAccepted(commandTally))} accepted`, ...describeRejected(counts)];
-  return fact('Commands', formatCount(commandTally.counts.commands), outcomes.join(' · '));
+function callsFact(run: RunReport): Markup {
+  const { unit, total, outcomes } = summarizeCalls(run);
+  return fact(capitalize(`${unit}s`), formatCount(total), outcomes.join(' · '));
 }
 
 function messageFacts({ messages }: RunReport): Content {

@@ -5,6 +5,7 @@ import type { Definitions, LoadedDefinitions } from '../catalogue/configuration.
 import { UsageError } from '../core/errors.ts';
 import { namesNemesis } from '../core/options/nemesis-list.ts';
 import { unknownName } from '../core/suggest.ts';
+import { loadOf } from '../run/plan/load.ts';
 import type { PlanRequest } from '../run/plan/expand.ts';
 import { parseSettings } from '../run/plan/options.ts';
 import { type Source, type Test, isProgramSource } from '../run/plan/plan.ts';
@@ -40,8 +41,9 @@ export function requireClaim(
   { system = '', source, catalogue }: LoadedDefinitions,
 ): void {
   const store = catalogue.systems[system];
-  // Every store with commands makes the claim that their workload checks.
-  if (claim === undefined && workload !== 'commands' && source?.client !== undefined && store?.kind === 'defined-store')
+  const named = workload === undefined ? undefined : catalogue.workloads[workload];
+  const needsClaim = named === undefined || loadOf({ workload: named }).needsClaim;
+  if (claim === undefined && needsClaim && source?.client !== undefined && store?.kind === 'defined-store')
     throw new UsageError(
       `--client ${source.client} needs the model that your store claims. Add --claim MODEL. The usual ones are ${store.standalone.usualClaims?.join(', ')}.`,
     );

@@ -1,5 +1,7 @@
 // Turso with `synchronous = full`. Install it first:
 //   npm install --no-save --prefix examples/sweep/embedded @tursodatabase/database
+import { readFileSync } from 'node:fs';
+import { findPackageJSON } from 'node:module';
 import { sqlDialects } from 'harness-ts';
 import { defineSqlEngine, npmServer } from './engine.mjs';
 
@@ -19,6 +21,7 @@ export default defineSqlEngine({
   title: 'Turso',
   program: npmServer('turso'),
   dialect: sqlDialects.turso,
+  version: () => JSON.parse(readFileSync(findPackageJSON('@tursodatabase/database', import.meta.url))).version,
   // Turso calls some missing features and violated constraints internal errors.
   ordinaryErrors: /not (?:yet )?(?:supported|implemented)|NOT NULL/i,
   options: Object.fromEntries(

@@ -327,7 +327,7 @@ async function runSearch(search: Search, pool: SeedPool, { emit }: Observer<Expl
       emit({ type: 'judged', report, seconds: times.seedSeconds, testFor: planSeed(search) });
     },
     selectSeedsToSave: ({ failures }) =>
-      failures.length === 0 && !signal.aborted ? examples.all : selectExamples(failures, maxSavedRuns(failures)),
+      failures.length === 0 && !signal.aborted ? examples.all : selectExamples(failures, maxSavedRuns(search.kind)),
   };
   const result = await runCampaign(setup, campaign, pool, signal);
   const isOutOfTime = seeds.isOutOfTime?.() === true && !isCutShort(result.totals);
@@ -335,9 +335,8 @@ async function runSearch(search: Search, pool: SeedPool, { emit }: Observer<Expl
   return completeResult(search, { ...result, seconds, cpuSeconds, coveredCases, isOutOfTime });
 }
 
-/** One failure per symptom is saved, up to this many. A store's own commands often show many unrelated bugs. */
-const maxSavedRuns = (failures: readonly SeedResult[]): number =>
-  failures.some(({ commandTally }) => commandTally !== undefined) ? maxKeptRuns : 3;
+/** One failure per symptom is saved, up to this many. A failure whose first run was not recorded must run again. */
+const maxSavedRuns = ({ savesFirstRuns }: Kind): number => (savesFirstRuns ? maxKeptRuns : 3);
 
 function checkDeterminism(search: Search): DeterminismCheck {
   const { options, setup, kind, range } = search;

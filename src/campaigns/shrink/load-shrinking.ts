@@ -46,4 +46,4 @@ const rounds: LoadShrinking = {
 
 const byLoad: { readonly [Name in LoadName]: LoadShrinking } = { continuous, rounds };
 
-export const shrinkingOf = (test: Test): LoadShrinking => byLoad[loadOf(test).name];
+export const shrinkingOf = (test: Pick<Test, 'workload'>): LoadShrinking => byLoad[loadOf(test).name];

@@ -2,7 +2,6 @@
 import { traitsOf } from '../../core/environment-traits.ts';
 import { UsageError } from '../../core/errors.ts';
 import { quote } from '../../run/plan/command.ts';
-import { resolve } from '../../run/plan/expand.ts';
 import { scriptIn } from '../../run/plan/plan.ts';
 import type { Observer } from '../events.ts';
 import { programName } from '../installation.ts';
@@ -13,8 +12,10 @@ import { shrinkingOf } from './load-shrinking.ts';
 import type { ShrinkResult } from './shrink-result.ts';
 
 /** Whether the run can become a script. Otherwise shrinking removes only faults and idle time. */
-export const shrinksScript = ({ plan, catalogue }: SavedRun): boolean =>
-  traitsOf(plan.environment).isDeterministic || shrinkingOf(resolve(plan, catalogue)).isSequence;
+export function shrinksScript({ plan, catalogue }: Pick<SavedRun, 'plan' | 'catalogue'>): boolean {
+  const workload = catalogue.workloads[plan.workload];
+  return traitsOf(plan.environment).isDeterministic || (workload !== undefined && shrinkingOf({ workload }).isSequence);
+}
 
 /** Aborting the signal saves the smallest failing run so far. */
 export async function shrink(

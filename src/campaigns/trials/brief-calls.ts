@@ -48,12 +48,12 @@ export function measureWaits(history: readonly HistoryEvent[], crashedAt = -1): 
 }
 
 /** The factor by which waits grow once they have proved too brief. Nodes that are not yet back get that much longer too. */
-const morePatience = 10;
+const timeoutGrowth = 10;
 
 export const lengthen = ({ dump, settling, reply }: Waits): Waits => ({
-  settling: nanoseconds(morePatience * settling),
-  dump: nanoseconds(morePatience * dump),
-  reply: nanoseconds(morePatience * reply),
+  settling: nanoseconds(timeoutGrowth * settling),
+  dump: nanoseconds(timeoutGrowth * dump),
+  reply: nanoseconds(timeoutGrowth * reply),
 });
 
 /** Shortens the waits of a plan with a sequential script. It never lengthens one. */
@@ -67,7 +67,7 @@ export function withWaits(plan: RunPlan, { dump, settling, reply }: Waits): RunP
       value: {
         ...request,
         settlesFor: Math.min(request.settlesFor, settling),
-        within: Math.min(request.within, morePatience * dump),
+        within: Math.min(request.within, timeoutGrowth * dump),
         givesUpAfter: dump,
       },
     };
@@ -77,6 +77,6 @@ export function withWaits(plan: RunPlan, { dump, settling, reply }: Waits): RunP
     pattern: { kind: 'script', script: { ...script, actions } },
     attemptTimeout: nanoseconds(Math.min(plan.attemptTimeout, reply)),
     // A command may have to wait for a restart or an election, as a quiet point does.
-    operationTimeout: nanoseconds(Math.min(plan.operationTimeout, reply + morePatience * dump)),
+    operationTimeout: nanoseconds(Math.min(plan.operationTimeout, reply + timeoutGrowth * dump)),
   };
 }

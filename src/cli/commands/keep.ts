@@ -15,9 +15,8 @@ import { defaultResultsFolder } from '../../campaigns/options.ts';
 import { locateRun, readPlan, resolveSaved } from '../../campaigns/saved-runs/saved-run.ts';
 import { requireFolder } from '../../campaigns/writable.ts';
 import { catalogue as builtIn } from '../../catalogue/built-in.ts';
-import { shrink } from '../../campaigns/shrink/shrink.ts';
+import { shrink, shrinksScript } from '../../campaigns/shrink/shrink.ts';
 import { loadDefinitions } from '../../catalogue/configuration.ts';
-import { traitsOf } from '../../core/environment-traits.ts';
 import { field } from '../../frontend/campaign-text.ts';
 import { type Entry, scriptPathOf } from '../../campaigns/known-failures/entries.ts';
 import { type MeasuredRecipe, createSeedPlayer, measureRate } from '../../campaigns/trials/recipes.ts';
@@ -94,10 +93,7 @@ async function findScriptedRun(
   // Shrinking moves the link `latest`.
   const folder = realpathSync(path);
   const { plan } = readPlan(path);
-  const report = readReport(path);
-  // Of the runs on real nodes, only one with commands can become a script.
-  const hasScript = traitsOf(plan.environment).isDeterministic || report?.commandTally !== undefined;
-  const isShrinkable = hasScript && report?.outcome.exitCode === 1;
+  const isShrinkable = shrinksScript({ plan, catalogue: builtIn }) && readReport(path)?.outcome.exitCode === 1;
   if (plan.shrunk !== undefined || !isShrinkable) return folder;
   const shrunk = findShrunkRun(folder);
   if (shrunk !== undefined || options.shrink === false) return shrunk ?? folder;

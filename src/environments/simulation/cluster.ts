@@ -109,12 +109,8 @@ export class SimulatedCluster implements Cluster, Diagnostics, Simulation {
   }
 
   finalObservations(): readonly Observation[] {
-    const { programs, servers, rules, assertions, findings, hasFailed, loop } = this.#nodes;
-    // Drop the warning about a dead thread if its node has a finding. If the whole node has died, that finding already
-    // quotes the thread's error.
-    const warnings = ((programs ?? servers)?.nodeWarnings() ?? rules?.warnings ?? []).filter(
-      ({ kind, nodes }) => kind !== 'dead-thread' || !findings.some(({ node }) => nodes.includes(node)),
-    );
+    const { programs, servers, rules, assertions, hasFailed, loop } = this.#nodes;
+    const warnings = (programs ?? servers)?.nodeWarnings() ?? rules?.warnings ?? [];
     return [
       ...warnings.map((warning) => ({ kind: 'node-warning', warning }) as const),
       ...(hasFailed ? [] : (programs?.finalObservations() ?? [])),

@@ -50,6 +50,10 @@ export interface Load {
   readonly requiresCleanStop: boolean;
   /** Whether the calls may destroy any data in the store, and not only keys that the run has created. */
   readonly destroysData: boolean;
+  /** Whether the run checks the model that the store claims. Otherwise it checks rules that hold for every store. */
+  readonly needsClaim: boolean;
+  /** Whether the report of a failure draws the messages before it. With rounds, those are only the polls for dumps. */
+  readonly tracesFailures: boolean;
 }
 
 const continuous: Load = {
@@ -66,6 +70,8 @@ const continuous: Load = {
   checksRecovery: false,
   requiresCleanStop: false,
   destroysData: false,
+  needsClaim: true,
+  tracesFailures: true,
 };
 
 const rounds: Load = {
@@ -85,6 +91,8 @@ const rounds: Load = {
   checksRecovery: true,
   requiresCleanStop: true,
   destroysData: true,
+  needsClaim: false,
+  tracesFailures: false,
 };
 
 export const loadOf = ({ workload }: Pick<Test, 'workload'>): Load =>

@@ -19,7 +19,11 @@ export function recordEnd(run: RunState, { signal, remarks = [] }: DriveOptions)
   const observed = cluster.finalObservations();
   const hasCutLine = observed.some(({ kind }) => kind === 'cut-assertion');
   const final = hasCutLine ? reviewCutAssertions(observed, marksOf(journal.events)) : observed;
-  const warnings = [...watches.terms.warnings, ...ofKind(final, 'node-warning').map(({ warning }) => warning)];
+  // A dead thread gets no warning if its whole node has failed, because that finding already quotes the thread's error.
+  const failedNodes = listFailedNodes(run);
+  const warnings = [...watches.terms.warnings, ...ofKind(final, 'node-warning').map(({ warning }) => warning)].filter(
+    ({ kind, nodes }) => kind !== 'dead-thread' || !nodes.some((node) => failedNodes.includes(node)),
+  );
   events.record([
     ...restarts,
     ...warnings
@@ -65,3 +69,11 @@ function checkTarget({ test, journal }: RunState, roles: readonly RoleChange[]):
   );
   return first === undefined || nameTarget(first, roles) === target ? {} : { missedTarget: true };
 }
+
+/** Lists the nodes that have crashed, or that did not start again. */
+const listFailedNodes = ({ cluster, journal }: RunState): readonly (string | null)[] => [
+  ...cluster.findings().map(({ node }) => node),
+  ...marksOf(journal.events).flatMap(({ mark }) =>
+    mark.mark === 'finding' && mark.kind === 'no-restart' ? mark.node : [],
+  ),
+];

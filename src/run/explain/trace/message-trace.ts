@@ -15,6 +15,7 @@ import { withNodeNames } from '../names.ts';
 import type { Recording } from '../../facts/recording.ts';
 import { marksOf } from '../../history/marks.ts';
 import type { ReadLogs } from '../../history/node-logs.ts';
+import { loadOf } from '../../plan/load.ts';
 import { findFaultEnds } from './fault-events.ts';
 import { findFocus, fitFocus } from './focus.ts';
 import { logMessage } from '../../../core/logs/log-message.ts';
@@ -47,8 +48,7 @@ export async function buildMessageTrace(
 ): Promise<MessageTrace | null> {
   const { plan, outcome, roles } = report;
   if (!traitsOf(plan.environment).isDeterministic || outcome.exitCode === 2) return null;
-  // The messages before a failure of the workload `commands` are only its polls for dumps.
-  if (report.commandTally !== undefined && outcome.exitCode === 1) return null;
+  if (outcome.exitCode === 1 && !loadOf(recording.test).tracesFailures) return null;
   const operations = operationsIn(recording.events);
   const built = await (outcome.exitCode === 0 ? tracePass : traceFailure)(
     report,
