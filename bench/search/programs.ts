@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ExecaError, execa } from 'execa';
 import { createJiti } from 'jiti';
-import { maxYoungGenerationSizeMb } from '../../src/campaigns/seeds/seed-pool.ts';
+import { maxYoungGenerationSizeMb } from '../../src/campaigns/seeds/seed-worker.ts';
 import type { PlanRequest } from '../../src/run/plan/expand.ts';
 import type { CampaignPlan, CampaignResult, ReplayPlan } from './campaign.ts';
 import { type Edit, bundleMutated } from './mutated.ts';

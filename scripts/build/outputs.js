@@ -15,7 +15,7 @@ export const commandLine = {
     'control-program',
     'cli/completion',
     'campaigns/seeds/seed-program',
-    'campaigns/shrink/isolated-program',
+    'campaigns/seeds/isolated-program',
     'campaigns/sweep/shared-boots/boot-worker',
     'catalogue/store-client',
     'environments/janitor/janitor-program',

@@ -9,6 +9,12 @@ import type { FinishedRun } from '../run/finish.ts';
 import type { RunFolder } from '../run/results/run-folders.ts';
 import type { SeedResult } from './seed-result.ts';
 
+export interface RunningSeed {
+  readonly seed: number;
+  /** Undefined while the nodes start. */
+  progress?: Pick<Progress, 'phase' | 'active' | 'outage'>;
+}
+
 export interface ShrinkProgress {
   /** The smallest failing run so far. Null until the failure has been repeated. */
   readonly size: RunSize | null;
@@ -29,9 +35,16 @@ export type CampaignEvent =
   | { readonly type: 'program-line'; readonly line: ProgramLine }
   /** `count` is null if only time limits the seeds. */
   | { readonly type: 'seeds-started'; readonly count: number | null; readonly isSimulated: boolean }
+  /** Emitted every second while the seeds of a node program or a store run. `isLate` is set once `--for` is over. */
+  | { readonly type: 'seeds-running'; readonly running: readonly RunningSeed[]; readonly isLate: boolean }
   | { readonly type: 'seed-finished'; readonly result: SeedResult }
-  /** A seed has failed, and the verdict may still take minutes. */
-  | { readonly type: 'failure-found'; readonly result: SeedResult; readonly test: Test }
+  /** A seed has failed, and the verdict may still take minutes. `path` is its folder, once it has one. */
+  | {
+      readonly type: 'failure-found';
+      readonly result: SeedResult;
+      readonly test: Test;
+      readonly path?: string | undefined;
+    }
   /** Asks the observer to write the report for the store's maintainers into the folder of a saved case. */
   | { readonly type: 'bug-facts-collected'; readonly facts: BugFacts; readonly folder: RunFolder };
 

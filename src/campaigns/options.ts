@@ -143,6 +143,8 @@ export type TestOptions = RunOptions &
      * admin functions and restarts the nodes again.
      */
     secondRecovery: 'all' | 'restart';
+    /** Ends the main phase after this time, without changing the faults before it. A search prints it for a shortened seed. */
+    cutAt: Seconds;
     /** Swaps nodes so that each fault of the schedule hits the same roles. */
     matchRoles: boolean;
     /** The names of a node program's nodes. */
@@ -161,9 +163,11 @@ export type ExploreOptions = Omit<RunOptions, 'failOn'> &
     failOn: readonly SearchFailOn[];
     /** The mix of fault patterns. Default: `deep`. */
     search: 'deep' | 'focused' | 'mixed' | 'bursts' | 'classic';
-    /** How long to start new seeds. */
+    /** With `sim`, every seed is simulated. By default, most seeds of the workload `commands` use isolated processes. */
+    env: 'sim';
+    /** How long the seeds run. */
     for: TimeBudget;
-    /** The number of seeds that run at once. Default: one per CPU. */
+    /** The number of CPUs to use. Default: all. */
     jobs: number;
     /** The part of the seeds to run, such as `2/5`. */
     shard: Shard;

@@ -87,6 +87,7 @@ export function buildSharedRequest(options: TestOptions, source: Source | undefi
     fileSystem: options.fileSystem,
     upgradeFrom: options.upgradeFrom?.replace(/^\..*/, (folder) => resolve(folder)),
     stopsEarly: options.stopEarly === true,
+    cutAt: options.cutAt,
     availability: availability === 'total' ? 1 : availability,
     failOn: options.failOn,
     set: { ...options.set, ...(topology !== undefined && { topology }) },

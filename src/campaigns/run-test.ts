@@ -2,6 +2,7 @@
 import { type Identity, identifyRun } from '../../reports/rows/summary.ts';
 import { inSeconds } from '../core/time.ts';
 import type { Environment } from '../environments/environment.ts';
+import { enclosedFaults } from '../environments/local/isolated/enclosure.ts';
 import { capabilitiesOf } from '../protocol/system-capabilities.ts';
 import type { FailureSymptom } from '../report/failure-symptom.ts';
 import type { Progress } from '../run/drive/progress.ts';
@@ -35,10 +36,17 @@ export interface Setup extends Pick<RunSettings, 'onProgramLine' | 'keepData' | 
 }
 
 /** Expands the request into a complete test with the given seed. */
-export const planTest = (
+export function planTest(
   { request, chosen: { environment, reason }, catalogue }: Pick<Setup, 'request' | 'chosen' | 'catalogue'>,
   seed: number,
-): Test => expand({ ...request, seed }, { ...environment, reason }, catalogue);
+): Test {
+  const { isolatedAs: name } = request;
+  const choice =
+    name === undefined
+      ? { ...environment, reason }
+      : { ...enclosedFaults, name, reason: 'a search ran this seed on isolated processes' };
+  return expand({ ...request, seed }, choice, catalogue);
+}
 
 /** Returns the fields of a row that identify the test. `command` is its repeat command. */
 export const identifyTest = (test: Test, command: string, nemesis: string = test.plan.nemeses.join(',')): Identity =>

@@ -1,6 +1,8 @@
 /** The part of a run's report that a campaign keeps. It is plain data because it is sent between threads. */
 import type { NodeWarning } from '../core/observed/node-warnings.ts';
-import { computeFigures } from '../report/figures.ts';
+import { inSeconds } from '../core/time.ts';
+import type { Cut } from '../run/drive/cut.ts';
+import { combineFigures, computeFigures } from '../report/figures.ts';
 import type { Likeness } from '../report/known-failures.ts';
 import type { VerdictReason } from '../report/reasons.ts';
 import type { CoverageItem, RunOutcome, RunReport } from '../report/run-report.ts';
@@ -71,6 +73,10 @@ export interface SeedResult {
   readonly excusedError?: string;
   /** Set if the two runs of the seed took different steps. */
   readonly isNondeterministic?: true;
+  /** The seconds after which the main phase was cut short, because the time of the search was up. */
+  readonly cutAt?: number;
+  /** Set if `explore` with only this seed would make another run, so that only a command with all options repeats it. */
+  readonly needsFullCommand?: true;
   readonly trace: RunReport['trace'];
   /** Whether the seed was run twice, in different threads, to compare trace hashes. */
   readonly compared: boolean;
@@ -127,15 +133,35 @@ export function ignoreUnusedNemeses(result: SeedResult): SeedResult {
     cause?.kind === 'coverage' &&
     refusedToStart === undefined &&
     coverage.every(({ name, met }) => met || name === 'faults happened');
-  const used = nemeses.filter((nemesis) => nemesis in proven);
-  if (!isOnlyGap || used.length === 0 || used.length === nemeses.length) return result;
+  if (!isOnlyGap || Object.keys(proven).length === 0 || nemeses.every((nemesis) => nemesis in proven)) return result;
   return { ...result, kind: 'valid', reasons: [], cause: undefined };
 }
+
+/** Returns the result of a seed that ended with an error, because the system did not start or cannot run in its environment. */
+export const refusedResult = (seed: number, error: string): SeedResult => ({
+  seed,
+  kind: 'inconclusive',
+  headline: 'The seed could not run.',
+  reasons: [error.split('\n', 1).join()],
+  counts: { ok: 0, fail: 0, info: 0 },
+  figures: combineFigures([]),
+  leaderChanges: 0,
+  nemeses: [],
+  proven: {},
+  provenVariants: {},
+  coverage: [],
+  undecidable: [],
+  inputs: {},
+  findings: [],
+  trace: null,
+  compared: false,
+});
 
 /** Condenses a finished run. `nemeses` lists the run's nemeses that inject faults. */
 export function seedResult(
   { report, inputs, history }: Pick<FinishedRun, 'report' | 'inputs' | 'history'>,
   nemeses: readonly string[],
+  cut?: Pick<Cut, 'at'>,
 ): SeedResult {
   const { plan, outcome, counts, leaderChanges, faults, models, coverage, findings, trace } = report;
   const proven: Record<string, number> = {};
@@ -191,6 +217,7 @@ export function seedResult(
     }),
     ...(report.refusedToStart !== undefined && { refusedToStart: true }),
     ...(excused && { excusedError: excused.error }),
+    ...(cut?.at !== undefined && { cutAt: inSeconds(cut.at) }),
     trace,
     compared: false,
   };

@@ -2,10 +2,41 @@
 import type { TimeBudget } from './options.ts';
 
 /**
- * Starts the clock at `start`, a value of `performance.now()`. The returned function says whether the time budget,
- * extended by `extraMs`, is used up.
+ * Starts the clock at `start`, a value of `performance.now()`. The returned function says whether the time budget
+ * is used up.
  */
-export function startClock({ seconds }: TimeBudget, start: number = performance.now()): (extraMs?: number) => boolean {
+export function startClock({ seconds }: TimeBudget, start: number = performance.now()): () => boolean {
   const end = start + 1000 * seconds;
-  return (extraMs = 0) => performance.now() >= end + extraMs;
+  return () => performance.now() >= end;
+}
+
+/** A search ends within this fraction of its budget after the budget is used up, or `minOvertimeMs` if that is more. */
+const overtimeFraction = 0.1;
+const minOvertimeMs = 15_000;
+/** The part of the overtime that is left for stopping the workers and printing the result. */
+const cleanupMs = 2_000;
+const pollMs = 100;
+
+/** The end of a search's time. Running seeds are cut short at `endsAt`, and dropped when `overdue` is aborted. */
+export class Deadline implements Disposable {
+  /** A value of `Date.now()`, which all threads and processes share. */
+  readonly endsAt: number;
+  readonly #overdue = new AbortController();
+  readonly #timer: NodeJS.Timeout;
+
+  /** `start` is a value of `performance.now()`. */
+  constructor({ seconds }: TimeBudget, start: number) {
+    const budgetMs = 1000 * seconds;
+    const dropsAt = start + budgetMs + Math.max(minOvertimeMs, overtimeFraction * budgetMs) - cleanupMs;
+    this.endsAt = Date.now() + start + budgetMs - performance.now();
+    this.#timer = setInterval(() => performance.now() >= dropsAt && this.#overdue.abort(), pollMs);
+  }
+
+  get overdue(): AbortSignal {
+    return this.#overdue.signal;
+  }
+
+  [Symbol.dispose](): void {
+    clearInterval(this.#timer);
+  }
 }

@@ -25,6 +25,8 @@ export interface CommandTally {
   readonly suspects: readonly string[];
   /** The object in which the dumps differed, if that is how the run has failed. */
   readonly object?: string;
+  /** Set if the run is inconclusive only because it had too few commands, or too few comparisons across a fault. */
+  readonly isShort?: true;
 }
 
 const maxListed = 12;

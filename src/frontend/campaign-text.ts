@@ -173,8 +173,7 @@ function formatSimilarSeeds(similar: readonly SeedResult[]): string {
 function formatFailure(failure: SeedResult, details: ExplorationDetails, hasSummary: boolean): readonly string[] {
   const { seed, kind, reasons } = failure;
   const { verbose, runCommand, fullCommand } = details;
-  // The commands that a seed leaves out depend on the earlier seeds, so the seed alone does not repeat its run.
-  const shortCommand = failure.commandTally === undefined ? details.shortCommand : fullCommand;
+  const shortCommand = failure.needsFullCommand === true ? fullCommand : details.shortCommand;
   const saved = details.saved.get(seed);
   const output = hasSummary || !saved?.details?.length ? [] : [field('output', saved.details.join('\n'))];
   const explanation = saved?.explanation?.map(([label, lines]) => field(label, lines.join('\n')));
@@ -398,7 +397,9 @@ export const savedFailures = (
       const shown = (index === 0 ? shrunkReport : undefined) ?? report;
       // A seed also fails if it does not repeat, and its saved run then does not show why.
       const showsFailure = shown.outcome.exitCode === 1 && result.isNondeterministic !== true;
-      const ranOnce = isFirstRun === true && !result.compared && shown === report;
+      // A script repeats a failure that isolated processes have shown.
+      const isScript = report.planCommand !== undefined;
+      const ranOnce = isFirstRun === true && !result.compared && !isScript && shown === report;
       const explanation = showsFailure
         ? [...explainFailure(report, shown), ...(ranOnce ? [unrepeatedRow] : [])]
         : undefined;

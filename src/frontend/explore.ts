@@ -15,7 +15,7 @@ import { type Definitions, type LoadedDefinitions, loadDefinitions, withResolved
 import { describeCommandCounts } from '../core/command-tally.ts';
 import { UsageError } from '../core/errors.ts';
 import { pluralize } from '../core/format.ts';
-import { type Test, faultNemesisNames, primaryTargets, randomPrimaryRemarks } from '../run/plan/plan.ts';
+import { type Test, faultNemesisNames, primaryTargets, randomPrimaryRemarks, scriptIn } from '../run/plan/plan.ts';
 import { repeatCommand } from '../run/plan/command.ts';
 import { formatShard } from '../run/plan/shard.ts';
 import { callsAdmin } from '../run/schedule/selection.ts';
@@ -47,7 +47,7 @@ import { placeProgram, placeSystems } from './placement.ts';
 import { createCommandRows } from './records/row-reporters.ts';
 import { Summaries, showSeed } from './run-reports.ts';
 import { describeAvoided, describeCrashCases, describeReach, describeSeedKinds } from './search-reach.ts';
-import { campaignRemarks, showEvents } from './show-events.ts';
+import { type EventSettings, campaignRemarks, showEvents } from './show-events.ts';
 import { type Terminal, interruptible } from './terminal.ts';
 import type { Result } from './result.ts';
 import { searchesOnlyCommands } from '../campaigns/explore/tables/command-seeds.ts';
@@ -89,7 +89,10 @@ export async function showExplore(
 ): Promise<Result> {
   if (given.resume === true && given.seed === undefined)
     throw new UsageError('--resume needs a --seed that is the same for every attempt, for example --seed 1.');
-  const view = { ...(await prepareSearch(given, terminal, invocation)), summaries: new Summaries() };
+  const prepared = await prepareSearch(given, terminal, invocation);
+  // A store's seeds depend on `--env`, so its shards must agree on that flag.
+  const workFlags = { ...prepared.workFlags, ...(isStore(prepared.definitions) && given.env && { env: given.env }) };
+  const view = { ...prepared, workFlags, summaries: new Summaries() };
   const { options, definitions } = view;
   // JSON includes the trace hash of each failure, and a shard's result may be merged into JSON.
   const hashesFailures = options.json === true || options.shard !== undefined;
@@ -107,6 +110,8 @@ export async function showExplore(
   };
   return await interruptible(terminal, work, 'Interrupted: reporting the results so far.');
 }
+
+const isStore = ({ catalogue, system = '' }: Definitions): boolean => catalogue.systems[system]?.kind === 'store';
 
 interface View extends SearchView<ExploreArguments> {
   readonly summaries: Summaries;
@@ -129,8 +134,12 @@ async function observe(view: View, signal: AbortSignal): Promise<Observer<Explor
   } = view;
   const announce = json === true ? terminal.note : (text: string) => rows.print(text);
   let cases = noCrashCases;
-  const repeat = (test: Test): string =>
-    searchesOnlyCommands(test) ? repeatCommand(test, programName()) : shortCommandOf(view, cases, test.plan.seed);
+  const repeat: EventSettings['repeat'] = ({ result, test, path }) => {
+    if (scriptIn(test.plan) !== undefined && path !== undefined) return formatRunCommand('replay', path, { store });
+    return result.needsFullCommand === true
+      ? repeatCommand(test, programName())
+      : shortCommandOf(view, cases, result.seed);
+  };
   const show = await showEvents(terminal, { progressEvery: rows.progressEvery, repeat });
   return {
     emit(event) {
@@ -167,7 +176,7 @@ function shortCommandOf({ workFlags, options }: View, { bySeed }: CrashCases, se
 
 function describePlan(
   { options: { seeds, shard, for: budget }, definitions: { notes = [] } }: View,
-  { range, requested, drawn, omitted }: ExploreEvent & { type: 'planned' },
+  { range, requested, drawn, omitted, isolates }: ExploreEvent & { type: 'planned' },
 ): readonly string[] {
   const { system, plan } = drawn;
   const count = pluralize(range.count, 'seed');
@@ -175,7 +184,7 @@ function describePlan(
     budget === undefined ? count : `${seeds === undefined ? 'new seeds' : `up to ${count}`} for ${budget.text}`;
   const part = shard === undefined ? '' : ` (shard ${formatShard(shard)})`;
   return [
-    `Exploring ${plan.system} in simulation: ${amount}, starting at ${range.first}${part}.`,
+    `Exploring ${plan.system} ${isolates ? 'on isolated processes and ' : ''}in simulation: ${amount}, starting at ${range.first}${part}.`,
     ...notes,
     ...describeMembers(system),
     ...(omitted === null ? [] : [omitted]),

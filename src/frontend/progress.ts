@@ -4,10 +4,8 @@
 import { formatRunSize, listOutcomes } from '../../reports/index.ts';
 import type { ShrinkProgress } from '../campaigns/events.ts';
 import { phaseText } from '../campaigns/running-tests.ts';
-import { type SeedResult, isFailing } from '../campaigns/seed-result.ts';
-import { formatCount, pluralize } from '../core/format.ts';
+import { formatCount } from '../core/format.ts';
 import type { Progress } from '../run/drive/progress.ts';
-import { formatSeedRate } from './campaign-text.ts';
 import { breakSilence } from './silence.ts';
 
 export interface ProgressView<State = Progress> {
@@ -96,25 +94,3 @@ const progressBlock = (progress: Progress): string => {
     ...(outage === undefined ? [] : [`  outage      ${outage.text}`]),
   ].join('\n');
 };
-
-/** Returns a function that logs the progress of `total` seeds at most every `interval` milliseconds. `total` is null if it is unknown. */
-export function logProgress(
-  note: (text: string) => void,
-  interval: number,
-  total: number | null,
-): (result: SeedResult) => void {
-  const start = performance.now();
-  let next = start + interval;
-  let done = 0;
-  let failed = 0;
-  return (result) => {
-    done++;
-    if (isFailing(result)) failed++;
-    const now = performance.now();
-    if (now < next) return;
-    next = now + interval;
-    note(
-      `${total === null ? pluralize(done, 'seed') : `${done} of ${total} seeds`}, ${formatSeedRate((1000 * done) / (now - start))}, ${failed} failed`,
-    );
-  };
-}

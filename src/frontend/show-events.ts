@@ -6,14 +6,15 @@ import { formatLogLine } from '../core/logs/log-lines.ts';
 import { describeReason } from '../report/reasons.ts';
 import { bugDefaults } from '../run/plan/command.ts';
 import { type Test, claimsNothing } from '../run/plan/plan.ts';
-import { logProgress, progressView, shrinkProgressView } from './progress.ts';
+import { progressView, shrinkProgressView } from './progress.ts';
+import { SeedLog } from './seed-log.ts';
 import type { Terminal } from './terminal.ts';
 
 export interface EventSettings {
   /** The time between progress lines in milliseconds, if the output is not a terminal. */
   readonly progressEvery: number;
   /** Returns the command that repeats a failed seed. Only campaigns of several seeds need it. */
-  readonly repeat?: (test: Test) => string;
+  readonly repeat?: (found: CampaignEvent & { readonly type: 'failure-found' }) => string;
 }
 
 const now = (): number => performance.now();
@@ -28,7 +29,7 @@ export async function showEvents(
   const shrinkView = await shrinkProgressView(process.stderr, now, progressEvery);
   const logSeed = ({ seed, headline, reasons }: SeedResult): void =>
     note([`Seed ${seed}: ${headline}`, ...reasons.slice(0, 1)].join(' '));
-  let onSeed = logSeed;
+  let progress: SeedLog | undefined;
   return (event) => {
     switch (event.type) {
       case 'note':
@@ -45,16 +46,16 @@ export async function showEvents(
           formatLogLine(event.line.at, event.line.node, `${streamLabels[event.line.stream]} ${event.line.text}`),
         );
       case 'seeds-started':
-        onSeed = event.isSimulated ? logProgress(note, progressEvery, event.count) : logSeed;
+        progress = event.isSimulated ? new SeedLog(note, progressEvery, event.count) : undefined;
         return;
       case 'seed-finished':
-        return onSeed(event.result);
+        return progress === undefined ? logSeed(event.result) : progress.add(event.result);
+      case 'seeds-running':
+        return progress?.show(event);
       case 'bug-facts-collected':
         return event.folder.write(bugReportFile, formatBugReport(event.facts));
       case 'failure-found':
-        return note(
-          `Seed ${event.result.seed} failed: ${event.result.headline}\n  To repeat it: ${repeat?.(event.test)}`,
-        );
+        return note(`Seed ${event.result.seed} failed: ${event.result.headline}\n  To repeat it: ${repeat?.(event)}`);
     }
   };
 }

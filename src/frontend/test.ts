@@ -57,7 +57,7 @@ export async function showTest(
   const output = { terminal, json, print, reports: [...(definitions.config.reports ?? []), ...moreReports] };
   const show = await showEvents(terminal, {
     progressEvery: rows.progressEvery,
-    repeat: (one) => formatRepeat(one, { store }),
+    repeat: ({ test: one }) => formatRepeat(one, { store }),
   });
   // Redrawing the progress would erase the lines of a node program.
   const hidesProgress = [options.logStderr, options.logNetSend, options.logNetRecv].includes(true);

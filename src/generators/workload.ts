@@ -297,6 +297,8 @@ export interface WorkloadPlan {
   readonly concurrency: number;
   /** How long the replicas may take to converge. Final reads that miss an update are repeated for that long. */
   readonly convergesWithin?: Duration | undefined;
+  /** Set if a second run will confirm any failure. A lasting difference between dumps then counts after this time. */
+  readonly givesUpAfter?: Duration | undefined;
   /** Whether the operations so far violate the workload's property. It checks the whole history, so ask rarely. */
   readonly hasFailed?: (() => boolean) | undefined;
 }

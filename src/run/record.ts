@@ -127,6 +127,7 @@ export async function record(settings: RunSettings, files?: RunFiles): Promise<R
       choices,
       recorder,
       director: settings.director,
+      cut: settings.cut,
       omitsClockFaults: settings.omitsClockFaults,
       remarks: found?.remarks,
       signal,
@@ -143,8 +144,12 @@ export async function record(settings: RunSettings, files?: RunFiles): Promise<R
     if (executables !== undefined)
       files?.addVersions({ binaries: await hashBinaries([...executables, ...definition]) });
     if (folder !== null && !signal.aborted) warnings.push(...(await saveStacks(cluster, journal.events, folder)));
+    const cutAt = settings.cut?.at;
     return {
-      test: asMeasured(test, marksOf(journal.events)),
+      test: asMeasured(
+        cutAt === undefined ? test : { ...test, plan: { ...test.plan, cutAt } },
+        marksOf(journal.events),
+      ),
       events: journal.events,
       setup,
       messages: cluster.diagnostics?.messages(),

@@ -76,7 +76,7 @@ export class RunFiles {
     this.#writePlan(test);
     const stored = { startedAt: this.#started.toISOString(), versions: this.#versions, plan };
     if (plan.pattern.kind === 'script')
-      this.folder?.write(scriptFile, formatScriptFile(stored, plan.pattern.script, this.folder.path));
+      this.folder?.write(scriptFile, formatScriptFile(stored, plan.pattern.script, this.#finalPath));
   }
 
   /**
@@ -95,8 +95,15 @@ export class RunFiles {
     if (this.folder === null) return;
     const { startedAt, versions } = this.identity;
     const command = commandOf({ ...this.#settings, test });
-    const path = join(this.#settings.resultsFolder ?? '', this.#name, formatFolderTime(this.#started));
-    this.folder.write('test.json', formatStoredPlan({ startedAt, versions, command, plan: test.plan }, path));
+    this.folder.write(
+      'test.json',
+      formatStoredPlan({ startedAt, versions, command, plan: test.plan }, this.#finalPath),
+    );
+  }
+
+  /** Saved plans have paths relative to their folder. A search records a run elsewhere, and then moves it to this depth. */
+  get #finalPath(): string {
+    return join(this.#settings.resultsFolder ?? '', this.#name, formatFolderTime(this.#started));
   }
 
   /** Deletes the node data unless the run should keep it. Returns warnings. */

@@ -121,6 +121,7 @@ const withoutSaving = ({
   version,
   program,
   limits,
+  cut,
   signal,
 }: RunSettings): RunSettings => ({
   test,
@@ -130,6 +131,7 @@ const withoutSaving = ({
   version,
   program,
   limits,
+  cut: cut?.at === undefined ? undefined : cut,
   signal,
 });
 

@@ -1,5 +1,6 @@
 /** The input of a run. */
 import type { Deployment, Environment } from '../environments/environment.ts';
+import type { Cut } from './drive/cut.ts';
 import type { Director } from './drive/director.ts';
 import type { Progress } from './drive/progress.ts';
 import type { FinishedRun } from './finish.ts';
@@ -43,6 +44,8 @@ export interface RunSettings {
   readonly recorder?: ScriptRecorder | undefined;
   /** Makes the calls and faults of the main phase, and ends it. The plan must have a schedule without faults. */
   readonly director?: Director | undefined;
+  /** Ends the main phase early. If it has, the recorded plan has that time as `cutAt`. */
+  readonly cut?: Cut | undefined;
   readonly signal: AbortSignal;
   readonly onProgress?: ((progress: Progress) => void) | undefined;
   readonly onProgramLine?: Deployment['onProgramLine'];

@@ -20,9 +20,10 @@ import { judgeCommands } from './verdict.ts';
 /** The default of the option `deadline`, in seconds. A service may finish its work long after it has replied. */
 const settlingTime = ({ isService, hasPosition }: CommandSupport): number => (isService ? 45 : hasPosition ? 0.02 : 1);
 
-const dumpRequest = ({ values, convergesWithin = seconds(0) }: WorkloadPlan): DumpRequest => ({
+const dumpRequest = ({ values, convergesWithin = seconds(0), givesUpAfter }: WorkloadPlan): DumpRequest => ({
   settlesFor: deadlineOf(values),
   within: convergesWithin,
+  ...(givesUpAfter !== undefined && { givesUpAfter }),
 });
 
 const planRounds = (support: CommandSupport, plan: WorkloadPlan): RoundsPlan => ({

@@ -70,7 +70,9 @@ export function judgeCommands(
     findBrokenDump(support.syntax, ruling) ??
     findGap(ruling, file === undefined ? findLowCount(accepted) : file.gap, dumps, run);
   const summary = gap ?? `no difference in the dumps after ${pluralize(accepted, 'accepted command')}`;
-  return { valid: gap === undefined ? true : 'unknown', summary, figures, steps, tally, evidence };
+  const isShort = gap !== undefined && [findLowCount(accepted), findNoComparison(ruling, run)].includes(gap);
+  const own = { ...tally, ...(isShort && { isShort }) };
+  return { valid: gap === undefined ? true : 'unknown', summary, figures, steps, tally: own, evidence };
 }
 
 /**
@@ -150,13 +152,16 @@ function findGap(
   if (commandGap !== undefined) return commandGap;
   if (!hasChanged(dumps))
     return "no command changed the dump. Check that the store's dump returns the data that its commands write";
-  if (run.faults.length > 0 && counts.stable === 0)
-    return counts.skipped > 0
-      ? 'every comparison across a fault was skipped, after a command with an unknown outcome or a fault that the claims do not cover. Throw Refused for a rejected command, or raise --set rounds'
-      : 'no dump could be compared with one from before a fault. Raise --set rounds';
   if (run.faults.length + counts.replicas + counts.rejected === 0)
     return 'the dumps of a single node without faults have nothing to be compared with. Add --nemesis stop';
-  return undefined;
+  return findNoComparison({ counts }, run);
+}
+
+function findNoComparison({ counts }: Pick<Ruling, 'counts'>, { faults }: RunContext): string | undefined {
+  if (faults.length === 0 || counts.stable > 0) return undefined;
+  return counts.skipped > 0
+    ? 'every comparison across a fault was skipped, after a command with an unknown outcome or a fault that the claims do not cover. Throw Refused for a rejected command, or raise --set rounds'
+    : 'no dump could be compared with one from before a fault. Raise --set rounds';
 }
 
 function describeUnsettled(dump: Operation): string {

@@ -10,6 +10,7 @@ import { pluralize } from '../../core/format.ts';
 import { seconds } from '../../core/time.ts';
 import { formatDuration } from '../../core/time-format.ts';
 import type { Shard } from '../../report/run-summary.ts';
+import type { PlanRequest } from '../../run/plan/expand.ts';
 import { writeAtomically } from '../../run/results/atomic-write.ts';
 import { note } from '../events.ts';
 import type { Setup } from '../run-test.ts';
@@ -17,7 +18,6 @@ import type { SeedPool } from '../seeds/seed-pool.ts';
 import { type SeedTotals, emptyTotals } from '../seeds/seed-totals.ts';
 import { type AvoidanceState, createAvoidanceState } from './avoided-commands.ts';
 import type { FirstExamples } from './examples.ts';
-import type { FollowUpChanges } from './follow-ups.ts';
 import { type SearchIdentity, describeChange } from './search-identity.ts';
 
 /** The work of a search so far, over all its attempts. */
@@ -37,7 +37,8 @@ export interface SearchWork {
 export interface SearchMemory {
   readonly examples: FirstExamples;
   readonly avoidance: AvoidanceState;
-  readonly followUps: FollowUpChanges;
+  /** The requests of the seeds whose result does not come from the run that they drew. */
+  readonly requests: Map<number, { readonly request: PlanRequest; readonly screened: PlanRequest | undefined }>;
 }
 
 export interface SearchState {
@@ -53,7 +54,7 @@ export const createSearchState = (): SearchState => ({
     seedSeconds: 0,
     cpuSeconds: { own: 0, supervised: 0 },
   },
-  memory: { examples: new Map(), avoidance: createAvoidanceState(), followUps: new Map() },
+  memory: { examples: new Map(), avoidance: createAvoidanceState(), requests: new Map() },
 });
 
 type Saved = SearchState & { readonly identity: SearchIdentity };

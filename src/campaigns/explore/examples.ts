@@ -28,6 +28,8 @@ export class Examples {
 
   /** Must be called with each result, in the order of the seeds. */
   add(result: SeedResult): void {
+    // Only a simulated run can be repeated to save it.
+    if (result.trace === null) return;
     const { excuses, doubts } = listKinds(result);
     for (const kind of [...excuses, ...(this.#includesUndecided ? doubts : [])])
       if (!this.#first.has(kind)) this.#first.set(kind, result);

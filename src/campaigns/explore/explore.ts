@@ -4,9 +4,9 @@ import { type Definitions, listReadySystems } from '../../catalogue/configuratio
 import { UsageError } from '../../core/errors.ts';
 import { pluralize } from '../../core/format.ts';
 import { everything } from '../../core/options/nemesis-list.ts';
+import { findLimitation } from '../../environments/supervisor/limitations.ts';
 import { find } from '../../run/plan/catalogue.ts';
 import { describeUnrepeatable } from '../../run/plan/command.ts';
-import type { PlanRequest } from '../../run/plan/expand.ts';
 import type { Test } from '../../run/plan/plan.ts';
 import { seedRange } from '../../run/plan/shard.ts';
 import type { FinishedRun } from '../../run/finish.ts';
@@ -30,24 +30,18 @@ import { type ShrunkFailure, shrinkFailure } from '../shrink/shrink-failure.ts';
 import { requireFolder } from '../writable.ts';
 import type { DeterminismCheck } from '../seeds/determinism.ts';
 import { listAddedNemeses } from './tables/store-seeds.ts';
-import { AvoidedCommands } from './avoided-commands.ts';
-import {
-  type CrashCases,
-  isCoveredCase,
-  listCrashCases,
-  noCrashCases,
-  requestOfCase,
-  withCase,
-} from './crash-cases.ts';
+import { type CrashCases, isCoveredCase, listCrashCases, noCrashCases } from './crash-cases.ts';
 import { Checkpoint, type SearchState, type SearchWork, createSearchState } from './checkpoint.ts';
 import { Examples } from './examples.ts';
 import { type Exploration, judgeExploration, judgeWithinBudget, requireReach, seedsPerMachine } from './exploration.ts';
-import { FollowUps } from './follow-ups.ts';
 import { describeOmittedFaults } from './omitted-faults.ts';
 import { defaultSearch, searches } from '../searches.ts';
 import { identifySearch } from './search-identity.ts';
 import { createSwarm } from './seed-draws.ts';
-import { startClock } from '../time-budget.ts';
+import { SeedPlaces } from './seed-places.ts';
+import { sizeOf } from './seed-sizes.ts';
+import { SeedSource } from './seed-source.ts';
+import { Deadline, startClock } from '../time-budget.ts';
 import type { SeedRotation } from './tables/seed-kind.ts';
 
 /** The seeds that this machine runs. */
@@ -67,6 +61,8 @@ export type ExploreEvent =
       readonly requested: () => Test;
       readonly drawn: Test;
       readonly omitted: string | null;
+      /** Whether the seeds will mostly use isolated processes. */
+      readonly isolates: boolean;
     }
   /** `workloads` has the names of those that the seeds draw from. */
   | {
@@ -151,7 +147,7 @@ function completeResult(search: Search, result: SeedsResult): ExploreResult {
     shrunk: null,
     rotation: search.rotation,
     cases: search.cases,
-    avoidedCommands: new AvoidedCommands(search.state.memory.avoidance).omitted,
+    avoidedCommands: search.seeds.avoided.omitted,
     replacesLeader: preparation?.measured.replacesLeader === true,
     neverWorked: preparation?.neverWorked,
     systemHash: search.checkpoint?.identity.system,
@@ -168,16 +164,17 @@ interface Search {
   /** The state from which this attempt continues. */
   readonly state: SearchState;
   readonly checkpoint?: Checkpoint | undefined;
-  readonly seeds: FollowUps;
+  readonly seeds: SeedSource;
   readonly cases: CrashCases;
   readonly preparation?: Preparation;
   readonly rotation?: SeedRotation | undefined;
 }
 
+/** Returns a function that plans the test whose flags repeat a seed. */
 const planSeed =
   ({ setup, seeds }: Search) =>
   (seed: number) =>
-    planTest({ ...setup, request: seeds.requestFor(seed) }, seed);
+    planTest({ ...setup, request: seeds.commandRequestFor(seed) }, seed);
 
 export const willShrink = ({ shrink }: ExploreOptions, { failing }: Exploration): boolean =>
   shrink !== false && failing !== null;
@@ -197,17 +194,25 @@ function planSearch(options: Search['options'], definitions: Definitions, observ
   requireFolder(store, '--store');
   const kind = kindOf(find('system', request.system, catalogue.systems));
   const range = chooseSeeds(options, request.seed, kind);
-  const seeds = new FollowUps(createSwarm(request, setup.chosen, catalogue, options.search));
-  const search = { options, setup, kind, range, seeds, startedAt: 0, state: createSearchState(), cases: noCrashCases };
+  const swarm = createSwarm(request, setup.chosen, catalogue, options.search);
+  const state = createSearchState();
+  // These seeds do not change the search's memory, which a checkpoint may replace.
+  const seeds = new SeedSource({ swarm, first: range.first, memory: createSearchState().memory, cases: noCrashCases });
+  const search = { options, setup, kind, range, seeds, startedAt: 0, state, cases: noCrashCases };
   const requested = (): Test => planTest(setup, range.first);
   const added =
     searches[options.search ?? defaultSearch].churn === 'focused'
       ? listAddedNemeses(request, planSeed(search)(range.first))
       : [];
   const omitted = kind.measuresNemeses ? null : describeOmittedFaults(setup, added);
-  observer.emit({ type: 'planned', range, requested, drawn: planSeed(search)(range.first), omitted });
+  const isolates = swarm.hasCommands === true && mayIsolate(options);
+  observer.emit({ type: 'planned', range, requested, drawn: planSeed(search)(range.first), omitted, isolates });
   return search;
 }
+
+/** Only a simulated seed can be run twice to compare its steps. */
+const mayIsolate = ({ env, checkDeterminism: twice = 0 }: ExploreOptions): boolean =>
+  env !== 'sim' && twice === 0 && findLimitation('store') === null;
 
 function chooseSeeds({ seeds, shard, for: budget }: ExploreOptions, seed: number, kind: Kind): SeedRange {
   const unlimited = Math.min(maxSeeds, seedsPerMachine * (shard?.count ?? 1));
@@ -234,13 +239,18 @@ async function calibrate(search: Search, { emit }: Observer<ExploreEvent>, signa
   const isWorking = preparation.neverWorked === undefined && !signal.aborted;
   const cases = isWorking ? await listCrashCases(setup, options, search.range, signal) : noCrashCases;
   const { state, checkpoint } = isWorking ? await openCheckpoint(search, preparation, signal) : search;
-  const avoided = new AvoidedCommands(state.memory.avoidance);
-  const draw = (seed: number): PlanRequest => {
-    const own = cases.bySeed.get(seed);
-    return own === undefined ? avoided.apply(swarm(seed)) : requestOfCase(own, seed);
-  };
   if (cases.total > 0) emit({ type: 'cases-listed', cases });
-  const seeds = new FollowUps(draw, measured.failsOver && request.liveness === true, state.memory.followUps);
+  const whole = { first: request.seed, wanted: search.range.wanted };
+  const seeds = new SeedSource({
+    swarm,
+    first: search.range.first,
+    memory: state.memory,
+    cases,
+    sizeOf: kind.startsSmall && ((seed) => sizeOf(seed, whole)),
+    isSupervised: true,
+    allowsTours: measured.failsOver && request.liveness === true,
+    places: swarm.hasCommands === true && mayIsolate(options) ? new SeedPlaces(setup, signal) : undefined,
+  });
   return { ...search, preparation, seeds, cases, rotation: swarm.rotation, state, checkpoint };
 }
 
@@ -258,7 +268,17 @@ async function openCheckpoint(
   return { state: (resume === true ? checkpoint.load() : null) ?? state, checkpoint };
 }
 
-function selectSeeds({ options, kind, range, preparation, startedAt, state: { work } }: Search): Seeds {
+/** When the time of `for` would have started if all attempts had followed each other at once. */
+const findStart = ({ startedAt, state }: Search): number => startedAt - 1000 * state.work.spentSeconds;
+
+function selectSeeds(search: Search): Seeds {
+  const {
+    options,
+    kind,
+    range,
+    preparation,
+    state: { work },
+  } = search;
   return {
     first: range.first,
     count: preparation?.neverWorked === undefined ? range.count : 0,
@@ -267,7 +287,7 @@ function selectSeeds({ options, kind, range, preparation, startedAt, state: { wo
     looksPastExits: preparation?.looksPastExits === true,
     stopsIfFutile: kind.stopsIfFutile && options.keepGoing !== true,
     ignoresUnusedNemeses: kind.ignoresUnusedNemeses,
-    isOutOfTime: options.for && startClock(options.for, startedAt - 1000 * work.spentSeconds),
+    isOutOfTime: options.for && startClock(options.for, findStart(search)),
   };
 }
 
@@ -289,28 +309,34 @@ async function runSearch(search: Search, pool: SeedPool, { emit }: Observer<Expl
   const seeds = selectSeeds(search);
   const isCutShort = ({ count }: SeedTotals): boolean => signal.aborted && count < seeds.count;
   const examples = new Examples(search.kind.savesUndecidedSeed, state.memory.examples);
-  const avoided = new AvoidedCommands(state.memory.avoidance);
+  const { options, seeds: source } = search;
+  // If the time is already up, only the first seed or those that were dropped remain, and they run to their end.
+  using deadline =
+    options.for && seeds.isOutOfTime?.() !== true ? new Deadline(options.for, findStart(search)) : undefined;
+  using _ = preparation && reportRunning(pool, seeds, setup.observer);
   const explainExit = explainFirstExit(seeds, setup.observer);
   const readTimes = startTimes(search, pool);
   let times = readTimes();
   let { coveredCases } = state.work;
   let stoppedSeeds = 0;
+  const saveProgress = (totals: SeedTotals): void => {
+    if (isConsecutive(totals, seeds.first))
+      checkpoint?.update({ memory: state.memory, work: { totals, coveredCases, ...readTimes() } });
+  };
   const campaign: Campaign<Exploration> = {
-    seeds,
-    requestFor: search.seeds.requestFor,
-    // The searches of protocols have no follow-ups.
-    runSeed: preparation && (async (seed, run) => withCase(search.cases, await search.seeds.runSeed(seed, run))),
+    seeds: { ...seeds, onDropped: saveProgress },
+    requestFor: source.requestFor,
+    runSeed: (...args) => source.run(...args, deadline?.endsAt),
+    overdue: deadline?.overdue,
+    isolates: source.isolates,
     savesFirstRuns: search.kind.savesFirstRuns,
-    determinism: checkDeterminism(search),
+    determinism: checkDeterminism(search, seeds),
     onResult: (result, totals) => {
       examples.add(result);
-      avoided.add(result);
       if (isCoveredCase(result)) coveredCases++;
       if (isStopped(result) && stoppedSeeds++ === 0) note(setup.observer, `Seed ${result.seed}: ${result.reasons[0]}`);
       explainExit(result);
-      // After an interruption, a failure is reported even if lower seeds were abandoned. Those must run again.
-      if (totals.last === seeds.first + totals.count - 1)
-        checkpoint?.update({ memory: state.memory, work: { totals, coveredCases, ...readTimes() } });
+      saveProgress(totals);
     },
     judge: (totals) =>
       seeds.stopsIfFutile === true && isFutile(totals) && totals.count < seeds.count
@@ -322,12 +348,18 @@ async function runSearch(search: Search, pool: SeedPool, { emit }: Observer<Expl
       emit({ type: 'failure-saved', result: completeResult(search, own) });
     },
     onVerdict: (report) => {
+      source.requireRun();
       checkpoint?.flush();
       times = readTimes();
       emit({ type: 'judged', report, seconds: times.seedSeconds, testFor: planSeed(search) });
     },
-    selectSeedsToSave: ({ failures }) =>
-      failures.length === 0 && !signal.aborted ? examples.all : selectExamples(failures, maxSavedRuns(search.kind)),
+    // An example must run again to be saved, which a search that is out of time does only to explain its lack of a verdict.
+    selectSeedsToSave: (totals) =>
+      totals.failures.length > 0 || signal.aborted
+        ? selectExamples(totals.failures, maxSavedRuns(search.kind))
+        : seeds.isOutOfTime?.() === true && campaign.judge(totals).outcome.exitCode === 0
+          ? []
+          : examples.all,
   };
   const result = await runCampaign(setup, campaign, pool, signal);
   const isOutOfTime = seeds.isOutOfTime?.() === true && !isCutShort(result.totals);
@@ -335,18 +367,32 @@ async function runSearch(search: Search, pool: SeedPool, { emit }: Observer<Expl
   return completeResult(search, { ...result, seconds, cpuSeconds, coveredCases, isOutOfTime });
 }
 
+/** After an interruption, a failure is reported even if lower seeds were abandoned. A checkpoint would skip those. */
+const isConsecutive = ({ last, count, dropped = [] }: SeedTotals, first: number): boolean =>
+  Math.max(last, ...dropped) === first + count + dropped.length - 1;
+
+function reportRunning({ running }: SeedPool, { isOutOfTime }: Seeds, { emit }: Observer): Disposable {
+  return setInterval(() => {
+    if (running.size > 0) emit({ type: 'seeds-running', running: [...running], isLate: isOutOfTime?.() === true });
+  }, 1000);
+}
+
 /** One failure per symptom is saved, up to this many. A failure whose first run was not recorded must run again. */
 const maxSavedRuns = ({ savesFirstRuns }: Kind): number => (savesFirstRuns ? maxKeptRuns : 3);
 
-function checkDeterminism(search: Search): DeterminismCheck {
+function checkDeterminism(search: Search, { isOutOfTime }: Seeds): DeterminismCheck {
   const { options, setup, kind, range } = search;
   // These seeds are counted from the first seed of the first shard.
   const isRequested = (seed: number): boolean => seed < setup.request.seed + (options.checkDeterminism ?? 0);
   return {
     runsTwice: (result) =>
-      isRequested(result.seed) ||
-      (result.like === undefined &&
-        kind.runsTwice({ isFirst: result.seed === range.first, hasFailed: isFailing(result) })),
+      result.trace !== null &&
+      (isRequested(result.seed) ||
+        (result.like === undefined &&
+          kind.runsTwice({
+            isFirst: result.seed === range.first && isOutOfTime?.() !== true,
+            hasFailed: isFailing(result),
+          }))),
     needsHash: isRequested,
     hashesFailures: options.hashesFailures === true,
     describeLimit: (seed) => describeUnrepeatable(planSeed(search)(seed), programName()),
@@ -394,7 +440,7 @@ async function shrinkFirst(
 ): Promise<ShrunkFailure | null> {
   if (first?.run == null) return null;
   const { result, run } = first;
-  const { plan } = planSeed(search)(result.seed);
+  const { plan } = planTest({ ...search.setup, request: search.seeds.requestFor(result.seed) }, result.seed);
   return await shrinkFailure(
     search.setup,
     { name: `seed ${result.seed}`, result, run, plan, pool, budget: 'explore' },

@@ -12,6 +12,7 @@ import { drawLiveness } from '../calibration/recovery-time.ts';
 import { listAlternatives } from './draw-options.ts';
 import { type Search, defaultSearch, drawsWorkloads, searches } from '../searches.ts';
 import { drawSwarm, expandWidest } from './protocols/swarm.ts';
+import { scaleTimeLimit } from './seed-sizes.ts';
 import { commandSeeds, findCommandTest, offersCommands, searchesOnlyCommands } from './tables/command-seeds.ts';
 import { programSeeds, programTimeout } from './tables/program-seeds.ts';
 import { type SearchContext, type SeedKind, type SeedRotation, rotateKinds } from './tables/seed-kind.ts';
@@ -19,14 +20,16 @@ import { storeSeeds } from './tables/store-seeds.ts';
 import { listWorkloads } from './tables/store-workloads.ts';
 
 /**
- * Draws the request of a seed. The fields are set for a node program or a store, whose seeds come from a table.
+ * Draws the request of a seed. Only a store's seeds have a `size` (see seed-sizes.ts). The fields are set for a node program or a store, whose seeds come from a table.
  * `workloads` has the names of those that the seeds draw from.
  */
-export type Swarm = ((seed: number) => PlanRequest) & {
+export type Swarm = ((seed: number, size?: number) => PlanRequest) & {
   readonly rotation?: SeedRotation;
   readonly workloads?: readonly string[];
   /** Whether the seeds would draw the workload `commands`, but the user's flags rule it out. */
   readonly omitsCommands?: boolean;
+  /** Whether some seeds have the workload `commands`. */
+  readonly hasCommands?: boolean;
 };
 
 /** The limits of the timeout of a node program or a store, in seconds. */
@@ -66,7 +69,10 @@ export function createSwarm(
     const added = isOpen ? findCommandTest(request, widest, expandOther) : undefined;
     const commands = searchesOnlyCommands(widest) ? widest : added;
     const swarm = createTableSwarm({ base, widest, workloads, commands, policy: searches[search] }, measured);
-    return Object.assign(swarm, { omitsCommands: isOpen && offersCommands(widest) && commands === undefined });
+    return Object.assign(swarm, {
+      hasCommands: commands !== undefined,
+      omitsCommands: isOpen && offersCommands(widest) && commands === undefined,
+    });
   }
   // An alternative is expanded on its own, because its claims determine the faults and node counts.
   const alternatives = (searches[search].isDeep === true ? listAlternatives(base, widest) : []).flatMap((setting) => {
@@ -105,11 +111,13 @@ function createTableSwarm(known: Omit<SearchContext, 'measured' | 'pace'>, calib
   const pace = base.pattern?.timeout ?? Math.min(maxPace, Math.max(minPace, (timeout || defaultTimeout) / 1000));
   const context = { ...known, measured, pace };
   const rotation = rotateKinds(table, context);
-  const draw = (seed: number): PlanRequest => {
+  const draw = (seed: number, size?: number): PlanRequest => {
     const kind = rotation.kindOf(seed);
-    const fields = kind.draw(context, seeded(seed).fork('program'));
+    const fields = kind.draw({ ...context, size: size ?? 1 }, seeded(seed).fork('program'));
+    const scaled = size !== undefined &&
+      base.timeLimit === undefined && { timeLimit: scaleTimeLimit(fields, size, pace) };
     // Neither a program nor a store claims a recovery time, so only `drawLiveness` can add a liveness phase.
-    const drawn = { ...base, ...fields, seed, liveness: false };
+    const drawn = { ...base, ...fields, ...scaled, seed, liveness: false };
     return calibration === undefined || kind.name === commandSeeds.name
       ? drawn
       : drawLiveness(base, drawn, widest, calibration);

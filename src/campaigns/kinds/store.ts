@@ -28,6 +28,7 @@ export const store: Kind = {
   ignoresUnusedNemeses: false,
   savesFirstRuns: true,
   savesUndecidedSeed: true,
+  startsSmall: true,
   // A failing seed can take minutes, so only shrinking repeats it.
   runsTwice: ({ isFirst, hasFailed }) => isFirst && !hasFailed,
   shrinking: {

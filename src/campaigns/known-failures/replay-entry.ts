@@ -4,7 +4,7 @@ import { configuredPull } from '../../environments/unpacked-images/image-provide
 import { areAllAmong } from '../../report/failure-symptom.ts';
 import type { RunSummary } from '../../report/run-summary.ts';
 import { isFailing } from '../seed-result.ts';
-import { SeedWorker } from '../seeds/seed-pool.ts';
+import { SeedWorker } from '../seeds/seed-worker.ts';
 import type { ScriptJob } from '../seeds/seed-program.ts';
 import type { ScriptReplay } from '../trials/replay-script.ts';
 import type { Entry } from './entries.ts';

@@ -194,6 +194,11 @@ const tallyChecks = ({ checks = [] }: SeedTotals) =>
     }),
   );
 
+const describeDropped = ({ dropped = [] }: SeedTotals): readonly string[] =>
+  dropped.length === 0
+    ? []
+    : [`${pluralize(dropped.length, 'seed was', 'seeds were')} dropped, because the time was up.`];
+
 /** Lists what the seeds have excused, and how many of them completed each check. */
 function describeLimits(totals: SeedTotals): readonly string[] {
   const excuses = (totals.excuses ?? []).map(
@@ -213,7 +218,7 @@ function describeLimits(totals: SeedTotals): readonly string[] {
       ...describeSkips('it'),
     ].join(' ');
   });
-  return [...excuses, ...checks];
+  return [...excuses, ...checks, ...describeDropped(totals)];
 }
 
 function findCoverageGaps(totals: SeedTotals, { requested: wanted, proven, conclusiveShare }: CoverageGate): string[] {

@@ -21,7 +21,7 @@ import { type SeedResult, isFailing, isNewFailure, isRunaway, seedResult } from 
 import { FirstRuns } from './first-runs.ts';
 import { type SeedTotals, emptyTotals, listExamples, mergeTotals, toTotals } from './seed-totals.ts';
 
-export interface Campaign<Report extends BatchReport> extends Pick<RunnerOptions, 'runSeed'> {
+export interface Campaign<Report extends BatchReport> extends Pick<RunnerOptions, 'runSeed' | 'overdue' | 'isolates'> {
   readonly seeds: Seeds;
   readonly requestFor: (seed: number) => PlanRequest;
   readonly judge: (totals: SeedTotals) => Report;
@@ -114,13 +114,6 @@ interface FinishedSeeds {
   readonly save: () => Promise<Pick<CampaignResult<BatchReport>, 'saved' | 'folders'>>;
 }
 
-/**
- * How long running seeds may continue after `--for` has ended, before they are abandoned. The first seed always
- * finishes.
- */
-const maxOvertimeMs = 3_000;
-const overtimePollMs = 100;
-
 /** Simulated runs are deterministic, so a run that was not recorded is saved by running its seed again. */
 async function runSimulated(
   setup: Setup,
@@ -134,28 +127,22 @@ async function runSimulated(
     campaign.firstRuns?.prune(result);
     campaign.onResult(result, totals);
   };
-  const overdue = new AbortController();
-  const timer = setInterval(() => {
-    const hasResult = first !== null || (campaign.seeds.earlier?.count ?? 0) > 0;
-    if (hasResult && campaign.seeds.isOutOfTime?.(maxOvertimeMs) === true) overdue.abort();
-  }, overtimePollMs);
-  const onFailure = (result: SeedResult): void => {
-    // Cancel the timer that abandons overdue seeds. This failure can be reported only after its rerun and all lower
-    // seeds have finished, so they must not be abandoned.
-    clearInterval(timer);
-    found.add(result);
-  };
-  const stop = AbortSignal.any([signal, overdue.signal]);
-  const runners = pool.runners(campaign.requestFor, campaign.determinism, {
+  const { requestFor, overdue, isolates, runSeed = (seed, run) => run({ request: requestFor(seed) }) } = campaign;
+  // With isolated processes, many later seeds are running when one fails, and each might confirm a failure of its own.
+  const complete = new AbortController();
+  const onComplete = isolates === true ? () => complete.abort() : undefined;
+  const stop = AbortSignal.any([signal, complete.signal]);
+  const runners = pool.runners(requestFor, campaign.determinism, {
     signal: stop,
-    onFailure,
+    overdue,
+    isolates,
+    onFailure: (result) => found.add(result),
     orderFor: campaign.firstRuns?.orderFor,
-    runSeed: async (seed, run) =>
-      withLikeness(await (campaign.runSeed?.(seed, run) ?? run(campaign.requestFor(seed))), setup.comparison),
+    runSeed: async (...args) => withLikeness(await runSeed(...args), setup.comparison),
   });
-  const totals = await runSeeds(campaign.seeds, runners, onResult, stop, (error) =>
+  const totals = await runSeeds({ ...campaign.seeds, onComplete }, runners, onResult, stop, (error) =>
     note(setup.observer, `The remaining seeds could not be run. ${messageOf(error)}`),
-  ).finally(() => clearInterval(timer));
+  );
   const [failing] = totals.failures;
   if (failing !== undefined && campaign.onVerdict === undefined) found.emit(failing);
   found.select(withExamples(campaign.selectSeedsToSave(totals, first), totals));

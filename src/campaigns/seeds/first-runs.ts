@@ -8,6 +8,7 @@ import { deserialize, serialize } from 'node:v8';
 import { ignoreErrors } from '../../core/errors.ts';
 import { inResultsFolder } from '../../core/machine-error.ts';
 import type { FinishedRun } from '../../run/finish.ts';
+import { replayCommand } from '../../run/plan/command.ts';
 import { runName } from '../../run/plan/plan.ts';
 import { makeFolder } from '../../run/results/atomic-write.ts';
 import { type RunFolder, openRunFolder } from '../../run/results/run-folders.ts';
@@ -97,6 +98,11 @@ export class FirstRuns extends ScratchRuns {
     if (finished === null) return null;
     rmSync(join(path, resultFile));
     for (const name of readdirSync(path)) renameSync(join(path, name), join(folder.path, name));
-    return { ...finished, folder, report: { ...finished.report, name: folder.name } };
+    const { report } = finished;
+    const { program, customResultsFolder } = this.#saving;
+    // The command that repeats a script names its folder.
+    const command =
+      report.planCommand === undefined ? report.command : replayCommand(folder.name, program, customResultsFolder);
+    return { ...finished, folder, report: { ...report, name: folder.name, command } };
   }
 }

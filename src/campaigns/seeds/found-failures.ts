@@ -77,7 +77,8 @@ export class FoundFailures implements AsyncDisposable {
     const { seed } = result;
     if (this.#emitted.has(seed)) return;
     this.#emitted.add(seed);
-    this.#setup.observer.emit({ type: 'failure-found', result, test: this.#testFor(seed) });
+    const path = this.#savings.get(seed)?.folder?.path;
+    this.#setup.observer.emit({ type: 'failure-found', result, test: this.#testFor(seed), path });
   }
 
   /** Called when the seeds have ended, with the results whose runs are kept. Writes their plans at once. */

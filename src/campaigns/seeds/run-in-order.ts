@@ -1,6 +1,16 @@
 /** Executes numbered runs in parallel, and reports their results in order. */
 import { type SeedResult, isFailing } from '../seed-result.ts';
 
+/** A run was dropped, because the time of its campaign was up. */
+export class Overdue extends Error {
+  readonly hasStarted: boolean;
+
+  constructor(hasStarted: boolean) {
+    super('The time was up before there was a result.');
+    this.hasStarted = hasStarted;
+  }
+}
+
 export interface OrderedRuns {
   readonly first: number;
   readonly count: number;
@@ -11,6 +21,10 @@ export interface OrderedRuns {
   /** Whether the results reported so far are enough. */
   readonly isComplete?: () => boolean;
   readonly onResult: (result: SeedResult, number: number) => void;
+  /** Called once all needed results have been reported, although later runs may still be active. */
+  readonly onComplete?: (() => void) | undefined;
+  /** Called in place of `onResult` for a run that had started when it was dropped. */
+  readonly onDropped?: (number: number) => void;
   /**
    * Receives the error that a run has thrown, but only if a failing result has been reported too. Otherwise
    * `runInOrder` rethrows the error. In both cases, no further run starts.
@@ -27,7 +41,7 @@ export async function runInOrder(
   signal: AbortSignal,
 ): Promise<void> {
   /** Results that wait for an earlier run to finish. Null marks a run that ended without a result. */
-  const waiting = new Map<number, SeedResult | null>();
+  const waiting = new Map<number, SeedResult | 'dropped' | null>();
   let next = runs.first;
   /** The first run that has not been reported. */
   let due = runs.first;
@@ -49,12 +63,14 @@ export async function runInOrder(
       const number = due++;
       waiting.delete(number);
       hasGap ||= result === null;
-      if (result === null || (hasGap && !isFailing(result))) continue;
+      if (result === 'dropped' && !hasGap) runs.onDropped?.(number);
+      if (result === null || result === 'dropped' || (hasGap && !isFailing(result))) continue;
       hasFailed ||= isFailing(result);
       runs.onResult(result, number);
       if (runs.isComplete?.() === true) end = due;
     }
     if (due === before) return;
+    if (due >= end) runs.onComplete?.();
     wake?.();
     progress = waitForProgress();
   };
@@ -68,11 +84,12 @@ export async function runInOrder(
       }
       const number = next++;
       const result = await run(number).catch((error: unknown) => {
+        if (error instanceof Overdue) return error.hasStarted ? ('dropped' as const) : null;
         if (!signal.aborted) errors.push(error);
         return null;
       });
       waiting.set(number, result);
-      if (result !== null && runs.isLast?.(result) === true) end = Math.min(end, number + 1);
+      if (result !== null && result !== 'dropped' && runs.isLast?.(result) === true) end = Math.min(end, number + 1);
       flush();
     }
   };

@@ -8,7 +8,7 @@ export type RunSeed = (seed: number) => Promise<SeedResult>;
 export interface Seeds {
   readonly first: number;
   readonly count: number;
-  /** The totals of the first seeds, if an earlier attempt has run them. Those seeds are skipped. */
+  /** The totals of the first seeds, if an earlier attempt has run them. Only the dropped ones run again. */
   readonly earlier?: SeedTotals;
   /** Whether to continue after a seed has failed. */
   readonly keepGoing?: boolean;
@@ -22,7 +22,11 @@ export interface Seeds {
   /** Whether a seed counts as valid even if some of its nemeses injected no fault. See `ignoreUnusedNemeses`. */
   readonly ignoresUnusedNemeses?: boolean;
   /** Once it returns true, no further seed starts. The first seed always runs. */
-  readonly isOutOfTime?: ((extraMs?: number) => boolean) | undefined;
+  readonly isOutOfTime?: (() => boolean) | undefined;
+  /** Called once the totals are final, although later seeds may still be running. */
+  readonly onComplete?: (() => void) | undefined;
+  /** Called instead of `onResult` for a seed that was dropped, because it had not finished in time. */
+  readonly onDropped?: (totals: SeedTotals) => void;
 }
 
 /**
@@ -39,7 +43,7 @@ const hasLookedPastExits = ({ failures, count, last }: SeedTotals): boolean =>
   failures.length >= Math.max(pastExits.exits, count / 2) || last - (failures[0]?.seed ?? last) >= pastExits.seeds;
 
 /** After this many seeds with the same reason, a search would hardly reach the required share of conclusive seeds. */
-const futileSeeds = 5;
+export const futileSeeds = 5;
 
 /** Whether the totals are those of the first few seeds, which were all inconclusive for one reason. */
 export const isFutile = ({ count, kinds, doubts }: SeedTotals): boolean =>
@@ -73,12 +77,37 @@ export async function runSeeds(
     (looksPastExits && hasLookedPastExits(totals)) || (seeds.stopsIfFutile === true && isFutile(totals));
   const add = (finished: SeedResult): void => {
     const result = seeds.ignoresUnusedNemeses === true ? ignoreUnusedNemeses(finished) : finished;
-    totals = mergeTotals(totals, toTotals(result));
+    const { dropped } = totals;
+    totals = {
+      ...mergeTotals(totals, toTotals(result)),
+      ...(dropped && { dropped: dropped.filter((seed) => seed !== result.seed) }),
+    };
     onResult(result, totals);
   };
-  const hadEnded =
-    earlier.count > 0 && (earlier.failures.some(isLast) || isComplete() || seeds.isOutOfTime?.() === true);
-  const left = { first: seeds.first + earlier.count, count: hadEnded ? 0 : seeds.count - earlier.count };
-  await runInOrder({ ...seeds, ...left, isLast, isComplete, onResult: add, onError }, workers, signal);
+  const hasVerdict = earlier.count > 0 && (earlier.failures.some(isLast) || isComplete());
+  const isLate = earlier.count > 0 && seeds.isOutOfTime?.() === true;
+  const { dropped: again = [] } = earlier;
+  const started = earlier.count + again.length;
+  const seedAt = (index: number): number => again[index] ?? seeds.first + earlier.count + index;
+  const onDropped = (index: number): void => {
+    totals = { ...totals, dropped: [...(totals.dropped ?? []), seedAt(index)] };
+    seeds.onDropped?.(totals);
+  };
+  const count = hasVerdict ? 0 : again.length + (isLate ? 0 : seeds.count - started);
+  await runInOrder(
+    {
+      first: 0,
+      count,
+      isOutOfTime: isLate ? undefined : seeds.isOutOfTime,
+      isLast,
+      isComplete,
+      onResult: add,
+      onDropped,
+      onComplete: seeds.onComplete,
+      onError,
+    },
+    workers.map((run) => (index) => run(seedAt(index))),
+    signal,
+  );
   return looksPastExits ? withFirstExitLast(totals) : totals;
 }

@@ -66,7 +66,8 @@ export async function repeatRun(
 ): Promise<FinishedRun> {
   if (grace.isOver) throw new Interruption('The run was interrupted.');
   const isCase = result.place !== undefined;
-  const own = { ...setup, folder, request: isCase && folder ? scheduleIn(request, folder.path) : request };
+  const simulatedRequest = isCase && folder ? scheduleIn(request, folder.path) : { ...request, isolatedAs: undefined };
+  const own = { ...setup, folder, request: simulatedRequest };
   const plan = () => planTest(own, request.seed);
   const runIn = async (environment: Setup['chosen']['environment']): Promise<FinishedRun> => {
     // The run gets no signal, because a partial run would have a different verdict.

@@ -12,7 +12,7 @@ function divergentWorkers(): { readonly start: () => SeedRunner; readonly closed
   const start = (): SeedRunner => {
     const thread = started++;
     return {
-      run: async ({ seed }) => fakeSeedResult(seed, { trace: { events: 1, hash: `thread ${thread}` } }),
+      run: async ({ request: { seed } }) => fakeSeedResult(seed, { trace: { events: 1, hash: `thread ${thread}` } }),
       record: async () => [{ at: thread, who: 'n1', kind: 'peer', input: '' }],
       trial: () => new Promise(() => {}),
       close: async () => void closed.push(thread),

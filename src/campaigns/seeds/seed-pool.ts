@@ -1,220 +1,207 @@
-/** A pool of worker threads that run simulated seeds or shrinking trials, at most one per processor at a time. */
+/**
+ * A pool of workers that run seeds or shrinking trials. A simulation gets a processor to itself. Isolated processes run in
+ * real time and often wait, so several of their clusters share one.
+ */
 import { setMaxListeners } from 'node:events';
 import { availableParallelism } from 'node:os';
-import { type MessagePort, Worker } from 'node:worker_threads';
-import { HarnessError, Interruption, UsageError } from '../../core/errors.ts';
-import { storedHooks } from '../../core/stored-hooks.ts';
-import { serveImages } from '../../environments/unpacked-images/image-provider.ts';
+import { Interruption } from '../../core/errors.ts';
 import { ownCpuSeconds } from '../../environments/supervisor/supervised-cpu.ts';
-import { MachineError } from '../../core/machine-error.ts';
-import { programName } from '../installation.ts';
-import type { ScriptReplay } from '../trials/replay-script.ts';
-import { type DeterminismCheck, type SeedThread, runTwice, type Step } from './determinism.ts';
 import type { PlanRequest } from '../../run/plan/expand.ts';
-import type { RunSeed } from './run-seeds.ts';
+import type { RunningSeed } from '../events.ts';
 import { type SeedResult, isFailing, isNewFailure } from '../seed-result.ts';
 import type { RunTrial, TrialRequest, TrialResult } from '../trials/trial.ts';
+import { type DeterminismCheck, type SeedThread, runTwice } from './determinism.ts';
 import type { RecordingOptions } from './first-runs.ts';
-import type { Job, ScriptJob, SeedRun } from './seed-program.ts';
-import type { WorkerReply, WorkerTask } from './serve-jobs.ts';
+import { IsolatedWorker } from './isolated-worker.ts';
+import { Overdue } from './run-in-order.ts';
+import type { RunSeed } from './run-seeds.ts';
+import type { PlannedRun, RunResult, SeedJob, SeedProgress } from './seed-job.ts';
+import { SeedWorker } from './seed-worker.ts';
+import { Slots } from './slots.ts';
 
-export type SeedRunner = Pick<SeedWorker, 'run' | 'record' | 'trial' | 'close'> & {
+interface PoolWorker {
   readonly supervisedSeconds?: number;
-};
+  close(): Promise<void>;
+}
+
+export type SeedRunner = Pick<SeedWorker, 'run' | 'record' | 'trial'> & PoolWorker;
+
+/** Rejects with `Overdue` if the run was dropped. */
+export type Run = (planned: PlannedRun) => Promise<RunResult>;
 
 export interface RunnerOptions {
-  /** Aborting it rejects the unfinished seeds, and terminates their threads. */
+  /** Aborting it rejects the unfinished seeds, and terminates their workers. */
   readonly signal?: AbortSignal;
+  /** Like `signal`, but only for the runs that may be dropped. */
+  readonly overdue?: AbortSignal | undefined;
+  /** Whether some seeds use isolated processes. */
+  readonly isolates?: boolean | undefined;
   /** Called as soon as a seed has failed, before the seed is rerun to compare traces. */
   readonly onFailure?: (result: SeedResult) => void;
   /** Returns where to record the first run of a seed. By default, nothing is recorded. */
   readonly orderFor?: ((seed: number) => RecordingOptions) | undefined;
-  /** Produces a seed's result by calling `run`, perhaps several times. Default: one run of the seed's request. */
-  readonly runSeed?:
-    | ((seed: number, run: (request: PlanRequest) => Promise<SeedResult>) => Promise<SeedResult>)
-    | undefined;
+  /**
+   * Produces a seed's result by calling `run`, perhaps several times. Default: one simulation of the seed's request.
+   * With `isRerun`, it must repeat the run that gave the seed's first result.
+   */
+  readonly runSeed?: ((seed: number, run: Run, isRerun: boolean) => Promise<SeedResult>) | undefined;
+}
+
+const clustersPerProcessor = 3;
+
+/** The workers of one kind. Each is started when no other is idle. */
+class Workers<Worker extends PoolWorker> {
+  /** Includes the workers that have been discarded. */
+  readonly started = new Set<Worker>();
+  readonly #idle: Worker[] = [];
+  readonly #start: () => Worker;
+
+  constructor(start: () => Worker) {
+    this.#start = start;
+  }
+
+  /** Runs a job on a worker. Rejects with an Interruption as soon as `signal` is aborted. */
+  async use<Value>(signal: AbortSignal, job: (worker: Worker) => Promise<Value>): Promise<Value> {
+    if (signal.aborted) throw interruption();
+    const worker = this.#idle.pop() ?? this.#start();
+    this.started.add(worker);
+    const { promise, resolve, reject } = Promise.withResolvers<Value>();
+    const abort = (): void => reject(interruption());
+    signal.addEventListener('abort', abort);
+    try {
+      job(worker).then(resolve, reject);
+      const value = await promise;
+      this.#idle.push(worker);
+      return value;
+    } catch (error) {
+      // Discard the worker, because it is still busy or has crashed, and later jobs must not wait for it.
+      await worker.close();
+      throw error;
+    } finally {
+      signal.removeEventListener('abort', abort);
+    }
+  }
 }
 
 export class SeedPool implements AsyncDisposable {
-  /** Each worker is started when it is first needed. */
-  readonly #workers = new Map<number, SeedRunner>();
-  /** Includes the workers that have been discarded. */
-  readonly #started = new Set<SeedRunner>();
+  readonly running: Set<RunningSeed> = new Set();
+  readonly #threads: Workers<SeedRunner>;
+  /** These repeat a seed to check its determinism, so that the two runs never share a thread's state. */
+  readonly #otherThreads: Workers<SeedRunner>;
+  readonly #enclosures: Workers<IsolatedWorker>;
+  readonly #slots: Slots;
   readonly #cpuBefore = ownCpuSeconds();
   readonly #size: number;
-  readonly #start: () => SeedRunner;
 
-  /** `maxThreads` limits how many threads run at the same time. */
-  constructor(reason: string, maxThreads: number, start: () => SeedRunner = () => new SeedWorker({ reason })) {
-    this.#start = start;
-    this.#size = Math.max(1, Math.min(maxThreads, availableParallelism()));
+  /** `maxProcessors` limits how many processors the runs use at the same time. */
+  constructor(reason: string, maxProcessors: number, start: () => SeedRunner = () => new SeedWorker({ reason })) {
+    this.#size = Math.max(1, Math.min(maxProcessors, availableParallelism()));
+    this.#threads = new Workers(start);
+    this.#otherThreads = new Workers(start);
+    this.#enclosures = new Workers(() => new IsolatedWorker(this.#size));
+    this.#slots = new Slots(clustersPerProcessor * this.#size);
   }
 
-  /** The CPU time since the pool was created: that of this process, and that of the seeds' supervised processes. */
+  /** The CPU time since the pool was created: that of this process, and that of the seeds' other processes. */
   get cpuSeconds(): { readonly own: number; readonly supervised: number } {
-    const supervised = [...this.#started].reduce((sum, { supervisedSeconds = 0 }) => sum + supervisedSeconds, 0);
+    const supervised = this.#workers.reduce((sum, { supervisedSeconds = 0 }) => sum + supervisedSeconds, 0);
     return { own: ownCpuSeconds() - this.#cpuBefore, supervised };
   }
 
-  /**
-   * Returns one runner for each slot of the pool. A runner takes a number, usually a seed, and runs the request that
-   * `requestFor` returns for that number. If `check` selects a run, the run is executed in one thread and then again in
-   * another, and the two traces are compared.
-   */
-  runners(
-    requestFor: (seed: number) => PlanRequest,
-    check: DeterminismCheck = { runsTwice: () => false },
-    {
-      signal = new AbortController().signal,
-      onFailure,
-      orderFor,
-      runSeed = (seed, run) => run(requestFor(seed)),
-    }: RunnerOptions = {},
-  ): readonly RunSeed[] {
-    const thread = (index: number, order?: typeof orderFor): SeedThread => ({
-      run: async (seed) => {
-        const result = await runSeed(seed, (request) =>
-          this.#use(index, signal, (worker) => worker.run(request, check.needsHash?.(seed), order?.(seed))),
-        );
-        if (!isNewFailure(result)) return result;
-        onFailure?.(result);
-        if (check.hashesFailures !== true || result.trace?.hash !== '') return result;
-        const hashed = await this.#use(index, signal, (worker) => worker.run(requestFor(seed))).catch(() => result);
-        return isFailing(hashed) ? hashed : result;
-      },
-      record: (seed) => this.#use(index, signal, (worker) => worker.record(requestFor(seed))),
-    });
-    // Remove the listener limit, because each running seed adds a listener to the signal.
-    setMaxListeners(0, signal);
-    return Array.from({ length: this.#size }, (_, index) =>
-      runTwice(thread(2 * index, orderFor), thread(2 * index + 1), check),
+  get #workers(): readonly PoolWorker[] {
+    return [this.#threads, this.#otherThreads, this.#enclosures].flatMap(({ started }) =>
+      Array.from<PoolWorker>(started),
     );
   }
 
   /**
-   * Returns one `RunTrial` function per slot of the pool. Once `signal` is aborted, every trial resolves at once as if
-   * it had not failed, and the thread of an unfinished trial is terminated.
+   * Returns one runner for each seed that may run at once. A runner takes a number, usually a seed, and runs the request
+   * that `requestFor` returns for that number. If `check` selects a run, the run is executed in one thread and then again
+   * in another, and the two traces are compared.
+   */
+  runners(
+    requestFor: (seed: number) => PlanRequest,
+    check: DeterminismCheck = { runsTwice: () => false },
+    options: RunnerOptions = {},
+  ): readonly RunSeed[] {
+    const { signal = new AbortController().signal, overdue, isolates, onFailure, orderFor } = options;
+    const { runSeed = (seed, run) => run({ request: requestFor(seed) }) } = options;
+    const unlessOverdue = AbortSignal.any([signal, ...(overdue === undefined ? [] : [overdue])]);
+    const thread = (threads: Workers<SeedRunner>, isRerun: boolean): SeedThread => ({
+      run: async (seed) => {
+        let hasStarted = isRerun;
+        const run: Run = async (planned) => {
+          const { isolation, mayDrop = false, cutsAt = Infinity } = planned;
+          using _ = await this.#slots.take(this.#countSlots(planned));
+          if (mayDrop && !hasStarted && Date.now() >= cutsAt) throw new Overdue(false);
+          hasStarted = true;
+          const order = isRerun || isolation?.givesUpAfter !== undefined ? undefined : orderFor?.(seed);
+          const job = { ...planned, order, needsHash: check.needsHash?.(seed) ?? true };
+          return await this.#run(job, threads, mayDrop ? unlessOverdue : signal).catch((error: unknown) => {
+            throw error instanceof Interruption && !signal.aborted ? new Overdue(true) : error;
+          });
+        };
+        const result = await runSeed(seed, run, isRerun);
+        if (!isNewFailure(result)) return result;
+        onFailure?.(result);
+        if (check.hashesFailures !== true || result.trace?.hash !== '') return result;
+        const request = requestFor(seed);
+        const hashed = await threads.use(signal, (worker) => worker.run({ request })).catch(() => result);
+        return isFailing(hashed) ? hashed : result;
+      },
+      record: (seed) => threads.use(signal, (worker) => worker.record(requestFor(seed))),
+    });
+    // Remove the listener limit, because each running seed adds a listener to the signal.
+    setMaxListeners(0, signal, unlessOverdue);
+    const runner = runTwice(thread(this.#threads, false), thread(this.#otherThreads, true), check);
+    return Array.from({ length: this.#size * (isolates === true ? clustersPerProcessor : 1) }, () => runner);
+  }
+
+  /**
+   * Returns one `RunTrial` function per processor. Once `signal` is aborted, every trial resolves at once as if it had
+   * not failed, and the thread of an unfinished trial is terminated.
    */
   trialRunners(signal: AbortSignal): readonly RunTrial[] {
     // Remove the listener limit, because each running trial adds a listener to the signal.
     setMaxListeners(0, signal);
-    return Array.from({ length: this.#size }, (_, index) => (request) => this.#runTrial(2 * index, request, signal));
+    return Array.from({ length: this.#size }, () => (request) => this.#runTrial(request, signal));
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    await Promise.all([...this.#workers.values()].map((worker) => worker.close()));
+    await Promise.all(this.#workers.map((worker) => worker.close()));
   }
 
-  async #runTrial(index: number, request: TrialRequest, signal: AbortSignal): Promise<TrialResult> {
+  #countSlots({ isolation }: PlannedRun): number {
+    if (isolation === undefined) return clustersPerProcessor;
+    return isolation.isAlone === true ? clustersPerProcessor * this.#size : 1;
+  }
+
+  async #run(
+    job: SeedJob & { readonly needsHash: boolean },
+    threads: Workers<SeedRunner>,
+    signal: AbortSignal,
+  ): Promise<RunResult> {
+    const { request, isolation } = job;
+    const running: RunningSeed = { seed: request.seed };
+    const onProgress = (progress: SeedProgress): void => void (running.progress = progress);
+    this.running.add(running);
     try {
-      return await this.#use(index, signal, (worker) => worker.trial(request));
+      return await (isolation === undefined
+        ? threads.use(signal, (worker) => worker.run(job, onProgress))
+        : this.#enclosures.use(signal, (worker) => worker.run({ ...job, isolation }, onProgress)));
+    } finally {
+      this.running.delete(running);
+    }
+  }
+
+  async #runTrial(request: TrialRequest, signal: AbortSignal): Promise<TrialResult> {
+    try {
+      return await this.#threads.use(signal, (worker) => worker.trial(request));
     } catch (error) {
       if (signal.aborted) return { steps: 0, work: 0, failed: null };
       throw error;
     }
   }
-
-  /** Runs a job on a worker. Rejects with an Interruption as soon as `signal` is aborted. */
-  async #use<Value>(index: number, signal: AbortSignal, job: (worker: SeedRunner) => Promise<Value>): Promise<Value> {
-    if (signal.aborted) throw interruption();
-    const worker = this.#workers.get(index) ?? this.#start();
-    this.#workers.set(index, worker);
-    this.#started.add(worker);
-    let abort: (() => void) | undefined;
-    try {
-      return await new Promise((resolve, reject) => {
-        abort = () => reject(interruption());
-        signal.addEventListener('abort', abort);
-        job(worker).then(resolve, reject);
-      });
-    } catch (error) {
-      // Discard the worker, because its thread is still busy or has crashed, and later jobs must not wait for it.
-      this.#workers.delete(index);
-      await worker.close();
-      throw error;
-    } finally {
-      if (abort !== undefined) signal.removeEventListener('abort', abort);
-    }
-  }
 }
 
 const interruption = (): Error => new Interruption('Interrupted before there was a result.');
-
-/** Nearly all objects in a simulation are short-lived, so a large young generation avoids copying them. */
-export const maxYoungGenerationSizeMb = 96;
-
-/** The bundle of `seed-program.ts`, which loads faster than its modules. */
-const seedProgram = new URL('../../../program/seed-program.js', import.meta.url);
-
-/** A worker thread whose program answers one job at a time. */
-export class JobThread<Request> {
-  readonly #worker: Worker;
-
-  constructor(program: URL, task: WorkerTask) {
-    const workerData = { ...task, program: programName(), imagePort: serveImages(), hooks: Object.keys(storedHooks) };
-    const resourceLimits = { maxYoungGenerationSizeMb };
-    this.#worker = new Worker(program, { workerData, resourceLimits, transferList: [workerData.imagePort] });
-  }
-
-  async close(): Promise<void> {
-    await this.#worker.terminate();
-  }
-
-  /** `name` identifies the job in an error message. `ports` are the ports that the job contains. */
-  send<Value>(job: Request, name: string, ports: readonly MessagePort[] = []): Promise<Value> {
-    return new Promise((resolve, reject) => {
-      const fail = (error: Error): void => reject(explainCrash(error, name));
-      const exited = (code: number): void => fail(new HarnessError(`${name}: its thread exited with code ${code}.`));
-      this.#worker.once('error', fail).once('exit', exited);
-      this.#worker.once('message', (reply: WorkerReply<Value>) => {
-        this.#worker.off('error', fail).off('exit', exited);
-        if (reply.ok) resolve(reply.value);
-        else reject(toError(reply, name));
-      });
-      this.#worker.postMessage(job, ports);
-    });
-  }
-}
-
-/** A worker thread that runs one seed or trial at a time. */
-export class SeedWorker extends JobThread<Job> {
-  /** See `SeedRun`. */
-  supervisedSeconds = 0;
-
-  constructor(task: WorkerTask) {
-    super(seedProgram, task);
-  }
-
-  async run(request: PlanRequest, needsHash = true, order?: RecordingOptions): Promise<SeedResult> {
-    const run = await this.send<SeedRun>({ request, record: false, needsHash, order }, `Seed ${request.seed}`);
-    this.supervisedSeconds = run.supervisedSeconds;
-    return run.result;
-  }
-
-  /** Runs the request and resolves to all simulation steps, in order. */
-  async record(request: PlanRequest): Promise<readonly Step[]> {
-    return (await this.send<SeedRun>({ request, record: true }, `Seed ${request.seed}`)).steps;
-  }
-
-  async trial(trial: TrialRequest): Promise<TrialResult> {
-    return await this.send({ trial }, 'A shrinking trial');
-  }
-
-  async replay(script: ScriptJob): Promise<ScriptReplay> {
-    return await this.send(script, script.file);
-  }
-}
-
-/** Recreates the error of a job. `name` identifies the job. */
-export function toError({ kind, error }: WorkerReply<unknown> & { readonly ok: false }, name: string): Error {
-  if (kind === 'usage') return new UsageError(error);
-  return kind === 'machine' ? new MachineError(error) : new HarnessError(`${name}: ${error}`);
-}
-
-function explainCrash(error: NodeJS.ErrnoException, name: string): Error {
-  if (error.code !== 'ERR_WORKER_OUT_OF_MEMORY') return error;
-  return new HarnessError(
-    `${name} ran out of memory. Check whether the system's state or messages grow without bound, or raise the limit with NODE_OPTIONS=--max-old-space-size=MEGABYTES.`,
-    { cause: error },
-  );
-}

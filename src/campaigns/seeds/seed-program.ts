@@ -1,31 +1,28 @@
 /**
  * The entry point of a worker thread. It runs the simulated seeds, shrinking trials and scripts that it receives, one at a time.
  */
-import { workerData } from 'node:worker_threads';
+import { parentPort, workerData } from 'node:worker_threads';
 import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
 import { simulation } from '../../environments/simulation/simulation.ts';
 import { supervisedCpuSeconds } from '../../environments/supervisor/supervised-cpu.ts';
 import type { ScriptReplay } from '../trials/replay-script.ts';
 import type { Step } from './determinism.ts';
 import { type SeedResult, seedResult } from '../seed-result.ts';
-import { type PlanRequest, expand } from '../../run/plan/expand.ts';
-import { defaultCheckLimits } from '../../run/judge/models/model-reports.ts';
+import { expand } from '../../run/plan/expand.ts';
 import { type RunPlan, type Test, requiredNemesisNames, scriptIn } from '../../run/plan/plan.ts';
 import { run } from '../../run/run.ts';
 import { runSequenceTrial } from '../trials/sequence-trial.ts';
 import { type TrialRequest, type TrialResult, runTrial } from '../trials/trial.ts';
 import { seedEnvironment } from '../shortcuts.ts';
-import { type RecordingOptions, recordFirstRun } from './first-runs.ts';
+import { recordFirstRun } from './first-runs.ts';
+import { type SeedJob, settingsOf } from './seed-job.ts';
 import { type WorkerTask, loadCatalogue, serveJobs } from './serve-jobs.ts';
 
-export interface SeedJob {
-  readonly request: PlanRequest;
+export interface SimulatedJob extends SeedJob {
   /** Whether to also return every simulation step. */
-  readonly record: boolean;
+  readonly record?: true;
   /** Whether the result needs a trace hash. Defaults to true. */
   readonly needsHash?: boolean;
-  /** Set if the run is saved in case it fails. */
-  readonly order?: RecordingOptions | undefined;
 }
 
 export interface SeedRun {
@@ -48,24 +45,28 @@ export interface ScriptJob {
   readonly pull?: string | undefined;
 }
 
-export type Job = SeedJob | TrialJob | ScriptJob;
+export type Job = SimulatedJob | TrialJob | ScriptJob;
 
 // `program` is the command that started harness, such as `npx harness`. Error messages use it as the prefix of the
 // commands that they suggest.
 const { reason, program } = workerData as WorkerTask & { readonly program: string };
 const { signal } = new AbortController();
-const limits = { ...defaultCheckLimits, workers: 0, onlyClaims: true } as const;
 
-async function runSeed({ request, record, needsHash = true, order }: SeedJob): Promise<SeedRun> {
+async function runSeed(job: SimulatedJob): Promise<SeedRun> {
+  const { request, record = false, needsHash = true, order } = job;
   const steps: Step[] = [];
   const environment = record
     ? simulation({ observe: (at, who, kind, input, detail) => void steps.push({ at, who, kind, input, detail }) })
     : simulation();
   const catalogue = await loadCatalogue(request);
   const plan = (): Test => expand(request, { ...environment, reason }, catalogue);
-  const test = plan();
-  const completed = (): Test => (capabilitiesOf(test.system).discoversOperations ? plan() : test);
-  const settings = { test, completed, environment, resultsFolder: null, version: '', program, limits, signal };
+  // oxlint-disable-next-line unicorn/require-post-message-target-origin -- a worker thread has no origin
+  const settings = {
+    ...settingsOf(job, plan, (progress) => parentPort?.postMessage({ progress })),
+    environment,
+    program,
+  };
+  const { test, cut } = settings;
   const finished = order
     ? await recordFirstRun(order, settings)
     : await run(needsHash ? settings : { ...settings, environment: seedEnvironment(test) });
@@ -75,7 +76,7 @@ async function runSeed({ request, record, needsHash = true, order }: SeedJob): P
   const { symptoms, warnings } = (lacksRules ? await run({ ...settings, checksRules: true }) : finished).report;
   return {
     result: {
-      ...seedResult(finished, requiredNemesisNames(test)),
+      ...seedResult(finished, requiredNemesisNames(test), cut),
       ...(symptoms && { symptoms }),
       ...(warnings && { warnings }),
     },

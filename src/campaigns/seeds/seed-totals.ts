@@ -91,6 +91,8 @@ export interface SeedTotals {
   readonly alike?: readonly AlikeSeeds[] | undefined;
   /** How many of the seeds in `alike` could not have shown another failure. */
   readonly untested?: number | undefined;
+  /** The seeds that had not finished when the time was up. No other total includes them. */
+  readonly dropped?: readonly number[] | undefined;
   /** The first failures, up to `maxFailures`. */
   readonly failures: readonly SeedResult[];
 }
@@ -165,7 +167,7 @@ export function toTotals({ properties, ...result }: SeedResult): SeedTotals {
   };
 }
 
-/** Merges two totals. `later` must cover higher seeds than `earlier`. */
+/** Merges two totals. `later` must cover higher seeds than `earlier`, or seeds that `earlier` has dropped. */
 export function mergeTotals(earlier: SeedTotals, later: SeedTotals): SeedTotals {
   if (earlier.count === 0) return later;
   if (later.count === 0) return earlier;
@@ -175,7 +177,7 @@ export function mergeTotals(earlier: SeedTotals, later: SeedTotals): SeedTotals 
   return {
     count: sum('count'),
     first: earlier.first,
-    last: later.last,
+    last: Math.max(earlier.last, later.last),
     kinds: addCounts(earlier.kinds, later.kinds),
     conclusive: sum('conclusive'),
     counts: addCounts(earlier.counts, later.counts),
@@ -198,6 +200,7 @@ export function mergeTotals(earlier: SeedTotals, later: SeedTotals): SeedTotals 
     checks: mergeCounts(earlier.checks ?? [], later.checks ?? [], identifyCheck),
     alike: mergeCounts(earlier.alike ?? [], later.alike ?? [], ({ like }) => `${like.isTolerated} ${like.name}`),
     untested: (earlier.untested ?? 0) + (later.untested ?? 0),
+    ...((earlier.dropped ?? later.dropped) && { dropped: [...(earlier.dropped ?? []), ...(later.dropped ?? [])] }),
     failures: concatUpTo(earlier.failures, later.failures, maxFailures),
   };
 }

@@ -4,13 +4,14 @@ import { type MessagePort, parentPort, workerData } from 'node:worker_threads';
 import { stores } from '../../../systems/stores/index.ts';
 import { catalogue as own } from '../../catalogue/built-in.ts';
 import { loadSavedDefinitions } from '../../catalogue/configuration.ts';
-import { UsageError, messageOf } from '../../core/errors.ts';
+import { HarnessError, StartupError, UnsupportedError, UsageError, messageOf } from '../../core/errors.ts';
 import { MachineError, inTemporary, isExhausted, machineError } from '../../core/machine-error.ts';
 import type { StoredHooks } from '../../core/stored-hooks.ts';
 import { requestImagesFrom } from '../../environments/unpacked-images/image-provider.ts';
 import type { Catalogue } from '../../run/plan/catalogue.ts';
 import type { PlanRequest } from '../../run/plan/expand.ts';
 import { installHooks } from '../../stored/install.ts';
+import type { SeedProgress } from './seed-job.ts';
 
 export interface WorkerTask {
   readonly reason: string;
@@ -18,7 +19,9 @@ export interface WorkerTask {
 
 export type WorkerReply<Value> =
   | { readonly ok: true; readonly value: Value }
-  | { readonly ok: false; readonly error: string; readonly kind: 'usage' | 'machine' | 'internal' };
+  | { readonly ok: false; readonly error: string; readonly kind: 'refused' | 'usage' | 'machine' | 'internal' };
+
+export type WorkerMessage<Value> = WorkerReply<Value> | { readonly progress: SeedProgress };
 
 const builtIn: Catalogue = { ...own, systems: { ...own.systems, ...stores } };
 const catalogues = new Map<string, Promise<Catalogue>>();
@@ -46,9 +49,20 @@ export async function answerJob<Value>(
   } catch (thrown) {
     // Attribute the error to the temporary folder, because the programs and servers of a job keep their files there.
     const error = isExhausted(thrown) ? machineError(thrown, inTemporary(tmpdir())) : thrown;
-    const kind = error instanceof UsageError ? 'usage' : error instanceof MachineError ? 'machine' : 'internal';
-    return { ok: false, error: messageOf(error), kind };
+    return { ok: false, error: messageOf(error), kind: classify(error) };
   }
+}
+
+function classify(error: unknown): (WorkerReply<unknown> & { readonly ok: false })['kind'] {
+  if (error instanceof StartupError || error instanceof UnsupportedError) return 'refused';
+  return error instanceof UsageError ? 'usage' : error instanceof MachineError ? 'machine' : 'internal';
+}
+
+/** Recreates the error of a job. `name` identifies the job. */
+export function toError({ kind, error }: WorkerReply<unknown> & { readonly ok: false }, name: string): Error {
+  if (kind === 'refused') return new UnsupportedError(error);
+  if (kind === 'usage') return new UsageError(error);
+  return kind === 'machine' ? new MachineError(error) : new HarnessError(`${name}: ${error}`);
 }
 
 /** Answers each message of the parent thread with the result of `run`, or with its error. */

@@ -14,7 +14,7 @@ import { reopenEnvironment } from '../reopen-environment.ts';
 import { type Candidate, removeFaults, replaceActions, scriptedPlan } from '../trials/edits.ts';
 import { isLoop } from '../trials/failure.ts';
 import type { RunTrial } from '../trials/trial.ts';
-import { IsolatedRunner } from './isolated-runner.ts';
+import { IsolatedWorker } from '../seeds/isolated-worker.ts';
 import type { ShrinkSettings } from './saved-result.ts';
 
 export interface Place {
@@ -62,7 +62,7 @@ export class Places implements AsyncDisposable {
   /** Where the failure was found. Null if that is the simulation. */
   readonly real: Place | null;
   readonly #settings: ShrinkSettings;
-  readonly #runner = new IsolatedRunner();
+  readonly #runner = new IsolatedWorker();
   readonly #signal: AbortSignal;
   #environment: Promise<Environment> | undefined;
 
@@ -115,17 +115,17 @@ export class Places implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    await this.#runner[Symbol.asyncDispose]();
+    await this.#runner.close();
   }
 
   #runIsolated(abandon: AbortSignal): RunTrial {
-    abandon.addEventListener('abort', () => void this.#runner[Symbol.asyncDispose]());
+    abandon.addEventListener('abort', () => void this.#runner.close());
     const run: RunTrial = async (request) => {
       const { plan, system } = resolve(request.plan, this.#settings.catalogue);
       const layout = { nodes: plan.nodes, options: systemOptionsOf(plan) };
       const images = await provideImages(system as StoreSystem, layout, abandon);
       abandon.throwIfAborted();
-      return await this.#runner.run(request, images);
+      return await this.#runner.trial(request, images);
     };
     return unlessAbandoned(run, abandon);
   }

@@ -286,7 +286,7 @@ const renameNodes = (nodes: readonly string[], rename: Renaming): readonly NodeI
 
 /** Returns the plan that runs a candidate. The script replaces the settings of the nemesis and the phases. */
 export function scriptedPlan(plan: RunPlan, { nodes, concurrency, script }: Candidate): RunPlan {
-  const { stopsEarly: _stopsEarly, shrunk: _shrunk, secondRecovery: _secondRecovery, ...rest } = plan;
+  const { stopsEarly: _stopsEarly, shrunk: _shrunk, secondRecovery: _secondRecovery, cutAt: _cutAt, ...rest } = plan;
   const pattern = { kind: 'script', script, pace: paceIn(plan) } as const;
   const { end, ending } = script;
   const timeLimit = script.isSequential === true ? plan.timeLimit : nanoseconds(end.at);

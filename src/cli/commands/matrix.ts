@@ -42,7 +42,7 @@ export async function matrixCommand(flags: FlagValues, terminal: Terminal): Prom
   const summaries = new Summaries();
   const show = await showEvents(terminal, {
     progressEvery: rows.progressEvery,
-    repeat: (test) => formatRepeat(test, { store }),
+    repeat: ({ test }) => formatRepeat(test, { store }),
   });
   const observer: Observer<MatrixEvent> = {
     emit(event) {

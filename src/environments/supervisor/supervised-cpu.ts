@@ -24,7 +24,14 @@ export async function supervisedCpuSeconds(): Promise<number> {
   const isChild = (name: string): boolean =>
     /^\d+$/.test(name) && readProcStat(name)?.[field.parent] === String(launcher);
   for (let poll = 0; poll < maxPolls && readdirSync('/proc').some(isChild); poll++) await setTimeout(pollMs);
-  const stat = readProcStat(String(launcher)) ?? [];
+  return childrenCpuSeconds(String(launcher));
+}
+
+/** Returns the CPU seconds of this process, and of its children that have ended. */
+export const cpuSecondsWithChildren = (): number => ownCpuSeconds() + childrenCpuSeconds('self');
+
+function childrenCpuSeconds(pid: string): number {
+  const stat = readProcStat(pid) ?? [];
   const ticks = Number(stat[field.childrenUserTime] ?? 0) + Number(stat[field.childrenSystemTime] ?? 0);
   return ticks / ticksPerSecond;
 }

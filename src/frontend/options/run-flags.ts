@@ -66,7 +66,7 @@ import { asCount, asName, asNames, asNumber, asOneOf, asSettings, asText } from 
 type RunArguments = OutputOptions & JsonOptions;
 
 export type TestArguments = Selection & TestOptions & RunArguments;
-export type ExploreArguments = Selection & ExploreOptions & RunArguments & { readonly env?: 'sim' };
+export type ExploreArguments = Selection & ExploreOptions & RunArguments;
 type SweepOutput = OutputOptions & JsonOptions & { readonly env?: 'sim'; readonly list?: boolean };
 export type DiskSweepArguments = Selection & DiskSweepOptions & SweepOutput;
 export type NetworkSweepArguments = StoreSelection & NetworkSweepOptions & SweepOutput;
@@ -270,6 +270,7 @@ export const testFlags = ({ systems, stores, workloads, nemeses }: Choices): Fla
     seeds: withCount('number of runs, with consecutive seeds (default 1); Jepsen calls it --test-count N'),
     seed: firstSeed,
     'stop-early': stopEarly,
+    'cut-at': withTime('end the main phase after this time, without changing the faults before it'),
   }),
   ...output,
 });
@@ -280,13 +281,9 @@ const someDefaults = 'of its defaults, only system, workload, reporter and keep-
 
 const exploreRuns = inGroup('Runs', {
   seeds: seeds('number of runs, with consecutive seeds (default 1000; with --bin, 200; for a store, 100)'),
-  for: withReader(
-    asTimeBudget,
-    'TIME',
-    'start new seeds for this long, such as 8h; with --seeds, stop at whichever ends first',
-  ),
+  for: withReader(asTimeBudget, 'TIME', 'search for this long, such as 8h; with --seeds, stop at whichever ends first'),
   seed: firstSeed,
-  jobs: withCount('seeds to run at once, at most one per CPU (default: one per CPU)'),
+  jobs: withCount('number of CPUs to use (default: all)'),
   shard,
   resume: toggle(
     'save the progress, and continue from the last checkpoint if the flags and the system are unchanged; needs --seed',
@@ -441,7 +438,11 @@ export const exploreFlags = ({ systems, stores, workloads, nemeses }: Choices): 
     timing,
   }),
   ...inGroup('Environment', {
-    env: simulationOnly,
+    env: withReader(
+      simulationOnly.read,
+      'sim',
+      'simulate every seed; by default, most seeds of the workload commands run on isolated processes',
+    ),
     'node-count': withNumber(`number of nodes ${perSeed}`),
     ...fileSystem,
     network,

@@ -45,7 +45,9 @@ export async function recordExploration(recording: ExploreRecording, result: Exp
   const repeat =
     report.failing === null
       ? formatCommand('explore', workFlags, { seed: setup.request.seed, shard: shard && formatShard(shard) })
-      : singleSeedCommand(workFlags, report.failing.seed, recording.options);
+      : report.failing.needsFullCommand === true
+        ? fullCommandOf(result)(report.failing.seed)
+        : singleSeedCommand(workFlags, report.failing.seed, recording.options);
   return { ...runResult(recordedOutcome(report.outcome, record), run, setup.store), repeatCommand: repeat };
 }
 

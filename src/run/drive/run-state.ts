@@ -13,6 +13,7 @@ import { hasUnexcusedFinding, hasViolatedProperty } from '../judge/judge-run.ts'
 import type { ScriptRecorder } from '../script/recorder.ts';
 import type { Position } from '../plan/script.ts';
 import { exitFindings } from '../../report/failure-symptom.ts';
+import type { Cut } from './cut.ts';
 import type { Director } from './director.ts';
 import { EventRecorder } from './event-recorder.ts';
 import { readDump } from '../../core/store-commands.ts';
@@ -41,6 +42,7 @@ export interface DriveOptions {
   readonly choices?: Choices | undefined;
   readonly recorder?: ScriptRecorder | undefined;
   readonly director?: Director | undefined;
+  readonly cut?: Cut | undefined;
   readonly omitsClockFaults?: true | undefined;
   /** Remarks that the store's client has made. The driver records them in the history. */
   readonly remarks?: readonly string[] | undefined;
@@ -78,6 +80,7 @@ export class RunState {
   readonly journal: Journal;
   readonly recorder: ScriptRecorder | undefined;
   readonly director: Director | undefined;
+  readonly cut: Cut | undefined;
   readonly events: EventRecorder;
   readonly watches: Watches;
   /** An object in which the dumps differ, while a quiet point still waits for them to agree. */
@@ -120,6 +123,7 @@ export class RunState {
     this.journal = journal;
     this.recorder = recorder;
     this.director = director;
+    this.cut = options.cut;
     this.rulings = new Rulings(test, () => this.#readClusterState());
     this.events = new EventRecorder(cluster, mark);
     this.watches = new Watches(this);

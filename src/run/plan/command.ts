@@ -100,6 +100,7 @@ function planFlags(test: Test): readonly string[] {
   args.push(...recoveryFlags(test));
   if (typeof plan.upgradeFrom === 'string') args.push(`--upgrade-from ${quote(plan.upgradeFrom)}`);
   if (plan.stopsEarly === true) args.push('--stop-early');
+  if (plan.cutAt !== undefined) args.push(`--cut-at ${inSeconds(plan.cutAt)}`);
   if (plan.claim !== undefined) args.push(`--claim ${plan.claim}`);
   if (plan.availability !== undefined)
     args.push(`--availability ${plan.availability === 1 ? 'total' : String(plan.availability)}`);

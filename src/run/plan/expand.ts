@@ -100,6 +100,10 @@ export interface PlanRequest {
   /** Starts the nodes from prepared data folders. Only for stores in simulation. */
   readonly prepared?: true | undefined;
   readonly stopsEarly?: boolean | undefined;
+  /** In seconds. */
+  readonly cutAt?: number | undefined;
+  /** Set by a search for a run on isolated processes. The value is the environment in which a user can repeat the run. */
+  readonly isolatedAs?: 'local' | 'docker' | undefined;
   readonly optionalNemeses?: RunPlan['optionalNemeses'];
   /** The value of `--claim`: the name of a consistency model. */
   readonly claim?: string | undefined;
@@ -201,7 +205,9 @@ const readFixedFaults = ({ schedule, script }: PlanRequest): RunPlan['pattern'] 
 const readSearchSettings = ({
   optionalNemeses,
   stopsEarly,
-}: PlanRequest): Pick<RunPlan, 'optionalNemeses' | 'stopsEarly'> => ({
+  cutAt,
+}: PlanRequest): Pick<RunPlan, 'optionalNemeses' | 'stopsEarly' | 'cutAt'> => ({
+  ...(cutAt !== undefined && { cutAt: readDuration('cut-at', cutAt) }),
   ...(optionalNemeses && { optionalNemeses }),
   ...(stopsEarly === true && { stopsEarly }),
 });

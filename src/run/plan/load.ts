@@ -31,6 +31,8 @@ export interface Load {
   readonly timeouts?: (plan: RunPlan, call: Call) => Pick<RunPlan, 'attemptTimeout' | 'operationTimeout'>;
   /** Returns the longest time for which one call waits for equal dumps. The replicas get `within` to agree. */
   quietPointTime(plan: RunPlan, within: Duration): Duration;
+  /** Whether a search gains by running the plan on plain processes. They cannot skip idle time, as a simulation does. */
+  suitsRealTime(plan: RunPlan): boolean;
   /** Rewords the advice to run longer. */
   adaptAdvice<One extends Statement>(statement: One): One;
   /** Whether the main phase ends with the workload's last call, so that the time limit is only a bound. */
@@ -62,6 +64,7 @@ const continuous: Load = {
   validate: () => {},
   rate: (plan) => plan.rate,
   quietPointTime: () => seconds(0),
+  suitsRealTime: () => false,
   adaptAdvice: (statement) => statement,
   endsItself: false,
   endsAtFailure: false,
@@ -74,6 +77,9 @@ const continuous: Load = {
   tracesFailures: true,
 };
 
+/** Each round waits at least twice for the dumps to settle, for up to this many seconds. */
+const maxRealSettling = 2;
+
 const rounds: Load = {
   name: 'rounds',
   defaults: roundDefaults,
@@ -83,6 +89,7 @@ const rounds: Load = {
     f === readDump ? { ...plan, operationTimeout: maxDumpTime(value as DumpRequest) } : plan,
   quietPointTime: (plan, within) =>
     maxDumpTime({ settlesFor: seconds(Number(plan.workloadOptions['deadline'])), within }),
+  suitsRealTime: (plan) => Number(plan.workloadOptions['deadline']) <= maxRealSettling,
   adaptAdvice: withRoundAdvice,
   endsItself: true,
   endsAtFailure: true,

@@ -128,6 +128,8 @@ export interface RunPlan {
   readonly optionalNemeses?: readonly string[] | undefined;
   /** Whether the run ends at the first violation. If so, a scripted run also skips the final reads after a stall. */
   readonly stopsEarly?: boolean | undefined;
+  /** `--cut-at`: the main phase ends after this time. Unlike a shorter `timeLimit`, it does not change the faults before it. */
+  readonly cutAt?: Duration | undefined;
   /** `--claim`: if set, the history is checked against this model instead of the system's claims. */
   readonly claim?: Guarantee | undefined;
   /** `--availability`: the fraction of calls that must succeed. */
@@ -421,6 +423,7 @@ export const rateLimits = [0.1, 1_000_000] as const;
 /** The minimum and maximum of each duration flag, in seconds. */
 export const durationLimits = {
   'time-limit': [0.1, 86_400],
+  'cut-at': [0.1, 864_000],
   'nemesis-interval': [0.01, 86_400],
   'fault-pattern timeout': [0.01, 3_600],
   'recovery-time': [0.1, 36_000],

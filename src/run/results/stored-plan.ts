@@ -222,6 +222,7 @@ const schema: v.GenericSchema<unknown, PlanFile> = v.object({
     prepared: v.optional(v.literal(true)),
     optionalNemeses: v.optional(v.array(v.string())),
     stopsEarly: v.optional(v.boolean()),
+    cutAt: v.optional(duration),
     claim: v.optional(v.picklist([...anyConsistencyModels, ...workloadProperties])),
     availability: v.optional(fraction),
     failOn: v.optional(v.array(v.picklist(failOnChoices))),

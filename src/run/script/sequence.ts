@@ -24,7 +24,11 @@ const at = instant(0);
 
 /** An answered call is ordered by its reply, so it follows a fault that began while it was open. */
 function fromOperation({ f, type, input, called, returned, invokedAt, completedAt }: Operation): Step {
-  const { event: _event, ...request } = (f === readDump ? input : {}) as unknown as DumpRequest;
+  const {
+    event: _event,
+    givesUpAfter: _givesUpAfter,
+    ...request
+  } = (f === readDump ? input : {}) as unknown as DumpRequest;
   const value = f === readDump ? request : (input as Json);
   const end = type === 'ok' ? { index: returned, endedAt: completedAt } : { index: called, endedAt: invokedAt };
   return { action: { at, type: 'call', client: 0, f, key: noKey, value }, startedAt: invokedAt, ...end };

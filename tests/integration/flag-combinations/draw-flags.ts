@@ -128,6 +128,7 @@ export const drawnFlags: { readonly [Name in FlagName]?: string | ((flags: Combi
   'fail-on': ({ nemesis = '' }) =>
     /^(disk|all)/.test(nemesis) ? '- status' : '- - crash down status crash,down,status',
   'stop-early': '- on',
+  'cut-at': '- - - - 3',
   'second-recovery': '- - - all restart',
   seeds: '- - - - - - - - 2',
   'keep-data': '- always never',

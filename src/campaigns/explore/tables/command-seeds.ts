@@ -1,6 +1,7 @@
 /** The kind of seed that tests a store with its own commands (see workloads/commands). */
 import { UsageError } from '../../../core/errors.ts';
 import { type NemesisList, everything, includesAll } from '../../../core/options/nemesis-list.ts';
+import type { Settings } from '../../../core/options/settings.ts';
 import type { Random } from '../../../core/random.ts';
 import { adminFunctions } from '../../../protocol/store-accessors.ts';
 import type { PlanRequest } from '../../../run/plan/expand.ts';
@@ -42,6 +43,9 @@ const fitAnyCount: ReadonlySet<string> = new Set([everything, 'none', 'stop', 'a
 /** The probability that a seed adds each nemesis to its graceful stops. Restarts find the most for their cost. */
 const odds = { kill: 0.3, power: 0.15, pause: 0.1, partition: 0.1 };
 
+/** Isolated processes cannot inject these faults. */
+export const simulatedNemeses: readonly string[] = ['power', 'partition'];
+
 export const commandNemeses: readonly string[] = ['stop', 'admin', ...Object.keys(odds)];
 
 function drawNemeses(
@@ -61,16 +65,24 @@ function drawNemeses(
   return { nemesis: nemesis.length === 0 ? ['none'] : nemesis, optionalNemeses };
 }
 
-function draw({ base, commands }: SearchContext, random: Random): Partial<PlanRequest> {
+/** A user's file is always sent whole. */
+function scaleRounds(base: PlanRequest, test: Test, size: number): Settings {
+  const { rounds, file } = userSettings(base, test).workload;
+  if (size === 1 || rounds !== undefined || file !== undefined) return {};
+  return { 'workload.rounds': Math.ceil(size * Number(test.plan.workloadOptions['rounds'])) };
+}
+
+function draw({ base, commands, size = 1 }: SearchContext, random: Random): Partial<PlanRequest> {
   const test = commands as Test;
-  const counts = (base.nemesis ?? []).every((name) => fitAnyCount.has(name)) ? nodeCounts : [test.plan.nodes.length];
+  const fitting = size < 1 ? nodeCounts.slice(0, -1) : nodeCounts;
+  const counts = (base.nemesis ?? []).every((name) => fitAnyCount.has(name)) ? fitting : [test.plan.nodes.length];
   const nodeCount = base.nodeCount ?? random.fork('nodes').pick(counts);
   const options = drawSystem(userSettings(base, test).system, test, random.fork('store options'));
   return {
     workload: test.plan.workload,
     nodeCount,
     pattern: undefined,
-    set: { ...base.set, ...options },
+    set: { ...base.set, ...options, ...scaleRounds(base, test, size) },
     ...(includesAll(base.nemesis) && drawNemeses(base.nemesis ?? [], test, nodeCount, random.fork('nemeses'))),
   };
 }

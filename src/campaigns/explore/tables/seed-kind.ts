@@ -19,6 +19,8 @@ export interface SearchContext {
   readonly measured: FailoverFacts;
   /** A program's longest timeout or a store's failover time, in seconds. All drawn times are multiples of it. */
   readonly pace: number;
+  /** The size of the seed that is being drawn (see seed-sizes.ts). Default: 1. */
+  readonly size?: number;
 }
 
 export interface Need {

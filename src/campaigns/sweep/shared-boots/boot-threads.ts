@@ -2,7 +2,7 @@
 import { MessageChannel } from 'node:worker_threads';
 import { exportFolders } from '../../../environments/simulation/server/prepared-folders.ts';
 import type { Setup } from '../../run-test.ts';
-import { JobThread } from '../../seeds/seed-pool.ts';
+import { JobThread } from '../../seeds/seed-worker.ts';
 import type { BootState, WorkerBoot } from './boot-worker.ts';
 import { type BootControls, type BootJob, type CheckedBoot, runCheckedBoot } from './checked-boot.ts';
 

@@ -1,20 +1,23 @@
 /** The environment for a process that already runs in an enclosure. It starts a store's nodes beside that process. */
 import { invariant } from '../../../core/errors.ts';
-import type { Environment } from '../../environment.ts';
+import type { Deployment, Environment } from '../../environment.ts';
 import { RealCluster, startCluster } from '../../real/real-cluster.ts';
-import { basicFaultKinds } from '../../real/real-faults.ts';
 import type { StoreImages } from '../../simulation/server/container/store-images.ts';
-import { StorePlatform } from '../store-platform.ts';
+import { type NodePorts, StorePlatform } from '../store-platform.ts';
+import { enclosedFaults } from './enclosure.ts';
 import { ImagePlatform } from './image-platform.ts';
 import { startInitialized } from './initialized-folders.ts';
 
 /** Nothing outlives an enclosure, so it needs no process that cleans up after it. */
 const noJanitor = () => ({ pid: undefined, register: () => {}, forget: () => {}, close: async () => {} });
 
-/** Without `images`, the nodes run this machine's programs. */
-export const enclosed = (images: StoreImages): Environment => ({
+/**
+ * Without `images`, the nodes run this machine's programs. Their folders may be `copied` from an earlier cluster only if
+ * all clusters have the same options.
+ */
+export const enclosed = (images: StoreImages, folders: 'copied' | 'empty'): Environment => ({
   name: 'local',
-  faults: new Set(basicFaultKinds),
+  ...enclosedFaults,
   async deploy(deployment, signal) {
     const { system } = deployment;
     invariant(system.kind === 'store', () => 'only a store runs in an enclosure');
@@ -23,9 +26,10 @@ export const enclosed = (images: StoreImages): Environment => ({
         () => new RealCluster(deployment, new ImagePlatform(deployment, system, images, noJanitor)),
         signal,
       );
-    return await startInitialized(deployment, async (placed, earlierPorts) => {
+    const start = async (placed: Deployment, earlierPorts?: NodePorts) => {
       const platform = new StorePlatform(placed, system, { janitor: noJanitor, earlierPorts });
       return { cluster: await startCluster(() => new RealCluster(placed, platform), signal), ports: platform.ports };
-    });
+    };
+    return folders === 'copied' ? await startInitialized(deployment, start) : (await start(deployment)).cluster;
   },
 });

@@ -1,9 +1,23 @@
-/**
- * An enclosure is a set of namespaces for untraced processes, which the supervisor creates without root
- * (`supervisor/native/isolation/enclosure.c`). Its processes reach no other host, use none of the machine's ports, and
- * write only to memory. They all end with its first command.
- */
+import { readFileSync } from 'node:fs';
+import { availableParallelism } from 'node:os';
+import type { Environment } from '../../environment.ts';
 import { buildSupervisor } from '../../supervisor/supervisor-build.ts';
+
+/** The nodes share one network and have no disks of their own, so only signals and the store's client inject faults. */
+export const enclosedFaults: Pick<Environment, 'faults' | 'limitations'> = {
+  faults: new Set(['kill', 'pause', 'membership']),
+  limitations: new Map([['kill:power', 'Isolated processes cannot lose power.']]),
+};
+
+/** Returns some of the cores that this process may use. The choice depends on its id, so that two searches rarely collide. */
+function chooseCores(count: number): readonly number[] {
+  const list = /^Cpus_allowed_list:\s*(.+)$/m.exec(readFileSync('/proc/self/status', 'utf8'))?.[1] ?? '';
+  const cores = list.split(',').flatMap((range) => {
+    const [first = 0, last = first] = range.split('-').map(Number);
+    return Array.from({ length: last - first + 1 }, (_, index) => first + index);
+  });
+  return Array.from({ length: count }, (_, index) => cores[(process.pid + index) % cores.length] as number);
+}
 
 /**
  * Returns the program and the arguments that run a command in a new enclosure. If the machine cannot create one, that
@@ -11,10 +25,11 @@ import { buildSupervisor } from '../../supervisor/supervisor-build.ts';
  * With `hasContainers`, the command may run servers in their images.
  * @throws SupervisorUnavailable
  */
-export const enclose = (
+export function enclose(
   command: readonly string[],
   hasContainers = false,
-): readonly [program: string, args: readonly string[]] => [
-  buildSupervisor(),
-  [hasContainers ? 'isolate-containers' : 'isolate', ...command],
-];
+  maxCores: number = Infinity,
+): readonly [program: string, args: readonly string[]] {
+  const pinning = maxCores < availableParallelism() ? ['taskset', '-c', chooseCores(maxCores).join()] : [];
+  return [buildSupervisor(), [hasContainers ? 'isolate-containers' : 'isolate', ...pinning, ...command]];
+}

@@ -1,5 +1,5 @@
 /** In the main phase, the clients run the workload while the nemeses inject and heal faults. */
-import { type Cancel, type Duration, type Instant, plus, seconds } from '../../../core/time.ts';
+import { type Cancel, type Duration, type Instant, nanoseconds, plus, seconds } from '../../../core/time.ts';
 import { hasFixedFaults } from '../../plan/plan.ts';
 import { mainPhaseLength } from '../../plan/scheduled-faults.ts';
 import { checkGroupTargets } from '../../schedule/named-targets.ts';
@@ -45,9 +45,15 @@ export class MainPhase extends RunPhase {
     const length = watches.timing?.mainLength(world.now()) ?? timeLimit;
     if (length === 0 || length > timeLimit) run.deadline = plus(run.enteredAt, length);
     run.isViolated = !run.interrupted && watches.violations.isViolated(world.now());
-    if (run.interrupted || run.isViolated || this.#isStalled) return this.go.next();
+    if (run.interrupted || run.isViolated || this.#isStalled || this.#isCut()) return this.go.next();
     if (!run.isLate || run.player !== null) return;
     if (!this.#extension.continues(world.now(), run.journal.events, watches.timing)) this.go.next();
+  }
+
+  #isCut(): boolean {
+    const { test, world, enteredAt, cut } = this.run;
+    const elapsed = nanoseconds(world.now() - enteredAt);
+    return elapsed >= (test.plan.cutAt ?? cut?.poll(elapsed) ?? Infinity);
   }
 
   /** With `isStalled`, the phase is not extended, so that the liveness phase sees the faults that are active now. */

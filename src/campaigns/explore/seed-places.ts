@@ -1,0 +1,207 @@
+/**
+ * Runs each seed of the workload `commands` where it is cheapest: on isolated processes if they support its faults and
+ * options, and otherwise in simulation.
+ *
+ * Isolated processes run in real time on a busy machine, so their first run only screens. It waits briefly for late data,
+ * and its failure counts only if its commands and faults fail again with the full waiting times: in simulation, or else on
+ * isolated processes that have the machine to themselves.
+ */
+import { UnsupportedError, UsageError, messageOf } from '../../core/errors.ts';
+import { type Duration, nanoseconds, seconds } from '../../core/time.ts';
+import { type StoreImages, provideImages } from '../../environments/simulation/server/container/store-images.ts';
+import { projectOf } from '../../protocol/store-accessors.ts';
+import { loadOf } from '../../run/plan/load.ts';
+import type { PlanRequest } from '../../run/plan/expand.ts';
+import { type Test, systemOptionsOf } from '../../run/plan/plan.ts';
+import { type Script, faultsIn } from '../../run/plan/script.ts';
+import { note } from '../events.ts';
+import { type Setup, planTest } from '../run-test.ts';
+import { type SeedResult, isConclusive, isFailing, isStopped } from '../seed-result.ts';
+import { identifyGroup } from '../seeds/failure-groups.ts';
+import type { PlannedRun } from '../seeds/seed-job.ts';
+import type { Run } from '../seeds/seed-pool.ts';
+import { simulatedNemeses } from './tables/command-seeds.ts';
+
+export interface PlacedResult {
+  readonly result: SeedResult;
+  /** The request of the run that gave the result. */
+  readonly request: PlanRequest;
+  /** If `request` has a script, this is the request of the run from which that script was read. */
+  readonly screened?: PlanRequest;
+}
+
+type IsolatedRun = PlannedRun & { readonly isolation: { readonly images: StoreImages } };
+
+/** The first wait for a lasting difference between dumps. It grows whenever a failure turns out to be none. */
+const firstWait = seconds(2);
+const waitGrowth = 3;
+const maxWait = seconds(3600);
+
+/** Counts how often only the other place could give a verdict on a seed. */
+class Reliability {
+  #verdicts = 0;
+  #misses = 0;
+
+  get isUsable(): boolean {
+    return this.#misses < 2 || this.#misses <= this.#verdicts;
+  }
+
+  addVerdict(): void {
+    if (this.isUsable) this.#verdicts++;
+  }
+
+  /** Returns whether this miss has made the place unusable. */
+  addMiss(): boolean {
+    const wasUsable = this.isUsable;
+    this.#misses++;
+    return wasUsable && !this.isUsable;
+  }
+}
+
+export class SeedPlaces {
+  readonly #setup: Setup;
+  readonly #signal: AbortSignal;
+  readonly #isolation = new Reliability();
+  readonly #simulation = new Reliability();
+  /** The lowest seed in which each group of failures was confirmed. */
+  readonly #confirmed = new Map<string, number>();
+  readonly #screenings = new Map<number, Promise<PlacedResult>>();
+  #wait: Duration = firstWait;
+
+  constructor(setup: Setup, signal: AbortSignal) {
+    this.#setup = setup;
+    this.#signal = signal;
+  }
+
+  /** If one place has no verdict on the seed, the other place runs it too. */
+  async run(planned: PlannedRun, run: Run): Promise<PlacedResult> {
+    const own = this.#simulation.isUsable ? planned : withoutSimulatedFaults(planned);
+    const isolated = this.#isolation.isUsable ? await this.#isolate(own) : null;
+    if (isolated === null) return await this.#simulateFirst(planned, run);
+    const first = await orUsageError(this.#screen(isolated, run));
+    if (!(first instanceof Error) && isDecided(first)) return first;
+    if (!this.#simulation.isUsable) return orThrow(first);
+    const second = await this.#simulate(planned, run);
+    if (isDecided(second) && this.#isolation.addMiss())
+      note(
+        this.#setup.observer,
+        `The search goes on in simulation, which is slower, because isolated processes gave no verdict. ${explain(first)}`,
+      );
+    return second;
+  }
+
+  async #simulate(planned: PlannedRun, run: Run): Promise<PlacedResult> {
+    const placed = { result: await run(planned), request: planned.request };
+    if (isDecided(placed)) this.#simulation.addVerdict();
+    return placed;
+  }
+
+  async #simulateFirst(planned: PlannedRun, run: Run): Promise<PlacedResult> {
+    const first = await orUsageError(this.#simulate(planned, run));
+    const isRefused = first instanceof Error ? first instanceof UnsupportedError : isStopped(first.result);
+    const isolated =
+      isRefused && this.#isolation.isUsable ? await this.#isolate(withoutSimulatedFaults(planned)) : null;
+    const second = isolated && (await orUsageError(this.#screen(isolated, run)));
+    if (second === null || second instanceof Error || !isDecided(second)) return orThrow(first);
+    if (this.#simulation.addMiss())
+      note(
+        this.#setup.observer,
+        `The search goes on with isolated processes only, so it has no power losses, partitions or exact replays. The simulation could not run the store: ${explain(first)}`,
+      );
+    return second;
+  }
+
+  /** Returns null if the seed needs the simulation. */
+  async #isolate(planned: PlannedRun): Promise<IsolatedRun | null> {
+    const test = this.#plan(planned.request);
+    if (test?.system.kind !== 'store' || !loadOf(test).suitsRealTime(test.plan)) return null;
+    const { system, plan } = test;
+    const images = await provideImages(system, { nodes: plan.nodes, options: systemOptionsOf(plan) }, this.#signal);
+    const isolatedAs = images.size > 0 || projectOf(system) !== undefined ? 'docker' : 'local';
+    const request = { ...planned.request, isolatedAs } as const;
+    return this.#plan(request) === null ? null : { ...planned, request, isolation: { images } };
+  }
+
+  /** Returns null if the environment does not support one of the request's faults or options. */
+  #plan(request: PlanRequest): Test | null {
+    try {
+      return planTest({ ...this.#setup, request }, request.seed);
+    } catch (error) {
+      if (error instanceof UsageError) return null;
+      throw error;
+    }
+  }
+
+  async #screen(planned: IsolatedRun, run: Run): Promise<PlacedResult> {
+    const { seed } = planned.request;
+    const screening = this.#screenAndConfirm(planned, run);
+    this.#screenings.set(seed, screening);
+    return await screening.finally(() => this.#screenings.delete(seed));
+  }
+
+  /** Seeds that run side by side often fail alike, so each waits for the lower ones, and only the lowest is confirmed. */
+  async #isConfirmedBefore(result: SeedResult): Promise<boolean> {
+    const isConfirmed = (): boolean => (this.#confirmed.get(identifyGroup(result)) ?? Infinity) < result.seed;
+    if (isConfirmed()) return true;
+    await Promise.allSettled([...this.#screenings].flatMap(([seed, one]) => (seed < result.seed ? [one] : [])));
+    return isConfirmed();
+  }
+
+  async #screenAndConfirm(planned: IsolatedRun, run: Run): Promise<PlacedResult> {
+    const { request, isolation } = planned;
+    const givesUpAfter = this.#wait;
+    const { script, ...result } = await run({ ...planned, isolation: { ...isolation, givesUpAfter } });
+    if (isDecided({ result })) this.#isolation.addVerdict();
+    if (script === undefined || (await this.#isConfirmedBefore(result)))
+      return { result, request };
+    const second = { ...(await this.#confirm(planned, script, run)), screened: request };
+    if (isFailing(second.result)) {
+      const group = identifyGroup(second.result);
+      this.#confirmed.set(group, Math.min(request.seed, this.#confirmed.get(group) ?? Infinity));
+      return second;
+    }
+    this.#wait = nanoseconds(Math.min(maxWait, Math.max(this.#wait, waitGrowth * givesUpAfter)));
+    if (result.findings.length > 0)
+      note(
+        this.#setup.observer,
+        `Seed ${request.seed} does not count as failed, because this did not recur: ${result.reasons[0]}`,
+      );
+    return second;
+  }
+
+  /** These runs are neither cut short nor dropped when the time is up, because that could lose a failure. */
+  async #confirm({ request: screened, isolation }: IsolatedRun, script: Script, run: Run): Promise<PlacedResult> {
+    const used = [...new Set(faultsIn(script).map(({ nemesis }) => nemesis))];
+    const request = { ...screened, script, nemesis: used.length === 0 ? ['none'] : used };
+    if (this.#simulation.isUsable) {
+      const simulated = await orUsageError(this.#simulate({ request: { ...request, isolatedAs: undefined } }, run));
+      if (!(simulated instanceof Error) && isFailing(simulated.result)) return simulated;
+    }
+    return { result: await run({ request, isolation: { ...isolation, isAlone: true } }), request };
+  }
+}
+
+/** A seed that is inconclusive only because of its size would be so in any place. */
+const isDecided = ({ result }: Pick<PlacedResult, 'result'>): boolean =>
+  isConclusive(result) ||
+  result.commandTally?.isShort === true ||
+  (result.cause?.kind === 'coverage' && result.coverage.every(({ name, met }) => met || name === 'faults happened'));
+
+/** Leaves out the faults that the seed has drawn and that need the simulation. Those that the user has named remain. */
+function withoutSimulatedFaults({ request, ...planned }: PlannedRun): PlannedRun {
+  const isKept = (name: string): boolean =>
+    !simulatedNemeses.includes(name) || !request.optionalNemeses?.includes(name);
+  const nemesis = request.nemesis?.filter(isKept);
+  return { ...planned, request: { ...request, nemesis: nemesis?.length === 0 ? ['none'] : nemesis } };
+}
+
+const orUsageError = (running: Promise<PlacedResult>): Promise<PlacedResult | UsageError> =>
+  running.catch((error: unknown) => (error instanceof UsageError ? error : Promise.reject(error)));
+
+function orThrow(placed: PlacedResult | UsageError): PlacedResult {
+  if (placed instanceof Error) throw placed;
+  return placed;
+}
+
+const explain = (placed: PlacedResult | UsageError): string =>
+  (placed instanceof Error ? messageOf(placed) : (placed.result.reasons[0] ?? '')).split('\n', 1).join();

@@ -1,0 +1,54 @@
+/**
+ * The seeds of a store start small, so that a search gives its first verdicts within seconds. Later seeds mix in larger
+ * sizes, which reach more states. A size is a multiple of the usual number of rounds or faults.
+ */
+import { seeded } from '../../core/random.ts';
+import type { PlanRequest } from '../../run/plan/expand.ts';
+import { lastScenarioPaces } from '../../run/schedule/failovers/plan.ts';
+import { rounded } from '../calibration/calibration.ts';
+import { type SeedResult, ignoreUnusedNemeses } from '../seed-result.ts';
+import { seedsPerMachine } from './exploration.ts';
+
+const small = 0.3;
+const firstSmallSeeds = 6;
+const laterSizes = [small, 1, 1, 1];
+/** A search with at most this many seeds has no small ones, because it would test too little as a whole. */
+const maxSeedsOfShortSearch = 10;
+/** A store that takes longer to fail over, in seconds, gets fewer faults per seed. */
+const maxUsualPace = 5;
+
+/**
+ * `first` and `wanted` describe the whole search, so a seed has the same size in any shard. The shards of a search that
+ * only time limits are `seedsPerMachine` apart, and each starts small.
+ */
+export function sizeOf(seed: number, { first, wanted }: { readonly first: number; readonly wanted: number }): number {
+  if (wanted <= maxSeedsOfShortSearch) return 1;
+  return (seed - first) % seedsPerMachine < firstSmallSeeds ? small : seeded(seed).fork('size').pick(laterSizes);
+}
+
+/** Returns the time limit of a seed with continuous load. It always leaves time for a whole fault. */
+export function scaleTimeLimit(
+  { timeLimit, nemesisInterval = 0, pattern }: Partial<PlanRequest>,
+  size: number,
+  pace: number,
+): number | undefined {
+  const scale = size * Math.min(1, maxUsualPace / pace);
+  if (timeLimit === undefined || scale >= 1) return timeLimit;
+  const hasScenarios = pattern?.name === 'failovers' || pattern?.name === 'recoveries';
+  const fixed = Math.min(timeLimit, hasScenarios ? lastScenarioPaces * pace : 2 * nemesisInterval);
+  return Math.max(0.1, rounded(fixed + scale * (timeLimit - fixed)));
+}
+
+/** The search as a whole needs one seed that meets this goal. */
+const enoughCommands = 'enough commands and comparisons';
+
+/** Counts a small seed as valid if it only had too few commands, or too few faults to use all its nemeses. */
+export function judgeSize(result: SeedResult, size: number): SeedResult {
+  const { kind, coverage, commandTally } = result;
+  const isShort = commandTally?.isShort === true;
+  const own = commandTally && { ...result, coverage: [...coverage, { name: enoughCommands, met: !isShort }] };
+  if (size >= 1) return own ?? result;
+  if (isShort && kind === 'inconclusive' && coverage.every(({ met }) => met))
+    return { ...own!, kind: 'valid', reasons: [], cause: undefined };
+  return ignoreUnusedNemeses(own ?? result);
+}

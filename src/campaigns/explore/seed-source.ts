@@ -1,0 +1,122 @@
+/** Plans the runs of a search's seeds, and remembers for each seed which request repeats its result. */
+import { UnsupportedError } from '../../core/errors.ts';
+import type { PlanRequest } from '../../run/plan/expand.ts';
+import { type SeedResult, isConclusive, isFailing, refusedResult } from '../seed-result.ts';
+import { Overdue } from '../seeds/run-in-order.ts';
+import { futileSeeds } from '../seeds/run-seeds.ts';
+import type { PlannedRun } from '../seeds/seed-job.ts';
+import type { Run } from '../seeds/seed-pool.ts';
+import { AvoidedCommands } from './avoided-commands.ts';
+import type { SearchMemory } from './checkpoint.ts';
+import { type CrashCases, requestOfCase, withCase } from './crash-cases.ts';
+import { planFollowUp } from './follow-ups.ts';
+import type { Swarm } from './seed-draws.ts';
+import type { PlacedResult, SeedPlaces } from './seed-places.ts';
+import { judgeSize } from './seed-sizes.ts';
+
+export interface SourceOptions {
+  readonly swarm: Swarm;
+  /** The first seed of this shard. It is neither cut short nor dropped, so that every search has a verdict. */
+  readonly first: number;
+  readonly memory: Pick<SearchMemory, 'avoidance' | 'requests'>;
+  readonly cases: CrashCases;
+  readonly sizeOf?: ((seed: number) => number) | undefined;
+  /** Whether the system is a node program or a store. Only their seeds have follow-ups, and are slow enough to cut short. */
+  readonly isSupervised?: boolean;
+  /** See `planFollowUp`. */
+  readonly allowsTours?: boolean;
+  /** Set if seeds may use isolated processes. */
+  readonly places?: SeedPlaces | undefined;
+}
+
+export class SeedSource {
+  readonly avoided: AvoidedCommands;
+  readonly #options: SourceOptions;
+  /** The errors of the seeds in which the system did not start, or did something that its environment does not support. */
+  readonly #refusals = new Map<number, UnsupportedError>();
+  #hasRun = false;
+
+  constructor(options: SourceOptions) {
+    this.#options = options;
+    this.avoided = new AvoidedCommands(options.memory.avoidance);
+  }
+
+  get isolates(): boolean {
+    return this.#options.places !== undefined;
+  }
+
+  /** Returns the request that gives the seed's result. Saving and shrinking a failure must use it. */
+  readonly requestFor = (seed: number): PlanRequest =>
+    this.#options.memory.requests.get(seed)?.request ?? this.#draw(seed);
+
+  /** Returns the request for a printed command. Flags cannot express a script, so this is the run that it was read from. */
+  readonly commandRequestFor = (seed: number): PlanRequest =>
+    this.#options.memory.requests.get(seed)?.screened ?? this.requestFor(seed);
+
+  /** @throws UnsupportedError if the system was refused in every seed. That is a mistake in its definition, not a verdict. */
+  requireRun(): void {
+    const [error] = this.#refusals.values();
+    if (error !== undefined && !this.#hasRun) throw error;
+  }
+
+  /** `endsAt` is the end of `--for`, as a value of `Date.now()`. */
+  async run(seed: number, run: Run, isRerun: boolean, endsAt: number | undefined): Promise<SeedResult> {
+    const { first, cases, memory, isSupervised, sizeOf } = this.#options;
+    const mayDrop = endsAt !== undefined && seed !== first;
+    // A case needs its fault at one disk call, which a cut could leave out.
+    const cutsAt = mayDrop && isSupervised === true && !cases.bySeed.has(seed) ? endsAt : undefined;
+    if (isRerun) return withCase(cases, await run({ request: this.requestFor(seed), mayDrop }));
+    const drawn = this.#draw(seed);
+    const placed = await this.#runWithFollowUp({ request: drawn, cutsAt, mayDrop }, run);
+    const { cutAt } = placed.result;
+    const size = sizeOf?.(seed) ?? 1;
+    const result = withCase(cases, judgeSize(placed.result, cutAt === undefined ? size : 0));
+    if (cutAt !== undefined && !isConclusive(result)) throw new Overdue(true);
+    const request = cutAt === undefined ? placed.request : { ...placed.request, cutAt };
+    // Most seeds on isolated processes pass, and are never run again.
+    if (request !== drawn && (result.trace !== null || result.kind !== 'valid'))
+      memory.requests.set(seed, { request, screened: placed.screened });
+    // A resumed search may run a seed again.
+    else memory.requests.delete(seed);
+    this.avoided.add(result);
+    const dependsOnSearch = size !== 1 || request.cutAt !== undefined || result.commandTally !== undefined;
+    return dependsOnSearch && result.place === undefined ? { ...result, needsFullCommand: true } : result;
+  }
+
+  #draw(seed: number): PlanRequest {
+    const { cases, swarm, sizeOf } = this.#options;
+    const own = cases.bySeed.get(seed);
+    return own === undefined ? this.avoided.apply(swarm(seed, sizeOf?.(seed))) : requestOfCase(own, seed);
+  }
+
+  /** Returns the result of the follow-up if that fails, and otherwise the seed's own result. */
+  async #runWithFollowUp(planned: PlannedRun, run: Run): Promise<PlacedResult> {
+    const { isSupervised, allowsTours = false } = this.#options;
+    const own = await this.#runOnce(planned, run);
+    const mayFollow = isSupervised === true && !isFailing(own.result) && own.result.cutAt === undefined;
+    const request = mayFollow ? planFollowUp(planned.request, own.result, allowsTours) : null;
+    if (request === null) return own;
+    const result = await run({ ...planned, request });
+    return isFailing(result) ? { result, request } : own;
+  }
+
+  async #runOnce(planned: PlannedRun, run: Run): Promise<PlacedResult> {
+    const { places, isSupervised } = this.#options;
+    const { request } = planned;
+    try {
+      const placed = (await places?.run(planned, run)) ?? { result: await run(planned), request };
+      this.#hasRun = true;
+      return placed;
+    } catch (error) {
+      if (!(error instanceof UnsupportedError) || isSupervised !== true) throw error;
+      this.#refusals.set(request.seed, error);
+      if (this.#hasOnlyRefusals()) throw error;
+      return { result: refusedResult(request.seed, error.message), request };
+    }
+  }
+
+  #hasOnlyRefusals(): boolean {
+    const firstSeeds = Array.from({ length: futileSeeds }, (_, index) => this.#options.first + index);
+    return !this.#hasRun && firstSeeds.every((seed) => this.#refusals.has(seed));
+  }
+}

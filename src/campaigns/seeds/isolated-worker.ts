@@ -1,0 +1,99 @@
+/** Runs seeds and trials on plain processes in an enclosure. One process runs them all, so it loads the client only once. */
+import { mkdirSync } from 'node:fs';
+import { dirname } from 'node:path';
+import { execa } from 'execa';
+import { UnsupportedError } from '../../core/errors.ts';
+import { storedHooks } from '../../core/stored-hooks.ts';
+import { enclose } from '../../environments/local/isolated/enclosure.ts';
+import { bundledPath } from '../../environments/os/compiled-path.ts';
+import type { StoreImages } from '../../environments/simulation/server/container/store-images.ts';
+import { programName } from '../installation.ts';
+import { removeFolder } from '../scratch-runs.ts';
+import { isFailing } from '../seed-result.ts';
+import type { TrialRequest, TrialResult } from '../trials/trial.ts';
+import type { IsolatedJob, IsolatedRun } from './isolated-program.ts';
+import type { Isolation, RunResult, SeedJob, SeedProgress } from './seed-job.ts';
+import { type WorkerMessage, type WorkerReply, toError } from './serve-jobs.ts';
+
+/** The process gets its own group, so that harness decides what Ctrl-C stops. It exits when its channel closes. */
+const spawn = (hasContainers: boolean, maxCores: number | undefined) =>
+  execa(...enclose([process.execPath, bundledPath('isolated-program')], hasContainers, maxCores), {
+    ipc: true,
+    stdin: 'ignore',
+    stdout: 'ignore',
+    buffer: { ipc: false },
+    detached: true,
+    reject: false,
+  });
+
+export class IsolatedWorker {
+  /** The CPU time of the worker and its servers, up to the end of its latest seed. */
+  supervisedSeconds = 0;
+  readonly #maxCores: number | undefined;
+  /** Started by the first job. */
+  #process: ReturnType<typeof spawn> | undefined;
+
+  /** All workers of this process that have the same `maxCores` share those cores. */
+  constructor(maxCores?: number) {
+    this.#maxCores = maxCores;
+  }
+
+  /** @throws UnsupportedError if the enclosure cannot be created, or its process has ended. */
+  async trial(trial: TrialRequest, images: StoreImages): Promise<TrialResult> {
+    return await this.#send({ trial, images }, images, 'A shrinking trial');
+  }
+
+  async run(
+    job: SeedJob & { readonly isolation: Isolation },
+    onProgress: (progress: SeedProgress) => void,
+  ): Promise<RunResult> {
+    const { request, isolation, order } = job;
+    const { result, path, cpuSeconds } = await this.#send<IsolatedRun>(
+      { ...job, program: programName() },
+      isolation.images,
+      `Seed ${request.seed}`,
+      onProgress,
+    );
+    this.supervisedSeconds = cpuSeconds;
+    if (order !== undefined && isFailing(result)) await this.#copyOut(path, order.path);
+    return result;
+  }
+
+  /** Kills the processes, and waits until they are gone. */
+  async close(): Promise<void> {
+    const child = this.#process;
+    child?.kill('SIGKILL');
+    await child;
+  }
+
+  /** The enclosure writes only to its own memory. There is nothing to copy if the run was not worth keeping. */
+  async #copyOut(from: string, to: string): Promise<void> {
+    removeFolder(to);
+    mkdirSync(dirname(to), { recursive: true });
+    const { failed } = await execa('cp', ['-a', `/proc/${this.#process?.pid}/root${from}`, to], { reject: false });
+    if (failed) removeFolder(to);
+  }
+
+  async #send<Value>(
+    job: IsolatedJob,
+    images: StoreImages,
+    name: string,
+    onProgress?: (progress: SeedProgress) => void,
+  ): Promise<Value> {
+    const child = (this.#process ??= spawn(images.size > 0, this.#maxCores));
+    const filter = (received: unknown): boolean => {
+      const message = received as WorkerMessage<Value>;
+      if ('progress' in message) onProgress?.(message.progress);
+      return 'ok' in message;
+    };
+    const sent = child.sendMessage({ job, hooks: Object.keys(storedHooks) });
+    const [reply] = await Promise.all([child.getOneMessage({ filter }), sent]).catch(async (cause: unknown) => {
+      this.#process = undefined;
+      const { stderr } = await child;
+      throw new UnsupportedError(`The isolated processes have ended: ${stderr.slice(-400) || 'no message'}`, { cause });
+    });
+    const answer = reply as WorkerReply<Value>;
+    if (!answer.ok) throw toError(answer, name);
+    return answer.value;
+  }
+}
