@@ -15,6 +15,15 @@ export interface RunningSeed {
   progress?: Pick<Progress, 'phase' | 'active' | 'outage'>;
 }
 
+export interface FinishedSeeds {
+  seeds: number;
+  failed: number;
+  /** The operations of the seeds with continuous load. */
+  operations: number;
+  /** The comparisons of dumps in the seeds of the workload `commands`. */
+  comparisons: number;
+}
+
 export interface ShrinkProgress {
   /** The smallest failing run so far. Null until the failure has been repeated. */
   readonly size: RunSize | null;
@@ -36,7 +45,12 @@ export type CampaignEvent =
   /** `count` is null if only time limits the seeds. */
   | { readonly type: 'seeds-started'; readonly count: number | null; readonly isSimulated: boolean }
   /** Emitted every second while the seeds of a node program or a store run. `isLate` is set once `--for` is over. */
-  | { readonly type: 'seeds-running'; readonly running: readonly RunningSeed[]; readonly isLate: boolean }
+  | {
+      readonly type: 'seeds-running';
+      readonly running: readonly RunningSeed[];
+      readonly finished: FinishedSeeds;
+      readonly isLate: boolean;
+    }
   | { readonly type: 'seed-finished'; readonly result: SeedResult }
   /** A seed has failed, and the verdict may still take minutes. `path` is its folder, once it has one. */
   | {

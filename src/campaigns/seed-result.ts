@@ -133,7 +133,8 @@ export function ignoreUnusedNemeses(result: SeedResult): SeedResult {
     cause?.kind === 'coverage' &&
     refusedToStart === undefined &&
     coverage.every(({ name, met }) => met || name === 'faults happened');
-  if (!isOnlyGap || Object.keys(proven).length === 0 || nemeses.every((nemesis) => nemesis in proven)) return result;
+  const used = nemeses.filter((nemesis) => nemesis in proven);
+  if (!isOnlyGap || used.length === 0 || used.length === nemeses.length) return result;
   return { ...result, kind: 'valid', reasons: [], cause: undefined };
 }
 

@@ -24,12 +24,12 @@ export class Deadline implements Disposable {
   readonly #overdue = new AbortController();
   readonly #timer: NodeJS.Timeout;
 
-  /** `start` is a value of `performance.now()`. */
-  constructor({ seconds }: TimeBudget, start: number) {
+  /** `start` is a value of `performance.now()`. No seed is dropped until `hasResult` returns true. */
+  constructor({ seconds }: TimeBudget, start: number, hasResult: () => boolean) {
     const budgetMs = 1000 * seconds;
     const dropsAt = start + budgetMs + Math.max(minOvertimeMs, overtimeFraction * budgetMs) - cleanupMs;
     this.endsAt = Date.now() + start + budgetMs - performance.now();
-    this.#timer = setInterval(() => performance.now() >= dropsAt && this.#overdue.abort(), pollMs);
+    this.#timer = setInterval(() => performance.now() >= dropsAt && hasResult() && this.#overdue.abort(), pollMs);
   }
 
   get overdue(): AbortSignal {

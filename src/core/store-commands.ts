@@ -73,7 +73,11 @@ export interface CommandSupport {
 export type FileCommand = { readonly fileLine: string; readonly command: Json };
 
 export const isFileCommand = (value: unknown): value is FileCommand =>
-  typeof value === 'object' && value !== null && Object.keys(value).toSorted().join() === 'command,fileLine';
+  typeof value === 'object' &&
+  value !== null &&
+  'fileLine' in value &&
+  'command' in value &&
+  Object.keys(value).length === 2;
 
 /** The name of an object before and after a command, such as `table users`. It is null while the object does not exist. */
 export type ObjectChange = readonly [before: string | null, after: string | null];

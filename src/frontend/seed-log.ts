@@ -1,5 +1,5 @@
 /** Prints a line about the seeds of a campaign at regular intervals. */
-import type { CampaignEvent, RunningSeed } from '../campaigns/events.ts';
+import type { CampaignEvent, FinishedSeeds, RunningSeed } from '../campaigns/events.ts';
 import { phaseText } from '../campaigns/running-tests.ts';
 import { type SeedResult, isFailing } from '../campaigns/seed-result.ts';
 import { pluralize } from '../core/format.ts';
@@ -7,14 +7,14 @@ import { formatSeedRate } from './campaign-text.ts';
 
 type Running = Omit<CampaignEvent & { readonly type: 'seeds-running' }, 'type'>;
 
-const maxListed = 8;
+const maxListed = 6;
 
 export class SeedLog {
   readonly #note: (text: string) => void;
   readonly #interval: number;
   readonly #total: number | null;
   readonly #start = performance.now();
-  readonly #counts = { seeds: 0, failed: 0, operations: 0, comparisons: 0 };
+  readonly #counts = { seeds: 0, failed: 0 };
   #next: number;
   /** Whether the campaign reports its running seeds. Only those reports print a line then. */
   #hasRunning = false;
@@ -28,28 +28,24 @@ export class SeedLog {
   }
 
   add(result: SeedResult): void {
-    const { stable, replicas, rejected } = result.commandTally?.counts.comparisons ?? {};
     this.#counts.seeds++;
     this.#counts.failed += Number(isFailing(result));
-    if (stable === undefined) this.#counts.operations += result.figures.operations;
-    else this.#counts.comparisons += stable + (replicas ?? 0) + (rejected ?? 0);
-    if (!this.#hasRunning && this.#isDue()) this.#note(this.#describeSeeds());
+    if (!this.#hasRunning && this.#isDue()) this.#note(this.#describeSeeds(this.#counts));
   }
 
-  show({ running, isLate }: Running): void {
+  show({ running, finished, isLate }: Running): void {
     this.#hasRunning = true;
     if (!this.#isDue()) return;
-    const { seeds, operations, comparisons } = this.#counts;
+    const { seeds, operations, comparisons } = finished;
     const checked = [
       ...(operations > 0 ? [pluralize(operations, 'operation')] : []),
       ...(comparisons > 0 ? [pluralize(comparisons, 'comparison')] : []),
-    ];
+    ].join(' and ');
     const listed = running.toSorted((one, other) => one.seed - other.seed).slice(0, maxListed);
     const others = running.length > maxListed ? [`${running.length - maxListed} more`] : [];
-    const late = seeds === 0 ? 'The time is up, but the first seed always finishes' : 'The time is up. Finishing';
-    this.#note(
-      `${this.#describeSeeds()}${checked.length === 0 ? '' : `, ${checked.join(' and ')} checked`}. ${isLate ? late : 'Running'}: ${[...listed.map(describeSeed), ...others].join(', ')}`,
-    );
+    const late = seeds === 0 ? 'The time is up, but one seed must finish' : 'The time is up. Finishing';
+    const done = `${this.#describeSeeds(finished)}${checked === '' ? '' : `, ${checked} checked`}`;
+    this.#note(`${done}. ${isLate ? late : 'Running'}: ${[...listed.map(describeSeed), ...others].join(', ')}`);
   }
 
   #isDue(): boolean {
@@ -58,8 +54,7 @@ export class SeedLog {
     return true;
   }
 
-  #describeSeeds(): string {
-    const { seeds, failed } = this.#counts;
+  #describeSeeds({ seeds, failed }: Pick<FinishedSeeds, 'seeds' | 'failed'>): string {
     const done = this.#total === null ? pluralize(seeds, 'seed') : `${seeds} of ${this.#total} seeds`;
     return `${done}, ${formatSeedRate((1000 * seeds) / (performance.now() - this.#start))}, ${failed} failed`;
   }

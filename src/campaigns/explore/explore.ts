@@ -310,10 +310,11 @@ async function runSearch(search: Search, pool: SeedPool, { emit }: Observer<Expl
   const isCutShort = ({ count }: SeedTotals): boolean => signal.aborted && count < seeds.count;
   const examples = new Examples(search.kind.savesUndecidedSeed, state.memory.examples);
   const { options, seeds: source } = search;
+  const hasResult = (): boolean => source.finished.seeds > 0 || state.work.totals.count > 0;
   // If the time is already up, only the first seed or those that were dropped remain, and they run to their end.
   using deadline =
-    options.for && seeds.isOutOfTime?.() !== true ? new Deadline(options.for, findStart(search)) : undefined;
-  using _ = preparation && reportRunning(pool, seeds, setup.observer);
+    options.for && seeds.isOutOfTime?.() !== true ? new Deadline(options.for, findStart(search), hasResult) : undefined;
+  using _ = preparation && reportRunning(pool, source, seeds, setup.observer);
   const explainExit = explainFirstExit(seeds, setup.observer);
   const readTimes = startTimes(search, pool);
   let times = readTimes();
@@ -371,9 +372,10 @@ async function runSearch(search: Search, pool: SeedPool, { emit }: Observer<Expl
 const isConsecutive = ({ last, count, dropped = [] }: SeedTotals, first: number): boolean =>
   Math.max(last, ...dropped) === first + count + dropped.length - 1;
 
-function reportRunning({ running }: SeedPool, { isOutOfTime }: Seeds, { emit }: Observer): Disposable {
+function reportRunning({ running }: SeedPool, { finished }: SeedSource, seeds: Seeds, { emit }: Observer): Disposable {
   return setInterval(() => {
-    if (running.size > 0) emit({ type: 'seeds-running', running: [...running], isLate: isOutOfTime?.() === true });
+    const isLate = seeds.isOutOfTime?.() === true;
+    if (running.size > 0) emit({ type: 'seeds-running', running: [...running], finished, isLate });
   }, 1000);
 }
 

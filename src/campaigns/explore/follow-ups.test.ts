@@ -2,7 +2,19 @@ import { expect, test } from 'vitest';
 import type { PlanRequest } from '../../run/plan/expand.ts';
 import type { SeedResult } from '../seed-result.ts';
 import { fakeSeedResult } from '../testing/seed-results.ts';
-import { FollowUps } from './follow-ups.ts';
+import { createSearchState } from './checkpoint.ts';
+import { noCrashCases } from './crash-cases.ts';
+import { SeedSource } from './seed-source.ts';
+
+const createSource = (request: PlanRequest, allowsTours = false): SeedSource =>
+  new SeedSource({
+    swarm: () => request,
+    first: 1,
+    memory: createSearchState().memory,
+    cases: noCrashCases,
+    isSupervised: true,
+    allowsTours,
+  });
 
 const drawn = {
   system: 'raft',
@@ -17,9 +29,14 @@ const warned = fakeSeedResult(1, { lostCommitAfter: 12.5 });
 const violated = fakeSeedResult(1, { kind: 'violated' });
 
 async function follow(...results: SeedResult[]) {
-  const followUps = new FollowUps(() => drawn);
+  const followUps = createSource(drawn);
   const requests: PlanRequest[] = [];
-  const result = await followUps.runSeed(1, async (request) => results[requests.push(request) - 1] as SeedResult);
+  const result = await followUps.run(
+    1,
+    async ({ request }) => results[requests.push(request) - 1] as SeedResult,
+    false,
+    undefined,
+  );
   return { requests, result, saved: followUps.requestFor(1) };
 }
 
@@ -42,12 +59,14 @@ test.each([
   ['is not repeated if the store needs all its nodes', false, false, [false]],
 ])('a seed whose replicas differed %s', async (_name, liveness, failsOver, expected) => {
   const runs: unknown[] = [];
-  await new FollowUps(() => ({ system: 'kv', seed: 1, nemesis: ['partition'], liveness }), failsOver).runSeed(
+  await createSource({ system: 'kv', seed: 1, nemesis: ['partition'], liveness }, failsOver).run(
     1,
-    async (request) => {
+    async ({ request }) => {
       runs.push(request.liveness);
       return fakeSeedResult(1, { hasDifferingReplicas: true, leaderChanges: 1 });
     },
+    false,
+    undefined,
   );
   expect(runs).toEqual(expected);
 });

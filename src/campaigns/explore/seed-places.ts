@@ -7,6 +7,7 @@
  * isolated processes that have the machine to themselves.
  */
 import { UnsupportedError, UsageError, messageOf } from '../../core/errors.ts';
+import { seeded } from '../../core/random.ts';
 import { type Duration, nanoseconds, seconds } from '../../core/time.ts';
 import { type StoreImages, provideImages } from '../../environments/simulation/server/container/store-images.ts';
 import { projectOf } from '../../protocol/store-accessors.ts';
@@ -20,6 +21,8 @@ import { type SeedResult, isConclusive, isFailing, isStopped } from '../seed-res
 import { identifyGroup } from '../seeds/failure-groups.ts';
 import type { PlannedRun } from '../seeds/seed-job.ts';
 import type { Run } from '../seeds/seed-pool.ts';
+import { Slots } from '../seeds/slots.ts';
+import { isOnlyShort } from './seed-sizes.ts';
 import { simulatedNemeses } from './tables/command-seeds.ts';
 
 export interface PlacedResult {
@@ -36,6 +39,12 @@ type IsolatedRun = PlannedRun & { readonly isolation: { readonly images: StoreIm
 const firstWait = seconds(2);
 const waitGrowth = 3;
 const maxWait = seconds(3600);
+
+/** A simulated seed costs several isolated ones, so only some seeds keep the drawn faults that need the simulation. */
+const simulatedFaultProbability = 0.5;
+
+/** The seconds for which a long fault lasts. It allows a usual failover, and is short because the wait is real. */
+const longFaultTime = 2;
 
 /** Counts how often only the other place could give a verdict on a seed. */
 class Reliability {
@@ -65,7 +74,8 @@ export class SeedPlaces {
   readonly #simulation = new Reliability();
   /** The lowest seed in which each group of failures was confirmed. */
   readonly #confirmed = new Map<string, number>();
-  readonly #screenings = new Map<number, Promise<PlacedResult>>();
+  /** Seeds that run side by side often fail alike, so they are confirmed one at a time. */
+  readonly #confirmations = new Slots(1);
   #wait: Duration = firstWait;
 
   constructor(setup: Setup, signal: AbortSignal) {
@@ -75,7 +85,8 @@ export class SeedPlaces {
 
   /** If one place has no verdict on the seed, the other place runs it too. */
   async run(planned: PlannedRun, run: Run): Promise<PlacedResult> {
-    const own = this.#simulation.isUsable ? planned : withoutSimulatedFaults(planned);
+    const keepsFaults = seeded(planned.request.seed).fork('simulated faults').chance(simulatedFaultProbability);
+    const own = keepsFaults && this.#simulation.isUsable ? planned : withoutSimulatedFaults(planned);
     const isolated = this.#isolation.isUsable ? await this.#isolate(own) : null;
     if (isolated === null) return await this.#simulateFirst(planned, run);
     const first = await orUsageError(this.#screen(isolated, run));
@@ -118,7 +129,8 @@ export class SeedPlaces {
     const { system, plan } = test;
     const images = await provideImages(system, { nodes: plan.nodes, options: systemOptionsOf(plan) }, this.#signal);
     const isolatedAs = images.size > 0 || projectOf(system) !== undefined ? 'docker' : 'local';
-    const request = { ...planned.request, isolatedAs } as const;
+    const nemesisInterval = planned.request.nemesisInterval ?? longFaultTime;
+    const request = { ...planned.request, isolatedAs, nemesisInterval } as const;
     return this.#plan(request) === null ? null : { ...planned, request, isolation: { images } };
   }
 
@@ -133,27 +145,14 @@ export class SeedPlaces {
   }
 
   async #screen(planned: IsolatedRun, run: Run): Promise<PlacedResult> {
-    const { seed } = planned.request;
-    const screening = this.#screenAndConfirm(planned, run);
-    this.#screenings.set(seed, screening);
-    return await screening.finally(() => this.#screenings.delete(seed));
-  }
-
-  /** Seeds that run side by side often fail alike, so each waits for the lower ones, and only the lowest is confirmed. */
-  async #isConfirmedBefore(result: SeedResult): Promise<boolean> {
-    const isConfirmed = (): boolean => (this.#confirmed.get(identifyGroup(result)) ?? Infinity) < result.seed;
-    if (isConfirmed()) return true;
-    await Promise.allSettled([...this.#screenings].flatMap(([seed, one]) => (seed < result.seed ? [one] : [])));
-    return isConfirmed();
-  }
-
-  async #screenAndConfirm(planned: IsolatedRun, run: Run): Promise<PlacedResult> {
     const { request, isolation } = planned;
     const givesUpAfter = this.#wait;
     const { script, ...result } = await run({ ...planned, isolation: { ...isolation, givesUpAfter } });
     if (isDecided({ result })) this.#isolation.addVerdict();
-    if (script === undefined || (await this.#isConfirmedBefore(result)))
-      return { result, request };
+    const isConfirmed = (): boolean => (this.#confirmed.get(identifyGroup(result)) ?? Infinity) < request.seed;
+    if (script === undefined || isConfirmed()) return { result, request };
+    using _ = await this.#confirmations.take();
+    if (isConfirmed()) return { result, request };
     const second = { ...(await this.#confirm(planned, script, run)), screened: request };
     if (isFailing(second.result)) {
       const group = identifyGroup(second.result);
@@ -181,11 +180,9 @@ export class SeedPlaces {
   }
 }
 
-/** A seed that is inconclusive only because of its size would be so in any place. */
+/** A seed that was too short, or was cut short, would be inconclusive in the other place too. */
 const isDecided = ({ result }: Pick<PlacedResult, 'result'>): boolean =>
-  isConclusive(result) ||
-  result.commandTally?.isShort === true ||
-  (result.cause?.kind === 'coverage' && result.coverage.every(({ name, met }) => met || name === 'faults happened'));
+  isConclusive(result) || isOnlyShort(result) || result.cutAt !== undefined;
 
 /** Leaves out the faults that the seed has drawn and that need the simulation. Those that the user has named remain. */
 function withoutSimulatedFaults({ request, ...planned }: PlannedRun): PlannedRun {

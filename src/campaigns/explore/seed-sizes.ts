@@ -6,7 +6,7 @@ import { seeded } from '../../core/random.ts';
 import type { PlanRequest } from '../../run/plan/expand.ts';
 import { lastScenarioPaces } from '../../run/schedule/failovers/plan.ts';
 import { rounded } from '../calibration/calibration.ts';
-import { type SeedResult, ignoreUnusedNemeses } from '../seed-result.ts';
+import type { SeedResult } from '../seed-result.ts';
 import { seedsPerMachine } from './exploration.ts';
 
 const small = 0.3;
@@ -42,13 +42,20 @@ export function scaleTimeLimit(
 /** The search as a whole needs one seed that meets this goal. */
 const enoughCommands = 'enough commands and comparisons';
 
-/** Counts a small seed as valid if it only had too few commands, or too few faults to use all its nemeses. */
-export function judgeSize(result: SeedResult, size: number): SeedResult {
-  const { kind, coverage, commandTally } = result;
-  const isShort = commandTally?.isShort === true;
-  const own = commandTally && { ...result, coverage: [...coverage, { name: enoughCommands, met: !isShort }] };
-  if (size >= 1) return own ?? result;
-  if (isShort && kind === 'inconclusive' && coverage.every(({ met }) => met))
-    return { ...own!, kind: 'valid', reasons: [], cause: undefined };
-  return ignoreUnusedNemeses(own ?? result);
+/** The goals that a short run may miss by chance. The verdict on the search requires that some seed has met them. */
+const chanceGoals: ReadonlySet<string> = new Set(['faults happened', 'admin calls succeeded']);
+
+/** Whether the seed is inconclusive only because it had too few commands or faults. */
+export const isOnlyShort = ({ kind, cause, coverage, commandTally, refusedToStart }: SeedResult): boolean =>
+  kind === 'inconclusive' &&
+  refusedToStart === undefined &&
+  (cause?.kind === 'coverage' || commandTally?.isShort === true) &&
+  coverage.every(({ name, met }) => met || chanceGoals.has(name));
+
+/** Counts a small seed as valid if it is only short, and leaves it to the search as a whole to test enough. */
+export function judgeSize(result: SeedResult, isSmall: boolean): SeedResult {
+  const { coverage, commandTally } = result;
+  const goals = commandTally === undefined ? [] : [{ name: enoughCommands, met: commandTally.isShort !== true }];
+  const own = { ...result, coverage: [...coverage, ...goals] };
+  return isSmall && isOnlyShort(result) ? { ...own, kind: 'valid', reasons: [], cause: undefined } : own;
 }

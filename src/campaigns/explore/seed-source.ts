@@ -1,6 +1,7 @@
 /** Plans the runs of a search's seeds, and remembers for each seed which request repeats its result. */
 import { UnsupportedError } from '../../core/errors.ts';
 import type { PlanRequest } from '../../run/plan/expand.ts';
+import type { FinishedSeeds } from '../events.ts';
 import { type SeedResult, isConclusive, isFailing, refusedResult } from '../seed-result.ts';
 import { Overdue } from '../seeds/run-in-order.ts';
 import { futileSeeds } from '../seeds/run-seeds.ts';
@@ -16,7 +17,7 @@ import { judgeSize } from './seed-sizes.ts';
 
 export interface SourceOptions {
   readonly swarm: Swarm;
-  /** The first seed of this shard. It is neither cut short nor dropped, so that every search has a verdict. */
+  /** The first seed of this shard. It is never cut short, so that every search gets a result. */
   readonly first: number;
   readonly memory: Pick<SearchMemory, 'avoidance' | 'requests'>;
   readonly cases: CrashCases;
@@ -29,8 +30,13 @@ export interface SourceOptions {
   readonly places?: SeedPlaces | undefined;
 }
 
+const hasTestedNothing = (result: SeedResult): boolean =>
+  !isFailing(result) && result.nemeses.length > 0 && Object.keys(result.proven).length === 0;
+
 export class SeedSource {
   readonly avoided: AvoidedCommands;
+  /** What the seeds of this attempt have done. Unlike the totals, it does not wait for lower seeds. */
+  readonly finished: FinishedSeeds = { seeds: 0, failed: 0, operations: 0, comparisons: 0 };
   readonly #options: SourceOptions;
   /** The errors of the seeds in which the system did not start, or did something that its environment does not support. */
   readonly #refusals = new Map<number, UnsupportedError>();
@@ -62,16 +68,16 @@ export class SeedSource {
   /** `endsAt` is the end of `--for`, as a value of `Date.now()`. */
   async run(seed: number, run: Run, isRerun: boolean, endsAt: number | undefined): Promise<SeedResult> {
     const { first, cases, memory, isSupervised, sizeOf } = this.#options;
-    const mayDrop = endsAt !== undefined && seed !== first;
+    const mayDrop = endsAt !== undefined;
     // A case needs its fault at one disk call, which a cut could leave out.
-    const cutsAt = mayDrop && isSupervised === true && !cases.bySeed.has(seed) ? endsAt : undefined;
+    const cutsAt = seed !== first && isSupervised === true && !cases.bySeed.has(seed) ? endsAt : undefined;
     if (isRerun) return withCase(cases, await run({ request: this.requestFor(seed), mayDrop }));
     const drawn = this.#draw(seed);
     const placed = await this.#runWithFollowUp({ request: drawn, cutsAt, mayDrop }, run);
     const { cutAt } = placed.result;
     const size = sizeOf?.(seed) ?? 1;
-    const result = withCase(cases, judgeSize(placed.result, cutAt === undefined ? size : 0));
-    if (cutAt !== undefined && !isConclusive(result)) throw new Overdue(true);
+    const result = withCase(cases, judgeSize(placed.result, size < 1 || cutAt !== undefined));
+    if (cutAt !== undefined && (!isConclusive(result) || hasTestedNothing(result))) throw new Overdue(true);
     const request = cutAt === undefined ? placed.request : { ...placed.request, cutAt };
     // Most seeds on isolated processes pass, and are never run again.
     if (request !== drawn && (result.trace !== null || result.kind !== 'valid'))
@@ -79,8 +85,17 @@ export class SeedSource {
     // A resumed search may run a seed again.
     else memory.requests.delete(seed);
     this.avoided.add(result);
+    this.#count(result);
     const dependsOnSearch = size !== 1 || request.cutAt !== undefined || result.commandTally !== undefined;
     return dependsOnSearch && result.place === undefined ? { ...result, needsFullCommand: true } : result;
+  }
+
+  #count(result: SeedResult): void {
+    const { comparisons } = result.commandTally?.counts ?? {};
+    this.finished.seeds++;
+    this.finished.failed += Number(isFailing(result));
+    if (comparisons === undefined) this.finished.operations += result.figures.operations;
+    else this.finished.comparisons += comparisons.stable + comparisons.replicas + comparisons.rejected;
   }
 
   #draw(seed: number): PlanRequest {

@@ -136,7 +136,12 @@ async function runSimulated(
     signal: stop,
     overdue,
     isolates,
-    onFailure: (result) => found.add(result),
+    onFailure: (result) => {
+      found.add(result);
+      // Which seeds fail on isolated processes varies anyway, so the campaign does not wait for the lower ones.
+      const { script, isolatedAs } = requestFor(result.seed);
+      if ((script ?? isolatedAs) !== undefined && campaign.seeds.keepGoing !== true) onComplete?.();
+    },
     orderFor: campaign.firstRuns?.orderFor,
     runSeed: async (...args) => withLikeness(await runSeed(...args), setup.comparison),
   });

@@ -1,4 +1,4 @@
-/** The entry point of a process in an enclosure. It runs the seeds and trials that it receives, one at a time. */
+/** The entry point of a process in an enclosure. It runs the seeds and trials that it receives, side by side. */
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { getEachMessage, sendMessage } from 'execa';
@@ -18,7 +18,7 @@ import { runSequenceTrial } from '../trials/sequence-trial.ts';
 import type { TrialRequest } from '../trials/trial.ts';
 import { recordFirstRun } from './first-runs.ts';
 import { type Isolation, type RunResult, type SeedJob, settingsOf } from './seed-job.ts';
-import { answerJob, loadCatalogue } from './serve-jobs.ts';
+import { type WorkerMessage, answerJob, loadCatalogue } from './serve-jobs.ts';
 
 interface IsolatedSeed extends SeedJob {
   readonly isolation: Isolation;
@@ -48,12 +48,14 @@ function withBriefWaits({ workload, ...test }: Test, givesUpAfter: Duration | un
   return { ...test, workload: { ...workload, generator } };
 }
 
-async function runSeed(job: IsolatedSeed): Promise<IsolatedRun> {
+type Send = (message: WorkerMessage<unknown>) => void;
+
+async function runSeed(job: IsolatedSeed, send: Send): Promise<IsolatedRun> {
   const { request, isolation, order, program } = job;
   const { images, givesUpAfter } = isolation;
   const setup = { request, chosen: simulated(), catalogue: await loadCatalogue(request) };
   const plan = (): Test => withBriefWaits(planTest(setup, request.seed), givesUpAfter);
-  const own = settingsOf(job, plan, (progress) => void sendMessage({ progress }));
+  const own = settingsOf(job, plan, (progress) => send({ progress }));
   const settings = { ...own, program, environment: enclosed(images, 'empty') };
   const path = join(tmpdir(), 'run');
   const finished = order === undefined ? await run(settings) : await recordFirstRun({ ...order, path }, settings);
@@ -67,9 +69,10 @@ async function runSeed(job: IsolatedSeed): Promise<IsolatedRun> {
 }
 
 for await (const message of getEachMessage()) {
-  const { job, hooks } = message as { job: IsolatedJob; hooks: readonly (keyof StoredHooks)[] };
-  await sendMessage(
-    await answerJob<unknown>(hooks, () => ('trial' in job ? runTrial(job.trial, job.images) : runSeed(job))),
+  const { id, job, hooks } = message as { id: number; job: IsolatedJob; hooks: readonly (keyof StoredHooks)[] };
+  const send: Send = (body) => void sendMessage({ id, body });
+  void answerJob<unknown>(hooks, () => ('trial' in job ? runTrial(job.trial, job.images) : runSeed(job, send))).then(
+    send,
   );
 }
 // A store's client may have left a connection open.

@@ -1,4 +1,4 @@
-/** Runs seeds and trials on plain processes in an enclosure. One process runs them all, so it loads the client only once. */
+/** Runs seeds and trials on plain processes in an enclosure. One process runs them all, also several at once, so it loads the client only once. */
 import { mkdirSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { execa } from 'execa';
@@ -30,6 +30,7 @@ export class IsolatedWorker {
   /** The CPU time of the worker and its servers, up to the end of its latest seed. */
   supervisedSeconds = 0;
   readonly #maxCores: number | undefined;
+  #jobs = 0;
   /** Started by the first job. */
   #process: ReturnType<typeof spawn> | undefined;
 
@@ -81,18 +82,19 @@ export class IsolatedWorker {
     onProgress?: (progress: SeedProgress) => void,
   ): Promise<Value> {
     const child = (this.#process ??= spawn(images.size > 0, this.#maxCores));
+    const id = this.#jobs++;
     const filter = (received: unknown): boolean => {
-      const message = received as WorkerMessage<Value>;
-      if ('progress' in message) onProgress?.(message.progress);
-      return 'ok' in message;
+      const { id: own, body } = received as { id: number; body: WorkerMessage<Value> };
+      if (own === id && 'progress' in body) onProgress?.(body.progress);
+      return own === id && 'ok' in body;
     };
-    const sent = child.sendMessage({ job, hooks: Object.keys(storedHooks) });
+    const sent = child.sendMessage({ id, job, hooks: Object.keys(storedHooks) });
     const [reply] = await Promise.all([child.getOneMessage({ filter }), sent]).catch(async (cause: unknown) => {
-      this.#process = undefined;
+      if (this.#process === child) this.#process = undefined;
       const { stderr } = await child;
       throw new UnsupportedError(`The isolated processes have ended: ${stderr.slice(-400) || 'no message'}`, { cause });
     });
-    const answer = reply as WorkerReply<Value>;
+    const { body: answer } = reply as { body: WorkerReply<Value> };
     if (!answer.ok) throw toError(answer, name);
     return answer.value;
   }

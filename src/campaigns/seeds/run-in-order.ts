@@ -23,7 +23,7 @@ export interface OrderedRuns {
   readonly onResult: (result: SeedResult, number: number) => void;
   /** Called once all needed results have been reported, although later runs may still be active. */
   readonly onComplete?: (() => void) | undefined;
-  /** Called in place of `onResult` for a run that had started when it was dropped. */
+  /** Called in place of `onResult` for a run that was dropped. */
   readonly onDropped?: (number: number) => void;
   /**
    * Receives the error that a run has thrown, but only if a failing result has been reported too. Otherwise
@@ -41,7 +41,7 @@ export async function runInOrder(
   signal: AbortSignal,
 ): Promise<void> {
   /** Results that wait for an earlier run to finish. Null marks a run that ended without a result. */
-  const waiting = new Map<number, SeedResult | 'dropped' | null>();
+  const waiting = new Map<number, SeedResult | Overdue | null>();
   let next = runs.first;
   /** The first run that has not been reported. */
   let due = runs.first;
@@ -52,6 +52,8 @@ export async function runInOrder(
    */
   let hasGap = false;
   let hasFailed = false;
+  /** The dropped runs that have not been reported. One that never started matters only if a later run has. */
+  const dropped: number[] = [];
   const errors: unknown[] = [];
   let wake: (() => void) | undefined;
   const waitForProgress = (): Promise<void> => new Promise((resolve) => (wake = resolve));
@@ -63,8 +65,10 @@ export async function runInOrder(
       const number = due++;
       waiting.delete(number);
       hasGap ||= result === null;
-      if (result === 'dropped' && !hasGap) runs.onDropped?.(number);
-      if (result === null || result === 'dropped' || (hasGap && !isFailing(result))) continue;
+      if (result instanceof Overdue) dropped.push(number);
+      if (result === null || (result instanceof Overdue && !result.hasStarted)) continue;
+      for (const one of hasGap ? [] : dropped.splice(0)) runs.onDropped?.(one);
+      if (result instanceof Overdue || (hasGap && !isFailing(result))) continue;
       hasFailed ||= isFailing(result);
       runs.onResult(result, number);
       if (runs.isComplete?.() === true) end = due;
@@ -84,12 +88,13 @@ export async function runInOrder(
       }
       const number = next++;
       const result = await run(number).catch((error: unknown) => {
-        if (error instanceof Overdue) return error.hasStarted ? ('dropped' as const) : null;
+        if (error instanceof Overdue) return error;
         if (!signal.aborted) errors.push(error);
         return null;
       });
       waiting.set(number, result);
-      if (result !== null && result !== 'dropped' && runs.isLast?.(result) === true) end = Math.min(end, number + 1);
+      if (result !== null && !(result instanceof Overdue) && runs.isLast?.(result) === true)
+        end = Math.min(end, number + 1);
       flush();
     }
   };

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { runSeeds } from './run-seeds.ts';
 import type { SeedResult } from '../seed-result.ts';
+import { Overdue } from './run-in-order.ts';
 import { fakeSeedResult } from '../testing/seed-results.ts';
 
 const never = new AbortController().signal;
@@ -145,5 +146,25 @@ describe('a seed with an unused nemesis', () => {
     const run = async () => ({ ...seed, ...fields });
     const totals = await runSeeds({ first: 1, count: 1, ignoresUnusedNemeses }, [run], () => {}, never);
     expect([totals.kinds.valid, totals.nemeses]).toEqual([valid, ['partition', 'kill']]);
+  });
+});
+
+describe('seeds that are dropped', () => {
+  const run = async (seed: number) => {
+    if (seed === 2 || seed === 4 || seed === 6) throw new Overdue(seed === 2);
+    return fakeSeedResult(seed);
+  };
+
+  it('do not hide later results, and count only if they or a later seed had started', async () => {
+    const totals = await runSeeds({ first: 1, count: 6 }, [run, run], () => {}, never);
+    expect(totals).toMatchObject({ count: 3, first: 1, last: 5, dropped: [2, 4] });
+  });
+
+  it('are the only ones that a resumed search runs once its time is up', async () => {
+    const earlier = await runSeeds({ first: 1, count: 6 }, [run], () => {}, never);
+    const ran: number[] = [];
+    const again = async (seed: number) => fakeSeedResult(ran[ran.push(seed) - 1] as number);
+    const totals = await runSeeds({ first: 1, count: 99, earlier, isOutOfTime: () => true }, [again], () => {}, never);
+    expect([ran, totals.count, totals.last, totals.dropped]).toEqual([[2, 4], 5, 5, []]);
   });
 });

@@ -1,6 +1,6 @@
 /**
- * A pool of workers that run seeds or shrinking trials. A simulation gets a processor to itself. Isolated processes run in
- * real time and often wait, so several of their clusters share one.
+ * A pool of workers that run seeds or shrinking trials. It runs one simulation per processor. Isolated processes run in
+ * real time and mostly wait, so it runs several of their clusters per processor.
  */
 import { setMaxListeners } from 'node:events';
 import { availableParallelism } from 'node:os';
@@ -10,6 +10,7 @@ import type { PlanRequest } from '../../run/plan/expand.ts';
 import type { RunningSeed } from '../events.ts';
 import { type SeedResult, isFailing, isNewFailure } from '../seed-result.ts';
 import type { RunTrial, TrialRequest, TrialResult } from '../trials/trial.ts';
+import { clustersPerCore, countMaxClusters, followIdleTime } from './cluster-limit.ts';
 import { type DeterminismCheck, type SeedThread, runTwice } from './determinism.ts';
 import type { RecordingOptions } from './first-runs.ts';
 import { IsolatedWorker } from './isolated-worker.ts';
@@ -47,23 +48,25 @@ export interface RunnerOptions {
   readonly runSeed?: ((seed: number, run: Run, isRerun: boolean) => Promise<SeedResult>) | undefined;
 }
 
-const clustersPerProcessor = 3;
-
 /** The workers of one kind. Each is started when no other is idle. */
 class Workers<Worker extends PoolWorker> {
   /** Includes the workers that have been discarded. */
   readonly started = new Set<Worker>();
-  readonly #idle: Worker[] = [];
+  /** Has a worker once for each job that it can still take. */
+  #idle: Worker[] = [];
   readonly #start: () => Worker;
+  readonly #maxJobs: number;
 
-  constructor(start: () => Worker) {
+  constructor(start: () => Worker, maxJobs = 1) {
     this.#start = start;
+    this.#maxJobs = maxJobs;
   }
 
   /** Runs a job on a worker. Rejects with an Interruption as soon as `signal` is aborted. */
   async use<Value>(signal: AbortSignal, job: (worker: Worker) => Promise<Value>): Promise<Value> {
     if (signal.aborted) throw interruption();
     const worker = this.#idle.pop() ?? this.#start();
+    if (!this.started.has(worker)) this.#idle.push(...Array<Worker>(this.#maxJobs - 1).fill(worker));
     this.started.add(worker);
     const { promise, resolve, reject } = Promise.withResolvers<Value>();
     const abort = (): void => reject(interruption());
@@ -74,8 +77,10 @@ class Workers<Worker extends PoolWorker> {
       this.#idle.push(worker);
       return value;
     } catch (error) {
-      // Discard the worker, because it is still busy or has crashed, and later jobs must not wait for it.
-      await worker.close();
+      // Discard the worker if it may still be busy or have crashed. An error in one job must not end the others.
+      const isDiscarded = signal.aborted || this.#maxJobs === 1;
+      this.#idle = isDiscarded ? this.#idle.filter((other) => other !== worker) : [...this.#idle, worker];
+      if (isDiscarded) await worker.close();
       throw error;
     } finally {
       signal.removeEventListener('abort', abort);
@@ -88,8 +93,13 @@ export class SeedPool implements AsyncDisposable {
   readonly #threads: Workers<SeedRunner>;
   /** These repeat a seed to check its determinism, so that the two runs never share a thread's state. */
   readonly #otherThreads: Workers<SeedRunner>;
+  readonly #sharedEnclosures: Workers<IsolatedWorker>;
+  /** For images, whose nodes have fixed addresses, and for runs that need the machine to themselves. */
   readonly #enclosures: Workers<IsolatedWorker>;
+  /** Every run takes one slot, unless it needs the machine to itself. */
   readonly #slots: Slots;
+  #limiter: Disposable | undefined;
+  readonly #processors: Slots;
   readonly #cpuBefore = ownCpuSeconds();
   readonly #size: number;
 
@@ -99,7 +109,9 @@ export class SeedPool implements AsyncDisposable {
     this.#threads = new Workers(start);
     this.#otherThreads = new Workers(start);
     this.#enclosures = new Workers(() => new IsolatedWorker(this.#size));
-    this.#slots = new Slots(clustersPerProcessor * this.#size);
+    this.#sharedEnclosures = new Workers(() => new IsolatedWorker(this.#size), clustersPerCore.max);
+    this.#slots = new Slots(Math.min(clustersPerCore.min * this.#size, countMaxClusters(this.#size)));
+    this.#processors = new Slots(this.#size);
   }
 
   /** The CPU time since the pool was created: that of this process, and that of the seeds' other processes. */
@@ -109,7 +121,7 @@ export class SeedPool implements AsyncDisposable {
   }
 
   get #workers(): readonly PoolWorker[] {
-    return [this.#threads, this.#otherThreads, this.#enclosures].flatMap(({ started }) =>
+    return [this.#threads, this.#otherThreads, this.#sharedEnclosures, this.#enclosures].flatMap(({ started }) =>
       Array.from<PoolWorker>(started),
     );
   }
@@ -132,7 +144,8 @@ export class SeedPool implements AsyncDisposable {
         let hasStarted = isRerun;
         const run: Run = async (planned) => {
           const { isolation, mayDrop = false, cutsAt = Infinity } = planned;
-          using _ = await this.#slots.take(this.#countSlots(planned));
+          using _processor = isolation === undefined ? await this.#processors.take() : undefined;
+          using _slot = await this.#slots.take(isolation?.isAlone === true ? 'all' : 'one');
           if (mayDrop && !hasStarted && Date.now() >= cutsAt) throw new Overdue(false);
           hasStarted = true;
           const order = isRerun || isolation?.givesUpAfter !== undefined ? undefined : orderFor?.(seed);
@@ -153,8 +166,9 @@ export class SeedPool implements AsyncDisposable {
     });
     // Remove the listener limit, because each running seed adds a listener to the signal.
     setMaxListeners(0, signal, unlessOverdue);
+    if (isolates === true) this.#limiter ??= followIdleTime(this.#slots, this.#size);
     const runner = runTwice(thread(this.#threads, false), thread(this.#otherThreads, true), check);
-    return Array.from({ length: this.#size * (isolates === true ? clustersPerProcessor : 1) }, () => runner);
+    return Array.from({ length: isolates === true ? countMaxClusters(this.#size) : this.#size }, () => runner);
   }
 
   /**
@@ -168,12 +182,8 @@ export class SeedPool implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
+    this.#limiter?.[Symbol.dispose]();
     await Promise.all(this.#workers.map((worker) => worker.close()));
-  }
-
-  #countSlots({ isolation }: PlannedRun): number {
-    if (isolation === undefined) return clustersPerProcessor;
-    return isolation.isAlone === true ? clustersPerProcessor * this.#size : 1;
   }
 
   async #run(
@@ -184,11 +194,13 @@ export class SeedPool implements AsyncDisposable {
     const { request, isolation } = job;
     const running: RunningSeed = { seed: request.seed };
     const onProgress = (progress: SeedProgress): void => void (running.progress = progress);
+    const isShared = isolation?.images.size === 0 && isolation.isAlone !== true;
+    const enclosures = isShared ? this.#sharedEnclosures : this.#enclosures;
     this.running.add(running);
     try {
       return await (isolation === undefined
         ? threads.use(signal, (worker) => worker.run(job, onProgress))
-        : this.#enclosures.use(signal, (worker) => worker.run({ ...job, isolation }, onProgress)));
+        : enclosures.use(signal, (worker) => worker.run({ ...job, isolation }, onProgress)));
     } finally {
       this.running.delete(running);
     }

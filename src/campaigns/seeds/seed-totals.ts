@@ -176,7 +176,7 @@ export function mergeTotals(earlier: SeedTotals, later: SeedTotals): SeedTotals 
   const properties = addProperties(earlier.properties ?? [], later.properties ?? []);
   return {
     count: sum('count'),
-    first: earlier.first,
+    first: Math.min(earlier.first, later.first),
     last: Math.max(earlier.last, later.last),
     kinds: addCounts(earlier.kinds, later.kinds),
     conclusive: sum('conclusive'),

@@ -1,31 +1,52 @@
-/** Shares a number of slots among runs that need different numbers of them. */
+/** Limits how many runs are active at once. Requests are served in order, so a run that must be alone does not starve. */
 export class Slots {
   readonly #waiting: { readonly count: number; readonly start: () => void }[] = [];
-  #free: number;
+  readonly #taken = new Set<{ readonly count: number }>();
+  #limit: number;
 
-  constructor(total: number) {
-    this.#free = total;
+  constructor(limit: number) {
+    this.#limit = limit;
   }
 
-  /** Waits for `count` slots. Requests are served in order, so a run that needs all slots does not starve. */
-  async take(count: number): Promise<Disposable> {
-    await new Promise<void>((start) => {
-      this.#waiting.push({ count, start });
-      this.#serve();
-    });
+  get limit(): number {
+    return this.#limit;
+  }
+
+  /** A lower limit does not affect the active runs. */
+  set limit(limit: number) {
+    this.#limit = limit;
+    this.#serve();
+  }
+
+  /** Whether all slots are in use. */
+  get isFull(): boolean {
+    return this.#taken.size >= this.#limit;
+  }
+
+  /** Waits for a slot, or for all of them. */
+  async take(amount: 'one' | 'all' = 'one'): Promise<Disposable> {
+    const { promise, resolve: start } = Promise.withResolvers<void>();
+    const request = { count: amount === 'all' ? Infinity : 1, start };
+    this.#waiting.push(request);
+    this.#serve();
+    await promise;
     return {
       [Symbol.dispose]: () => {
-        this.#free += count;
+        this.#taken.delete(request);
         this.#serve();
       },
     };
   }
 
   #serve(): void {
-    for (let [next] = this.#waiting; next !== undefined && next.count <= this.#free; [next] = this.#waiting) {
+    for (let [next] = this.#waiting; next !== undefined && this.#fits(next.count); [next] = this.#waiting) {
       this.#waiting.shift();
-      this.#free -= next.count;
+      this.#taken.add(next);
       next.start();
     }
+  }
+
+  #fits(count: number): boolean {
+    return this.#taken.size === 0 || [...this.#taken].reduce((sum, one) => sum + one.count, count) <= this.#limit;
   }
 }

@@ -10,7 +10,7 @@ export const enclosedFaults: Pick<Environment, 'faults' | 'limitations'> = {
 };
 
 /** Returns some of the cores that this process may use. The choice depends on its id, so that two searches rarely collide. */
-function chooseCores(count: number): readonly number[] {
+export function chooseCores(count: number): readonly number[] {
   const list = /^Cpus_allowed_list:\s*(.+)$/m.exec(readFileSync('/proc/self/status', 'utf8'))?.[1] ?? '';
   const cores = list.split(',').flatMap((range) => {
     const [first = 0, last = first] = range.split('-').map(Number);
