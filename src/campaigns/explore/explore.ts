@@ -1,4 +1,4 @@
-/** `explore`: runs many simulated seeds in parallel, each with randomly drawn options, and shrinks the first failure. */
+/** `explore`: runs many seeds in parallel, each with randomly drawn options, and shrinks the first failure. */
 import { availableParallelism } from 'node:os';
 import { type Definitions, listReadySystems } from '../../catalogue/configuration.ts';
 import { UsageError } from '../../core/errors.ts';
@@ -7,6 +7,7 @@ import { everything } from '../../core/options/nemesis-list.ts';
 import { findLimitation } from '../../environments/supervisor/limitations.ts';
 import { find } from '../../run/plan/catalogue.ts';
 import { describeUnrepeatable } from '../../run/plan/command.ts';
+import { loadOf } from '../../run/plan/load.ts';
 import type { Test } from '../../run/plan/plan.ts';
 import { seedRange } from '../../run/plan/shard.ts';
 import type { FinishedRun } from '../../run/finish.ts';
@@ -205,8 +206,9 @@ function planSearch(options: Search['options'], definitions: Definitions, observ
       ? listAddedNemeses(request, planSeed(search)(range.first))
       : [];
   const omitted = kind.measuresNemeses ? null : describeOmittedFaults(setup, added);
-  const isolates = swarm.hasCommands === true && mayIsolate(options);
-  observer.emit({ type: 'planned', range, requested, drawn: planSeed(search)(range.first), omitted, isolates });
+  const drawn = planSeed(search)(range.first);
+  const isolates = loadOf(drawn).suitsRealTime(drawn.plan) && mayIsolate(options);
+  observer.emit({ type: 'planned', range, requested, drawn, omitted, isolates });
   return search;
 }
 
@@ -305,15 +307,11 @@ function startTimes({ startedAt, state: { work } }: Search, pool: SeedPool) {
 }
 
 async function runSearch(search: Search, pool: SeedPool, { emit }: Observer<ExploreEvent>, signal: AbortSignal) {
-  const { setup, preparation, state, checkpoint } = search;
+  const { setup, preparation, state, checkpoint, seeds: source } = search;
   const seeds = selectSeeds(search);
   const isCutShort = ({ count }: SeedTotals): boolean => signal.aborted && count < seeds.count;
   const examples = new Examples(search.kind.savesUndecidedSeed, state.memory.examples);
-  const { options, seeds: source } = search;
-  const hasResult = (): boolean => source.finished.seeds > 0 || state.work.totals.count > 0;
-  // If the time is already up, only the first seed or those that were dropped remain, and they run to their end.
-  using deadline =
-    options.for && seeds.isOutOfTime?.() !== true ? new Deadline(options.for, findStart(search), hasResult) : undefined;
+  using deadline = startDeadline(search, seeds);
   using _ = preparation && reportRunning(pool, source, seeds, setup.observer);
   const explainExit = explainFirstExit(seeds, setup.observer);
   const readTimes = startTimes(search, pool);
@@ -354,18 +352,28 @@ async function runSearch(search: Search, pool: SeedPool, { emit }: Observer<Expl
       times = readTimes();
       emit({ type: 'judged', report, seconds: times.seedSeconds, testFor: planSeed(search) });
     },
-    // An example must run again to be saved, which a search that is out of time does only to explain its lack of a verdict.
     selectSeedsToSave: (totals) =>
-      totals.failures.length > 0 || signal.aborted
-        ? selectExamples(totals.failures, maxSavedRuns(search.kind))
-        : seeds.isOutOfTime?.() === true && campaign.judge(totals).outcome.exitCode === 0
-          ? []
-          : examples.all,
+      savesExamples(campaign, totals, signal)
+        ? examples.all
+        : selectExamples(totals.failures, maxSavedRuns(search.kind)),
   };
   const result = await runCampaign(setup, campaign, pool, signal);
   const isOutOfTime = seeds.isOutOfTime?.() === true && !isCutShort(result.totals);
   const { seedSeconds: seconds, cpuSeconds } = times;
   return completeResult(search, { ...result, seconds, cpuSeconds, coveredCases, isOutOfTime });
+}
+
+/** An example must run again to be saved. Once the time is up, that is worthwhile only to explain a missing verdict. */
+const savesExamples = ({ seeds, judge }: Campaign<Exploration>, totals: SeedTotals, signal: AbortSignal): boolean =>
+  totals.failures.length === 0 &&
+  !signal.aborted &&
+  (seeds.isOutOfTime?.() !== true || judge(totals).outcome.exitCode !== 0);
+
+/** Returns nothing if the time is already up. Only the first seed or the dropped ones then remain, and they run to their end. */
+function startDeadline(search: Search, { isOutOfTime }: Seeds): Deadline | undefined {
+  const { options, seeds, state } = search;
+  if (options.for === undefined || isOutOfTime?.() === true) return undefined;
+  return new Deadline(options.for, findStart(search), () => seeds.finished.seeds + state.work.totals.count > 0);
 }
 
 /** After an interruption, a failure is reported even if lower seeds were abandoned. A checkpoint would skip those. */

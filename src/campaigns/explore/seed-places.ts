@@ -48,11 +48,17 @@ const longFaultTime = 2;
 
 /** Counts how often only the other place could give a verdict on a seed. */
 class Reliability {
+  readonly #toleratedMisses: number;
   #verdicts = 0;
   #misses = 0;
 
+  /** A place is given up once it has more misses than `toleratedMisses`, and more misses than verdicts. */
+  constructor(toleratedMisses: number) {
+    this.#toleratedMisses = toleratedMisses;
+  }
+
   get isUsable(): boolean {
-    return this.#misses < 2 || this.#misses <= this.#verdicts;
+    return this.#misses <= Math.max(this.#toleratedMisses, this.#verdicts);
   }
 
   addVerdict(): void {
@@ -70,8 +76,9 @@ class Reliability {
 export class SeedPlaces {
   readonly #setup: Setup;
   readonly #signal: AbortSignal;
-  readonly #isolation = new Reliability();
-  readonly #simulation = new Reliability();
+  /** One miss on isolated processes may be due to a busy machine. */
+  readonly #isolation = new Reliability(1);
+  readonly #simulation = new Reliability(0);
   /** The lowest seed in which each group of failures was confirmed. */
   readonly #confirmed = new Map<string, number>();
   /** Seeds that run side by side often fail alike, so they are confirmed one at a time. */

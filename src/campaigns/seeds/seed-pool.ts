@@ -144,8 +144,7 @@ export class SeedPool implements AsyncDisposable {
         let hasStarted = isRerun;
         const run: Run = async (planned) => {
           const { isolation, mayDrop = false, cutsAt = Infinity } = planned;
-          using _processor = isolation === undefined ? await this.#processors.take() : undefined;
-          using _slot = await this.#slots.take(isolation?.isAlone === true ? 'all' : 'one');
+          using _ = await this.#reserve(planned);
           if (mayDrop && !hasStarted && Date.now() >= cutsAt) throw new Overdue(false);
           hasStarted = true;
           const order = isRerun || isolation?.givesUpAfter !== undefined ? undefined : orderFor?.(seed);
@@ -184,6 +183,13 @@ export class SeedPool implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     this.#limiter?.[Symbol.dispose]();
     await Promise.all(this.#workers.map((worker) => worker.close()));
+  }
+
+  async #reserve({ isolation }: PlannedRun): Promise<Disposable> {
+    const taken = new DisposableStack();
+    if (isolation === undefined) taken.use(await this.#processors.take());
+    taken.use(await this.#slots.take(isolation?.isAlone === true ? 'all' : 'one'));
+    return taken;
   }
 
   async #run(

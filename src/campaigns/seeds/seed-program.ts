@@ -1,7 +1,7 @@
 /**
  * The entry point of a worker thread. It runs the simulated seeds, shrinking trials and scripts that it receives, one at a time.
  */
-import { parentPort, workerData } from 'node:worker_threads';
+import { workerData } from 'node:worker_threads';
 import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
 import { simulation } from '../../environments/simulation/simulation.ts';
 import { supervisedCpuSeconds } from '../../environments/supervisor/supervised-cpu.ts';
@@ -16,7 +16,7 @@ import { type TrialRequest, type TrialResult, runTrial } from '../trials/trial.t
 import { seedEnvironment } from '../shortcuts.ts';
 import { recordFirstRun } from './first-runs.ts';
 import { type SeedJob, settingsOf } from './seed-job.ts';
-import { type WorkerTask, loadCatalogue, serveJobs } from './serve-jobs.ts';
+import { type WorkerTask, loadCatalogue, postToParent, serveJobs } from './serve-jobs.ts';
 
 export interface SimulatedJob extends SeedJob {
   /** Whether to also return every simulation step. */
@@ -60,9 +60,8 @@ async function runSeed(job: SimulatedJob): Promise<SeedRun> {
     : simulation();
   const catalogue = await loadCatalogue(request);
   const plan = (): Test => expand(request, { ...environment, reason }, catalogue);
-  // oxlint-disable-next-line unicorn/require-post-message-target-origin -- a worker thread has no origin
   const settings = {
-    ...settingsOf(job, plan, (progress) => parentPort?.postMessage({ progress })),
+    ...settingsOf(job, plan, (progress) => postToParent({ progress })),
     environment,
     program,
   };

@@ -70,8 +70,10 @@ export function serveJobs(run: (job: never) => Promise<unknown>): void {
   const { imagePort, hooks } = workerData as { readonly imagePort: MessagePort; readonly hooks: (keyof StoredHooks)[] };
   requestImagesFrom(imagePort);
   const answer = (job: never): Promise<WorkerReply<unknown>> => answerJob(hooks, () => run(job));
-  parentPort?.on('message', (job: unknown) => {
-    // oxlint-disable-next-line unicorn/require-post-message-target-origin -- a worker thread has no origin
-    void answer(job as never).then((reply) => parentPort?.postMessage(reply));
-  });
+  parentPort?.on('message', (job: unknown) => void answer(job as never).then(postToParent));
+}
+
+export function postToParent(message: WorkerMessage<unknown>): void {
+  // oxlint-disable-next-line unicorn/require-post-message-target-origin -- a worker thread has no origin
+  parentPort?.postMessage(message);
 }

@@ -10,7 +10,9 @@ test('a run that needs all slots waits for the others, and later runs wait for i
     started.push(name);
     return slot;
   };
-  const [first, alone] = [take('first', 'one'), take('alone', 'all'), take('last', 'one')];
+  const first = take('first', 'one');
+  const alone = take('alone', 'all');
+  void take('last', 'one');
   await setImmediate();
   expect(started).toEqual(['first']);
   (await first)[Symbol.dispose]();

@@ -1,0 +1,54 @@
+/** Searches with the workload `commands`: where their seeds run, and which failures count. */
+import { readFileSync } from 'node:fs';
+import { beforeEach, expect, it } from 'vitest';
+import { whyNoServers } from '../../src/environments/supervisor/testing/facilities.ts';
+import { ApiProject } from '../integration/api-project.ts';
+import { replaceText } from '../integration/simulated-stores.ts';
+
+beforeEach(({ skip }) => skip(whyNoServers !== null, whyNoServers ?? ''));
+
+const read = (name: string): string =>
+  readFileSync(new URL(`../../examples/commands/${name}`, import.meta.url), 'utf8');
+
+/** A simulated node has its own name as its host name. */
+const isSimulated = "(await import('node:os')).hostname() === 'n1'";
+
+function copyLists(from: string, to: string): ApiProject {
+  const project = new ApiProject({ 'lists.mjs': read('lists.mjs'), 'server.mjs': read('server.mjs') });
+  replaceText(project, 'server.mjs', from, to);
+  return project;
+}
+
+const explore = (project: ApiProject, flags: string, seed = 1) =>
+  project.harness(...`explore --system ./lists.mjs --node-count 1 --seed ${seed} --no-shrink ${flags}`.split(' '));
+
+const recover = 'if (isPrimary) recover();';
+
+it('a node that loads its data late is suspected, but passes with the full waiting time', async () => {
+  using project = copyLists(recover, 'if (isPrimary) setTimeout(recover, fs.existsSync(`${FOLDER}/log`) ? 4_000 : 0);');
+  const { code, out } = await explore(project, '--nemesis stop --seeds 1 --nemesis-interval 0.2 --set rounds=2');
+  expect([code, out]).toEqual([0, expect.stringContaining('isolated processes')]);
+});
+
+it('a failure that only real nodes show is saved as a script, which a replay repeats', async () => {
+  using project = copyLists(recover, `if (isPrimary && ${isSimulated}) recover();`);
+  replaceText(project, 'lists.mjs', 'convergesWithin: 20', 'convergesWithin: 3');
+  const { code, out } = await explore(project, '--nemesis stop --seeds 1 --set burst=20');
+  expect([code, out]).toEqual([1, expect.stringContaining('data changed')]);
+  const { plan } = JSON.parse(readFileSync(project.path('store/latest/test.json'), 'utf8'));
+  expect(plan).toMatchObject({ environment: 'local', pattern: { kind: 'script' } });
+  expect(await project.harness('replay', 'store/latest')).toMatchObject({ code: 1 });
+});
+
+it('a store that does not start in simulation is searched on isolated processes', async () => {
+  using project = copyLists(recover, `if (${isSimulated}) process.exit(3);\n${recover}`);
+  // This seed draws power losses, which need the simulation.
+  const { code, err } = await explore(project, '--seeds 1 --set rounds=4', 26);
+  expect([code, err]).toEqual([0, expect.stringContaining('goes on with isolated processes only')]);
+});
+
+it('a store that does not start on isolated processes is searched in simulation', async () => {
+  using project = copyLists(recover, `if (!(${isSimulated})) process.exit(3);\n${recover}`);
+  const { code, err } = await explore(project, '--nemesis stop --seeds 2 --set rounds=4');
+  expect([code, err]).toEqual([0, expect.stringContaining('goes on in simulation')]);
+});
