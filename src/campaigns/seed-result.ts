@@ -138,12 +138,12 @@ export function ignoreUnusedNemeses(result: SeedResult): SeedResult {
   return { ...result, kind: 'valid', reasons: [], cause: undefined };
 }
 
-/** Returns the result of a seed that ended with an error, because the system did not start or cannot run in its environment. */
-export const refusedResult = (seed: number, error: string): SeedResult => ({
+/** Returns an inconclusive result for a seed without a usable run, such as one in which the system did not start. */
+export const undecidedResult = (seed: number, reason: string): SeedResult => ({
   seed,
   kind: 'inconclusive',
-  headline: 'The seed could not run.',
-  reasons: [error.split('\n', 1).join()],
+  headline: 'The seed was inconclusive.',
+  reasons: [reason.split('\n', 1).join()],
   counts: { ok: 0, fail: 0, info: 0 },
   figures: combineFigures([]),
   leaderChanges: 0,

@@ -16,7 +16,7 @@ export class SeedLog {
   readonly #start = performance.now();
   readonly #counts = { seeds: 0, failed: 0 };
   #next: number;
-  /** Whether the campaign reports its running seeds. Only those reports print a line then. */
+  /** Whether the campaign reports its running seeds. If so, only `show` prints. */
   #hasRunning = false;
 
   /** `interval` is in milliseconds. `total` is null if only time limits the seeds. */

@@ -79,6 +79,15 @@ async function deploy(environment: Environment, deployment: Deployment, signal: 
   });
 }
 
+const withCut = (test: Test, cut: RunSettings['cut']): Test =>
+  cut?.at === undefined ? test : { ...test, plan: { ...test.plan, cutAt: cut.at } };
+
+async function addBinaries(cluster: Cluster, { source }: Test['plan'], files: RunFiles | undefined): Promise<void> {
+  const executables = cluster.simulation?.executables();
+  const definition = source === null || source.client !== undefined ? [] : [source.path];
+  if (executables !== undefined) files?.addVersions({ binaries: await hashBinaries([...executables, ...definition]) });
+}
+
 interface Recorded {
   readonly test: Test;
   readonly events: readonly HistoryEvent[];
@@ -139,17 +148,10 @@ export async function record(settings: RunSettings, files?: RunFiles): Promise<R
       },
     });
     const listsBinaries = settings.hashesBinaries ?? (folder !== null && journal.failure === null);
-    const executables = listsBinaries ? cluster.simulation?.executables() : undefined;
-    const definition = plan.source === null || plan.source.client !== undefined ? [] : [plan.source.path];
-    if (executables !== undefined)
-      files?.addVersions({ binaries: await hashBinaries([...executables, ...definition]) });
+    if (listsBinaries) await addBinaries(cluster, plan, files);
     if (folder !== null && !signal.aborted) warnings.push(...(await saveStacks(cluster, journal.events, folder)));
-    const cutAt = settings.cut?.at;
     return {
-      test: asMeasured(
-        cutAt === undefined ? test : { ...test, plan: { ...test.plan, cutAt } },
-        marksOf(journal.events),
-      ),
+      test: asMeasured(withCut(test, settings.cut), marksOf(journal.events)),
       events: journal.events,
       setup,
       messages: cluster.diagnostics?.messages(),

@@ -59,7 +59,7 @@ export function findSuspects(
   return among(run.isScript ? sent.slice(-1) : [], 'it was the last command');
 }
 
-/** The name of a user's file may look like that of an object, so it is left out. */
+/** Returns the command without its file name, which could be mistaken for an object's name. */
 const commandOf = (input: unknown): Json => (isFileCommand(input) ? input.command : (input as Json));
 
 /** A command may leave out the qualifier in the name of an object, as in `bank.sessions` or `copy (database 1)`. */

@@ -3,7 +3,7 @@ import { availableParallelism } from 'node:os';
 import { type Definitions, listReadySystems } from '../../catalogue/configuration.ts';
 import { UsageError } from '../../core/errors.ts';
 import { pluralize } from '../../core/format.ts';
-import { everything } from '../../core/options/nemesis-list.ts';
+import { everything, withoutVariant } from '../../core/options/nemesis-list.ts';
 import { findLimitation } from '../../environments/supervisor/limitations.ts';
 import { find } from '../../run/plan/catalogue.ts';
 import { describeUnrepeatable } from '../../run/plan/command.ts';
@@ -249,6 +249,8 @@ async function calibrate(search: Search, { emit }: Observer<ExploreEvent>, signa
     memory: state.memory,
     cases,
     sizeOf: kind.startsSmall && ((seed) => sizeOf(seed, whole)),
+    isResumed: state.work.totals.count > 0,
+    named: request.nemesis?.map(withoutVariant),
     isSupervised: true,
     allowsTours: measured.failsOver && request.liveness === true,
     places: swarm.hasCommands === true && mayIsolate(options) ? new SeedPlaces(setup, signal) : undefined,
@@ -319,7 +321,9 @@ async function runSearch(search: Search, pool: SeedPool, { emit }: Observer<Expl
   let { coveredCases } = state.work;
   let stoppedSeeds = 0;
   const saveProgress = (totals: SeedTotals): void => {
-    if (isConsecutive(totals, seeds.first))
+    // A failure on isolated processes ends the lower seeds, and might not recur in another attempt.
+    const hasEnded = source.isolates !== undefined && seeds.keepGoing !== true && totals.failures.length > 0;
+    if (hasEnded || isConsecutive(totals, seeds.first))
       checkpoint?.update({ memory: state.memory, work: { totals, coveredCases, ...readTimes() } });
   };
   const campaign: Campaign<Exploration> = {

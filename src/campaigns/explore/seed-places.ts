@@ -17,7 +17,7 @@ import { type Test, systemOptionsOf } from '../../run/plan/plan.ts';
 import { type Script, faultsIn } from '../../run/plan/script.ts';
 import { note } from '../events.ts';
 import { type Setup, planTest } from '../run-test.ts';
-import { type SeedResult, isConclusive, isFailing, isStopped } from '../seed-result.ts';
+import { type SeedResult, isConclusive, isFailing, isStopped, undecidedResult } from '../seed-result.ts';
 import { identifyGroup } from '../seeds/failure-groups.ts';
 import type { PlannedRun } from '../seeds/seed-job.ts';
 import type { Run } from '../seeds/seed-pool.ts';
@@ -35,7 +35,7 @@ export interface PlacedResult {
 
 type IsolatedRun = PlannedRun & { readonly isolation: { readonly images: StoreImages } };
 
-/** The first wait for a lasting difference between dumps. It grows whenever a failure turns out to be none. */
+/** The first wait for a lasting difference between dumps. It grows whenever a failure does not recur. */
 const firstWait = seconds(2);
 const waitGrowth = 3;
 const maxWait = seconds(3600);
@@ -46,7 +46,7 @@ const simulatedFaultProbability = 0.5;
 /** The seconds for which a long fault lasts. It allows a usual failover, and is short because the wait is real. */
 const longFaultTime = 2;
 
-/** Counts how often only the other place could give a verdict on a seed. */
+/** Tracks whether a place is worth using. A miss is a seed that only the other place could decide. */
 class Reliability {
   readonly #toleratedMisses: number;
   #verdicts = 0;
@@ -59,6 +59,10 @@ class Reliability {
 
   get isUsable(): boolean {
     return this.#misses <= Math.max(this.#toleratedMisses, this.#verdicts);
+  }
+
+  get hasVerdict(): boolean {
+    return this.#verdicts > 0;
   }
 
   addVerdict(): void {
@@ -116,7 +120,12 @@ export class SeedPlaces {
 
   async #simulateFirst(planned: PlannedRun, run: Run): Promise<PlacedResult> {
     const first = await orUsageError(this.#simulate(planned, run));
-    const isRefused = first instanceof Error ? first instanceof UnsupportedError : isStopped(first.result);
+    // Once the store has run in simulation, or has met a fault there, its problem may be a bug that only this seed shows.
+    const isRefused =
+      !this.#simulation.hasVerdict &&
+      (first instanceof Error
+        ? first instanceof UnsupportedError
+        : isStopped(first.result) && Object.keys(first.result.proven).length === 0);
     const isolated =
       isRefused && this.#isolation.isUsable ? await this.#isolate(withoutSimulatedFaults(planned)) : null;
     const second = isolated && (await orUsageError(this.#screen(isolated, run)));
@@ -160,19 +169,19 @@ export class SeedPlaces {
     if (script === undefined || isConfirmed()) return { result, request };
     using _ = await this.#confirmations.take();
     if (isConfirmed()) return { result, request };
-    const second = { ...(await this.#confirm(planned, script, run)), screened: request };
-    if (isFailing(second.result)) {
+    const second = await orUsageError(this.#confirm(planned, script, run));
+    if (!(second instanceof Error) && isFailing(second.result)) {
       const group = identifyGroup(second.result);
       this.#confirmed.set(group, Math.min(request.seed, this.#confirmed.get(group) ?? Infinity));
-      return second;
+      return { ...second, screened: request };
     }
     this.#wait = nanoseconds(Math.min(maxWait, Math.max(this.#wait, waitGrowth * givesUpAfter)));
-    if (result.findings.length > 0)
-      note(
-        this.#setup.observer,
-        `Seed ${request.seed} does not count as failed, because this did not recur: ${result.reasons[0]}`,
-      );
-    return second;
+    const failure = result.reasons[0]?.split('\n', 1).join() ?? result.headline;
+    const doubt = `A failure on isolated processes was not confirmed: ${failure}`;
+    note(this.#setup.observer, `Seed ${request.seed}: ${doubt}`);
+    // A longer wait can explain a violation, but not a crash.
+    const isCleared = !(second instanceof Error) && second.result.kind === 'valid' && result.findings.length === 0;
+    return { ...(isCleared ? second : { result: undecidedResult(request.seed, doubt), request }), screened: request };
   }
 
   /** These runs are neither cut short nor dropped when the time is up, because that could lose a failure. */
@@ -187,9 +196,9 @@ export class SeedPlaces {
   }
 }
 
-/** A seed that was too short, or was cut short, would be inconclusive in the other place too. */
-const isDecided = ({ result }: Pick<PlacedResult, 'result'>): boolean =>
-  isConclusive(result) || isOnlyShort(result) || result.cutAt !== undefined;
+/** A second run in the other place would not help a seed that was too short, and could hide an unconfirmed failure. */
+const isDecided = ({ result, screened }: Pick<PlacedResult, 'result' | 'screened'>): boolean =>
+  screened !== undefined || isConclusive(result) || isOnlyShort(result) || result.cutAt !== undefined;
 
 /** Leaves out the faults that the seed has drawn and that need the simulation. Those that the user has named remain. */
 function withoutSimulatedFaults({ request, ...planned }: PlannedRun): PlannedRun {

@@ -6,7 +6,7 @@ import { seeded } from '../../core/random.ts';
 import type { PlanRequest } from '../../run/plan/expand.ts';
 import { lastScenarioPaces } from '../../run/schedule/failovers/plan.ts';
 import { rounded } from '../calibration/calibration.ts';
-import type { SeedResult } from '../seed-result.ts';
+import { type SeedResult, isConclusive } from '../seed-result.ts';
 import { seedsPerMachine } from './exploration.ts';
 
 const small = 0.3;
@@ -18,8 +18,8 @@ const maxSeedsOfShortSearch = 10;
 const maxUsualPace = 5;
 
 /**
- * `first` and `wanted` describe the whole search, so a seed has the same size in any shard. The shards of a search that
- * only time limits are `seedsPerMachine` apart, and each starts small.
+ * `first` and `wanted` describe the whole search, so a seed has the same size in any shard. With `--for` and no
+ * `--seeds`, the shards are `seedsPerMachine` apart, and each starts small.
  */
 export function sizeOf(seed: number, { first, wanted }: { readonly first: number; readonly wanted: number }): number {
   if (wanted <= maxSeedsOfShortSearch) return 1;
@@ -42,7 +42,7 @@ export function scaleTimeLimit(
 /** The search as a whole needs one seed that meets this goal. */
 const enoughCommands = 'enough commands and comparisons';
 
-/** The goals that a short run may miss by chance. The verdict on the search requires that some seed has met them. */
+/** The goals that a short run may miss by chance. The search as a whole must still confirm its nemeses and an admin call. */
 const chanceGoals: ReadonlySet<string> = new Set(['faults happened', 'admin calls succeeded']);
 
 /** Whether the seed is inconclusive only because it had too few commands or faults. */
@@ -52,10 +52,17 @@ export const isOnlyShort = ({ kind, cause, coverage, commandTally, refusedToStar
   (cause?.kind === 'coverage' || commandTally?.isShort === true) &&
   coverage.every(({ name, met }) => met || chanceGoals.has(name));
 
-/** Counts a small seed as valid if it is only short, and leaves it to the search as a whole to test enough. */
-export function judgeSize(result: SeedResult, isSmall: boolean): SeedResult {
-  const { coverage, commandTally } = result;
-  const goals = commandTally === undefined ? [] : [{ name: enoughCommands, met: commandTally.isShort !== true }];
+/**
+ * Counts a small seed as valid if it is only short, and leaves it to the search as a whole to test enough. If such a seed
+ * has injected any fault, the search need not make up for its unused nemeses, except for those that the user has `named`.
+ */
+export function judgeSize(result: SeedResult, isSmall: boolean, named: readonly string[] = []): SeedResult {
+  const { coverage, commandTally, proven } = result;
+  const isUnlucky = isOnlyShort(result) && commandTally?.isShort !== true;
+  const goals = commandTally === undefined ? [] : [{ name: enoughCommands, met: isConclusive(result) || isUnlucky }];
   const own = { ...result, coverage: [...coverage, ...goals] };
-  return isSmall && isOnlyShort(result) ? { ...own, kind: 'valid', reasons: [], cause: undefined } : own;
+  if (!isSmall || !isOnlyShort(result)) return own;
+  const hasFaults = Object.keys(proven).length > 0;
+  const nemeses = result.nemeses.filter((name) => !hasFaults || name in proven || named.includes(name));
+  return { ...own, kind: 'valid', reasons: [], cause: undefined, nemeses };
 }

@@ -2,11 +2,11 @@
 import { UnsupportedError } from '../../core/errors.ts';
 import type { PlanRequest } from '../../run/plan/expand.ts';
 import type { FinishedSeeds } from '../events.ts';
-import { type SeedResult, isConclusive, isFailing, refusedResult } from '../seed-result.ts';
+import { type SeedResult, isConclusive, isFailing, isStopped, undecidedResult } from '../seed-result.ts';
 import { Overdue } from '../seeds/run-in-order.ts';
 import { futileSeeds } from '../seeds/run-seeds.ts';
 import type { PlannedRun } from '../seeds/seed-job.ts';
-import type { Run } from '../seeds/seed-pool.ts';
+import type { Run, RunnerOptions } from '../seeds/seed-pool.ts';
 import { AvoidedCommands } from './avoided-commands.ts';
 import type { SearchMemory } from './checkpoint.ts';
 import { type CrashCases, requestOfCase, withCase } from './crash-cases.ts';
@@ -17,21 +17,31 @@ import { judgeSize } from './seed-sizes.ts';
 
 export interface SourceOptions {
   readonly swarm: Swarm;
-  /** The first seed of this shard. It is never cut short, so that every search gets a result. */
+  /** The first seed of this shard. It is never cut short, and is dropped only once another seed has finished. */
   readonly first: number;
   readonly memory: Pick<SearchMemory, 'avoidance' | 'requests'>;
   readonly cases: CrashCases;
+  /** Whether an earlier attempt has run some seeds. */
+  readonly isResumed?: boolean;
   readonly sizeOf?: ((seed: number) => number) | undefined;
   /** Whether the system is a node program or a store. Only their seeds have follow-ups, and are slow enough to cut short. */
   readonly isSupervised?: boolean;
+  /** The nemeses that the user has named. */
+  readonly named?: readonly string[] | undefined;
   /** See `planFollowUp`. */
   readonly allowsTours?: boolean;
   /** Set if seeds may use isolated processes. */
   readonly places?: SeedPlaces | undefined;
 }
 
-const hasTestedNothing = (result: SeedResult): boolean =>
-  !isFailing(result) && result.nemeses.length > 0 && Object.keys(result.proven).length === 0;
+/** Whether a seed that was cut short has done too little to count. A spin or a refused system call is no effect of the cut. */
+const isSpoiledByCut = (result: SeedResult): boolean =>
+  result.kind === 'valid'
+    ? result.nemeses.length > 0 && Object.keys(result.proven).length === 0
+    : result.kind === 'inconclusive' &&
+      !isConclusive(result) &&
+      !isStopped(result) &&
+      result.cause?.kind !== 'refused-calls';
 
 export class SeedSource {
   readonly avoided: AvoidedCommands;
@@ -40,22 +50,24 @@ export class SeedSource {
   readonly #options: SourceOptions;
   /** The errors of the seeds in which the system did not start, or did something that its environment does not support. */
   readonly #refusals = new Map<number, UnsupportedError>();
-  #hasRun = false;
+  #hasRun: boolean;
 
   constructor(options: SourceOptions) {
     this.#options = options;
+    this.#hasRun = options.isResumed === true;
     this.avoided = new AvoidedCommands(options.memory.avoidance);
   }
 
-  get isolates(): boolean {
-    return this.#options.places !== undefined;
+  get isolates(): RunnerOptions['isolates'] {
+    const { places, swarm } = this.#options;
+    return places && ((swarm.workloads?.length ?? 1) === 1 ? 'most' : 'some');
   }
 
   /** Returns the request that gives the seed's result. Saving and shrinking a failure must use it. */
   readonly requestFor = (seed: number): PlanRequest =>
     this.#options.memory.requests.get(seed)?.request ?? this.#draw(seed);
 
-  /** Returns the request for a printed command. Flags cannot express a script, so this is the run that it was read from. */
+  /** Returns the request for a printed command. Flags cannot express a script, so a scripted seed gets its first request. */
   readonly commandRequestFor = (seed: number): PlanRequest =>
     this.#options.memory.requests.get(seed)?.screened ?? this.requestFor(seed);
 
@@ -67,7 +79,7 @@ export class SeedSource {
 
   /** `endsAt` is the end of `--for`, as a value of `Date.now()`. */
   async run(seed: number, run: Run, isRerun: boolean, endsAt: number | undefined): Promise<SeedResult> {
-    const { first, cases, memory, isSupervised, sizeOf } = this.#options;
+    const { first, cases, memory, isSupervised, sizeOf, named } = this.#options;
     const mayDrop = endsAt !== undefined;
     // A case needs its fault at one disk call, which a cut could leave out.
     const cutsAt = seed !== first && isSupervised === true && !cases.bySeed.has(seed) ? endsAt : undefined;
@@ -76,8 +88,8 @@ export class SeedSource {
     const placed = await this.#runWithFollowUp({ request: drawn, cutsAt, mayDrop }, run);
     const { cutAt } = placed.result;
     const size = sizeOf?.(seed) ?? 1;
-    const result = withCase(cases, judgeSize(placed.result, size < 1 || cutAt !== undefined));
-    if (cutAt !== undefined && (!isConclusive(result) || hasTestedNothing(result))) throw new Overdue(true);
+    const result = withCase(cases, judgeSize(placed.result, size < 1 || cutAt !== undefined, named));
+    if (cutAt !== undefined && isSpoiledByCut(result)) throw new Overdue(true);
     const request = cutAt === undefined ? placed.request : { ...placed.request, cutAt };
     // Most seeds on isolated processes pass, and are never run again.
     if (request !== drawn && (result.trace !== null || result.kind !== 'valid'))
@@ -126,7 +138,7 @@ export class SeedSource {
       if (!(error instanceof UnsupportedError) || isSupervised !== true) throw error;
       this.#refusals.set(request.seed, error);
       if (this.#hasOnlyRefusals()) throw error;
-      return { result: refusedResult(request.seed, error.message), request };
+      return { result: undecidedResult(request.seed, error.message), request };
     }
   }
 

@@ -225,6 +225,7 @@ function findCoverageGaps(totals: SeedTotals, { requested: wanted, proven, concl
   const { count, coverage, doubts } = totals;
   const gaps: string[] = [];
   if (count < wanted) gaps.push(`Only ${count} of ${wanted} seeds were run.`);
+  if ((totals.dropped?.length ?? 0) > count) gaps.push('Most seeds did not finish in time. Raise --for.');
   for (const [nemesis, faults] of Object.entries(proven))
     if (faults === 0) gaps.push(`No ${nemesis} fault was confirmed in any seed.`);
   for (const [name, met] of Object.entries(coverage))

@@ -130,7 +130,7 @@ async function runSimulated(
   const { requestFor, overdue, isolates, runSeed = (seed, run) => run({ request: requestFor(seed) }) } = campaign;
   // With isolated processes, many later seeds are running when one fails, and each might confirm a failure of its own.
   const complete = new AbortController();
-  const onComplete = isolates === true ? () => complete.abort() : undefined;
+  const onComplete = isolates && (() => complete.abort());
   const stop = AbortSignal.any([signal, complete.signal]);
   const runners = pool.runners(requestFor, campaign.determinism, {
     signal: stop,

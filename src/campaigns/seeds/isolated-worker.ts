@@ -67,7 +67,7 @@ export class IsolatedWorker {
     await child;
   }
 
-  /** The enclosure writes only to its own memory. There is nothing to copy if the run was not worth keeping. */
+  /** Copies a recorded run out of the enclosure's memory. A run that was not worth keeping is missing there. */
   async #copyOut(from: string, to: string): Promise<void> {
     removeFolder(to);
     mkdirSync(dirname(to), { recursive: true });

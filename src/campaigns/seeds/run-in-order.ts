@@ -52,7 +52,7 @@ export async function runInOrder(
    */
   let hasGap = false;
   let hasFailed = false;
-  /** The dropped runs that have not been reported. One that never started matters only if a later run has. */
+  /** The dropped runs that have not been reported. One that never started is reported only if a later run started. */
   const dropped: number[] = [];
   const errors: unknown[] = [];
   let wake: (() => void) | undefined;

@@ -35,8 +35,8 @@ export interface RunnerOptions {
   readonly signal?: AbortSignal;
   /** Like `signal`, but only for the runs that may be dropped. */
   readonly overdue?: AbortSignal | undefined;
-  /** Whether some seeds use isolated processes. */
-  readonly isolates?: boolean | undefined;
+  /** How many seeds use isolated processes, if any do. */
+  readonly isolates?: 'most' | 'some' | undefined;
   /** Called as soon as a seed has failed, before the seed is rerun to compare traces. */
   readonly onFailure?: (result: SeedResult) => void;
   /** Returns where to record the first run of a seed. By default, nothing is recorded. */
@@ -52,7 +52,7 @@ export interface RunnerOptions {
 class Workers<Worker extends PoolWorker> {
   /** Includes the workers that have been discarded. */
   readonly started = new Set<Worker>();
-  /** Has a worker once for each job that it can still take. */
+  /** One entry for each further job that a worker can take, so a worker may appear several times. */
   #idle: Worker[] = [];
   readonly #start: () => Worker;
   readonly #maxJobs: number;
@@ -165,9 +165,10 @@ export class SeedPool implements AsyncDisposable {
     });
     // Remove the listener limit, because each running seed adds a listener to the signal.
     setMaxListeners(0, signal, unlessOverdue);
-    if (isolates === true) this.#limiter ??= followIdleTime(this.#slots, this.#size);
+    if (isolates === 'most') this.#limiter ??= followIdleTime(this.#slots, this.#size);
     const runner = runTwice(thread(this.#threads, false), thread(this.#otherThreads, true), check);
-    return Array.from({ length: isolates === true ? countMaxClusters(this.#size) : this.#size }, () => runner);
+    const counts = { most: countMaxClusters(this.#size), some: this.#slots.limit, none: this.#size };
+    return Array.from({ length: counts[isolates ?? 'none'] }, () => runner);
   }
 
   /**

@@ -47,7 +47,7 @@ export function measureWaits(history: readonly HistoryEvent[], crashedAt = -1): 
   };
 }
 
-/** The factor by which waits grow once they have proved too brief. Nodes that are not yet back get that much longer too. */
+/** The factor by which waits grow once they have proved too brief. A trial also waits that much longer for a restart than for equal dumps. */
 const timeoutGrowth = 10;
 
 export const lengthen = ({ dump, settling, reply }: Waits): Waits => ({

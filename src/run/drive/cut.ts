@@ -13,7 +13,7 @@ export class Cut {
     this.#isDue = isDue;
   }
 
-  /** Chooses a time after `elapsed`. The driver checks several times at one instant, so the present would be ambiguous. */
+  /** Picks the next millisecond. The driver polls several times per instant, so a replay cut at `elapsed` could stop earlier. */
   poll(elapsed: Duration): Duration | undefined {
     if (this.at === undefined && this.#isDue())
       this.at = Math.max(minLength, milliseconds(Math.floor(inMilliseconds(elapsed)) + 1)) as Duration;

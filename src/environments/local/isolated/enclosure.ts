@@ -1,3 +1,8 @@
+/**
+ * An enclosure is a set of namespaces for untraced processes, which the supervisor creates without root
+ * (`supervisor/native/isolation/enclosure.c`). Its processes reach no other host, use none of the machine's ports, and
+ * write only to memory. They all end with its first command.
+ */
 import { readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import type { Environment } from '../../environment.ts';
