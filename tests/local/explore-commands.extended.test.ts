@@ -26,8 +26,8 @@ const recover = 'if (isPrimary) recover();';
 
 it('a node that loads its data late is suspected, but passes with the full waiting time', async () => {
   using project = copyLists(recover, 'if (isPrimary) setTimeout(recover, fs.existsSync(`${FOLDER}/log`) ? 4_000 : 0);');
-  const { code, out } = await explore(project, '--nemesis stop --seeds 1 --nemesis-interval 0.2 --set rounds=2');
-  expect([code, out]).toEqual([0, expect.stringContaining('isolated processes')]);
+  const { code, err } = await explore(project, '--nemesis stop --seeds 1 --nemesis-interval 0.2 --set rounds=3');
+  expect([code, err]).toEqual([0, expect.stringContaining('A failure on isolated processes was not confirmed')]);
 });
 
 it('a failure that only real nodes show is saved as a script, which a replay repeats', async () => {

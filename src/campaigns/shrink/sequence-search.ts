@@ -117,6 +117,9 @@ const removeNodes = (search: Search): Promise<void> =>
     }),
   );
 
+/** The last commands are removed again for at least this many trials, so a short script gets several tries for each. */
+const minRetrials = 6;
+
 /** `retry` runs a pass whose trials are repeated even if they have passed before. */
 async function reduce(
   search: Search,
@@ -136,7 +139,8 @@ async function reduce(
     await removeEach(search, commands, 1);
     await removeEach(search, faults, 1);
     await removeNodes(search);
-    if (version === search.version && commands.list(search.best).length > 1)
+    const { length } = commands.list(search.best);
+    for (let trials = 0; length > 1 && trials < minRetrials && version === search.version; trials += length)
       await retry(() => removeEach(search, commands, 1));
   }
   await removeChunks(search, pauses);
