@@ -140,7 +140,8 @@ async function reduce(
     await removeEach(search, faults, 1);
     await removeNodes(search);
     const { length } = commands.list(search.best);
-    for (let trials = 0; length > 1 && trials < minRetrials && version === search.version; trials += length)
+    const passes = length > 1 ? Math.ceil(minRetrials / length) : 0;
+    for (let pass = 0; pass < passes && version === search.version; pass++)
       await retry(() => removeEach(search, commands, 1));
   }
   await removeChunks(search, pauses);
