@@ -21,7 +21,8 @@ export type {
   NodeStatus,
   ReachableNode,
 } from './store-api/definition.ts';
-export type { Dump, FileEntry } from './store-api/commands/command-fields.ts';
+export type { FileEntry } from './store-api/commands/command-fields.ts';
+export type { Dump } from './core/store-commands.ts';
 export { type Grammar, type SqlDialect, extendGrammar } from '../systems/clients/sql-commands/dialect.ts';
 export { type SqlEngine, sqlCommands } from '../systems/clients/sql-commands/hooks.ts';
 export { sqlDialects } from '../systems/clients/sql-commands/registry.ts';

@@ -17,6 +17,7 @@ export interface SearchPolicy {
   /**
    * Whether the search of a store has crash cases (explore/crash-cases.ts), and that of a protocol has these additions:
    * - Some seeds use the `alternatives` of a system's options.
+   * - Some seeds are drawn as in `mixed`, which has more large clusters, disk faults and long faults.
    * - Some seeds drop a protocol's repair messages (draw-repair-loss.ts).
    */
   readonly isDeep?: boolean;

@@ -95,6 +95,11 @@ export const isRunaway = ({ findings }: Pick<SeedResult, 'findings'>): boolean =
 export const isStopped = ({ kind, coverage }: SeedResult): boolean =>
   kind === 'inconclusive' && coverage.some(({ name, met }) => name === 'whole run' && !met);
 
+/** Whether a command got no reply because of a hang or of slow work. Only shrinking can tell which. */
+export const mayHang = ({ commandTally, cause }: SeedResult): boolean =>
+  commandTally?.unanswered?.growsWithData === true ||
+  (cause?.kind === 'coverage' && cause.observations?.some(({ kind }) => kind === 'spin') === true);
+
 const ranOutOfMemory = ({ coverage }: Pick<SeedResult, 'coverage'>): boolean =>
   coverage.some(({ name }) => name === memoryItem);
 

@@ -17,6 +17,15 @@ export type CommandCounts = {
   readonly comparisons: Comparisons;
 };
 
+/** The first command that a healthy store has not answered, unless that command may rightly take any time. */
+export interface Unanswered {
+  /** When it was sent, and for how long it must get no reply to count as a hang, in nanoseconds. */
+  readonly sentAt: number;
+  readonly minWait: number;
+  /** Whether a large amount of data could explain the wait, as in SQL. */
+  readonly growsWithData: boolean;
+}
+
 export interface CommandTally {
   readonly counts: CommandCounts;
   /** For each kind of command, the number of bursts that had it. A burst is the commands of one round. */
@@ -25,6 +34,11 @@ export interface CommandTally {
   readonly suspects: readonly string[];
   /** The object in which the dumps differed, if that is how the run has failed. */
   readonly object?: string;
+  /** The name of the violation, if the data has changed although all replicas agree. A later run can go on after it. */
+  readonly change?: string;
+  /** The objects that had known changes, if the run went on and then failed in another way. */
+  readonly knownObjects?: readonly string[];
+  readonly unanswered?: Unanswered;
   /** Set if the run is inconclusive only because it had too few commands, or too few comparisons across a fault. */
   readonly isShort?: true;
 }

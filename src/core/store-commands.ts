@@ -14,6 +14,14 @@ export const readDump = 'readDump';
 
 export const commandFunctions: readonly string[] = [describeCommands, runCommand, readDump];
 
+/**
+ * The logical data of one node, by object and facet. An object is a key, a table or a user, and a facet is a part of it,
+ * such as `rows` or `expiry`. The facet `type` names the kind of object in reports. The facet `expiresIn` is the number of
+ * seconds after which the object, or a part of it, expires. It is not compared, and neither is the object once that time
+ * is near. Null in place of an object means that it may expire at any time. Lists are compared in order, so sort a list whose order has no meaning.
+ */
+export type Dump = { readonly [object: string]: { readonly [facet: string]: Json | undefined } | null };
+
 /** The hooks that need no connection to a node. `Command` and `Description` must be JSON. */
 export interface CommandSyntax<Command = Json, Description = Json> {
   /**
@@ -42,8 +50,16 @@ export interface CommandSyntax<Command = Json, Description = Json> {
   parts?(command: Command): readonly Command[];
   /** Whether to take dumps just before and after this command, because it will probably change nothing. Default: false. */
   dumpsAround?(command: Command): boolean;
-  /** Set if a correct store may take any time for a command, so that a missing reply is no failure. Default: false. */
-  readonly mayBeSlow?: boolean;
+  /**
+   * Whether a correct store may take any time for a command, so that a missing reply is no failure. A function decides that
+   * for each command. Default: false.
+   */
+  readonly mayBeSlow?: boolean | { check(command: Command): boolean }['check'];
+  /**
+   * Define this if the time of a command grows with the data, as in SQL. It returns whether a dump has so little data that
+   * every command must be quick. A missing reply then fails only a run that has been shrunk to such data.
+   */
+  isSmallDump?(dump: Dump): boolean;
   /** Returns a shell script that repeats a failure without harness, for `bug-report.md`. */
   script?(failure: CommandFailure<Command>): string;
   /**
@@ -55,9 +71,15 @@ export interface CommandSyntax<Command = Json, Description = Json> {
   readonly onlyIfNamed?: boolean;
 }
 
+export const mayBeSlow = ({ mayBeSlow: own = false }: CommandSyntax, command: Json): boolean =>
+  typeof own === 'boolean' ? own : own(command);
+
 /** What the workload knows about a store that has the hooks. */
 export interface CommandSupport {
+  /** Its generator throws if a call takes too long. That guard starts a thread for each draw. */
   readonly syntax: CommandSyntax;
+  /** The same generator without that guard, for a process that its parent kills if it stops responding. */
+  readonly unguardedGenerator: CommandSyntax['generator'];
   /** Whether the commands are the operations of a service, which may work on in the background. */
   readonly isService: boolean;
   readonly hasPosition: boolean;
@@ -143,8 +165,13 @@ export type DumpRequest = {
   readonly settlesFor: number;
   /** How long the nodes may take to give equal dumps. */
   readonly within: number;
-  /** Set only in a trial of shrinking. Unexpected dumps of all nodes count once they have stayed the same for this long. */
+  /**
+   * Set only if a second run will confirm any failure. Unexpected dumps of all nodes then count once they have stayed the
+   * same for this long.
+   */
   readonly givesUpAfter?: number;
+  /** The names of the violations that do not end the run, such as `data changed (list items)`. */
+  readonly known?: readonly string[];
   readonly verifies?: true;
   /**
    * Asks for a fault after this quiet point. A number is the time for which the clients keep sending commands during the
@@ -232,6 +259,8 @@ export type QuietPoint = {
   readonly groups: number;
   /** The dump of one node of each group. */
   readonly digests: Digests;
+  /** Set if the hook `isSmallDump` has returned true for every dump. */
+  readonly isSmall?: true;
   /** Where two replicas differ. */
   readonly differences: readonly (Difference & { readonly nodes: readonly [string, string] })[];
   /** What has changed since the previous quiet point, if the client had sent no command that could change it. */

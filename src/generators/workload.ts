@@ -297,8 +297,15 @@ export interface WorkloadPlan {
   readonly concurrency: number;
   /** How long the replicas may take to converge. Final reads that miss an update are repeated for that long. */
   readonly convergesWithin?: Duration | undefined;
-  /** Set if a second run will confirm any failure. A lasting difference between dumps then counts after this time. */
-  readonly givesUpAfter?: Duration | undefined;
+  readonly screening?: Screening | undefined;
   /** Whether the operations so far violate the workload's property. It checks the whole history, so ask rarely. */
   readonly hasFailed?: (() => boolean) | undefined;
+}
+
+/** Set in a seed on isolated processes, whose failure counts only if a second run confirms it. */
+export interface Screening {
+  /** A difference between dumps fails the run once it has lasted this long. */
+  readonly givesUpAfter: Duration;
+  /** The names of the violations that the search has already confirmed, and after which the run goes on. */
+  readonly known: readonly string[];
 }

@@ -139,7 +139,8 @@ function wordBreach(breach: Breach, { syntax }: CommandSupport, quoting: Quoting
     }
     case 'unanswered':
   }
-  const sentence = `${offending.node ?? 'The store'} did not answer within ${time}, although no fault was active. The command was “${quote(offending)}”.`;
-  const name = `unanswered command (${kindOfCommand(syntax, offending.input as Json)})`;
+  const circumstances = breach.isHang ? 'it had little data and no fault' : 'no fault was active';
+  const sentence = `${offending.node ?? 'The store'} did not answer within ${time}, although ${circumstances}. The command was “${quote(offending)}”.`;
+  const name = `${breach.isHang ? 'hang' : 'unanswered command'} (${kindOfCommand(syntax, offending.input as Json)})`;
   return { ...base, name, sentence, isOverdue: true };
 }

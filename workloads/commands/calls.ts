@@ -61,11 +61,13 @@ export class Calls {
   isAfterDump = false;
   readonly #request: DumpRequest;
   readonly #hasFailed: () => boolean;
+  readonly #hasVerify: boolean;
   readonly #sent: Json[] = [];
   #hasWatched = false;
 
   /** `hasFailed` asks the judge whether a rule is broken. If so, the rounds end. */
-  constructor(request: DumpRequest, hasFailed: () => boolean = () => false) {
+  constructor(request: DumpRequest, hasFailed: () => boolean = () => false, hasVerify = false) {
+    this.#hasVerify = hasVerify;
     this.#request = request;
     this.#hasFailed = hasFailed;
   }
@@ -106,6 +108,9 @@ export class Calls {
     // Only the judge knows whether a fault or a command without a reply excuses the change.
     const isSuspect = changes.length > 0 || Object.values(verified).some((problem) => problem !== null);
     const hasFailed = isSuspect && this.#hasFailed();
+    // The run goes on after a known change, unless that has also damaged the store.
+    if (changes.length > 0 && !hasFailed && (this.#request.known ?? []).length > 0 && request.verifies !== true)
+      return !this.#hasVerify || (yield* this.dump({ verifies: true }));
     // A quiet point that has reached its deadline has already seen the data stay the same for a long time.
     if (changes.length === 0 || end === 'deadline' || (this.#hasWatched && !hasFailed)) return !hasFailed;
     this.#hasWatched = true;

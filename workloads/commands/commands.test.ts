@@ -6,6 +6,7 @@ import { judgeCommands } from './verdict.ts';
 const second = 1e9;
 const support = {
   syntax: { generator: () => () => null },
+  unguardedGenerator: () => () => null,
   isService: false,
   hasPosition: true,
   hasAtomicCommands: true,

@@ -20,14 +20,15 @@ import { judgeCommands } from './verdict.ts';
 /** The default of the option `deadline`, in seconds. A service may finish its work long after it has replied. */
 const settlingTime = ({ isService, hasPosition }: CommandSupport): number => (isService ? 45 : hasPosition ? 0.02 : 1);
 
-const dumpRequest = ({ values, convergesWithin = seconds(0), givesUpAfter }: WorkloadPlan): DumpRequest => ({
+const dumpRequest = ({ values, convergesWithin = seconds(0), screening }: WorkloadPlan): DumpRequest => ({
   settlesFor: deadlineOf(values),
   within: convergesWithin,
-  ...(givesUpAfter !== undefined && { givesUpAfter }),
+  ...screening,
 });
 
 const planRounds = (support: CommandSupport, plan: WorkloadPlan): RoundsPlan => ({
   support,
+  generator: plan.screening === undefined ? support.syntax.generator : support.unguardedGenerator,
   rounds: Number(plan.values['rounds']),
   maxBurst: Number(plan.values['burst']),
   avoided: parseAvoided(String(plan.values['avoid'])),
@@ -95,6 +96,7 @@ function isDumpRequest(value: unknown): boolean {
 
 export const commands: Workload = create({
   syntax: { generator: () => () => null },
+  unguardedGenerator: () => () => null,
   isService: false,
   hasPosition: false,
   hasAtomicCommands: false,

@@ -25,6 +25,7 @@ import { playFile } from './file-rounds.ts';
 
 export interface RoundsPlan {
   readonly support: CommandSupport;
+  readonly generator: CommandSyntax['generator'];
   readonly rounds: number;
   /** The maximum number of commands in a burst. */
   readonly maxBurst: number;
@@ -58,7 +59,7 @@ class Rounds {
   constructor(plan: RoundsPlan, random: Random) {
     this.#plan = plan;
     this.#random = random;
-    this.#calls = new Calls(plan.dump, plan.hasFailed);
+    this.#calls = new Calls(plan.dump, plan.hasFailed, plan.support.hasVerify);
   }
 
   *play(): Steps {
@@ -79,7 +80,7 @@ class Rounds {
   *#createGenerator(): Steps<boolean> {
     const description = yield* this.#calls.describe(null);
     if (description === undefined) return false;
-    this.#draw = blameDefinition(() => this.#plan.support.syntax.generator(this.#random.fork('commands'), description));
+    this.#draw = blameDefinition(() => this.#plan.generator(this.#random.fork('commands'), description));
     const { avoided, support } = this.#plan;
     const error = blameDefinition(() => checkAvoided(avoided, support.syntax.kinds?.(description) ?? []));
     if (error !== undefined) throw error;

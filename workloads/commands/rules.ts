@@ -25,6 +25,7 @@ import {
   withoutReply,
 } from '../../src/core/store-commands.ts';
 import { minIdleChanges } from './calls.ts';
+import { type Silence, judgeSilence } from './hangs.ts';
 import { findLikelyCommand } from './refusals.ts';
 
 export type Breach = { readonly offending: Operation } & (
@@ -40,7 +41,7 @@ export type Breach = { readonly offending: Operation } & (
   | { readonly rule: 'verify' | 'internal'; readonly node: string; readonly text: string }
   /** `command` is set if the node has refused its dump after some commands, and without a fault. It is the likely cause. */
   | { readonly rule: 'absent'; readonly node: string; readonly text: string; readonly command: Operation | undefined }
-  | { readonly rule: 'unanswered' }
+  | { readonly rule: 'unanswered'; readonly isHang: boolean }
 );
 
 export interface Ruling {
@@ -53,8 +54,8 @@ export interface Ruling {
   readonly breakingCommand: Operation | undefined;
   /** One of the changes, if the data has kept changing without a command or a fault. No change is a breach then. */
   readonly foreignChange: Difference | undefined;
-  /** The commands that a healthy store did not answer in time, but that may rightly take that long. */
-  readonly slow: readonly Operation[];
+  /** The commands that a healthy store did not answer in time, whether or not that is a breach. */
+  readonly silences: readonly Silence[];
 }
 
 export const pointOf = (dump: Operation): QuietPoint => dump.output as unknown as QuietPoint;
@@ -63,25 +64,21 @@ export const resultOf = (command: Operation): CommandResult => withoutReply(comm
 
 export const isAccepted = (command: Operation): boolean => command.type === 'ok' && !isRejected(resultOf(command));
 
-/** Only a generator's author knows how long its commands can take, and nobody knows that for a user's file. */
-const mayBeSlow = (syntax: CommandSyntax, { input }: Operation): boolean =>
-  syntax.mayBeSlow === true || isFileCommand(input);
-
 export function applyRules(operations: readonly Operation[], run: RunContext, syntax: CommandSyntax): Ruling {
   const judge = new Judge(run, syntax);
   let busyUntil = -1;
   for (const [index, operation] of operations.entries()) {
     const isAlone = busyUntil < operation.called && (operations[index + 1]?.called ?? Infinity) > operation.returned;
-    if (operation.f === runCommand) judge.addCommand(operation);
+    if (operation.f === runCommand) judge.addCommand(operation, () => operations.slice(0, index));
     else if (operation.f === readDump && operation.type === 'ok' && isAlone) judge.addDump(operation);
     if (operation.type !== 'info') busyUntil = Math.max(busyUntil, operation.returned);
   }
-  const { breaches, counts, unsettled, breakingCommand, slow, idleChanges } = judge;
+  const { breaches, counts, unsettled, breakingCommand, silences, idleChanges } = judge;
   const foreignChange = idleChanges.length >= minIdleChanges ? idleChanges.at(-1) : undefined;
   const ownBreaches = breaches.filter(
     ({ rule }) => foreignChange === undefined || (rule !== 'stable' && rule !== 'rejected'),
   );
-  return { breaches: ownBreaches, counts, unsettled, breakingCommand, foreignChange, slow };
+  return { breaches: ownBreaches, counts, unsettled, breakingCommand, foreignChange, silences };
 }
 
 class Judge {
@@ -91,7 +88,7 @@ class Judge {
   breakingCommand: Operation | undefined;
   readonly counts = { stable: 0, idle: 0, replicas: 0, rejected: 0, verify: 0, skipped: 0 };
   unsettled: Operation | undefined;
-  readonly slow: Operation[] = [];
+  readonly silences: Silence[] = [];
   readonly #run: RunContext;
   readonly #syntax: CommandSyntax;
   /** The last quiet point at which all nodes agreed. */
@@ -106,7 +103,7 @@ class Judge {
     this.#syntax = syntax;
   }
 
-  addCommand(command: Operation): void {
+  addCommand(command: Operation, listEarlier: () => readonly Operation[]): void {
     if (command.type === 'fail') return;
     this.#commands.push(command);
     if (command.type === 'ok') {
@@ -120,8 +117,10 @@ class Judge {
     const healthySince = this.#previous && pointOf(this.#previous).since;
     const isHealthy = healthySince !== undefined && this.#faultsIn(healthySince, command.completedAt).length === 0;
     if (!isHealthy || command.completedAt - command.invokedAt < this.#run.timeout || !this.#mustServe(command)) return;
-    if (mayBeSlow(this.#syntax, command)) this.slow.push(command);
-    else this.breaches.push({ rule: 'unanswered', offending: command });
+    const silence = judgeSilence(command, listEarlier(), this.#run, this.#syntax);
+    this.silences.push(silence);
+    if (silence.kind === 'overdue' || silence.kind === 'hang')
+      this.breaches.push({ rule: 'unanswered', offending: command, isHang: silence.kind === 'hang' });
   }
 
   addDump(dump: Operation): void {

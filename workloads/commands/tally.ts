@@ -65,6 +65,7 @@ export function tallyCommands(syntax: CommandSyntax, operations: readonly Operat
   const evident = listEvident(breach, last);
   const object = breach !== undefined && 'difference' in breach ? breach.difference.object : undefined;
   const naming = object === undefined ? [] : listKindsNaming(syntax, last, object);
+  const silence = ruling.silences.find(({ kind, command }) => kind !== 'slow' && command.called <= end);
   return {
     counts: {
       commands: commands.length,
@@ -74,5 +75,12 @@ export function tallyCommands(syntax: CommandSyntax, operations: readonly Operat
     bursts: countEach(bursts.flatMap(kindsOf)),
     suspects: evident.length === 0 && naming.length > 0 ? naming : kindsOf(evident.length > 0 ? evident : last),
     ...(object !== undefined && { object }),
+    ...(silence && {
+      unanswered: {
+        sentAt: silence.command.invokedAt,
+        minWait: silence.minWait,
+        growsWithData: silence.kind !== 'overdue',
+      },
+    }),
   };
 }

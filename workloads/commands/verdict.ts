@@ -17,6 +17,7 @@ import { describeCommandCounts } from '../../src/core/command-tally.ts';
 import { describeBreach, describeChange, describeDivergence, shorten } from './breach-text.ts';
 import { collectEvidence } from './evidence.ts';
 import { accountForFile } from './file-account.ts';
+import { isChange, skipKnownChanges } from './known-changes.ts';
 import { describeOmissions, findUnreadFacet } from './omissions.ts';
 import { listSteps } from './steps.ts';
 import { tallyCommands } from './tally.ts';
@@ -38,7 +39,7 @@ export function judgeCommands(
   const dumps = operations.filter(({ f, type }) => f === readDump && type === 'ok');
   const commands = operations.filter(({ f }) => f === runCommand);
   rejectBadHooks(dumps, commands, run);
-  const ruling = applyRules(operations, run, support.syntax);
+  const { ruling, knownObjects, isKnown } = skipKnownChanges(applyRules(operations, run, support.syntax), support);
   const tally = tallyCommands(support.syntax, operations, ruling);
   const accepted = Object.values(tally.counts.accepted).reduce((sum, count) => sum + count, 0);
   const file = run.isScript ? undefined : accountForFile(support.syntax, operations, hasChanged(dumps), run.faults);
@@ -47,7 +48,10 @@ export function judgeCommands(
     lines: [
       ...describeCommandCounts(tally.counts),
       ...(file?.lines ?? []),
-      ...ruling.slow.slice(0, maxSlowListed).map((command) => describeSlow(support.syntax, command)),
+      ...ruling.silences
+        .filter(({ kind }) => kind === 'slow' || kind === 'possible-hang')
+        .slice(0, maxSlowListed)
+        .map(({ command }) => describeSlow(support.syntax, command)),
       ...describeOmissions(support, operations, dumps),
     ],
   };
@@ -61,8 +65,13 @@ export function judgeCommands(
     );
     // A change without a command or a fault is provisional, because a second one would point to another writer.
     const isIdle = breach.rule === 'stable' && breach.faults.length + breach.commands.length === 0;
-    const details = { ...violation, otherNames, ...(isIdle && { isProvisional: true as const }) };
-    return { valid: false, summary: violation.name, violation: details, figures, steps, tally, evidence };
+    const details = { ...violation, otherNames, ...((isIdle || isKnown) && { isProvisional: true as const }) };
+    const own = {
+      ...tally,
+      ...(isChange(breach) && { change: violation.name }),
+      ...(knownObjects.length > 0 && { knownObjects }),
+    };
+    return { valid: false, summary: violation.name, violation: details, figures, steps, tally: own, evidence };
   }
   const gap =
     findFailedDescribe(operations) ??
@@ -100,13 +109,17 @@ function rejectBadHooks(dumps: readonly Operation[], commands: readonly Operatio
 const describeSlow = (syntax: CommandSupport['syntax'], command: Operation): string =>
   `The command “${shorten(formatCommand(syntax, command.input as Json))}” had no reply within ${formatElapsed(command.completedAt - command.invokedAt)}. This is not a violation, because it may only be slow.`;
 
-/** Names the command after which its node gave neither a reply nor a dump. Only more time can tell a hang from slow work. */
-function findPossibleHang(syntax: CommandSupport['syntax'], { slow, unsettled }: Ruling): string | undefined {
+/** Names the command after which its node gave neither a reply nor a dump. */
+function findPossibleHang(syntax: CommandSupport['syntax'], { silences, unsettled }: Ruling): string | undefined {
   if (unsettled === undefined) return undefined;
-  const command = slow.findLast(({ called }) => called < unsettled.called);
+  const { command, kind } = silences.findLast((one) => one.command.called < unsettled.called) ?? {};
   if (command === undefined || !pointOf(unsettled).absent.some(({ node }) => node === command.node)) return undefined;
   const time = formatElapsed(unsettled.completedAt - command.invokedAt);
-  return `${command.node} may hang: for ${time}, it gave neither a dump nor a reply to “${shorten(formatCommand(syntax, command.input as Json))}”. To see whether that command is only slow, raise --attempt-timeout and --operation-timeout`;
+  const advice =
+    kind === 'possible-hang'
+      ? 'harness explore tells a hang from slow work by shrinking the commands, unless it runs with --env sim'
+      : 'To see whether that command is only slow, raise --attempt-timeout and --operation-timeout';
+  return `${command.node} may hang: for ${time}, it gave neither a dump nor a reply to “${shorten(formatCommand(syntax, command.input as Json))}”. ${advice}`;
 }
 
 function findBrokenDump(syntax: CommandSupport['syntax'], { breakingCommand, unsettled }: Ruling): string | undefined {

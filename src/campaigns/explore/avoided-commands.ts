@@ -11,14 +11,23 @@ import type { CommandTally } from '../../core/command-tally.ts';
 import { seeded } from '../../core/random.ts';
 import { type SeedResult, isFailing } from '../seed-result.ts';
 
-/** A kind of command is blamed only if it was sent before at least this many failures with one symptom. */
+/**
+ * A symptom needs this many failures before anything is blamed. A kind of command must have been sent before as many of them,
+ * or be the only suspect of one, as each of several commands with the same bug is.
+ */
 const minFailures = 2;
 
-/** The other seeds send every command, because a blamed command may be innocent, or have a second bug. */
-const avoidProbability = 0.75;
+/**
+ * Some seeds still send a blamed command, because it may be innocent, or have a second bug. Their fraction is at most this,
+ * and is 1/n once its symptom has had n failures.
+ */
+const maxSendProbability = 0.25;
 
-/** A kind that makes up more of the accepted commands is never blamed, because a seed would test little without it. */
-const maxShare = 0.25;
+/**
+ * A seed would test little without a kind that makes up more than `usual` of the accepted commands. Such a kind is blamed
+ * only after `failures` failures, and never if it makes up more than `max`.
+ */
+const shares = { usual: 0.25, max: 0.5, failures: 5 };
 
 /** A seed that has not failed sends more commands than this, unless its generator is stuck. */
 const minCommands = 20;
@@ -65,9 +74,7 @@ export class AvoidedCommands {
 
   /** The kinds of command that most seeds leave out from now on. */
   get kinds(): readonly string[] {
-    return [...new Set([...this.#state.blamed.values()].flat())]
-      .filter((kind) => !this.#state.needed.has(kind))
-      .toSorted();
+    return this.#select(1);
   }
 
   /** The kinds of command that any seed has left out. */
@@ -84,7 +91,7 @@ export class AvoidedCommands {
     if (!isFailing(result)) return;
     const failures = [...(this.#state.failuresBySymptom.get(identity) ?? []), tally.suspects];
     this.#state.failuresBySymptom.set(identity, failures);
-    this.#state.blamed.set(identity, this.#blame(failures));
+    this.#state.blamed.set(identity, failures.length < minFailures ? [] : this.#blame(failures));
   }
 
   /** Adds the option `avoid` to the request of a seed, unless the user has set it. */
@@ -93,10 +100,18 @@ export class AvoidedCommands {
     // The later commands of a user's file depend on the earlier ones, so none is left out.
     const isChosen = ['avoid', 'file'].some((name) => name in set || `workload.${name}` in set);
     if (workload !== 'commands' || isChosen) return request;
-    const kinds =
-      this.#state.bySeed.get(seed) ?? (seeded(seed).fork('avoid').chance(avoidProbability) ? this.kinds : []);
+    const kinds = this.#state.bySeed.get(seed) ?? this.#select(1 - seeded(seed).fork('avoid').unit());
     this.#state.bySeed.set(seed, kinds);
     return kinds.length === 0 ? request : { ...request, set: { ...set, 'workload.avoid': kinds.join('+') } };
+  }
+
+  /** Returns the kinds that a seed leaves out. `draw` is its random number between 0 and 1. */
+  #select(draw: number): readonly string[] {
+    const { blamed, failuresBySymptom, needed } = this.#state;
+    const kinds = [...blamed].flatMap(([symptom, own]) =>
+      draw > Math.min(maxSendProbability, 1 / (failuresBySymptom.get(symptom)?.length ?? 1)) ? own : [],
+    );
+    return [...new Set(kinds).difference(needed)].toSorted();
   }
 
   /** If a seed had almost no command to send, it needed one of its omitted kinds that all other seeds have used. */
@@ -114,9 +129,12 @@ export class AvoidedCommands {
   #blame(failures: readonly Suspects[]): readonly string[] {
     const total = [...this.#state.accepted.values()].reduce((sum, count) => sum + count, 0);
     const [best] = [...new Set(failures.flat())]
-      .filter((kind) => (this.#state.accepted.get(kind) ?? 0) <= maxShare * total)
       .map((kind) => ({ kind, count: failures.filter((suspects) => suspects.includes(kind)).length }))
-      .filter(({ count }) => count >= minFailures)
+      .filter(({ kind, count }) => count >= minFailures || failures.some((one) => one.length === 1 && one[0] === kind))
+      .filter(
+        ({ kind, count }) =>
+          (this.#state.accepted.get(kind) ?? 0) <= (count < shares.failures ? shares.usual : shares.max) * total,
+      )
       .map(({ kind, count }) => ({ kind, score: count ** 2 / (this.#state.bursts.get(kind) ?? count) }))
       .toSorted((one, other) => other.score - one.score);
     if (best === undefined) return [];

@@ -253,7 +253,10 @@ async function calibrate(search: Search, { emit }: Observer<ExploreEvent>, signa
     named: request.nemesis?.map(withoutVariant),
     isSupervised: true,
     allowsTours: measured.failsOver && request.liveness === true,
-    places: swarm.hasCommands === true && mayIsolate(options) ? new SeedPlaces(setup, signal) : undefined,
+    places:
+      swarm.hasCommands === true && mayIsolate(options)
+        ? new SeedPlaces({ setup, maxCores: options.jobs, signal })
+        : undefined,
   });
   return { ...search, preparation, seeds, cases, rotation: swarm.rotation, state, checkpoint };
 }

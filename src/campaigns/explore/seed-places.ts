@@ -1,47 +1,34 @@
 /**
  * Runs each seed of the workload `commands` where it is cheapest: on isolated processes if they support its faults and
  * options, and otherwise in simulation.
- *
- * Isolated processes run in real time on a busy machine, so their first run only screens. It waits briefly for late data,
- * and its failure counts only if its commands and faults fail again with the full waiting times: in simulation, or else on
- * isolated processes that have the machine to themselves.
  */
+import { availableParallelism } from 'node:os';
 import { UnsupportedError, UsageError, messageOf } from '../../core/errors.ts';
-import { seeded } from '../../core/random.ts';
-import { type Duration, nanoseconds, seconds } from '../../core/time.ts';
-import { type StoreImages, provideImages } from '../../environments/simulation/server/container/store-images.ts';
+import { provideImages } from '../../environments/simulation/server/container/store-images.ts';
 import { projectOf } from '../../protocol/store-accessors.ts';
 import { loadOf } from '../../run/plan/load.ts';
 import type { PlanRequest } from '../../run/plan/expand.ts';
 import { type Test, systemOptionsOf } from '../../run/plan/plan.ts';
-import { type Script, faultsIn } from '../../run/plan/script.ts';
 import { note } from '../events.ts';
 import { type Setup, planTest } from '../run-test.ts';
-import { type SeedResult, isConclusive, isFailing, isStopped, undecidedResult } from '../seed-result.ts';
-import { identifyGroup } from '../seeds/failure-groups.ts';
+import { isConclusive, isFailing, isStopped } from '../seed-result.ts';
 import type { PlannedRun } from '../seeds/seed-job.ts';
 import type { Run } from '../seeds/seed-pool.ts';
-import { Slots } from '../seeds/slots.ts';
+import {
+  type ConfirmationOptions,
+  Confirmations,
+  type IsolatedRun,
+  type PlacedResult,
+  orUsageError,
+} from './confirmations.ts';
 import { isOnlyShort } from './seed-sizes.ts';
 import { simulatedNemeses } from './tables/command-seeds.ts';
 
-export interface PlacedResult {
-  readonly result: SeedResult;
-  /** The request of the run that gave the result. */
-  readonly request: PlanRequest;
-  /** If `request` has a script, this is the request of the run from which that script was read. */
-  readonly screened?: PlanRequest;
-}
-
-type IsolatedRun = PlannedRun & { readonly isolation: { readonly images: StoreImages } };
-
-/** The first wait for a lasting difference between dumps. It grows whenever a failure does not recur. */
-const firstWait = seconds(2);
-const waitGrowth = 3;
-const maxWait = seconds(3600);
-
-/** A simulated seed costs several isolated ones, so only some seeds keep the drawn faults that need the simulation. */
-const simulatedFaultProbability = 0.5;
+/**
+ * A simulated seed can cost as much as twenty isolated ones. A seed therefore keeps the drawn faults that need the simulation
+ * only while simulated seeds have had less than this fraction of the cores' time.
+ */
+const simulatedShare = 0.15;
 
 /** The seconds for which a long fault lasts. It allows a usual failover, and is short because the wait is real. */
 const longFaultTime = 2;
@@ -77,27 +64,58 @@ class Reliability {
   }
 }
 
+/** Measures the time of the simulated seeds, each of which occupies one core. */
+class SimulatedTime {
+  readonly #cores: number;
+  readonly #startedAt = performance.now();
+  #spentMs = 0;
+  #running = 0;
+
+  constructor(cores: number) {
+    this.#cores = cores;
+  }
+
+  get hasRoom(): boolean {
+    const allowed = simulatedShare * this.#cores;
+    return this.#running < allowed && this.#spentMs <= allowed * (performance.now() - this.#startedAt);
+  }
+
+  /** Counts the time until the result is disposed. */
+  start(): Disposable {
+    const startedAt = performance.now();
+    this.#running++;
+    return {
+      [Symbol.dispose]: () => {
+        this.#running--;
+        this.#spentMs += performance.now() - startedAt;
+      },
+    };
+  }
+}
+
 export class SeedPlaces {
   readonly #setup: Setup;
   readonly #signal: AbortSignal;
   /** One miss on isolated processes may be due to a busy machine. */
   readonly #isolation = new Reliability(1);
   readonly #simulation = new Reliability(0);
-  /** The lowest seed in which each group of failures was confirmed. */
-  readonly #confirmed = new Map<string, number>();
-  /** Seeds that run side by side often fail alike, so they are confirmed one at a time. */
-  readonly #confirmations = new Slots(1);
-  #wait: Duration = firstWait;
+  readonly #confirmations: Confirmations;
+  readonly #simulatedTime: SimulatedTime;
 
-  constructor(setup: Setup, signal: AbortSignal) {
-    this.#setup = setup;
-    this.#signal = signal;
+  constructor(options: Omit<ConfirmationOptions, 'maySimulate'>) {
+    this.#setup = options.setup;
+    this.#signal = options.signal;
+    this.#simulatedTime = new SimulatedTime(Math.min(options.maxCores ?? Infinity, availableParallelism()));
+    this.#confirmations = new Confirmations({ ...options, maySimulate: () => this.#simulation.isUsable });
   }
 
   /** If one place has no verdict on the seed, the other place runs it too. */
   async run(planned: PlannedRun, run: Run): Promise<PlacedResult> {
-    const keepsFaults = seeded(planned.request.seed).fork('simulated faults').chance(simulatedFaultProbability);
-    const own = keepsFaults && this.#simulation.isUsable ? planned : withoutSimulatedFaults(planned);
+    const plain = withoutSimulatedFaults(planned);
+    const needsSimulation = plain.request.nemesis?.join() !== planned.request.nemesis?.join();
+    const keepsFaults = needsSimulation && this.#simulation.isUsable && this.#simulatedTime.hasRoom;
+    using _ = keepsFaults ? this.#simulatedTime.start() : null;
+    const own = keepsFaults ? planned : plain;
     const isolated = this.#isolation.isUsable ? await this.#isolate(own) : null;
     if (isolated === null) return await this.#simulateFirst(planned, run);
     const first = await orUsageError(this.#screen(isolated, run));
@@ -113,9 +131,14 @@ export class SeedPlaces {
   }
 
   async #simulate(planned: PlannedRun, run: Run): Promise<PlacedResult> {
-    const placed = { result: await run(planned), request: planned.request };
-    if (isDecided(placed)) this.#simulation.addVerdict();
-    return placed;
+    const { request } = planned;
+    const { script, ...result } = await run({ ...planned, reportsHang: true });
+    if (isDecided({ result })) this.#simulation.addVerdict();
+    this.#confirmations.add(result);
+    if (script === undefined || !this.#isolation.isUsable) return { result, request };
+    const isolated = await this.#isolate({ ...planned, request: { ...request, nemesis: ['none'] } });
+    const placed = isolated && (await this.#confirmations.confirm(isolated, result, script, run));
+    return placed !== null && isFailing(placed.result) ? { ...placed, screened: request } : { result, request };
   }
 
   async #simulateFirst(planned: PlannedRun, run: Run): Promise<PlacedResult> {
@@ -161,38 +184,11 @@ export class SeedPlaces {
   }
 
   async #screen(planned: IsolatedRun, run: Run): Promise<PlacedResult> {
-    const { request, isolation } = planned;
-    const givesUpAfter = this.#wait;
-    const { script, ...result } = await run({ ...planned, isolation: { ...isolation, givesUpAfter } });
+    const screened = { ...planned, isolation: { ...planned.isolation, screening: this.#confirmations.screening } };
+    const { script, ...result } = await run(screened);
     if (isDecided({ result })) this.#isolation.addVerdict();
-    const isConfirmed = (): boolean => (this.#confirmed.get(identifyGroup(result)) ?? Infinity) < request.seed;
-    if (script === undefined || isConfirmed()) return { result, request };
-    using _ = await this.#confirmations.take();
-    if (isConfirmed()) return { result, request };
-    const second = await orUsageError(this.#confirm(planned, script, run));
-    if (!(second instanceof Error) && isFailing(second.result)) {
-      const group = identifyGroup(second.result);
-      this.#confirmed.set(group, Math.min(request.seed, this.#confirmed.get(group) ?? Infinity));
-      return { ...second, screened: request };
-    }
-    this.#wait = nanoseconds(Math.min(maxWait, Math.max(this.#wait, waitGrowth * givesUpAfter)));
-    const failure = result.reasons[0]?.split('\n', 1).join() ?? result.headline;
-    const doubt = `A failure on isolated processes was not confirmed: ${failure}`;
-    note(this.#setup.observer, `Seed ${request.seed}: ${doubt}`);
-    // A longer wait can explain a violation, but not a crash.
-    const isCleared = !(second instanceof Error) && second.result.kind === 'valid' && result.findings.length === 0;
-    return { ...(isCleared ? second : { result: undecidedResult(request.seed, doubt), request }), screened: request };
-  }
-
-  /** These runs are neither cut short nor dropped when the time is up, because that could lose a failure. */
-  async #confirm({ request: screened, isolation }: IsolatedRun, script: Script, run: Run): Promise<PlacedResult> {
-    const used = [...new Set(faultsIn(script).map(({ nemesis }) => nemesis))];
-    const request = { ...screened, script, nemesis: used.length === 0 ? ['none'] : used };
-    if (this.#simulation.isUsable) {
-      const simulated = await orUsageError(this.#simulate({ request: { ...request, isolatedAs: undefined } }, run));
-      if (!(simulated instanceof Error) && isFailing(simulated.result)) return simulated;
-    }
-    return { result: await run({ request, isolation: { ...isolation, isAlone: true } }), request };
+    if (script === undefined) return { result, request: planned.request };
+    return await this.#confirmations.confirm(screened, result, script, run);
   }
 }
 
@@ -207,9 +203,6 @@ function withoutSimulatedFaults({ request, ...planned }: PlannedRun): PlannedRun
   const nemesis = request.nemesis?.filter(isKept);
   return { ...planned, request: { ...request, nemesis: nemesis?.length === 0 ? ['none'] : nemesis } };
 }
-
-const orUsageError = (running: Promise<PlacedResult>): Promise<PlacedResult | UsageError> =>
-  running.catch((error: unknown) => (error instanceof UsageError ? error : Promise.reject(error)));
 
 function orThrow(placed: PlacedResult | UsageError): PlacedResult {
   if (placed instanceof Error) throw placed;

@@ -11,7 +11,7 @@ import { seedsPerMachine } from './exploration.ts';
 
 const small = 0.3;
 const firstSmallSeeds = 6;
-const laterSizes = [small, 1, 1, 1];
+const laterSizes = [small, 1, 2, 2];
 /** A search with at most this many seeds has no small ones, because it would test too little as a whole. */
 const maxSeedsOfShortSearch = 10;
 /** A store that takes longer to fail over, in seconds, gets fewer faults per seed. */

@@ -9,10 +9,11 @@ import type { PlannedRun } from '../seeds/seed-job.ts';
 import type { Run, RunnerOptions } from '../seeds/seed-pool.ts';
 import { AvoidedCommands } from './avoided-commands.ts';
 import type { SearchMemory } from './checkpoint.ts';
+import type { PlacedResult } from './confirmations.ts';
 import { type CrashCases, requestOfCase, withCase } from './crash-cases.ts';
 import { planFollowUp } from './follow-ups.ts';
 import type { Swarm } from './seed-draws.ts';
-import type { PlacedResult, SeedPlaces } from './seed-places.ts';
+import type { SeedPlaces } from './seed-places.ts';
 import { judgeSize } from './seed-sizes.ts';
 
 export interface SourceOptions {

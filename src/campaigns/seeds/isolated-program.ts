@@ -3,21 +3,20 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { getEachMessage, sendMessage } from 'execa';
 import type { StoredHooks } from '../../core/stored-hooks.ts';
-import type { Duration } from '../../core/time.ts';
 import { enclosed } from '../../environments/local/isolated/enclosed.ts';
 import type { StoreImages } from '../../environments/simulation/server/container/store-images.ts';
-import { cpuSecondsWithChildren } from '../../environments/supervisor/supervised-cpu.ts';
-import type { WorkloadPlan } from '../../generators/workload.ts';
+import { cpuSecondsWithChildren, othersCpuSeconds } from '../../environments/supervisor/supervised-cpu.ts';
+import type { Screening, WorkloadPlan } from '../../generators/workload.ts';
 import { type Test, requiredNemesisNames } from '../../run/plan/plan.ts';
 import { run } from '../../run/run.ts';
-import { readSequence } from '../../run/script/sequence.ts';
+import { onUnownedError } from '../../store-api/isolation.ts';
 import { simulated } from '../environments.ts';
 import { planTest } from '../run-test.ts';
-import { isFailing, seedResult } from '../seed-result.ts';
+import { seedResult } from '../seed-result.ts';
 import { runSequenceTrial } from '../trials/sequence-trial.ts';
 import type { TrialRequest } from '../trials/trial.ts';
 import { recordFirstRun } from './first-runs.ts';
-import { type Isolation, type RunResult, type SeedJob, settingsOf } from './seed-job.ts';
+import { type Isolation, type RunResult, type SeedJob, settingsOf, withScript } from './seed-job.ts';
 import { type WorkerMessage, answerJob, loadCatalogue } from './serve-jobs.ts';
 
 interface IsolatedSeed extends SeedJob {
@@ -39,12 +38,15 @@ export interface IsolatedRun {
 async function runTrial(trial: TrialRequest, images: StoreImages) {
   const { system, source } = trial.plan;
   const catalogue = await loadCatalogue({ system, source: source ?? undefined });
-  return await runSequenceTrial(trial, enclosed(images, 'copied'), catalogue);
+  let serverSeconds = 0;
+  using _ = setInterval(() => (serverSeconds = Math.max(serverSeconds, othersCpuSeconds())), 1000);
+  const result = await runSequenceTrial(trial, enclosed(images, 'copied'), catalogue);
+  return { ...result, serverSeconds };
 }
 
-function withBriefWaits({ workload, ...test }: Test, givesUpAfter: Duration | undefined): Test {
-  if (givesUpAfter === undefined) return { ...test, workload };
-  const generator = (plan: WorkloadPlan) => workload.generator({ ...plan, givesUpAfter });
+function withScreening({ workload, ...test }: Test, screening: Screening | undefined): Test {
+  if (screening === undefined) return { ...test, workload };
+  const generator = (plan: WorkloadPlan) => workload.generator({ ...plan, screening });
   return { ...test, workload: { ...workload, generator } };
 }
 
@@ -52,21 +54,28 @@ type Send = (message: WorkerMessage<unknown>) => void;
 
 async function runSeed(job: IsolatedSeed, send: Send): Promise<IsolatedRun> {
   const { request, isolation, order, program } = job;
-  const { images, givesUpAfter } = isolation;
+  const { images, screening } = isolation;
   const setup = { request, chosen: simulated(), catalogue: await loadCatalogue(request) };
-  const plan = (): Test => withBriefWaits(planTest(setup, request.seed), givesUpAfter);
+  const plan = (): Test => withScreening(planTest(setup, request.seed), screening);
   const own = settingsOf(job, plan, (progress) => send({ progress }));
   const settings = { ...own, program, environment: enclosed(images, 'empty') };
   const path = join(tmpdir(), 'run');
   const finished = order === undefined ? await run(settings) : await recordFirstRun({ ...order, path }, settings);
   const result = seedResult(finished, requiredNemesisNames(own.test), own.cut);
-  const isSuspect = isFailing(result) && givesUpAfter !== undefined;
   return {
-    result: isSuspect ? { ...result, script: readSequence(finished.history, own.test.plan, Infinity) } : result,
+    result: screening === undefined ? result : withScript(result, finished.history, own.test),
     path,
     cpuSeconds: cpuSecondsWithChildren(),
   };
 }
+
+onUnownedError((error) => {
+  console.error(error);
+  process.exit(1);
+});
+
+// The parent kills this process if it stays silent, because a blocked event loop would stop all its seeds.
+setInterval(() => void sendMessage('alive'), 1000);
 
 for await (const message of getEachMessage()) {
   const { id, job, hooks } = message as { id: number; job: IsolatedJob; hooks: readonly (keyof StoredHooks)[] };

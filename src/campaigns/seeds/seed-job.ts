@@ -1,4 +1,5 @@
 /** What a worker is given to run one seed, and the settings that follow from it. */
+import type { HistoryEvent } from 'knossos-ts';
 import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
 import { Cut } from '../../run/drive/cut.ts';
 import type { Progress } from '../../run/drive/progress.ts';
@@ -6,10 +7,13 @@ import { defaultCheckLimits } from '../../run/judge/models/model-reports.ts';
 import type { PlanRequest } from '../../run/plan/expand.ts';
 import type { Test } from '../../run/plan/plan.ts';
 import type { RunSettings } from '../../run/settings.ts';
-import type { Script } from '../../run/plan/script.ts';
+import type { Action, Script } from '../../run/plan/script.ts';
+import { readSequence } from '../../run/script/sequence.ts';
+import { namesObject } from '../../core/command-syntax.ts';
+import { runCommand } from '../../core/store-commands.ts';
 import type { StoreImages } from '../../environments/simulation/server/container/store-images.ts';
-import type { Duration } from '../../core/time.ts';
-import type { SeedResult } from '../seed-result.ts';
+import type { Screening } from '../../generators/workload.ts';
+import { type SeedResult, isFailing, mayHang } from '../seed-result.ts';
 import type { RecordingOptions } from './first-runs.ts';
 
 /** One run of a seed. It is plain data. */
@@ -19,14 +23,15 @@ export interface PlannedRun {
   readonly isolation?: Isolation | undefined;
   /** When the main phase ends at the latest, as a value of `Date.now()`. */
   readonly cutsAt?: number | undefined;
+  /** Whether a simulated run that may hang returns its script. */
+  readonly reportsHang?: boolean;
   /** Whether the run is abandoned once the search is overdue. */
   readonly mayDrop?: boolean;
 }
 
 export interface Isolation {
   readonly images: StoreImages;
-  /** If set, the run fails once its dumps have differed for this long, so a second run must confirm that failure. */
-  readonly givesUpAfter?: Duration;
+  readonly screening?: Screening;
   /** Whether no other run of the pool may use the machine at the same time. */
   readonly isAlone?: true;
 }
@@ -37,8 +42,21 @@ export interface SeedJob extends PlannedRun {
 }
 
 export interface RunResult extends SeedResult {
-  /** The commands and faults of a run that has failed with `givesUpAfter`. */
+  /** The commands and faults of a run that needs a second one, because it has failed while screening, or may hang. */
   readonly script?: Script;
+}
+
+/**
+ * Adds the script for a second run, if the result needs one. The script ends with a command that got no reply. It omits the
+ * commands on objects that had known changes, because a later failure may only follow from those.
+ */
+export function withScript(result: SeedResult, history: readonly HistoryEvent[], { plan }: Test): RunResult {
+  if (!isFailing(result) && !mayHang(result)) return result;
+  const { unanswered, knownObjects = [] } = result.commandTally ?? {};
+  const script = readSequence(history, plan, (unanswered?.sentAt ?? Infinity) + 1);
+  const isKnown = (action: Action): boolean =>
+    action.type === 'call' && action.f === runCommand && knownObjects.some((one) => namesObject(action.value, one));
+  return { ...result, script: { ...script, actions: script.actions.filter((action) => !isKnown(action)) } };
 }
 
 /** What a worker reports about twice a second while it runs a node program or a store. */

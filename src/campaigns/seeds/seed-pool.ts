@@ -147,7 +147,7 @@ export class SeedPool implements AsyncDisposable {
           using _ = await this.#reserve(planned);
           if (mayDrop && !hasStarted && Date.now() >= cutsAt) throw new Overdue(false);
           hasStarted = true;
-          const order = isRerun || isolation?.givesUpAfter !== undefined ? undefined : orderFor?.(seed);
+          const order = isRerun || isolation?.screening !== undefined ? undefined : orderFor?.(seed);
           const job = { ...planned, order, needsHash: check.needsHash?.(seed) ?? true };
           return await this.#run(job, threads, mayDrop ? unlessOverdue : signal).catch((error: unknown) => {
             throw error instanceof Interruption && !signal.aborted ? new Overdue(true) : error;
@@ -186,10 +186,12 @@ export class SeedPool implements AsyncDisposable {
     await Promise.all(this.#workers.map((worker) => worker.close()));
   }
 
-  async #reserve({ isolation }: PlannedRun): Promise<Disposable> {
+  /** A script confirms a failure, so it does not queue behind further seeds. */
+  async #reserve({ isolation, request }: PlannedRun): Promise<Disposable> {
     const taken = new DisposableStack();
-    if (isolation === undefined) taken.use(await this.#processors.take());
-    taken.use(await this.#slots.take(isolation?.isAlone === true ? 'all' : 'one'));
+    const place = request.script === undefined ? 'last' : 'first';
+    if (isolation === undefined) taken.use(await this.#processors.take('one', place));
+    taken.use(await this.#slots.take(isolation?.isAlone === true ? 'all' : 'one', place));
     return taken;
   }
 

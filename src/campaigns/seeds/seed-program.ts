@@ -7,7 +7,7 @@ import { simulation } from '../../environments/simulation/simulation.ts';
 import { supervisedCpuSeconds } from '../../environments/supervisor/supervised-cpu.ts';
 import type { ScriptReplay } from '../trials/replay-script.ts';
 import type { Step } from './determinism.ts';
-import { type SeedResult, seedResult } from '../seed-result.ts';
+import { type SeedResult, isFailing, seedResult } from '../seed-result.ts';
 import { expand } from '../../run/plan/expand.ts';
 import { type RunPlan, type Test, requiredNemesisNames, scriptIn } from '../../run/plan/plan.ts';
 import { run } from '../../run/run.ts';
@@ -15,7 +15,7 @@ import { runSequenceTrial } from '../trials/sequence-trial.ts';
 import { type TrialRequest, type TrialResult, runTrial } from '../trials/trial.ts';
 import { seedEnvironment } from '../shortcuts.ts';
 import { recordFirstRun } from './first-runs.ts';
-import { type SeedJob, settingsOf } from './seed-job.ts';
+import { type SeedJob, settingsOf, withScript } from './seed-job.ts';
 import { type WorkerTask, loadCatalogue, postToParent, serveJobs } from './serve-jobs.ts';
 
 export interface SimulatedJob extends SeedJob {
@@ -73,9 +73,10 @@ async function runSeed(job: SimulatedJob): Promise<SeedRun> {
   const lacksRules =
     !record && finished.report.outcome.kind === 'violated' && !capabilitiesOf(test.system).isSupervised;
   const { symptoms, warnings } = (lacksRules ? await run({ ...settings, checksRules: true }) : finished).report;
+  const result = seedResult(finished, requiredNemesisNames(test), cut);
   return {
     result: {
-      ...seedResult(finished, requiredNemesisNames(test), cut),
+      ...(job.reportsHang === true && !isFailing(result) ? withScript(result, finished.history, test) : result),
       ...(symptoms && { symptoms }),
       ...(warnings && { warnings }),
     },

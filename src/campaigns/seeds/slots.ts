@@ -23,11 +23,11 @@ export class Slots {
     return this.#taken.size >= this.#limit;
   }
 
-  /** Waits for a slot, or for all of them. */
-  async take(amount: 'one' | 'all' = 'one'): Promise<Disposable> {
+  /** Waits for a slot, or for all of them. `place` is where the request joins the queue. */
+  async take(amount: 'one' | 'all' = 'one', place: 'first' | 'last' = 'last'): Promise<Disposable> {
     const { promise, resolve: start } = Promise.withResolvers<void>();
     const request = { count: amount === 'all' ? Infinity : 1, start };
-    this.#waiting.push(request);
+    this.#waiting.splice(place === 'first' ? 0 : Infinity, 0, request);
     this.#serve();
     await promise;
     return {

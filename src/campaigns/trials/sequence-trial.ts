@@ -71,12 +71,12 @@ export async function runSequenceTrial(
   const { report, history } = await run({ ...unsaved, test, environment, signal });
   const steps = report.trace?.events ?? 0;
   const work = report.trace === null ? (performance.now() - start) / 1000 : measureWork('store', report);
-  if (signal.aborted || !showsSameFailure(report, { failure, violation })) return { steps, work, failed: null };
+  const own = { steps, work, unanswered: report.commandTally?.unanswered };
+  if (signal.aborted || !showsSameFailure(report, { failure, violation })) return { ...own, failed: null };
   const until = findFailureEnd(report, failure);
   const calls = history.filter(({ type, time }) => type === 'invoke' && time < until).length;
   return {
-    steps,
-    work,
+    ...own,
     failed: {
       script: cutAfter(scriptIn(plan) as Script, report, calls, until),
       flatScript: null,

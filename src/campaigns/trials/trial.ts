@@ -1,5 +1,6 @@
 /** A trial runs one candidate in simulation, and reports whether it still has the failure. */
 import { type Operation, operationsIn, effectsOf } from 'knossos-ts';
+import type { Unanswered } from '../../core/command-tally.ts';
 import type { RoleChange } from '../../core/inspection.ts';
 import type { NodeWarning } from '../../core/observed/node-warnings.ts';
 import type { Environment } from '../../environments/environment.ts';
@@ -42,6 +43,10 @@ export interface TrialResult {
   readonly work: number;
   /** Null if the run did not have the failure. */
   readonly failed: FailedTrial | null;
+  /** Set for a sequential script in which a command got no reply, whether or not that has failed the run. */
+  readonly unanswered?: Unanswered | undefined;
+  /** The CPU time of the store's processes, to the last full second. Set only on isolated processes. */
+  readonly serverSeconds?: number;
 }
 
 export interface FailedTrial {

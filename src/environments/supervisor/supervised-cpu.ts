@@ -7,7 +7,7 @@ import { readProcStat } from '../os/proc-stat.ts';
 import { launcherPid } from './supervised-process.ts';
 
 /** Positions in the result of `readProcStat`. */
-const field = { parent: 1, childrenUserTime: 13, childrenSystemTime: 14 } as const;
+const field = { parent: 1, userTime: 11, systemTime: 12, childrenUserTime: 13, childrenSystemTime: 14 } as const;
 const ticksPerSecond = 100;
 const pollMs = 5;
 const maxPolls = 1000;
@@ -29,6 +29,13 @@ export async function supervisedCpuSeconds(): Promise<number> {
 
 /** Returns the CPU seconds of this process, and of its children that have ended. */
 export const cpuSecondsWithChildren = (): number => ownCpuSeconds() + childrenCpuSeconds('self');
+
+/** Returns the CPU seconds of all other running processes. In an enclosure, those are the store's. */
+export function othersCpuSeconds(): number {
+  const others = readdirSync('/proc').filter((name) => /^\d+$/.test(name) && Number(name) !== process.pid);
+  const ticks = others.map(readProcStat).flatMap((stat) => stat?.slice(field.userTime, field.systemTime + 1) ?? []);
+  return ticks.reduce((sum, one) => sum + Number(one), 0) / ticksPerSecond;
+}
 
 function childrenCpuSeconds(pid: string): number {
   const stat = readProcStat(pid) ?? [];

@@ -101,7 +101,7 @@ class Driver {
     watches.versions.poll();
     this.#extendDeadlines();
     run.operations.timeOutHungCalls();
-    if (shouldInspect(run.phase, this.#ticks++)) watches.leaders.poll();
+    if (shouldInspect(test, run.phase, this.#ticks++)) watches.leaders.poll();
     run.interrupted ||= events.reportInterruption(this.#options.signal);
     events.report();
     journal.flush();

@@ -2,6 +2,7 @@
 import { traitsOf } from '../../core/environment-traits.ts';
 import { maxPodRestart } from '../../protocol/store-timing.ts';
 import { type Duration, milliseconds, seconds } from '../../core/time.ts';
+import { loadOf } from '../plan/load.ts';
 import type { Test } from '../plan/plan.ts';
 import type { Phase } from '../history/phase.ts';
 
@@ -11,8 +12,15 @@ const setupTick = milliseconds(20);
 
 export const tickInterval = (phase: Phase): Duration => (phase === 'setup' ? setupTick : tick);
 
-/** Whether to inspect the nodes on this tick. `count` starts at 0. */
-export const shouldInspect = (phase: Phase, count: number): boolean => phase === 'setup' || count % 2 === 0;
+/**
+ * Whether to inspect the nodes on this tick. `count` starts at 0. An inspection of a real node costs as much as a command,
+ * so it is rare while no outage or failover is being measured.
+ */
+export function shouldInspect(test: Test, phase: Phase, count: number): boolean {
+  const isRare =
+    phase === 'main' && !loadOf(test).callsDuringFaults && !traitsOf(test.plan.environment).isDeterministic;
+  return phase === 'setup' || count % (isRare ? 20 : 2) === 0;
+}
 
 /** How long a protocol or a node program may take to become ready, after its start and after healing. */
 export const readyLimit: Duration = seconds(15);

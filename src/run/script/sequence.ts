@@ -27,6 +27,7 @@ function fromOperation({ f, type, input, called, returned, invokedAt, completedA
   const {
     event: _event,
     givesUpAfter: _givesUpAfter,
+    known: _known,
     ...request
   } = (f === readDump ? input : {}) as unknown as DumpRequest;
   const value = f === readDump ? request : (input as Json);

@@ -31,7 +31,13 @@ export interface CommandDefinition<C, Address> extends CommandFields<C, Address>
 
 /** A node's reply to a poll for its dump. */
 export type NodeDump =
-  | { readonly objects: CanonicalDump; readonly position?: Json; readonly group: string; readonly leads: boolean }
+  | {
+      readonly objects: CanonicalDump;
+      readonly position?: Json;
+      readonly group: string;
+      readonly leads: boolean;
+      readonly isSmall?: true;
+    }
   | { readonly abstains: true }
   | { readonly error: string; readonly isRefused: false; readonly isInternal: true }
   | { readonly error: string; readonly isRefused: true; readonly hasAnswered: true }
@@ -78,6 +84,7 @@ export function describeSupport<C, Address>(store: CommandDefinition<C, Address>
   return (
     syntax && {
       syntax: guardGenerator(syntax),
+      unguardedGenerator: (random, description) => syntax.generator(random, description),
       isService: usesOperations(store),
       hasPosition: store.position !== undefined,
       hasAtomicCommands: syntax.isAtomic !== undefined,
@@ -233,7 +240,13 @@ async function dump<C, Address>(
   if (found === null) return { abstains: true };
   try {
     const objects = canonicalize(found, store.mayDiffer ?? {});
-    return { objects, ...(position !== undefined && { position }), ...(await findGroup()) };
+    const isSmall = found !== undefined && store.commands?.isSmallDump?.(found) === true;
+    return {
+      objects,
+      ...(position !== undefined && { position }),
+      ...(isSmall && { isSmall }),
+      ...(await findGroup()),
+    };
   } catch (error) {
     if (!(error instanceof InvalidDump)) throw error;
     return { mistake: `dump ${error.message}`, ...(error instanceof TooManyObjects && { isTooLarge: true }) };

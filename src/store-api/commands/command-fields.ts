@@ -1,14 +1,6 @@
 /** The fields with which a store's definition supports the workload `commands`. */
 import type { Json } from '../../core/json.ts';
-import type { CommandSyntax, ObjectChange } from '../../core/store-commands.ts';
-
-/**
- * The logical data of one node, by object and facet. An object is a key, a table or a user, and a facet is a part of it,
- * such as `rows` or `expiry`. The facet `type` names the kind of object in reports. The facet `expiresIn` is the number of
- * seconds after which the object, or a part of it, expires. It is not compared, and neither is the object once that time
- * is near. Null in place of an object means that it may expire at any time. Lists are compared in order, so sort a list whose order has no meaning.
- */
-export type Dump = { readonly [object: string]: { readonly [facet: string]: Json | undefined } | null };
+import type { CommandSyntax, Dump, ObjectChange } from '../../core/store-commands.ts';
 
 export interface CommandHooks<C, Address, Command = Json, Description = Json> extends CommandSyntax<
   Command,

@@ -25,6 +25,8 @@ import { type CanonicalDump, compareDumps, toDigests, withoutExpiring } from './
 const confirmationTime = seconds(1);
 /** The pause between two polls is a quarter of the time that has passed, within these bounds. */
 const pauses = { min: milliseconds(20), max: seconds(5) };
+/** While some nodes give no dump, the others are asked only this often. Their dumps would be most of the cost of a restart. */
+const fullPollInterval = seconds(1);
 /** Unexpected dumps count as final at the deadline only if they have not changed for this fraction of the wait. */
 const minStableFraction = 1 / 3;
 /** The rules judge the first few differences of a quiet point. A report also shows the further ones. */
@@ -94,8 +96,13 @@ export class QuietPointCall {
   step(now: Instant, input: ClientInput, effects: ClientEffects): void {
     if (this.#isDone) return;
     if (input.kind === 'invoke' || (input.kind === 'timer' && this.#pending.size === 0)) {
-      this.#askedAt = now;
-      return this.#ask(this.#options.nodes, null, effects);
+      const absent = now - this.#askedAt < fullPollInterval ? (this.#last?.absent ?? []) : [];
+      if (absent.length === 0 || absent.length === this.#options.nodes.length) return this.#pollAll(now, effects);
+      return this.#ask(
+        absent.map(({ node }) => node as NodeId),
+        null,
+        effects,
+      );
     }
     if (input.kind === 'timer') {
       for (const node of this.#pending.values())
@@ -108,8 +115,20 @@ export class QuietPointCall {
       this.#answers.set(node, readAnswer(input));
     }
     if (this.#pending.size > 0) return;
-    if (this.#result === undefined) this.#judgePoll(now, effects);
-    else this.#end({ ...this.#result, ...this.#readVerification() }, effects);
+    if (this.#result !== undefined) this.#end({ ...this.#result, ...this.#readVerification() }, effects);
+    else if (this.#answers.size === this.#options.nodes.length) this.#judgePoll(now, effects);
+    else if (this.#answers.values().some((answer) => 'error' in answer)) this.#pause(now, effects);
+    else this.#pollAll(now, effects);
+  }
+
+  #pollAll(now: Instant, effects: ClientEffects): void {
+    this.#askedAt = now;
+    this.#ask(this.#options.nodes, null, effects);
+  }
+
+  #pause(now: Instant, effects: ClientEffects, time?: number): void {
+    const backoff = Math.min(pauses.max, Math.max(pauses.min, (now - this.#startedAt) / 4));
+    effects.setTimer('answer', nanoseconds(Math.ceil(Math.max(1, time ?? backoff))));
   }
 
   #ask(nodes: readonly NodeId[], value: Json, effects: ClientEffects): void {
@@ -131,9 +150,8 @@ export class QuietPointCall {
     const end = Object.keys(error).length > 0 ? 'unsettled' : this.#findEnd(now, poll, isExpected, isRepeated);
     this.#options.showDifference?.(end === undefined ? (poll.differences[0] ?? changes[0])?.object : undefined);
     if (end === undefined) {
-      const backoff = Math.min(pauses.max, Math.max(pauses.min, (now - this.#startedAt) / 4));
       const settling = isExpected && this.#isInStep(poll) ? this.#since + request.settlesFor - now : undefined;
-      return effects.setTimer('answer', nanoseconds(Math.ceil(Math.max(1, settling ?? backoff))));
+      return this.#pause(now, effects, settling);
     }
     const { dumps, objects, isCaughtUp: _, ...compared } = poll;
     const changing = end === 'unsettled' && this.#changing !== undefined ? { changing: this.#changing } : {};
@@ -143,6 +161,7 @@ export class QuietPointCall {
       ...compared,
       // The judge compares the digests too, and must know which objects may have expired.
       digests: toDigests({ ...objects, ...listExpired(this.#options.expected?.objects, expected) }),
+      ...(dumps.length > 0 && dumps.every(({ isSmall }) => isSmall) && { isSmall: true as const }),
       changes,
       ...this.#findFurther(poll, changes, expected),
       ...changing,

@@ -3,7 +3,7 @@
  * out, because each node may have its own, such as one for replication or for a health check.
  */
 import type { Connection } from 'mariadb';
-import type { Dump } from '../../../src/store-api/commands/command-fields.ts';
+import type { Dump } from '../../../src/core/store-commands.ts';
 import type { StoreAddress } from '../../../src/store-api/definition.ts';
 import { listAddresses } from '../primary.ts';
 import { connect, errnoOf } from './connection.ts';

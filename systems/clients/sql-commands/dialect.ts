@@ -1,7 +1,7 @@
 /** What the workload `commands` must know about one dialect of SQL. */
 import type { CommandFailure } from '../../../src/core/command-steps.ts';
 import type { Json } from '../../../src/core/json.ts';
-import type { Dump } from '../../../src/store-api/commands/command-fields.ts';
+import type { Dump } from '../../../src/core/store-commands.ts';
 
 /**
  * The rules from which statements are drawn. Each rule lists templates, of which one is picked, so a repeated template

@@ -34,6 +34,15 @@ export type SqlFields<C> = CommandFields<C, StoreAddress> &
 
 const changesSchema = /^(?:CREATE|ALTER|DROP|RENAME)\b/;
 
+/** Matches a statement that may take any time, or that allows later ones to, as `PRAGMA recursive_triggers` does. */
+const unbounded = /recursive|sleep/i;
+
+/** No generated statement takes long on this many rows in all tables. */
+const fewRows = 20;
+
+/** A dump has only a checksum in place of the rows of a large table. */
+const countRows = (rows: Json = []): number => (Array.isArray(rows) ? rows.length : Infinity);
+
 async function findUserData(dialect: SqlDialect, reader: Reader, address: StoreAddress): Promise<string | undefined> {
   const { found = [], path } = (await dialect.surveyData?.(reader)) ?? {};
   return found.length === 0 || isInNodeFolder(address, path) ? undefined : joinNames(found);
@@ -85,8 +94,8 @@ export function sqlCommands<C>(engine: SqlEngine<C>): SqlFields<C> {
     isNeutral: ({ isNeutral }) => isNeutral === true,
     dumpsAround: ({ isChecked }) => isChecked === true,
     isInternalError,
-    // The time of a statement depends on the size of its tables, on triggers, and on settings such as a tiny cache.
-    mayBeSlow: true,
+    mayBeSlow: ({ statements }) => statements.some((sql) => unbounded.test(sql)),
+    isSmallDump: (dump) => Object.values(dump).reduce((sum, facets) => sum + countRows(facets?.['rows']), 0) <= fewRows,
     kindOf,
     kinds: () => sampleKinds(commands, null, [{ name: 't0', columns: ['i0', 't1'] }]),
     format,

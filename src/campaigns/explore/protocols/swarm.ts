@@ -45,13 +45,17 @@ const nodeCounts = [1, 2, 3, 3, 3, 4, 5, 5, 5, 6, maxNodes];
 const timeLimits = [5, 10, 10, 20];
 const concurrencies = ['1n', '2n', '2n', '3n'];
 
+/** The fraction of the seeds of `deep` that are drawn as in `mixed`. Each costs two to three times as much as the others. */
+const mixedProbability = 0.08;
+
 /**
  * Returns the request for one seed. `widest` is `base` expanded with the largest node count that can be drawn, so it
  * includes every possible nemesis, variant and workload option. Long faults, fault bursts and quorum churn expose
  * different bugs, so all three are drawn.
  */
 export function drawSwarm(base: PlanRequest, widest: Test, seed: number, search: Search = defaultSearch): PlanRequest {
-  const policy = searches[search];
+  const isMixed = searches[search].isDeep === true && seeded(seed).fork('mixed').chance(mixedProbability);
+  const policy = searches[isMixed ? 'mixed' : search];
   const drawn = drawBeyondClockBound(base, widest, seed, policy) ?? drawRequest(base, widest, seed, policy);
   // Turn the liveness phase off if the system claims no progress. The phase would be skipped, which makes the seed
   // inconclusive.

@@ -65,11 +65,20 @@ function drawNemeses(
   return { nemesis: nemesis.length === 0 ? ['none'] : nemesis, optionalNemeses };
 }
 
+/**
+ * The maximum burst in a seed with more than the usual number of rounds. Each restart then follows few commands, so a later
+ * command rarely overwrites what an earlier one has failed to save.
+ */
+const shortBurst = 30;
+
 /** A user's file is always sent whole. */
 function scaleRounds(base: PlanRequest, test: Test, size: number): Settings {
-  const { rounds, file } = userSettings(base, test).workload;
+  const { rounds, burst, file } = userSettings(base, test).workload;
   if (size === 1 || rounds !== undefined || file !== undefined) return {};
-  return { 'workload.rounds': Math.ceil(size * Number(test.plan.workloadOptions['rounds'])) };
+  return {
+    'workload.rounds': Math.ceil(size * Number(test.plan.workloadOptions['rounds'])),
+    ...(size > 1 && burst === undefined && { 'workload.burst': shortBurst }),
+  };
 }
 
 function draw({ base, commands, size = 1 }: SearchContext, random: Random): Partial<PlanRequest> {

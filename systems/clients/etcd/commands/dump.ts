@@ -1,6 +1,6 @@
 /** Reads all data of one member of etcd: its keys, a part of their history, its leases, its users and its roles. */
 import type { Etcd3, IRangeResponse } from 'etcd3';
-import type { Dump } from '../../../../src/store-api/commands/command-fields.ts';
+import type { Dump } from '../../../../src/core/store-commands.ts';
 
 type Entry = readonly [name: string, facets: Dump[string]];
 

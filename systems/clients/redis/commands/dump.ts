@@ -1,6 +1,6 @@
 /** Reads all data of a node with ordinary commands. Serialized values would differ with the encoding of the same data. */
 import type { Json } from '../../../../src/core/json.ts';
-import type { Dump } from '../../../../src/store-api/commands/command-fields.ts';
+import type { Dump } from '../../../../src/core/store-commands.ts';
 import { type Ask, fieldsOf, itemsOf, pairsOf, textOf } from './replies.ts';
 
 type Facets = Readonly<Record<string, Json | undefined>>;

@@ -1,6 +1,6 @@
 /** The dialect of DuckDB. It has no savepoints, and no integrity check. */
 import { pluralize } from '../../../../src/core/format.ts';
-import type { Dump } from '../../../../src/store-api/commands/command-fields.ts';
+import type { Dump } from '../../../../src/core/store-commands.ts';
 import { type Reader, type SqlDialect, type SqlShell, extendGrammar } from '../dialect.ts';
 import { collectFacets, filterFacets, readCatalogs, readRows } from '../dumps.ts';
 import { commonGrammar, postgresLikeGrammar, richTypeGrammar } from './common-grammar.ts';

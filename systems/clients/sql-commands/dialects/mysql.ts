@@ -1,7 +1,6 @@
 /** The dialect of MySQL and MariaDB. Each of them rejects the few templates that are meant for the other. */
 import { pluralize } from '../../../../src/core/format.ts';
-import { unreadable } from '../../../../src/core/store-commands.ts';
-import type { Dump } from '../../../../src/store-api/commands/command-fields.ts';
+import { type Dump, unreadable } from '../../../../src/core/store-commands.ts';
 import { isRefused } from '../../../../src/store-api/failures.ts';
 import { describeSoftware } from '../../judging-script.ts';
 import { quoteText } from '../../shell-text.ts';

@@ -1,6 +1,6 @@
 /** Reads all data of a PostgreSQL database. No query returns an OID, because those differ between logical replicas. */
 import { pluralize } from '../../../../src/core/format.ts';
-import type { Dump } from '../../../../src/store-api/commands/command-fields.ts';
+import type { Dump } from '../../../../src/core/store-commands.ts';
 import type { Reader, SqlDialect } from '../dialect.ts';
 import { collectFacets, filterFacets, readCatalogs, readRows } from '../dumps.ts';
 

@@ -1,6 +1,6 @@
 /** The dialects of SQLite and of Turso, which reimplements it. */
 import { pluralize } from '../../../../src/core/format.ts';
-import type { Dump } from '../../../../src/store-api/commands/command-fields.ts';
+import type { Dump } from '../../../../src/core/store-commands.ts';
 import { type Grammar, type Reader, type SqlDialect, type SqlShell, extendGrammar } from '../dialect.ts';
 import { collectFacets, quoteName, quoteString, readRows } from '../dumps.ts';
 import { commonGrammar, postgresLikeGrammar, savepointGrammar } from './common-grammar.ts';

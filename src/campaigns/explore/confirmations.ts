@@ -1,0 +1,158 @@
+/**
+ * Confirms the failures that seeds on isolated processes suggest. Those seeds run in real time on a busy machine, and wait
+ * only briefly for late data. A failure counts only if its commands and faults fail again with the full waiting times: in
+ * simulation, or else on isolated processes that have the machine to themselves.
+ */
+import { UsageError } from '../../core/errors.ts';
+import { type Duration, inSeconds, nanoseconds, seconds } from '../../core/time.ts';
+import type { Screening } from '../../generators/workload.ts';
+import type { PlanRequest } from '../../run/plan/expand.ts';
+import { type Script, faultsIn } from '../../run/plan/script.ts';
+import { note } from '../events.ts';
+import { withLikeness } from '../known-verdict.ts';
+import { type Setup, planTest } from '../run-test.ts';
+import { type SeedResult, isFailing, isNewFailure, mayHang, undecidedResult } from '../seed-result.ts';
+import { identifyGroup } from '../seeds/failure-groups.ts';
+import { Overdue } from '../seeds/run-in-order.ts';
+import type { Isolation, PlannedRun } from '../seeds/seed-job.ts';
+import type { Run } from '../seeds/seed-pool.ts';
+import { Slots } from '../seeds/slots.ts';
+import { findHang } from './hang-check.ts';
+
+export interface PlacedResult {
+  readonly result: SeedResult;
+  /** The request of the run that gave the result. */
+  readonly request: PlanRequest;
+  /** If `request` has a script, this is the request of the run from which that script was read. */
+  readonly screened?: PlanRequest;
+}
+
+export type IsolatedRun = PlannedRun & { readonly isolation: Isolation };
+
+export interface ConfirmationOptions {
+  readonly setup: Setup;
+  /** The value of `--jobs`. */
+  readonly maxCores: number | undefined;
+  readonly signal: AbortSignal;
+  /** Whether the simulation can run the store. */
+  readonly maySimulate: () => boolean;
+}
+
+/** The first wait for a lasting difference between dumps. It grows whenever a failure does not recur. */
+const firstWait = seconds(2);
+const waitGrowth = 3;
+const maxWait = seconds(3600);
+
+export const orUsageError = <Result>(running: Promise<Result>): Promise<Result | UsageError> =>
+  running.catch((error: unknown) => (error instanceof UsageError ? error : Promise.reject(error)));
+
+const describeFailure = ({ reasons, headline }: SeedResult): string => reasons[0]?.split('\n', 1).join() ?? headline;
+
+export class Confirmations {
+  readonly #options: ConfirmationOptions;
+  /** The lowest seed in which each group of failures was confirmed. */
+  readonly #confirmed = new Map<string, number>();
+  /** The names of the confirmed changes of data, after which later seeds go on. */
+  readonly #knownChanges = new Set<string>();
+  /** Seeds that run side by side often fail alike, so they are confirmed one at a time. */
+  readonly #turns = new Slots(1);
+  #wait: Duration = firstWait;
+  /** Whether a confirmed failure is like no known one, so that the search fails whatever the other seeds show. */
+  #hasNewFailure = false;
+
+  constructor(options: ConfirmationOptions) {
+    this.#options = options;
+  }
+
+  /** The settings of the next seed on isolated processes. */
+  get screening(): Screening {
+    return { givesUpAfter: this.#wait, known: [...this.#knownChanges] };
+  }
+
+  /** Records the result of a run that had the full waiting times. */
+  add(result: SeedResult): void {
+    if (!isFailing(result)) return;
+    this.#hasNewFailure ||= isNewFailure(withLikeness(result, this.#options.setup.comparison));
+    const group = identifyGroup(result);
+    this.#confirmed.set(group, Math.min(result.seed, this.#confirmed.get(group) ?? Infinity));
+    if (result.commandTally?.change !== undefined) this.#knownChanges.add(result.commandTally.change);
+  }
+
+  /**
+   * Returns the final result of a seed whose first run gave `result` and `script`.
+   * @throws Overdue if the time is up, but only once the search has another failure to report.
+   */
+  async confirm(planned: IsolatedRun, result: SeedResult, script: Script, run: Run): Promise<PlacedResult> {
+    const { request } = planned;
+    const isConfirmed = (): boolean => (this.#confirmed.get(identifyGroup(result)) ?? Infinity) < request.seed;
+    if (isConfirmed()) return { result, request };
+    using _ = await this.#turns.take();
+    if (isConfirmed()) return { result, request };
+    const own = { ...planned, mayDrop: planned.mayDrop === true && this.#hasNewFailure };
+    const repeating = mayHang(result) ? this.#repeatHang(own, script, run) : this.#repeat(own, script, run);
+    const second = await orUsageError(repeating).catch((error: unknown) => {
+      if (error instanceof Overdue && isFailing(result))
+        this.#note(request, `The time was up before this failure could be confirmed: ${describeFailure(result)}`);
+      throw error;
+    });
+    return { ...this.#decide(planned, result, second instanceof Error ? null : second), screened: request };
+  }
+
+  #decide({ request, isolation }: IsolatedRun, first: SeedResult, second: PlacedResult | null): PlacedResult {
+    // A failure that does not recur without the known changes was only their consequence.
+    if (second !== null && (isFailing(second.result) || first.commandTally?.knownObjects !== undefined)) return second;
+    if (!isFailing(first)) return { result: first, request };
+    if (mayHang(first)) {
+      const reason = `A command (${first.commandTally?.suspects[0]}) got no reply in time. It may only be slow, because no hang showed on a few rows.`;
+      return { result: undecidedResult(request.seed, reason), request };
+    }
+    const longer = waitGrowth * (isolation.screening?.givesUpAfter ?? 0);
+    this.#wait = nanoseconds(Math.min(maxWait, Math.max(this.#wait, longer)));
+    const doubt = `A failure on isolated processes was not confirmed: ${describeFailure(first)}`;
+    this.#note(request, doubt);
+    // A longer wait can explain a violation, but not a crash.
+    const isCleared = second?.result.kind === 'valid' && first.findings.length === 0;
+    return isCleared ? second : { result: undecidedResult(request.seed, doubt), request };
+  }
+
+  async #repeat({ request: first, isolation, mayDrop }: IsolatedRun, script: Script, run: Run): Promise<PlacedResult> {
+    const used = [...new Set(faultsIn(script).map(({ nemesis }) => nemesis))];
+    const request = { ...first, script, nemesis: used.length === 0 ? ['none'] : used };
+    const runOnce = async (planned: PlannedRun): Promise<PlacedResult> => {
+      const result = await run({ ...planned, mayDrop: mayDrop === true });
+      this.add(result);
+      return { result, request: planned.request };
+    };
+    if (this.#options.maySimulate()) {
+      const simulated = await orUsageError(runOnce({ request: { ...request, isolatedAs: undefined } }));
+      if (!(simulated instanceof Error) && isFailing(simulated.result)) return simulated;
+    }
+    return await runOnce({ request, isolation: { images: isolation.images, isAlone: true } });
+  }
+
+  /** Returns null unless two fresh runs of the shrunk commands show a hang. */
+  async #repeatHang(planned: IsolatedRun, script: Script, run: Run): Promise<PlacedResult | null> {
+    const { setup, maxCores, signal } = this.#options;
+    const { request, isolation, mayDrop, cutsAt } = planned;
+    // The check takes longer than a search may overrun, so it is dropped as soon as the time is up.
+    const overdue =
+      mayDrop === true && cutsAt !== undefined
+        ? AbortSignal.timeout(Math.max(0, Math.ceil(cutsAt - Date.now())))
+        : undefined;
+    const stop = AbortSignal.any([signal, ...(overdue === undefined ? [] : [overdue])]);
+    const test = planTest({ ...setup, request }, request.seed);
+    const hang = await findHang({ test, script, images: isolation.images, maxCores }, stop).catch((error: unknown) => {
+      throw overdue?.aborted === true ? new Overdue(true) : error;
+    });
+    if (hang === null) return null;
+    const attemptTimeout = inSeconds(hang.timeout);
+    const nodeCount = hang.candidate.nodes.length;
+    const shrunk = { ...request, nodeCount, attemptTimeout, operationTimeout: 2 * attemptTimeout };
+    const second = await this.#repeat({ ...planned, request: shrunk }, hang.candidate.script, run);
+    return isFailing(second.result) ? second : null;
+  }
+
+  #note({ seed }: PlanRequest, text: string): void {
+    note(this.#options.setup.observer, `Seed ${seed}: ${text}`);
+  }
+}

@@ -1,0 +1,105 @@
+/**
+ * Finds out whether a command without a reply has hung, or was only slow because of the data that its seed had written. It
+ * shrinks the seed's commands with a short timeout, and then runs the rest with a long one (see workloads/commands/hangs.ts).
+ */
+import { type CommandSupport, mayBeSlow, readDump, runCommand } from '../../core/store-commands.ts';
+import { type Duration, nanoseconds, seconds } from '../../core/time.ts';
+import type { StoreImages } from '../../environments/simulation/server/container/store-images.ts';
+import type { StoreSystem } from '../../protocol/system.ts';
+import type { RunPlan, Test } from '../../run/plan/plan.ts';
+import type { CallAction, Script } from '../../run/plan/script.ts';
+import { unlessAborted } from '../environments.ts';
+import { IsolatedWorker } from '../seeds/isolated-worker.ts';
+import { shrinkingOf } from '../shrink/load-shrinking.ts';
+import { shrinkSequence } from '../shrink/sequence-search.ts';
+import type { Waits } from '../trials/brief-calls.ts';
+import { type Candidate, scriptedPlan } from '../trials/edits.ts';
+import type { Failure } from '../trials/failure.ts';
+import type { RunTrial } from '../trials/trial.ts';
+
+const failure: Failure = { kind: 'violation', model: 'data-integrity' };
+const shortWaits: Waits = { dump: seconds(1), settling: seconds(0.1), reply: seconds(1) };
+/** The seconds that the trials of one check may take. */
+const budget = { work: 90, timeUsed: () => 0 };
+
+/** The first long timeout, and the longest that is tried. */
+const timeouts = { min: seconds(16), max: seconds(300) };
+const maxLongRuns = 3;
+/** A server that uses the CPU for more than this fraction of the wait is computing, and not blocked. */
+const busyFraction = 0.2;
+/** A repeated run waits this much longer than it seems to need. */
+const margin = 1.3;
+
+/** A script whose last command has hung, and the timeout with which a run shows that. */
+export interface Hang {
+  readonly candidate: Candidate;
+  readonly timeout: Duration;
+}
+
+export interface HangSuspect {
+  readonly test: Test;
+  /** Its last command got no reply. */
+  readonly script: Script;
+  readonly images: StoreImages;
+  readonly maxCores: number | undefined;
+}
+
+/**
+ * Returns null unless a short script without faults shows a hang.
+ * @throws UsageError if the store does not run on isolated processes.
+ */
+export async function findHang(
+  { test, script, images, maxCores }: HangSuspect,
+  signal: AbortSignal,
+): Promise<Hang | null> {
+  const { syntax } = (test.system as StoreSystem).commands as CommandSupport;
+  const calls = script.actions.filter((one): one is CallAction => one.type === 'call');
+  const last = calls.findLast(({ f }) => f === runCommand);
+  const earlier = calls.slice(0, last && calls.indexOf(last));
+  const dump = earlier.findLast(({ f }) => f === readDump);
+  if (last === undefined || dump === undefined || mayBeSlow(syntax, last.value)) return null;
+  const quick = earlier.filter(({ f, value }) => f !== runCommand || !mayBeSlow(syntax, value));
+  // The dump just before the last command shows how much data that command works on.
+  const actions = [...quick, { ...dump, at: last.at }, last];
+
+  const worker = new IsolatedWorker(maxCores);
+  await using _ = { [Symbol.asyncDispose]: () => worker.close() };
+  const runTrial: RunTrial = async (request) => {
+    signal.throwIfAborted();
+    const result = await unlessAborted(worker.trial(request, images), signal);
+    signal.throwIfAborted();
+    return { steps: 0, work: 0, ...result, failed: (result?.unanswered && result.failed) ?? null };
+  };
+  const shrunk = await shrinkSequence({
+    plan: test.plan,
+    original: { nodes: test.plan.nodes, concurrency: 1, script: { ...script, actions } },
+    failure,
+    object: undefined,
+    lastCommand: last.value,
+    syntax,
+    minNodes: shrinkingOf(test).minNodes(test),
+    maxAttempts: 1,
+    runner: (request) => runTrial({ ...request, waits: shortWaits }),
+    budget,
+    onChange: () => {},
+  });
+  if (shrunk === null) return null;
+  const timeout = await waitForReply(scriptedPlan(test.plan, shrunk.candidate), runTrial);
+  return timeout === null ? null : { candidate: shrunk.candidate, timeout };
+}
+
+/** Returns the timeout that a hang needs, or null if the command was answered or the script does not prove a hang. */
+async function waitForReply(plan: RunPlan, runTrial: RunTrial): Promise<Duration | null> {
+  let timeout: Duration = timeouts.min;
+  for (let run = 0; run < maxLongRuns && timeout <= timeouts.max; run++) {
+    const times = { attemptTimeout: timeout, operationTimeout: nanoseconds(2 * timeout) };
+    const { failed, unanswered, serverSeconds = 0 } = await runTrial({ plan: { ...plan, ...times }, failure });
+    if (unanswered === undefined || (failed === null && unanswered.minWait <= timeout)) return null;
+    // On a busy machine, a server that computes gets only part of the time.
+    const share = Math.min(1, seconds(serverSeconds) / timeout);
+    const needed = unanswered.minWait / (share > busyFraction ? share : 1);
+    if (failed !== null && needed <= timeout) return timeout;
+    timeout = nanoseconds(Math.ceil(margin * needed));
+  }
+  return null;
+}
