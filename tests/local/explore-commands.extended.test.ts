@@ -52,3 +52,49 @@ it('a store that does not start on isolated processes is searched in simulation'
   const { code, err } = await explore(project, '--nemesis stop --seeds 2 --set rounds=4');
   expect([code, err]).toEqual([0, expect.stringContaining('goes on in simulation')]);
 });
+
+it('an error that a client throws outside of a call does not end the isolated processes', async () => {
+  using project = copyLists(recover, recover);
+  const stray = "(Math.random() < 0.05 && setTimeout(() => { throw new Error('stray'); }), client.send(command))";
+  replaceText(project, 'lists.mjs', 'client.send(command)', stray);
+  const { err } = await explore(project, '--nemesis stop --seeds 3 --set rounds=3');
+  expect(err).not.toContain('goes on in simulation');
+});
+
+it('a generator that never returns ends a search on isolated processes too', async () => {
+  using project = copyLists(recover, recover);
+  replaceText(
+    project,
+    'lists.mjs',
+    'return () => random.pick([push, push, push, ...others])();',
+    'return () => { for (;;); };',
+  );
+  const { code, err } = await explore(project, '--nemesis stop --seeds 1');
+  expect([code, err]).toEqual([254, expect.stringContaining('did not return')]);
+});
+
+/** Returns a store whose commands take longer on more data, and which runs `action` in place of a sort if `condition` holds. */
+function copyGrowingLists(condition: string, action: string): ApiProject {
+  const apply = 'const error = apply(command);';
+  const project = copyLists(apply, `if (command.startsWith('sort') && ${condition}) ${action}\n${apply}`);
+  const hook = 'isSmallDump: (dump) => Object.values(dump).flatMap(({ items }) => items).length <= 3,';
+  replaceText(project, 'lists.mjs', 'isAtomic: () => true,', hook);
+  return project;
+}
+
+it.each([
+  ['is blocked', 'return undefined;'],
+  ['spins', 'for (;;);'],
+])('a server that %s on a few items has a hang, which a replay repeats', async (_, action) => {
+  using project = copyGrowingLists('itemCount >= 2', action);
+  const { code, out } = await explore(project, '--nemesis stop --seeds 1');
+  expect([code, out]).toEqual([1, expect.stringContaining('hang (sort)')]);
+  expect(out).toContain('The store accepted 2 of 3 commands');
+  expect(await project.harness('replay', 'store/latest')).toMatchObject({ code: 1 });
+});
+
+it('a command that gets no reply only on much data is no hang', async () => {
+  using project = copyGrowingLists('itemCount >= 5', 'return undefined;');
+  const { code, out, err } = await explore(project, '--nemesis stop --seeds 1');
+  expect([code, out + err]).toEqual([2, expect.stringContaining('It may only be slow')]);
+});

@@ -41,7 +41,7 @@ const changed = dump('[2]', { changes: [difference] });
 type Step = Partial<Record<'output' | 'fault', unknown> & { f: string; type: string; seconds: number }>;
 
 /** Starts a step every 100 seconds. */
-function judge(steps: readonly Step[], context = {}, mayBeSlow = false) {
+function judge(steps: readonly Step[], context = {}, hooks = {}) {
   const timed = steps.map((step, index) => ({ ...step, index, at: 100 * index * second }));
   const operations = timed
     .filter(({ fault }) => fault === undefined)
@@ -80,7 +80,7 @@ function judge(steps: readonly Step[], context = {}, mayBeSlow = false) {
     timeout: 15 * second,
   };
   return judgeCommands(
-    { ...support, syntax: { ...support.syntax, mayBeSlow } },
+    { ...support, syntax: { ...support.syntax, ...hooks } },
     operations as Operation[],
     { ...run, ...context } as never,
   );
@@ -151,14 +151,14 @@ describe('a missing reply to a command that may be slow', () => {
   const unanswered = [...start, { ...timedOut, seconds: 15 }];
 
   test('is listed by the pass if the node gives a dump afterwards', () => {
-    const { valid, figures } = judge([...unanswered, dump('[1]')], {}, true);
+    const { valid, figures } = judge([...unanswered, dump('[1]')], {}, { mayBeSlow: true });
     expect(valid).toBe(true);
     expect(figures?.lines).toContainEqual(expect.stringMatching(/push.* had no reply within 15/));
   });
 
   test('is named as a possible hang if the node gives no dump either', () => {
     const silent = { end: 'deadline', nodes: ['n2'], absent: [{ node: 'n1', error: 'no reply', isRefused: false }] };
-    expect(judge([...unanswered, dump('[1]', silent)], {}, true)).toMatchObject({
+    expect(judge([...unanswered, dump('[1]', silent)], {}, { mayBeSlow: true })).toMatchObject({
       valid: 'unknown',
       summary: expect.stringMatching(/^n1 may hang: for 101 s, .*push/),
     });
@@ -462,5 +462,58 @@ describe('the evidence', () => {
       { replicas: { first: 'n1', others: ['n2', 'n3'] }, objects: [{ name: 'a' }] },
       { replicas: { first: 'n1', others: ['n4'] }, objects: [{ name: 'a' }, { name: 'b' }] },
     ]);
+  });
+});
+
+describe('a command whose time grows with the data', () => {
+  const hooks = { isSmallDump: () => true, mayBeSlow: (one: unknown) => one === 'sleep' };
+  const quick = (input = 'push a 1') => command('accepted', { input, seconds: 0.01 });
+  const small = dump('[1]', { isSmall: true });
+  const silent = command(null, { type: 'info', seconds: 15 });
+  const hang = [dump('[]'), quick(), small, silent];
+
+  test('is a hang if a script on little data gets no reply to it', () => {
+    expect(judge(hang, {}, hooks)).toMatchObject({ valid: false, summary: 'hang (push)' });
+  });
+
+  test.each([
+    ['the dump is large', [dump('[]'), quick(), dump('[1]'), silent], {}],
+    ['a command has followed the dump', [dump('[]'), small, quick(), silent], {}],
+    ['the run had a fault', [dump('[]'), quick(), stop(), small, silent], {}],
+    ['the other commands took more than a hundredth of the wait', [dump('[]'), command(), small, silent], {}],
+    ['an earlier command may make it slow', [dump('[]'), quick('sleep'), small, silent], {}],
+    ['the run is no script', hang, { isScript: false }],
+    ['the wait was short', hang.with(-1, { ...silent, seconds: 5 } as never), { timeout: 5 * second }],
+  ])('is only a possible hang if %s', (_, steps, context) => {
+    const { valid, tally } = judge(steps, context, hooks);
+    expect([valid === false, tally?.unanswered?.growsWithData]).toEqual([false, true]);
+  });
+
+  test('is no possible hang if it may take any time', () => {
+    const { valid, tally } = judge(hang.with(-1, { ...silent, input: 'sleep' } as never), {}, hooks);
+    expect([valid === false, tally?.unanswered]).toEqual([false, undefined]);
+  });
+
+  test('breaks rule 5 if the user has set mayBeSlow to false', () => {
+    const { summary } = judge([...start, silent], { isScript: false }, { ...hooks, mayBeSlow: false });
+    expect(summary).toBe('unanswered command (push)');
+  });
+});
+
+describe('a known change', () => {
+  const known = [...start, stop(), { ...changed, input: { known: ['data changed (list items)'] } }];
+
+  test('fails the run without ending it', () => {
+    expect(judge(known)).toMatchObject({
+      valid: false,
+      violation: { isProvisional: true },
+      tally: { change: 'data changed (list items)' },
+    });
+  });
+
+  test('gives way to a later failure, whose second run must leave out its object', () => {
+    const result = judge([...known, command(), dump('[3]', { end: 'caught-up', ...diverged })]);
+    expect(result).toMatchObject({ summary: 'replicas differ (list items)', tally: { knownObjects: ['a'] } });
+    expect(result).not.toHaveProperty('violation.isProvisional');
   });
 });

@@ -76,6 +76,7 @@ interface CalibrationRun extends Pick<Calibration, 'replacesLeader' | 'failsOver
   /** The duration of each failover, in nanoseconds. */
   readonly failovers: readonly number[];
   readonly history: FinishedRun['history'];
+  readonly report: FinishedRun['report'];
 }
 
 /**
@@ -119,7 +120,7 @@ export async function observeElections(
   const { firstElection = null, failovers = [] } = deployed[0]?.isolator ?? {};
   const replacesLeader = !isSlow(failovers[0] ?? Infinity) && (report.groups ?? report.fixedRoles) === undefined;
   const failsOver = replacesLeader && failovers.length > 1;
-  return { firstElection, failovers, history, replacesLeader, failsOver, findings, restoresState };
+  return { firstElection, failovers, history, report, replacesLeader, failsOver, findings, restoresState };
 }
 
 /**
@@ -128,7 +129,7 @@ export async function observeElections(
  * `hasServed`.
  */
 export function estimate(
-  { firstElection, failovers, history, ...observed }: CalibrationRun,
+  { firstElection, failovers, history, report: _, ...observed }: CalibrationRun,
   fallback: number | null = null,
   others: readonly FinishedRun['history'][] = [],
 ): Calibration {

@@ -75,3 +75,19 @@ test("the user's own choice stays", () => {
   const requests = [1, 2, 3, 4].map((number) => request(number, { avoid: 'none' }));
   expect(requests.map((one) => after(...repeated).apply(one))).toEqual(requests);
 });
+
+test('several commands that share a symptom are each blamed after one failure', () => {
+  expect(after(...['blpop', 'brpop', 'blmove'].map((kind) => seed(kind, 'stall'))).kinds).toEqual([
+    'blmove',
+    'blpop',
+    'brpop',
+  ]);
+});
+
+test('a frequent kind is blamed after many failures, and is then rarely sent', () => {
+  const failure = seed('pipeline', 'stall', { pipeline: 4, push: 6 });
+  expect(after(failure, failure).kinds).toEqual([]);
+  const avoided = after(...Array.from({ length: 20 }, () => failure));
+  const requests = Array.from({ length: 200 }, (_, index) => avoided.apply(request(index)));
+  expect(requests.filter(({ set }) => set?.['workload.avoid'] === undefined).length).toBeLessThan(25);
+});

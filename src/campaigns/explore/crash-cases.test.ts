@@ -6,11 +6,11 @@ import { type CrashCase, assignSeeds, isCoveredCase, withCase } from './crash-ca
 
 const cases = Array.from({ length: 200 }, (_, index) => index);
 
-it('two thirds of the seeds get the cases in order, but not the first seed', () => {
+it('half of the seeds get the cases in order, but not the first seed', () => {
   const bySeed = assignSeeds(cases, 1000);
   expect([...bySeed.values()]).toEqual(cases);
   expect(bySeed.has(1000)).toBe(false);
-  expect(Math.max(...bySeed.keys()) - 1000).toBeCloseTo(300, -1);
+  expect(Math.max(...bySeed.keys()) - 1000).toBeCloseTo(400, -1);
 });
 
 it.each([2, 3, 6, 12])('the other seeds reach every row of a table with %i rows', (rows) => {

@@ -34,8 +34,11 @@ export const noCrashCases: CrashCases = { bySeed: new Map(), total: 0 };
 /** A shorter search has no cases, because listing them costs as much as several seeds. */
 const minSeeds = 10;
 
-/** A case costs about a quarter of another seed, so this fraction of the seeds takes about a third of the CPU time. */
-const caseFraction = 2 / 3;
+/** The calibration run and the listing together cost about this many calibration runs, and may take this fraction of `--for`. */
+const preparation = { runs: 3, fraction: 0.2 };
+
+/** A case costs about half as much as another seed, so this fraction of the seeds takes about a third of the CPU time. */
+const caseFraction = 1 / 2;
 
 /**
  * Whether the seed at this offset from a shard's first seed may get a case. The first never does. Multiples of the golden
@@ -43,17 +46,22 @@ const caseFraction = 2 / 3;
  */
 const isSlot = (offset: number): boolean => ((offset * (1 + Math.sqrt(5))) / 2) % 1 >= 1 - caseFraction;
 
-/** Runs a baseline to list the cases, unless the store or the user's options rule them out. */
+/**
+ * Runs a baseline to list the cases, unless the store or the user's options rule them out. `calibrationWork` is computed from
+ * simulated steps, so all shards decide alike.
+ */
 export async function listCrashCases(
   setup: Setup,
-  { shard, search = defaultSearch }: ExploreOptions,
+  { shard, search = defaultSearch, for: budget }: ExploreOptions,
   range: { readonly first: number; readonly wanted: number },
+  calibrationWork: number,
   signal: AbortSignal,
 ): Promise<CrashCases> {
   const alone = { ...setup, request: toSweepRequest(setup.request) };
   if (
     searches[search].isDeep !== true ||
     range.wanted < minSeeds ||
+    preparation.runs * calibrationWork > preparation.fraction * (budget?.seconds ?? Infinity) ||
     !canPlan(alone) ||
     !allowsCases(setup.request, alone)
   )

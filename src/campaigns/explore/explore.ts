@@ -239,7 +239,9 @@ async function calibrate(search: Search, { emit }: Observer<ExploreEvent>, signa
       'This search skips the workload “commands”, which conflicts with your flags. To see why, add --workload commands.',
     );
   const isWorking = preparation.neverWorked === undefined && !signal.aborted;
-  const cases = isWorking ? await listCrashCases(setup, options, search.range, signal) : noCrashCases;
+  const cases = isWorking
+    ? await listCrashCases(setup, options, search.range, preparation.work ?? 0, signal)
+    : noCrashCases;
   const { state, checkpoint } = isWorking ? await openCheckpoint(search, preparation, signal) : search;
   if (cases.total > 0) emit({ type: 'cases-listed', cases });
   const whole = { first: request.seed, wanted: search.range.wanted };

@@ -10,7 +10,7 @@ const sizesFrom = (start: number, count: number, wanted: number): ReadonlySet<nu
 test('a search and each timed shard start small, and later mix the sizes', () => {
   expect(sizesFrom(50, 6, 100)).toEqual(new Set([0.3]));
   expect(sizesFrom(50 + seedsPerMachine, 6, 2 * seedsPerMachine)).toEqual(new Set([0.3]));
-  expect(sizesFrom(56, 50, 100)).toEqual(new Set([0.3, 1]));
+  expect(sizesFrom(56, 50, 100)).toEqual(new Set([0.3, 1, 2]));
 });
 
 test('a search of a few seeds has no small ones', () => {

@@ -54,6 +54,8 @@ export interface Preparation {
   /** The request from which the seeds are drawn. */
   readonly request: PlanRequest;
   readonly measured: Calibration;
+  /** The cost of a store's calibration run, in about CPU seconds (see work.ts). */
+  readonly work?: number;
   /** What was derived from the measurement. */
   readonly remarks: readonly Remark[];
   /** How to give the system more time, if its seeds are inconclusive. */

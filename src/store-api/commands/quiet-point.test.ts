@@ -113,3 +113,29 @@ test('a trial gives up on dumps that stay wrong, but not on a node that is still
   expect(poll([...thirty(lacking), whole], options)).toMatchObject({ end: 'deadline', changes: [{ object: 'key' }] });
   expect(poll([...thirty({ error: 'down', isRefused: true }), whole], options)).toMatchObject({ end: 'agreed' });
 });
+
+test('while one node gives no dump, the others are asked only once a second', () => {
+  const attempts = new Attempts();
+  attempts.beginOperation();
+  const request = { settlesFor: seconds(0.02), within: seconds(60) };
+  const call = new QuietPointCall({ request, nodes: nodeNames(2), attempts, expected: undefined }, instant(0));
+  const state = { now: 0, pause: 0, result: undefined as unknown, asked: [] as string[] };
+  const open: [attempt: unknown, node: string][] = [];
+  const effects = {
+    setTimer: (_: string, time: number) => (state.pause = time),
+    clearTimer: () => {},
+    request: (attempt: unknown, node: string) => open.push([attempt, node]) && state.asked.push(node),
+    complete: ({ value }: { value: unknown }) => (state.result = value),
+  };
+  const step = (input: object) => call.step(instant(state.now), input as never, effects as never);
+  for (let count = 0; count < 100 && state.result === undefined; count++, state.now += state.pause) {
+    step({ kind: count === 0 ? 'invoke' : 'timer' });
+    for (const [attempt, node] of open) {
+      const result = node === 'n2' && state.now < seconds(0.5) ? { error: 'loading', isRefused: true } : dump;
+      step({ kind: 'response', attempt, body: { result } });
+    }
+    open.length = 0;
+  }
+  expect(state.result).toMatchObject({ end: 'agreed', nodes: ['n1', 'n2'] });
+  expect(state.asked.filter((node) => node === 'n1')).toHaveLength(3);
+});

@@ -112,7 +112,8 @@ export const storeSeeds: readonly SeedKind[] = [
   { name: 'named-faults', weight: 4, needs: [namedNemesis, noGivenTimeout(burstNeeds)], draw: plain(drawNamedFaults) },
   {
     name: 'slow-resume',
-    weight: 4,
+    // These seeds are among the cheapest, and only some of them resume the leader at the right moment.
+    weight: 6,
     ...failovers({ uses: ['pause', 'packets'], required: 'pause', isPatient: true, keepsUsual: 1, paces: 24 }),
   },
   { name: 'clock-back', weight: 3, ...scenarios(clockBack) },

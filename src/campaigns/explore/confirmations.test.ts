@@ -1,0 +1,68 @@
+import { expect, test } from 'vitest';
+import type { SeedResult } from '../seed-result.ts';
+import { Overdue } from '../seeds/run-in-order.ts';
+import type { PlannedRun } from '../seeds/seed-job.ts';
+import { fakeSeedResult } from '../testing/seed-results.ts';
+import { Confirmations } from './confirmations.ts';
+
+const failed = (seed: number, identity = 'lost list', commandTally = {}) =>
+  fakeSeedResult(seed, { kind: 'violated', identity, headline: identity, commandTally: commandTally as never });
+
+function createSearch() {
+  const notes: string[] = [];
+  const runs: PlannedRun[] = [];
+  const setup = { observer: { emit: ({ text }: { text: string }) => notes.push(text) } } as never;
+  const { signal } = new AbortController();
+  const confirmations = new Confirmations({ setup, maxCores: 1, signal, maySimulate: () => true });
+  /** `later` has the results of the second and the third run. */
+  const confirm = (first: SeedResult, ...later: (SeedResult | Error)[]) => {
+    const isolation = { images: new Map(), screening: confirmations.screening };
+    const planned = { request: { system: 'lists', seed: first.seed }, isolation, mayDrop: true };
+    return confirmations.confirm(planned, first, { actions: [] } as never, async (one) => {
+      runs.push(one);
+      const result = later.shift() as SeedResult | Error;
+      return result instanceof Error ? await Promise.reject(result) : result;
+    });
+  };
+  return { confirmations, confirm, notes, runs };
+}
+
+test('a failure that recurs in simulation needs no run on real nodes, and later seeds go on after it', async () => {
+  const { confirmations, confirm, runs } = createSearch();
+  const { result } = await confirm(failed(1), failed(1, 'lost list', { change: 'data changed' }));
+  expect([result.kind, runs.map(({ isolation }) => isolation)]).toEqual(['violated', [undefined]]);
+  expect(confirmations.screening.known).toEqual(['data changed']);
+});
+
+test('a later seed with a confirmed symptom does not run again', async () => {
+  const { confirm, runs } = createSearch();
+  await confirm(failed(1), failed(1));
+  expect([(await confirm(failed(2))).result.kind, runs.length]).toEqual(['violated', 1]);
+});
+
+test('a failure that recurs nowhere does not count, and later seeds wait longer', async () => {
+  const { confirmations, confirm, notes, runs } = createSearch();
+  const { givesUpAfter } = confirmations.screening;
+  const { result } = await confirm(failed(1), fakeSeedResult(1), fakeSeedResult(1));
+  expect([result.kind, runs[1]?.isolation]).toEqual(['valid', { images: new Map(), isAlone: true }]);
+  expect(notes).toEqual(['Seed 1: A failure on isolated processes was not confirmed: lost list']);
+  expect(confirmations.screening.givesUpAfter).toBeGreaterThan(givesUpAfter);
+});
+
+test('a failure that does not recur without a known change is neither counted nor doubted', async () => {
+  const { confirm, notes } = createSearch();
+  const { result } = await confirm(
+    failed(1, 'bad count', { knownObjects: ['a'] }),
+    fakeSeedResult(1),
+    fakeSeedResult(1),
+  );
+  expect([result.kind, notes]).toEqual(['valid', []]);
+});
+
+test('a confirmation may be dropped only once the search has another failure', async () => {
+  const { confirm, notes, runs } = createSearch();
+  await confirm(failed(1), failed(1));
+  await expect(confirm(failed(2, 'crash'), new Overdue(true))).rejects.toThrow(Overdue);
+  expect(runs.map(({ mayDrop }) => mayDrop)).toEqual([false, true]);
+  expect(notes).toEqual(['Seed 2: The time was up before this failure could be confirmed: crash']);
+});
