@@ -1,5 +1,6 @@
 /** The part of a run's report that a campaign keeps. It is plain data because it is sent between threads. */
 import type { NodeWarning } from '../core/observed/node-warnings.ts';
+import { ofKind } from '../core/observed/observations.ts';
 import { inSeconds } from '../core/time.ts';
 import type { Cut } from '../run/drive/cut.ts';
 import { combineFigures, computeFigures } from '../report/figures.ts';
@@ -71,6 +72,8 @@ export interface SeedResult {
    * a disk error.
    */
   readonly excusedError?: string;
+  /** Set if the simulation has stopped a server that used the CPU without end. */
+  readonly hasSpun?: true;
   /** Set if the two runs of the seed took different steps. */
   readonly isNondeterministic?: true;
   /** The seconds after which the main phase was cut short, because the time of the search was up. */
@@ -96,9 +99,8 @@ export const isStopped = ({ kind, coverage }: SeedResult): boolean =>
   kind === 'inconclusive' && coverage.some(({ name, met }) => name === 'whole run' && !met);
 
 /** Whether a command got no reply because of a hang or of slow work. Only shrinking can tell which. */
-export const mayHang = ({ commandTally, cause }: SeedResult): boolean =>
-  commandTally?.unanswered?.growsWithData === true ||
-  (cause?.kind === 'coverage' && cause.observations?.some(({ kind }) => kind === 'spin') === true);
+export const mayHang = ({ commandTally, hasSpun }: SeedResult): boolean =>
+  commandTally?.unanswered?.growsWithData === true || hasSpun === true;
 
 const ranOutOfMemory = ({ coverage }: Pick<SeedResult, 'coverage'>): boolean =>
   coverage.some(({ name }) => name === memoryItem);
@@ -187,6 +189,9 @@ export function seedResult(
   const atCall = faults.findLast(({ affectsCall }) => affectsCall);
   const { reasonData = [] } = report;
   const excused = reasonData.find((reason) => reason.kind === 'excused-finding');
+  const hasSpun = reasonData.some(
+    (one) => one.kind === 'coverage' && ofKind(one.observations ?? [], 'spin').length > 0,
+  );
   return {
     seed: plan.seed,
     kind: outcome.kind,
@@ -222,6 +227,7 @@ export function seedResult(
       affectedCall: { evidence: atCall.proof.text, reaction: atCall.healed.text, effects: atCall.effects ?? [] },
     }),
     ...(report.refusedToStart !== undefined && { refusedToStart: true }),
+    ...(hasSpun && { hasSpun }),
     ...(excused && { excusedError: excused.error }),
     ...(cut?.at !== undefined && { cutAt: inSeconds(cut.at) }),
     trace,

@@ -83,13 +83,14 @@ function copyGrowingLists(condition: string, action: string): ApiProject {
 }
 
 it.each([
-  ['is blocked', 'return undefined;'],
-  ['spins', 'for (;;);'],
-])('a server that %s on a few items has a hang, which a replay repeats', async (_, action) => {
+  ['is blocked', 'return undefined;', 'stop'],
+  ['spins', 'for (;;);', 'none'],
+  ['spins in simulation', 'for (;;);', 'power'],
+])('a server that %s on a few items has a hang, which a replay repeats', async (_, action, nemesis) => {
   using project = copyGrowingLists('itemCount >= 2', action);
-  const { code, out } = await explore(project, '--nemesis stop --seeds 1');
+  const { code, out } = await explore(project, `--nemesis ${nemesis} --seeds 1`);
   expect([code, out]).toEqual([1, expect.stringContaining('hang (sort)')]);
-  expect(out).toContain('The store accepted 2 of 3 commands');
+  expect(out).toMatch(/commands +push .*\n +push .*\n +sort \w \(no reply\)/);
   expect(await project.harness('replay', 'store/latest')).toMatchObject({ code: 1 });
 });
 

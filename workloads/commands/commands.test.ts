@@ -483,14 +483,14 @@ describe('a command whose time grows with the data', () => {
     ['the other commands took more than a hundredth of the wait', [dump('[]'), command(), small, silent], {}],
     ['an earlier command may make it slow', [dump('[]'), quick('sleep'), small, silent], {}],
     ['the run is no script', hang, { isScript: false }],
-    ['the wait was short', hang.with(-1, { ...silent, seconds: 5 } as never), { timeout: 5 * second }],
+    ['the wait was short', hang.with(3, { ...silent, seconds: 5 } as never), { timeout: 5 * second }],
   ])('is only a possible hang if %s', (_, steps, context) => {
     const { valid, tally } = judge(steps, context, hooks);
     expect([valid === false, tally?.unanswered?.growsWithData]).toEqual([false, true]);
   });
 
   test('is no possible hang if it may take any time', () => {
-    const { valid, tally } = judge(hang.with(-1, { ...silent, input: 'sleep' } as never), {}, hooks);
+    const { valid, tally } = judge(hang.with(3, { ...silent, input: 'sleep' }), {}, hooks);
     expect([valid === false, tally?.unanswered]).toEqual([false, undefined]);
   });
 

@@ -28,7 +28,8 @@ const dumpRequest = ({ values, convergesWithin = seconds(0), screening }: Worklo
 
 const planRounds = (support: CommandSupport, plan: WorkloadPlan): RoundsPlan => ({
   support,
-  generator: plan.screening === undefined ? support.syntax.generator : support.unguardedGenerator,
+  generator: (...inputs) =>
+    plan.screening === undefined ? support.syntax.generator(...inputs) : support.unguardedGenerator(...inputs),
   rounds: Number(plan.values['rounds']),
   maxBurst: Number(plan.values['burst']),
   avoided: parseAvoided(String(plan.values['avoid'])),

@@ -94,14 +94,14 @@ class Rounds {
     if (support.hasAtomicCommands && random.chance(probabilities.singleCommands))
       for (let sent = 0; sent < singleCommands; sent++) {
         if (!(yield* this.#calls.dump({}))) return false;
-        yield* this.#send();
+        if ((yield* this.#send()) === 'failed') return false;
       }
     const loadTime = random.chance(probabilities.load)
       ? seconds(logUniform(load.minTime, load.maxTime, random))
       : undefined;
     if (!(yield* this.#calls.dump({ event: loadTime ?? 'quiet' }))) return false;
     if (loadTime !== undefined) {
-      yield* this.#sendDuring(loadTime);
+      if (!(yield* this.#sendDuring(loadTime))) return false;
       if (this.#calls.hasReplicas && !(yield* this.#restartFromReplica())) return false;
     }
     return yield* this.#calls.dump(support.hasVerify && random.chance(probabilities.verify) ? { verifies: true } : {});
@@ -124,12 +124,16 @@ class Rounds {
     return true;
   }
 
-  *#sendDuring(time: Duration): Steps {
+  /** Returns false if the run cannot go on. */
+  *#sendDuring(time: Duration): Steps<boolean> {
     let unanswered = 0;
     for (let sent = 0; sent < load.commands && unanswered < maxUnanswered; sent++) {
       yield nanoseconds(Math.ceil(time * (load.growth - 1) * load.growth ** (sent - load.commands)));
-      if ((yield* this.#send()) === 'info') unanswered++;
+      const result = yield* this.#send();
+      if (result === 'failed') return false;
+      if (result === 'unanswered') unanswered++;
     }
+    return true;
   }
 
   /**
@@ -140,10 +144,12 @@ class Rounds {
     return (yield* this.#calls.dump({ event: 'failover' })) && (yield* this.#calls.dump({ event: 'restart' }));
   }
 
-  /** Returns `ok` if the store has answered, and `fail` if no command has reached it. */
-  *#send(): Steps<Outcome['type']> {
+  /** Returns `failed` if the command got no reply and the run has failed. */
+  *#send(): Steps<'done' | 'unanswered' | 'failed'> {
     const command = this.#drawCommand();
-    return command === undefined ? 'fail' : (yield* this.#calls.send(command)).type;
+    const outcome = command === undefined ? undefined : yield* this.#calls.send(command);
+    if (outcome?.type !== 'info') return 'done';
+    return this.#calls.endsRounds(outcome) ? 'failed' : 'unanswered';
   }
 
   /** Returns undefined if the generator draws only commands that are avoided. */

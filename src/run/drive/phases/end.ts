@@ -15,6 +15,8 @@ export function recordEnd(run: RunState, { signal, remarks = [] }: DriveOptions)
   // An interrupted simulation may stop before its next tick, so check for an interruption here too.
   if (run.phase !== 'end') run.interrupted ||= events.reportInterruption(signal);
   events.report();
+  // A script may end before the tick that would have noticed this.
+  run.interrupted ||= events.environmentFailed;
   const trace = cluster.virtualTime?.trace() ?? null;
   const observed = cluster.finalObservations();
   const hasCutLine = observed.some(({ kind }) => kind === 'cut-assertion');

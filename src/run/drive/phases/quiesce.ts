@@ -1,18 +1,24 @@
 /** The quiesce phase waits until the healed cluster has recovered: its nodes have started, and it is ready again. */
 import { ofKind } from '../../../core/observed/observations.ts';
 import { formatElapsed } from '../../../core/time-format.ts';
-import { type Duration, instant, plus } from '../../../core/time.ts';
+import { type Duration, instant, plus, seconds } from '../../../core/time.ts';
 import { DurabilityCheck } from '../checks/durability.ts';
 import { readyLimit } from '../time-limits.ts';
 import type { Readiness } from '../watches/leader-watch.ts';
 import type { Recovery } from '../run-state.ts';
+import { findViolation } from '../../judge/judge-run.ts';
+import { loadOf } from '../../plan/load.ts';
 import { RunPhase } from './phase.ts';
 import { observeUnready } from './setup.ts';
+
+/** A node that has failed the run by not answering a command may never answer again, so the run waits only this long for it. */
+const hungLimit = seconds(3);
 
 export class QuiescePhase extends RunPhase {
   readonly #recovery: Recovery = { hasRecovered: false, downFor: 0, durability: null, hasLateRestart: false };
   /** The recovery limit from which the deadline was last computed. */
   #limit = Infinity;
+  #givesUpAt = Infinity;
 
   start(): void {
     const { run } = this;
@@ -20,6 +26,8 @@ export class QuiescePhase extends RunPhase {
     const { within } = run.rulings.on('readiness');
     const { within: settlesWithin = 0 } = run.rulings.on('stabilization');
     run.recovery = this.#recovery;
+    if (loadOf(test).endsAtFailure && findViolation(test, run.journal.events)?.isOverdue === true)
+      this.#givesUpAt = world.now() + hungLimit;
     // Count the time that a store has already spent recovering, because its last fault may have healed long ago.
     const spent = Math.min(watches.timing?.recoveringFor(world.now()) ?? 0, run.recoveryLimit - readyLimit);
     if (!cluster.virtualTime && watches.timing?.recoveryLeft(world.now()) !== Infinity) this.#recovery.downFor = spent;
@@ -37,6 +45,7 @@ export class QuiescePhase extends RunPhase {
     if (this.#awaitsStart(isLate) || this.#awaitsRestart(isLate)) return;
     const state = watches.leaders.atRest(test, injector.exempt);
     this.#recovery.hasRecovered = state.ready;
+    if (!state.ready && this.run.world.now() >= this.#givesUpAt) return this.go.end();
     if (!state.ready && !isLate) return;
     if (!state.ready) this.#reportUnready(state);
     this.go.next();
