@@ -129,12 +129,13 @@ export async function observeElections(
  * `hasServed`.
  */
 export function estimate(
-  { firstElection, failovers, history, report: _, ...observed }: CalibrationRun,
+  { firstElection, failovers, history, replacesLeader, failsOver, findings, restoresState }: CalibrationRun,
   fallback: number | null = null,
   others: readonly FinishedRun['history'][] = [],
 ): Calibration {
   const histories = [history, ...others];
   const hasServed = histories.flat().some(({ type, process }) => type === 'ok' && process !== 'nemesis');
+  const observed = { replacesLeader, failsOver, findings, restoresState };
   const measured = { ...observed, latency: measureBestLatency(histories) / 1e6, hasServed };
   const { min, max } = timeoutLimits;
   const failover = failovers.find(isSlow) ?? median(failovers);
