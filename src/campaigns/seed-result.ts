@@ -98,9 +98,9 @@ export const isRunaway = ({ findings }: Pick<SeedResult, 'findings'>): boolean =
 export const isStopped = ({ kind, coverage }: SeedResult): boolean =>
   kind === 'inconclusive' && coverage.some(({ name, met }) => name === 'whole run' && !met);
 
-/** Whether a command got no reply because of a hang or of slow work. Only shrinking can tell which. */
-export const mayHang = ({ commandTally, hasSpun }: SeedResult): boolean =>
-  commandTally?.unanswered?.growsWithData === true || hasSpun === true;
+/** Whether the run may have hung: a command timed out, or the server spun. A finding, such as a crash, takes precedence. */
+export const mayHang = ({ commandTally, hasSpun, findings }: SeedResult): boolean =>
+  findings.length === 0 && (commandTally?.unanswered?.growsWithData === true || hasSpun === true);
 
 const ranOutOfMemory = ({ coverage }: Pick<SeedResult, 'coverage'>): boolean =>
   coverage.some(({ name }) => name === memoryItem);

@@ -19,8 +19,9 @@ export type CommandCounts = {
 
 /** The first command that a healthy store has not answered, unless that command may rightly take any time. */
 export interface Unanswered {
-  /** When it was sent, and for how long it must get no reply to count as a hang, in nanoseconds. */
+  /** In nanoseconds since the start of the run. */
   readonly sentAt: number;
+  /** For how many nanoseconds it must get no reply to count as a hang. */
   readonly minWait: number;
   /** Whether a large amount of data could explain the wait, as in SQL. */
   readonly growsWithData: boolean;

@@ -71,8 +71,9 @@ export interface CommandSyntax<Command = Json, Description = Json> {
   readonly onlyIfNamed?: boolean;
 }
 
+/** Only a generator's author knows how long its commands can take, and nobody knows that for a user's file. */
 export const mayBeSlow = ({ mayBeSlow: own = false }: CommandSyntax, command: Json): boolean =>
-  typeof own === 'boolean' ? own : own(command);
+  isFileCommand(command) || (typeof own === 'boolean' ? own : own(command));
 
 /** What the workload knows about a store that has the hooks. */
 export interface CommandSupport {

@@ -108,15 +108,20 @@ export class Calls {
     // Only the judge knows whether a fault or a command without a reply excuses the change.
     const isSuspect = changes.length > 0 || Object.values(verified).some((problem) => problem !== null);
     const hasFailed = isSuspect && this.#hasFailed();
-    // The run goes on after a known change, unless that has also damaged the store.
-    if (changes.length > 0 && !hasFailed && (this.#request.known ?? []).length > 0 && request.verifies !== true)
-      return !this.#hasVerify || (yield* this.dump({ verifies: true }));
+    if (changes.length === 0) return !hasFailed;
     // A quiet point that has reached its deadline has already seen the data stay the same for a long time.
-    if (changes.length === 0 || end === 'deadline' || (this.#hasWatched && !hasFailed)) return !hasFailed;
+    const needsWatch = end !== 'deadline' && (hasFailed || !this.#hasWatched);
+    if ((needsWatch && !(yield* this.#watchFor(changes))) || hasFailed) return false;
+    // The run goes on after a known change, unless that has also damaged the store.
+    if (!this.#hasVerify || (this.#request.known ?? []).length === 0) return true;
+    return isUsable(yield dumpCall({ ...this.#request, verifies: true })) && !this.#hasFailed();
+  }
+
+  *#watchFor(changes: QuietPoint['changes']): Steps<boolean> {
     this.#hasWatched = true;
     const isNamed = changes.every(({ object }) => this.#sent.some((command) => namesObject(command, object)));
     const long = Math.min(idleWatch.long, inSeconds(nanoseconds(this.#request.within)));
-    return (yield* this.#watchIdle(isNamed ? idleWatch.short : Math.max(idleWatch.short, long))) && !hasFailed;
+    return yield* this.#watchIdle(isNamed ? idleWatch.short : Math.max(idleWatch.short, long));
   }
 
   /** Takes dumps for `time` seconds, and longer once one has changed. Returns whether the run can go on. */

@@ -511,6 +511,11 @@ describe('a known change', () => {
     });
   });
 
+  test('gives way to a crash', () => {
+    const { valid, tally } = judge(known, { findingAt: 1000 * second });
+    expect([valid === false, tally?.knownObjects]).toEqual([false, ['a']]);
+  });
+
   test('gives way to a later failure, whose second run must leave out its object', () => {
     const result = judge([...known, command(), dump('[3]', { end: 'caught-up', ...diverged })]);
     expect(result).toMatchObject({ summary: 'replicas differ (list items)', tally: { knownObjects: ['a'] } });

@@ -8,7 +8,6 @@ import {
   type CommandSyntax,
   type DumpRequest,
   type QuietPoint,
-  isFileCommand,
   mayBeSlow,
   readDump,
   runCommand,
@@ -23,7 +22,7 @@ export interface Silence {
   readonly command: Operation;
   /**
    * - `overdue`: the command must be quick.
-   * - `hang`: its time grows with the data, but this run rules that cause out, or a second run will have to.
+   * - `hang`: the data was too small to explain the wait, or a second run will check that.
    * - `possible-hang`: its time grows with the data, which may explain the silence.
    * - `slow`: it may rightly take any time.
    */
@@ -45,7 +44,7 @@ export function judgeSilence(
   const othersTime = others.reduce((sum, one) => sum + durationOf(one), 0);
   const minWait = Math.max(hangTime.min, hangTime.factor * othersTime);
   const as = (kind: Silence['kind']): Silence => ({ command, kind, minWait });
-  const isExempt = ({ input }: Operation): boolean => isFileCommand(input) || mayBeSlow(syntax, input as Json);
+  const isExempt = ({ input }: Operation): boolean => mayBeSlow(syntax, input as Json);
   if (isExempt(command)) return as('slow');
   if (syntax.isSmallDump === undefined || syntax.mayBeSlow === false) return as('overdue');
   // The command may be queued behind an earlier one.

@@ -10,15 +10,16 @@ type Change = Extract<Breach, { readonly rule: 'stable' | 'rejected' }>;
 export const isChange = (breach: Breach): breach is Change => breach.rule === 'stable' || breach.rule === 'rejected';
 
 export interface WithoutKnown {
-  /** Has the breaches that are not known or, if there are none, those of the first quiet point with a known change. */
+  /** The ruling without the known changes. If the run has no other failure, it keeps the first known ones. */
   readonly ruling: Ruling;
   /** Whether the run has only known changes, and at least one. */
   readonly isKnown: boolean;
-  /** The objects of the known changes that `ruling` omits in favor of another breach. */
+  /** The objects of the known changes that `ruling` omits in favor of another failure. */
   readonly knownObjects: readonly string[];
 }
 
-export function skipKnownChanges(ruling: Ruling, support: CommandSupport): WithoutKnown {
+/** `hasFinding` says whether the run has failed in a way that is no breach, such as a crash. */
+export function skipKnownChanges(ruling: Ruling, support: CommandSupport, hasFinding: boolean): WithoutKnown {
   const isListed = (breach: Breach): boolean =>
     isChange(breach) &&
     (breach.offending.input as unknown as DumpRequest).known?.includes(describeBreach(breach, support).name) === true;
@@ -27,7 +28,7 @@ export function skipKnownChanges(ruling: Ruling, support: CommandSupport): Witho
   const known = groups.filter(([first]) => isListed(first));
   const skipped = new Set<Breach>(known.flat());
   const breaches = ruling.breaches.filter((breach) => !skipped.has(breach));
-  if (breaches.length === 0)
+  if (breaches.length === 0 && !hasFinding)
     return { ruling: { ...ruling, breaches: known[0] ?? [] }, isKnown: known.length > 0, knownObjects: [] };
   const knownObjects = [...new Set(known.flat().map(({ difference }) => difference.object))];
   return { ruling: { ...ruling, breaches }, isKnown: false, knownObjects };

@@ -39,8 +39,15 @@ export function judgeCommands(
   const dumps = operations.filter(({ f, type }) => f === readDump && type === 'ok');
   const commands = operations.filter(({ f }) => f === runCommand);
   rejectBadHooks(dumps, commands, run);
-  const { ruling, knownObjects, isKnown } = skipKnownChanges(applyRules(operations, run, support.syntax), support);
-  const tally = tallyCommands(support.syntax, operations, ruling);
+  const { ruling, knownObjects, isKnown } = skipKnownChanges(
+    applyRules(operations, run, support.syntax),
+    support,
+    run.findingAt !== undefined,
+  );
+  const tally = {
+    ...tallyCommands(support.syntax, operations, ruling),
+    ...(knownObjects.length > 0 && { knownObjects }),
+  };
   const accepted = Object.values(tally.counts.accepted).reduce((sum, count) => sum + count, 0);
   const file = run.isScript ? undefined : accountForFile(support.syntax, operations, hasChanged(dumps), run.faults);
   const figures = {
@@ -66,11 +73,7 @@ export function judgeCommands(
     // A change without a command or a fault is provisional, because a second one would point to another writer.
     const isIdle = breach.rule === 'stable' && breach.faults.length + breach.commands.length === 0;
     const details = { ...violation, otherNames, ...((isIdle || isKnown) && { isProvisional: true as const }) };
-    const own = {
-      ...tally,
-      ...(isChange(breach) && { change: violation.name }),
-      ...(knownObjects.length > 0 && { knownObjects }),
-    };
+    const own = { ...tally, ...(isChange(breach) && { change: violation.name }) };
     return { valid: false, summary: violation.name, violation: details, figures, steps, tally: own, evidence };
   }
   const gap =

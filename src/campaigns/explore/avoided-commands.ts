@@ -12,8 +12,8 @@ import { seeded } from '../../core/random.ts';
 import { type SeedResult, isFailing } from '../seed-result.ts';
 
 /**
- * A symptom needs this many failures before anything is blamed. A kind of command must have been sent before as many of them,
- * or be the only suspect of one, as each of several commands with the same bug is.
+ * Nothing is blamed until a symptom has this many failures. A kind of command is a candidate if it preceded that many. It is
+ * also one if it was the only suspect in a failure, because several commands may share one bug.
  */
 const minFailures = 2;
 
@@ -114,7 +114,7 @@ export class AvoidedCommands {
     return [...new Set(kinds).difference(needed)].toSorted();
   }
 
-  /** If a seed had almost no command to send, it needed one of its omitted kinds that all other seeds have used. */
+  /** A seed that sent almost nothing lacked a prerequisite. Marks its omitted kinds as needed if every other seed used them. */
   #findNeeded(result: SeedResult, { counts }: CommandTally): void {
     if (counts.commands >= minCommands)
       this.#state.universal = (this.#state.universal ?? Object.keys(counts.accepted)).filter(

@@ -13,7 +13,7 @@ function createSearch() {
   const runs: PlannedRun[] = [];
   const setup = { observer: { emit: ({ text }: { text: string }) => notes.push(text) } } as never;
   const { signal } = new AbortController();
-  const confirmations = new Confirmations({ setup, maxCores: 1, signal, maySimulate: () => true });
+  const confirmations = new Confirmations({ setup, maxCores: 1, keepGoing: true, signal, maySimulate: () => true });
   /** `later` has the results of the second and the third run. */
   const confirm = (first: SeedResult, ...later: (SeedResult | Error)[]) => {
     const isolation = { images: new Map(), screening: confirmations.screening };
@@ -49,14 +49,14 @@ test('a failure that recurs nowhere does not count, and later seeds wait longer'
   expect(confirmations.screening.givesUpAfter).toBeGreaterThan(givesUpAfter);
 });
 
-test('a failure that does not recur without a known change is neither counted nor doubted', async () => {
+test('a failure that does not recur without a known change does not count, and its seed does not pass', async () => {
   const { confirm, notes } = createSearch();
   const { result } = await confirm(
     failed(1, 'bad count', { knownObjects: ['a'] }),
     fakeSeedResult(1),
     fakeSeedResult(1),
   );
-  expect([result.kind, notes]).toEqual(['valid', []]);
+  expect([result.kind, notes]).toEqual(['inconclusive', [expect.stringContaining('did not recur without it')]]);
 });
 
 test('a confirmation may be dropped only once the search has another failure', async () => {
@@ -65,4 +65,20 @@ test('a confirmation may be dropped only once the search has another failure', a
   await expect(confirm(failed(2, 'crash'), new Overdue(true))).rejects.toThrow(Overdue);
   expect(runs.map(({ mayDrop }) => mayDrop)).toEqual([false, true]);
   expect(notes).toEqual(['Seed 2: The time was up before this failure could be confirmed: crash']);
+});
+
+const silence = { unanswered: { growsWithData: true }, suspects: ['SELECT'] };
+
+test('a missing reply does not fail its seed unchecked, even after a hang with the same symptom', async () => {
+  const { confirmations } = createSearch();
+  confirmations.add(failed(1, 'hang'));
+  const planned = { request: { system: 'lists', seed: 2 }, isolation: { images: new Map() }, cutsAt: 0 };
+  const { result } = await confirmations.confirm(planned, failed(2, 'hang', silence), {} as never, null as never);
+  expect([result.kind, result.reasons[0]]).toEqual(['inconclusive', expect.stringContaining('has not checked it')]);
+});
+
+test('a crash after a missing reply is repeated as a crash', async () => {
+  const { confirm } = createSearch();
+  const { result } = await confirm({ ...failed(1, 'hang', silence), findings: ['exit'] }, failed(1, 'crash'));
+  expect(result.identity).toBe('crash');
 });

@@ -33,6 +33,7 @@ export interface ConfirmationOptions {
   readonly setup: Setup;
   /** The value of `--jobs`. */
   readonly maxCores: number | undefined;
+  readonly keepGoing: boolean;
   readonly signal: AbortSignal;
   /** Whether the simulation can run the store. */
   readonly maySimulate: () => boolean;
@@ -42,6 +43,9 @@ export interface ConfirmationOptions {
 const firstWait = seconds(2);
 const waitGrowth = 3;
 const maxWait = seconds(3600);
+
+/** A check takes about a minute. After two hangs with one kind of command, most seeds leave that kind out. */
+const maxHangChecks = 2;
 
 export const orUsageError = <Result>(running: Promise<Result>): Promise<Result | UsageError> =>
   running.catch((error: unknown) => (error instanceof UsageError ? error : Promise.reject(error)));
@@ -56,6 +60,10 @@ export class Confirmations {
   readonly #knownChanges = new Set<string>();
   /** Seeds that run side by side often fail alike, so they are confirmed one at a time. */
   readonly #turns = new Slots(1);
+  /** How often a missing reply was suspected to be a hang, by the kind of its command. */
+  readonly #hangChecks = new Map<string, number>();
+  /** Aborted once the search has the failure at which it ends. */
+  readonly #isDecided = new AbortController();
   #wait: Duration = firstWait;
   /** Whether a confirmed failure is like no known one, so that the search fails whatever the other seeds show. */
   #hasNewFailure = false;
@@ -73,6 +81,7 @@ export class Confirmations {
   add(result: SeedResult): void {
     if (!isFailing(result)) return;
     this.#hasNewFailure ||= isNewFailure(withLikeness(result, this.#options.setup.comparison));
+    if (this.#hasNewFailure && !this.#options.keepGoing) this.#isDecided.abort();
     const group = identifyGroup(result);
     this.#confirmed.set(group, Math.min(result.seed, this.#confirmed.get(group) ?? Infinity));
     if (result.commandTally?.change !== undefined) this.#knownChanges.add(result.commandTally.change);
@@ -84,35 +93,53 @@ export class Confirmations {
    */
   async confirm(planned: IsolatedRun, result: SeedResult, script: Script, run: Run): Promise<PlacedResult> {
     const { request } = planned;
-    const isConfirmed = (): boolean => (this.#confirmed.get(identifyGroup(result)) ?? Infinity) < request.seed;
+    // A missing reply may be due to slow work even if an earlier one was a hang.
+    const isConfirmed = (): boolean =>
+      !mayHang(result) && (this.#confirmed.get(identifyGroup(result)) ?? Infinity) < request.seed;
     if (isConfirmed()) return { result, request };
     using _ = await this.#turns.take();
     if (isConfirmed()) return { result, request };
     const own = { ...planned, mayDrop: planned.mayDrop === true && this.#hasNewFailure };
-    const repeating = mayHang(result) ? this.#repeatHang(own, script, run) : this.#repeat(own, script, run);
-    const second = await orUsageError(repeating).catch((error: unknown) => {
-      if (error instanceof Overdue && isFailing(result))
+    const deciding = mayHang(result)
+      ? this.#decideHang(own, result, script, run)
+      : this.#decide(own, result, script, run);
+    const placed = await deciding.catch((error: unknown) => {
+      if (error instanceof Overdue && !mayHang(result))
         this.#note(request, `The time was up before this failure could be confirmed: ${describeFailure(result)}`);
       throw error;
     });
-    return { ...this.#decide(planned, result, second instanceof Error ? null : second), screened: request };
+    return { ...placed, screened: request };
   }
 
-  #decide({ request, isolation }: IsolatedRun, first: SeedResult, second: PlacedResult | null): PlacedResult {
-    // A failure that does not recur without the known changes was only their consequence.
-    if (second !== null && (isFailing(second.result) || first.commandTally?.knownObjects !== undefined)) return second;
-    if (!isFailing(first)) return { result: first, request };
-    if (mayHang(first)) {
-      const reason = `A command (${first.commandTally?.suspects[0]}) got no reply in time. It may only be slow, because no hang showed on a few rows.`;
-      return { result: undecidedResult(request.seed, reason), request };
-    }
+  async #decide(planned: IsolatedRun, first: SeedResult, script: Script, run: Run): Promise<PlacedResult> {
+    const { request, isolation } = planned;
+    const second = await orUsageError(this.#repeat(planned, script, run));
+    if (!(second instanceof Error) && isFailing(second.result)) return second;
     const longer = waitGrowth * (isolation.screening?.givesUpAfter ?? 0);
-    this.#wait = nanoseconds(Math.min(maxWait, Math.max(this.#wait, longer)));
-    const doubt = `A failure on isolated processes was not confirmed: ${describeFailure(first)}`;
+    const followsKnown = first.commandTally?.knownObjects !== undefined;
+    if (!followsKnown) this.#wait = nanoseconds(Math.min(maxWait, Math.max(this.#wait, longer)));
+    const doubt = followsKnown
+      ? `A failure came after a known change of the data, and did not recur without it: ${describeFailure(first)}`
+      : `A failure on isolated processes was not confirmed: ${describeFailure(first)}`;
     this.#note(request, doubt);
     // A longer wait can explain a violation, but not a crash.
-    const isCleared = second?.result.kind === 'valid' && first.findings.length === 0;
-    return isCleared ? second : { result: undecidedResult(request.seed, doubt), request };
+    const mayPass = !followsKnown && first.findings.length === 0;
+    return mayPass && !(second instanceof Error) && second.result.kind === 'valid'
+      ? second
+      : { result: undecidedResult(request.seed, doubt), request };
+  }
+
+  async #decideHang(planned: IsolatedRun, first: SeedResult, script: Script, run: Run): Promise<PlacedResult> {
+    const { request, cutsAt = Infinity } = planned;
+    const [kind = 'unknown'] = first.commandTally?.suspects ?? [];
+    const checks = this.#hangChecks.get(kind) ?? 0;
+    this.#hangChecks.set(kind, checks + 1);
+    const isChecked = checks < maxHangChecks && Date.now() < cutsAt && !this.#isDecided.signal.aborted;
+    const second = isChecked ? await orUsageError(this.#repeatHang(planned, script, run)) : null;
+    if (second !== null && !(second instanceof Error)) return second;
+    const why = isChecked ? 'no hang showed on a few rows' : 'harness has not checked it for a hang';
+    const reason = `A command (${kind}) got no reply in time. It may only be slow: ${why}.`;
+    return { result: isFailing(first) ? undecidedResult(request.seed, reason) : first, request };
   }
 
   async #repeat({ request: first, isolation, mayDrop }: IsolatedRun, script: Script, run: Run): Promise<PlacedResult> {
@@ -134,15 +161,12 @@ export class Confirmations {
   async #repeatHang(planned: IsolatedRun, script: Script, run: Run): Promise<PlacedResult | null> {
     const { setup, maxCores, signal } = this.#options;
     const { request, isolation, mayDrop, cutsAt } = planned;
-    // The check takes longer than a search may overrun, so it is dropped as soon as the time is up.
-    const overdue =
-      mayDrop === true && cutsAt !== undefined
-        ? AbortSignal.timeout(Math.max(0, Math.ceil(cutsAt - Date.now())))
-        : undefined;
-    const stop = AbortSignal.any([signal, ...(overdue === undefined ? [] : [overdue])]);
-    const test = planTest({ ...setup, request }, request.seed);
-    const hang = await findHang({ test, script, images: isolation.images, maxCores }, stop).catch((error: unknown) => {
-      throw overdue?.aborted === true ? new Overdue(true) : error;
+    // The check takes longer than a search may overrun. Once another failure is confirmed, it stops at the end of `--for`.
+    const timeLeft = mayDrop === true && cutsAt !== undefined ? [Math.max(0, Math.ceil(cutsAt - Date.now()))] : [];
+    const needless = AbortSignal.any([this.#isDecided.signal, ...timeLeft.map((ms) => AbortSignal.timeout(ms))]);
+    const suspect = { test: planTest({ ...setup, request }, request.seed), script, images: isolation.images, maxCores };
+    const hang = await findHang(suspect, AbortSignal.any([signal, needless])).catch((error: unknown) => {
+      throw needless.aborted ? new Overdue(true) : error;
     });
     if (hang === null) return null;
     const attemptTimeout = inSeconds(hang.timeout);

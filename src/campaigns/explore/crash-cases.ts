@@ -34,7 +34,7 @@ export const noCrashCases: CrashCases = { bySeed: new Map(), total: 0 };
 /** A shorter search has no cases, because listing them costs as much as several seeds. */
 const minSeeds = 10;
 
-/** The calibration run and the listing together cost about this many calibration runs, and may take this fraction of `--for`. */
+/** Calibrating and listing cost about `runs` calibration runs, and may use `fraction` of `--for`. */
 const preparation = { runs: 3, fraction: 0.2 };
 
 /** A case costs about half as much as another seed, so this fraction of the seeds takes about a third of the CPU time. */

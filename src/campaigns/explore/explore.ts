@@ -257,7 +257,7 @@ async function calibrate(search: Search, { emit }: Observer<ExploreEvent>, signa
     allowsTours: measured.failsOver && request.liveness === true,
     places:
       swarm.hasCommands === true && mayIsolate(options)
-        ? new SeedPlaces({ setup, maxCores: options.jobs, signal })
+        ? new SeedPlaces({ setup, maxCores: options.jobs, keepGoing: options.keepGoing === true, signal })
         : undefined,
   });
   return { ...search, preparation, seeds, cases, rotation: swarm.rotation, state, checkpoint };
@@ -277,7 +277,7 @@ async function openCheckpoint(
   return { state: (resume === true ? checkpoint.load() : null) ?? state, checkpoint };
 }
 
-/** When the time of `for` would have started if all attempts had followed each other at once. */
+/** The start of this attempt, minus the time that earlier attempts have used. */
 const findStart = ({ startedAt, state }: Search): number => startedAt - 1000 * state.work.spentSeconds;
 
 function selectSeeds(search: Search): Seeds {

@@ -1,7 +1,8 @@
 /**
  * Finds out whether a command without a reply has hung, or was only slow because of the data that its seed had written. It
- * shrinks the seed's commands with a short timeout, and then runs the rest with a long one (see workloads/commands/hangs.ts).
+ * shrinks the seed's commands with a short timeout, and then runs the shrunk script with a long one (see workloads/commands/hangs.ts).
  */
+import { addAbortListener } from 'node:events';
 import { type CommandSupport, mayBeSlow, readDump, runCommand } from '../../core/store-commands.ts';
 import { type Duration, nanoseconds, seconds } from '../../core/time.ts';
 import type { StoreImages } from '../../environments/simulation/server/container/store-images.ts';
@@ -64,6 +65,7 @@ export async function findHang(
 
   const worker = new IsolatedWorker(maxCores);
   await using _ = { [Symbol.asyncDispose]: () => worker.close() };
+  using _closing = addAbortListener(signal, () => void worker.close());
   const runTrial: RunTrial = async (request) => {
     signal.throwIfAborted();
     const result = await unlessAborted(worker.trial(request, images), signal);

@@ -143,7 +143,7 @@ export class SeedPlaces {
 
   async #simulateFirst(planned: PlannedRun, run: Run): Promise<PlacedResult> {
     const first = await orUsageError(this.#simulate(planned, run));
-    // Once the store has run in simulation, or has met a fault there, its problem may be a bug that only this seed shows.
+    // Fall back only if the store has never run in simulation. Otherwise this seed may have found a bug.
     const isRefused =
       !this.#simulation.hasVerdict &&
       (first instanceof Error

@@ -35,7 +35,7 @@ export interface SourceOptions {
   readonly places?: SeedPlaces | undefined;
 }
 
-/** Whether a seed that was cut short has done too little to count. A spin or a refused system call is no effect of the cut. */
+/** Whether a seed that was cut short has done too little to count. The cut does not explain a spin or a refused system call. */
 const isSpoiledByCut = (result: SeedResult): boolean =>
   result.kind === 'valid'
     ? result.nemeses.length > 0 && Object.keys(result.proven).length === 0

@@ -54,7 +54,7 @@ export interface Preparation {
   /** The request from which the seeds are drawn. */
   readonly request: PlanRequest;
   readonly measured: Calibration;
-  /** The cost of a store's calibration run, in about CPU seconds (see work.ts). */
+  /** The approximate CPU seconds of a store's calibration run (see work.ts). */
   readonly work?: number;
   /** What was derived from the measurement. */
   readonly remarks: readonly Remark[];

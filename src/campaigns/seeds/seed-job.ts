@@ -47,13 +47,13 @@ export interface RunResult extends SeedResult {
 }
 
 /**
- * Adds the script for a second run, if the result needs one. The script ends with a command that got no reply. It omits the
+ * Adds the script for a second run, if the result needs one. If the run may have hung, the script ends there. It omits the
  * commands on objects that had known changes, because a later failure may only follow from those.
  */
 export function withScript(result: SeedResult, history: readonly HistoryEvent[], { plan }: Test): RunResult {
   if (!isFailing(result) && !mayHang(result)) return result;
   const { unanswered, knownObjects = [] } = result.commandTally ?? {};
-  const script = readSequence(history, plan, (unanswered?.sentAt ?? Infinity) + 1);
+  const script = readSequence(history, plan, mayHang(result) ? (unanswered?.sentAt ?? Infinity) + 1 : Infinity);
   const isKnown = (action: Action): boolean =>
     action.type === 'call' && action.f === runCommand && knownObjects.some((one) => namesObject(action.value, one));
   return { ...result, script: { ...script, actions: script.actions.filter((action) => !isKnown(action)) } };

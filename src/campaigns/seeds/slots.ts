@@ -1,4 +1,4 @@
-/** Limits how many runs are active at once. Requests are served in order, so a run that must be alone does not starve. */
+/** Limits how many runs are active at once. Only the head of the queue is served, so a run that must be alone does not starve. */
 export class Slots {
   readonly #waiting: { readonly count: number; readonly start: () => void }[] = [];
   readonly #taken = new Set<{ readonly count: number }>();

@@ -414,7 +414,7 @@ export const exploreFlags = ({ systems, stores, workloads, nemeses }: Choices): 
     search: withReader(
       asOneOf('search', Object.keys(searches) as Search[]),
       'NAME',
-      'deep: like focused, and a protocol also loses repair messages and gets more option values and some seeds of mixed; focused: mostly quorum churn, or failovers for a store; mixed: long faults, fault bursts and quorum churn; bursts: long faults and fault bursts; classic: long faults only (default deep)',
+      'deep: focused, plus, for a protocol, lost repair messages, more option values and some seeds of mixed; focused: mostly quorum churn, or failovers for a store; mixed: long faults, fault bursts and quorum churn; bursts: long faults and fault bursts; classic: long faults only (default deep)',
     ),
     'nemesis-interval': withTime(`average length of a fault, and of the pause between faults ${perSeed}`),
     'fault-pattern': withReader(
