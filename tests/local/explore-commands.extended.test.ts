@@ -99,3 +99,17 @@ it('a command that gets no reply only on much data is no hang', async () => {
   const { code, out, err } = await explore(project, '--nemesis stop --seeds 1');
   expect([code, out + err]).toEqual([2, expect.stringContaining('It may only be slow')]);
 });
+
+it('seeds go on after a known change, and so reach a crash that needs six starts', async () => {
+  const count = "fs.appendFileSync(`${FOLDER}/starts`, 'x');\nassert(fs.statSync(`${FOLDER}/starts`).size < 6);";
+  using project = copyLists(recover, `${count}\n${recover}`);
+  replaceText(
+    project,
+    'server.mjs',
+    "BUG !== 'unlogged-sort' || !command.startsWith('sort')",
+    "!command.includes(' a')",
+  );
+  const { code, out } = await explore(project, '--nemesis stop --seeds 10 --jobs 1 --keep-going --set avoid=none');
+  expect([code, out]).toEqual([1, expect.stringContaining('data changed')]);
+  expect(out).toMatch(/exited unexpectedly|did not start again/);
+});

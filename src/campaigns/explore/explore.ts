@@ -1,24 +1,15 @@
 /** `explore`: runs many seeds in parallel, each with randomly drawn options, and shrinks the first failure. */
 import { availableParallelism } from 'node:os';
-import { type Definitions, listReadySystems } from '../../catalogue/configuration.ts';
-import { UsageError } from '../../core/errors.ts';
+import type { Definitions } from '../../catalogue/configuration.ts';
 import { pluralize } from '../../core/format.ts';
-import { everything, withoutVariant } from '../../core/options/nemesis-list.ts';
-import { findLimitation } from '../../environments/supervisor/limitations.ts';
-import { find } from '../../run/plan/catalogue.ts';
 import { describeUnrepeatable } from '../../run/plan/command.ts';
-import { loadOf } from '../../run/plan/load.ts';
 import type { Test } from '../../run/plan/plan.ts';
-import { seedRange } from '../../run/plan/shard.ts';
 import type { FinishedRun } from '../../run/finish.ts';
-import { simulated } from '../environments.ts';
 import { type Observer, note } from '../events.ts';
 import { programName } from '../installation.ts';
-import { kindOf } from '../kinds/kind-of.ts';
-import type { Kind, Preparation } from '../kinds/kind.ts';
+import type { Kind } from '../kinds/kind.ts';
 import { OpenEntries } from '../known-failures/open-entries.ts';
-import { type ExploreOptions, defaultResultsFolder, maxSeeds } from '../options.ts';
-import { buildRequest, requireSafeSeeds } from '../request.ts';
+import type { ExploreOptions } from '../options.ts';
 import { type Setup, planTest } from '../run-test.ts';
 import { type CampaignResult, type Campaign, runCampaign } from '../seeds/campaign.ts';
 import { maxKeptRuns } from '../seeds/first-runs.ts';
@@ -28,52 +19,27 @@ import { SeedPool } from '../seeds/seed-pool.ts';
 import { type SeedResult, isFailing, isNewFailure, isStopped } from '../seed-result.ts';
 import type { SeedTotals } from '../seeds/seed-totals.ts';
 import { type ShrunkFailure, shrinkFailure } from '../shrink/shrink-failure.ts';
-import { requireFolder } from '../writable.ts';
 import type { DeterminismCheck } from '../seeds/determinism.ts';
-import { listAddedNemeses } from './tables/store-seeds.ts';
-import { type CrashCases, isCoveredCase, listCrashCases, noCrashCases } from './crash-cases.ts';
-import { Checkpoint, type SearchState, type SearchWork, createSearchState } from './checkpoint.ts';
+import { type CrashCases, isCoveredCase } from './crash-cases.ts';
+import type { SearchWork } from './checkpoint.ts';
 import { Examples } from './examples.ts';
-import { type Exploration, judgeExploration, judgeWithinBudget, requireReach, seedsPerMachine } from './exploration.ts';
-import { describeOmittedFaults } from './omitted-faults.ts';
-import { defaultSearch, searches } from '../searches.ts';
-import { identifySearch } from './search-identity.ts';
-import { createSwarm } from './seed-draws.ts';
-import { SeedPlaces } from './seed-places.ts';
-import { sizeOf } from './seed-sizes.ts';
+import type { Exploration } from './exploration.ts';
 import { SeedSource } from './seed-source.ts';
+import {
+  type PlanningEvent,
+  type Search,
+  type SearchOptions,
+  type SeedRange,
+  calibrate,
+  planSearch,
+  planSeed,
+} from './search-plan.ts';
+import { judgeFutile, judgeSeeds } from './search-verdict.ts';
 import { Deadline, startClock } from '../time-budget.ts';
 import type { SeedRotation } from './tables/seed-kind.ts';
 
-/** The seeds that this machine runs. */
-export interface SeedRange {
-  readonly first: number;
-  readonly count: number;
-  /** The number of seeds over all shards. */
-  readonly wanted: number;
-}
-
 export type ExploreEvent =
-  /** `omitted` names the faults that `--nemesis all` leaves out, as soon as they are known. */
-  | {
-      readonly type: 'planned';
-      readonly range: SeedRange;
-      /** The test as it was requested, and with the options of the first seed. */
-      readonly requested: () => Test;
-      readonly drawn: Test;
-      readonly omitted: string | null;
-      /** Whether the seeds will mostly use isolated processes. */
-      readonly isolates: boolean;
-    }
-  /** `workloads` has the names of those that the seeds draw from. */
-  | {
-      readonly type: 'calibrated';
-      readonly preparation: Preparation;
-      readonly omitted: string | null;
-      readonly workloads: readonly string[];
-    }
-  /** Emitted only if some seeds run crash cases. */
-  | { readonly type: 'cases-listed'; readonly cases: CrashCases }
+  | PlanningEvent
   /** The seeds are about to run. `isResumed` says whether they continue those of an earlier attempt. */
   | { readonly type: 'attempt-started'; readonly isResumed: boolean }
   /** A failure is on disk. `result` is what the search would report if it ended now. */
@@ -108,13 +74,6 @@ export interface ExploreResult extends CampaignResult<Exploration> {
   /** Whether the seeds used all the time of `for`. */
   readonly isOutOfTime: boolean;
   readonly cpuSeconds: SeedPool['cpuSeconds'];
-}
-
-interface SearchOptions extends ExploreOptions {
-  /** Gives every failure a trace hash, which may cost a second run. */
-  readonly hashesFailures?: boolean;
-  /** A key that is equal for commands that run the same seeds. A search saves checkpoints only if it is given. */
-  readonly flagsKey?: string | undefined;
 }
 
 export async function explore(
@@ -155,127 +114,8 @@ function completeResult(search: Search, result: SeedsResult): ExploreResult {
   };
 }
 
-interface Search {
-  readonly options: SearchOptions;
-  readonly setup: Setup;
-  readonly kind: Kind;
-  readonly range: SeedRange;
-  /** When the time of `for` started, on the clock of `performance.now`. */
-  readonly startedAt: number;
-  /** The state from which this attempt continues. */
-  readonly state: SearchState;
-  readonly checkpoint?: Checkpoint | undefined;
-  readonly seeds: SeedSource;
-  readonly cases: CrashCases;
-  readonly preparation?: Preparation;
-  readonly rotation?: SeedRotation | undefined;
-}
-
-/** Returns a function that plans the test whose flags repeat a seed. */
-const planSeed =
-  ({ setup, seeds }: Search) =>
-  (seed: number) =>
-    planTest({ ...setup, request: seeds.commandRequestFor(seed) }, seed);
-
 export const willShrink = ({ shrink }: ExploreOptions, { failing }: Exploration): boolean =>
   shrink !== false && failing !== null;
-
-/** Validates the options before anything runs. */
-function planSearch(options: Search['options'], definitions: Definitions, observer: Observer<ExploreEvent>): Search {
-  const { catalogue } = definitions;
-  const { nemesis = [everything], liveness = true, store = defaultResultsFolder, keepData } = options;
-  const { name, changes, profile } = options.faultPattern ?? {};
-  if ((name ?? changes ?? profile) !== undefined)
-    throw new UsageError(
-      'In harness explore, each seed draws its own pattern, so --fault-pattern takes only timeout=TIME. To change the mix, use --search.',
-    );
-  const failOn = options.failOn?.filter((event) => event !== 'unreached');
-  const request = buildRequest({ ...options, nemesis, liveness, failOn }, definitions, listReadySystems(catalogue));
-  const setup = { request, chosen: simulated(), catalogue, store, keepData, observer };
-  requireFolder(store, '--store');
-  const kind = kindOf(find('system', request.system, catalogue.systems));
-  const range = chooseSeeds(options, request.seed, kind);
-  const swarm = createSwarm(request, setup.chosen, catalogue, options.search);
-  const state = createSearchState();
-  // These seeds do not change the search's memory, which a checkpoint may replace.
-  const seeds = new SeedSource({ swarm, first: range.first, memory: createSearchState().memory, cases: noCrashCases });
-  const search = { options, setup, kind, range, seeds, startedAt: 0, state, cases: noCrashCases };
-  const requested = (): Test => planTest(setup, range.first);
-  const added =
-    searches[options.search ?? defaultSearch].churn === 'focused'
-      ? listAddedNemeses(request, planSeed(search)(range.first))
-      : [];
-  const omitted = kind.measuresNemeses ? null : describeOmittedFaults(setup, added);
-  const drawn = planSeed(search)(range.first);
-  const isolates = loadOf(drawn).suitsRealTime(drawn.plan) && mayIsolate(options);
-  observer.emit({ type: 'planned', range, requested, drawn, omitted, isolates });
-  return search;
-}
-
-/** Only a simulated seed can be run twice to compare its steps. */
-const mayIsolate = ({ env, checkDeterminism: twice = 0 }: ExploreOptions): boolean =>
-  env !== 'sim' && twice === 0 && findLimitation('store') === null;
-
-function chooseSeeds({ seeds, shard, for: budget }: ExploreOptions, seed: number, kind: Kind): SeedRange {
-  const unlimited = Math.min(maxSeeds, seedsPerMachine * (shard?.count ?? 1));
-  const wanted = seeds ?? (budget === undefined ? kind.seeds.explore : unlimited);
-  requireSafeSeeds(seed, wanted);
-  const { skipped, count } = shard === undefined ? { skipped: 0, count: wanted } : seedRange(shard, wanted);
-  return { first: seed + skipped, count, wanted };
-}
-
-/** Measures a node program or a store, so that the seeds draw times that fit it. */
-async function calibrate(search: Search, { emit }: Observer<ExploreEvent>, signal: AbortSignal): Promise<Search> {
-  const { options, setup, kind } = search;
-  if (kind.prepareSearch === null) return { ...search, ...(await openCheckpoint(search, undefined, signal)) };
-  const preparation = await kind.prepareSearch(setup, signal);
-  const { request, measured, addedNemeses } = preparation;
-  const omitted = kind.measuresNemeses ? describeOmittedFaults(setup, addedNemeses) : null;
-  const swarm = createSwarm(request, setup.chosen, setup.catalogue, options.search, measured);
-  emit({ type: 'calibrated', preparation, omitted, workloads: swarm.workloads ?? [] });
-  if (swarm.omitsCommands === true)
-    note(
-      setup.observer,
-      'This search skips the workload “commands”, which conflicts with your flags. To see why, add --workload commands.',
-    );
-  const isWorking = preparation.neverWorked === undefined && !signal.aborted;
-  const cases = isWorking
-    ? await listCrashCases(setup, options, search.range, preparation.work ?? 0, signal)
-    : noCrashCases;
-  const { state, checkpoint } = isWorking ? await openCheckpoint(search, preparation, signal) : search;
-  if (cases.total > 0) emit({ type: 'cases-listed', cases });
-  const whole = { first: request.seed, wanted: search.range.wanted };
-  const seeds = new SeedSource({
-    swarm,
-    first: search.range.first,
-    memory: state.memory,
-    cases,
-    sizeOf: kind.startsSmall && ((seed) => sizeOf(seed, whole)),
-    isResumed: state.work.totals.count > 0,
-    named: request.nemesis?.map(withoutVariant),
-    isSupervised: true,
-    allowsTours: measured.failsOver && request.liveness === true,
-    places:
-      swarm.hasCommands === true && mayIsolate(options)
-        ? new SeedPlaces({ setup, maxCores: options.jobs, keepGoing: options.keepGoing === true, signal })
-        : undefined,
-  });
-  return { ...search, preparation, seeds, cases, rotation: swarm.rotation, state, checkpoint };
-}
-
-/** With the option `resume`, also loads the state of the previous attempt. */
-async function openCheckpoint(
-  { options: { flagsKey: flags, failures, shard, resume }, setup, state }: Search,
-  preparation: Preparation | undefined,
-  signal: AbortSignal,
-): Promise<Pick<Search, 'state' | 'checkpoint'>> {
-  if (flags === undefined) return { state };
-  const identity = await identifySearch(setup, { flags, failures, preparation }, signal);
-  // An interrupted start may have listed too few programs. That identity must not replace the saved one.
-  if (signal.aborted) return { state };
-  const checkpoint = new Checkpoint(setup, shard, identity);
-  return { state: (resume === true ? checkpoint.load() : null) ?? state, checkpoint };
-}
 
 /** The start of this attempt, minus the time that earlier attempts have used. */
 const findStart = ({ startedAt, state }: Search): number => startedAt - 1000 * state.work.spentSeconds;
@@ -430,25 +270,6 @@ function explainFirstExit(seeds: Seeds, observer: Observer): (result: SeedResult
       `Seed ${result.seed}: ${result.headline} That ends a run early, so up to ${pluralize(left, 'more seed')} will be checked for a violation (Ctrl-C skips this).`,
     );
   };
-}
-
-function judgeFutile(totals: SeedTotals, preparation: Preparation | undefined): Exploration {
-  const exploration = judgeExploration(totals, totals.count);
-  const headline = `The search stopped, because its first ${totals.count} seeds were all inconclusive for the same reason.`;
-  const reasons = [
-    ...exploration.doubts.map(({ first, reason }) => `Seed ${first}: ${reason}`),
-    [preparation?.moreTime ?? [], 'To run all seeds anyway, add --keep-going.'].flat().join(' '),
-  ];
-  return { ...exploration, outcome: { kind: 'inconclusive', exitCode: 2, headline, reasons } };
-}
-
-function judgeSeeds({ options, range, preparation }: Search, totals: SeedTotals, isCutShort: boolean): Exploration {
-  const neverWorked = preparation?.neverWorked;
-  if (neverWorked !== undefined) return { ...judgeExploration(totals, 0), outcome: neverWorked.report.outcome };
-  const gap = isCutShort ? `The search was interrupted before the end of --for ${options.for?.text}.` : null;
-  const judged = options.for === undefined ? judgeExploration(totals, range.count) : judgeWithinBudget(totals, gap);
-  const isWhole = (options.shard?.count ?? 1) === 1;
-  return isWhole && options.failOn?.includes('unreached') === true ? requireReach(judged) : judged;
 }
 
 async function shrinkFirst(

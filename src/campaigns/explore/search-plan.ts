@@ -1,0 +1,193 @@
+/** Prepares a search: validates its options, calibrates its system, and creates the source of its seeds. */
+import { type Definitions, listReadySystems } from '../../catalogue/configuration.ts';
+import { UsageError } from '../../core/errors.ts';
+import { everything, withoutVariant } from '../../core/options/nemesis-list.ts';
+import { findLimitation } from '../../environments/supervisor/limitations.ts';
+import { find } from '../../run/plan/catalogue.ts';
+import { loadOf } from '../../run/plan/load.ts';
+import type { Test } from '../../run/plan/plan.ts';
+import { seedRange } from '../../run/plan/shard.ts';
+import { simulated } from '../environments.ts';
+import { type Observer, note } from '../events.ts';
+import { kindOf } from '../kinds/kind-of.ts';
+import type { Kind, Preparation } from '../kinds/kind.ts';
+import { type ExploreOptions, defaultResultsFolder, maxSeeds } from '../options.ts';
+import { buildRequest, requireSafeSeeds } from '../request.ts';
+import { type Setup, planTest } from '../run-test.ts';
+import { requireFolder } from '../writable.ts';
+import { listAddedNemeses } from './tables/store-seeds.ts';
+import { type CrashCases, listCrashCases, noCrashCases } from './crash-cases.ts';
+import { Checkpoint, type SearchState, createSearchState } from './checkpoint.ts';
+import { seedsPerMachine } from './exploration.ts';
+import { describeOmittedFaults } from './omitted-faults.ts';
+import { defaultSearch, searches } from '../searches.ts';
+import { identifySearch } from './search-identity.ts';
+import { createSwarm } from './seed-draws.ts';
+import { SeedPlaces } from './seed-places.ts';
+import { sizeOf } from './seed-sizes.ts';
+import { SeedSource } from './seed-source.ts';
+import type { SeedRotation } from './tables/seed-kind.ts';
+
+/** The seeds that this machine runs. */
+export interface SeedRange {
+  readonly first: number;
+  readonly count: number;
+  /** The number of seeds over all shards. */
+  readonly wanted: number;
+}
+
+export type PlanningEvent =
+  /** `omitted` names the faults that `--nemesis all` leaves out, as soon as they are known. */
+  | {
+      readonly type: 'planned';
+      readonly range: SeedRange;
+      /** The test as it was requested, and with the options of the first seed. */
+      readonly requested: () => Test;
+      readonly drawn: Test;
+      readonly omitted: string | null;
+      /** Whether the seeds will mostly use isolated processes. */
+      readonly isolates: boolean;
+    }
+  /** `workloads` has the names of those that the seeds draw from. */
+  | {
+      readonly type: 'calibrated';
+      readonly preparation: Preparation;
+      readonly omitted: string | null;
+      readonly workloads: readonly string[];
+    }
+  /** Emitted only if some seeds run crash cases. */
+  | { readonly type: 'cases-listed'; readonly cases: CrashCases };
+
+export interface SearchOptions extends ExploreOptions {
+  /** Gives every failure a trace hash, which may cost a second run. */
+  readonly hashesFailures?: boolean;
+  /** A key that is equal for commands that run the same seeds. A search saves checkpoints only if it is given. */
+  readonly flagsKey?: string | undefined;
+}
+
+export interface Search {
+  readonly options: SearchOptions;
+  readonly setup: Setup;
+  readonly kind: Kind;
+  readonly range: SeedRange;
+  /** When the time of `for` started, on the clock of `performance.now`. */
+  readonly startedAt: number;
+  /** The state from which this attempt continues. */
+  readonly state: SearchState;
+  readonly checkpoint?: Checkpoint | undefined;
+  readonly seeds: SeedSource;
+  readonly cases: CrashCases;
+  readonly preparation?: Preparation;
+  readonly rotation?: SeedRotation | undefined;
+}
+
+/** Returns a function that plans the test whose flags repeat a seed. */
+export const planSeed =
+  ({ setup, seeds }: Search): ((seed: number) => Test) =>
+  (seed: number): Test =>
+    planTest({ ...setup, request: seeds.commandRequestFor(seed) }, seed);
+
+/** Validates the options before anything runs. */
+export function planSearch(
+  options: Search['options'],
+  definitions: Definitions,
+  observer: Observer<PlanningEvent>,
+): Search {
+  const { catalogue } = definitions;
+  const { nemesis = [everything], liveness = true, store = defaultResultsFolder, keepData } = options;
+  const { name, changes, profile } = options.faultPattern ?? {};
+  if ((name ?? changes ?? profile) !== undefined)
+    throw new UsageError(
+      'In harness explore, each seed draws its own pattern, so --fault-pattern takes only timeout=TIME. To change the mix, use --search.',
+    );
+  const failOn = options.failOn?.filter((event) => event !== 'unreached');
+  const request = buildRequest({ ...options, nemesis, liveness, failOn }, definitions, listReadySystems(catalogue));
+  const setup = { request, chosen: simulated(), catalogue, store, keepData, observer };
+  requireFolder(store, '--store');
+  const kind = kindOf(find('system', request.system, catalogue.systems));
+  const range = chooseSeeds(options, request.seed, kind);
+  const swarm = createSwarm(request, setup.chosen, catalogue, options.search);
+  const state = createSearchState();
+  // These seeds do not change the search's memory, which a checkpoint may replace.
+  const seeds = new SeedSource({ swarm, first: range.first, memory: createSearchState().memory, cases: noCrashCases });
+  const search = { options, setup, kind, range, seeds, startedAt: 0, state, cases: noCrashCases };
+  const requested = (): Test => planTest(setup, range.first);
+  const added =
+    searches[options.search ?? defaultSearch].churn === 'focused'
+      ? listAddedNemeses(request, planSeed(search)(range.first))
+      : [];
+  const omitted = kind.measuresNemeses ? null : describeOmittedFaults(setup, added);
+  const drawn = planSeed(search)(range.first);
+  const isolates = loadOf(drawn).suitsRealTime(drawn.plan) && mayIsolate(options);
+  observer.emit({ type: 'planned', range, requested, drawn, omitted, isolates });
+  return search;
+}
+
+/** Only a simulated seed can be run twice to compare its steps. */
+const mayIsolate = ({ env, checkDeterminism: twice = 0 }: ExploreOptions): boolean =>
+  env !== 'sim' && twice === 0 && findLimitation('store') === null;
+
+function chooseSeeds({ seeds, shard, for: budget }: ExploreOptions, seed: number, kind: Kind): SeedRange {
+  const unlimited = Math.min(maxSeeds, seedsPerMachine * (shard?.count ?? 1));
+  const wanted = seeds ?? (budget === undefined ? kind.seeds.explore : unlimited);
+  requireSafeSeeds(seed, wanted);
+  const { skipped, count } = shard === undefined ? { skipped: 0, count: wanted } : seedRange(shard, wanted);
+  return { first: seed + skipped, count, wanted };
+}
+
+/** Measures a node program or a store, so that the seeds draw times that fit it. */
+export async function calibrate(
+  search: Search,
+  { emit }: Observer<PlanningEvent>,
+  signal: AbortSignal,
+): Promise<Search> {
+  const { options, setup, kind } = search;
+  if (kind.prepareSearch === null) return { ...search, ...(await openCheckpoint(search, undefined, signal)) };
+  const preparation = await kind.prepareSearch(setup, signal);
+  const { request, measured, addedNemeses } = preparation;
+  const omitted = kind.measuresNemeses ? describeOmittedFaults(setup, addedNemeses) : null;
+  const swarm = createSwarm(request, setup.chosen, setup.catalogue, options.search, measured);
+  emit({ type: 'calibrated', preparation, omitted, workloads: swarm.workloads ?? [] });
+  if (swarm.omitsCommands === true)
+    note(
+      setup.observer,
+      'This search skips the workload “commands”, which conflicts with your flags. To see why, add --workload commands.',
+    );
+  const isWorking = preparation.neverWorked === undefined && !signal.aborted;
+  const cases = isWorking
+    ? await listCrashCases(setup, options, search.range, preparation.work ?? 0, signal)
+    : noCrashCases;
+  const { state, checkpoint } = isWorking ? await openCheckpoint(search, preparation, signal) : search;
+  if (cases.total > 0) emit({ type: 'cases-listed', cases });
+  const whole = { first: request.seed, wanted: search.range.wanted };
+  const seeds = new SeedSource({
+    swarm,
+    first: search.range.first,
+    memory: state.memory,
+    cases,
+    sizeOf: kind.startsSmall && ((seed) => sizeOf(seed, whole)),
+    isResumed: state.work.totals.count > 0,
+    named: request.nemesis?.map(withoutVariant),
+    isSupervised: true,
+    allowsTours: measured.failsOver && request.liveness === true,
+    places:
+      swarm.hasCommands === true && mayIsolate(options)
+        ? new SeedPlaces({ setup, maxCores: options.jobs, keepGoing: options.keepGoing === true, signal })
+        : undefined,
+  });
+  return { ...search, preparation, seeds, cases, rotation: swarm.rotation, state, checkpoint };
+}
+
+/** With the option `resume`, also loads the state of the previous attempt. */
+async function openCheckpoint(
+  { options: { flagsKey: flags, failures, shard, resume }, setup, state }: Search,
+  preparation: Preparation | undefined,
+  signal: AbortSignal,
+): Promise<Pick<Search, 'state' | 'checkpoint'>> {
+  if (flags === undefined) return { state };
+  const identity = await identifySearch(setup, { flags, failures, preparation }, signal);
+  // An interrupted start may have listed too few programs. That identity must not replace the saved one.
+  if (signal.aborted) return { state };
+  const checkpoint = new Checkpoint(setup, shard, identity);
+  return { state: (resume === true ? checkpoint.load() : null) ?? state, checkpoint };
+}
