@@ -74,6 +74,9 @@ onUnownedError((error) => {
   process.exit(1);
 });
 
+// The parent closes the channel to end this process, which must not send another message after that.
+process.on('disconnect', () => process.exit(0));
+
 // The parent kills this process if it stays silent, because a blocked event loop would stop all its seeds.
 setInterval(() => void sendMessage('alive'), 1000);
 
@@ -84,5 +87,3 @@ for await (const message of getEachMessage()) {
     send,
   );
 }
-// A store's client may have left a connection open.
-process.exit(0);

@@ -26,6 +26,8 @@ const spawn = (hasContainers: boolean, maxCores: number | undefined) =>
     reject: false,
   });
 
+const exitTimeoutMs = 1000;
+
 /** The process sends a message every second, unless a store's generator or client has blocked its event loop. */
 const maxSilentSeconds = 20;
 
@@ -76,10 +78,14 @@ export class IsolatedWorker {
     return result;
   }
 
-  /** Kills the processes, and waits until they are gone. */
+  /**
+   * Ends the processes, and waits until they are gone. It first lets the worker exit by itself, because the CPU time of a
+   * killed enclosure is missing from what `time` and the benchmarks measure.
+   */
   async close(): Promise<void> {
     const child = this.#process;
-    child?.kill('SIGKILL');
+    if (child?.nodeChildProcess.connected === true) child.nodeChildProcess.disconnect();
+    using _ = setTimeout(() => child?.kill('SIGKILL'), exitTimeoutMs);
     await child;
   }
 
