@@ -18,6 +18,8 @@ export interface RunningSeed {
 export interface FinishedSeeds {
   seeds: number;
   failed: number;
+  /** The seeds whose failure or possible hang awaits its second run. */
+  suspected: number;
   /** The operations of the seeds with continuous load. */
   operations: number;
   /** The comparisons of dumps in the seeds of the workload `commands`. */

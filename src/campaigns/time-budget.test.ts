@@ -2,8 +2,8 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import { Deadline } from './time-budget.ts';
 
 test.each([
-  ['13 s after a short budget', 10, 0, 23],
-  ['2 s before a tenth of a long budget has passed', 600, 0, 658],
+  ['12 s after a short budget', 10, 0, 22],
+  ['shortly before another tenth of a long budget has passed', 600, 0, 648],
   ['only once a seed has a result', 10, 60, 60],
 ])('running seeds are dropped %s', async (_name, seconds, resultAt, expected) => {
   vi.useFakeTimers();

@@ -13,8 +13,8 @@ export function startClock({ seconds }: TimeBudget, start: number = performance.
 /** A search ends within this fraction of its budget after the budget is used up, or `minOvertimeMs` if that is more. */
 const overtimeFraction = 0.1;
 const minOvertimeMs = 15_000;
-/** The part of the overtime that is left for stopping the workers and printing the result. */
-const cleanupMs = 2_000;
+/** The part of the overtime that is left for stopping the workers, saving the failures and printing the result. */
+const cleanupFraction = 0.2;
 const pollMs = 100;
 
 /** The end of a search's time. Running seeds are cut short at `endsAt`, and dropped when `overdue` is aborted. */
@@ -27,7 +27,7 @@ export class Deadline implements Disposable {
   /** `start` is a value of `performance.now()`. No seed is dropped until `hasResult` returns true. */
   constructor({ seconds }: TimeBudget, start: number, hasResult: () => boolean) {
     const budgetMs = 1000 * seconds;
-    const dropsAt = start + budgetMs + Math.max(minOvertimeMs, overtimeFraction * budgetMs) - cleanupMs;
+    const dropsAt = start + budgetMs + (1 - cleanupFraction) * Math.max(minOvertimeMs, overtimeFraction * budgetMs);
     this.endsAt = Date.now() + start + budgetMs - performance.now();
     this.#timer = setInterval(() => performance.now() >= dropsAt && hasResult() && this.#overdue.abort(), pollMs);
   }

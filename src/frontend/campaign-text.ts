@@ -264,7 +264,9 @@ function formatExplorationStatistics({
     faults: [
       field('', formatSuccessRate(exploration)),
       field('faults', faults.length === 0 ? 'none confirmed' : `confirmed: ${wrapList(faults)}`),
-      field('inputs', `${pluralize(pairs.length, '(input > role) pair')} seen; rarest: ${wrapList(rarest)}`),
+      ...(pairs.length === 0
+        ? []
+        : [field('inputs', `${pluralize(pairs.length, '(input > role) pair')} seen; rarest: ${wrapList(rarest)}`)]),
       ...(unseen.length === 0 ? [] : [field('not seen', `${pluralize(neverMet.length, 'pair')}: ${wrapList(unseen)}`)]),
     ],
   });

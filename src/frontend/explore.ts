@@ -1,4 +1,5 @@
 /** Runs `explore`, prints its events and its result, and records the result. */
+import { describeDropped } from '../campaigns/seeds/batch.ts';
 import type { Observer } from '../campaigns/events.ts';
 import { type ExploreEvent, type ExploreResult, explore, willShrink } from '../campaigns/explore/explore.ts';
 import { type CrashCases, noCrashCases } from '../campaigns/explore/crash-cases.ts';
@@ -249,6 +250,8 @@ function printResult(view: View, result: ExploreResult): void {
   if (terminal.verbose && result.rotation !== undefined && totals.count > 0)
     for (const line of describeSeedKinds(result.rotation, totals, result.cases)) terminal.note(line);
   for (const line of describeCrashCases(result.cases, result.coveredCases)) terminal.note(line);
+  // The verdict of a failed search has no room for this line.
+  if (report.outcome.exitCode === 1) for (const line of describeDropped(totals)) terminal.note(line);
   for (const line of describeAvoided(result.avoidedCommands)) terminal.note(line);
   if (report.outcome.exitCode !== 0) return;
   for (const line of totals.commandCounts === undefined ? [] : describeCommandCounts(totals.commandCounts))

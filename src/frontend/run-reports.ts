@@ -46,10 +46,11 @@ export async function showSeed(
 ): Promise<void> {
   const { plan, outcome } = run.report;
   // A run that explains the verdict gets every report.
-  if (role !== 'seed' && role !== 'only-seed' && print !== null)
+  const explainsVerdict = role !== 'seed' && role !== 'only-seed';
+  if (explainsVerdict && print !== null)
     return await showRun({ terminal, reports: own, print }, run, role === 'never-worked' ? ['console'] : []);
   // A real run is saved before the verdict is known, so it gets a summary if it failed itself.
-  if (!traitsOf(plan.environment).isDeterministic) {
+  if (!explainsVerdict && !traitsOf(plan.environment).isDeterministic) {
     const chosen = role === 'only-seed' ? [...Object.values(reporters), ...own] : reportersOfBatches;
     const screen = { print: print ?? terminal.note, colour: terminal.colour && !json, verbose: terminal.verbose };
     return void (await writeReports(run, without(chosen, outcome.exitCode === 1 ? [] : ['console']), screen));
@@ -65,7 +66,9 @@ export async function showSeed(
 export class Summaries {
   readonly #texts = new WeakMap<FinishedRun, readonly string[]>();
 
+  /** Replaces the earlier summary of the run, if it has one. */
   collect(run: FinishedRun): (text: string) => void {
+    this.#texts.delete(run);
     return (text) => void this.#texts.set(run, [...(this.#texts.get(run) ?? []), text]);
   }
 

@@ -36,7 +36,7 @@ export class SeedLog {
   show({ running, finished, isLate }: Running): void {
     this.#hasRunning = true;
     if (!this.#isDue()) return;
-    const { seeds, operations, comparisons } = finished;
+    const { seeds, suspected, operations, comparisons } = finished;
     const checked = [
       ...(operations > 0 ? [pluralize(operations, 'operation')] : []),
       ...(comparisons > 0 ? [pluralize(comparisons, 'comparison')] : []),
@@ -44,8 +44,10 @@ export class SeedLog {
     const listed = running.toSorted((one, other) => one.seed - other.seed).slice(0, maxListed);
     const others = running.length > maxListed ? [`${running.length - maxListed} more`] : [];
     const late = seeds === 0 ? 'The time is up, but one seed must finish' : 'The time is up. Finishing';
-    const done = `${this.#describeSeeds(finished)}${checked === '' ? '' : `, ${checked} checked`}`;
-    this.#note(`${done}. ${isLate ? late : 'Running'}: ${[...listed.map(describeSeed), ...others].join(', ')}`);
+    const pending = suspected === 0 ? '' : `, ${pluralize(suspected, 'possible failure')} to confirm`;
+    const done = `${this.#describeSeeds(finished)}${pending}${checked === '' ? '' : `, ${checked} checked`}`;
+    const seedTexts = [...listed.map(describeSeed), ...others];
+    this.#note(running.length === 0 ? done : `${done}. ${isLate ? late : 'Running'}: ${seedTexts.join(', ')}`);
   }
 
   #isDue(): boolean {

@@ -46,7 +46,7 @@ const singleCommands = 6;
  */
 const load = { commands: 60, minTime: 0.1, maxTime: 3, growth: 1.08 };
 /** The load ends after this many commands without a reply, because each may have waited for its timeout. */
-const maxUnanswered = 5;
+const maxUnanswered = 2;
 const maxDraws = 100;
 const burstBeforeRestart = 60;
 

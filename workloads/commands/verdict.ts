@@ -78,7 +78,7 @@ export function judgeCommands(
   }
   const gap =
     findFailedDescribe(operations) ??
-    findPossibleHang(support.syntax, ruling) ??
+    findPossibleHang(support.syntax, ruling, commands, run) ??
     findBrokenDump(support.syntax, ruling) ??
     findGap(ruling, file === undefined ? findLowCount(accepted) : file.gap, dumps, run);
   const summary = gap ?? `no difference in the dumps after ${pluralize(accepted, 'accepted command')}`;
@@ -113,15 +113,24 @@ const describeSlow = (syntax: CommandSupport['syntax'], command: Operation): str
   `The command “${shorten(formatCommand(syntax, command.input as Json))}” had no reply within ${formatElapsed(command.completedAt - command.invokedAt)}. This is not a violation, because it may only be slow.`;
 
 /** Names the command after which its node gave neither a reply nor a dump. */
-function findPossibleHang(syntax: CommandSupport['syntax'], { silences, unsettled }: Ruling): string | undefined {
+function findPossibleHang(
+  syntax: CommandSupport['syntax'],
+  { silences, unsettled }: Ruling,
+  commands: readonly Operation[],
+  { timeout }: RunContext,
+): string | undefined {
   if (unsettled === undefined) return undefined;
-  const { command, kind } = silences.findLast((one) => one.command.called < unsettled.called) ?? {};
+  const earlier = commands.filter(({ called }) => called < unsettled.called);
+  // The later commands were only queued behind the first one.
+  const command = earlier
+    .slice(earlier.findLastIndex(({ type }) => type === 'ok') + 1)
+    .find(({ type, invokedAt, completedAt }) => type === 'info' && completedAt - invokedAt >= timeout);
   if (command === undefined || !pointOf(unsettled).absent.some(({ node }) => node === command.node)) return undefined;
+  const isExempt = silences.some((one) => one.command === command && one.kind === 'slow');
   const time = formatElapsed(unsettled.completedAt - command.invokedAt);
-  const advice =
-    kind === 'possible-hang'
-      ? 'harness explore tells a hang from slow work by shrinking the commands, unless it runs with --env sim'
-      : 'To see whether that command is only slow, raise --attempt-timeout and --operation-timeout';
+  const advice = isExempt
+    ? 'To see whether that command is only slow, raise --attempt-timeout and --operation-timeout'
+    : 'To tell a hang from slow work, run harness explore without --env sim';
   return `${command.node} may hang: for ${time}, it gave neither a dump nor a reply to “${shorten(formatCommand(syntax, command.input as Json))}”. ${advice}`;
 }
 

@@ -91,3 +91,9 @@ test('a frequent kind is blamed after many failures, and is then rarely sent', (
   const requests = Array.from({ length: 200 }, (_, index) => avoided.apply(request(index)));
   expect(requests.filter(({ set }) => set?.['workload.avoid'] === undefined).length).toBeLessThan(25);
 });
+
+test('a seed keeps at least half of its commands, however many symptoms there are', () => {
+  const accepted = { add: 1, move: 1, rename: 1, remove: 1 };
+  const failures = Object.keys(accepted).map((kind) => seed(kind, `${kind} fails`, accepted));
+  expect(after(...failures, ...failures).kinds).toEqual(['add', 'move']);
+});

@@ -25,7 +25,7 @@ const maxSendProbability = 0.25;
 
 /**
  * A seed would test little without a kind that makes up more than `usual` of the accepted commands. Such a kind is blamed
- * only after `failures` failures, and never if it makes up more than `max`.
+ * only after `failures` failures. The kinds that a seed leaves out never make up more than `max` together.
  */
 const shares = { usual: 0.25, max: 0.5, failures: 5 };
 
@@ -107,11 +107,23 @@ export class AvoidedCommands {
 
   /** Returns the kinds that a seed leaves out. `draw` is its random number between 0 and 1. */
   #select(draw: number): readonly string[] {
-    const { blamed, failuresBySymptom, needed } = this.#state;
+    const { accepted, blamed, failuresBySymptom, needed } = this.#state;
     const kinds = [...blamed].flatMap(([symptom, own]) =>
       draw > Math.min(maxSendProbability, 1 / (failuresBySymptom.get(symptom)?.length ?? 1)) ? own : [],
     );
-    return [...new Set(kinds).difference(needed)].toSorted();
+    // Several symptoms together must not leave a seed with too little to send.
+    let left = shares.max * this.#countAccepted();
+    const fits = (kind: string): boolean => {
+      const count = accepted.get(kind) ?? 0;
+      if (count > left) return false;
+      left -= count;
+      return true;
+    };
+    return [...new Set(kinds).difference(needed)].filter(fits).toSorted();
+  }
+
+  #countAccepted(): number {
+    return this.#state.accepted.values().reduce((sum, count) => sum + count, 0);
   }
 
   /** A seed that sent almost nothing lacked a prerequisite. Marks its omitted kinds as needed if every other seed used them. */
@@ -127,7 +139,7 @@ export class AvoidedCommands {
 
   /** One symptom may have several causes, so this goes on with the failures that the best kind does not explain. */
   #blame(failures: readonly Suspects[]): readonly string[] {
-    const total = [...this.#state.accepted.values()].reduce((sum, count) => sum + count, 0);
+    const total = this.#countAccepted();
     const [best] = [...new Set(failures.flat())]
       .map((kind) => ({ kind, count: failures.filter((suspects) => suspects.includes(kind)).length }))
       .filter(({ kind, count }) => count >= minFailures || failures.some((one) => one.length === 1 && one[0] === kind))

@@ -72,6 +72,11 @@ export class Confirmations {
     this.#options = options;
   }
 
+  /** The number of seeds that are being confirmed, or are waiting for that. */
+  get pending(): number {
+    return this.#turns.count;
+  }
+
   /** The settings of the next seed on isolated processes. */
   get screening(): Screening {
     return { givesUpAfter: this.#wait, known: [...this.#knownChanges] };

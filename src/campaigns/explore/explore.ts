@@ -229,10 +229,11 @@ function startDeadline(search: Search, { isOutOfTime }: Seeds): Deadline | undef
 const isConsecutive = ({ last, count, dropped = [] }: SeedTotals, first: number): boolean =>
   Math.max(last, ...dropped) === first + count + dropped.length - 1;
 
-function reportRunning({ running }: SeedPool, { finished }: SeedSource, seeds: Seeds, { emit }: Observer): Disposable {
+function reportRunning({ running }: SeedPool, source: SeedSource, seeds: Seeds, { emit }: Observer): Disposable {
   return setInterval(() => {
     const isLate = seeds.isOutOfTime?.() === true;
-    if (running.size > 0) emit({ type: 'seeds-running', running: [...running], finished, isLate });
+    if (running.size + source.finished.suspected > 0)
+      emit({ type: 'seeds-running', running: [...running], finished: source.finished, isLate });
   }, 1000);
 }
 

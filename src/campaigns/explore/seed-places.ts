@@ -109,6 +109,10 @@ export class SeedPlaces {
     this.#confirmations = new Confirmations({ ...options, maySimulate: () => this.#simulation.isUsable });
   }
 
+  get suspected(): number {
+    return this.#confirmations.pending;
+  }
+
   /** If one place has no verdict on the seed, the other place runs it too. */
   async run(planned: PlannedRun, run: Run): Promise<PlacedResult> {
     const plain = withoutSimulatedFaults(planned);

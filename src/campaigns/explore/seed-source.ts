@@ -46,8 +46,7 @@ const isSpoiledByCut = (result: SeedResult): boolean =>
 
 export class SeedSource {
   readonly avoided: AvoidedCommands;
-  /** What the seeds of this attempt have done. Unlike the totals, it does not wait for lower seeds. */
-  readonly finished: FinishedSeeds = { seeds: 0, failed: 0, operations: 0, comparisons: 0 };
+  readonly #counts = { seeds: 0, failed: 0, operations: 0, comparisons: 0 };
   readonly #options: SourceOptions;
   /** The errors of the seeds in which the system did not start, or did something that its environment does not support. */
   readonly #refusals = new Map<number, UnsupportedError>();
@@ -57,6 +56,11 @@ export class SeedSource {
     this.#options = options;
     this.#hasRun = options.isResumed === true;
     this.avoided = new AvoidedCommands(options.memory.avoidance);
+  }
+
+  /** What the seeds of this attempt have done. Unlike the totals, it does not wait for lower seeds. */
+  get finished(): FinishedSeeds {
+    return { ...this.#counts, suspected: this.#options.places?.suspected ?? 0 };
   }
 
   get isolates(): RunnerOptions['isolates'] {
@@ -105,10 +109,10 @@ export class SeedSource {
 
   #count(result: SeedResult): void {
     const { comparisons } = result.commandTally?.counts ?? {};
-    this.finished.seeds++;
-    this.finished.failed += Number(isFailing(result));
-    if (comparisons === undefined) this.finished.operations += result.figures.operations;
-    else this.finished.comparisons += comparisons.stable + comparisons.replicas + comparisons.rejected;
+    this.#counts.seeds++;
+    this.#counts.failed += Number(isFailing(result));
+    if (comparisons === undefined) this.#counts.operations += result.figures.operations;
+    else this.#counts.comparisons += comparisons.stable + comparisons.replicas + comparisons.rejected;
   }
 
   #draw(seed: number): PlanRequest {

@@ -194,7 +194,7 @@ const tallyChecks = ({ checks = [] }: SeedTotals) =>
     }),
   );
 
-const describeDropped = ({ dropped = [] }: SeedTotals): readonly string[] =>
+export const describeDropped = ({ dropped = [] }: SeedTotals): readonly string[] =>
   dropped.length === 0
     ? []
     : [`${pluralize(dropped.length, 'seed was', 'seeds were')} dropped, because the time was up.`];

@@ -18,6 +18,11 @@ export class Slots {
     this.#serve();
   }
 
+  /** The number of requests that are waiting or active. */
+  get count(): number {
+    return this.#waiting.length + this.#taken.size;
+  }
+
   /** Whether all slots are in use. */
   get isFull(): boolean {
     return this.#taken.size >= this.#limit;
