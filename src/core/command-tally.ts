@@ -40,6 +40,8 @@ export interface CommandTally {
   /** The objects that had known changes, if the run went on and then failed in another way. */
   readonly knownObjects?: readonly string[];
   readonly unanswered?: Unanswered;
+  /** Set if the rounds have ended because a node gave neither an answer nor a refusal. */
+  readonly hasSilentNode?: true;
   /** Set if the run is inconclusive only because it had too few commands, or too few comparisons across a fault. */
   readonly isShort?: true;
 }

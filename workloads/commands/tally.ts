@@ -11,7 +11,7 @@ import {
   readDump,
   runCommand,
 } from '../../src/core/store-commands.ts';
-import { type Breach, type Ruling, isAccepted } from './rules.ts';
+import { type Breach, type Ruling, isAccepted, pointOf } from './rules.ts';
 
 function countEach(kinds: readonly string[]): Record<string, number> {
   const counts = new Map<string, number>();
@@ -65,6 +65,8 @@ export function tallyCommands(syntax: CommandSyntax, operations: readonly Operat
   const evident = listEvident(breach, last);
   const object = breach !== undefined && 'difference' in breach ? breach.difference.object : undefined;
   const naming = object === undefined ? [] : listKindsNaming(syntax, last, object);
+  const absent = ruling.unsettled === undefined ? [] : pointOf(ruling.unsettled).absent;
+  const hasSilentNode = breach?.rule === 'unanswered' || absent.some(({ isRefused }) => !isRefused);
   const silence = ruling.silences.find(({ kind, command }) => kind !== 'slow' && command.called <= end);
   return {
     counts: {
@@ -75,6 +77,7 @@ export function tallyCommands(syntax: CommandSyntax, operations: readonly Operat
     bursts: countEach(bursts.flatMap(kindsOf)),
     suspects: evident.length === 0 && naming.length > 0 ? naming : kindsOf(evident.length > 0 ? evident : last),
     ...(object !== undefined && { object }),
+    ...(hasSilentNode && { hasSilentNode }),
     ...(silence && {
       unanswered: {
         sentAt: silence.command.invokedAt,

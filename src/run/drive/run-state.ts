@@ -9,7 +9,7 @@ import type { Phase } from '../history/phase.ts';
 import { type Test, scriptIn } from '../plan/plan.ts';
 import type { Journal } from '../history/journal.ts';
 import { type Mark, type MarkOf, markEvent } from '../history/marks.ts';
-import { hasUnexcusedFinding, findViolation } from '../judge/judge-run.ts';
+import { hasUnexcusedFinding, hasViolatedProperty } from '../judge/judge-run.ts';
 import type { ScriptRecorder } from '../script/recorder.ts';
 import type { Position } from '../plan/script.ts';
 import { exitFindings } from '../../report/failure-symptom.ts';
@@ -259,7 +259,7 @@ export class RunState {
       finding: (text) => this.addFinding('client', '', text),
       observe: (observation) => this.observe(observation),
       clockLead: () => this.injector.clockLead,
-      hasFailed: () => findViolation(this.test, this.journal.events) !== undefined,
+      hasFailed: () => hasViolatedProperty(this.test, this.journal.events),
       showDifference: (object) => void (this.pendingDifference = object),
       timeouts: timeouts === undefined ? timing?.timeouts.bind(timing) : (call) => timeouts(this.test.plan, call),
       ended: (operation) => {

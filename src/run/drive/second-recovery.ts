@@ -2,7 +2,7 @@
 import { operationsIn } from 'knossos-ts';
 import { exemptions } from '../../report/checks.ts';
 import { findFinalPhase, marksOf } from '../history/marks.ts';
-import { findViolation } from '../judge/judge-run.ts';
+import { hasViolatedProperty } from '../judge/judge-run.ts';
 import { loadOf } from '../plan/load.ts';
 import type { RunState } from './run-state.ts';
 
@@ -16,7 +16,7 @@ export function mayRecoverAgain(run: RunState): boolean {
 }
 
 const hasFailed = ({ test, journal }: RunState): boolean =>
-  loadOf(test).endsAtFailure && findViolation(test, journal.events) !== undefined;
+  loadOf(test).endsAtFailure && hasViolatedProperty(test, journal.events);
 
 /** Whether the final reads so far have missed an update. Only the last final reads are judged, and a restart may repair that. */
 function isUnsettled({ test, journal }: RunState): boolean {

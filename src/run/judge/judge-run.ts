@@ -1,5 +1,5 @@
 /** Checks the models and the coverage of a run, and sets aside the failures that do not count against the system. */
-import type { PropertyViolation } from '../../generators/workload.ts';
+import type { PropertyResult } from '../../generators/workload.ts';
 import type { Operation } from 'knossos-ts';
 import { anyConsistencyModels } from '../../protocol/guarantees.ts';
 import { membersOf } from '../../protocol/store-accessors.ts';
@@ -145,12 +145,17 @@ export function hasUnexcusedFinding(
   return excuseAfterRefusals(facts.marks, [], findings).findings.some(({ kind }) => kinds.includes(kind));
 }
 
-/** Returns the violation of the workload's property in a run in progress, unless a later operation could excuse it. */
-export function findViolation(test: Test, events: Recording['events']): PropertyViolation | undefined {
+/** Checks the workload's property on the operations of a run in progress. */
+export function checkPropertySoFar(test: Test, events: Recording['events']): PropertyResult | undefined {
   const facts = readHistoryFacts({ test, events });
   const run = describeRun(test, facts.faults, extractFindings(test, facts).findings);
-  const result = claimedProperty(test)?.check(facts.operations, null, run);
-  return result?.valid === false && result.violation.isProvisional !== true ? result.violation : undefined;
+  return claimedProperty(test)?.check(facts.operations, null, run);
+}
+
+/** Whether the operations of a run in progress violate the workload's property, and no later one can excuse that. */
+export function hasViolatedProperty(test: Test, events: Recording['events']): boolean {
+  const result = checkPropertySoFar(test, events);
+  return result?.valid === false && result.violation.isProvisional !== true;
 }
 
 /** Keeps the failures that count against the system, and explains the others. */

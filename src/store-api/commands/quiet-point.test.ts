@@ -139,3 +139,9 @@ test('while one node gives no dump, the others are asked only once a second', ()
   expect(state.result).toMatchObject({ end: 'agreed', nodes: ['n1', 'n2'] });
   expect(state.asked.filter((node) => node === 'n1')).toHaveLength(3);
 });
+
+test('a run that a second one will confirm gives up on a silent node, but waits for one that refuses', () => {
+  const request = { settlesFor: seconds(0.02), within: seconds(180), givesUpAfter: seconds(2) };
+  const endOf = (isRefused: boolean) => poll([{ error: 'no dump', isRefused }], { request });
+  expect([endOf(false), endOf(true)]).toMatchObject([{ end: 'unsettled' }, { end: 'deadline' }]);
+});

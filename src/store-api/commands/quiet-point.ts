@@ -234,6 +234,9 @@ export class QuietPointCall {
     const hasSettled = isRepeated && stableFor >= settlesFor;
     if (isExpected && hasSettled && this.#isInStep(poll)) return 'agreed';
     const hasGivenUp = hasSettled && stableFor >= givesUpAfter && poll.absent.length === 0 && poll.isCaughtUp !== false;
+    // A node that hangs may keep a core busy, and the second run can wait for it.
+    const isSilent = givesUpAfter < Infinity && stableFor >= pollTimeout && poll.absent.some((one) => !one.isRefused);
+    if (isSilent) return 'unsettled';
     const isLate = hasGivenUp || now - this.#startedAt >= within + settlesFor;
     const isConfirmed = poll.isCaughtUp === true && now - (this.#caughtUpAt ?? now) >= confirmationTime;
     if (hasSettled && isConfirmed && (isLate || !this.#mayBeLoading(poll))) return 'caught-up';

@@ -6,12 +6,12 @@ import { DurabilityCheck } from '../checks/durability.ts';
 import { readyLimit } from '../time-limits.ts';
 import type { Readiness } from '../watches/leader-watch.ts';
 import type { Recovery } from '../run-state.ts';
-import { findViolation } from '../../judge/judge-run.ts';
+import { checkPropertySoFar } from '../../judge/judge-run.ts';
 import { loadOf } from '../../plan/load.ts';
 import { RunPhase } from './phase.ts';
 import { observeUnready } from './setup.ts';
 
-/** A node that has failed the run by not answering a command may never answer again, so the run waits only this long for it. */
+/** A node that has left a command or a dump unanswered may never answer again, so the run waits only this long for it. */
 const hungLimit = seconds(3);
 
 export class QuiescePhase extends RunPhase {
@@ -26,7 +26,7 @@ export class QuiescePhase extends RunPhase {
     const { within } = run.rulings.on('readiness');
     const { within: settlesWithin = 0 } = run.rulings.on('stabilization');
     run.recovery = this.#recovery;
-    if (loadOf(test).endsAtFailure && findViolation(test, run.journal.events)?.isOverdue === true)
+    if (loadOf(test).endsAtFailure && checkPropertySoFar(test, run.journal.events)?.tally?.hasSilentNode === true)
       this.#givesUpAt = world.now() + hungLimit;
     // Count the time that a store has already spent recovering, because its last fault may have healed long ago.
     const spent = Math.min(watches.timing?.recoveringFor(world.now()) ?? 0, run.recoveryLimit - readyLimit);
