@@ -306,7 +306,7 @@ describe('maxClockError', () => {
     expect([countBeyond([bounded]), countBeyond([bounded, unbounded])]).toMatchInlineSnapshot(`
       [
         0,
-        11,
+        13,
       ]
     `);
     const { outcome, models } = await reportOf([bounded, unbounded], { nemesis: ['clock:bump'] });

@@ -64,8 +64,9 @@ export async function findHang(
   const actions = [...quick, { ...dump, at: last.at }, last];
 
   const worker = new IsolatedWorker(maxCores);
-  await using _ = { [Symbol.asyncDispose]: () => worker.close() };
-  using _closing = addAbortListener(signal, () => void worker.close());
+  await using cleanup = new AsyncDisposableStack();
+  cleanup.defer(() => worker.close());
+  cleanup.use(addAbortListener(signal, () => void worker.close()));
   const runTrial: RunTrial = async (request) => {
     signal.throwIfAborted();
     const result = await unlessAborted(worker.trial(request, images), signal);

@@ -14,6 +14,7 @@ import type { Kind, Preparation } from '../kinds/kind.ts';
 import { type ExploreOptions, defaultResultsFolder, maxSeeds } from '../options.ts';
 import { buildRequest, requireSafeSeeds } from '../request.ts';
 import { type Setup, planTest } from '../run-test.ts';
+import { measureWork } from '../trials/work.ts';
 import { requireFolder } from '../writable.ts';
 import { listAddedNemeses } from './tables/store-seeds.ts';
 import { type CrashCases, listCrashCases, noCrashCases } from './crash-cases.ts';
@@ -154,9 +155,8 @@ export async function calibrate(
       'This search skips the workload “commands”, which conflicts with your flags. To see why, add --workload commands.',
     );
   const isWorking = preparation.neverWorked === undefined && !signal.aborted;
-  const cases = isWorking
-    ? await listCrashCases(setup, options, search.range, preparation.work ?? 0, signal)
-    : noCrashCases;
+  const work = preparation.report === undefined ? 0 : measureWork('store', preparation.report);
+  const cases = isWorking ? await listCrashCases(setup, options, search.range, work, signal) : noCrashCases;
   const { state, checkpoint } = isWorking ? await openCheckpoint(search, preparation, signal) : search;
   if (cases.total > 0) emit({ type: 'cases-listed', cases });
   const whole = { first: request.seed, wanted: search.range.wanted };

@@ -54,8 +54,8 @@ export interface Preparation {
   /** The request from which the seeds are drawn. */
   readonly request: PlanRequest;
   readonly measured: Calibration;
-  /** The approximate CPU seconds of a store's calibration run (see work.ts). */
-  readonly work?: number;
+  /** The report of a store's calibration run. */
+  readonly report?: FinishedRun['report'];
   /** What was derived from the measurement. */
   readonly remarks: readonly Remark[];
   /** How to give the system more time, if its seeds are inconclusive. */

@@ -14,7 +14,6 @@ import { describeRecoveryTime } from '../calibration/recovery-time.ts';
 import { GracePeriod } from '../grace-period.ts';
 import { type Setup, savingSettings } from '../run-test.ts';
 import { withStartLogs } from '../start-logs.ts';
-import { measureWork } from '../trials/work.ts';
 import type { Kind, Preparation } from './kind.ts';
 import { deadlinesOf, maxFailoverWait, minCallTimeout, roundTime } from '../../protocol/store-timing.ts';
 import { formatTiming, givenTiming } from '../../run/plan/timing.ts';
@@ -92,7 +91,7 @@ async function prepareSearch(setup: Setup, signal: AbortSignal): Promise<Prepara
   return {
     request,
     measured,
-    work: measureWork('store', observed.report),
+    report: observed.report,
     moreTime,
     remarks: [...timeout, ...describeRecoveryTime(request, test, measured)],
   };
