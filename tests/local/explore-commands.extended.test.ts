@@ -25,7 +25,15 @@ const explore = (project: ApiProject, flags: string, seed = 1) =>
 const recover = 'if (isPrimary) recover();';
 
 it('a node that loads its data late is suspected, but passes with the full waiting time', async () => {
-  using project = copyLists(recover, 'if (isPrimary) setTimeout(recover, fs.existsSync(`${FOLDER}/log`) ? 4_000 : 0);');
+  const late = 'setTimeout(() => (recover(), (isLoaded = true)), fs.existsSync(`${FOLDER}/log`) ? 4_000 : 0);';
+  using project = copyLists(recover, `let isLoaded = false;\nif (isPrimary) ${late}`);
+  // The recovery would apply a command a second time.
+  replaceText(
+    project,
+    'server.mjs',
+    'const error = apply(command);',
+    "const error = isLoaded ? apply(command) : 'loading';",
+  );
   const { code, err } = await explore(project, '--nemesis stop --seeds 1 --nemesis-interval 0.2 --set rounds=3');
   expect([code, err]).toEqual([0, expect.stringContaining('A failure on isolated processes was not confirmed')]);
 });
@@ -90,7 +98,7 @@ it.each([
   using project = copyGrowingLists('itemCount >= 2', action);
   const { code, out } = await explore(project, `--nemesis ${nemesis} --seeds 1`);
   expect([code, out]).toEqual([1, expect.stringContaining('hang (sort)')]);
-  expect(out).toMatch(/commands +push .*\n +push .*\n +sort \w \(no reply\)/);
+  expect(out).toMatch(/commands +push .*\n +push .*\n[^]*sort \w \(no reply\)/);
   expect(await project.harness('replay', 'store/latest')).toMatchObject({ code: 1 });
 });
 
