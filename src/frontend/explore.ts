@@ -250,7 +250,7 @@ function printResult(view: View, result: ExploreResult): void {
   if (terminal.verbose && result.rotation !== undefined && totals.count > 0)
     for (const line of describeSeedKinds(result.rotation, totals, result.cases)) terminal.note(line);
   for (const line of describeCrashCases(result.cases, result.coveredCases)) terminal.note(line);
-  // The verdict of a failed search has no room for this line.
+  // Any other verdict counts the dropped seeds itself.
   if (report.outcome.exitCode === 1) for (const line of describeDropped(totals)) terminal.note(line);
   for (const line of describeAvoided(result.avoidedCommands)) terminal.note(line);
   if (report.outcome.exitCode !== 0) return;

@@ -32,7 +32,7 @@ it('a node that loads its data late is suspected, but passes with the full waiti
     project,
     'server.mjs',
     'const error = apply(command);',
-    "const error = isLoaded ? apply(command) : 'loading';",
+    'if (!isLoaded) return void setTimeout(execute, 100, command, reply);\nconst error = apply(command);',
   );
   const { code, err } = await explore(project, '--nemesis stop --seeds 1 --nemesis-interval 0.2 --set rounds=3');
   expect([code, err]).toEqual([0, expect.stringContaining('A failure on isolated processes was not confirmed')]);

@@ -49,6 +49,12 @@ test('a failure that recurs nowhere does not count, and later seeds wait longer'
   expect(confirmations.screening.givesUpAfter).toBeGreaterThan(givesUpAfter);
 });
 
+test('a seed passes if its repetition passes in simulation, and is inconclusive on real nodes', async () => {
+  const { confirm } = createSearch();
+  const { result } = await confirm(failed(1), fakeSeedResult(1), fakeSeedResult(1, { kind: 'inconclusive' }));
+  expect(result.kind).toBe('valid');
+});
+
 test('a failure that does not recur without a known change does not count, and its seed does not pass', async () => {
   const { confirm, notes } = createSearch();
   const { result } = await confirm(

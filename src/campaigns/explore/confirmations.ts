@@ -147,6 +147,7 @@ export class Confirmations {
     return { result: isFailing(first) ? undecidedResult(request.seed, reason) : first, request };
   }
 
+  /** Returns a run of `script` that fails. If none does, it returns one that passes, or else an inconclusive one. */
   async #repeat({ request: first, isolation, mayDrop }: IsolatedRun, script: Script, run: Run): Promise<PlacedResult> {
     const used = [...new Set(faultsIn(script).map(({ nemesis }) => nemesis))];
     const request = { ...first, script, nemesis: used.length === 0 ? ['none'] : used };
@@ -155,11 +156,13 @@ export class Confirmations {
       this.add(result);
       return { result, request: planned.request };
     };
-    if (this.#options.maySimulate()) {
-      const simulated = await orUsageError(runOnce({ request: { ...request, isolatedAs: undefined } }));
-      if (!(simulated instanceof Error) && isFailing(simulated.result)) return simulated;
-    }
-    return await runOnce({ request, isolation: { images: isolation.images, isAlone: true } });
+    const attempt = this.#options.maySimulate()
+      ? await orUsageError(runOnce({ request: { ...request, isolatedAs: undefined } }))
+      : undefined;
+    const simulated = attempt instanceof Error ? undefined : attempt;
+    if (simulated !== undefined && isFailing(simulated.result)) return simulated;
+    const alone = await runOnce({ request, isolation: { images: isolation.images, isAlone: true } });
+    return alone.result.kind === 'inconclusive' && simulated?.result.kind === 'valid' ? simulated : alone;
   }
 
   /** Returns null unless two fresh runs of the shrunk commands show a hang. */
