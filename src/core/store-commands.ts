@@ -3,6 +3,7 @@
  * history has the commands and the _quiet points_: the dumps of all nodes, taken while no command is in flight.
  */
 import type { CommandFailure } from './command-steps.ts';
+import { groupBy } from './group-by.ts';
 import type { Json } from './json.ts';
 import type { Random } from './random.ts';
 import { type Duration, nanoseconds, seconds } from './time.ts';
@@ -101,6 +102,14 @@ export const isFileCommand = (value: unknown): value is FileCommand =>
   'fileLine' in value &&
   'command' in value &&
   Object.keys(value).length === 2;
+
+/** A command of a user's file counts once, although it may be sent again to set up a new connection. */
+export function withoutRepeats<Sent extends { readonly type: string; readonly input: unknown }>(
+  commands: readonly Sent[],
+): readonly Sent[] {
+  const groups = groupBy(commands, (one) => (isFileCommand(one.input) ? one.input.fileLine : one));
+  return [...groups.values()].map((sent) => sent.find(({ type }) => type === 'ok') ?? sent[0]);
+}
 
 /** The name of an object before and after a command, such as `table users`. It is null while the object does not exist. */
 export type ObjectChange = readonly [before: string | null, after: string | null];

@@ -1,93 +1,22 @@
-import type { Operation } from 'knossos-ts';
 import { describe, expect, test } from 'vitest';
 import type { PropertyViolation } from '../../src/generators/workload.ts';
-import { judgeCommands } from './verdict.ts';
+import {
+  type Step,
+  changed,
+  command,
+  difference,
+  diverged,
+  dump,
+  internal,
+  judge,
+  rejected,
+  second,
+  start,
+  stop,
+  stopAll,
+  timedOut,
+} from '../testing/command-histories.ts';
 
-const second = 1e9;
-const support = {
-  syntax: { generator: () => () => null },
-  unguardedGenerator: () => () => null,
-  isService: false,
-  hasPosition: true,
-  hasAtomicCommands: true,
-  hasVerify: true,
-  mayDiffer: {},
-  readFile: () => ({ commands: [], skipped: [] }),
-};
-const difference = { object: 'a', type: 'list', facet: 'items', values: ['[1]', '[2]'] };
-
-const command = (output: unknown = 'accepted', more = {}) => ({ f: 'runCommand', input: 'push a 1', output, ...more });
-const rejected = (isAtomic: boolean) => command({ rejected: 'no', isAtomic });
-const internal = command({ rejected: 'page 7 of "t" is corrupt', isAtomic: false, isInternal: true });
-const timedOut = command(null, { type: 'info' });
-const stop = (more = {}) => ({ fault: { label: 'stop n1', nemesis: 'stop', restarted: ['n1'], ...more } });
-const stopAll = stop({ restarted: ['n1', 'n2'] });
-
-function dump(items: string, more = {}) {
-  const point = {
-    end: 'agreed',
-    nodes: ['n1', 'n2'],
-    abstained: [],
-    absent: [],
-    groups: 1,
-    differences: [],
-    changes: [],
-  };
-  return { f: 'readDump', input: {}, output: { ...point, digests: { a: { type: '"list"', items } }, ...more } };
-}
-
-const changed = dump('[2]', { changes: [difference] });
-
-type Step = Partial<Record<'output' | 'fault', unknown> & { f: string; type: string; seconds: number }>;
-
-/** Starts a step every 100 seconds. */
-function judge(steps: readonly Step[], context = {}, hooks = {}) {
-  const timed = steps.map((step, index) => ({ ...step, index, at: 100 * index * second }));
-  const operations = timed
-    .filter(({ fault }) => fault === undefined)
-    .map(({ index, at, output, ...step }) => ({
-      id: index,
-      process: 0,
-      key: null,
-      type: 'ok',
-      node: 'n1',
-      called: 2 * index,
-      returned: step.type === 'info' ? Infinity : 2 * index + 1,
-      invokedAt: at,
-      completedAt: at + (step.seconds ?? 1) * second,
-      output: step.f === 'readDump' ? { since: at, ...(output as object) } : output,
-      ...step,
-    }));
-  const faults = timed
-    .filter(({ fault }) => fault !== undefined)
-    .map(({ at, fault }) => ({
-      variant: '',
-      nodes: ['n1'],
-      begunAt: at,
-      healingAt: at + second,
-      endedAt: at + 2 * second,
-      isCovered: true,
-      mayDelay: false,
-      ...(fault as object),
-    }));
-  const run = {
-    nodes: ['n1', 'n2'],
-    faults,
-    options: {},
-    mayStayDown: () => false,
-    crashedAt: Infinity,
-    isScript: true,
-    timeout: 15 * second,
-  };
-  return judgeCommands(
-    { ...support, syntax: { ...support.syntax, ...hooks } },
-    operations as Operation[],
-    { ...run, ...context } as never,
-  );
-}
-
-const start = [dump('[]'), command(), dump('[1]')];
-const diverged = { differences: [{ ...difference, nodes: ['n1', 'n2'] }] };
 const down = { end: 'deadline', nodes: ['n1'], absent: [{ node: 'n2', error: 'refused', isRefused: true }] };
 
 describe('the rules', () => {
@@ -144,24 +73,6 @@ describe('the rules', () => {
   test('name every anomaly of a run', () => {
     const result = judge([...start, stop(), changed, dump('[2]', { verified: { n1: 'a wrong count' } })]);
     expect(result).toMatchObject({ violation: { otherNames: ['failed integrity check'] } });
-  });
-});
-
-describe('a missing reply to a command that may be slow', () => {
-  const unanswered = [...start, { ...timedOut, seconds: 15 }];
-
-  test('is listed by the pass if the node gives a dump afterwards', () => {
-    const { valid, figures } = judge([...unanswered, dump('[1]')], {}, { mayBeSlow: true });
-    expect(valid).toBe(true);
-    expect(figures?.lines).toContainEqual(expect.stringMatching(/push.* had no reply within 15/));
-  });
-
-  test('is named as a possible hang if the node gives no dump either', () => {
-    const silent = { end: 'deadline', nodes: ['n2'], absent: [{ node: 'n1', error: 'no reply', isRefused: false }] };
-    expect(judge([...unanswered, dump('[1]', silent)], {}, { mayBeSlow: true })).toMatchObject({
-      valid: 'unknown',
-      summary: expect.stringMatching(/^n1 may hang: for 101 s, .*push/),
-    });
   });
 });
 
@@ -225,56 +136,6 @@ test('a pass names a kind of command that the store has always rejected', () => 
   const trims = Array.from({ length: 10 }, () => ({ ...rejected(false), input: 'trim a' }));
   const { figures } = judge([...start, ...trims, rejected(false), dump('[1]')]);
   expect(figures?.lines).toContain('Commands that were always rejected: trim (no).');
-});
-
-describe("a user's file", () => {
-  const summary = { f: 'describeCommands', input: { commands: 3, skipped: ['\\d (a.sql:9)'] }, output: {} };
-  const line = (number: number, step: object = command()) => ({
-    ...step,
-    input: { fileLine: `a.sql:${number}`, command: 'push' },
-  });
-  const judgeFile = (...steps: object[]) =>
-    judge([summary, dump('[]'), ...steps, dump('[1]'), stop(), dump('[1]')], { isScript: false });
-
-  test('passes with few commands, and lists those that were rejected the first time or not sent', () => {
-    const { valid, figures } = judgeFile(line(1), line(2, rejected(false)), line(1, rejected(false)), line(3));
-    expect([valid, figures?.lines.slice(2)]).toEqual([
-      true,
-      [
-        'The store rejected 1 of the 3 commands in the file.',
-        expect.stringMatching(/^Rejected at a.sql:2 .*: no$/),
-        'Not sent: \\d (a.sql:9).',
-      ],
-    ]);
-  });
-
-  test('names an object that was dropped before any fault', () => {
-    const dropped = [
-      { object: 'table t', createdAt: 'a.sql:1', droppedAt: 'a.sql:2' },
-      { object: 'table u', createdAt: 'a.sql:1', droppedAt: 'a.sql:3' },
-    ];
-    const described = { ...summary, input: { commands: 3, skipped: [], dropped } };
-    const steps: object[] = [described, dump('[]'), line(1), line(2), dump('[1]'), stop(), dump('[1]'), line(3)];
-    expect(judge(steps, { isScript: false }).figures?.lines.at(-1)).toBe(
-      'Dropped before any fault could test them: table t (a.sql:1).',
-    );
-  });
-
-  test('that has too many keys is to be shortened', () => {
-    const tooLarge = dump('[]', { mistake: 'dump is too large', isTooLarge: true });
-    expect(() => judgeFile(line(1), tooLarge)).toThrow("The store's dump is too large. Shorten the file.");
-  });
-
-  test.each([
-    [
-      'rejected 2 of the 3 commands in the file, first at a.sql:1',
-      [line(1, rejected(false)), line(2, rejected(false)), line(3)],
-    ],
-    ['only 2 of the 3 commands in the file ran', [line(1), line(2)]],
-    ['the one at a.sql:2 had no reply', [line(1), line(2, { ...timedOut, seconds: 15 })]],
-  ])('is inconclusive with "%s"', (text, steps) => {
-    expect(judgeFile(...steps)).toMatchObject({ valid: 'unknown', summary: expect.stringContaining(text) });
-  });
 });
 
 describe('another writer', () => {
@@ -462,63 +323,5 @@ describe('the evidence', () => {
       { replicas: { first: 'n1', others: ['n2', 'n3'] }, objects: [{ name: 'a' }] },
       { replicas: { first: 'n1', others: ['n4'] }, objects: [{ name: 'a' }, { name: 'b' }] },
     ]);
-  });
-});
-
-describe('a command whose time grows with the data', () => {
-  const hooks = { isSmallDump: () => true, mayBeSlow: (one: unknown) => one === 'sleep' };
-  const quick = (input = 'push a 1') => command('accepted', { input, seconds: 0.01 });
-  const small = dump('[1]', { isSmall: true });
-  const silent = command(null, { type: 'info', seconds: 15 });
-  const hang = [dump('[]'), quick(), small, silent];
-
-  test('is a hang if a script on little data gets no reply to it', () => {
-    expect(judge(hang, {}, hooks)).toMatchObject({ valid: false, summary: 'hang (push)' });
-  });
-
-  test.each([
-    ['the dump is large', [dump('[]'), quick(), dump('[1]'), silent], {}],
-    ['a command has followed the dump', [dump('[]'), small, quick(), silent], {}],
-    ['the run had a fault', [dump('[]'), quick(), stop(), small, silent], {}],
-    ['the other commands took more than a hundredth of the wait', [dump('[]'), command(), small, silent], {}],
-    ['an earlier command may make it slow', [dump('[]'), quick('sleep'), small, silent], {}],
-    ['the run is no script', hang, { isScript: false }],
-    ['the wait was short', hang.with(3, { ...silent, seconds: 5 } as never), { timeout: 5 * second }],
-  ])('is only a possible hang if %s', (_, steps, context) => {
-    const { valid, tally } = judge(steps, context, hooks);
-    expect([valid === false, tally?.unanswered?.growsWithData]).toEqual([false, true]);
-  });
-
-  test('is no possible hang if it may take any time', () => {
-    const { valid, tally } = judge(hang.with(3, { ...silent, input: 'sleep' }), {}, hooks);
-    expect([valid === false, tally?.unanswered]).toEqual([false, undefined]);
-  });
-
-  test('breaks rule 5 if the user has set mayBeSlow to false', () => {
-    const { summary } = judge([...start, silent], { isScript: false }, { ...hooks, mayBeSlow: false });
-    expect(summary).toBe('unanswered command (push)');
-  });
-});
-
-describe('a known change', () => {
-  const known = [...start, stop(), { ...changed, input: { known: ['data changed (list items)'] } }];
-
-  test('fails the run without ending it', () => {
-    expect(judge(known)).toMatchObject({
-      valid: false,
-      violation: { isProvisional: true },
-      tally: { change: 'data changed (list items)' },
-    });
-  });
-
-  test('gives way to a crash', () => {
-    const { valid, tally } = judge(known, { findingAt: 1000 * second });
-    expect([valid === false, tally?.knownObjects]).toEqual([false, ['a']]);
-  });
-
-  test('gives way to a later failure, whose second run must leave out its object', () => {
-    const result = judge([...known, command(), dump('[3]', { end: 'caught-up', ...diverged })]);
-    expect(result).toMatchObject({ summary: 'replicas differ (list items)', tally: { knownObjects: ['a'] } });
-    expect(result).not.toHaveProperty('violation.isProvisional');
   });
 });

@@ -18,11 +18,11 @@ import {
   findReply,
   readDump,
   runCommand,
+  withoutRepeats,
 } from '../../src/core/store-commands.ts';
 import type { RunContext } from '../../src/generators/workload.ts';
 import { type Breach, pointOf } from './rules.ts';
 import { type Suspects, findSuspects } from './suspects.ts';
-import { withoutRepeats } from './tally.ts';
 
 /** A run with at most this many commands shows them all. A longer one shows `maxChosen`. */
 const maxComplete = 10;

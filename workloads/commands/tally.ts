@@ -2,14 +2,13 @@
 import type { Operation } from 'knossos-ts';
 import { kindOfCommand, listKindsIn, listPartsOf, namesObject } from '../../src/core/command-syntax.ts';
 import type { CommandTally } from '../../src/core/command-tally.ts';
-import { groupBy } from '../../src/core/group-by.ts';
 import type { Json } from '../../src/core/json.ts';
 import {
   type CommandSyntax,
   type DumpRequest,
-  isFileCommand,
   readDump,
   runCommand,
+  withoutRepeats,
 } from '../../src/core/store-commands.ts';
 import { type Breach, type Ruling, isAccepted, pointOf } from './rules.ts';
 
@@ -44,12 +43,6 @@ function listKindsNaming(syntax: CommandSyntax, burst: readonly Operation[], obj
   const parts = burst.flatMap(({ input }) => listPartsOf(syntax, input as Json));
   const naming = parts.filter((part) => namesObject(part, object));
   return [...new Set(naming.map((part) => kindOfCommand(syntax, part)))];
-}
-
-/** A command of a user's file counts once, although it may be sent again to set up a new connection. */
-export function withoutRepeats(commands: readonly Operation[]): readonly Operation[] {
-  const groups = groupBy(commands, (one) => (isFileCommand(one.input) ? one.input.fileLine : one));
-  return [...groups.values()].map((sent) => sent.find(({ type }) => type === 'ok') ?? sent[0]);
 }
 
 export function tallyCommands(syntax: CommandSyntax, operations: readonly Operation[], ruling: Ruling): CommandTally {

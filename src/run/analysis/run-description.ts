@@ -2,7 +2,7 @@
 import type { Operation } from 'knossos-ts';
 import { inSeconds, nanoseconds } from '../../core/time.ts';
 import { membersOf } from '../../protocol/store-accessors.ts';
-import { findRejection } from '../../core/store-commands.ts';
+import { findRejection, runCommand, withoutRepeats } from '../../core/store-commands.ts';
 import type { Counts, FunctionReport, RunPlanSummary, RunReport } from '../../report/run-report.ts';
 import type { RunConditions } from '../facts/run-facts.ts';
 import { byzantineNodes } from '../plan/byzantine.ts';
@@ -140,8 +140,10 @@ export function countOperations(
     counts.operations++;
     counts[type]++;
     if (type === 'ok' && faulty.has(completedAt, completedAt)) counts.okDuringFaults++;
-    if (findRejection(operation) !== undefined) for (const one of [own, counts]) one.rejected = (one.rejected ?? 0) + 1;
   }
+  const commands = withoutRepeats(operations.filter(({ f }) => f === runCommand));
+  const rejected = commands.filter((command) => findRejection(command) !== undefined).length;
+  if (rejected > 0) for (const tally of [counts, functions.get(runCommand) as Tally]) tally.rejected = rejected;
   const names = [...functions.keys()].toSorted();
   return { counts, functions: names.map((f) => ({ f, ...(functions.get(f) ?? none) })) };
 }
