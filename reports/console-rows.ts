@@ -9,6 +9,7 @@ import type { Incident } from '../src/report/incident.ts';
 import { modelNoun } from '../src/report/labels.ts';
 import type { ModelReport, RunReport } from '../src/report/run-report.ts';
 import { describeChoice, describeShrinking, findCommandEvidence, listCommands } from './command-evidence.ts';
+import { formatRaceLines } from './race-text.ts';
 import { groupName } from './groups.ts';
 import { endedBefore, findDivergence, getIncidentFaults, incidentTime, isNeeded } from './incidents.ts';
 import { formatRequest, requestCaveat } from './request-lines.ts';
@@ -24,12 +25,13 @@ export const maxIncidentText = 900;
 const maxCommandLines = 20;
 
 /** The limits of the short list of commands, which stands for a run with too many steps. */
-const brief = { commands: 4, length: 160, answer: 80 } as const;
+const brief = { commands: 4, length: 160, answer: 80, raceLine: 240 } as const;
 
 /** Lists all steps of a short script. Of a longer run, it lists the suspects and the last related commands. */
 export function commandLines(run: RunReport): readonly string[] {
   const lines = run.commandSteps?.lines;
   const evidence = findCommandEvidence(run.incidents[0], run);
+  if (evidence?.race !== undefined) return formatRaceLines(evidence.race).map((line) => sanitize(line, brief.raceLine));
   if (evidence === undefined || (lines !== undefined && lines.length <= maxCommandLines))
     return listFirst(lines ?? [], maxCommandLines, (line) => sanitize(line), run);
   const commands = listCommands(evidence);

@@ -117,10 +117,10 @@ export const countSuccesses = ({ ok, rejected = 0 }: Pick<Counts, 'ok' | 'reject
 
 /** The calls of a run, in the unit that its user counts. */
 interface CallSummary {
-  readonly unit: 'operation' | 'command';
+  readonly unit: 'operation' | 'command' | 'race';
   readonly total: number;
   readonly successes: number;
-  readonly success: 'ok' | 'accepted';
+  readonly success: 'ok' | 'accepted' | 'checked';
   /** The number of calls by outcome, such as `14 ok`. */
   readonly outcomes: readonly string[];
   /** Whether the total says little without the workload's own figures, such as the number of comparisons. */
@@ -138,6 +138,12 @@ export function summarizeCalls({ counts, commandTally }: Pick<RunReport, 'counts
       outcomes: listOutcomes(counts),
       needsFigures: false,
     };
+  const { races } = commandTally.counts;
+  if (races !== undefined) {
+    const outcomes = [`${formatCount(races.checked)} checked`, `${formatCount(races.discarded)} discarded`];
+    const total = races.checked + races.discarded;
+    return { unit: 'race', total, successes: races.checked, success: 'checked', outcomes, needsFigures: true };
+  }
   const successes = Object.values(commandTally.counts.accepted).reduce((sum, count) => sum + count, 0);
   return {
     unit: 'command',

@@ -21,6 +21,7 @@ import { broadcast, gSet } from './maelstrom/sets.ts';
 import { txnListAppend, txnRwRegister } from './maelstrom/transactions.ts';
 import { uniqueIds } from './maelstrom/unique-ids.ts';
 import { queue } from './queue.ts';
+import { races } from './races/races.ts';
 import { register } from './register.ts';
 import { set } from './set.ts';
 import { txnBank } from './txn-bank.ts';
@@ -44,6 +45,7 @@ export const workloads: {
   readonly jobs: Workload;
   readonly invariants: Workload;
   readonly commands: Workload;
+  readonly races: Workload;
 } = {
   register,
   converge,
@@ -61,6 +63,7 @@ export const workloads: {
   jobs,
   invariants,
   commands,
+  races,
 };
 
 /** The workloads of node programs (`--bin`). The first one is the default. */

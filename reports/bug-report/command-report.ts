@@ -1,5 +1,6 @@
 /** Renders a failure of the workload `commands` as Markdown, for maintainers who do not have harness. */
 import { printableLines } from 'knossos-ts';
+import type { RaceEvidence } from '../../src/core/command-evidence.ts';
 import type { CommandRule, CommandSteps, NodeSetup, StoreSetup } from '../../src/core/command-steps.ts';
 import { traitsOf } from '../../src/core/environment-traits.ts';
 import { joinNames, pluralize } from '../../src/core/format.ts';
@@ -8,9 +9,10 @@ import { quoteLiteral } from '../../src/core/shell-quote.ts';
 import { exitFindings } from '../../src/report/failure-symptom.ts';
 import { hidePaths, hidePrivateText } from '../../src/report/private-text.ts';
 import type { RunReport } from '../../src/report/run-report.ts';
+import { describeRate, describeStart, formatOrder, formatStep } from '../race-text.ts';
 import { codeSpan } from '../rows/markdown.ts';
 
-type Run = Pick<RunReport, 'plan' | 'versions' | 'outcome' | 'incidents' | 'models' | 'findings'>;
+type Run = Pick<RunReport, 'plan' | 'versions' | 'outcome' | 'incidents' | 'models' | 'findings' | 'commandEvidence'>;
 
 /** Unlike `codeBlock`, this keeps tabs, because a reader saves these blocks as files. */
 function block(text: string, language = 'text'): string {
@@ -42,6 +44,7 @@ const scriptOutcomes = {
 export function formatCommandReport(run: Run, steps: CommandSteps): string {
   const { plan, versions, incidents } = run;
   const { lines, script, scriptOutcome = 'none', setup } = steps;
+  const race = run.commandEvidence?.breach?.race;
   const version = typeof versions.store === 'string' ? versions.store : undefined;
   const store = [plan.system, version ?? []].flat().join(' ');
   return `${[
@@ -49,8 +52,8 @@ export function formatCommandReport(run: Run, steps: CommandSteps): string {
     `${version === undefined ? 'The store did not report its version.' : `The version is ${codeSpan(version)}.`} The test tool harness observed this failure${traitsOf(plan.environment).simulatesHardware ? ' while running the unmodified programs with a simulated clock, network and disk' : ''}. The cause was not analyzed.`,
     ...describeResult(run, steps),
     '## Steps',
-    `Start ${pluralize(plan.nodes.length, 'node')} without data${setup?.starts[0] === undefined ? '' : ', as the section Setup shows'}. ${explainSteps(steps)}`,
-    block(hidePaths(lines.join('\n'))),
+    `Start ${pluralize(plan.nodes.length, 'node')} without data${setup?.starts[0] === undefined ? '' : ', as the section Setup shows'}. ${race === undefined ? explainSteps(steps) : 'Then run the race.'}`,
+    ...(race === undefined ? [block(hidePaths(lines.join('\n')))] : describeRace(race)),
     ...(script === undefined
       ? []
       : [
@@ -62,13 +65,56 @@ export function formatCommandReport(run: Run, steps: CommandSteps): string {
   ].join('\n\n')}\n`;
 }
 
-function describeResult({ models, findings, incidents, outcome }: Run, { rule }: CommandSteps): readonly string[] {
+const tableRow = (cells: readonly string[]): string =>
+  `| ${cells.map((cell) => cell.replaceAll('|', String.raw`\|`)).join(' | ')} |`;
+
+const table = (header: readonly string[], rows: readonly (readonly string[])[]): string =>
+  [header, header.map(() => '---'), ...rows].map(tableRow).join('\n');
+
+const code = (text: string): string => codeSpan(hidePaths(text));
+
+function describeRace(race: RaceEvidence): readonly string[] {
+  const { setup, sessions, steps, orders, data } = race;
+  const lanes = steps.map((step) =>
+    sessions.map((_, session) => (session === step.session ? code(formatStep(step)) : '')),
+  );
+  const misses = orders.map(({ order, subject, serial, race: seen }) => [
+    formatOrder(order),
+    code(subject),
+    code(serial),
+    code(seen),
+  ]);
+  return [
+    ...(setup.length === 0 ? [] : ['First send these commands:', block(hidePaths(setup.join('\n')))]),
+    `${describeStart(race)} ${describeRate(race)}`,
+    table(
+      sessions.map((name) => `Session ${name}`),
+      lanes,
+    ),
+    'The data was then:',
+    block(hidePaths(data.join('\n')) || 'none'),
+    ...(orders.length === 0
+      ? []
+      : [
+          'Sent one at a time, the same commands give other results:',
+          table(['Order', 'First difference', 'One at a time', 'In the race'], misses),
+        ]),
+  ];
+}
+
+function describeResult(
+  { models, findings, incidents, outcome, commandEvidence }: Run,
+  { rule }: CommandSteps,
+): readonly string[] {
   const refutation = models.find(({ valid }) => valid === false)?.refutation;
   // The text of such a finding ends with the last lines of the node's log.
   const crash = findings.find(({ kind }) => exitFindings.includes(kind));
   const seen = [crash?.text, refutation?.sentence].filter((text) => text !== undefined);
   const expected = [
     ...(rule === undefined ? [] : [expectations[rule]]),
+    ...(commandEvidence?.breach?.race === undefined
+      ? []
+      : ['Concurrent commands keep the isolation that the store promises, and leave valid data.']),
     ...(crash === undefined
       ? []
       : ['No node crashes or exits by itself, and each node starts again after it was stopped.']),
@@ -181,6 +227,6 @@ function describeDefinition({ definition, hasOwnSetup }: StoreSetup, hasScript: 
   return [
     '## The code of the test',
     `This code shows what was sent; you need not run it. \`commands.run\` sends a command, \`dump\` reads the data of a node, and any \`admin\` has the maintenance tasks.${hasOwnSetup ? ' `setup` ran once before the steps.' : ''}`,
-    ...files.flatMap(([name, code]) => [`${codeSpan(name)}:`, block(code, 'js')]),
+    ...files.flatMap(([name, text]) => [`${codeSpan(name)}:`, block(text, 'js')]),
   ];
 }

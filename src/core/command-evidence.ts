@@ -20,6 +20,40 @@ export interface CommandEvidence {
   readonly object?: string;
   /** A few commands, with the faults and dumps that followed them, in the order of time. */
   readonly steps: readonly EvidenceStep[];
+  /** Set if a race has failed. It replaces all other evidence. */
+  readonly race?: RaceEvidence;
+}
+
+export interface RaceEvidence {
+  readonly setup: readonly string[];
+  /** The names of the sessions. */
+  readonly sessions: readonly string[];
+  /** Whether each step waited for the one before it. Otherwise the sessions started at once. */
+  readonly isScheduled: boolean;
+  /** In the order in which they were sent. */
+  readonly steps: readonly RaceStep[];
+  /** One line for each object after the race. */
+  readonly data: readonly string[];
+  /** For each allowed order, the first reply or value in which it differs from the race. Empty if the data is invalid. */
+  readonly orders: readonly {
+    readonly order: readonly string[];
+    readonly subject: string;
+    readonly serial: string;
+    readonly race: string;
+  }[];
+  /** In how many of its `runs` the race had an unexplained result. */
+  readonly hits: number;
+  readonly runs: number;
+}
+
+export interface RaceStep {
+  /** An index in `sessions`. */
+  readonly session: number;
+  /** The name by which the orders refer to the step's command, such as `A2`. */
+  readonly label: string;
+  readonly text: string;
+  /** Empty if the step has no reply of its own. */
+  readonly reply: string;
 }
 
 export interface DumpComparison {

@@ -2,7 +2,7 @@
 import type { Json } from './json.ts';
 import type { CommandSyntax } from './store-commands.ts';
 
-export function kindOfCommand(syntax: CommandSyntax, command: Json): string {
+export function kindOfCommand(syntax: Pick<CommandSyntax, 'kindOf'>, command: Json): string {
   if (syntax.kindOf !== undefined) return syntax.kindOf(command);
   const first: unknown = Array.isArray(command)
     ? command[0]
@@ -26,5 +26,5 @@ const joinWords = (text: string): string => ` ${text.match(/\w+/g)?.join(' ')} `
 export const namesObject = (command: Json, object: string): boolean =>
   joinWords(JSON.stringify(command)).includes(joinWords(object));
 
-export const formatCommand = (syntax: CommandSyntax, command: Json): string =>
+export const formatCommand = (syntax: Pick<CommandSyntax, 'format'>, command: Json): string =>
   syntax.format?.(command) ?? (typeof command === 'string' ? command : JSON.stringify(command));

@@ -10,11 +10,21 @@ type Counts = { readonly [kind: string]: number };
  */
 export type Comparisons = Readonly<Record<'stable' | 'idle' | 'replicas' | 'rejected' | 'verify' | 'skipped', number>>;
 
+/**
+ * The numbers of races. `compared` counts those that were compared with serial runs, and `runs` the repetitions of all
+ * races. A race is `discarded` if its serial runs vary, or if they cannot decide it.
+ */
+export type RaceCounts = Readonly<
+  Record<'checked' | 'runs' | 'overlapped' | 'compared' | 'orderMattered' | 'discarded', number>
+>;
+
 export type CommandCounts = {
   readonly commands: number;
   /** The number of accepted commands, by kind. */
   readonly accepted: Counts;
   readonly comparisons: Comparisons;
+  /** Set by the workload `races`, in which each call for a race counts as one command. */
+  readonly races?: RaceCounts;
 };
 
 /** The first command that a healthy store has not answered, unless that command may rightly take any time. */
@@ -40,6 +50,8 @@ export interface CommandTally {
   /** The objects that had known changes, if the run went on and then failed in another way. */
   readonly knownObjects?: readonly string[];
   readonly unanswered?: Unanswered;
+  /** Set if the run has failed in its last race, which needs no earlier command or fault. */
+  readonly isRace?: true;
   /** Set if the rounds have ended because a node gave neither an answer nor a refusal. */
   readonly hasSilentNode?: true;
   /** Set if the run is inconclusive only because it had too few commands, or too few comparisons across a fault. */
@@ -48,8 +60,9 @@ export interface CommandTally {
 
 const maxListed = 12;
 
-/** Returns one line about the commands, and one about the comparisons. */
-export function describeCommandCounts({ commands, accepted, comparisons }: CommandCounts): readonly string[] {
+/** Returns one line about the commands and one about the comparisons, or else one about the races. */
+export function describeCommandCounts({ commands, accepted, comparisons, races }: CommandCounts): readonly string[] {
+  if (races !== undefined) return [describeRaces(races)];
   const kinds = Object.entries(accepted).toSorted((one, other) => other[1] - one[1]);
   const total = kinds.reduce((sum, [, count]) => sum + count, 0);
   const items = kinds.map(([kind, count]) => `${formatCount(count)} ${kind}`);
@@ -60,6 +73,9 @@ export function describeCommandCounts({ commands, accepted, comparisons }: Comma
     describeComparisons(comparisons),
   ];
 }
+
+const describeRaces = ({ checked, runs, overlapped, compared, orderMattered, discarded }: RaceCounts): string =>
+  `Checked ${pluralize(checked, 'race')} in ${pluralize(runs, 'run')}, and discarded ${formatCount(discarded)}. The commands overlapped in ${formatCount(overlapped)}. The order mattered in ${formatCount(orderMattered)} of the ${formatCount(compared)} that were compared with serial runs.`;
 
 function describeComparisons({ stable, replicas, rejected, verify, skipped }: Comparisons): string {
   const made = `Comparisons: ${formatCount(stable)} of the data before and after a fault, ${formatCount(replicas)} between replicas, and ${formatCount(rejected)} after a command that must change nothing. Integrity checks: ${formatCount(verify)}.`;

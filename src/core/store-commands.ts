@@ -5,6 +5,8 @@
 import type { CommandFailure } from './command-steps.ts';
 import { groupBy } from './group-by.ts';
 import type { Json } from './json.ts';
+import type { RaceOutput } from './races/race.ts';
+import type { RaceSyntax } from './races/race-syntax.ts';
 import type { Random } from './random.ts';
 import { type Duration, nanoseconds, seconds } from './time.ts';
 
@@ -82,6 +84,8 @@ export interface CommandSupport {
   readonly syntax: CommandSyntax;
   /** The same generator without that guard, for a process that its parent kills if it stops responding. */
   readonly unguardedGenerator: CommandSyntax['generator'];
+  /** Missing if the definition has no `reset`. The two generators differ as those above do. */
+  readonly races?: { readonly syntax: RaceSyntax; readonly unguardedGenerator: RaceSyntax['generator'] };
   /** Whether the commands are the operations of a service, which may work on in the background. */
   readonly isService: boolean;
   readonly hasPosition: boolean;
@@ -146,7 +150,10 @@ export type CommandResult = 'accepted' | 'neutral' | Rejection;
 export type Rejection = { readonly rejected: string; readonly isAtomic: boolean; readonly isInternal?: true };
 
 /** The output of `runCommand` in the history. `reply` is the JSON that the hook `run` has returned, cut if it is long. */
-export type CommandOutput = CommandResult | { readonly result: 'accepted' | 'neutral'; readonly reply: string };
+export type CommandOutput =
+  | CommandResult
+  | RaceOutput
+  | { readonly result: 'accepted' | 'neutral'; readonly reply: string };
 
 export const isRejected = (output: CommandOutput): output is Rejection =>
   typeof output === 'object' && 'rejected' in output;

@@ -99,6 +99,8 @@ export interface Workload {
    * run/schedule/event-scheduler.ts). run/plan/load.ts lists what that changes in a run.
    */
   readonly hasRounds?: true;
+  /** Set if each command of those rounds is a race. */
+  readonly hasRaces?: true;
   /** Returns a copy of the workload that is adapted to the system. Needed if the system defines its own operations. */
   forSystem?(system: System): Workload;
 }
@@ -298,6 +300,7 @@ export interface WorkloadPlan {
   /** How long the replicas may take to converge. Final reads that miss an update are repeated for that long. */
   readonly convergesWithin?: Duration | undefined;
   readonly screening?: Screening | undefined;
+  readonly hasFaults?: boolean;
   /** Whether the operations so far violate the workload's property. It checks the whole history, so ask rarely. */
   readonly hasFailed?: (() => boolean) | undefined;
 }

@@ -80,6 +80,7 @@ export const workloadProperties = [
   'at-least-once-jobs',
   'invariants',
   'data-integrity',
+  'atomicity',
 ] as const;
 
 /** A guarantee that a system can claim. */

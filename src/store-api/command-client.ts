@@ -5,6 +5,7 @@
 import { UsageError } from '../core/errors.ts';
 import type { NodeId } from '../core/ids.ts';
 import type { Json } from '../core/json.ts';
+import { isRaceCommand } from '../core/races/race.ts';
 import type { Now } from '../core/time.ts';
 import { Attempts } from '../protocol/attempts.ts';
 import type { Call, ClientContext, ClientEffects, ClientInput, ClientMachine } from '../protocol/client.ts';
@@ -19,6 +20,7 @@ import {
 import type { Outcome } from '../protocol/outcomes.ts';
 import type { CommandReply } from './commands/command-calls.ts';
 import { type AgreedDump, QuietPointCall } from './commands/quiet-point.ts';
+import type { RaceRequest } from './commands/race-calls.ts';
 import type { StoreDefinition } from './definition.ts';
 import { RoutingClient } from './routing-client.ts';
 
@@ -53,7 +55,14 @@ export class CommandClient implements ClientMachine {
       const record = f === describeCommands ? summarize : withoutInspection;
       effects.complete(outcome.type === 'ok' ? record(outcome.value) : outcome, node);
     };
-    this.#routing.step(now, input, { ...effects, complete });
+    this.#routing.step(now, this.#withServers(input), { ...effects, complete });
+  }
+
+  /** The node that runs a race spreads its sessions over the nodes that serve clients. */
+  #withServers(input: ClientInput): ClientInput {
+    if (input.kind !== 'invoke' || !isRaceCommand(input.call.value)) return input;
+    const value: RaceRequest = { ...input.call.value, servers: this.#servers };
+    return { ...input, call: { ...input.call, value } };
   }
 
   #start(now: Now, call: Call): void {

@@ -25,6 +25,7 @@ import {
   isRefused,
   rethrowRedacted,
 } from './failures.ts';
+import { listAddresses } from './reach.ts';
 import { validateDeletion, validateResponses, validateRevision } from './watch-results.ts';
 
 /** For each client function, a handler that calls it and converts the result into a response. */
@@ -330,7 +331,14 @@ export class StoreConnection<C extends StoreClient = StoreClient> implements Nod
         const groups = roles.flatMap(({ group }) => (group === undefined ? [] : String(group)));
         return { group: groups.toSorted().join(', '), leads: roles.some(({ leader }) => leader) };
       },
-      reconnect: async () => void (await (await this.own.client?.(address))?.close?.()),
+      node: address.node,
+      claims: address.claims ?? [],
+      open: async (node) => {
+        const other = node === address.node ? address : listAddresses(address).find((one) => one.node === node)!;
+        return { client: (await this.own.client?.(other)) as C, address: other };
+      },
+      close: async (other) => await other.close?.(),
+      isRedirect,
       quote: (code) => this.quote(code),
       checkResult: checkHttpStatus,
       isRejection: (error) => isRefused(error) && !isRedirect(error),

@@ -54,6 +54,7 @@ const kinds: { readonly [field in keyof Required<StoreDefinition>]: string } = {
   dump: 'function',
   verify: 'function',
   position: 'function',
+  reset: 'function',
   findUserData: 'function',
   mayDiffer: 'object',
   stateless: 'boolean',
@@ -240,7 +241,10 @@ function validateAdmin(admin: object, title: string): void {
   }
 }
 
-type OwnFields = Pick<StoreDefinition, 'operations' | 'invariants' | 'idempotent' | 'commands' | 'dump' | 'mayDiffer'>;
+type OwnFields = Pick<
+  StoreDefinition,
+  'operations' | 'invariants' | 'idempotent' | 'commands' | 'dump' | 'reset' | 'mayDiffer'
+>;
 
 /**
  * The names that a user's operation must not have, because they already have a meaning in a history. The names in
@@ -287,6 +291,9 @@ const commandKinds: { readonly [field in keyof Required<NonNullable<StoreDefinit
   dumpsAround: 'function',
   isInternalError: 'function',
   inspect: 'function',
+  reset: 'function',
+  normalizeReply: 'function',
+  races: 'object',
   parse: 'function',
   fileSuffix: 'string',
   script: 'function',
@@ -297,7 +304,9 @@ const commandKinds: { readonly [field in keyof Required<NonNullable<StoreDefinit
   onlyIfNamed: 'boolean',
 };
 
-function validateCommands({ commands, dump, mayDiffer = {} }: OwnFields, store: string): void {
+function validateCommands({ commands, operations, dump, reset, mayDiffer = {} }: OwnFields, store: string): void {
+  if (reset !== undefined && operations === undefined)
+    throw new UsageError(`The field reset of ${store} needs operations. For a store, move it into commands.`);
   const unexplained = Object.entries(mayDiffer).find(([, reason]) => typeof reason !== 'string' || reason === '');
   if (unexplained !== undefined)
     throw new UsageError(`The field mayDiffer of ${store} must give the reason why ${unexplained[0]} may differ.`);

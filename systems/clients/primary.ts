@@ -2,14 +2,11 @@
 import { setTimeout } from 'node:timers/promises';
 import type { StoreAddress, StoreClient } from '../../src/store-api/definition.ts';
 import { isRefused } from '../../src/store-api/failures.ts';
+import { listAddresses } from '../../src/store-api/reach.ts';
 
 /** Shorter than the time that a setup function has, so that the last error is reported instead of a timeout. */
 const retryForMs = 25_000;
 const retryIntervalMs = 250;
-
-/** Returns the address of each node, or only this address if the nodes are unknown. */
-export const listAddresses = (address: StoreAddress): readonly StoreAddress[] =>
-  address.nodes?.map(({ name, ...node }) => ({ ...address, ...node, node: name })) ?? [address];
 
 /** Runs `action` on a connection of its own. */
 export async function withClient<C extends StoreClient, T>(

@@ -14,7 +14,9 @@ const resolve = (given: RunPlan): RunPlan =>
 
 // No built-in protocol has logs, watches or dumps.
 it.each(
-  Object.keys(catalogue.workloads).filter((name) => !['log', 'watch', 'jobs', 'invariants', 'commands'].includes(name)),
+  Object.keys(catalogue.workloads).filter(
+    (name) => !['log', 'watch', 'jobs', 'invariants', 'commands', 'races'].includes(name),
+  ),
 )('the workload %s accepts the calls that it makes', async (workload) => {
   const test = planTest({ system: 'two-phase-commit', workload, nodeCount: 3, rate: 40, timeLimit: 1, seed: 1 });
   const script = (await observeRun(test)).recorder.flatScript('stop');

@@ -20,7 +20,7 @@ import { judgeCommands } from './verdict.ts';
 /** The default of the option `deadline`, in seconds. A service may finish its work long after it has replied. */
 const settlingTime = ({ isService, hasPosition }: CommandSupport): number => (isService ? 45 : hasPosition ? 0.02 : 1);
 
-const dumpRequest = ({ values, convergesWithin = seconds(0), screening }: WorkloadPlan): DumpRequest => ({
+export const dumpRequest = ({ values, convergesWithin = seconds(0), screening }: WorkloadPlan): DumpRequest => ({
   settlesFor: deadlineOf(values),
   within: convergesWithin,
   ...screening,
@@ -38,7 +38,7 @@ const planRounds = (support: CommandSupport, plan: WorkloadPlan): RoundsPlan => 
   hasFailed: plan.hasFailed,
 });
 
-const create = (support: CommandSupport): Workload => ({
+export const createCommandWorkload = (support: CommandSupport): Workload => ({
   name: 'commands',
   summary: "Sends the store's own commands, and compares the dumps of its nodes with each other and across faults.",
   options: [
@@ -69,7 +69,7 @@ const create = (support: CommandSupport): Workload => ({
       fallback: false,
     },
   ],
-  forSystem: (system) => create((system.kind === 'store' ? system.commands : undefined) ?? support),
+  forSystem: (system) => createCommandWorkload((system.kind === 'store' ? system.commands : undefined) ?? support),
   functions: () => [runCommand, readDump],
   needs: () => [describeCommands],
   accepts: ({ f, value }) => (f === readDump ? isDumpRequest(value) : commandFunctions.includes(f)),
@@ -95,7 +95,8 @@ function isDumpRequest(value: unknown): boolean {
   return [settlesFor, within].every((time) => typeof time === 'number' && time >= 0);
 }
 
-export const commands: Workload = create({
+/** Stands in for a store until `forSystem` is called. */
+export const noSupport: CommandSupport = {
   syntax: { generator: () => () => null },
   unguardedGenerator: () => () => null,
   isService: false,
@@ -104,4 +105,6 @@ export const commands: Workload = create({
   hasVerify: false,
   mayDiffer: {},
   readFile: () => ({ commands: [], skipped: [] }),
-});
+};
+
+export const commands: Workload = createCommandWorkload(noSupport);

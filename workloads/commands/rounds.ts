@@ -164,13 +164,13 @@ class Rounds {
   }
 }
 
-function toJson(command: unknown): Json {
+export function toJson(command: unknown): Json {
   const text = JSON.stringify(command) as string | undefined;
   if (text === undefined) throw new TypeError(`a draw returned ${String(command)}`);
   return JSON.parse(text) as Json;
 }
 
-function blameDefinition<T>(draw: () => T): T {
+export function blameDefinition<T>(draw: () => T): T {
   try {
     return draw();
   } catch (cause) {
@@ -206,7 +206,7 @@ export function playLastQuietPoint({ support, dump }: Pick<RoundsPlan, 'support'
  * Unlike other generators, this one has state, because each call depends on the outcome of the previous one, and so does
  * the definition's own generator. It ignores a nemesis's request for an immediate call.
  */
-function toGenerator(
+export function toGenerator(
   start: (random: Random) => Steps,
   onCompleted?: (call: Call, outcome: Outcome) => void,
 ): CallGenerator {

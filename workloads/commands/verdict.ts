@@ -30,11 +30,15 @@ const maxSlowListed = 3;
 const otherWriterAdvice =
   "Another writer may be at work, such as a background job. Stop it, or leave its data out of the store's dump, for example with mayDiffer";
 
-/** @throws UsageError if a hook of the definition has a bug. */
+/**
+ * Without `needsComparisons`, a run is not inconclusive for having few commands or dumps.
+ * @throws UsageError if a hook of the definition has a bug.
+ */
 export function judgeCommands(
   support: CommandSupport,
   operations: readonly Operation[],
   run: RunContext,
+  { needsComparisons = true }: { readonly needsComparisons?: boolean } = {},
 ): PropertyResult {
   const dumps = operations.filter(({ f, type }) => f === readDump && type === 'ok');
   const commands = operations.filter(({ f }) => f === runCommand);
@@ -80,7 +84,10 @@ export function judgeCommands(
     findFailedDescribe(operations) ??
     findPossibleHang(support.syntax, ruling, commands, run) ??
     findBrokenDump(support.syntax, ruling) ??
-    findGap(ruling, file === undefined ? findLowCount(accepted) : file.gap, dumps, run);
+    findDisorder(ruling, dumps) ??
+    (needsComparisons
+      ? findGap(ruling, file === undefined ? findLowCount(accepted) : file.gap, dumps, run)
+      : undefined);
   const summary = gap ?? `no difference in the dumps after ${pluralize(accepted, 'accepted command')}`;
   const isShort = gap !== undefined && [findLowCount(accepted), findNoComparison(ruling, run)].includes(gap);
   const own = { ...tally, ...(isShort && { isShort }) };
@@ -155,21 +162,24 @@ const findLowCount = (accepted: number): string | undefined =>
     ? `the store accepted only ${pluralize(accepted, 'command')}, and ${minAccepted} are needed`
     : undefined;
 
-/** Returns a clause that says why the run has tested too little, if it has. `commandGap` is such a clause about its commands. */
-function findGap(
-  { counts, unsettled, foreignChange }: Ruling,
-  commandGap: string | undefined,
-  dumps: readonly Operation[],
-  run: RunContext,
-): string | undefined {
+/** Returns a clause that says why the dumps cannot be trusted, if they cannot. */
+function findDisorder({ unsettled, foreignChange }: Ruling, dumps: readonly Operation[]): string | undefined {
   if (foreignChange !== undefined)
     return `the data kept changing without a command or a fault: ${describeChange(foreignChange)}. ${otherWriterAdvice}`;
   if (unsettled !== undefined) return describeUnsettled(unsettled);
   if (dumps.length === 0) return 'the run took no dump';
   const verifyError = dumps.map(pointOf).findLast(({ verified }) => verified !== undefined)?.verifyError;
   if (verifyError !== undefined) return `the last integrity check could not run: ${shorten(verifyError)}`;
-  const unread = findUnreadFacet(dumps);
-  if (unread !== undefined) return unread;
+  return findUnreadFacet(dumps);
+}
+
+/** Returns a clause that says why the run has tested too little, if it has. `commandGap` is such a clause about its commands. */
+function findGap(
+  { counts }: Ruling,
+  commandGap: string | undefined,
+  dumps: readonly Operation[],
+  run: RunContext,
+): string | undefined {
   if (run.isScript)
     return counts.stable + counts.idle + counts.replicas + counts.rejected + counts.verify > 0
       ? undefined

@@ -1,6 +1,7 @@
 // The definition that the embedded engines share. Each runs in a small HTTP server, `PROGRAM FOLDER HOST PORT`,
 // which answers GET /KEY, PUT /KEY and POST /compact. After an error it answers 500 and keeps the database open.
 // A SQL engine also answers POST /sql and POST /read with rows, or with 400 and its error, and POST /reopen.
+// POST /session/NAME is like /sql, but on a connection of that name, which DELETE /session/NAME closes.
 import { Refused, defineStore, sqlCommands } from 'harness-ts';
 
 async function request(url, method, body = null) {
@@ -11,17 +12,30 @@ async function request(url, method, body = null) {
   return JSON.parse(text);
 }
 
+let clientCount = 0;
+
+function connect({ url }) {
+  const session = `${url}/session/${++clientCount}`;
+  let hasSession = false;
+  return {
+    read: (key) => request(`${url}/${key}`, 'GET'),
+    write: (key, value) => request(`${url}/${key}`, 'PUT', JSON.stringify(value)),
+    post: (path, body) => request(`${url}/${path}`, 'POST', body),
+    querySession(sql) {
+      hasSession = true;
+      return request(session, 'POST', sql);
+    },
+    close: () => hasSession && request(session, 'DELETE'),
+  };
+}
+
 export const defineEngine = ({ program, ...fields }) =>
   defineStore({
     claim: 'linearizable',
     nodeCount: 1,
     ports: { client: 8080, peer: 8081 },
     command: ({ folder, client }) => [...program, folder, ...client.split(':')],
-    client: ({ url }) => ({
-      read: (key) => request(`${url}/${key}`, 'GET'),
-      write: (key, value) => request(`${url}/${key}`, 'PUT', JSON.stringify(value)),
-      post: (path, body) => request(`${url}/${path}`, 'POST', body),
-    }),
+    client: connect,
     admin: { compact: (client) => client.post('compact') },
     ...fields,
   });
@@ -35,6 +49,7 @@ export function defineSqlEngine({ dialect, ordinaryErrors, ...fields }) {
     ordinaryErrors,
     query: (client, sql) => client.post('sql', sql),
     read: (client, sql) => client.post('read', sql),
+    querySession: (client, sql) => client.querySession(sql),
   });
   return defineEngine({
     ...hooks,

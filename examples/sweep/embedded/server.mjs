@@ -7,17 +7,27 @@ import { text } from 'node:stream/consumers';
 const engines = {
   async turso(file) {
     const { Database } = await import('@tursodatabase/database/compat');
-    const db = new Database(file, { experimental: (process.env.EXPERIMENTAL ?? '').split(' ').filter(Boolean) });
-    db.exec('pragma synchronous = full');
-    function sql(source, ...values) {
-      const statement = db.prepare(source).raw(true).safeIntegers(true);
-      try {
-        return statement.all(...values);
-      } finally {
-        statement.close();
+    function connect() {
+      const db = new Database(file, { experimental: (process.env.EXPERIMENTAL ?? '').split(' ').filter(Boolean) });
+      db.exec('pragma synchronous = full');
+      function execute(source, action) {
+        const statement = db.prepare(source).raw(true).safeIntegers(true);
+        try {
+          return action(statement);
+        } finally {
+          statement.close();
+        }
       }
+      const sql = (source, ...values) => execute(source, (statement) => statement.all(...values));
+      const query = (source) =>
+        /^(?:INSERT|UPDATE|DELETE)/.test(source)
+          ? [[execute(source, (statement) => statement.run().changes)]]
+          : sql(source);
+      return { sql, query, close: () => db.close() };
     }
-    return { sql, checkpoint: 'pragma wal_checkpoint(truncate)', close: () => db.close() };
+    const { sql, close } = connect();
+    if (process.env.MVCC === 'true') sql("pragma journal_mode = 'mvcc'");
+    return { sql, connect, checkpoint: 'pragma wal_checkpoint(truncate)', close };
   },
   async duckdb(file) {
     const { DuckDBInstance, JsonDuckDBValueConverter } = await import('@duckdb/node-api');
@@ -26,14 +36,21 @@ const engines = {
     const instance = await DuckDBInstance.create(file, options);
     // Dumps have their own connection, so that a setting of the commands cannot change them.
     const connections = [await instance.connect(), await instance.connect()];
-    const [sql, read] = connections.map((connection) => async (source, ...values) => {
-      const result = await connection.run(source, values.length > 0 ? values : undefined);
-      // Reading the chunks synchronously saves switches between threads, which are slow in a simulation.
-      const chunks = Array.from({ length: result.chunkCount }, (_, index) => result.getChunk(index));
-      return chunks.flatMap((chunk) => chunk.convertRows(JsonDuckDBValueConverter));
-    });
+    const queryOf =
+      (connection) =>
+      async (source, ...values) => {
+        const result = await connection.run(source, values.length > 0 ? values : undefined);
+        // Reading the chunks synchronously saves switches between threads, which are slow in a simulation.
+        const chunks = Array.from({ length: result.chunkCount }, (_, index) => result.getChunk(index));
+        return chunks.flatMap((chunk) => chunk.convertRows(JsonDuckDBValueConverter));
+      };
+    const [sql, read] = connections.map(queryOf);
+    async function connect() {
+      const connection = await instance.connect();
+      return { query: queryOf(connection), close: () => connection.closeSync() };
+    }
     const close = () => [...connections, instance].forEach((one) => one.closeSync());
-    return { sql, read, checkpoint: 'checkpoint', close };
+    return { sql, read, connect, checkpoint: 'checkpoint', close };
   },
   async nedb(filename) {
     const { default: Datastore } = await import('@seald-io/nedb');
@@ -94,6 +111,19 @@ async function open(earlier) {
 
 let engine = await open();
 
+/** The connections of the workload races, by their paths. */
+const sessions = new Map();
+
+async function callSession(method, path, body) {
+  if (method === 'DELETE') {
+    sessions.get(path)?.close();
+    sessions.delete(path);
+    return 'null';
+  }
+  if (!sessions.has(path)) sessions.set(path, await engine.connect());
+  return JSON.stringify((await sessions.get(path).query(body)).map((row) => row.map(toCell)));
+}
+
 async function call(method, path, body) {
   if (method === 'GET') return (await engine.get(path)) ?? 'null';
   if (path === 'sql' || path === 'read')
@@ -104,17 +134,19 @@ async function call(method, path, body) {
   return 'null';
 }
 
-// The calls share one connection, so they run one at a time.
+// The other calls share one connection, so they run one at a time.
 let previous = Promise.resolve();
 
 async function answer(request, response) {
+  const isSession = request.url.startsWith('/session/');
   try {
     const body = await text(request);
+    if (isSession) return void response.end(await callSession(request.method, request.url, body));
     const result = previous.then(() => call(request.method, request.url.slice(1), body));
     previous = result.catch(() => {});
     response.end(await result);
   } catch (error) {
-    const isRejection = ['/sql', '/read'].includes(request.url);
+    const isRejection = isSession || ['/sql', '/read'].includes(request.url);
     if (!isRejection) console.error(request.method, request.url, error.message);
     response.writeHead(isRejection ? 400 : 500).end(error.message);
   }

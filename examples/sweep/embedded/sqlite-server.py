@@ -55,7 +55,26 @@ def stop(*_):
         os._exit(0)
 
 
+# The connections of the workload races, by their paths.
+sessions = {}
+
+
+def call_session(method, path, body):
+    if method == 'DELETE':
+        if path in sessions:
+            sessions.pop(path).close()
+        return 'null'
+    if path not in sessions:
+        sessions[path] = connect()
+        # Waiting for a lock would keep its holder from running, because the calls run one at a time.
+        sessions[path].execute('pragma busy_timeout = 0')
+    cursor = sessions[path].execute(body)
+    return json.dumps(cursor.fetchall() if cursor.description else [[cursor.rowcount]])
+
+
 def call(method, path, body):
+    if path.startswith('session/'):
+        return call_session(method, path, body)
     if method == 'POST' and path in ('sql', 'read'):
         return json.dumps([[to_cell(value) for value in row] for row in db.execute(body).fetchall()])
     if method == 'POST':
@@ -85,7 +104,7 @@ class Handler(StreamRequestHandler):
             with lock:
                 status, text = '200 OK', call(method, path, body)
         except sqlite3.Error as error:
-            status, text = '400 Rejected' if path in ('sql', 'read') else '500 Failed', str(error)
+            status, text = '400 Rejected' if path.split('/')[0] in ('sql', 'read', 'session') else '500 Failed', str(error)
         data = text.encode()
         self.wfile.write(f'HTTP/1.1 {status}\r\nContent-Length: {len(data)}\r\n\r\n'.encode() + data)
 

@@ -24,14 +24,18 @@ export default defineSqlEngine({
   version: () => JSON.parse(readFileSync(findPackageJSON('@tursodatabase/database', import.meta.url))).version,
   // Turso calls some missing features and violated constraints internal errors.
   ordinaryErrors: /not (?:yet )?(?:supported|implemented)|NOT NULL/i,
-  options: Object.fromEntries(
-    flags.map((flag) => [
-      flag,
-      { value: false, explored: [true], summary: `Enables the experimental feature ${flag}.` },
-    ]),
-  ),
+  options: {
+    ...Object.fromEntries(
+      flags.map((flag) => [
+        flag,
+        { value: false, explored: [true], summary: `Enables the experimental feature ${flag}.` },
+      ]),
+    ),
+    mvcc: { value: false, summary: 'Starts in the journal mode mvcc, which allows concurrent writers.' },
+  },
   environment: ({ options, folder }) => ({
     TMPDIR: folder,
+    MVCC: String(options.mvcc),
     EXPERIMENTAL: flags.filter((flag) => options[flag]).join(' '),
   }),
 });

@@ -14,6 +14,7 @@ import { fold } from '../fold.ts';
 import { type Content, type Markup, html } from '../markup.ts';
 import { renderCase } from './case.ts';
 import { commandFigure } from './command-figure.ts';
+import { raceFigure } from './race-figure.ts';
 import { incidentContext } from './context.ts';
 import { nodeLog } from './log.ts';
 import { valueId } from './node-lanes.ts';
@@ -95,7 +96,10 @@ export function incidentBody(
   const picture =
     commands === undefined
       ? cases.map((one, index) => renderCase(one, run, history, index > 0, lines))
-      : [commandFigure(commands, incident, run), nodeLog(incident, run, lines)];
+      : [
+          commands.race === undefined ? commandFigure(commands, incident, run) : raceFigure(commands.race),
+          nodeLog(incident, run, lines),
+        ];
   return html`${cases.length > 1 && keySelector(cases, incident.keyCount)} ${picture}
   ${fold('Circumstances', '', [
     cause !== undefined && cause !== findCause(incident, run)?.text && html`<p class="introduction">${cause}</p>`,

@@ -105,6 +105,25 @@ export const commandFigureStyle: string = css`
     border-left: 3px solid var(--bad);
     background: var(--bad-soft);
   }
+  .card .race-figure {
+    grid-auto-flow: row;
+  }
+  .race-figure .dumps :is(th, td) {
+    padding-block: 3px;
+    overflow-wrap: anywhere;
+  }
+  .race-figure .lanes :is(th, td) {
+    border-left: 3px solid var(--line);
+  }
+  .race-figure .lanes td:has(code) {
+    border-color: var(--ink-2);
+    background: var(--sunk);
+  }
+  .race-figure .lanes small {
+    display: block;
+    color: var(--ink-2);
+    font-size: 12px;
+  }
   @media screen and (max-width: 900px) {
     .card .command-figure {
       grid-auto-flow: row;

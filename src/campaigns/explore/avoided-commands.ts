@@ -99,7 +99,7 @@ export class AvoidedCommands {
     const { seed, workload, set = {} } = request;
     // The later commands of a user's file depend on the earlier ones, so none is left out.
     const isChosen = ['avoid', 'file'].some((name) => name in set || `workload.${name}` in set);
-    if (workload !== 'commands' || isChosen) return request;
+    if ((workload !== 'commands' && workload !== 'races') || isChosen) return request;
     const kinds = this.#state.bySeed.get(seed) ?? this.#select(1 - seeded(seed).fork('avoid').unit());
     this.#state.bySeed.set(seed, kinds);
     return kinds.length === 0 ? request : { ...request, set: { ...set, 'workload.avoid': kinds.join('+') } };

@@ -15,10 +15,11 @@ import { shrinkingOf } from '../shrink/load-shrinking.ts';
 import { shrinkSequence } from '../shrink/sequence-search.ts';
 import type { Waits } from '../trials/brief-calls.ts';
 import { type Candidate, scriptedPlan } from '../trials/edits.ts';
+import type { Property } from '../../generators/workload.ts';
 import type { Failure } from '../trials/failure.ts';
 import type { RunTrial } from '../trials/trial.ts';
 
-const failure: Failure = { kind: 'violation', model: 'data-integrity' };
+const failureOf = ({ workload }: Test): Failure => ({ kind: 'violation', model: (workload.property as Property).name });
 const shortWaits: Waits = { dump: seconds(1), settling: seconds(0.1), reply: seconds(1) };
 /** The seconds that the trials of one check may take. */
 const budget = { work: 90, timeUsed: () => 0 };
@@ -76,7 +77,7 @@ export async function findHang(
   const shrunk = await shrinkSequence({
     plan: test.plan,
     original: { nodes: test.plan.nodes, concurrency: 1, script: { ...script, actions } },
-    failure,
+    failure: failureOf(test),
     object: undefined,
     lastCommand: last.value,
     syntax,
@@ -87,12 +88,12 @@ export async function findHang(
     onChange: () => {},
   });
   if (shrunk === null) return null;
-  const timeout = await waitForReply(scriptedPlan(test.plan, shrunk.candidate), runTrial);
+  const timeout = await waitForReply(scriptedPlan(test.plan, shrunk.candidate), failureOf(test), runTrial);
   return timeout === null ? null : { candidate: shrunk.candidate, timeout };
 }
 
 /** Returns the timeout that a hang needs, or null if the command was answered or the script does not prove a hang. */
-async function waitForReply(plan: RunPlan, runTrial: RunTrial): Promise<Duration | null> {
+async function waitForReply(plan: RunPlan, failure: Failure, runTrial: RunTrial): Promise<Duration | null> {
   let timeout: Duration = timeouts.min;
   for (let run = 0; run < maxLongRuns && timeout <= timeouts.max; run++) {
     const times = { attemptTimeout: timeout, operationTimeout: nanoseconds(2 * timeout) };

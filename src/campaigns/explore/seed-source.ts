@@ -108,11 +108,13 @@ export class SeedSource {
   }
 
   #count(result: SeedResult): void {
-    const { comparisons } = result.commandTally?.counts ?? {};
+    const { comparisons, races } = result.commandTally?.counts ?? {};
     this.#counts.seeds++;
     this.#counts.failed += Number(isFailing(result));
     if (comparisons === undefined) this.#counts.operations += result.figures.operations;
-    else this.#counts.comparisons += comparisons.stable + comparisons.replicas + comparisons.rejected;
+    else
+      this.#counts.comparisons +=
+        comparisons.stable + comparisons.replicas + comparisons.rejected + (races?.checked ?? 0);
   }
 
   #draw(seed: number): PlanRequest {

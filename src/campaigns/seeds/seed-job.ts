@@ -8,7 +8,7 @@ import type { PlanRequest } from '../../run/plan/expand.ts';
 import type { Test } from '../../run/plan/plan.ts';
 import type { RunSettings } from '../../run/settings.ts';
 import type { Action, Script } from '../../run/plan/script.ts';
-import { readSequence } from '../../run/script/sequence.ts';
+import { keepLastCommand, readSequence } from '../../run/script/sequence.ts';
 import { namesObject } from '../../core/command-syntax.ts';
 import { runCommand } from '../../core/store-commands.ts';
 import type { StoreImages } from '../../environments/simulation/server/container/store-images.ts';
@@ -52,8 +52,9 @@ export interface RunResult extends SeedResult {
  */
 export function withScript(result: SeedResult, history: readonly HistoryEvent[], { plan }: Test): RunResult {
   if (!isFailing(result) && !mayHang(result)) return result;
-  const { unanswered, knownObjects = [] } = result.commandTally ?? {};
+  const { unanswered, knownObjects = [], isRace } = result.commandTally ?? {};
   const script = readSequence(history, plan, mayHang(result) ? (unanswered?.sentAt ?? Infinity) + 1 : Infinity);
+  if (isRace === true) return { ...result, script: keepLastCommand(script) };
   const isKnown = (action: Action): boolean =>
     action.type === 'call' && action.f === runCommand && knownObjects.some((one) => namesObject(action.value, one));
   return { ...result, script: { ...script, actions: script.actions.filter((action) => !isKnown(action)) } };

@@ -218,6 +218,7 @@ function addCommandCounts(one: CommandCounts | undefined, later: CommandCounts |
     commands: one.commands + later.commands,
     accepted: addCounts(one.accepted, later.accepted),
     comparisons: addCounts(one.comparisons, later.comparisons),
+    ...(one.races && later.races && { races: addCounts(one.races, later.races) }),
   };
 }
 

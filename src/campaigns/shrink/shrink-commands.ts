@@ -15,7 +15,7 @@ import { type RunPlan, scriptIn } from '../../run/plan/plan.ts';
 import { type FailureRate, type Script, faultsIn } from '../../run/plan/script.ts';
 import { formatScriptFile, scriptFile } from '../../run/results/stored-plan.ts';
 import { listTiming } from '../../run/script/recorded-failure.ts';
-import { readSequence } from '../../run/script/sequence.ts';
+import { keepLastCommand, readSequence } from '../../run/script/sequence.ts';
 import { note } from '../events.ts';
 import { type Waits, lengthen, measureWaits } from '../trials/brief-calls.ts';
 import { type Candidate, scriptedPlan } from '../trials/edits.ts';
@@ -39,7 +39,8 @@ const rateSample: FailureRate = { runs: 20, failures: 5 };
 /** Returns null if no sequence of the commands shows the failure. */
 export async function shrinkCommands(settings: Settings, session: ShrinkSession): Promise<ShrinkRunResult | null> {
   const { plan, failure, recorded } = settings;
-  const script = readSequence(recorded.history, plan, findFailureEnd(recorded.report, failure));
+  const all = readSequence(recorded.history, plan, findFailureEnd(recorded.report, failure));
+  const script = recorded.report.commandTally?.isRace === true ? keepLastCommand(all) : all;
   const original = { nodes: plan.nodes, concurrency: 1, script };
   await using places = new Places(settings, original, session.ended);
   return await new CommandShrinker(settings, session, places, original).shrink();

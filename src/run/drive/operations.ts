@@ -22,7 +22,7 @@ import type { Outcome } from '../../protocol/outcomes.ts';
 import { splitCall, splitOutcome } from '../../protocol/scans.ts';
 import { clientId } from '../../protocol/wire.ts';
 import { finalReadsBound } from '../plan/convergence-wait.ts';
-import { type Test, simulationSeed, systemOptionsOf, workloadPlanOf } from '../plan/plan.ts';
+import { type Test, isFaulty, simulationSeed, systemOptionsOf, workloadPlanOf } from '../plan/plan.ts';
 import type { JournalEntry } from '../history/journal.ts';
 import { Repeats } from './repeats.ts';
 import { loadOf } from '../plan/load.ts';
@@ -95,7 +95,12 @@ export function createOperations(
 ): Operations {
   const { plan, system, workload } = test;
   const random = seeded(simulationSeed(plan));
-  const workloadPlan = { ...workloadPlanOf(plan), convergesWithin: finalReadsBound(test), hasFailed: hooks.hasFailed };
+  const workloadPlan = {
+    ...workloadPlanOf(plan),
+    convergesWithin: finalReadsBound(test),
+    hasFailed: hooks.hasFailed,
+    hasFaults: isFaulty(test),
+  };
   const workloadRandom = random.fork('workload');
   const interpreter = new Interpreter({
     main: main ?? rate(loadOf(test).rate(plan), workload.generator(workloadPlan)),

@@ -3,14 +3,15 @@
  * plays rounds, each with one fault between two quiet points. Everything in which a run differs between the two is a
  * member of `Load`.
  */
+import { type RaceCommand, isRaceCommand, maxOvertimeSeconds, maxRaceSeconds } from '../../core/races/race.ts';
 import { type DumpRequest, maxDumpTime, readDump } from '../../core/store-commands.ts';
-import { type Duration, seconds } from '../../core/time.ts';
+import { type Duration, nanoseconds, seconds } from '../../core/time.ts';
 import type { Call } from '../../protocol/client.ts';
 import type { System } from '../../protocol/system.ts';
 import { type Statement, withRoundAdvice } from '../../report/reasons.ts';
 import type { EnvironmentFaults } from './fault-support.ts';
 import type { Defaults, RunPlan, Test } from './plan.ts';
-import { roundDefaults, validateRounds } from './rounds.ts';
+import { roundDefaults, validateRaces, validateRounds } from './rounds.ts';
 
 /** A layer above the plan keys its own tables by this name, such as the passes of shrinking. */
 export type LoadName = 'continuous' | 'rounds';
@@ -80,13 +81,15 @@ const continuous: Load = {
 /** Each round waits at least twice for the dumps to settle, for up to this many seconds. */
 const maxRealSettling = 2;
 
+const roundTimeouts: NonNullable<Load['timeouts']> = (plan, { f, value }) =>
+  f === readDump ? { ...plan, operationTimeout: maxDumpTime(value as DumpRequest) } : plan;
+
 const rounds: Load = {
   name: 'rounds',
   defaults: roundDefaults,
   validate: validateRounds,
   rate: () => Infinity,
-  timeouts: (plan, { f, value }) =>
-    f === readDump ? { ...plan, operationTimeout: maxDumpTime(value as DumpRequest) } : plan,
+  timeouts: roundTimeouts,
   quietPointTime: (plan, within) =>
     maxDumpTime({ settlesFor: seconds(Number(plan.workloadOptions['deadline'])), within }),
   suitsRealTime: (plan) => Number(plan.workloadOptions['deadline']) <= maxRealSettling,
@@ -102,8 +105,25 @@ const rounds: Load = {
   tracesFailures: false,
 };
 
+/** One call runs a race many times, so it gets that time in addition to the timeout of a single command. */
+function extendTimeouts({ attemptTimeout, operationTimeout }: RunPlan, command: RaceCommand) {
+  const extra = seconds(maxRaceSeconds(command) + maxOvertimeSeconds);
+  return {
+    attemptTimeout: nanoseconds(attemptTimeout + extra),
+    operationTimeout: nanoseconds(operationTimeout + extra),
+  };
+}
+
+/** Races need no fault, and wait for quiet points only around the faults that they get. */
+const races: Load = {
+  ...rounds,
+  defaults: (...inputs) => ({ ...roundDefaults(...inputs), nemesis: ['none'] }),
+  validate: validateRaces,
+  timeouts: (plan, call) => (isRaceCommand(call.value) ? extendTimeouts(plan, call.value) : roundTimeouts(plan, call)),
+};
+
 export const loadOf = ({ workload }: Pick<Test, 'workload'>): Load =>
-  workload.hasRounds === true ? rounds : continuous;
+  workload.hasRaces === true ? races : workload.hasRounds === true ? rounds : continuous;
 
 /** Whether the store must be shown to be the run's own, because the user has not declared its data disposable. */
 export const needsOwnData = (test: Test): boolean =>

@@ -1,4 +1,4 @@
-/** The defaults and the restrictions of a run whose workload has rounds, which is the workload `commands`. */
+/** The defaults and the restrictions of a run whose workload has rounds, which are `commands` and `races`. */
 import { traitsOf } from '../../core/environment-traits.ts';
 import { UnsupportedError, UsageError } from '../../core/errors.ts';
 import { adminFunctions } from '../../protocol/store-accessors.ts';
@@ -29,6 +29,15 @@ export function roundDefaults(
   };
 }
 
+export function validateRaces(test: Test): void {
+  validateRounds(test);
+  const { system } = test;
+  if (system.kind === 'store' && system.commands?.races === undefined)
+    throw new UnsupportedError(
+      `The workload races must empty the store before each run. Add ${system.commands?.isService === true ? 'reset' : 'commands.reset'}(client) to the definition of ${system.name}.`,
+    );
+}
+
 export function validateRounds({ plan, system, workload }: Test): void {
   const subject = `The workload ${workload.name}`;
   if (system.kind !== 'store' || system.commands === undefined)
@@ -40,9 +49,7 @@ export function validateRounds({ plan, system, workload }: Test): void {
       `${subject} deletes data and changes settings, so it runs only on nodes that harness has created for the run. Remove --nodes or --env kubernetes, or choose another workload.`,
     );
   if (plan.concurrency !== 1)
-    throw new UsageError(
-      `${subject} sends one command at a time, so that it can take dumps between them. Remove --concurrency.`,
-    );
+    throw new UsageError(`${subject} has one client, which takes dumps between its calls. Remove --concurrency.`);
   if (plan.pattern.kind !== 'long' && !hasFixedFaults(plan))
     throw new UsageError(`${subject} times its own faults. Remove --fault-pattern.`);
   // Report a mistake in the user's file before the nodes start. A script has its own copy of the commands.

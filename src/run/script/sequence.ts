@@ -50,6 +50,13 @@ function listFaultSteps(marks: readonly MarkEvent[], nodes: RunPlan['nodes']): r
   });
 }
 
+/** Keeps only the first quiet point, which shows that the store has started, and the last command. */
+export function keepLastCommand(script: Script): Script {
+  const calls = script.actions.filter((action) => action.type === 'call');
+  const kept = [calls.find(({ f }) => f === readDump), calls.findLast(({ f }) => f === runCommand)];
+  return { ...script, actions: kept.flatMap((action) => (action === undefined ? [] : { ...action, at })), end: { at } };
+}
+
 /** Returns the steps that had started by the time `until`. It omits the commands that reached no node. */
 export function readSequence(history: readonly HistoryEvent[], plan: RunPlan, until: number): Script {
   const operations = operationsIn(history).filter(

@@ -2,6 +2,7 @@
 import { formatCommand } from '../../core/command-syntax.ts';
 import { findLoginDenial, ignoreErrors, messageOf } from '../../core/errors.ts';
 import type { Json } from '../../core/json.ts';
+import { isRaceCommand } from '../../core/races/race.ts';
 import type { Random } from '../../core/random.ts';
 import { formatUuid } from '../../core/uuid.ts';
 import {
@@ -16,7 +17,10 @@ import type { RequestBody, ResponseBody } from '../../protocol/wire.ts';
 import type { CommandFields, CommandHooks } from './command-fields.ts';
 import { createFileReader, withFileCommands } from './command-file.ts';
 import { type CanonicalDump, InvalidDump, TooManyObjects, canonicalize } from './dumps.ts';
-import { guardGenerator } from './generator-calls.ts';
+import { guardGenerator, guardRaceGenerator } from './generator-calls.ts';
+import { type RaceConnection, type RaceRequest, callRace, findRaceHooks } from './race-calls.ts';
+import { describeRaceCommands } from './races/default-races.ts';
+import type { RaceHooks } from './races/race-hooks.ts';
 
 /** The fields of a definition that the workload uses. */
 export interface CommandDefinition<C, Address> extends CommandFields<C, Address> {
@@ -75,15 +79,28 @@ export function findCommands<C, Address>(store: CommandDefinition<C, Address>): 
     },
     run: async (client, { type, input, id }) => await operations[type]?.call(client, input as never, id),
     format: ({ type, input }) => `${type}(${input === null ? '' : JSON.stringify(input)})`,
+    ...(store.reset && { reset: store.reset }),
   };
   return hooks;
 }
 
+function findRaces<C, Address>(store: CommandDefinition<C, Address>): RaceHooks<C, Address> | undefined {
+  const hooks = findCommands(store);
+  return hooks && store.dump && findRaceHooks(hooks, store.dump);
+}
+
 export function describeSupport<C, Address>(store: CommandDefinition<C, Address>): CommandSupport | undefined {
   const syntax = findCommands(store);
+  const races = findRaces(store);
   return (
     syntax && {
-      syntax: guardGenerator(syntax),
+      syntax: guardGenerator({ ...syntax, ...(races && describeRaceCommands(syntax, races)) }),
+      ...(races && {
+        races: {
+          syntax: guardRaceGenerator(races),
+          unguardedGenerator: (random, description) => races.generator(random, description),
+        },
+      }),
       unguardedGenerator: (random, description) => syntax.generator(random, description),
       isService: usesOperations(store),
       hasPosition: store.position !== undefined,
@@ -95,19 +112,12 @@ export function describeSupport<C, Address>(store: CommandDefinition<C, Address>
   );
 }
 
-export interface CommandConnection<C, Address> {
+export interface CommandConnection<C, Address> extends RaceConnection<C, Address> {
   readonly client: C;
-  readonly address: Address;
   /** Returns the node's replication group, which is empty if the store has only one, and whether the node leads it. */
   readonly findGroup: () => Promise<{ readonly group: string; readonly leads: boolean }>;
-  /** Opens and closes another connection to the node. */
-  readonly reconnect: () => Promise<void>;
   /** Runs a hook whose result is shown in reports, and removes all secrets from that result. */
   readonly quote: <T>(code: () => Promise<T>) => Promise<T>;
-  /** Throws if a result is an unsuccessful HTTP response. */
-  readonly checkResult: (result: unknown) => void;
-  /** Whether an error is the store's rejection of a command, and not a redirect or a lost connection. */
-  readonly isRejection: (error: unknown) => boolean;
 }
 
 /** The limits in characters. They only keep a huge error or reply from filling the history. */
@@ -154,6 +164,7 @@ export async function callCommandHook<C, Address>(
   const reply = (result: Json): ResponseBody => ({ type: `${type}_ok`, result });
   if (type === describeCommands) return reply((await hooks.describe?.(client, address)) ?? null);
   try {
+    if (type === runCommand && isRaceCommand(value)) return reply(await race(store, connection, value as RaceRequest));
     if (type === runCommand) return reply(await runAndInspect(hooks, connection, value));
     return reply(await connection.quote<Json>(() => (value === 'verify' ? verify : dump)(store, connection)));
   } catch (error) {
@@ -165,6 +176,20 @@ export async function callCommandHook<C, Address>(
     if (type === runCommand) return reply({ result: { rejected: text, isAtomic: false, isInternal: true } });
     return reply(value === 'verify' ? { problem: text } : { error: text, isRefused: false, isInternal: true });
   }
+}
+
+async function race<C, Address>(
+  store: CommandDefinition<C, Address>,
+  connection: CommandConnection<C, Address>,
+  request: RaceRequest,
+): Promise<CommandReply> {
+  const racing = {
+    hooks: findRaces(store) as RaceHooks<C, Address>,
+    isService: usesOperations(store),
+    mayDiffer: store.mayDiffer ?? {},
+    isInternalError: (error: unknown) => findCommands(store)?.isInternalError?.(error) === true,
+  };
+  return { result: await connection.quote(() => callRace(racing, connection, request)) };
 }
 
 async function verify<C, Address>(
@@ -201,11 +226,13 @@ const accountChange =
  */
 async function findLockout<C, Address>(
   hooks: CommandHooks<C, Address>,
-  { reconnect }: CommandConnection<C, Address>,
+  { node, open, close }: CommandConnection<C, Address>,
   command: Json,
 ): Promise<string | undefined> {
   if (!isFileCommand(command) || !accountChange.test(JSON.stringify(command.command))) return undefined;
-  const denial = await reconnect().then(() => undefined, findLoginDenial);
+  const denial = await open(node)
+    .then(({ client }) => close(client))
+    .then(() => undefined, findLoginDenial);
   const quoted = formatCommand(hooks, command).slice(0, maxQuotedCommand);
   return denial && `After “${quoted}”, the store rejects harness's own login: ${denial}. Remove that command.`;
 }

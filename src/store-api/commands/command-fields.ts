@@ -1,6 +1,7 @@
 /** The fields with which a store's definition supports the workload `commands`. */
 import type { Json } from '../../core/json.ts';
 import type { CommandSyntax, Dump, ObjectChange } from '../../core/store-commands.ts';
+import type { RaceHooks } from './races/race-hooks.ts';
 
 export interface CommandHooks<C, Address, Command = Json, Description = Json> extends CommandSyntax<
   Command,
@@ -14,7 +15,7 @@ export interface CommandHooks<C, Address, Command = Json, Description = Json> ex
   /**
    * Runs a command. Returning means that the store accepted it. Throw `Refused` if the store rejected it, and `Redirect`
    * if another node must run it. Any other error leaves the outcome unknown. The history records the returned value
-   * if it is JSON, but no rule reads it.
+   * if it is JSON. Only the workload `races` compares it.
    */
   run(client: C, command: Command, address: Address): Promise<unknown>;
   /** Whether the store guarantees that this command changes nothing if it is rejected. Default: false. */
@@ -31,6 +32,12 @@ export interface CommandHooks<C, Address, Command = Json, Description = Json> ex
    * as the columns of its tables, or nothing if the command cannot have changed that.
    */
   inspect?(client: C, command: Command): Promise<Json | undefined>;
+  /** Empties the store. The workload `races` needs it, and calls it before each run. Throw `Redirect` on a replica. */
+  reset?(client: C, address: Address): Promise<unknown>;
+  /** Removes what may differ between two runs from a reply of `run`, such as an id or a time. Only `races` compares replies. */
+  normalizeReply?(reply: never, command: Command): unknown;
+  /** The hooks that differ in the workload `races`. The built-in clients have them. */
+  readonly races?: Partial<Omit<RaceHooks<C, Address>, 'reset'>>;
   /** Splits the text of a user's file into commands, for `--set file=PATH`. Every line ends with `\n`. */
   parse?(text: string): Iterable<FileEntry<Command>>;
   /** The suffix of the files that are read from a folder, such as `.sql`. Default: all files are read. */
@@ -79,6 +86,8 @@ export interface CommandFields<C, Address> {
    * no dumps by design, such as an arbiter.
    */
   dump?(client: C, address: Address): Promise<Dump | null>;
+  /** Restores the initial data of a service with `operations`, for `--workload races`. A store has `commands.reset` instead. */
+  reset?(client: C, address: Address): Promise<unknown>;
   /**
    * Describes the user data in all databases that the commands can reach, such as `2 keys`, without quoting it. Returns
    * nothing if there is none, or if it lies in `address.folder`. Default: the objects in the dump that are not empty.

@@ -1,5 +1,6 @@
 /** Brings the result of a `dump` hook into a canonical form, and compares two dumps. */
 import { createHash } from 'node:crypto';
+import type { RaceData } from '../../core/races/race.ts';
 import { redactCut } from '../../core/secrets.ts';
 import type { Difference, Digests, FacetRow } from '../../core/store-commands.ts';
 import { excerpt, findPart, markDifferences } from './value-differences.ts';
@@ -97,6 +98,20 @@ export const withoutExpiring = (dump: CanonicalDump, within: number): CanonicalD
 
 const withoutLifetime = (facets: Readonly<Record<string, string>>): typeof facets =>
   Object.fromEntries(Object.entries(facets).filter(([facet]) => facet !== lifetime));
+
+/** Drops the objects that may expire at any time, and the lifetime of the others. */
+export const withoutLifetimes = (dump: CanonicalDump): RaceData =>
+  Object.fromEntries(
+    Object.entries(dump).flatMap(([name, facets]) => (facets === null ? [] : [[name, withoutLifetime(facets)]])),
+  );
+
+/** Returns the canonical JSON of any value that a driver may return. */
+export function toCanonicalReply(reply: unknown): string {
+  const text = JSON.stringify(reply ?? null, (_, value: unknown) =>
+    typeof value === 'bigint' ? String(value) : value,
+  );
+  return toCanonical(JSON.parse(text), 'the reply');
+}
 
 const toDigest = (text: string): string => (text.length > maxDigestLength ? `#${hash(text)}` : text);
 

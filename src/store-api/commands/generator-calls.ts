@@ -2,7 +2,8 @@
 import { Script, createContext } from 'node:vm';
 import { listKindsIn } from '../../core/command-syntax.ts';
 import type { Json } from '../../core/json.ts';
-import { seeded } from '../../core/random.ts';
+import type { RaceSyntax } from '../../core/races/race-syntax.ts';
+import { type Random, seeded } from '../../core/random.ts';
 import type { CommandSyntax } from '../../core/store-commands.ts';
 
 /** A draw takes microseconds. The limit is short, because Ctrl-C has no effect until it has passed. */
@@ -22,7 +23,7 @@ function callWithLimit<T>(call: () => T): T {
   }
 }
 
-function start(syntax: CommandSyntax, ...inputs: Parameters<CommandSyntax['generator']>) {
+function start<Draw>(syntax: { generator(random: Random, description: Json): Draw }, ...inputs: [Random, Json]): Draw {
   const draw = callWithLimit(() => syntax.generator(...inputs));
   if (typeof draw !== 'function') throw new TypeError(`it returned ${String(draw)}`);
   return draw;
@@ -39,6 +40,15 @@ export function* sampleKinds(syntax: CommandSyntax, description: Json, inspected
     yield* commands.flatMap((command) => listKindsIn(syntax, command));
   }
 }
+
+/** Returns the same hooks, with a time limit on the generator. */
+export const guardRaceGenerator = (syntax: RaceSyntax): RaceSyntax => ({
+  ...syntax,
+  generator(random, description) {
+    const draw = start(syntax, random, description);
+    return (names) => callWithLimit(() => draw(names));
+  },
+});
 
 /** Returns the same hooks, with a time limit on the generator, and with the default of `kinds`. */
 export const guardGenerator = (syntax: CommandSyntax): CommandSyntax => ({

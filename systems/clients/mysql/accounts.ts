@@ -5,7 +5,7 @@
 import type { Connection } from 'mariadb';
 import type { Dump } from '../../../src/core/store-commands.ts';
 import type { StoreAddress } from '../../../src/store-api/definition.ts';
-import { listAddresses } from '../primary.ts';
+import { listAddresses } from '../../../src/store-api/reach.ts';
 import { connect, errnoOf } from './connection.ts';
 
 /** For each run, the names of the accounts that its commands have created. The clients of all nodes share them. */

@@ -1,5 +1,5 @@
 /** The hooks of the workload `commands` for MySQL and MariaDB. */
-import type { SqlError } from 'mariadb';
+import type { SqlError, UpsertResult } from 'mariadb';
 import { messageOf } from '../../../src/core/errors.ts';
 import type { Json } from '../../../src/core/json.ts';
 import type { StoreAddress } from '../../../src/store-api/definition.ts';
@@ -14,6 +14,7 @@ import { type Session, connect } from './connection.ts';
 import type { ResendGuard } from './proxysql.ts';
 
 export interface CommandClient extends Pick<ResendGuard, 'annotate'> {
+  readonly main: Session;
   /** The commands have their own connection, so that their settings and temporary tables cannot affect a dump. */
   readonly session: LazyConnection<Session>;
   readonly reader: LazyConnection<Session>;
@@ -44,7 +45,7 @@ export function createConnections(main: Session, address: StoreAddress): Omit<Co
     reader.close();
     main.close();
   }
-  return { session, reader, address, close };
+  return { main, session, reader, address, close };
 }
 
 /**
@@ -96,7 +97,28 @@ const listPositionQueries = (isReplica: boolean): readonly string[] => [
 /** The bit SERVER_STATUS_IN_TRANS of the status that the server sends with each reply. */
 const inTransaction = 1;
 
-const fields = sqlCommands<CommandClient>({ dialect, query, read });
+/** The clients whose main connection is ready for races. */
+const racing = new WeakSet<CommandClient>();
+
+const deadlock = 1213;
+
+/** Uses the main connection, which has the settings that the claim needs. No race runs during a fault, so a deadlock is definite. */
+async function querySession(own: CommandClient, sql: string): Promise<readonly Json[][]> {
+  const { connection, database } = own.main;
+  if (!racing.has(own)) {
+    if (await own.isReplica()) throw new Redirect('the node is a replica');
+    if (database === undefined) await connection.query(`use ${tableOf(own.address)}`);
+    racing.add(own);
+  }
+  const result = await connection
+    .query<Json[][] | UpsertResult>({ sql, rowsAsArray: true, typeCast: (column) => toText(column.buffer()) })
+    .catch((error: SqlError) =>
+      error.errno === deadlock ? Promise.reject(new Refused(error.sqlMessage ?? '')) : reject(error),
+    );
+  return Array.isArray(result) ? result : [[result.affectedRows]];
+}
+
+const fields = sqlCommands<CommandClient>({ dialect, query, read, querySession });
 
 const ignoreRejection = (error: unknown): void => {
   if (!isRefused(error)) throw error;

@@ -6,7 +6,8 @@ import type { ClientDefinition, StoreAddress, StoreClient } from '../../../src/s
 import { Redirect } from '../../../src/store-api/failures.ts';
 import { databaseOption, loginOptions } from '../login.ts';
 import { firstAnswer, optional } from '../optional.ts';
-import { atPrimary, listAddresses, withClient } from '../primary.ts';
+import { listAddresses } from '../../../src/store-api/reach.ts';
+import { atPrimary, withClient } from '../primary.ts';
 import {
   type Statements,
   isolationLevel,

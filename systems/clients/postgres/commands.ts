@@ -99,10 +99,17 @@ async function read(own: CommandClient, text: string): Promise<readonly Json[][]
   return (await reader.query<Json[]>({ text, rowMode: 'array' }).catch(rejectRead)).rows;
 }
 
+async function querySession(own: CommandClient, sql: string): Promise<readonly Json[][]> {
+  await own.requirePrimary();
+  const { fields, rows, rowCount } = await execute(own.connection, sql).catch(reject);
+  return fields.length === 0 ? [[rowCount]] : rows.map((row) => Object.values(row));
+}
+
 const fields = sqlCommands<CommandClient>({
   dialect: { ...dialect, isInternalError: (error) => dialect.isInternalError(error) || isFileError(error.cause) },
   query,
   read,
+  querySession,
 });
 
 export const postgresCommands: SqlFields<CommandClient> = {

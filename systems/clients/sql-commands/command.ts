@@ -34,7 +34,7 @@ const objectTypes =
   /\b(?:(?:MATERIALIZED|VIRTUAL) )?(?:TABLE|INDEX|VIEW|TRIGGER|FUNCTION|PROCEDURE|SEQUENCE|TYPE|DOMAIN|SCHEMA|DATABASE|EXTENSION)\b/;
 
 /** Returns a name such as `INSERT`, `CREATE INDEX`, `ALTER TABLE RENAME` or `PRAGMA page_size`. */
-function kindOfStatement(statement: string): string {
+export function kindOfStatement(statement: string): string {
   const start = statement.slice(0, 200).toUpperCase();
   const [verb = 'SQL', next = ''] = start.replace(/^\/\*M?!\d*/, '').match(/[A-Z_]+/g) ?? [];
   if (verb === 'PRAGMA') return `PRAGMA ${next.toLowerCase()}`;

@@ -56,7 +56,48 @@ export interface SqlDialect {
   mayBeRejection?(error: Error): boolean;
   readonly mayDiffer?: { readonly [facet: string]: string };
   readonly shell: SqlShell;
+  /** Missing if the dialect does not support the workload `races`. */
+  readonly races?: RaceDialect;
 }
+
+/** The statements of a race use the tables `t (id, a, b)` and `c (id, p)`. */
+export interface RaceDialect {
+  /** The strongest isolation that the engine has in all of its modes. */
+  readonly model: 'serializable' | 'snapshot-isolation';
+  /** Returns the first statements of each connection. `level` is an isolation level, such as `repeatable read`. */
+  session?(level: string): readonly string[];
+  /** The settings that make the engine end a deadlock sooner. Their errors are ignored. */
+  readonly shortLockWaits?: readonly string[];
+  /** A query for the mode of the database, and the statement that starts a transaction in some modes. Default: `BEGIN`. */
+  readonly modeQuery?: string;
+  readonly beginByMode?: { readonly [mode: string]: string };
+  readonly hasSavepoints: boolean;
+  readonly commitsBeforeSchemaChange?: true;
+  /** The clauses that turn an `INSERT` into an upsert. */
+  readonly upserts: readonly string[];
+  /** Statements that change no data. */
+  readonly maintenance: readonly string[];
+  /** The changes of the schema that not every engine has. */
+  readonly schemaChanges: readonly Statement[];
+}
+
+/** A promise about one column of a table. `references` refers to the column `id` of the table `t`. */
+export type Constraint = {
+  readonly kind: 'unique' | 'not null' | 'references';
+  readonly table: string;
+  readonly column: string;
+};
+
+/** A statement of a race. */
+export type Statement = {
+  readonly sql: string;
+  /** Set if the rows of the reply are compared. */
+  readonly hasReply?: true;
+  /** The constraints that hold once the statement has been committed. */
+  readonly adds?: readonly Constraint[];
+  /** Set for a statement of the setup that inserts rows. */
+  readonly fills?: true;
+};
 
 /** What the script of a bug report must know about an engine's own programs. Patterns are extended regular expressions. */
 export interface SqlShell {

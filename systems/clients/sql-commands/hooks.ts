@@ -1,4 +1,4 @@
-/** The hooks of the workload `commands` for any SQL engine. */
+/** The hooks of the workloads `commands` and `races` for any SQL engine. */
 import { joinNames } from '../../../src/core/format.ts';
 import type { Json } from '../../../src/core/json.ts';
 import type { CommandFields, CommandHooks } from '../../../src/store-api/commands/command-fields.ts';
@@ -10,6 +10,7 @@ import { type SqlCommand, format, kindOf, listParts, runSql } from './command.ts
 import type { Query, Reader, SqlDialect } from './dialect.ts';
 import { parseSql } from './file.ts';
 import { type Table, createGenerator, toTables } from './generator.ts';
+import { createRaceHooks, findModel } from './races/hooks.ts';
 import { writeScript } from './shell-script.ts';
 import { simplify } from './simplify.ts';
 
@@ -25,6 +26,11 @@ export interface SqlEngine<C> {
    * value. Default: `query`.
    */
   read?(client: C, sql: string): ReturnType<Query>;
+  /**
+   * Like `query`, for the workload `races`, which opens one client for each session. It must use a connection that no other
+   * client shares. For an `INSERT`, `UPDATE` or `DELETE`, return the number of changed rows as `[[count]]`.
+   */
+  querySession?(client: C, sql: string): ReturnType<Query>;
   /** Matches the errors that the dialect takes for internal ones, but with which this engine only refuses a statement. */
   readonly ordinaryErrors?: RegExp;
 }
@@ -51,15 +57,18 @@ async function findUserData(dialect: SqlDialect, reader: Reader, address: StoreA
 /** Returns the fields `commands`, `dump`, `verify`, `findUserData` and `mayDiffer` of a store's definition. */
 export function sqlCommands<C>(engine: SqlEngine<C>): SqlFields<C> {
   const { dialect, ordinaryErrors } = engine;
+  const races = engine.querySession && dialect.races;
   const isInternalError = (error: unknown): boolean =>
     isRefused(error) && dialect.isInternalError(error) && ordinaryErrors?.test(error.message) !== true;
   const ignoreRejection = (error: unknown): undefined => {
     if (!isRefused(error) || isRedirect(error) || isInternalError(error)) throw error;
   };
-  function readerOf(client: C): Reader {
-    const read: Query = (sql) => (engine.read === undefined ? engine.query(client, sql) : engine.read(client, sql));
-    return { read, tryRead: (sql) => read(sql).catch(ignoreRejection) };
-  }
+  const toReader = (read: Query): Reader => ({ read, tryRead: (sql) => read(sql).catch(ignoreRejection) });
+  const readerOf = (client: C): Reader =>
+    toReader((sql) => (engine.read === undefined ? engine.query(client, sql) : engine.read(client, sql)));
+  const { reset, ...raceHooks } = races
+    ? createRaceHooks<C>(races, (client) => toReader((sql) => engine.querySession!(client, sql)))
+    : {};
   async function prepare(client: C): Promise<void> {
     for (const sql of dialect.preparation ?? []) await engine.query(client, sql).catch(ignoreRejection);
   }
@@ -74,7 +83,12 @@ export function sqlCommands<C>(engine: SqlEngine<C>): SqlFields<C> {
       return await dialect.verify?.(readerOf(client));
     });
   const commands: CommandHooks<C, StoreAddress, SqlCommand> = {
-    describe: (client) => prepare(client).then(() => null),
+    async describe(client, address) {
+      await prepare(client);
+      if (races === undefined) return null;
+      const [[mode = ''] = []] = (races.modeQuery && (await readerOf(client).tryRead(races.modeQuery))) || [];
+      return { model: findModel(races, address), mode };
+    },
     generator(random) {
       const draw = createGenerator(dialect.grammar, random);
       return (_names, tables: Json) => draw(tables as readonly Table[] | null);
@@ -105,6 +119,7 @@ export function sqlCommands<C>(engine: SqlEngine<C>): SqlFields<C> {
     scriptJudges: true,
     parse: (text) => parseSql(text, dialect),
     fileSuffix: '.sql',
+    ...(reset && { reset, races: raceHooks as never }),
   };
   return {
     commands,

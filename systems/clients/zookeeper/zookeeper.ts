@@ -10,7 +10,8 @@ import { Refused } from '../../../src/store-api/failures.ts';
 import { isStaleRead } from '../evidence.ts';
 import { library } from '../library.ts';
 import { connectTimeoutMs } from '../login.ts';
-import { listAddresses, withClient } from '../primary.ts';
+import { listAddresses } from '../../../src/store-api/reach.ts';
+import { withClient } from '../primary.ts';
 
 export interface ZookeeperClient extends Required<Pick<StoreClient, 'read' | 'write' | 'cas' | 'insert' | 'close'>> {
   readonly connection: Client;

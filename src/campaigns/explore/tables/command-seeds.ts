@@ -77,7 +77,7 @@ function scaleRounds(base: PlanRequest, test: Test, size: number): Settings {
   if (size === 1 || rounds !== undefined || file !== undefined) return {};
   return {
     'workload.rounds': Math.ceil(size * Number(test.plan.workloadOptions['rounds'])),
-    ...(size > 1 && burst === undefined && { 'workload.burst': shortBurst }),
+    ...(size > 1 && burst === undefined && 'burst' in test.plan.workloadOptions && { 'workload.burst': shortBurst }),
   };
 }
 

@@ -3,11 +3,12 @@ import type { Etcd3, IHashKVResponse } from 'etcd3';
 import { pluralize } from '../../../../src/core/format.ts';
 import type { CommandFields } from '../../../../src/store-api/commands/command-fields.ts';
 import type { StoreAddress } from '../../../../src/store-api/definition.ts';
-import { Redirect, Refused } from '../../../../src/store-api/failures.ts';
+import { Redirect } from '../../../../src/store-api/failures.ts';
 import { withTexts } from '../../reply-texts.ts';
 import { dumpMember } from './dump.ts';
 import { generator } from './generator.ts';
-import { type Body, type EtcdCommand, encodeBody, hasRevision, senders, simplify } from './requests.ts';
+import { races, reset } from './races.ts';
+import { type Body, type EtcdCommand, classify, encodeBody, hasRevision, senders, simplify } from './requests.ts';
 import { writeScript } from './shell-script.ts';
 import { readStoredLeases } from './stored-leases.ts';
 
@@ -16,18 +17,12 @@ interface Client {
   readonly open: (url: string) => Etcd3;
 }
 
-/** The gRPC statuses with which etcd rejects a request. After any other error, the request may still take effect. */
-const rejections = /\b(?:INVALID_ARGUMENT|OUT_OF_RANGE|NOT_FOUND|FAILED_PRECONDITION|ALREADY_EXISTS)\b/;
-
 async function run({ connection }: Client, { type, body }: EtcdCommand): Promise<unknown> {
   const request = encodeBody(body, {
     bytes: (bytes) => bytes,
     revision: await findRevisions(connection, body),
   });
-  const reply = await senders[type](connection, request as never).catch((error: Error) => {
-    if (error.message.includes('No connection established')) throw new Redirect(error.message);
-    throw rejections.test(error.message) ? new Refused(error.message.replace(/.*etcdserver: /, '')) : error;
-  });
+  const reply = await senders[type](connection, request as never).catch(classify);
   // The header is the same for most requests, and would hide the rest of a reply in a report.
   return withTexts({ ...(reply as object), header: undefined });
 }
@@ -91,7 +86,7 @@ async function findUserData({ connection }: Client): Promise<string | undefined>
   return users.length > 0 ? pluralize(users.length, 'user') : undefined;
 }
 
-export const etcdCommands: Required<Omit<CommandFields<Client, StoreAddress>, 'mayDiffer'>> = {
+export const etcdCommands: Required<Omit<CommandFields<Client, StoreAddress>, 'mayDiffer' | 'reset'>> = {
   commands: {
     generator,
     run,
@@ -102,6 +97,8 @@ export const etcdCommands: Required<Omit<CommandFields<Client, StoreAddress>, 'm
     scriptJudges: true,
     notation:
       'A command is a path below `/v3/` and the JSON to post to it. The fields `key`, `range_end` and `value` are shown as text, and must be sent in Base64. `<revision+N>` is the current revision plus N.',
+    reset,
+    races: races as never,
     onlyIfNamed: true,
   },
   dump: ({ connection }) => dumpMember(connection),

@@ -1,6 +1,7 @@
 /** The commands of the workload `commands` for etcd. Each is a request, named by its path in etcd's JSON gateway. */
 import type { Etcd3 } from 'etcd3';
 import type { Json } from '../../../../src/core/json.ts';
+import { Redirect, Refused } from '../../../../src/store-api/failures.ts';
 
 /**
  * The fields of a request. Keys and values are texts in which each character stands for one byte. `<x*N>` is N times the
@@ -31,6 +32,14 @@ export const senders: { readonly [Type in RequestType]: (connection: Etcd3, body
   'auth/role/grant': ({ auth }, body) => auth.roleGrantPermission(body),
   'auth/role/revoke': ({ auth }, body) => auth.roleRevokePermission(body),
 };
+
+/** The gRPC statuses with which etcd rejects a request. After any other error, the request may still take effect. */
+const rejections = /\b(?:INVALID_ARGUMENT|OUT_OF_RANGE|NOT_FOUND|FAILED_PRECONDITION|ALREADY_EXISTS)\b/;
+
+export function classify(error: Error): never {
+  if (error.message.includes('No connection established')) throw new Redirect(error.message);
+  throw rejections.test(error.message) ? new Refused(error.message.replace(/.*etcdserver: /, '')) : error;
+}
 
 /** Says how to write the bytes and the revisions of a request. */
 export interface Encoding {

@@ -216,4 +216,4 @@ export class ArgumentDraws {
 
 const isTimeout = ({ name, token }: Argument): boolean => name === 'timeout' || token === 'BLOCK';
 
-const mayBlock = (command: CommandDescription): boolean => command.arguments?.some(isTimeout) === true;
+export const mayBlock = (command: CommandDescription): boolean => command.arguments?.some(isTimeout) === true;

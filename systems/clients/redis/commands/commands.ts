@@ -10,6 +10,7 @@ import { type ServerDescription, describeServer, hasOwnConfiguration } from './d
 import { dumpServer, listDatabases, mayDiffer, readFunctions } from './dump.ts';
 import { parse } from './file.ts';
 import { generator } from './generator.ts';
+import { races, reset } from './races.ts';
 import { askerOf, encode, fieldsOf, textOf } from './replies.ts';
 import { withTexts } from '../../reply-texts.ts';
 import { writeScript } from './shell-script.ts';
@@ -105,7 +106,7 @@ async function findUserData({ server }: Connection, address: StoreAddress): Prom
   return isOwn ? undefined : joinNames(found);
 }
 
-export const redisCommands: Required<CommandFields<CommandClient, StoreAddress>> = {
+export const redisCommands: Required<Omit<CommandFields<CommandClient, StoreAddress>, 'reset'>> = {
   commands: {
     async describe({ server, isCluster }, address) {
       if (isCluster)
@@ -124,6 +125,8 @@ export const redisCommands: Required<CommandFields<CommandClient, StoreAddress>>
     scriptJudges: true,
     parse,
     fileSuffix: '.redis',
+    reset,
+    races: races as never,
     onlyIfNamed: true,
   },
   dump: ({ server }) => dumpServer(askerOf(server)).catch(classify),

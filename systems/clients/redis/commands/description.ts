@@ -29,6 +29,8 @@ export type CommandDescription = {
 
 export type ServerDescription = {
   readonly commands: readonly CommandDescription[];
+  /** The commands on keys that the server flags as reads. */
+  readonly reads: readonly CommandDescription[];
   /** The settings that may be changed, with their current values. */
   readonly settings: { readonly [name: string]: string };
   readonly omitted: readonly string[];
@@ -103,17 +105,19 @@ export async function hasOwnConfiguration(ask: Ask, address: StoreAddress): Prom
 }
 
 /**
- * Returns the server's safe write commands and settings. It runs `CONFIG REWRITE` to test whether settings survive a
+ * Returns the server's safe commands and settings. It runs `CONFIG REWRITE` to test whether settings survive a
  * restart. The option `commandDocs` may name a file with another server's reply to `COMMAND DOCS`.
  */
 export async function describeServer(ask: Ask, address: StoreAddress): Promise<ServerDescription> {
   const docsFile = String(address.options['commandDocs'] ?? '');
   const docs: Docs = new Map(listDocs(docsFile === '' ? await ask('COMMAND', 'DOCS') : await readDocs(docsFile)));
-  const writes = itemsOf(await ask('COMMAND'))
+  const all = itemsOf(await ask('COMMAND'))
     .flatMap((entry) => [entry, ...itemsOf(itemsOf(entry)[9])])
     .map(itemsOf)
-    .filter(([, , flags]) => itemsOf(flags).includes('write'))
-    .flatMap(([listed, arity, flags]) => {
+    .filter(([, , flags]) =>
+      itemsOf(flags).some((flag) => flag === 'write' || flag === 'readonly' || flag === 'read-only'),
+    )
+    .flatMap(([listed, arity, flags, firstKey]) => {
       const name = textOf(listed).toLowerCase();
       const subcommands = [...docs.keys()].filter((other) => other.startsWith(`${name}|`) && !other.endsWith('|help'));
       const mayHang = blockingCommands.test(name) && docs.get(name)?.['arguments'] === undefined;
@@ -121,11 +125,15 @@ export async function describeServer(ask: Ask, address: StoreAddress): Promise<S
         !unsafeCommands.test(name) && !unspecified.test(name) && !mayHang && !itemsOf(flags).includes('admin');
       return (subcommands.length > 0 ? subcommands : [name]).map((one) => ({
         isSafe,
+        isWrite: itemsOf(flags).includes('write'),
+        // Kvrocks also flags commands such as COMPACT as reads.
+        hasKey: firstKey !== 0 || itemsOf(flags).includes('movablekeys'),
         command: describeCommand(one, Number(arity), docs),
       }));
     })
     // The server lists its commands in the order of a hash table, which differs from run to run.
     .toSorted((one, other) => (one.command.name < other.command.name ? -1 : 1));
+  const writes = all.filter(({ isWrite }) => isWrite);
   const omitted = writes
     .filter(({ isSafe, command }) => !isSafe && command.name !== 'eval')
     .map(({ command }) => command.name.replace(/(?<=\.).*|\|.*/, '*').toUpperCase());
@@ -137,6 +145,7 @@ export async function describeServer(ask: Ask, address: StoreAddress): Promise<S
     .toSorted(([one], [other]) => (one < other ? -1 : 1));
   return {
     commands: writes.filter(({ isSafe }) => isSafe).map(({ command }) => command),
+    reads: all.filter(({ isSafe, isWrite, hasKey }) => isSafe && !isWrite && hasKey).map(({ command }) => command),
     settings: Object.fromEntries(settings),
     omitted: [
       ...new Set(omitted),

@@ -112,7 +112,7 @@ async function readKey(ask: Ask, key: string): Promise<Dump[string]> {
   return { ...facets, type, expiry, expiresIn: lifetimes.length === 0 ? undefined : Math.min(...lifetimes) };
 }
 
-async function readKeys(ask: Ask, suffix: string): Promise<readonly Entry[]> {
+export async function readKeys(ask: Ask, suffix: string): Promise<readonly Entry[]> {
   const keys = await ask('KEYS', '*');
   if (!Array.isArray(keys)) throw new Error(`KEYS failed: ${textOf(keys)}`);
   return await Promise.all(

@@ -9,7 +9,7 @@ import type { CommandDescription, ServerDescription } from './description.ts';
 import type { Batch, RedisCommand, Words } from './syntax.ts';
 
 /** The families whose commands apply to keys of any type. */
-const generalGroups: ReadonlySet<string> = new Set(['generic', 'server']);
+export const generalGroups: ReadonlySet<string> = new Set(['generic', 'server']);
 
 /** The values of the settings that take neither yes and no, nor a small number. */
 const settingValues: readonly (readonly [RegExp, readonly string[]])[] = [

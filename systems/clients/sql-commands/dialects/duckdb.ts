@@ -5,6 +5,7 @@ import { type Reader, type SqlDialect, type SqlShell, extendGrammar } from '../d
 import { collectFacets, filterFacets, readCatalogs, readRows } from '../dumps.ts';
 import { commonGrammar, postgresLikeGrammar, richTypeGrammar } from './common-grammar.ts';
 import { defineEmbeddedShell } from './embedded-shell.ts';
+import { onConflictClauses, postgresLikeChanges } from './race-statements.ts';
 
 const grammar = extendGrammar(commonGrammar, postgresLikeGrammar, richTypeGrammar, {
   setting: [
@@ -110,4 +111,11 @@ export const duckdb: SqlDialect = {
   isInternalError: ({ message }) =>
     /^(?:\w+ Error: Failed to commit: )?(?:(?:INTERNAL|FATAL|Serialization) Error|IO Error: Corrupt)/i.test(message),
   shell,
+  races: {
+    model: 'snapshot-isolation',
+    hasSavepoints: false,
+    upserts: onConflictClauses,
+    maintenance: ['CHECKPOINT', 'CHECKPOINT', 'VACUUM ANALYZE t'],
+    schemaChanges: postgresLikeChanges,
+  },
 };

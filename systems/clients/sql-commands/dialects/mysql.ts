@@ -202,4 +202,14 @@ export const mysql: SqlDialect = {
     'nontransactional table.rows': 'A crash may empty or damage a table of an engine such as MEMORY or MyISAM.',
   },
   shell,
+  races: {
+    model: 'serializable',
+    session: (level) => [`SET SESSION TRANSACTION ISOLATION LEVEL ${level}`],
+    shortLockWaits: ['SET innodb_lock_wait_timeout = 1, lock_wait_timeout = 1'],
+    hasSavepoints: true,
+    commitsBeforeSchemaChange: true,
+    upserts: ['ON DUPLICATE KEY UPDATE b = b + 1'],
+    maintenance: ['OPTIMIZE TABLE t', 'ALTER TABLE t FORCE', 'ANALYZE TABLE t'],
+    schemaChanges: [{ sql: 'DROP INDEX i ON t' }, { sql: 'ALTER TABLE t MODIFY b BIGINT' }],
+  },
 };

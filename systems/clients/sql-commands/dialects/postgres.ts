@@ -3,6 +3,7 @@ import { type Reader, type SqlDialect, extendGrammar } from '../dialect.ts';
 import { commonGrammar, postgresLikeGrammar, richTypeGrammar, savepointGrammar } from './common-grammar.ts';
 import { amcheckQueries, amcheckSetup, dump, relations, surveyData } from './postgres-dump.ts';
 import { postgresShell } from './postgres-shell.ts';
+import { onConflictClauses, postgresLikeChanges } from './race-statements.ts';
 
 const grammar = extendGrammar(commonGrammar, postgresLikeGrammar, richTypeGrammar, savepointGrammar, {
   setting: [
@@ -98,4 +99,13 @@ export const postgres: SqlDialect = {
   mayBeRejection: (error) => codeOf(error) === 'XX000',
   mayDiffer: { 'unlogged table.rows': 'An unlogged table is not replicated, and a crash empties it.' },
   shell: postgresShell,
+  races: {
+    model: 'serializable',
+    session: (level) => [`SET default_transaction_isolation = '${level}'`],
+    shortLockWaits: ["SET deadlock_timeout = '30ms'"],
+    hasSavepoints: true,
+    upserts: onConflictClauses,
+    maintenance: ['VACUUM t', 'VACUUM FULL t', 'REINDEX TABLE t', 'ANALYZE t'],
+    schemaChanges: postgresLikeChanges,
+  },
 };

@@ -1,10 +1,18 @@
 /** The dialects of SQLite and of Turso, which reimplements it. */
 import { pluralize } from '../../../../src/core/format.ts';
 import type { Dump } from '../../../../src/core/store-commands.ts';
-import { type Grammar, type Reader, type SqlDialect, type SqlShell, extendGrammar } from '../dialect.ts';
+import {
+  type Grammar,
+  type RaceDialect,
+  type Reader,
+  type SqlDialect,
+  type SqlShell,
+  extendGrammar,
+} from '../dialect.ts';
 import { collectFacets, quoteName, quoteString, readRows } from '../dumps.ts';
 import { commonGrammar, postgresLikeGrammar, savepointGrammar } from './common-grammar.ts';
 import { defineEmbeddedShell } from './embedded-shell.ts';
+import { dropIndex, onConflictClauses } from './race-statements.ts';
 
 /** The conflict clause FAIL is missing, because it keeps the rows that a rejected statement has already changed. */
 const shared: Grammar = extendGrammar(commonGrammar, postgresLikeGrammar, savepointGrammar, {
@@ -190,6 +198,15 @@ const tursoShell: SqlShell = {
   admin: new Map([['compact', 'PRAGMA wal_checkpoint(truncate)']]),
 };
 
+const races: RaceDialect = {
+  model: 'serializable',
+  session: () => ['PRAGMA foreign_keys = ON'],
+  hasSavepoints: true,
+  upserts: onConflictClauses,
+  maintenance: ['PRAGMA wal_checkpoint(TRUNCATE)', 'PRAGMA wal_checkpoint(PASSIVE)', 'VACUUM', 'ANALYZE'],
+  schemaChanges: [dropIndex],
+};
+
 export const sqlite: SqlDialect = {
   grammar: sqliteGrammar,
   lexicon: { family: 'sqlite', metaPrefix: '.' },
@@ -217,6 +234,17 @@ export const sqlite: SqlDialect = {
   },
   isInternalError: ({ message }) => internalError.test(message),
   shell,
+  races,
 };
 
-export const turso: SqlDialect = { ...sqlite, grammar: tursoGrammar, shell: tursoShell };
+export const turso: SqlDialect = {
+  ...sqlite,
+  grammar: tursoGrammar,
+  shell: tursoShell,
+  races: {
+    ...races,
+    model: 'snapshot-isolation',
+    modeQuery: 'PRAGMA journal_mode',
+    beginByMode: { mvcc: 'BEGIN CONCURRENT' },
+  },
+};

@@ -1,0 +1,64 @@
+/** Names, formats and simplifies races. */
+import { formatCommand, kindOfCommand } from '../command-syntax.ts';
+import type { Json } from '../json.ts';
+import type { Random } from '../random.ts';
+import type { Race } from './race.ts';
+
+/** The hooks for races that need no connection to a node. */
+export interface RaceSyntax<Command = Json, Description = Json> {
+  /** Like `commands.generator`, but the returned function draws a whole race. */
+  generator(random: Random, description: Description): (names: readonly string[]) => Race<Command>;
+  kindOf?(command: Command): string;
+  format?(command: Command): string;
+  simplify?(command: Command): readonly Command[];
+  parts?(command: Command): readonly Command[];
+  /**
+   * Define this if `run` awaits `turn` before each step of a command, such as each statement of a transaction. It returns
+   * those steps. The reply of `run` must then be a list with one element for each.
+   */
+  steps?(command: Command): readonly { readonly text: string; readonly position: number }[];
+}
+
+export const nameSession = (session: number): string => String.fromCodePoint(65 + session);
+
+export function formatRace(syntax: RaceSyntax, { setup, sessions, copies }: Race): string {
+  const format = (commands: readonly Json[]): string => commands.map((one) => formatCommand(syntax, one)).join('; ');
+  const lanes = sessions.map((commands, session) => `${nameSession(session)}: ${format(commands)}`);
+  const race = `${lanes.join(' | ')}${copies === undefined ? '' : ` (${copies} times)`}`;
+  return setup.length === 0 ? race : `${race} | setup: ${format(setup)}`;
+}
+
+/** Lists the distinct kinds of some commands. A command with parts, such as a transaction, stands for those. */
+export function listLeafKinds(syntax: RaceSyntax, commands: readonly Json[]): readonly string[] {
+  const leaves = commands.flatMap((command) => {
+    const parts = syntax.parts?.(command) ?? [];
+    return parts.length === 0 ? [command] : parts;
+  });
+  return [...new Set(leaves.map((leaf) => kindOfCommand(syntax, leaf)))].toSorted();
+}
+
+const listShorter = (commands: readonly Json[]): readonly (readonly Json[])[] =>
+  commands.map((_, index) => commands.toSpliced(index, 1));
+
+/** Lists the smaller forms of a race, those that remove the most first. Each keeps at least two sessions. */
+export function simplifyRace(syntax: RaceSyntax, race: Race): readonly Race[] {
+  const { setup, sessions, copies: _, ...rest } = race;
+  const listSimpler = (commands: readonly Json[]): readonly (readonly Json[])[] =>
+    commands.flatMap((one, index) => (syntax.simplify?.(one) ?? []).map((simpler) => commands.with(index, simpler)));
+  const editSessions = (edit: typeof listShorter): readonly Race[] =>
+    sessions.flatMap((commands, index) =>
+      edit(commands).flatMap((own) => (own.length === 0 ? [] : { ...race, sessions: sessions.with(index, own) })),
+    );
+  const withoutSession = (index: number): Race => ({
+    ...(index === sessions.length - 1 ? { ...rest, setup } : race),
+    sessions: sessions.toSpliced(index, 1),
+  });
+  return [
+    ...(sessions.length > 2 ? [...sessions.keys()].map(withoutSession) : []),
+    ...editSessions(listShorter),
+    ...editSessions(listSimpler),
+    ...[...listShorter(setup).toReversed(), ...listSimpler(setup)].map((own) =>
+      Object.assign({}, race, { setup: own }),
+    ),
+  ];
+}

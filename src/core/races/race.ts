@@ -1,0 +1,99 @@
+/**
+ * The operations of the workload `races`. A _race_ is a few commands that two or three sessions send at once. One call of
+ * `runCommand` runs a race, and also sends the same commands one at a time. The history records the results of both, so
+ * the judge needs no store.
+ */
+import { type Json, isObject } from '../json.ts';
+
+export type Race<Command = Json> = {
+  /** Sent one at a time after each reset. A rejected command is ignored. */
+  readonly setup: readonly Command[];
+  /** Each session has a connection of its own, and waits for each reply before it sends its next command. */
+  readonly sessions: readonly (readonly Command[])[];
+  /** Set if the last session has a single read. It then sends this many copies at once, so that one may see half a write. */
+  readonly copies?: number;
+  /** Set if the store does not promise a serial order for these commands, as for a change of the schema. */
+  readonly skipsOrders?: true;
+};
+
+/**
+ * What a store promises about concurrent commands.
+ * - `linearizable`: they take effect one at a time, and a command that starts after another has ended comes later.
+ * - `serializable`: they take effect one at a time, and each session's commands keep their order.
+ * - `snapshot-isolation`: each reads one committed state, and no two concurrent commands change the same value.
+ * - `constraints`: only that the data stays valid.
+ */
+export type RaceModel = 'linearizable' | 'serializable' | 'snapshot-isolation' | 'constraints';
+
+/** The input of `runCommand`. */
+export type RaceCommand = {
+  readonly race: Race;
+  /**
+   * `search` is a new race, and `shrink` a smaller form of one that had an unexplained result. Both stop at such a result.
+   * Only `confirm` can fail the run: it alternates the race with the serial runs, to rule out chance.
+   */
+  readonly stage: 'search' | 'shrink' | 'confirm';
+  /** How often to run the race before giving up on an unexplained result. */
+  readonly runs: number;
+  /** For how many milliseconds the data must stay the same before it counts. */
+  readonly settlesForMs: number;
+};
+
+export const isRaceCommand = (value: unknown): value is RaceCommand =>
+  isObject(value) && isObject(value['race']) && 'sessions' in value['race'] && 'stage' in value;
+
+/** A call starts no further run after this many seconds. */
+export const maxRaceSeconds = ({ stage }: RaceCommand): number => (stage === 'confirm' ? 60 : 2);
+
+/** The serial runs that the last result needs may take this many seconds more. */
+export const maxOvertimeSeconds = 8;
+
+/**
+ * A confirmation runs every serial order as often as the race. If a result varied by chance, its first `hits` odd values
+ * would all fall on the race with a probability of at most 2^-hits.
+ */
+export const confirmation: { readonly runs: number; readonly hits: number; readonly seconds: number } = {
+  runs: 20,
+  hits: 10,
+  seconds: 3,
+};
+
+/** Returns the session of each command. Elsewhere, a command is identified by its index in `sessions.flat()`. */
+export const listOwners = ({ sessions }: Race): readonly number[] =>
+  sessions.flatMap((commands, session) => commands.map(() => session));
+
+/** `value` is canonical JSON, and `refused` is the store's error. */
+export type Reply = { readonly value: string } | { readonly refused: string };
+
+/** A dump, in which each facet is its canonical JSON. */
+export type RaceData = { readonly [object: string]: { readonly [facet: string]: string } };
+
+/** The result of sending the commands at once. */
+export type RaceRun = {
+  readonly replies: readonly Reply[];
+  /** When each command was sent and answered, on a counter of such events. */
+  readonly spans: readonly (readonly [sent: number, answered: number])[];
+  readonly data: RaceData;
+  /** Set if the data is invalid. It says why. */
+  readonly problem?: string;
+};
+
+/** Some of the commands in one order. If `start` is set, they begin with that data instead of the setup. */
+export type Serial = { readonly order: readonly number[]; readonly start?: RaceData };
+
+/** `replies` follows `order`. `data` is null if the store has rejected the data of `start`. */
+export type SerialRun = Serial & { readonly replies: readonly Reply[]; readonly data: RaceData | null };
+
+export type RaceRecord = {
+  readonly model: RaceModel;
+  /** How often the race ran. */
+  readonly runs: number;
+  /** Its distinct results, each with the number of runs that had it. */
+  readonly results: readonly (RaceRun & { readonly count: number })[];
+  readonly serialRuns: readonly SerialRun[];
+  /** Set if the same serial order gave different results. It says what differed. */
+  readonly variation?: string;
+};
+
+/** The output of `runCommand`. */
+export type RaceOutput = { readonly result: 'accepted'; readonly record: RaceRecord };

@@ -1,0 +1,108 @@
+/** Finds the hooks of the workload `races` in a definition, and calls them on one connection. */
+import { messageOf } from '../../core/errors.ts';
+import type { Json } from '../../core/json.ts';
+import type { RaceCommand, RaceData, RaceOutput, Reply } from '../../core/races/race.ts';
+import type { CommandFields, CommandHooks } from './command-fields.ts';
+import { InvalidDump, canonicalize, toCanonicalReply, withoutLifetimes } from './dumps.ts';
+import { drawRacesFrom } from './races/default-races.ts';
+import type { RaceHooks } from './races/race-hooks.ts';
+import { RaceRunner, type Session } from './races/race-runner.ts';
+import { recordRace } from './races/record-race.ts';
+
+/** Returns undefined if the definition cannot empty the store. */
+export function findRaceHooks<C, Address>(
+  hooks: CommandHooks<C, Address>,
+  dump: NonNullable<CommandFields<C, Address>['dump']>,
+): RaceHooks<C, Address> | undefined {
+  const { reset, normalizeReply, races, kindOf, format, simplify, parts } = hooks as Omit<
+    typeof hooks,
+    'generator' | 'run'
+  >;
+  if (reset === undefined) return undefined;
+  const run: RaceHooks<C, Address>['run'] =
+    races?.run ?? ((client, command, address) => hooks.run(client, command, address));
+  return {
+    generator: drawRacesFrom(hooks),
+    dump,
+    ...(kindOf && { kindOf }),
+    ...(format && { format }),
+    ...(simplify && { simplify }),
+    ...(parts && { parts }),
+    ...races,
+    reset,
+    async run(client, command, address, turn) {
+      const reply = await run(client, command, address, turn);
+      return normalizeReply === undefined ? reply : normalizeReply(reply as never, command);
+    },
+  };
+}
+
+export interface RaceConnection<C, Address> {
+  readonly address: Address;
+  readonly node: string;
+  /** The models that the run is checked against. */
+  readonly claims: readonly string[];
+  /** Opens another connection to one of the cluster's nodes. */
+  readonly open: (node: string) => Promise<Session<C, Address>>;
+  readonly close: (client: C) => Promise<unknown>;
+  /** Throws if a result is an unsuccessful HTTP response. */
+  readonly checkResult: (result: unknown) => void;
+  /** Whether an error is the store's rejection of a command, and not a redirect or a lost connection. */
+  readonly isRejection: (error: unknown) => boolean;
+  readonly isRedirect: (error: unknown) => boolean;
+}
+
+/** What a client sends to a node for a race. `servers` are the nodes that serve clients. */
+export type RaceRequest = RaceCommand & { readonly servers: readonly string[] };
+
+interface RaceStore<C, Address> {
+  readonly hooks: RaceHooks<C, Address>;
+  readonly isService: boolean;
+  readonly mayDiffer: object;
+  readonly isInternalError: (error: unknown) => boolean;
+}
+
+/** The history keeps this many characters of an error. */
+const maxErrorLength = 300;
+
+export async function callRace<C, Address>(
+  { hooks, isService, mayDiffer, isInternalError }: RaceStore<C, Address>,
+  connection: RaceConnection<C, Address>,
+  { servers, ...command }: RaceRequest,
+): Promise<RaceOutput> {
+  const { node, claims, address, checkResult, isRejection, isRedirect, close } = connection;
+  const isLinearizable = claims.includes('linearizable');
+  const usesOneNode = hooks.usesOneNode ?? !(isService || isLinearizable);
+  const nodes = [node, ...(usesOneNode ? [] : servers.filter((other) => other !== node))];
+  async function open(name: string): Promise<Session<C, Address>> {
+    const session = await connection.open(name);
+    await hooks.prepare?.(session.client, session.address).catch(async (error: unknown) => {
+      await close(session.client);
+      throw error;
+    });
+    return session;
+  }
+  async function toReply(running: Promise<unknown>): Promise<Reply | null> {
+    try {
+      const reply = await running;
+      checkResult(reply);
+      return { value: toCanonicalReply(reply) };
+    } catch (error) {
+      if (isRedirect(error)) return null;
+      if (!isRejection(error) || isInternalError(error)) throw error;
+      return { refused: messageOf(error).slice(0, maxErrorLength) };
+    }
+  }
+  const toData = (dump: Json | object): RaceData => withoutLifetimes(canonicalize(dump, mayDiffer));
+  const checked = { ...hooks, reset: async (client: C, own: Address) => checkResult(await hooks.reset(client, own)) };
+  await using runner = new RaceRunner({ hooks: checked, nodes, open, close, toReply, toData }, command);
+  try {
+    const model = hooks.model?.(address) ?? (isLinearizable ? 'linearizable' : 'serializable');
+    return { result: 'accepted', record: await recordRace(runner, command, model) };
+  } catch (error) {
+    if (error instanceof InvalidDump) throw new Error(`dump ${error.message}`, { cause: error });
+    // A refusal or a redirect would tell the caller that the data has not changed.
+    const isMisleading = runner.hasStarted && (isRejection(error) || isRedirect(error)) && !isInternalError(error);
+    throw isMisleading ? new Error(messageOf(error), { cause: error }) : error;
+  }
+}

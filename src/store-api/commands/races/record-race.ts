@@ -1,0 +1,150 @@
+/** Answers one call of the workload `races`: repeats the race, and makes the serial runs that its results need. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { explain, hasOrders, identifySerial } from '../../../core/races/explain.ts';
+import { compareSerialRuns } from '../../../core/races/orders.ts';
+import {
+  type RaceCommand,
+  type RaceModel,
+  type RaceRecord,
+  type RaceRun,
+  type Serial,
+  type SerialRun,
+  confirmation,
+  listOwners,
+  maxOvertimeSeconds,
+  maxRaceSeconds,
+} from '../../../core/races/race.ts';
+import { type RaceRunner, Variation } from './race-runner.ts';
+
+type Runner = Pick<RaceRunner<unknown, unknown>, 'runAtOnce' | 'runSerially' | 'isScheduled' | 'disconnect'>;
+
+/** A race that is repeated for long gets new connections after this many runs. */
+const runsPerConnection = 20;
+
+class Recorder {
+  readonly #runner: Runner;
+  readonly #command: RaceCommand;
+  readonly #model: RaceModel;
+  readonly #startedAt = performance.now();
+  readonly #serialRuns = new Map<string, SerialRun>();
+  readonly #results = new Map<string, RaceRun & { count: number }>();
+  #runs = 0;
+
+  constructor(runner: Runner, command: RaceCommand, model: RaceModel) {
+    this.#runner = runner;
+    this.#command = command;
+    this.#model = model;
+  }
+
+  get record(): RaceRecord {
+    const results = [...this.#results.values()];
+    return { model: this.#model, runs: this.#runs, results, serialRuns: [...this.#serialRuns.values()] };
+  }
+
+  /** Stops at the first unexplained result. */
+  async search(): Promise<void> {
+    const runs = (await this.#mayDependOnOrder()) ? this.#command.runs : 1;
+    while (!(await this.#race())) if (this.#runs >= runs || this.#runner.isScheduled || this.#isOver) return;
+    // Most results that depend on the clock show here, before any time goes into shrinking.
+    await this.#repeatSerialRuns();
+  }
+
+  /** Gives up once the unexplained results are rarer than one in `runs` runs. */
+  async confirm(): Promise<void> {
+    const pauseMs = (1000 * confirmation.seconds) / confirmation.runs;
+    let hits = 0;
+    // Each order must run as often as the race, so an order that only a later result needs has to catch up.
+    const repeats = new Map<string, number>();
+    while (!this.#isOver && (this.#runs < confirmation.runs || hits < confirmation.hits)) {
+      if (this.#runs >= Math.max(confirmation.runs, this.#command.runs * (hits + 1))) return;
+      hits += Number(await this.#race());
+      for (const [id, serial] of this.#serialRuns)
+        for (let count = repeats.get(id) ?? 1; count < this.#runs; repeats.set(id, ++count)) {
+          if (this.#isOver) throw new Variation('the time was up before each order had run as often as the race');
+          await this.#repeat(serial);
+        }
+      const aheadMs = Math.min(this.#runs, confirmation.runs) * pauseMs - this.#elapsedMs;
+      if (aheadMs > 0) await sleep(aheadMs);
+    }
+  }
+
+  get #elapsedMs(): number {
+    return performance.now() - this.#startedAt;
+  }
+
+  get #isOver(): boolean {
+    return this.#elapsedMs > 1000 * maxRaceSeconds(this.#command);
+  }
+
+  /** Runs the sessions one after another, in both directions. Repeating a race rarely helps if those agree. */
+  async #mayDependOnOrder(): Promise<boolean> {
+    const { race, stage } = this.#command;
+    if (stage !== 'search' || !hasOrders(race, this.#model)) return true;
+    const owners = listOwners(race);
+    const order = [...owners.keys()];
+    const forward = await this.#add({ order });
+    const backward = await this.#add({ order: order.toSorted((one, other) => owners[other]! - owners[one]!) });
+    return compareSerialRuns(forward, backward) !== undefined;
+  }
+
+  /** Runs the race once, and returns whether its result is unexplained. */
+  async #race(): Promise<boolean> {
+    if (this.#runs % runsPerConnection === runsPerConnection - 1) await this.#runner.disconnect();
+    const results = await this.#runner.runAtOnce();
+    this.#runs++;
+    for (const result of results) {
+      this.#results.getOrInsert(JSON.stringify(result), { ...result, count: 0 }).count++;
+      if (await this.#isUnexplained(result)) return true;
+    }
+    return false;
+  }
+
+  async #isUnexplained(result: RaceRun): Promise<boolean> {
+    const findRun = (serial: Serial) => this.#serialRuns.get(identifySerial(serial));
+    // The loop ends, because each pass adds one of finitely many serial runs.
+    for (;;) {
+      const explanation = explain(this.#command.race, this.#model, result, findRun);
+      if (explanation.kind !== 'needs') return explanation.kind === 'unexplained';
+      if (this.#isLate) throw new Variation('the time was up before all orders had run');
+      await this.#add(explanation.serial);
+    }
+  }
+
+  /** The serial runs that a result needs may take somewhat longer than the races, but must end before the call's timeout. */
+  get #isLate(): boolean {
+    return this.#elapsedMs > 1000 * (maxRaceSeconds(this.#command) + maxOvertimeSeconds);
+  }
+
+  async #add(serial: Serial): Promise<SerialRun> {
+    const run = await this.#runner.runSerially(serial);
+    this.#serialRuns.set(identifySerial(serial), run);
+    return run;
+  }
+
+  async #repeatSerialRuns(): Promise<void> {
+    for (const serial of this.#serialRuns.values()) if (!this.#isLate) await this.#repeat(serial);
+  }
+
+  async #repeat(first: SerialRun): Promise<void> {
+    const { order, start } = first;
+    const again = await this.#runner.runSerially({ order, ...(start && { start }) });
+    if (first.data === null && again.data === null) return;
+    if (first.data === null || again.data === null) throw new Variation('the store accepted a snapshot only sometimes');
+    const mismatch = compareSerialRuns(first, again);
+    if (mismatch === undefined) return;
+    throw new Variation(
+      'command' in mismatch ? 'a reply varied' : `${mismatch.facet ?? 'the existence'} of ${mismatch.object} varied`,
+    );
+  }
+}
+
+export async function recordRace(runner: Runner, command: RaceCommand, model: RaceModel): Promise<RaceRecord> {
+  const recorder = new Recorder(runner, command, model);
+  try {
+    await (command.stage === 'confirm' ? recorder.confirm() : recorder.search());
+    return recorder.record;
+  } catch (error) {
+    if (error instanceof Variation) return { ...recorder.record, variation: error.message };
+    throw error;
+  }
+}

@@ -1,0 +1,47 @@
+/** The hooks of the workload `races` for any SQL engine. */
+import type { RaceModel } from '../../../../src/core/races/race.ts';
+import { anyTransactionModels } from '../../../../src/protocol/guarantees.ts';
+import type { RaceHooks } from '../../../../src/store-api/commands/races/race-hooks.ts';
+import type { StoreAddress } from '../../../../src/store-api/definition.ts';
+import { isolationLevel } from '../../sql.ts';
+import type { Query, RaceDialect, Reader } from '../dialect.ts';
+import { type RacingSql, format, kindOf, listParts, runSteps, simplify } from './command.ts';
+import { type RaceDescription, createRaceGenerator } from './generator.ts';
+import { checkTables, dropTables, dumpTables, restore } from './tables.ts';
+
+/** Without a claimed isolation, the engine must keep the strongest level that it has, unless the user has lowered it. */
+export function findModel(dialect: RaceDialect, address: StoreAddress): RaceModel {
+  const claim = anyTransactionModels.find((model) => address.claims?.includes(model));
+  if (claim === undefined) return isolationLevel(address) === 'serializable' ? dialect.model : 'constraints';
+  if (claim === 'strict-serializable') return 'linearizable';
+  if (claim.endsWith('serializable')) return 'serializable';
+  return /^(?:strong-.*)?snapshot-isolation$/.test(claim) ? 'snapshot-isolation' : 'constraints';
+}
+
+/** `sessionOf` returns functions that run statements on the client's own connection. */
+export function createRaceHooks<C>(
+  dialect: RaceDialect,
+  sessionOf: (client: C) => Reader,
+): RaceHooks<C, StoreAddress, RacingSql, RaceDescription> {
+  const queryOf = (client: C): Query => sessionOf(client).read;
+  return {
+    generator: createRaceGenerator(dialect),
+    kindOf,
+    format,
+    simplify,
+    parts: listParts,
+    steps: ({ steps }) => steps.map(({ sql, position }) => ({ text: sql, position })),
+    async prepare(client, address) {
+      const { read, tryRead } = sessionOf(client);
+      for (const sql of dialect.session?.(isolationLevel(address)) ?? []) await read(sql);
+      for (const sql of dialect.shortLockWaits ?? []) await tryRead(sql);
+    },
+    reset: (client) => dropTables(queryOf(client)),
+    run: (client, command, _address, turn) => runSteps(command, queryOf(client), turn),
+    dump: (client) => dumpTables(sessionOf(client)),
+    check: (client, dump, accepted) => checkTables(sessionOf(client), dump, accepted),
+    restore,
+    model: (address) => findModel(dialect, address),
+    usesOneNode: true,
+  };
+}

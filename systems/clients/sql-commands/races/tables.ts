@@ -1,0 +1,97 @@
+/**
+ * Reads, restores and checks the two tables on which SQL races run. Each row has a `tag` that no statement changes, and that
+ * no other row has. It identifies the row in a dump, whatever happens to its keys.
+ */
+import { groupBy } from '../../../../src/core/group-by.ts';
+import type { Race, RaceData } from '../../../../src/core/races/race.ts';
+import type { Dump } from '../../../../src/core/store-commands.ts';
+import type { Constraint, Query, Reader } from '../dialect.ts';
+import { type RacingSql, alone } from './command.ts';
+
+/** The parent comes first. */
+const tables = { t: ['id', 'a', 'b'], c: ['id', 'p'] } as const;
+
+type Row = { readonly [column: string]: number | null };
+
+const nameRow = (table: string, tag: unknown): string => `row ${Number(tag)} of ${table}`;
+
+const listRows = <Facets>(dump: { readonly [name: string]: Facets }, table: string): [string, Facets][] =>
+  Object.entries(dump).filter(([name]) => name.endsWith(` of ${table}`));
+
+export async function dropTables(query: Query): Promise<void> {
+  for (const table of Object.keys(tables).toReversed()) await query(`DROP TABLE IF EXISTS ${table}`);
+}
+
+/** A table that a shrunk setup no longer creates has no rows. */
+export async function dumpTables({ tryRead }: Reader): Promise<Dump> {
+  const dump: Record<string, Row> = {};
+  for (const [table, own] of Object.entries(tables)) {
+    const columns = ['tag', ...own];
+    for (const cells of (await tryRead(`SELECT ${columns.join(', ')} FROM ${table} ORDER BY ${columns.join(', ')}`)) ??
+      []) {
+      let name = nameRow(table, cells[0]);
+      // A faulty engine may have duplicated a row.
+      while (name in dump) name = `another ${name}`;
+      dump[name] = Object.fromEntries(
+        columns.map((column, at) => [column, cells[at] === null ? null : Number(cells[at])]),
+      );
+    }
+  }
+  return dump;
+}
+
+/** Returns the setup with the rows of `data` in place of its own. */
+export function restore({ setup }: Race<RacingSql>, data: RaceData): readonly RacingSql[] {
+  const inserts = Object.entries(tables).flatMap(([table, own]) => {
+    const columns = ['tag', ...own];
+    const rows = listRows(data, table).map(([, row]) => `(${columns.map((column) => row[column]).join(', ')})`);
+    return rows.length === 0
+      ? []
+      : alone({ sql: `INSERT INTO ${table} (${columns.join(', ')}) VALUES ${rows.join(', ')}` });
+  });
+  return [...setup.filter(({ steps }) => steps[0]?.fills !== true), ...inserts];
+}
+
+const listValues = (dump: Dump, table: string, column: string): readonly (number | null)[] =>
+  listRows(dump, table).map(([, row]) => (row as Row)[column] ?? null);
+
+function checkConstraint(dump: Dump, { kind, table, column }: Constraint): string | undefined {
+  const values = listValues(dump, table, column);
+  if (kind === 'not null')
+    return values.includes(null) ? `the column ${column} of ${table} has NULL, although it is NOT NULL` : undefined;
+  const parents = listValues(dump, 't', 'id');
+  const bad = values.find(
+    (value, index) => value !== null && (kind === 'unique' ? values.indexOf(value) < index : !parents.includes(value)),
+  );
+  if (bad === undefined) return undefined;
+  return kind === 'unique'
+    ? `two rows of ${table} have ${column} = ${bad}, although that column is unique`
+    : `a row of ${table} has ${column} = ${bad}, although its foreign key needs a row of t with that id`;
+}
+
+/** Looks up each value of each column of `t`, which uses an index if there is one, and compares the result with the scan. */
+async function checkLookups({ tryRead }: Reader, dump: Dump): Promise<string | undefined> {
+  const lookups = tables.t.flatMap((column) =>
+    [...groupBy(listValues(dump, 't', column), (value) => value)].flatMap(([value, { length }]) =>
+      value === null ? [] : { condition: `${column} = ${value}`, length },
+    ),
+  );
+  if (lookups.length === 0) return undefined;
+  const selects = lookups.map(({ condition }, index) => `SELECT ${index}, tag FROM t WHERE ${condition}`);
+  const found = (await tryRead(selects.join(' UNION ALL ')))?.map(([index]) => Number(index));
+  for (const [index, { condition, length }] of lookups.entries()) {
+    const count = found?.filter((one) => one === index).length ?? length;
+    if (count !== length) return `a scan of t finds ${length} rows with ${condition}, but a lookup finds ${count}`;
+  }
+  return undefined;
+}
+
+export async function checkTables(
+  reader: Reader,
+  dump: Dump,
+  accepted: readonly RacingSql[],
+): Promise<string | undefined> {
+  const constraints = accepted.flatMap(({ steps }) => steps.flatMap(({ adds = [] }) => adds));
+  const problem = constraints.map((one) => checkConstraint(dump, one)).find((text) => text !== undefined);
+  return problem ?? (await checkLookups(reader, dump));
+}

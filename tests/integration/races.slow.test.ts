@@ -1,0 +1,50 @@
+/** End-to-end tests of the workload `races`. */
+import { readFileSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
+import { expect, it } from 'vitest';
+import { ApiProject } from './api-project.ts';
+
+const example = (path: string): string => fileURLToPath(new URL(`../../examples/${path}`, import.meta.url));
+const balances = example('races/balances.mjs');
+
+const race = (project: ApiProject, system: string, flags = '') =>
+  project.harness('test', '--system', system, ...`--workload races --env local --seed 1 ${flags}`.trim().split(' '));
+
+/** Returns a copy of the example, with `text` replaced in its definition. */
+const copyBalances = (text: string | RegExp, replacement: string) =>
+  new ApiProject({
+    'balances.mjs': readFileSync(balances, 'utf8').replace(text, replacement),
+    'server.mjs': readFileSync(example('races/server.mjs'), 'utf8'),
+  });
+
+it('a lost update is shrunk and reported, and check finds it without the store', async () => {
+  using project = new ApiProject();
+  const { code, out } = await race(project, balances, '--set mistake=lost-update');
+  expect([code, out]).toEqual([1, expect.stringMatching(/no serial order \(deposit \| \w+\)[^]*In the order B, A/)]);
+  expect(readFileSync(project.path('store/latest/bug-report.md'), 'utf8')).toContain('| Session A | Session B |');
+  expect(await project.harness('check', 'store/latest')).toMatchObject({ code: 1 });
+});
+
+it('the correct store passes', async () => {
+  using project = new ApiProject();
+  const { code, out } = await race(project, balances, '--set rounds=1,races=25');
+  expect([code, out]).toEqual([0, expect.stringContaining('Checked 25 races')]);
+});
+
+it('replies that vary by themselves are inconclusive, and not a failure', async () => {
+  using project = copyBalances('client.send(command),', 'client.send(command).then(() => Math.random()),');
+  const { code, out } = await race(project, './balances.mjs', '--set rounds=1,races=10');
+  expect([code, out]).toEqual([2, expect.stringContaining('vary by themselves')]);
+});
+
+it('a store without reset is refused', async () => {
+  using project = copyBalances(/reset: .*/, '');
+  const { code, err } = await race(project, './balances.mjs');
+  expect([code, err]).toEqual([254, expect.stringContaining('Add commands.reset(client)')]);
+});
+
+it('SQLite passes', async () => {
+  using project = new ApiProject();
+  const { code, out } = await race(project, example('sweep/embedded/sqlite.mjs'), '--set rounds=1');
+  expect([code, out]).toEqual([0, expect.stringContaining('Checked 50 races')]);
+});

@@ -1,0 +1,129 @@
+/** Collects what a report shows of a race that has failed: the steps of each session, and why each order does not match. */
+import type { RaceEvidence, RaceStep } from '../../src/core/command-evidence.ts';
+import { formatCommand } from '../../src/core/command-syntax.ts';
+import { hasOrders, indexRuns } from '../../src/core/races/explain.ts';
+import { type DataChange, findMismatch, findPrecedence, isRefusal, listOrders } from '../../src/core/races/orders.ts';
+import {
+  type Race,
+  type RaceData,
+  type RaceRecord,
+  type RaceRun,
+  type Reply,
+  type SerialRun,
+  listOwners,
+} from '../../src/core/races/race.ts';
+import { type RaceSyntax, nameSession } from '../../src/core/races/race-syntax.ts';
+
+const formatReply = (reply: Reply): string => (isRefusal(reply) ? `refused: ${reply.refused}` : reply.value);
+
+/** A step without a reply of its own, such as `BEGIN`, gets an empty text. */
+const listStepReplies = ({ value }: { readonly value: string }): readonly string[] =>
+  (JSON.parse(value) as readonly unknown[]).map((one) => (one === null ? '' : JSON.stringify(one)));
+
+const formatObject = (facets: RaceData[string]): string =>
+  Object.entries(facets)
+    .map(([facet, value]) => `${facet}=${value}`)
+    .join(', ');
+
+function formatValue(data: RaceData, { object, facet }: DataChange): string {
+  if (!Object.hasOwn(data, object)) return 'missing';
+  return facet === undefined ? formatObject(data[object]!) : (data[object]![facet] ?? 'missing');
+}
+
+/** Returns a label for each command, such as `A`, or `A2` in a session with several. */
+const labelCommands = ({ sessions }: Race): readonly string[] =>
+  sessions.flatMap((commands, session) =>
+    commands.map((_, index) => `${nameSession(session)}${commands.length > 1 ? index + 1 : ''}`),
+  );
+
+/** Returns the steps in the order in which they were sent. */
+function listSteps(syntax: RaceSyntax, race: Race, { replies, spans }: RaceRun): readonly RaceStep[] {
+  const owners = listOwners(race);
+  const labels = labelCommands(race);
+  const commands = race.sessions.flat();
+  const steps = commands.flatMap((command, index) => {
+    const reply = replies[index]!;
+    const own = { session: owners[index]!, label: labels[index]! };
+    const parts = syntax.steps?.(command);
+    if (parts === undefined) {
+      const copies =
+        index === commands.length - 1 && race.copies !== undefined ? ` (${race.copies} copies at once)` : '';
+      return {
+        ...own,
+        position: spans[index]![0],
+        text: formatCommand(syntax, command) + copies,
+        reply: formatReply(reply),
+      };
+    }
+    const values = isRefusal(reply) ? [] : listStepReplies(reply);
+    return parts.map(({ text, position }, at) => {
+      const refusal = isRefusal(reply) && at === parts.length - 1 ? formatReply(reply) : '';
+      return { ...own, position, text, reply: values[at] ?? refusal };
+    });
+  });
+  return steps.toSorted((one, other) => one.position - other.position).map(({ position: _, ...step }) => step);
+}
+
+type Miss = Omit<RaceEvidence['orders'][number], 'order'>;
+
+/** Of a command with steps, it shows only the first step whose reply differs. */
+function compareReplies(
+  label: string,
+  steps: readonly { readonly text: string }[] | undefined,
+  serial: Reply,
+  race: Reply,
+): Miss {
+  if (steps === undefined || isRefusal(serial) || isRefusal(race))
+    return { subject: `the reply to ${label}`, serial: formatReply(serial), race: formatReply(race) };
+  const [expected, seen] = [listStepReplies(serial), listStepReplies(race)];
+  const at = seen.findIndex((text, index) => text !== expected[index]);
+  return { subject: `the reply to “${steps[at]?.text}”`, serial: expected[at] ?? '', race: seen[at] ?? '' };
+}
+
+function listMisses(
+  syntax: RaceSyntax,
+  race: Race,
+  { model, serialRuns }: RaceRecord,
+  result: RaceRun,
+): RaceEvidence['orders'] {
+  if (result.problem !== undefined || !hasOrders(race, model)) return [];
+  const labels = labelCommands(race);
+  const findRun = indexRuns(serialRuns);
+  const compare = (serial: SerialRun): Miss => {
+    const mismatch = findMismatch(serial, (command) => result.replies[command]!, result.data)!;
+    if ('command' in mismatch) {
+      const { command } = mismatch;
+      const steps = syntax.steps?.(race.sessions.flat()[command]!);
+      return compareReplies(
+        labels[command]!,
+        steps,
+        serial.replies[serial.order.indexOf(command)]!,
+        result.replies[command]!,
+      );
+    }
+    const subject = mismatch.facet === undefined ? mismatch.object : `“${mismatch.facet}” of ${mismatch.object}`;
+    return { subject, serial: formatValue(serial.data ?? {}, mismatch), race: formatValue(result.data, mismatch) };
+  };
+  return listOrders(result, findPrecedence(race, result, model)).map((order) =>
+    Object.assign({ order: order.map((command) => labels[command]!) }, compare(findRun({ order })!)),
+  );
+}
+
+export const collectRaceEvidence = (
+  syntax: RaceSyntax,
+  race: Race,
+  record: RaceRecord,
+  result: RaceRun,
+  hits: number,
+): RaceEvidence => ({
+  setup: race.setup.flatMap(
+    (command) => syntax.steps?.(command).map(({ text }) => text) ?? formatCommand(syntax, command),
+  ),
+  sessions: race.sessions.map((_, session) => nameSession(session)),
+  isScheduled: syntax.steps !== undefined,
+  steps: listSteps(syntax, race, result),
+  data: Object.entries(result.data).map(([object, facets]) => `${object}: ${formatObject(facets)}`),
+  orders: listMisses(syntax, race, record, result),
+  hits,
+  runs: record.runs,
+});

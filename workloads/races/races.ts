@@ -1,0 +1,86 @@
+/**
+ * A workload that checks concurrent commands without a model of them, because the store is its own model: some order of the
+ * commands, sent one at a time, must give the same replies and the same data. `search.ts` generates the calls, and
+ * `verdict.ts` judges them. The rules of the workload `commands` apply too.
+ */
+import { UnsupportedError } from '../../src/core/errors.ts';
+import type { CommandSupport } from '../../src/core/store-commands.ts';
+import { seconds } from '../../src/core/time.ts';
+import type { Workload, WorkloadPlan } from '../../src/generators/workload.ts';
+import { anyTransactionModels } from '../../src/protocol/guarantees.ts';
+import { parseAvoided } from '../commands/avoided-kinds.ts';
+import { createCommandWorkload, dumpRequest, noSupport } from '../commands/commands.ts';
+import { playLastQuietPoint, toGenerator } from '../commands/rounds.ts';
+import { RaceSearch, type SearchPlan } from './search.ts';
+import { judgeRaces } from './verdict.ts';
+
+/** The options of the workload `commands` that mean the same here. */
+const sharedOptions: ReadonlySet<string> = new Set(['deadline', 'avoid', 'disposable']);
+
+function planSearch(support: CommandSupport, plan: WorkloadPlan): SearchPlan {
+  const { races } = support;
+  if (races === undefined) throw new UnsupportedError('The store cannot run races.');
+  return {
+    support,
+    syntax: races.syntax,
+    generator: plan.screening === undefined ? races.syntax.generator : races.unguardedGenerator,
+    rounds: Number(plan.values['rounds']),
+    races: Number(plan.values['races']),
+    settlesForMs: 1000 * Number(plan.values['settle']),
+    avoided: parseAvoided(String(plan.values['avoid'])),
+    dump: dumpRequest(plan),
+    hasFaults: plan.hasFaults === true,
+    hasFailed: plan.hasFailed,
+  };
+}
+
+function create(support: CommandSupport): Workload {
+  const commands = createCommandWorkload(support);
+  return {
+    ...commands,
+    name: 'races',
+    summary:
+      "Sends a few of the store's own commands at once, and checks that some serial order gives the same result.",
+    options: [
+      {
+        name: 'rounds',
+        summary: 'Number of rounds, each with some races and at most one fault.',
+        fallback: 3,
+        range: [1, 100_000],
+      },
+      {
+        name: 'races',
+        summary: 'Number of races in a round.',
+        fallback: support.isService ? 15 : 50,
+        range: [1, 100_000],
+      },
+      {
+        name: 'settle',
+        summary: 'Seconds for which the dump must stay the same after each run of a race.',
+        fallback: support.isService ? 0.02 : 0,
+        range: [0, 2],
+        fractions: true,
+      },
+      ...commands.options.filter(({ name }) => sharedOptions.has(name)),
+    ],
+    forSystem: (system) => create((system.kind === 'store' ? system.commands : undefined) ?? support),
+    hasRaces: true,
+    property: {
+      name: 'atomicity',
+      claimedAs: ['data-integrity', 'linearizable', ...anyTransactionModels],
+      check: (operations, _finalFrom, run) =>
+        run === undefined
+          ? { valid: 'unknown', summary: 'the faults of the run are unknown' }
+          : judgeRaces(support, operations, run),
+    },
+    generator: (plan) => toGenerator((random) => new RaceSearch(planSearch(support, plan), random).play()),
+    beforeRestart: (plan) => playLastQuietPoint({ support, dump: dumpRequest(plan) }),
+    // The data has already settled after the last race, and after each fault.
+    final(plan) {
+      const dump = dumpRequest(plan);
+      return playLastQuietPoint({ support, dump: { ...dump, settlesFor: Math.min(dump.settlesFor, seconds(1)) } });
+    },
+  };
+}
+
+export const races: Workload = create(noSupport);

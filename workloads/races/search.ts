@@ -1,0 +1,131 @@
+/**
+ * Generates the calls of the workload `races`. It draws one race after another. If a result has no explanation, it shrinks
+ * that race at once, which takes milliseconds on the running store, and then asks for a confirmation.
+ */
+import type { Json } from '../../src/core/json.ts';
+import { type RaceRuling, ruleOnRace } from '../../src/core/races/explain.ts';
+import {
+  type Race,
+  type RaceCommand,
+  type RaceOutput,
+  type RaceRecord,
+  confirmation,
+} from '../../src/core/races/race.ts';
+import { type RaceSyntax, simplifyRace } from '../../src/core/races/race-syntax.ts';
+import type { Random } from '../../src/core/random.ts';
+import type { CommandSupport, DumpRequest } from '../../src/core/store-commands.ts';
+import { isAvoided } from '../commands/avoided-kinds.ts';
+import { Calls, type Steps, hasInternalError, retries } from '../commands/calls.ts';
+import { blameDefinition, toJson } from '../commands/rounds.ts';
+
+export interface SearchPlan {
+  readonly support: CommandSupport;
+  readonly syntax: RaceSyntax;
+  readonly generator: RaceSyntax['generator'];
+  readonly rounds: number;
+  /** The number of races in a round. */
+  readonly races: number;
+  readonly settlesForMs: number;
+  /** The kinds of command that are not sent. */
+  readonly avoided: readonly string[];
+  readonly dump: DumpRequest;
+  readonly hasFaults: boolean;
+  readonly hasFailed?: (() => boolean) | undefined;
+}
+
+/** How often a new race runs, how often a smaller form of a suspect one, and how often at most between two hits of a confirmation. */
+const runs = { search: 8, shrink: 150, confirm: 600 };
+/** The most smaller forms of one race that are tried. */
+const maxShrinkCalls = 80;
+const maxDraws = 100;
+/** A confirmation waits this many times as long for the data to settle, so that slow background work cannot pass for a race. */
+const confirmingPatience = 5;
+
+type Result = RaceRuling & { readonly record: RaceRecord };
+
+export class RaceSearch {
+  readonly #plan: SearchPlan;
+  readonly #random: Random;
+  readonly #calls: Calls;
+  /** The names of the objects after the latest race. */
+  #names: readonly string[] = [];
+
+  constructor(plan: SearchPlan, random: Random) {
+    this.#plan = plan;
+    this.#random = random;
+    this.#calls = new Calls(plan.dump, plan.hasFailed, plan.support.hasVerify);
+  }
+
+  *play(): Steps {
+    const { generator, rounds, races, hasFaults } = this.#plan;
+    const calls = this.#calls;
+    const description = yield* calls.describe(null);
+    if (description === undefined || !(yield* calls.dumpEmptyStore())) return;
+    const draw = blameDefinition(() => generator(this.#random.fork('races'), description));
+    for (let round = 0; round < rounds; round++) {
+      for (let count = 0; count < races; count++) {
+        const race = this.#drawRace(draw);
+        if (race !== undefined && !(yield* this.#examine(race))) return;
+      }
+      if (hasFaults && !((yield* calls.dump({ event: 'quiet' })) && (yield* calls.dump({})))) return;
+    }
+  }
+
+  /** Returns undefined if every draw had an avoided command. */
+  #drawRace(draw: ReturnType<RaceSyntax['generator']>): Race | undefined {
+    const { support, avoided } = this.#plan;
+    for (let draws = 0; draws < maxDraws; draws++) {
+      const race = blameDefinition(() => toJson(draw(this.#names))) as Race;
+      if (!isAvoided(support.syntax, avoided, this.#toCommand(race, 'search', 0))) return race;
+    }
+    return undefined;
+  }
+
+  /** Returns whether the run can go on. */
+  *#examine(drawn: Race): Steps<boolean> {
+    const first = yield* this.#send(drawn, 'search', runs.search);
+    if (first === undefined || first.hits === 0) return first !== undefined;
+    let race = drawn;
+    let runsPerHit = runs.confirm;
+    const tried = new Set<string>();
+    for (let isSmaller = true; isSmaller;) {
+      isSmaller = false;
+      for (const smaller of blameDefinition(() => simplifyRace(this.#plan.syntax, race))) {
+        const id = JSON.stringify(smaller);
+        if (tried.has(id) || tried.size === maxShrinkCalls) continue;
+        tried.add(id);
+        const result = yield* this.#send(smaller, 'shrink', runs.shrink);
+        if (result === undefined) return false;
+        if (result.hits === 0) continue;
+        [race, isSmaller] = [smaller, true];
+        // A replay that cannot show a frequent race gives up early, which matters in a slow simulation.
+        runsPerHit = Math.min(runs.confirm, 4 * confirmation.runs * result.record.runs);
+        break;
+      }
+    }
+    return (yield* this.#send(race, 'confirm', runsPerHit))?.isConfirmed === false;
+  }
+
+  #toCommand(race: Race, stage: RaceCommand['stage'], count: number): RaceCommand & Json {
+    const settlesForMs = this.#plan.settlesForMs * (stage === 'confirm' ? confirmingPatience : 1);
+    return { race, stage, runs: count, settlesForMs };
+  }
+
+  /**
+   * Returns undefined if the run must end. That includes any unknown outcome, because a command without a reply could still
+   * arrive during a later race.
+   */
+  *#send(race: Race, stage: RaceCommand['stage'], count: number): Steps<Result | undefined> {
+    for (let attempt = 0; attempt < retries.attempts; attempt++) {
+      const outcome = yield* this.#calls.send(this.#toCommand(race, stage, count));
+      if (outcome.type === 'info' || hasInternalError(outcome)) return undefined;
+      if (outcome.type === 'ok') {
+        const { record } = outcome.value as RaceOutput;
+        this.#names = Object.keys(record.results.at(-1)?.data ?? {});
+        return { ...ruleOnRace(race, record), record };
+      }
+      yield retries.pause;
+    }
+    return undefined;
+  }
+}

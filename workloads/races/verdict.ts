@@ -1,0 +1,205 @@
+/** Turns a history of races into a verdict. A breach of the rules of the workload `commands` comes first. */
+import type { Operation } from 'knossos-ts';
+import { type CommandTally, type RaceCounts, describeCommandCounts } from '../../src/core/command-tally.ts';
+import { formatCount, pluralize } from '../../src/core/format.ts';
+import { type RaceRuling, hasOrders, ruleOnRace } from '../../src/core/races/explain.ts';
+import { compareSerialRuns } from '../../src/core/races/orders.ts';
+import {
+  type RaceCommand,
+  type RaceOutput,
+  type RaceRecord,
+  isRaceCommand,
+  listOwners,
+} from '../../src/core/races/race.ts';
+import { type RaceSyntax, formatRace, listLeafKinds } from '../../src/core/races/race-syntax.ts';
+import { type CommandSupport, runCommand } from '../../src/core/store-commands.ts';
+import type { PropertyResult, RunContext } from '../../src/generators/workload.ts';
+import { shorten } from '../commands/breach-text.ts';
+import { isAccepted } from '../commands/rules.ts';
+import { judgeCommands } from '../commands/verdict.ts';
+import { collectRaceEvidence } from './evidence.ts';
+
+/** A call that has ended with a record. */
+interface Judged extends RaceCommand, RaceRuling {
+  readonly operation: Operation;
+  readonly record: RaceRecord;
+}
+
+/** A run is inconclusive with fewer races that overlapped, or fewer in which the order mattered. */
+const minRaces = { overlapped: 20, orderMattered: 5 };
+
+/** The history is judged many times while a run goes on. */
+const cache = new WeakMap<object, RaceRuling>();
+
+function judgeCall(operation: Operation): Judged {
+  const command = operation.input as unknown as RaceCommand;
+  const { record } = operation.output as unknown as RaceOutput;
+  return {
+    ...command,
+    ...cache.getOrInsertComputed(record, () => ruleOnRace(command.race, record)),
+    operation,
+    record,
+  };
+}
+
+export function judgeRaces(support: CommandSupport, operations: readonly Operation[], run: RunContext): PropertyResult {
+  const { script: _, notation: _notation, ...syntax } = support.syntax;
+  const base = judgeCommands({ ...support, syntax }, operations, run, { needsComparisons: false });
+  const races = support.races?.syntax;
+  if (races === undefined) return base;
+  const calls = operations.filter(({ f, input }) => f === runCommand && isRaceCommand(input));
+  // No store owes anything after a fault that its claims do not cover.
+  const end = Math.min(...run.faults.map(({ isCovered, begunAt }) => (isCovered ? Infinity : begunAt)));
+  const isCalm = ({ invokedAt, completedAt }: Operation): boolean =>
+    completedAt < end && run.faults.every(({ begunAt, endedAt }) => begunAt > completedAt || endedAt < invokedAt);
+  const unknown = calls.find(({ type }) => type === 'info');
+  const judged = calls
+    .filter((one) => isAccepted(one) && isCalm(one) && one.called < (unknown?.called ?? Infinity))
+    .map(judgeCall);
+  const counts = { ...(base.tally as CommandTally).counts, races: countRaces(judged) };
+  const tally = { ...(base.tally as CommandTally), counts };
+  const figures = {
+    values: counts,
+    lines: [...describeCommandCounts(counts), ...describeModel(judged), ...describeDiscarded(races, judged)],
+  };
+  if (base.valid === false) return { ...base, tally, figures };
+  const failed = judged.find(({ stage, isConfirmed }) => stage === 'confirm' && isConfirmed);
+  if (failed !== undefined) return { ...describeFailure(races, failed, run, tally), figures };
+  const doubt =
+    (base.valid === true ? undefined : base.summary) ?? findUnconfirmed(races, judged) ?? findUnfinished(calls.at(-1));
+  const shortage = run.isScript ? undefined : findShortage(counts.races);
+  const gap = doubt ?? shortage ?? (judged.length === 0 ? 'no race was judged' : undefined);
+  return {
+    ...base,
+    valid: gap === undefined ? true : 'unknown',
+    summary: gap ?? `no anomaly in ${pluralize(counts.races.checked, 'race')}`,
+    figures,
+    tally: { ...tally, ...(doubt === undefined && gap !== undefined && { isShort: true }) },
+  };
+}
+
+function hasOverlapped({ race, record }: Judged): boolean {
+  const owners = listOwners(race);
+  return record.results.some(({ spans }) =>
+    spans.some(([sent], one) =>
+      spans.some(([from, to], other) => owners[one] !== owners[other] && from < sent && sent < to),
+    ),
+  );
+}
+
+/** The first two serial runs of a new race have its sessions in opposite orders. */
+const hasOrderMattered = ({
+  race,
+  record: {
+    model,
+    serialRuns: [forward, backward],
+  },
+}: Judged): boolean =>
+  hasOrders(race, model) &&
+  forward !== undefined &&
+  backward !== undefined &&
+  compareSerialRuns(forward, backward) !== undefined;
+
+function countRaces(judged: readonly Judged[]): RaceCounts {
+  const drawn = judged.filter(({ stage }) => stage === 'search');
+  const checked = drawn.filter(({ isDiscarded }) => !isDiscarded);
+  const late = judged.filter(({ stage, isDiscarded }) => stage === 'confirm' && isDiscarded).length;
+  return {
+    checked: Math.max(0, checked.length - late),
+    runs: judged.reduce((sum, { record }) => sum + record.runs, 0),
+    overlapped: checked.filter(hasOverlapped).length,
+    compared: checked.filter(({ race, record }) => hasOrders(race, record.model)).length,
+    orderMattered: checked.filter(hasOrderMattered).length,
+    discarded: drawn.length - checked.length + late,
+  };
+}
+
+const standards = {
+  linearizable: 'The serial orders had to respect real time.',
+  serializable: "The serial orders had to respect each session's own order, but not real time.",
+  'snapshot-isolation': 'Results that snapshot isolation allows, such as a write skew, were accepted.',
+  constraints: 'The claimed isolation promises no serial order, so only constraints, indexes and errors were checked.',
+};
+
+const describeModel = ([first]: readonly Judged[]): readonly string[] =>
+  first === undefined ? [] : [standards[first.record.model]];
+
+function describeDiscarded(syntax: RaceSyntax, judged: readonly Judged[]): readonly string[] {
+  const first = judged.find(({ stage, record }) => stage !== 'shrink' && record.variation !== undefined);
+  if (first === undefined) return [];
+  return [
+    `One race was discarded because ${shorten(first.record.variation ?? '')}: ${shorten(formatRace(syntax, first.race))}`,
+  ];
+}
+
+/** Returns a clause about the first unexplained result that its confirmation has neither confirmed nor discarded. */
+function findUnconfirmed(syntax: RaceSyntax, judged: readonly Judged[]): string | undefined {
+  let suspect: Judged | undefined;
+  for (const call of judged) {
+    if (call.stage === 'search' && suspect !== undefined) break;
+    if (call.hits > 0) suspect = call;
+    if (call.stage !== 'confirm') continue;
+    if (call.record.variation === undefined && suspect !== undefined)
+      return `no serial order explains a result of “${formatRace(syntax, call.race)}”, but it recurred in only ${formatCount(call.hits)} of ${pluralize(call.record.runs, 'run')}, so it may be chance`;
+    suspect = undefined;
+  }
+  return (
+    suspect &&
+    `no serial order explains a result of “${formatRace(syntax, suspect.race)}”, but the run ended before that was confirmed`
+  );
+}
+
+function findUnfinished(last: Operation | undefined): string | undefined {
+  if (last === undefined || last.type === 'ok') return undefined;
+  return last.type === 'fail'
+    ? 'no node accepted the reset'
+    : 'the run ended at a race with an unknown outcome. If the store has rejected a command, throw Refused for it';
+}
+
+function findShortage({ checked, overlapped, compared, orderMattered, discarded }: RaceCounts): string | undefined {
+  if (discarded > checked)
+    return `${formatCount(discarded)} of ${pluralize(checked + discarded, 'race')} had results that vary by themselves. Leave ids and times out of the replies and the dump`;
+  if (overlapped < minRaces.overlapped)
+    return `the commands overlapped in only ${pluralize(overlapped, 'race')}, and ${minRaces.overlapped} are needed. Raise --set races`;
+  return compared > 0 && orderMattered < minRaces.orderMattered
+    ? `the order mattered in only ${pluralize(orderMattered, 'race')}, and ${minRaces.orderMattered} are needed. Let the commands use fewer keys, or raise --set races`
+    : undefined;
+}
+
+function describeFailure(syntax: RaceSyntax, failed: Judged, run: RunContext, tally: CommandTally): PropertyResult {
+  const {
+    race,
+    record,
+    hits,
+    operation,
+    unexplained: [result],
+  } = failed;
+  const evidence = collectRaceEvidence(syntax, race, record, result!, hits);
+  const kinds = race.sessions.map((commands) => listLeafKinds(syntax, commands));
+  const sessions = kinds
+    .map((own) => own.join('+'))
+    .toSorted()
+    .join(' | ');
+  const rate = `This happened in ${formatCount(hits)} of ${pluralize(record.runs, 'run')}`;
+  const promise =
+    record.model === 'snapshot-isolation' ? 'Neither a serial order nor snapshot isolation' : 'No serial order';
+  const violation =
+    result!.problem === undefined
+      ? {
+          name: `no serial order (${sessions})`,
+          sentence: `${promise} gives the replies and the data of ${race.sessions.length} concurrent sessions. ${rate}, and each order gave the same result every time.`,
+        }
+      : {
+          name: `invalid data (${sessions})`,
+          sentence: `After ${race.sessions.length} concurrent sessions, ${result!.problem}. ${rate}.`,
+        };
+  const setup = run.describeSetup?.();
+  return {
+    valid: false,
+    summary: violation.name,
+    violation: { ...violation, offending: operation, others: [] },
+    tally: { ...tally, suspects: [...new Set(kinds.flat())], isRace: true },
+    steps: { lines: [formatRace(syntax, race)], ...(setup && { setup }) },
+    evidence: { breach: { comparisons: [], commandCount: 0, steps: [], race: evidence } },
+  };
+}
