@@ -45,6 +45,6 @@ it('a store without reset is refused', async () => {
 
 it('SQLite passes', async () => {
   using project = new ApiProject();
-  const { code, out } = await race(project, example('sweep/embedded/sqlite.mjs'), '--set rounds=1');
+  const { code, out } = await race(project, example('sweep/embedded/sqlite.mjs'), '--set rounds=1,races=50');
   expect([code, out]).toEqual([0, expect.stringContaining('Checked 50 races')]);
 });

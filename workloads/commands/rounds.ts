@@ -191,12 +191,16 @@ export const playRounds = (plan: RoundsPlan): CallGenerator =>
 export const playBurst = (plan: RoundsPlan): CallGenerator =>
   toGenerator((random) => new Rounds(plan, random.fork(`burst ${random.unit()}`)).playBurst());
 
-/** Returns the generator of the last quiet point. It takes none if an earlier one has already ended the run. */
-export function playLastQuietPoint({ support, dump }: Pick<RoundsPlan, 'support' | 'dump'>): CallGenerator {
+/** Returns the generator of the last quiet point. It takes none if an earlier one has ended the run, or if `hasFailed` returns true. */
+export function playLastQuietPoint({
+  support,
+  dump,
+  hasFailed,
+}: Pick<RoundsPlan, 'support' | 'dump' | 'hasFailed'>): CallGenerator {
   let isFutile = false;
   return toGenerator(
     function* () {
-      if (!isFutile) yield* new Calls(dump).dump(support.hasVerify ? { verifies: true } : {});
+      if (!isFutile && hasFailed?.() !== true) yield* new Calls(dump).dump(support.hasVerify ? { verifies: true } : {});
     },
     (call, outcome) => void (isFutile ||= call.f === readDump && !isUsable(outcome)),
   );

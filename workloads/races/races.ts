@@ -6,6 +6,7 @@
 import { UnsupportedError } from '../../src/core/errors.ts';
 import type { CommandSupport } from '../../src/core/store-commands.ts';
 import { seconds } from '../../src/core/time.ts';
+import type { Generator } from '../../src/generators/generator.ts';
 import type { Workload, WorkloadPlan } from '../../src/generators/workload.ts';
 import { anyTransactionModels } from '../../src/protocol/guarantees.ts';
 import { parseAvoided } from '../commands/avoided-kinds.ts';
@@ -34,6 +35,13 @@ function planSearch(support: CommandSupport, plan: WorkloadPlan): SearchPlan {
   };
 }
 
+/** The data has already settled after the last race and after each fault. A run that has failed needs no further dump. */
+function playQuietPoint(support: CommandSupport, plan: WorkloadPlan): Generator {
+  const dump = dumpRequest(plan);
+  const settlesFor = Math.min(dump.settlesFor, seconds(1));
+  return playLastQuietPoint({ support, dump: { ...dump, settlesFor }, hasFailed: plan.hasFailed });
+}
+
 function create(support: CommandSupport): Workload {
   const commands = createCommandWorkload(support);
   return {
@@ -51,7 +59,7 @@ function create(support: CommandSupport): Workload {
       {
         name: 'races',
         summary: 'Number of races in a round.',
-        fallback: support.isService ? 15 : 50,
+        fallback: support.isService ? 20 : 100,
         range: [1, 100_000],
       },
       {
@@ -74,12 +82,8 @@ function create(support: CommandSupport): Workload {
           : judgeRaces(support, operations, run),
     },
     generator: (plan) => toGenerator((random) => new RaceSearch(planSearch(support, plan), random).play()),
-    beforeRestart: (plan) => playLastQuietPoint({ support, dump: dumpRequest(plan) }),
-    // The data has already settled after the last race, and after each fault.
-    final(plan) {
-      const dump = dumpRequest(plan);
-      return playLastQuietPoint({ support, dump: { ...dump, settlesFor: Math.min(dump.settlesFor, seconds(1)) } });
-    },
+    beforeRestart: (plan) => playQuietPoint(support, plan),
+    final: (plan) => playQuietPoint(support, plan),
   };
 }
 

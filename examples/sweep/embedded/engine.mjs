@@ -2,14 +2,27 @@
 // which answers GET /KEY, PUT /KEY and POST /compact. After an error it answers 500 and keeps the database open.
 // A SQL engine also answers POST /sql and POST /read with rows, or with 400 and its error, and POST /reopen.
 // POST /session/NAME is like /sql, but on a connection of that name, which DELETE /session/NAME closes.
+import { once } from 'node:events';
+import * as http from 'node:http';
+import * as consumers from 'node:stream/consumers';
 import { Refused, defineStore, sqlCommands } from 'harness-ts';
 
+function parseReply(status, text) {
+  if (status === 400) throw new Refused(text);
+  if (status !== 200) throw new Error(text);
+  return JSON.parse(text);
+}
+
+/** Uses fetch, because harness knows that a fetch that could not connect has had no effect. */
 async function request(url, method, body = null) {
   const response = await fetch(url, { method, body });
-  const text = await response.text();
-  if (response.status === 400) throw new Refused(text);
-  if (!response.ok) throw new Error(text);
-  return JSON.parse(text);
+  return parseReply(response.status, await response.text());
+}
+
+/** Races send many small requests, and fetch would take most of their CPU time. */
+async function requestQuickly(url, method, body) {
+  const [response] = await once(http.request(url, { method }).end(body), 'response');
+  return parseReply(response.statusCode, await consumers.text(response));
 }
 
 let clientCount = 0;
@@ -23,9 +36,9 @@ function connect({ url }) {
     post: (path, body) => request(`${url}/${path}`, 'POST', body),
     querySession(sql) {
       hasSession = true;
-      return request(session, 'POST', sql);
+      return requestQuickly(session, 'POST', sql);
     },
-    close: () => hasSession && request(session, 'DELETE'),
+    close: () => hasSession && requestQuickly(session, 'DELETE'),
   };
 }
 

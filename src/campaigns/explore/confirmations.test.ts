@@ -73,6 +73,15 @@ test('a confirmation may be dropped only once the search has another failure', a
   expect(notes).toEqual(['Seed 2: The time was up before this failure could be confirmed: crash']);
 });
 
+test.each([
+  ['violated', failed(1)],
+  ['inconclusive', fakeSeedResult(1)],
+])('a race runs once more on isolated processes, and its seed is then %s', async (kind, second) => {
+  const { confirm, runs } = createSearch();
+  const { result } = await confirm(failed(1, 'no serial order', { isRace: true }), second);
+  expect([result.kind, runs.map(({ isolation }) => isolation)]).toEqual([kind, [{ images: new Map() }]]);
+});
+
 const silence = { unanswered: { growsWithData: true }, suspects: ['SELECT'] };
 
 test('a missing reply does not fail its seed unchecked, even after a hang with the same symptom', async () => {

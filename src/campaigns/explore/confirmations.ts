@@ -102,6 +102,8 @@ export class Confirmations {
     const isConfirmed = (): boolean =>
       !mayHang(result) && (this.#confirmed.get(identifyGroup(result)) ?? Infinity) < request.seed;
     if (isConfirmed()) return { result, request };
+    if (result.commandTally?.isRace === true)
+      return { ...(await this.#repeatRace(planned, result, script, run)), screened: request };
     using _ = await this.#turns.take();
     if (isConfirmed()) return { result, request };
     const own = { ...planned, mayDrop: planned.mayDrop === true && this.#hasNewFailure };
@@ -134,6 +136,25 @@ export class Confirmations {
       : { result: undecidedResult(request.seed, doubt), request };
   }
 
+  /**
+   * A race has been confirmed within its own run, and depends on no deadline. It runs again only to be saved by itself, so
+   * it needs neither the simulation nor an idle machine.
+   */
+  async #repeatRace(
+    { request: first, isolation }: IsolatedRun,
+    failure: SeedResult,
+    script: Script,
+    run: Run,
+  ): Promise<PlacedResult> {
+    const request = { ...first, script, nemesis: ['none'] };
+    const result = await run({ request, isolation: { images: isolation.images } });
+    this.add(result);
+    if (isFailing(result)) return { result, request };
+    const doubt = `A race failed, but not again on a fresh cluster: ${describeFailure(failure)}`;
+    this.#note(first, doubt);
+    return { result: undecidedResult(first.seed, doubt), request: first };
+  }
+
   async #decideHang(planned: IsolatedRun, first: SeedResult, script: Script, run: Run): Promise<PlacedResult> {
     const { request, cutsAt = Infinity } = planned;
     const [kind = 'unknown'] = first.commandTally?.suspects ?? [];
@@ -156,9 +177,11 @@ export class Confirmations {
       this.add(result);
       return { result, request: planned.request };
     };
-    const attempt = this.#options.maySimulate()
-      ? await orUsageError(runOnce({ request: { ...request, isolatedAs: undefined } }))
-      : undefined;
+    // A script of races has thousands of commands, which would take minutes in simulation.
+    const attempt =
+      this.#options.maySimulate() && first.workload !== 'races'
+        ? await orUsageError(runOnce({ request: { ...request, isolatedAs: undefined } }))
+        : undefined;
     const simulated = attempt instanceof Error ? undefined : attempt;
     if (simulated !== undefined && isFailing(simulated.result)) return simulated;
     const alone = await runOnce({ request, isolation: { images: isolation.images, isAlone: true } });

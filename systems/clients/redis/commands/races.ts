@@ -26,6 +26,10 @@ const usesClock = ([name = '', ...rest]: Words): boolean =>
   (name.includes('EXPIRE') && rest.some((word) => word === 'GT' || word === 'LT')) ||
   (name === 'XADD' && rest.includes('*'));
 
+/** A negative distance is invalid, and a server that hangs on it would never get to race. The workload `commands` sends those. */
+const hasNegativeDistance = ([name = '', ...rest]: Words): boolean =>
+  name.startsWith('GEO') && rest.some((word) => word.startsWith('-'));
+
 /** The commands that create a key of each family. `@` is the key, `#` a small number, and `%` a member. */
 const fills: ReadonlyMap<string, readonly string[]> = new Map([
   ['string', ['SET @ #']],
@@ -61,7 +65,7 @@ function drawRace(
     const own = commands.filter((one) => (random.chance(0.1) ? generalGroups.has(one.group) : one.group === group));
     for (let count = 0; count < maxDraws && own.length > 0; count++) {
       const words = draws.draw(random.pick(own));
-      if (!usesClock(words)) return words;
+      if (!usesClock(words) && !hasNegativeDistance(words)) return words;
     }
     return ['EXISTS', `${group}0`];
   };
@@ -119,7 +123,10 @@ async function dump({ server }: Connection): Promise<Dump> {
 
 export const races: Partial<RaceHooks<Connection, StoreAddress, Command, ServerDescription>> = {
   generator(random, { commands, reads }) {
-    const isFit = (one: CommandDescription): boolean => !unfit.test(one.name) && !mayBlock(one);
+    // Guessed arguments are mostly rejected, so they are used only if the server describes no command.
+    const isDescribed = commands.some((one) => one.arguments !== null);
+    const isFit = (one: CommandDescription): boolean =>
+      !unfit.test(one.name) && !mayBlock(one) && (one.arguments !== null || !isDescribed);
     const [writes, fitReads] = [commands.filter(isFit), reads.filter(isFit)];
     return () => drawRace(writes, fitReads, random);
   },
