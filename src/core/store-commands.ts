@@ -5,8 +5,7 @@
 import type { CommandFailure } from './command-steps.ts';
 import { groupBy } from './group-by.ts';
 import type { Json } from './json.ts';
-import type { RaceOutput } from './races/race.ts';
-import type { RaceSyntax } from './races/race-syntax.ts';
+import type { RaceOutput, RaceSyntax } from './race.ts';
 import type { Random } from './random.ts';
 import { type Duration, nanoseconds, seconds } from './time.ts';
 

@@ -5,7 +5,7 @@
 import { UsageError } from '../core/errors.ts';
 import type { NodeId } from '../core/ids.ts';
 import type { Json } from '../core/json.ts';
-import { isRaceCommand } from '../core/races/race.ts';
+import { isRaceCommand } from '../core/race.ts';
 import type { Now } from '../core/time.ts';
 import { Attempts } from '../protocol/attempts.ts';
 import type { Call, ClientContext, ClientEffects, ClientInput, ClientMachine } from '../protocol/client.ts';

@@ -11,8 +11,9 @@ import {
   type Reply,
   type SerialRun,
   listOwners,
-} from '../../src/core/races/race.ts';
-import { type RaceSyntax, nameSession } from '../../src/core/races/race-syntax.ts';
+  type RaceSyntax,
+} from '../../src/core/race.ts';
+import { nameSession } from '../../src/core/races/race-syntax.ts';
 
 const formatReply = (reply: Reply): string => (isRefusal(reply) ? `refused: ${reply.refused}` : reply.value);
 
@@ -61,7 +62,9 @@ function listSteps(syntax: RaceSyntax, race: Race, { replies, spans }: RaceRun):
       return { ...own, position, text, reply: values[at] ?? refusal };
     });
   });
-  return steps.toSorted((one, other) => one.position - other.position).map(({ position: _, ...step }) => step);
+  return steps
+    .toSorted((one, other) => one.position - other.position)
+    .map(({ session, label, text, reply }) => ({ session, label, text, reply }));
 }
 
 type Miss = Omit<RaceEvidence['orders'][number], 'order'>;
@@ -75,7 +78,8 @@ function compareReplies(
 ): Miss {
   if (steps === undefined || isRefusal(serial) || isRefusal(race))
     return { subject: `the reply to ${label}`, serial: formatReply(serial), race: formatReply(race) };
-  const [expected, seen] = [listStepReplies(serial), listStepReplies(race)];
+  const expected = listStepReplies(serial);
+  const seen = listStepReplies(race);
   const at = seen.findIndex((text, index) => text !== expected[index]);
   return { subject: `the reply to “${steps[at]?.text}”`, serial: expected[at] ?? '', race: seen[at] ?? '' };
 }

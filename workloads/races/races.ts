@@ -8,7 +8,6 @@ import type { CommandSupport } from '../../src/core/store-commands.ts';
 import { seconds } from '../../src/core/time.ts';
 import type { Generator } from '../../src/generators/generator.ts';
 import type { Workload, WorkloadPlan } from '../../src/generators/workload.ts';
-import { anyTransactionModels } from '../../src/protocol/guarantees.ts';
 import { parseAvoided } from '../commands/avoided-kinds.ts';
 import { createCommandWorkload, dumpRequest, noSupport } from '../commands/commands.ts';
 import { playLastQuietPoint, toGenerator } from '../commands/rounds.ts';
@@ -24,7 +23,8 @@ function planSearch(support: CommandSupport, plan: WorkloadPlan): SearchPlan {
   return {
     support,
     syntax: races.syntax,
-    generator: plan.screening === undefined ? races.syntax.generator : races.unguardedGenerator,
+    generator: (...inputs) =>
+      plan.screening === undefined ? races.syntax.generator(...inputs) : races.unguardedGenerator(...inputs),
     rounds: Number(plan.values['rounds']),
     races: Number(plan.values['races']),
     settlesForMs: 1000 * Number(plan.values['settle']),
@@ -75,7 +75,17 @@ function create(support: CommandSupport): Workload {
     hasRaces: true,
     property: {
       name: 'atomicity',
-      claimedAs: ['data-integrity', 'linearizable', ...anyTransactionModels],
+      // The client turns the claim into a `RaceModel`, which the history records with each race.
+      claimedAs: [
+        'data-integrity',
+        'linearizable',
+        'strict-serializable',
+        'session-serializable',
+        'serializable',
+        'snapshot-isolation',
+        'repeatable-read',
+        'read-committed',
+      ],
       check: (operations, _finalFrom, run) =>
         run === undefined
           ? { valid: 'unknown', summary: 'the faults of the run are unknown' }

@@ -10,8 +10,9 @@ import {
   type RaceOutput,
   type RaceRecord,
   confirmation,
-} from '../../src/core/races/race.ts';
-import { type RaceSyntax, simplifyRace } from '../../src/core/races/race-syntax.ts';
+  type RaceSyntax,
+} from '../../src/core/race.ts';
+import { simplifyRace } from '../../src/core/races/race-syntax.ts';
 import type { Random } from '../../src/core/random.ts';
 import type { CommandSupport, DumpRequest } from '../../src/core/store-commands.ts';
 import { isAvoided } from '../commands/avoided-kinds.ts';
@@ -97,7 +98,8 @@ export class RaceSearch {
         const result = yield* this.#send(smaller, 'shrink', runs.shrink);
         if (result === undefined) return false;
         if (result.hits === 0) continue;
-        [race, isSmaller] = [smaller, true];
+        race = smaller;
+        isSmaller = true;
         // A replay that cannot show a frequent race gives up early, which matters in a slow simulation.
         runsPerHit = Math.min(runs.confirm, 4 * confirmation.runs * result.record.runs);
         break;

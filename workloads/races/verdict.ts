@@ -10,8 +10,9 @@ import {
   type RaceRecord,
   isRaceCommand,
   listOwners,
-} from '../../src/core/races/race.ts';
-import { type RaceSyntax, formatRace, listLeafKinds } from '../../src/core/races/race-syntax.ts';
+  type RaceSyntax,
+} from '../../src/core/race.ts';
+import { formatRace, listLeafKinds } from '../../src/core/races/race-syntax.ts';
 import { type CommandSupport, runCommand } from '../../src/core/store-commands.ts';
 import type { PropertyResult, RunContext } from '../../src/generators/workload.ts';
 import { shorten } from '../commands/breach-text.ts';
@@ -43,7 +44,10 @@ function judgeCall(operation: Operation): Judged {
 }
 
 export function judgeRaces(support: CommandSupport, operations: readonly Operation[], run: RunContext): PropertyResult {
-  const { script: _, notation: _notation, ...syntax } = support.syntax;
+  // The store's shell script and its notation do not know races.
+  const syntax = { ...support.syntax };
+  delete syntax.script;
+  delete syntax.notation;
   const base = judgeCommands({ ...support, syntax }, operations, run, { needsComparisons: false });
   const races = support.races?.syntax;
   if (races === undefined) return base;

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { explain, indexRuns, ruleOnRace } from './explain.ts';
-import type { RaceData, RaceModel, Reply, Serial, SerialRun } from './race.ts';
+import type { RaceData, RaceModel, Reply, Serial, SerialRun } from '../race.ts';
 
 type Values = Record<string, number>;
 /** A command of a toy store. It may change the values, and throws to refuse. */

@@ -11,7 +11,7 @@ import {
   type Serial,
   type SerialRun,
   confirmation,
-} from './race.ts';
+} from '../race.ts';
 import { type Explanation, type FindRun, explainBySnapshots } from './snapshots.ts';
 
 export const identifySerial = ({ order, start }: Serial): string => JSON.stringify([order, start]);

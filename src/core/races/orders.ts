@@ -7,7 +7,7 @@ import {
   type Reply,
   type SerialRun,
   listOwners,
-} from './race.ts';
+} from '../race.ts';
 
 /** Whether the first command must take effect before the second. */
 export type Precedence = (earlier: number, later: number) => boolean;

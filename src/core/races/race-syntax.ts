@@ -1,23 +1,7 @@
 /** Names, formats and simplifies races. */
 import { formatCommand, kindOfCommand } from '../command-syntax.ts';
 import type { Json } from '../json.ts';
-import type { Random } from '../random.ts';
-import type { Race } from './race.ts';
-
-/** The hooks for races that need no connection to a node. */
-export interface RaceSyntax<Command = Json, Description = Json> {
-  /** Like `commands.generator`, but the returned function draws a whole race. */
-  generator(random: Random, description: Description): (names: readonly string[]) => Race<Command>;
-  kindOf?(command: Command): string;
-  format?(command: Command): string;
-  simplify?(command: Command): readonly Command[];
-  parts?(command: Command): readonly Command[];
-  /**
-   * Define this if `run` awaits `turn` before each step of a command, such as each statement of a transaction. It returns
-   * those steps. The reply of `run` must then be a list with one element for each.
-   */
-  steps?(command: Command): readonly { readonly text: string; readonly position: number }[];
-}
+import type { Race, RaceSyntax } from '../race.ts';
 
 export const nameSession = (session: number): string => String.fromCodePoint(65 + session);
 

@@ -12,7 +12,7 @@ import {
   listNext,
   sortByReply,
 } from './orders.ts';
-import type { RaceData, RaceRun, Serial, SerialRun } from './race.ts';
+import type { RaceData, RaceRun, Serial, SerialRun } from '../race.ts';
 
 /** Returns the recorded result of a serial run, or undefined if it has not been made. */
 export type FindRun = (serial: Serial) => SerialRun | undefined;

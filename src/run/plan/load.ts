@@ -3,7 +3,7 @@
  * plays rounds, each with one fault between two quiet points. Everything in which a run differs between the two is a
  * member of `Load`.
  */
-import { type RaceCommand, isRaceCommand, maxOvertimeSeconds, maxRaceSeconds } from '../../core/races/race.ts';
+import { type RaceCommand, isRaceCommand, maxOvertimeSeconds, maxRaceSeconds } from '../../core/race.ts';
 import { type DumpRequest, maxDumpTime, readDump } from '../../core/store-commands.ts';
 import { type Duration, nanoseconds, seconds } from '../../core/time.ts';
 import type { Call } from '../../protocol/client.ts';

@@ -2,12 +2,13 @@
 import { formatCommand } from '../../core/command-syntax.ts';
 import { findLoginDenial, ignoreErrors, messageOf } from '../../core/errors.ts';
 import type { Json } from '../../core/json.ts';
-import { isRaceCommand } from '../../core/races/race.ts';
+import { isRaceCommand } from '../../core/race.ts';
 import type { Random } from '../../core/random.ts';
 import { formatUuid } from '../../core/uuid.ts';
 import {
   type CommandOutput,
   type CommandSupport,
+  type Dump,
   describeCommands,
   isFileCommand,
   readDump,
@@ -79,14 +80,14 @@ export function findCommands<C, Address>(store: CommandDefinition<C, Address>): 
     },
     run: async (client, { type, input, id }) => await operations[type]?.call(client, input as never, id),
     format: ({ type, input }) => `${type}(${input === null ? '' : JSON.stringify(input)})`,
-    ...(store.reset && { reset: store.reset }),
+    ...(store.reset && { reset: async (client, address) => await store.reset?.(client, address) }),
   };
   return hooks;
 }
 
 function findRaces<C, Address>(store: CommandDefinition<C, Address>): RaceHooks<C, Address> | undefined {
   const hooks = findCommands(store);
-  return hooks && store.dump && findRaceHooks(hooks, store.dump);
+  return hooks && findRaceHooks(hooks, async (client, address) => (await store.dump?.(client, address)) as Dump | null);
 }
 
 export function describeSupport<C, Address>(store: CommandDefinition<C, Address>): CommandSupport | undefined {

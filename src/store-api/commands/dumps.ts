@@ -1,6 +1,6 @@
 /** Brings the result of a `dump` hook into a canonical form, and compares two dumps. */
 import { createHash } from 'node:crypto';
-import type { RaceData } from '../../core/races/race.ts';
+import type { RaceData } from '../../core/race.ts';
 import { redactCut } from '../../core/secrets.ts';
 import type { Difference, Digests, FacetRow } from '../../core/store-commands.ts';
 import { excerpt, findPart, markDifferences } from './value-differences.ts';

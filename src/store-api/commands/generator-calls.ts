@@ -1,8 +1,8 @@
 /** Calls a definition's generator, and interrupts it if it never returns. It would block the event loop, and every signal. */
 import { Script, createContext } from 'node:vm';
 import { listKindsIn } from '../../core/command-syntax.ts';
+import type { RaceSyntax } from '../../core/race.ts';
 import type { Json } from '../../core/json.ts';
-import type { RaceSyntax } from '../../core/races/race-syntax.ts';
 import { type Random, seeded } from '../../core/random.ts';
 import type { CommandSyntax } from '../../core/store-commands.ts';
 

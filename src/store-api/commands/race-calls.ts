@@ -1,7 +1,7 @@
 /** Finds the hooks of the workload `races` in a definition, and calls them on one connection. */
 import { messageOf } from '../../core/errors.ts';
 import type { Json } from '../../core/json.ts';
-import type { RaceCommand, RaceData, RaceOutput, Reply } from '../../core/races/race.ts';
+import type { RaceCommand, RaceData, RaceOutput, Reply } from '../../core/race.ts';
 import type { CommandFields, CommandHooks } from './command-fields.ts';
 import { InvalidDump, canonicalize, toCanonicalReply, withoutLifetimes } from './dumps.ts';
 import { drawRacesFrom } from './races/default-races.ts';

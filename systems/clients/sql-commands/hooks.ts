@@ -66,9 +66,8 @@ export function sqlCommands<C>(engine: SqlEngine<C>): SqlFields<C> {
   const toReader = (read: Query): Reader => ({ read, tryRead: (sql) => read(sql).catch(ignoreRejection) });
   const readerOf = (client: C): Reader =>
     toReader((sql) => (engine.read === undefined ? engine.query(client, sql) : engine.read(client, sql)));
-  const { reset, ...raceHooks } = races
-    ? createRaceHooks<C>(races, (client) => toReader((sql) => engine.querySession!(client, sql)))
-    : {};
+  const raceHooks =
+    races && createRaceHooks<C>(races, (client) => toReader((sql) => engine.querySession!(client, sql)));
   async function prepare(client: C): Promise<void> {
     for (const sql of dialect.preparation ?? []) await engine.query(client, sql).catch(ignoreRejection);
   }
@@ -119,7 +118,7 @@ export function sqlCommands<C>(engine: SqlEngine<C>): SqlFields<C> {
     scriptJudges: true,
     parse: (text) => parseSql(text, dialect),
     fileSuffix: '.sql',
-    ...(reset && { reset, races: raceHooks as never }),
+    ...(raceHooks && { reset: (client, address) => raceHooks.reset(client, address), races: raceHooks }),
   };
   return {
     commands,

@@ -1,8 +1,8 @@
 /** Derives the hooks for races from those of the workload `commands`. */
 import { formatCommand, kindOfCommand } from '../../../core/command-syntax.ts';
 import type { Json } from '../../../core/json.ts';
-import { isRaceCommand } from '../../../core/races/race.ts';
-import { type RaceSyntax, formatRace, simplifyRace } from '../../../core/races/race-syntax.ts';
+import { isRaceCommand, type RaceSyntax } from '../../../core/race.ts';
+import { formatRace, simplifyRace } from '../../../core/races/race-syntax.ts';
 import { type CommandSyntax, mayBeSlow } from '../../../core/store-commands.ts';
 
 /** The number of commands in each session. Longer sessions would have too many orders. */

@@ -1,7 +1,6 @@
 /** The hooks with which a store runs races. Each defaults to the hook that the workload `commands` uses. */
 import type { Json } from '../../../core/json.ts';
-import type { Race, RaceData, RaceModel } from '../../../core/races/race.ts';
-import type { RaceSyntax } from '../../../core/races/race-syntax.ts';
+import type { Race, RaceData, RaceModel, RaceSyntax } from '../../../core/race.ts';
 import type { Dump } from '../../../core/store-commands.ts';
 
 /** Resolves when the step with this position may be sent. The steps of all sessions go in the order of their positions. */

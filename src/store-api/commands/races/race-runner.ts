@@ -10,7 +10,7 @@ import {
   type Serial,
   type SerialRun,
   listOwners,
-} from '../../../core/races/race.ts';
+} from '../../../core/race.ts';
 import type { Dump } from '../../../core/store-commands.ts';
 import type { RaceHooks, Turn } from './race-hooks.ts';
 import { Turns } from './turns.ts';

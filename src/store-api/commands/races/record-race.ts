@@ -13,7 +13,7 @@ import {
   listOwners,
   maxOvertimeSeconds,
   maxRaceSeconds,
-} from '../../../core/races/race.ts';
+} from '../../../core/race.ts';
 import { type RaceRunner, Variation } from './race-runner.ts';
 
 type Runner = Pick<RaceRunner<unknown, unknown>, 'runAtOnce' | 'runSerially' | 'isScheduled' | 'disconnect'>;

@@ -98,7 +98,7 @@ export const etcdCommands: Required<Omit<CommandFields<Client, StoreAddress>, 'm
     notation:
       'A command is a path below `/v3/` and the JSON to post to it. The fields `key`, `range_end` and `value` are shown as text, and must be sent in Base64. `<revision+N>` is the current revision plus N.',
     reset,
-    races: races as never,
+    races,
     onlyIfNamed: true,
   },
   dump: ({ connection }) => dumpMember(connection),

@@ -4,7 +4,7 @@
  */
 import type { Etcd3 } from 'etcd3';
 import type { Json } from '../../../../src/core/json.ts';
-import type { Race } from '../../../../src/core/races/race.ts';
+import type { Race } from '../../../../src/core/race.ts';
 import type { Random } from '../../../../src/core/random.ts';
 import type { Dump } from '../../../../src/core/store-commands.ts';
 import { raceShapes } from '../../../../src/store-api/commands/races/default-races.ts';

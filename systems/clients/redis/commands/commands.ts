@@ -126,7 +126,7 @@ export const redisCommands: Required<Omit<CommandFields<CommandClient, StoreAddr
     parse,
     fileSuffix: '.redis',
     reset,
-    races: races as never,
+    races,
     onlyIfNamed: true,
   },
   dump: ({ server }) => dumpServer(askerOf(server)).catch(classify),

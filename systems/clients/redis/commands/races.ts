@@ -1,6 +1,6 @@
 /** The hooks of the workload `races` for Redis, Valkey and Kvrocks. */
 import type { Json } from '../../../../src/core/json.ts';
-import type { Race } from '../../../../src/core/races/race.ts';
+import type { Race } from '../../../../src/core/race.ts';
 import type { Random } from '../../../../src/core/random.ts';
 import type { Dump } from '../../../../src/core/store-commands.ts';
 import { raceShapes } from '../../../../src/store-api/commands/races/default-races.ts';
@@ -127,7 +127,8 @@ export const races: Partial<RaceHooks<Connection, StoreAddress, Command, ServerD
     const isDescribed = commands.some((one) => one.arguments !== null);
     const isFit = (one: CommandDescription): boolean =>
       !unfit.test(one.name) && !mayBlock(one) && (one.arguments !== null || !isDescribed);
-    const [writes, fitReads] = [commands.filter(isFit), reads.filter(isFit)];
+    const writes = commands.filter(isFit);
+    const fitReads = reads.filter(isFit);
     return () => drawRace(writes, fitReads, random);
   },
   parts: (command) => (isWords(command) ? [] : command.commands),

@@ -39,7 +39,9 @@ export async function runSteps({ steps, ends }: RacingSql, query: Query, turn: T
     for (const { sql, position, hasReply } of steps) {
       await turn(position);
       const rows = await query(sql);
-      replies.push(hasReply ? rows.toSorted((one, other) => (String(one) < String(other) ? -1 : 1)) : null);
+      replies.push(
+        hasReply ? rows.toSorted((one, other) => (JSON.stringify(one) < JSON.stringify(other) ? -1 : 1)) : null,
+      );
     }
   } catch (error) {
     if (ends !== undefined && replies.length > 0) await query('ROLLBACK').catch(() => null);

@@ -1,5 +1,5 @@
 /** Draws SQL races: two small tables, and two or three sessions whose statements are interleaved at random. */
-import type { Race, RaceModel } from '../../../../src/core/races/race.ts';
+import type { Race, RaceModel } from '../../../../src/core/race.ts';
 import type { Random } from '../../../../src/core/random.ts';
 import type { Constraint, RaceDialect, Statement } from '../dialect.ts';
 import { type RacingSql, alone } from './command.ts';
@@ -38,7 +38,8 @@ class Draws {
     this.#hasForeignKey = random.chance(0.35);
     const all = this.#listTemplates();
     // A race that uses few kinds of statement is more likely to have two that meet.
-    this.#templates = random.shuffle(all).slice(0, random.pick([3, 6, all.length]));
+    const some = random.shuffle(all).slice(0, random.pick([3, 6, all.length]));
+    this.#templates = this.#hasForeignKey && random.chance(0.5) ? this.#listKeyTemplates() : some;
   }
 
   draw(): Race<RacingSql> {
@@ -97,11 +98,30 @@ class Draws {
       body[random.below(Math.min(2, body.length))] = random.pick([...schemaChanges, ...dialect.schemaChanges]);
     if (random.chance(0.3) || (changesSchema && dialect.commitsBeforeSchemaChange === true))
       return body.slice(0, 2).map((statement) => ({ statements: [statement] }));
+    // The reply to a statement that is rolled back is not compared, because the rollback may release its locks.
     if (dialect.hasSavepoints && random.chance(0.1))
-      body.splice(random.below(body.length), 0, { sql: 'SAVEPOINT s' }, drawData(), { sql: 'ROLLBACK TO s' });
+      body.splice(
+        random.below(body.length),
+        0,
+        { sql: 'SAVEPOINT s' },
+        { sql: drawData().sql },
+        { sql: 'ROLLBACK TO s' },
+      );
     const begin = (changesSchema ? undefined : dialect.beginByMode?.[this.#description.mode]) ?? 'BEGIN';
     const ends = random.chance(0.9) ? 'COMMIT' : 'ROLLBACK';
     return [{ statements: [{ sql: begin }, ...body, { sql: ends }], ends }];
+  }
+
+  /** The statements on both sides of the foreign key. */
+  #listKeyTemplates(): readonly (() => string)[] {
+    const id = (): number => 1 + this.#random.below(3);
+    return [
+      () => `INSERT INTO c (id, p, tag) VALUES (${1 + id()}, ${id()}, ${++this.#tag})`,
+      () => `UPDATE c SET p = ${id()}`,
+      () => `DELETE FROM c WHERE p = ${id()}`,
+      () => `DELETE FROM t WHERE id = ${id()}`,
+      () => `UPDATE t SET id = ${3 + id()} WHERE id = ${id()}`,
+    ];
   }
 
   #listTemplates(): readonly (() => string)[] {

@@ -1,5 +1,5 @@
 /** The hooks of the workload `races` for any SQL engine. */
-import type { RaceModel } from '../../../../src/core/races/race.ts';
+import type { RaceModel } from '../../../../src/core/race.ts';
 import { anyTransactionModels } from '../../../../src/protocol/guarantees.ts';
 import type { RaceHooks } from '../../../../src/store-api/commands/races/race-hooks.ts';
 import type { StoreAddress } from '../../../../src/store-api/definition.ts';
@@ -15,7 +15,7 @@ export function findModel(dialect: RaceDialect, address: StoreAddress): RaceMode
   if (claim === undefined) return isolationLevel(address) === 'serializable' ? dialect.model : 'constraints';
   if (claim === 'strict-serializable') return 'linearizable';
   if (claim.endsWith('serializable')) return 'serializable';
-  return /^(?:strong-.*)?snapshot-isolation$/.test(claim) ? 'snapshot-isolation' : 'constraints';
+  return claim === 'snapshot-isolation' ? 'snapshot-isolation' : 'constraints';
 }
 
 /** `sessionOf` returns functions that run statements on the client's own connection. */

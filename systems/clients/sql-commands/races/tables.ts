@@ -3,7 +3,7 @@
  * no other row has. It identifies the row in a dump, whatever happens to its keys.
  */
 import { groupBy } from '../../../../src/core/group-by.ts';
-import type { Race, RaceData } from '../../../../src/core/races/race.ts';
+import type { Race, RaceData } from '../../../../src/core/race.ts';
 import type { Dump } from '../../../../src/core/store-commands.ts';
 import type { Constraint, Query, Reader } from '../dialect.ts';
 import { type RacingSql, alone } from './command.ts';

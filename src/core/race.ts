@@ -3,7 +3,8 @@
  * `runCommand` runs a race, and also sends the same commands one at a time. The history records the results of both, so
  * the judge needs no store.
  */
-import { type Json, isObject } from '../json.ts';
+import { type Json, isObject } from './json.ts';
+import type { Random } from './random.ts';
 
 export type Race<Command = Json> = {
   /** Sent one at a time after each reset. A rejected command is ignored. */
@@ -15,6 +16,21 @@ export type Race<Command = Json> = {
   /** Set if the store does not promise a serial order for these commands, as for a change of the schema. */
   readonly skipsOrders?: true;
 };
+
+/** The hooks for races that need no connection to a node. */
+export interface RaceSyntax<Command = Json, Description = Json> {
+  /** Like `commands.generator`, but the returned function draws a whole race. */
+  generator(random: Random, description: Description): (names: readonly string[]) => Race<Command>;
+  kindOf?(command: Command): string;
+  format?(command: Command): string;
+  simplify?(command: Command): readonly Command[];
+  parts?(command: Command): readonly Command[];
+  /**
+   * Define this if `run` awaits `turn` before each step of a command, such as each statement of a transaction. It returns
+   * those steps. The reply of `run` must then be a list with one element for each.
+   */
+  steps?(command: Command): readonly { readonly text: string; readonly position: number }[];
+}
 
 /**
  * What a store promises about concurrent commands.
