@@ -58,8 +58,9 @@ export type RaceCommand = {
 export const isRaceCommand = (value: unknown): value is RaceCommand =>
   isObject(value) && isObject(value['race']) && 'sessions' in value['race'] && 'stage' in value;
 
-/** A call starts no further run after this many seconds. */
-export const maxRaceSeconds = ({ stage }: RaceCommand): number => (stage === 'confirm' ? 60 : 2);
+/** A call starts no further run after this many seconds. Each run waits twice for the data to settle. */
+export const maxRaceSeconds = ({ stage, settlesForMs }: RaceCommand): number =>
+  stage === 'confirm' ? 60 + (200 * settlesForMs) / 1000 : 2 + (20 * settlesForMs) / 1000;
 
 /** The serial runs that the last result needs may take this many seconds more. */
 export const maxOvertimeSeconds = 8;
@@ -109,6 +110,8 @@ export type RaceRecord = {
   readonly serialRuns: readonly SerialRun[];
   /** Set if the same serial order gave different results. It says what differed. */
   readonly variation?: string;
+  /** Set if the time was up before the serial orders had run as often as needed. */
+  readonly isCutShort?: true;
 };
 
 /** The output of `runCommand`. */

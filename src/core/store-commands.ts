@@ -84,7 +84,12 @@ export interface CommandSupport {
   /** The same generator without that guard, for a process that its parent kills if it stops responding. */
   readonly unguardedGenerator: CommandSyntax['generator'];
   /** Missing if the definition has no `reset`. The two generators differ as those above do. */
-  readonly races?: { readonly syntax: RaceSyntax; readonly unguardedGenerator: RaceSyntax['generator'] };
+  readonly races?: {
+    readonly syntax: RaceSyntax;
+    readonly unguardedGenerator: RaceSyntax['generator'];
+    /** Whether its races can be judged by a level below serializable. */
+    readonly knowsIsolationLevels: boolean;
+  };
   /** Whether the commands are the operations of a service, which may work on in the background. */
   readonly isService: boolean;
   readonly hasPosition: boolean;

@@ -34,7 +34,7 @@ it('the correct store passes', async () => {
 it('replies that vary by themselves are inconclusive, and not a failure', async () => {
   using project = copyBalances('client.send(command),', 'client.send(command).then(() => Math.random()),');
   const { code, out } = await race(project, './balances.mjs', '--set rounds=1,races=10');
-  expect([code, out]).toEqual([2, expect.stringContaining('vary by themselves')]);
+  expect([code, out]).toEqual([2, expect.stringContaining('serial runs varied')]);
 });
 
 it('a store without reset is refused', async () => {

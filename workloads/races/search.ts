@@ -34,8 +34,14 @@ export interface SearchPlan {
   readonly hasFailed?: (() => boolean) | undefined;
 }
 
-/** How often a new race runs, how often a smaller form of a suspect one, and how often at most between two hits of a confirmation. */
-const runs = { search: 8, shrink: 150, confirm: 600 };
+const runs = {
+  /** How often a new race runs. */
+  search: 8,
+  /** How often a smaller form of a suspect race may run without an unexplained result. */
+  shrink: 150,
+  /** The most runs that a confirmation waits for each unexplained result. */
+  confirm: 600,
+};
 /** The most smaller forms of one race that are tried. */
 const maxShrinkCalls = 80;
 const maxDraws = 100;
@@ -100,12 +106,15 @@ export class RaceSearch {
         if (result.hits === 0) continue;
         race = smaller;
         isSmaller = true;
-        // A replay that cannot show a frequent race gives up early, which matters in a slow simulation.
+        // A frequent race needs few runs. That keeps a replay short in a simulation in which the race does not occur.
         runsPerHit = Math.min(runs.confirm, 4 * confirmation.runs * result.record.runs);
         break;
       }
     }
-    return (yield* this.#send(race, 'confirm', runsPerHit))?.isConfirmed === false;
+    const last = yield* this.#send(race, 'confirm', runsPerHit);
+    // Shrinking may have led to a race that varies by itself, although the original one does not.
+    const isAstray = last?.isDiscarded === true && race !== drawn;
+    return (isAstray ? yield* this.#send(drawn, 'confirm', runs.confirm) : last)?.isConfirmed === false;
   }
 
   #toCommand(race: Race, stage: RaceCommand['stage'], count: number): RaceCommand & Json {

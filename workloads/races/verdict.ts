@@ -3,7 +3,7 @@ import type { Operation } from 'knossos-ts';
 import { type CommandTally, type RaceCounts, describeCommandCounts } from '../../src/core/command-tally.ts';
 import { formatCount, pluralize } from '../../src/core/format.ts';
 import { type RaceRuling, hasOrders, ruleOnRace } from '../../src/core/races/explain.ts';
-import { compareSerialRuns } from '../../src/core/races/orders.ts';
+import { compareSerialRuns, isRefusal } from '../../src/core/races/orders.ts';
 import {
   type RaceCommand,
   type RaceOutput,
@@ -82,12 +82,15 @@ export function judgeRaces(support: CommandSupport, operations: readonly Operati
   };
 }
 
+/** A run in which the store has refused every command does not count. */
 function hasOverlapped({ race, record }: Judged): boolean {
   const owners = listOwners(race);
-  return record.results.some(({ spans }) =>
-    spans.some(([sent], one) =>
-      spans.some(([from, to], other) => owners[one] !== owners[other] && from < sent && sent < to),
-    ),
+  return record.results.some(
+    ({ spans, replies }) =>
+      !replies.every(isRefusal) &&
+      spans.some(([sent], one) =>
+        spans.some(([from, to], other) => owners[one] !== owners[other] && from < sent && sent < to),
+      ),
   );
 }
 
@@ -144,7 +147,7 @@ function findUnconfirmed(syntax: RaceSyntax, judged: readonly Judged[]): string 
     if (call.hits > 0) suspect = call;
     if (call.stage !== 'confirm') continue;
     if (call.record.variation === undefined && suspect !== undefined)
-      return `no serial order explains a result of “${formatRace(syntax, call.race)}”, but it recurred in only ${formatCount(call.hits)} of ${pluralize(call.record.runs, 'run')}, so it may be chance`;
+      return `no serial order explains a result of “${formatRace(syntax, call.race)}”, but it recurred in only ${formatCount(call.hits)} of ${pluralize(call.record.runs, 'run')}, ${call.record.isCutShort === true ? 'before the time was up' : 'so it may be chance'}`;
     suspect = undefined;
   }
   return (
@@ -157,12 +160,12 @@ function findUnfinished(last: Operation | undefined): string | undefined {
   if (last === undefined || last.type === 'ok') return undefined;
   return last.type === 'fail'
     ? 'no node accepted the reset'
-    : 'the run ended at a race with an unknown outcome. If the store has rejected a command, throw Refused for it';
+    : 'a hook failed or got no reply during a race, which ends the run. If its error is a rejection by the store, throw Refused instead';
 }
 
 function findShortage({ checked, overlapped, compared, orderMattered, discarded }: RaceCounts): string | undefined {
   if (discarded > checked)
-    return `${formatCount(discarded)} of ${pluralize(checked + discarded, 'race')} had results that vary by themselves. Leave ids and times out of the replies and the dump`;
+    return `${formatCount(discarded)} of ${pluralize(checked + discarded, 'race')} were discarded, because their serial runs varied or did not finish. Check that the reset removes everything, and leave ids and times out of the replies and the dump`;
   if (overlapped < minRaces.overlapped)
     return `the commands overlapped in only ${pluralize(overlapped, 'race')}, and ${minRaces.overlapped} are needed. Raise --set races`;
   return compared > 0 && orderMattered < minRaces.orderMattered

@@ -116,6 +116,7 @@ describe('a lost update', () => {
     ['is confirmed by ten hits', {}, { isConfirmed: true, isDiscarded: false }],
     ['is not confirmed by nine', { results: [{ ...run, count: 9 }] }, { isConfirmed: false, hits: 9 }],
     ['is not confirmed by too few runs', { runs: 19 }, { isConfirmed: false }],
+    ['is not confirmed if the time was up', { isCutShort: true as const }, { isConfirmed: false, hits: 10 }],
     ['is discarded if an order has varied', { variation: 'a reply varied' }, { hits: 0, isDiscarded: true }],
     ['is discarded if an order has not run', { serialRuns: serialRuns.slice(1) }, { hits: 0, isDiscarded: true }],
   ])('%s', (_, change, ruling) => {

@@ -50,7 +50,10 @@ export interface RaceRuling {
   readonly isDiscarded: boolean;
 }
 
-export function ruleOnRace(race: Race, { model, runs, results, serialRuns, variation }: RaceRecord): RaceRuling {
+export function ruleOnRace(
+  race: Race,
+  { model, runs, results, serialRuns, variation, isCutShort }: RaceRecord,
+): RaceRuling {
   const findRun = indexRuns(serialRuns);
   const kinds = results.map((run) =>
     variation === undefined ? explain(race, model, run, findRun).kind : 'undecidable',
@@ -62,7 +65,7 @@ export function ruleOnRace(race: Race, { model, runs, results, serialRuns, varia
   return {
     unexplained,
     hits,
-    isConfirmed: hits >= confirmation.hits && runs >= confirmation.runs,
+    isConfirmed: hits >= confirmation.hits && runs >= confirmation.runs && isCutShort !== true,
     isDiscarded: hits === 0 && (variation !== undefined || kinds.some((kind) => kind !== 'explained')),
   };
 }

@@ -31,11 +31,14 @@ export function roundDefaults(
 
 export function validateRaces(test: Test): void {
   validateRounds(test);
-  const { system } = test;
-  if (system.kind === 'store' && system.commands?.races === undefined)
+  const { system, plan } = test;
+  const support = system.kind === 'store' ? system.commands : undefined;
+  if (support?.races === undefined)
     throw new UnsupportedError(
-      `The workload races must empty the store before each run. Add ${system.commands?.isService === true ? 'reset' : 'commands.reset'}(client) to the definition of ${system.name}.`,
+      `The workload races must empty the store before each run. Add ${support?.isService === true ? 'reset' : 'commands.reset'}(client) to the definition of ${system.name}.`,
     );
+  if (/snapshot|read/.test(plan.claim ?? '') && !support.races.knowsIsolationLevels)
+    throw new UnsupportedError(`The workload races can check ${plan.claim} only for SQL. Remove --claim.`);
 }
 
 export function validateRounds({ plan, system, workload }: Test): void {

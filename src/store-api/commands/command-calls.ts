@@ -99,6 +99,7 @@ export function describeSupport<C, Address>(store: CommandDefinition<C, Address>
       ...(races && {
         races: {
           syntax: guardRaceGenerator(races),
+          knowsIsolationLevels: races.restore !== undefined,
           unguardedGenerator: (random, description) => races.generator(random, description),
         },
       }),
@@ -190,7 +191,7 @@ async function race<C, Address>(
     mayDiffer: store.mayDiffer ?? {},
     isInternalError: (error: unknown) => findCommands(store)?.isInternalError?.(error) === true,
   };
-  return { result: await connection.quote(() => callRace(racing, connection, request)) };
+  return { result: await callRace(racing, connection, request) };
 }
 
 async function verify<C, Address>(

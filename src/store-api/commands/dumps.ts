@@ -1,7 +1,7 @@
 /** Brings the result of a `dump` hook into a canonical form, and compares two dumps. */
 import { createHash } from 'node:crypto';
 import type { RaceData } from '../../core/race.ts';
-import { redactCut } from '../../core/secrets.ts';
+import { redact, redactCut, redactValue } from '../../core/secrets.ts';
 import type { Difference, Digests, FacetRow } from '../../core/store-commands.ts';
 import { excerpt, findPart, markDifferences } from './value-differences.ts';
 
@@ -105,12 +105,12 @@ export const withoutLifetimes = (dump: CanonicalDump): RaceData =>
     Object.entries(dump).flatMap(([name, facets]) => (facets === null ? [] : [[name, withoutLifetime(facets)]])),
   );
 
-/** Returns the canonical JSON of any value that a driver may return. */
+/** Returns the canonical JSON of any value that a driver may return, without secrets. */
 export function toCanonicalReply(reply: unknown): string {
   const text = JSON.stringify(reply ?? null, (_, value: unknown) =>
     typeof value === 'bigint' ? String(value) : value,
   );
-  return toCanonical(JSON.parse(text), 'the reply');
+  return toCanonical(redactValue(JSON.parse(text), redact), 'the reply');
 }
 
 const toDigest = (text: string): string => (text.length > maxDigestLength ? `#${hash(text)}` : text);

@@ -7,7 +7,12 @@ import { callRace } from './race-calls.ts';
 const race = { setup: [], sessions: [['add'], ['add']] };
 
 /** Runs a race on a counter in memory. `add` gets the store and the client's node. */
-async function call(add: (store: { count: number }, node: string) => unknown, more = {}, claims: string[] = []) {
+async function call(
+  add: (store: { count: number }, node: string) => unknown,
+  more = {},
+  claims: string[] = [],
+  stage: 'search' | 'confirm' = 'search',
+) {
   const store = { count: 0 };
   const open = new Set<object>();
   const hooks = {
@@ -30,7 +35,7 @@ async function call(add: (store: { count: number }, node: string) => unknown, mo
     isRedirect,
   };
   const racing = { hooks, isService: false, mayDiffer: {}, isInternalError: () => false };
-  const request = { race, stage: 'search', runs: 8, settlesForMs: 0, servers: ['n1', 'n2'] } as const;
+  const request = { race, stage, runs: 8, settlesForMs: 0, servers: ['n1', 'n2'] } as const;
   try {
     const { record } = await callRace(racing as never, connection as never, request);
     return { ...ruleOnRace(race, record), ...record };
@@ -67,6 +72,11 @@ test('a redirected command goes to the node that has accepted the reset', async 
     node === 'n1' ? ++store.count : Promise.reject(new Redirect());
   const { results } = await call(add, {}, ['linearizable']);
   expect(results[0]?.data).toEqual({ counter: { count: '2' } });
+});
+
+test('a counter that survives the reset is not confirmed as a race', async () => {
+  let count = 0;
+  expect(await call(() => count++ % 3, {}, [], 'confirm')).toMatchObject({ isConfirmed: false, isDiscarded: true });
 });
 
 test('a redirected reset redirects the call, but a refused dump leaves its outcome unknown', async () => {

@@ -2,6 +2,7 @@
 import { messageOf } from '../../core/errors.ts';
 import type { Json } from '../../core/json.ts';
 import type { RaceCommand, RaceData, RaceOutput, Reply } from '../../core/race.ts';
+import { redact, redactValue } from '../../core/secrets.ts';
 import type { CommandFields, CommandHooks } from './command-fields.ts';
 import { InvalidDump, canonicalize, toCanonicalReply, withoutLifetimes } from './dumps.ts';
 import { drawRacesFrom } from './races/default-races.ts';
@@ -19,8 +20,6 @@ export function findRaceHooks<C, Address>(
     'generator' | 'run'
   >;
   if (reset === undefined) return undefined;
-  const run: RaceHooks<C, Address>['run'] =
-    races?.run ?? ((client, command, address) => hooks.run(client, command, address));
   return {
     generator: drawRacesFrom(hooks),
     dump,
@@ -28,12 +27,10 @@ export function findRaceHooks<C, Address>(
     ...(format && { format }),
     ...(simplify && { simplify }),
     ...(parts && { parts }),
+    run: (client, command, address) => hooks.run(client, command, address),
+    ...(normalizeReply && { normalizeReply }),
     ...races,
     reset,
-    async run(client, command, address, turn) {
-      const reply = await run(client, command, address, turn);
-      return normalizeReply === undefined ? reply : normalizeReply(reply as never, command);
-    },
   };
 }
 
@@ -71,7 +68,7 @@ export async function callRace<C, Address>(
   { servers, ...command }: RaceRequest,
 ): Promise<RaceOutput> {
   const { node, claims, address, checkResult, isRejection, isRedirect, close } = connection;
-  const isLinearizable = claims.includes('linearizable');
+  const isLinearizable = claims.includes('linearizable') || claims.includes('strict-serializable');
   const usesOneNode = hooks.usesOneNode ?? !(isService || isLinearizable);
   const nodes = [node, ...(usesOneNode ? [] : servers.filter((other) => other !== node))];
   async function open(name: string): Promise<Session<C, Address>> {
@@ -82,18 +79,23 @@ export async function callRace<C, Address>(
     });
     return session;
   }
-  async function toReply(running: Promise<unknown>): Promise<Reply | null> {
+  async function toReply(running: Promise<unknown>, sent: Json): Promise<Reply | null> {
     try {
       const reply = await running;
       checkResult(reply);
-      return { value: toCanonicalReply(reply) };
+      return {
+        value: toCanonicalReply(
+          hooks.normalizeReply === undefined ? reply : hooks.normalizeReply(reply as never, sent),
+        ),
+      };
     } catch (error) {
       if (isRedirect(error)) return null;
       if (!isRejection(error) || isInternalError(error)) throw error;
-      return { refused: messageOf(error).slice(0, maxErrorLength) };
+      return { refused: redact(messageOf(error)).slice(0, maxErrorLength) };
     }
   }
-  const toData = (dump: Json | object): RaceData => withoutLifetimes(canonicalize(dump, mayDiffer));
+  const toData = (dump: Json | object): RaceData =>
+    withoutLifetimes(redactValue(canonicalize(dump, mayDiffer), redact));
   const checked = { ...hooks, reset: async (client: C, own: Address) => checkResult(await hooks.reset(client, own)) };
   await using runner = new RaceRunner({ hooks: checked, nodes, open, close, toReply, toData }, command);
   try {

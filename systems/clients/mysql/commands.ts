@@ -102,7 +102,7 @@ const racing = new WeakSet<CommandClient>();
 
 const deadlock = 1213;
 
-/** Uses the main connection, which has the settings that the claim needs. No race runs during a fault, so a deadlock is definite. */
+/** Uses the main connection, which already has variables such as `innodb_snapshot_isolation`. No race runs during a fault, so a deadlock is definite. */
 async function querySession(own: CommandClient, sql: string): Promise<readonly Json[][]> {
   const { connection, database } = own.main;
   if (!racing.has(own)) {

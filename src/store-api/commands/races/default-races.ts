@@ -29,7 +29,7 @@ export const drawRacesFrom =
     };
   };
 
-/** Returns the hooks that also take a `RaceCommand`, so that reports, searches and shrinking treat it as one command. */
+/** Extends the store's hooks to a `RaceCommand`. Reports, searches and shrinking then treat a race like any other command. */
 export const describeRaceCommands = (
   hooks: CommandSyntax,
   races: RaceSyntax,

@@ -12,6 +12,7 @@ export interface RaceHooks<C, Address, Command = Json, Description = Json> exten
   reset(client: C, address: Address): Promise<unknown>;
   /** Returns the reply. Throw `Refused` if the store has rejected the command, or has rolled it back. */
   run(client: C, command: Command, address: Address, turn: Turn): Promise<unknown>;
+  normalizeReply?(reply: never, command: Command): unknown;
   dump(client: C, address: Address): Promise<Dump | null>;
   /** Returns why the data after a race is invalid, or nothing. `accepted` has the accepted commands, including the setup. */
   check?(client: C, dump: Dump, accepted: readonly Command[]): Promise<string | undefined>;

@@ -28,7 +28,7 @@ export interface RaceHost<C, Address> {
   readonly open: (node: string) => Promise<Session<C, Address>>;
   readonly close: (client: C) => Promise<unknown>;
   /** Converts what the hook `run` returns or throws. It rethrows any error but a rejection, and a redirect gives null. */
-  readonly toReply: (running: Promise<unknown>) => Promise<Reply | null>;
+  readonly toReply: (running: Promise<unknown>, command: Json) => Promise<Reply | null>;
   readonly toData: (dump: Dump) => RaceData;
 }
 
@@ -37,6 +37,8 @@ export class Variation extends Error {}
 
 /** How long the dumps may keep changing or differing after a run, and the shortest pause between two. */
 const settling = { maxMs: 5_000, minPauseMs: 5 };
+
+const unsettled = 'the dumps kept changing, or kept differing between the nodes';
 
 const noTurn: Turn = () => Promise.resolve();
 
@@ -88,9 +90,11 @@ export class RaceRunner<C, Address> implements AsyncDisposable {
     await Promise.allSettled(playing);
     await Promise.all(playing);
     this.isScheduled = turns.isUsed;
-    const { dump, data } = await this.#settle();
+    const { dump, data, isSettled } = await this.#settle();
     const accepted = [...acceptedSetup, ...this.#commands.filter((_, index) => !isRefusal(replies[index]![0]!))];
-    const problem = await this.#host.hooks.check?.((await this.#connect(0)).client, dump, accepted);
+    const problem = isSettled
+      ? await this.#host.hooks.check?.((await this.#connect(0)).client, dump, accepted)
+      : unsettled;
     const others = replies.slice(0, -1).map(([reply]) => reply!);
     return replies.at(-1)!.map((last) => ({ replies: [...others, last], spans, data, ...(problem && { problem }) }));
   }
@@ -107,7 +111,7 @@ export class RaceRunner<C, Address> implements AsyncDisposable {
       if (other !== undefined) throw new Variation('the copies of a read got different replies');
       replies.push(reply!);
     }
-    return { ...serial, replies, data: (await this.#settle()).data };
+    return { ...serial, replies, data: await this.#requireSettled() };
   }
 
   /** Closes all connections. The next run opens new ones, which the server may assign to other threads. */
@@ -137,16 +141,19 @@ export class RaceRunner<C, Address> implements AsyncDisposable {
     this.hasStarted = true;
     const accepted: Json[] = [];
     for (const command of setup) if (!isRefusal(await this.#send(session, command, noTurn))) accepted.push(command);
+    if (this.#command.settlesForMs > 0) await this.#requireSettled();
     return accepted;
   }
 
   /** A redirected command has had no effect, so it goes on to the node that has accepted the reset. */
   async #send({ client, address }: Session<C, Address>, command: Json, turn: Turn): Promise<Reply> {
     const { hooks, toReply, nodes, open, close } = this.#host;
-    const reply = await toReply(hooks.run(client, command, address, turn));
+    const reply = await toReply(hooks.run(client, command, address, turn), command);
     if (reply !== null) return reply;
     const home = await open(nodes[0]!);
-    const second = await toReply(hooks.run(home.client, command, home.address, turn)).finally(() => close(home.client));
+    const second = await toReply(hooks.run(home.client, command, home.address, turn), command).finally(() =>
+      close(home.client),
+    );
     if (second === null) throw new Error(`${nodes[0]} accepted the reset, but then redirected a command`);
     return second;
   }
@@ -158,22 +165,27 @@ export class RaceRunner<C, Address> implements AsyncDisposable {
     return replies.filter((reply, at) => replies.findIndex((other) => isSameReply(reply, other)) === at);
   }
 
+  async #requireSettled(): Promise<RaceData> {
+    const { data, isSettled } = await this.#settle();
+    if (!isSettled) throw new Variation(unsettled);
+    return data;
+  }
+
   /** Waits until all nodes that the sessions use have the same data, and have kept it for the settling time. */
-  async #settle(): Promise<{ readonly dump: Dump; readonly data: RaceData }> {
+  async #settle(): Promise<{ readonly dump: Dump; readonly data: RaceData; readonly isSettled: boolean }> {
     const { hooks, nodes, toData } = this.#host;
     const { settlesForMs } = this.#command;
     const sessions = await Promise.all(nodes.map((_, index) => this.#connect(index)));
-    let previous: RaceData[] = [];
-    for (const end = performance.now() + settling.maxMs + settlesForMs; performance.now() < end;) {
+    const end = performance.now() + settling.maxMs + settlesForMs;
+    for (let previous: RaceData[] = []; ; await sleep(Math.max(settlesForMs, settling.minPauseMs))) {
       const dumps = await Promise.all(sessions.map(({ client, address }) => hooks.dump(client, address)));
       const given = dumps.filter((dump) => dump !== null);
       const all = given.map(toData);
       const [data = {}, ...others] = [...all, ...previous];
-      const isSettled = others.every((other) => listChanges(data, other).length === 0);
-      if (isSettled && (settlesForMs === 0 || previous.length > 0)) return { dump: given[0] ?? {}, data };
+      const isSettled =
+        others.every((other) => listChanges(data, other).length === 0) && (settlesForMs === 0 || previous.length > 0);
+      if (isSettled || performance.now() > end) return { dump: given[0] ?? {}, data, isSettled };
       previous = settlesForMs === 0 ? [] : all;
-      await sleep(Math.max(settlesForMs, settling.minPauseMs));
     }
-    throw new Variation('the dumps kept changing, or differing between the nodes');
   }
 }

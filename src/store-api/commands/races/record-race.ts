@@ -1,5 +1,6 @@
 /** Answers one call of the workload `races`: repeats the race, and makes the serial runs that its results need. */
 import { setTimeout as sleep } from 'node:timers/promises';
+import { seeded } from '../../../core/random.ts';
 import { explain, hasOrders, identifySerial } from '../../../core/races/explain.ts';
 import { compareSerialRuns } from '../../../core/races/orders.ts';
 import {
@@ -20,6 +21,11 @@ type Runner = Pick<RaceRunner<unknown, unknown>, 'runAtOnce' | 'runSerially' | '
 
 /** A race that is repeated for long gets new connections after this many runs. */
 const runsPerConnection = 20;
+
+/** How often a race runs although its sessions give the same result in both directions, as two increments do. */
+const runsIfOrderless = 3;
+
+class OutOfTime extends Error {}
 
 class Recorder {
   readonly #runner: Runner;
@@ -43,7 +49,8 @@ class Recorder {
 
   /** Stops at the first unexplained result. */
   async search(): Promise<void> {
-    const runs = (await this.#mayDependOnOrder()) ? this.#command.runs : 1;
+    const isPromising = (await this.#mayDependOnOrder()) || this.#command.race.copies !== undefined;
+    const runs = isPromising ? this.#command.runs : runsIfOrderless;
     while (!(await this.#race())) if (this.#runs >= runs || this.#runner.isScheduled || this.#isOver) return;
     // Most results that depend on the clock show here, before any time goes into shrinking.
     await this.#repeatSerialRuns();
@@ -52,6 +59,8 @@ class Recorder {
   /** Gives up once the unexplained results are rarer than one in `runs` runs. */
   async confirm(): Promise<void> {
     const pauseMs = (1000 * confirmation.seconds) / confirmation.runs;
+    const random = seeded(JSON.stringify(this.#command.race));
+    await this.#mayDependOnOrder();
     let hits = 0;
     // Each order must run as often as the race, so an order that only a later result needs has to catch up.
     const repeats = new Map<string, number>();
@@ -60,9 +69,12 @@ class Recorder {
       hits += Number(await this.#race());
       for (const [id, serial] of this.#serialRuns)
         for (let count = repeats.get(id) ?? 1; count < this.#runs; repeats.set(id, ++count)) {
-          if (this.#isOver) throw new Variation('the time was up before each order had run as often as the race');
+          if (this.#isOver) throw new OutOfTime();
           await this.#repeat(serial);
         }
+      // In a fixed cycle, a counter in the store could always have the same value when the race runs.
+      if (this.#serialRuns.size > 0 && random.chance(0.5))
+        await this.#repeat(random.pick([...this.#serialRuns.values()]));
       const aheadMs = Math.min(this.#runs, confirmation.runs) * pauseMs - this.#elapsedMs;
       if (aheadMs > 0) await sleep(aheadMs);
     }
@@ -76,15 +88,18 @@ class Recorder {
     return this.#elapsedMs > 1000 * maxRaceSeconds(this.#command);
   }
 
-  /** Runs the sessions one after another, in both directions. Repeating a race rarely helps if those agree. */
+  /** Runs the sessions one after another, in both directions. Returns false if the results are the same. */
   async #mayDependOnOrder(): Promise<boolean> {
     const { race, stage } = this.#command;
-    if (stage !== 'search' || !hasOrders(race, this.#model)) return true;
+    if (stage === 'shrink' || !hasOrders(race, this.#model)) return true;
     const owners = listOwners(race);
     const order = [...owners.keys()];
     const forward = await this.#add({ order });
     const backward = await this.#add({ order: order.toSorted((one, other) => owners[other]! - owners[one]!) });
-    return compareSerialRuns(forward, backward) !== undefined;
+    if (compareSerialRuns(forward, backward) === undefined) return false;
+    // The difference could also come from a reset that leaves something behind.
+    await this.#repeat(forward);
+    return true;
   }
 
   /** Runs the race once, and returns whether its result is unexplained. */
@@ -105,7 +120,7 @@ class Recorder {
     for (;;) {
       const explanation = explain(this.#command.race, this.#model, result, findRun);
       if (explanation.kind !== 'needs') return explanation.kind === 'unexplained';
-      if (this.#isLate) throw new Variation('the time was up before all orders had run');
+      if (this.#isLate) throw new OutOfTime();
       await this.#add(explanation.serial);
     }
   }
@@ -144,6 +159,7 @@ export async function recordRace(runner: Runner, command: RaceCommand, model: Ra
     await (command.stage === 'confirm' ? recorder.confirm() : recorder.search());
     return recorder.record;
   } catch (error) {
+    if (error instanceof OutOfTime) return { ...recorder.record, isCutShort: true };
     if (error instanceof Variation) return { ...recorder.record, variation: error.message };
     throw error;
   }

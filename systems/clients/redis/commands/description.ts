@@ -98,6 +98,14 @@ function describeCommand(name: string, arity: number, docs: Docs): CommandDescri
   return { name, group: family, arity, arguments: all === undefined ? null : itemsOf(all).map(toArgument) };
 }
 
+/** Counts the keys among a command's arguments. An argument that may be repeated counts twice. */
+export const countKeys = (all: readonly Argument[] | null): number =>
+  (all ?? []).reduce(
+    (sum, { type, flags, parts }) =>
+      sum + (flags.includes('multiple') ? 2 : 1) * (type === 'key' ? 1 : countKeys(parts)),
+    0,
+  );
+
 /** Whether the file that `CONFIG REWRITE` would overwrite is the run's own, and not one of the user's. */
 export async function hasOwnConfiguration(ask: Ask, address: StoreAddress): Promise<boolean> {
   const [, file] = /^config_file:([^\r\n]*)/m.exec(textOf(await ask('INFO', 'server'))) ?? [];
@@ -127,7 +135,7 @@ export async function describeServer(ask: Ask, address: StoreAddress): Promise<S
         isSafe,
         isWrite: itemsOf(flags).includes('write'),
         // Kvrocks also flags commands such as COMPACT as reads.
-        hasKey: firstKey !== 0 || itemsOf(flags).includes('movablekeys'),
+        hasKey: firstKey !== 0 || countKeys(describeCommand(one, 0, docs).arguments) > 0,
         command: describeCommand(one, Number(arity), docs),
       }));
     })

@@ -9,7 +9,7 @@ import type { StoreAddress } from '../../../../src/store-api/definition.ts';
 import { Redirect, Refused } from '../../../../src/store-api/failures.ts';
 import type { Connection } from '../connection.ts';
 import { ArgumentDraws, mayBlock } from './arguments.ts';
-import type { CommandDescription, ServerDescription } from './description.ts';
+import { type CommandDescription, type ServerDescription, countKeys } from './description.ts';
 import { readKeys } from './dump.ts';
 import { generalGroups } from './generator.ts';
 import { askerOf, itemsOf, textOf } from './replies.ts';
@@ -99,6 +99,12 @@ function drawRace(
   return { setup, sessions: random.pick(raceShapes).map((length) => Array.from({ length }, () => drawBatch(all))) };
 }
 
+/** A command with several keys has more steps that another could come between, so it is drawn this many times as often. */
+const multiKeyWeight = 4;
+
+const weigh = (commands: readonly CommandDescription[]): readonly CommandDescription[] =>
+  commands.flatMap((one) => Array.from({ length: countKeys(one.arguments) > 1 ? multiKeyWeight : 1 }, () => one));
+
 function throwIfError(reply: Json): Json {
   const error = (reply as { readonly error?: string } | null)?.error;
   if (error === undefined) return reply;
@@ -127,8 +133,8 @@ export const races: Partial<RaceHooks<Connection, StoreAddress, Command, ServerD
     const isDescribed = commands.some((one) => one.arguments !== null);
     const isFit = (one: CommandDescription): boolean =>
       !unfit.test(one.name) && !mayBlock(one) && (one.arguments !== null || !isDescribed);
-    const writes = commands.filter(isFit);
-    const fitReads = reads.filter(isFit);
+    const writes = weigh(commands.filter(isFit));
+    const fitReads = weigh(reads.filter(isFit));
     return () => drawRace(writes, fitReads, random);
   },
   parts: (command) => (isWords(command) ? [] : command.commands),
