@@ -52,7 +52,7 @@ export function formatCommandReport(run: Run, steps: CommandSteps): string {
     `${version === undefined ? 'The store did not report its version.' : `The version is ${codeSpan(version)}.`} The test tool harness observed this failure${traitsOf(plan.environment).simulatesHardware ? ' while running the unmodified programs with a simulated clock, network and disk' : ''}. The cause was not analyzed.`,
     ...describeResult(run, steps),
     '## Steps',
-    `Start ${pluralize(plan.nodes.length, 'node')} without data${setup?.starts[0] === undefined ? '' : ', as the section Setup shows'}. ${race === undefined ? explainSteps(steps) : 'Then run the race.'}`,
+    `Start ${pluralize(plan.nodes.length, 'node')} without data${setup?.starts[0] === undefined ? '' : ', as the section Setup shows'}. ${race === undefined ? explainSteps(steps) : 'The test called its hook `reset` before each run of the race.'}`,
     ...(race === undefined ? [block(hidePaths(lines.join('\n')))] : describeRace(race)),
     ...(script === undefined
       ? []

@@ -20,7 +20,7 @@ it('a search finds a torn read, and its shrunk run repeats in simulation', async
     example('races/balances.mjs'),
     '--seeds 3 --set mistake=torn-read',
   );
-  expect([code, out]).toEqual([1, expect.stringContaining('no serial order (total | transfer)')]);
+  expect([code, out]).toEqual([1, expect.stringMatching(/no serial order \(.*total[^]*In the order/)]);
   expect(await project.harness('replay', 'store/latest')).toMatchObject({ code: 1 });
 });
 
@@ -40,7 +40,9 @@ it.each([
     ),
     'server.mjs': readFileSync(example('races/server.mjs'), 'utf8'),
   });
-  expect(await harness(project, 'test', './service.mjs', `--env local --set mistake=${mistake}`)).toMatchObject({
+  expect(
+    await harness(project, 'test', './service.mjs', `--env local --set mistake=${mistake},rounds=1,races=30`),
+  ).toMatchObject({
     code,
   });
 });

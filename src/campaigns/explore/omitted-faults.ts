@@ -19,6 +19,8 @@ export function describeOmittedFaults(
   const expand = (one: PlanRequest): Test => planTest({ ...setup, request: one }, one.seed);
   const widest = expandWidest(request, expand);
   const { plan, system } = widest;
+  if (widest.workload.hasRaces === true)
+    return 'With the workload races, a search injects only the faults that you name in --nemesis.';
   if (searchesOnlyCommands(widest))
     return `With the workload ${plan.workload}, --nemesis all draws only from ${joinNames(commandNemeses)}. Add others by name.`;
   const isSupported = (nemesis: string): boolean => {

@@ -54,6 +54,9 @@ function drawNemeses(
   nodeCount: number,
   random: Random,
 ): Pick<PlanRequest, 'nemesis' | 'optionalNemeses'> {
+  const own = named.filter((name) => name !== everything);
+  // A user who asks about races may have a store that keeps its data only in memory.
+  if (test.workload.hasRaces === true) return { nemesis: own.length === 0 ? ['none'] : own };
   const drawn = Object.entries(odds).flatMap(([name, probability]) =>
     test.plan.nemeses.includes(name) && (name !== 'partition' || nodeCount > 1) && random.fork(name).chance(probability)
       ? name
@@ -61,7 +64,7 @@ function drawNemeses(
   );
   const optionalNemeses = [...(adminFunctions(test.system).length > 0 ? ['admin'] : []), ...drawn];
   const restarts = survivalOf(test) === 'nothing' ? [] : ['stop'];
-  const nemesis = [...new Set([...restarts, ...optionalNemeses, ...named.filter((name) => name !== everything)])];
+  const nemesis = [...new Set([...restarts, ...optionalNemeses, ...own])];
   return { nemesis: nemesis.length === 0 ? ['none'] : nemesis, optionalNemeses };
 }
 

@@ -16,7 +16,11 @@ export const raceShapes: readonly (readonly number[])[] = [
   [2, 1, 1],
 ];
 
-const setupLengths = [0, 2, 4, 8];
+const setupLengths = [0, 0, 2, 4, 8];
+
+/** Commands of one kind share their code and their checks, as two withdrawals do, so this fraction of the races has only one kind. */
+const sameKindShare = 0.4;
+const maxDraws = 20;
 
 /** Returns a generator that fills the setup and the sessions with the store's usual commands. */
 export const drawRacesFrom =
@@ -24,8 +28,15 @@ export const drawRacesFrom =
   (random, description) => {
     const draw = syntax.generator(random.fork('commands'), description);
     return (names) => {
-      const drawSome = (length: number): readonly Json[] => Array.from({ length }, () => draw(names, null));
-      return { setup: drawSome(random.pick(setupLengths)), sessions: random.pick(raceShapes).map(drawSome) };
+      const kind = random.chance(sameKindShare) ? kindOfCommand(syntax, draw(names, null)) : undefined;
+      const drawRacing = (): Json => {
+        let command = draw(names, null);
+        for (let count = 1; kind !== undefined && count < maxDraws && kindOfCommand(syntax, command) !== kind; count++)
+          command = draw(names, null);
+        return command;
+      };
+      const sessions = random.pick(raceShapes).map((length) => Array.from({ length }, drawRacing));
+      return { setup: Array.from({ length: random.pick(setupLengths) }, () => draw(names, null)), sessions };
     };
   };
 
