@@ -12,15 +12,16 @@ const example = (path: string): string => fileURLToPath(new URL(`../../examples/
 const harness = (project: ApiProject, command: string, system: string, flags: string, ...more: string[]) =>
   project.harness(command, '--system', system, ...`--workload races --seed 1 ${flags}`.split(' '), ...more);
 
-it('a search finds a torn read, and its shrunk run repeats in simulation', async () => {
+it('a search finds a lost update, and its shrunk run repeats in simulation', async () => {
   using project = new ApiProject();
   const { code, out } = await harness(
     project,
     'explore',
     example('races/balances.mjs'),
-    '--seeds 3 --set mistake=torn-read',
+    '--seeds 1 --set mistake=lost-update',
   );
-  expect([code, out]).toEqual([1, expect.stringMatching(/no serial order \(.*total[^]*In the order/)]);
+  expect([code, out]).toEqual([1, expect.stringMatching(/no serial order \(deposit[^]*In the order/)]);
+  expect(JSON.parse(readFileSync(project.path('store/latest/test.json'), 'utf8')).plan.environment).toBe('sim');
   expect(await project.harness('replay', 'store/latest')).toMatchObject({ code: 1 });
 });
 

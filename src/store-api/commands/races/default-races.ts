@@ -31,7 +31,8 @@ export const drawRacesFrom =
       const kind = random.chance(sameKindShare) ? kindOfCommand(syntax, draw(names, null)) : undefined;
       const drawRacing = (): Json => {
         let command = draw(names, null);
-        for (let count = 1; kind !== undefined && count < maxDraws && kindOfCommand(syntax, command) !== kind; count++)
+        if (kind === undefined) return command;
+        for (let count = 1; count < maxDraws && kindOfCommand(syntax, command) !== kind; count++)
           command = draw(names, null);
         return command;
       };
