@@ -16,7 +16,11 @@ it.concurrent.each(Object.keys(workloads).filter((name) => name !== 'txn-bank'))
   async (workload) => {
     using project = new ApiProject({ 'store.mjs': store });
     const flags = `test --system ./store.mjs --workload ${workload} --env local --nemesis none --seed 1`;
-    const limits = `--recovery-time 1 ${workload === 'commands' ? '--set burst=300,rounds=5,deadline=0' : '--time-limit 1'}`;
+    const sizes: Record<string, string> = {
+      commands: '--set burst=300,rounds=5,deadline=0',
+      races: '--set deadline=0',
+    };
+    const limits = `--recovery-time 1 ${sizes[workload] ?? '--time-limit 1'}`;
     const deadline = ['jobs', 'invariants'].includes(workload) ? ' --set deadline=1' : '';
     const { out, err } = await project.harness(...`${flags} ${limits}${deadline}`.split(' '));
     const files = readdirSync(project.path('store'), { recursive: true, withFileTypes: true }).filter((one) =>
