@@ -18,7 +18,7 @@ it('the guide finds the follower that installs a snapshot for ever', needs(whyNo
 
   const { code, out } = await project.shell(commands.join(' && ').replaceAll('npx ', 'node_modules/.bin/'));
 
-  expect({ code, out }).toEqual({ code: 1, out: expect.stringMatching(/✗ Seed \d+: Raftkv stalled\./) });
+  expect({ code, out }).toEqual({ code: 1, out: expect.stringMatching(/! Raftkv stalled\./) });
   expect(out).toMatch(/The log of n\d repeats [\d,]+ times: .*(?:snapshot|previous log)/i);
 });
 
