@@ -150,8 +150,8 @@ function listsOrders(ids: readonly string[], { ok, indeterminate }: PastOperatio
   return ok.every(({ id }) => ids.includes(id)) && ids.every((id) => possible.includes(id));
 }
 
-// The workload `commands` also needs the faults of a run, so its verdicts are tested in its own folder.
-const { commands: _commands, ...judgedByOperations } = workloads;
+// The workloads `commands` and `races` also need the faults of a run, so their verdicts are tested in their own folders.
+const { commands: _commands, races: _races, ...judgedByOperations } = workloads;
 
 const invariants = workloads['invariants'].forSystem!({
   kind: 'store',

@@ -1,0 +1,64 @@
+import { expect, test } from 'vitest';
+import { noSupport } from '../commands/commands.ts';
+import { dump } from '../testing/command-histories.ts';
+import { judgeRaces } from './verdict.ts';
+
+const race = { setup: [], sessions: [['add'], ['add']] };
+const support = { ...noSupport, races: { syntax: {} } };
+const toReplies = (values: number[]) => values.map((value) => ({ value: String(value) }));
+const toData = (count: number) => ({ counter: { count: String(count) } });
+
+/** Two increments, of which `hits` runs have lost one. */
+function call(stage: string, hits: number, more = {}) {
+  const spans = [
+    [0, 2],
+    [1, 3],
+  ];
+  const results = [
+    { replies: toReplies(hits > 0 ? [1, 1] : [1, 2]), spans, data: toData(hits > 0 ? 1 : 2), count: hits || 20 },
+  ];
+  const serialRuns = [0, 1].map((first) => ({
+    order: [first, 1 - first],
+    replies: toReplies([1, 2]),
+    data: toData(2),
+  }));
+  const record = { model: 'serializable', runs: 20, results, serialRuns, ...more };
+  return { f: 'runCommand', input: { race, stage }, output: { result: 'accepted', record } };
+}
+
+function judge(calls: object[], faults: object[] = []) {
+  const operations = [dump('[]', { since: 0 }), ...calls].map((one, id) =>
+    Object.assign(
+      { id, type: 'ok', called: 2 * id, returned: 2 * id + 1, invokedAt: 2 * id, completedAt: 2 * id + 1 },
+      one,
+    ),
+  );
+  const run = { nodes: ['n1'], faults, crashedAt: Infinity, isScript: false, timeout: 100 };
+  return judgeRaces(support as never, operations as never, run as never);
+}
+
+const passing = Array.from({ length: 20 }, () => call('search', 0));
+const suspect = [...passing, call('search', 1)];
+
+test.each([
+  ['enough explained races', passing, true],
+  ['too few races', passing.slice(1), 'unknown'],
+  ['a confirmed race', [...suspect, call('confirm', 10)], false],
+  ['a race that recurs too rarely', [...suspect, call('confirm', 2)], 'unknown'],
+  ['a race that never recurs', [...suspect, call('confirm', 0)], 'unknown'],
+  ['a race without a confirmation', suspect, 'unknown'],
+  ['a confirmation that ran out of time', [...suspect, call('confirm', 10, { isCutShort: true })], 'unknown'],
+  ['a race whose serial runs vary', [...suspect, call('confirm', 10, { variation: 'a reply varied' })], true],
+  [
+    'a race after an unknown outcome',
+    [...passing, { ...call('search', 0), type: 'info' }, call('confirm', 10), { ...call('search', 0), type: 'info' }],
+    'unknown',
+  ],
+])('%s', (_, calls, valid) => {
+  expect(judge(calls).valid).toBe(valid);
+});
+
+test('a race during a fault is not judged', () => {
+  const fault = { label: 'kill n1', begunAt: 42, endedAt: 43, isCovered: true, restarted: [] };
+  expect(judge([...passing, call('confirm', 10)], [fault]).valid).toBe(true);
+});
