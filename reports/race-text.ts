@@ -13,8 +13,10 @@ export const describeStart = ({ isScheduled }: RaceEvidence): string =>
     ? 'Each step is sent when the one above it has been answered, or is waiting for a lock.'
     : 'The sessions start at once, each on a connection of its own.';
 
-export const describeRate = ({ hits, runs }: RaceEvidence): string =>
-  `The failure showed in ${formatCount(hits)} of ${pluralize(runs, 'run')}.`;
+export const describeRate = ({ hits, runs, fault }: RaceEvidence): string =>
+  fault === undefined
+    ? `The failure showed in ${formatCount(hits)} of ${pluralize(runs, 'run')}.`
+    : `This run overlapped the fault “${fault}”. The race was repeated during ${pluralize(runs, 'fault')}, and failed in ${formatCount(hits)}.`;
 
 export const formatStep = ({ label, text, reply }: RaceStep): string =>
   `${label}: ${text}${reply === '' ? '' : ` → ${reply}`}`;

@@ -44,6 +44,8 @@ export interface RaceEvidence {
   /** In how many of its `runs` the race had an unexplained result. */
   readonly hits: number;
   readonly runs: number;
+  /** Names the fault during which the race ran. `hits` and `runs` then count faults. */
+  readonly fault?: string;
 }
 
 export interface RaceStep {

@@ -12,10 +12,11 @@ export type Comparisons = Readonly<Record<'stable' | 'idle' | 'replicas' | 'reje
 
 /**
  * The numbers of races. `compared` counts those that were compared with serial runs, and `runs` the repetitions of all
- * races. A race is `discarded` if its serial runs vary, or if they cannot decide it.
+ * races. A race is `discarded` if its serial runs vary, or if they cannot decide it. `faults` counts the faults during
+ * which a race was judged, and `cutOff` those that left one of its commands without a reply.
  */
 export type RaceCounts = Readonly<
-  Record<'checked' | 'runs' | 'overlapped' | 'compared' | 'orderMattered' | 'discarded', number>
+  Record<'checked' | 'runs' | 'overlapped' | 'compared' | 'orderMattered' | 'discarded' | 'faults' | 'cutOff', number>
 >;
 
 export type CommandCounts = {
@@ -52,6 +53,8 @@ export interface CommandTally {
   readonly unanswered?: Unanswered;
   /** Set if the run has failed in its last race, which needs no earlier command or fault. */
   readonly isRace?: true;
+  /** Set if the failure needs a fault in the middle of a call, which a sequential script cannot repeat. */
+  readonly needsTiming?: true;
   /** Set if the rounds have ended because a node gave neither an answer nor a refusal. */
   readonly hasSilentNode?: true;
   /** Set if the run is inconclusive only because it had too few commands, or too few comparisons across a fault. */
@@ -74,8 +77,17 @@ export function describeCommandCounts({ commands, accepted, comparisons, races }
   ];
 }
 
-const describeRaces = ({ checked, runs, overlapped, compared, orderMattered, discarded }: RaceCounts): string =>
-  `Checked ${pluralize(checked, 'race')} in ${pluralize(runs, 'run')}, and discarded ${formatCount(discarded)}. The commands overlapped in ${formatCount(overlapped)}. The order mattered in ${formatCount(orderMattered)} of the ${formatCount(compared)} that were compared with serial runs.`;
+const describeRaces = ({
+  checked,
+  runs,
+  overlapped,
+  compared,
+  orderMattered,
+  discarded,
+  faults,
+  cutOff,
+}: RaceCounts): string =>
+  `Checked ${pluralize(checked, 'race')} in ${pluralize(runs, 'run')}, and discarded ${formatCount(discarded)}. The commands overlapped in ${formatCount(overlapped)}. The order mattered in ${formatCount(orderMattered)} of the ${formatCount(compared)} that were compared with serial runs.${faults === 0 ? '' : ` Races also ran during ${pluralize(faults, 'fault')}, of which ${formatCount(cutOff)} cut off a command.`}`;
 
 function describeComparisons({ stable, replicas, rejected, verify, skipped }: Comparisons): string {
   const made = `Comparisons: ${formatCount(stable)} of the data before and after a fault, ${formatCount(replicas)} between replicas, and ${formatCount(rejected)} after a command that must change nothing. Integrity checks: ${formatCount(verify)}.`;

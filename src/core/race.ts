@@ -45,22 +45,42 @@ export type RaceModel = 'linearizable' | 'serializable' | 'snapshot-isolation' |
 export type RaceCommand = {
   readonly race: Race;
   /**
-   * `search` is a new race, and `shrink` a smaller form of one that had an unexplained result. Both stop at such a result.
-   * Only `confirm` can fail the run: it alternates the race with the serial runs, to rule out chance.
+   * - `search` is a new race, and `shrink` a smaller form of one that had an unexplained result. Both stop at such a result.
+   * - `confirm` alternates the race with the serial runs, to rule out chance.
+   * - `orders` runs no race, but each order of each subset of its commands, `runs` times.
+   * - `fault` repeats the race during a fault.
    */
-  readonly stage: 'search' | 'shrink' | 'confirm';
+  readonly stage: 'search' | 'shrink' | 'confirm' | 'orders' | 'fault';
   /** How often to run the race before giving up on an unexplained result. */
   readonly runs: number;
   /** For how many milliseconds the data must stay the same before it counts. */
   readonly settlesForMs: number;
+  /** Set in the stage `fault`. */
+  readonly fault?: FaultPlan;
+};
+
+export type FaultPlan = {
+  /** When the first run starts and when the fault has ended, counted from the start of the call. */
+  readonly startsAfterMs: number;
+  readonly endsAfterMs: number;
+  /** For how long the data must stay unexplained after the fault. */
+  readonly patienceMs: number;
+  /** Selects the node that gets the first reset, if the sessions use several. */
+  readonly firstNode: number;
+  /** The results of the stage `orders`. */
+  readonly setupReplies: readonly Reply[];
+  readonly serialRuns: readonly SerialRun[];
 };
 
 export const isRaceCommand = (value: unknown): value is RaceCommand =>
   isObject(value) && isObject(value['race']) && 'sessions' in value['race'] && 'stage' in value;
 
 /** A call starts no further run after this many seconds. Each run waits twice for the data to settle. */
-export const maxRaceSeconds = ({ stage, settlesForMs }: RaceCommand): number =>
-  stage === 'confirm' ? 60 + (200 * settlesForMs) / 1000 : 2 + (20 * settlesForMs) / 1000;
+export function maxRaceSeconds({ stage, runs, settlesForMs, fault }: RaceCommand): number {
+  if (fault !== undefined) return (fault.endsAfterMs + 2 * fault.patienceMs) / 1000;
+  const isLong = stage === 'confirm' || (stage === 'orders' && runs >= confirmation.runs);
+  return isLong ? 60 + (200 * settlesForMs) / 1000 : (stage === 'orders' ? 10 : 2) + (20 * settlesForMs) / 1000;
+}
 
 /** The serial runs that the last result needs may take this many seconds more. */
 export const maxOvertimeSeconds = 8;
@@ -69,18 +89,25 @@ export const maxOvertimeSeconds = 8;
  * A confirmation runs every serial order as often as the race. If a result varied by chance, its first `hits` odd values
  * would all fall on the race with a probability of at most 2^-hits.
  */
-export const confirmation: { readonly runs: number; readonly hits: number; readonly seconds: number } = {
+export const confirmation: {
+  readonly runs: number;
+  readonly hits: number;
+  readonly seconds: number;
+  readonly faults: number;
+} = {
   runs: 20,
   hits: 10,
   seconds: 3,
+  // A race during faults must be unexplained under this many of them.
+  faults: 3,
 };
 
 /** Returns the session of each command. Elsewhere, a command is identified by its index in `sessions.flat()`. */
 export const listOwners = ({ sessions }: Race): readonly number[] =>
   sessions.flatMap((commands, session) => commands.map(() => session));
 
-/** `value` is canonical JSON, and `refused` is the store's error. */
-export type Reply = { readonly value: string } | { readonly refused: string };
+/** `value` is canonical JSON, and `refused` is the store's error. Only a run during a fault records an `unknown` outcome. */
+export type Reply = { readonly value: string } | { readonly refused: string } | { readonly unknown: string };
 
 /** A dump, in which each facet is its canonical JSON. */
 export type RaceData = { readonly [object: string]: { readonly [facet: string]: string } };
@@ -90,7 +117,8 @@ export type RaceRun = {
   readonly replies: readonly Reply[];
   /** When each command was sent and answered, on a counter of such events. */
   readonly spans: readonly (readonly [sent: number, answered: number])[];
-  readonly data: RaceData;
+  /** Missing if a fault has kept it from being read. */
+  readonly data?: RaceData;
   /** Set if the data is invalid. It says why. */
   readonly problem?: string;
 };
@@ -112,6 +140,12 @@ export type RaceRecord = {
   readonly variation?: string;
   /** Set if the time was up before the serial orders had run as often as needed. */
   readonly isCutShort?: true;
+  /** Set in the stage `orders`. */
+  readonly setupReplies?: readonly Reply[];
+  /** Whether the store claims that it stays linearizable while nodes fail. Set in the stage `orders`. */
+  readonly survivesFailovers?: boolean;
+  /** Set if the stage `fault` has ended at an unknown outcome, also of a reset or a setup. */
+  readonly interruption?: 'error' | 'timeout';
 };
 
 /** The output of `runCommand`. */

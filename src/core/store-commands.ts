@@ -200,6 +200,10 @@ export type DumpRequest = {
    * moves the leadership, and `restart` prefers a restart of all nodes.
    */
   readonly event?: 'quiet' | 'failover' | 'restart' | number;
+  /** If `event` is a number, the clients send commands for this long before the fault starts, so that it can cut one off. */
+  readonly lead?: number;
+  /** Asks for the same fault as the last `event` that was a number, on the same nodes and for the same time. */
+  readonly repeats?: boolean;
 };
 
 /** How long a node may take to answer one poll for its dump, or to verify its data. */

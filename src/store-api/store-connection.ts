@@ -1,6 +1,7 @@
 /** Translates wire requests into calls of a store client's async functions, and their results into responses. */
 import { isUsageError } from '../core/errors.ts';
 import type { Json } from '../core/json.ts';
+import { isRaceCommand } from '../core/race.ts';
 import { seeded } from '../core/random.ts';
 import { redact, redactDistinct, redactValue } from '../core/secrets.ts';
 import { formatUuid } from '../core/uuid.ts';
@@ -297,7 +298,9 @@ export class StoreConnection<C extends StoreClient = StoreClient> implements Nod
     for (const written of [body['value'], body['to']]) this.numbers.noteWrite(written);
     const requests = { count: 0 };
     try {
-      return await this.run(() => countRequests(requests, call));
+      // A race during a fault has connections of its own, and must outlive this one to report what its commands got.
+      const outlives = isRaceCommand(body['value']) && body['value'].stage === 'fault';
+      return await (outlives ? this.#runDetached(call) : this.run(() => countRequests(requests, call)));
     } catch (error) {
       if (isRedirect(error))
         return {
@@ -360,6 +363,15 @@ export class StoreConnection<C extends StoreClient = StoreClient> implements Nod
         .finally(() => this.#pendingRejects.delete(reject));
     }).catch(rethrowRedacted);
     return redactValue(result, redactText);
+  }
+
+  /** Like `run`, but ignores the uncaught errors of all clients. */
+  async #runDetached<T>(code: () => Promise<T>): Promise<T> {
+    const running = isolated(
+      () => {},
+      () => this.#scope(code),
+    );
+    return redactValue(await running.catch(rethrowRedacted), redactDistinct);
   }
 
   /** Like `run`, for a result that is only shown, or compared with other such results. It also redacts short secrets. */

@@ -2,7 +2,14 @@
 import type { RaceEvidence, RaceStep } from '../../src/core/command-evidence.ts';
 import { formatCommand } from '../../src/core/command-syntax.ts';
 import { hasOrders, indexRuns } from '../../src/core/races/explain.ts';
-import { type DataChange, findMismatch, findPrecedence, isRefusal, listOrders } from '../../src/core/races/orders.ts';
+import {
+  type DataChange,
+  findMismatch,
+  findPrecedence,
+  isRefusal,
+  isUnknown,
+  listOrders,
+} from '../../src/core/races/orders.ts';
 import {
   type Race,
   type RaceData,
@@ -15,7 +22,8 @@ import {
 } from '../../src/core/race.ts';
 import { nameSession } from '../../src/core/races/race-syntax.ts';
 
-const formatReply = (reply: Reply): string => (isRefusal(reply) ? `refused: ${reply.refused}` : reply.value);
+const formatReply = (reply: Reply): string =>
+  isUnknown(reply) ? `unknown: ${reply.unknown}` : isRefusal(reply) ? `refused: ${reply.refused}` : reply.value;
 
 /** A step without a reply of its own, such as `BEGIN`, gets an empty text. */
 const listStepReplies = ({ value }: { readonly value: string }): readonly string[] =>
@@ -56,9 +64,9 @@ function listSteps(syntax: RaceSyntax, race: Race, { replies, spans }: RaceRun):
         reply: formatReply(reply),
       };
     }
-    const values = isRefusal(reply) ? [] : listStepReplies(reply);
+    const values = 'value' in reply ? listStepReplies(reply) : [];
     return parts.map(({ text, position }, at) => {
-      const refusal = isRefusal(reply) && at === parts.length - 1 ? formatReply(reply) : '';
+      const refusal = !('value' in reply) && at === parts.length - 1 ? formatReply(reply) : '';
       return { ...own, position, text, reply: values[at] ?? refusal };
     });
   });
@@ -76,7 +84,7 @@ function compareReplies(
   serial: Reply,
   race: Reply,
 ): Miss {
-  if (steps === undefined || isRefusal(serial) || isRefusal(race))
+  if (steps === undefined || !('value' in serial && 'value' in race))
     return { subject: `the reply to ${label}`, serial: formatReply(serial), race: formatReply(race) };
   const expected = listStepReplies(serial);
   const seen = listStepReplies(race);
@@ -106,7 +114,11 @@ function listMisses(
       );
     }
     const subject = mismatch.facet === undefined ? mismatch.object : `“${mismatch.facet}” of ${mismatch.object}`;
-    return { subject, serial: formatValue(serial.data ?? {}, mismatch), race: formatValue(result.data, mismatch) };
+    return {
+      subject,
+      serial: formatValue(serial.data ?? {}, mismatch),
+      race: formatValue(result.data ?? {}, mismatch),
+    };
   };
   return listOrders(result, findPrecedence(race, result, model)).map((order) =>
     Object.assign({ order: order.map((command) => labels[command]!) }, compare(findRun({ order })!)),
@@ -118,7 +130,7 @@ export const collectRaceEvidence = (
   race: Race,
   record: RaceRecord,
   result: RaceRun,
-  hits: number,
+  rate: Pick<RaceEvidence, 'hits' | 'runs' | 'fault'>,
 ): RaceEvidence => ({
   setup: race.setup.flatMap(
     (command) => syntax.steps?.(command).map(({ text }) => text) ?? formatCommand(syntax, command),
@@ -126,8 +138,10 @@ export const collectRaceEvidence = (
   sessions: race.sessions.map((_, session) => nameSession(session)),
   isScheduled: syntax.steps !== undefined,
   steps: listSteps(syntax, race, result),
-  data: Object.entries(result.data).map(([object, facets]) => `${object}: ${formatObject(facets)}`),
+  data:
+    result.data === undefined
+      ? ['not read']
+      : Object.entries(result.data).map(([object, facets]) => `${object}: ${formatObject(facets)}`),
   orders: listMisses(syntax, race, record, result),
-  hits,
-  runs: record.runs,
+  ...rate,
 });

@@ -31,6 +31,7 @@ function planSearch(support: CommandSupport, plan: WorkloadPlan): SearchPlan {
     avoided: parseAvoided(String(plan.values['avoid'])),
     dump: dumpRequest(plan),
     hasFaults: plan.hasFaults === true,
+    nodeCount: plan.nodeCount,
     hasFailed: plan.hasFailed,
   };
 }
@@ -52,7 +53,7 @@ function create(support: CommandSupport): Workload {
     options: [
       {
         name: 'rounds',
-        summary: 'Number of rounds, each with some races and at most one fault.',
+        summary: 'Number of rounds, each with some races and then four faults, if the run has any.',
         fallback: 3,
         range: [1, 100_000],
       },

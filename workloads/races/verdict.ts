@@ -2,46 +2,26 @@
 import type { Operation } from 'knossos-ts';
 import { type CommandTally, type RaceCounts, describeCommandCounts } from '../../src/core/command-tally.ts';
 import { formatCount, pluralize } from '../../src/core/format.ts';
-import { type RaceRuling, hasOrders, ruleOnRace } from '../../src/core/races/explain.ts';
+import { hasOrders } from '../../src/core/races/explain.ts';
 import { compareSerialRuns, isRefusal } from '../../src/core/races/orders.ts';
-import {
-  type RaceCommand,
-  type RaceOutput,
-  type RaceRecord,
-  isRaceCommand,
-  listOwners,
-  type RaceSyntax,
-} from '../../src/core/race.ts';
+import { isRaceCommand, listOwners, type RaceSyntax } from '../../src/core/race.ts';
 import { formatRace, listLeafKinds } from '../../src/core/races/race-syntax.ts';
 import { type CommandSupport, runCommand } from '../../src/core/store-commands.ts';
 import type { PropertyResult, RunContext } from '../../src/generators/workload.ts';
 import { shorten } from '../commands/breach-text.ts';
-import { isAccepted } from '../commands/rules.ts';
 import { judgeCommands } from '../commands/verdict.ts';
 import { collectRaceEvidence } from './evidence.ts';
-
-/** A call that has ended with a record. */
-interface Judged extends RaceCommand, RaceRuling {
-  readonly operation: Operation;
-  readonly record: RaceRecord;
-}
+import {
+  type FaultyRace,
+  describeLingering,
+  describeRecurrence,
+  judgeFaultyRaces,
+  listFaultsDuring,
+} from './faulty-races.ts';
+import { type Judged, judgeCalls } from './judged-calls.ts';
 
 /** A run is inconclusive with fewer races that overlapped, or fewer in which the order mattered. */
 const minRaces = { overlapped: 20, orderMattered: 5 };
-
-/** The history is judged many times while a run goes on. */
-const cache = new WeakMap<object, RaceRuling>();
-
-function judgeCall(operation: Operation): Judged {
-  const command = operation.input as unknown as RaceCommand;
-  const { record } = operation.output as unknown as RaceOutput;
-  return {
-    ...command,
-    ...cache.getOrInsertComputed(record, () => ruleOnRace(command.race, record)),
-    operation,
-    record,
-  };
-}
 
 export function judgeRaces(support: CommandSupport, operations: readonly Operation[], run: RunContext): PropertyResult {
   // The store's shell script and its notation do not know races.
@@ -52,25 +32,30 @@ export function judgeRaces(support: CommandSupport, operations: readonly Operati
   const races = support.races?.syntax;
   if (races === undefined) return base;
   const calls = operations.filter(({ f, input }) => f === runCommand && isRaceCommand(input));
-  // No store owes anything after a fault that its claims do not cover.
-  const end = Math.min(...run.faults.map(({ isCovered, begunAt }) => (isCovered ? Infinity : begunAt)));
-  const isCalm = ({ invokedAt, completedAt }: Operation): boolean =>
-    completedAt < end && run.faults.every(({ begunAt, endedAt }) => begunAt > completedAt || endedAt < invokedAt);
-  const unknown = calls.find(({ type }) => type === 'info');
-  const judged = calls
-    .filter((one) => isAccepted(one) && isCalm(one) && one.called < (unknown?.called ?? Infinity))
-    .map(judgeCall);
-  const counts = { ...(base.tally as CommandTally).counts, races: countRaces(judged) };
+  const judged = judgeCalls(calls, run);
+  const faulty = judgeFaultyRaces(judged, run);
+  const counts = { ...(base.tally as CommandTally).counts, races: countRaces(judged, faulty.races) };
   const tally = { ...(base.tally as CommandTally), counts };
   const figures = {
     values: counts,
-    lines: [...describeCommandCounts(counts), ...describeModel(judged), ...describeDiscarded(races, judged)],
+    lines: [
+      ...describeCommandCounts(counts),
+      ...describeModel(judged),
+      ...describeDiscarded(races, judged),
+      ...describeLingering(faulty.lingering),
+    ],
   };
   if (base.valid === false) return { ...base, tally, figures };
   const failed = judged.find(({ stage, isConfirmed }) => stage === 'confirm' && isConfirmed);
-  if (failed !== undefined) return { ...describeFailure(races, failed, run, tally), figures };
+  if (failed !== undefined) return { ...describeFailure(races, failed, run, { ...tally, isRace: true }), figures };
+  const torn = faulty.races.find(({ ruling }) => ruling === 'confirmed');
+  if (torn !== undefined)
+    return { ...describeFailure(races, torn.hits.at(-1)!, run, { ...tally, needsTiming: true }, torn), figures };
   const doubt =
-    (base.valid === true ? undefined : base.summary) ?? findUnconfirmed(races, judged) ?? findUnfinished(calls.at(-1));
+    (base.valid === true ? undefined : base.summary) ??
+    findUnconfirmed(races, judged) ??
+    findRareFault(races, faulty.races) ??
+    findUnfinished(calls.at(-1));
   const shortage = run.isScript ? undefined : findShortage(counts.races);
   const gap = doubt ?? shortage ?? (judged.length === 0 ? 'no race was judged' : undefined);
   return {
@@ -107,10 +92,11 @@ const hasOrderMattered = ({
   backward !== undefined &&
   compareSerialRuns(forward, backward) !== undefined;
 
-function countRaces(judged: readonly Judged[]): RaceCounts {
+function countRaces(judged: readonly Judged[], faulty: readonly FaultyRace[]): RaceCounts {
   const drawn = judged.filter(({ stage }) => stage === 'search');
   const checked = drawn.filter(({ isDiscarded }) => !isDiscarded);
   const late = judged.filter(({ stage, isDiscarded }) => stage === 'confirm' && isDiscarded).length;
+  const duringFaults = faulty.flatMap(({ calls, ruling }) => (ruling === 'discarded' ? [] : calls));
   return {
     checked: Math.max(0, checked.length - late),
     runs: judged.reduce((sum, { record }) => sum + record.runs, 0),
@@ -118,6 +104,8 @@ function countRaces(judged: readonly Judged[]): RaceCounts {
     compared: checked.filter(({ race, record }) => hasOrders(race, record.model)).length,
     orderMattered: checked.filter(hasOrderMattered).length,
     discarded: drawn.length - checked.length + late,
+    faults: duringFaults.length,
+    cutOff: duringFaults.filter(({ record }) => record.interruption !== undefined).length,
   };
 }
 
@@ -142,7 +130,7 @@ function describeDiscarded(syntax: RaceSyntax, judged: readonly Judged[]): reado
 /** Returns a clause about the first unexplained result that its confirmation has neither confirmed nor discarded. */
 function findUnconfirmed(syntax: RaceSyntax, judged: readonly Judged[]): string | undefined {
   let suspect: Judged | undefined;
-  for (const call of judged) {
+  for (const call of judged.filter(({ stage }) => stage !== 'fault')) {
     if (call.stage === 'search' && suspect !== undefined) break;
     if (call.hits > 0) suspect = call;
     if (call.stage !== 'confirm') continue;
@@ -153,6 +141,14 @@ function findUnconfirmed(syntax: RaceSyntax, judged: readonly Judged[]): string 
   return (
     suspect &&
     `no serial order explains a result of “${formatRace(syntax, suspect.race)}”, but the run ended before that was confirmed`
+  );
+}
+
+function findRareFault(syntax: RaceSyntax, faulty: readonly FaultyRace[]): string | undefined {
+  const rare = faulty.find(({ ruling }) => ruling === 'unconfirmed');
+  return (
+    rare &&
+    `no serial order explains a result of “${formatRace(syntax, rare.hits[0]!.race)}” during ${describeRecurrence(rare)}, which is too rare to rule out chance`
   );
 }
 
@@ -173,7 +169,13 @@ function findShortage({ checked, overlapped, compared, orderMattered, discarded 
     : undefined;
 }
 
-function describeFailure(syntax: RaceSyntax, failed: Judged, run: RunContext, tally: CommandTally): PropertyResult {
+function describeFailure(
+  syntax: RaceSyntax,
+  failed: Judged,
+  run: RunContext,
+  tally: CommandTally,
+  faulty?: FaultyRace,
+): PropertyResult {
   const {
     race,
     record,
@@ -181,7 +183,16 @@ function describeFailure(syntax: RaceSyntax, failed: Judged, run: RunContext, ta
     operation,
     unexplained: [result],
   } = failed;
-  const evidence = collectRaceEvidence(syntax, race, record, result!, hits);
+  const fault =
+    faulty &&
+    listFaultsDuring(failed, run)
+      .map(({ label }) => label)
+      .join(', ');
+  const counts =
+    faulty === undefined
+      ? { hits, runs: record.runs }
+      : { hits: faulty.hits.length, runs: faulty.calls.length, fault: fault! };
+  const evidence = collectRaceEvidence(syntax, race, record, result!, counts);
   const kinds = race.sessions.map((commands) => listLeafKinds(syntax, commands));
   const sessions = kinds
     .map((own) => own.join('+'))
@@ -191,21 +202,26 @@ function describeFailure(syntax: RaceSyntax, failed: Judged, run: RunContext, ta
   const promise =
     record.model === 'snapshot-isolation' ? 'Neither a serial order nor snapshot isolation' : 'No serial order';
   const violation =
-    result!.problem === undefined
+    faulty !== undefined
       ? {
-          name: `no serial order (${sessions})`,
-          sentence: `${promise} gives the replies and the data of ${race.sessions.length} concurrent sessions. ${rate}, and each order gave the same result every time.`,
+          name: `no serial order during a fault (${sessions})`,
+          sentence: `No serial order gives the replies and the data of a race during “${fault}”, whether or not the commands without a reply took effect. This happened during ${describeRecurrence(faulty)}.`,
         }
-      : {
-          name: `invalid data (${sessions})`,
-          sentence: `After ${race.sessions.length} concurrent sessions, ${result!.problem}. ${rate}.`,
-        };
+      : result!.problem === undefined
+        ? {
+            name: `no serial order (${sessions})`,
+            sentence: `${promise} gives the replies and the data of ${race.sessions.length} concurrent sessions. ${rate}, and each order gave the same result every time.`,
+          }
+        : {
+            name: `invalid data (${sessions})`,
+            sentence: `After ${race.sessions.length} concurrent sessions, ${result!.problem}. ${rate}.`,
+          };
   const setup = run.describeSetup?.();
   return {
     valid: false,
     summary: violation.name,
     violation: { ...violation, offending: operation, others: [] },
-    tally: { ...tally, suspects: [...new Set(kinds.flat())], isRace: true },
+    tally: { ...tally, suspects: [...new Set(kinds.flat())] },
     steps: { lines: [formatRace(syntax, race)], ...(setup && { setup }) },
     evidence: { breach: { comparisons: [], commandCount: 0, steps: [], race: evidence } },
   };

@@ -39,6 +39,7 @@ const rateSample: FailureRate = { runs: 20, failures: 5 };
 /** Returns null if no sequence of the commands shows the failure. */
 export async function shrinkCommands(settings: Settings, session: ShrinkSession): Promise<ShrinkRunResult | null> {
   const { plan, failure, recorded } = settings;
+  if (recorded.report.commandTally?.needsTiming === true) return null;
   const all = readSequence(recorded.history, plan, findFailureEnd(recorded.report, failure));
   const script = recorded.report.commandTally?.isRace === true ? keepLastCommand(all) : all;
   const original = { nodes: plan.nodes, concurrency: 1, script };

@@ -37,22 +37,34 @@ export const sortByReply = ({ spans }: RaceRun): readonly number[] =>
 
 export const isRefusal = (reply: Reply): reply is Extract<Reply, { refused: string }> => 'refused' in reply;
 
+export const isUnknown = (reply: Reply): reply is Extract<Reply, { unknown: string }> => 'unknown' in reply;
+
 /**
  * Lists all allowed orders, the most likely first. A refused command may be absent, like the victim of a deadlock. It may
- * also be present, because a store can refuse a command after a part of it has taken effect.
+ * also be present, because a store can refuse a command after a part of it has taken effect. The same holds for a command
+ * with an unknown outcome.
  */
 export function listOrders(run: RaceRun, precedes: Precedence): readonly (readonly number[])[] {
   let selections: (readonly number[])[] = [[]];
   for (const command of sortByReply(run)) {
     const extended = selections.map((selection) => [...selection, command]);
-    selections = isRefusal(run.replies[command]!) ? [...selections, ...extended] : extended;
+    selections = 'value' in run.replies[command]! ? extended : [...selections, ...extended];
   }
   return selections.flatMap((selection) => permute(selection, precedes));
 }
 
 /** The text of an error is not compared, because it may name a process or a transaction. */
-export const isSameReply = (one: Reply, other: Reply): boolean =>
-  isRefusal(one) || isRefusal(other) ? isRefusal(one) === isRefusal(other) : one.value === other.value;
+export function isSameReply(one: Reply, other: Reply): boolean {
+  if (isUnknown(one) || isUnknown(other)) return true;
+  return isRefusal(one) || isRefusal(other) ? isRefusal(one) === isRefusal(other) : one.value === other.value;
+}
+
+/** Lists each order of each subset of the commands, which is all that a fault can leave of a race. */
+export function listAllOrders(race: Race): readonly (readonly number[])[] {
+  const commands = race.sessions.flat();
+  const run = { replies: commands.map(() => ({ unknown: '' })), spans: commands.map(() => [0, 1] as const) };
+  return listOrders(run, findPrecedence(race, run, 'serializable'));
+}
 
 /** An object in which two dumps differ. `facet` is missing if one of them lacks the object. */
 export type DataChange = { readonly object: string; readonly facet?: string };
@@ -71,10 +83,11 @@ export type Mismatch = { readonly command: number } | DataChange;
 export function findMismatch(
   { order, replies, data }: SerialRun,
   replyOf: (command: number) => Reply,
-  expected: RaceData | null,
+  expected: RaceData | null | undefined,
 ): Mismatch | undefined {
   const command = order.find((one, index) => !isSameReply(replies[index]!, replyOf(one)));
-  return command === undefined ? listChanges(data ?? {}, expected ?? {})[0] : { command };
+  if (command !== undefined) return { command };
+  return expected === undefined ? undefined : listChanges(data ?? {}, expected ?? {})[0];
 }
 
 /** Returns the first difference between two serial runs of the same commands. */

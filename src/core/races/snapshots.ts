@@ -66,7 +66,9 @@ export function explainBySnapshots(run: RaceRun, precedes: Precedence, findRun: 
 
   const extend = (commits: readonly Commit[], left: readonly number[]): Explanation | undefined => {
     if (left.length === 0)
-      return listChanges(commits.at(-1)?.data ?? initial, run.data).length === 0 ? { kind: 'explained' } : undefined;
+      return listChanges(commits.at(-1)?.data ?? initial, run.data ?? {}).length === 0
+        ? { kind: 'explained' }
+        : undefined;
     for (const command of listNext(left, precedes)) {
       const fewest = commits.findLastIndex((one) => precedes(one.command, command)) + 1;
       for (let seen = fewest; seen <= commits.length; seen++) {

@@ -209,7 +209,7 @@ export class FaultInjector {
 
 function toCompletedOperation({ call, outcome, node, invokedAt }: EndedOperation): CompletedOperation {
   const { f, key } = call;
-  if (f === readDump) return { f, key, result: 'read-ok', event: (call.value as DumpRequest).event };
+  if (f === readDump) return { f, key, result: 'read-ok', request: call.value as DumpRequest };
   const effects =
     outcome.type === 'ok' ? effectsOf({ f, key, input: call.value, type: 'ok', output: outcome.value }) : null;
   const isDone = effects !== null && !effects.refused;

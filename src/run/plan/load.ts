@@ -114,11 +114,13 @@ function extendTimeouts({ attemptTimeout, operationTimeout }: RunPlan, command: 
   };
 }
 
-/** Races need no fault, and wait for quiet points only around the faults that they get. */
+/** Races need no fault, so they get only those that the user names. */
 const races: Load = {
   ...rounds,
   defaults: (...inputs) => ({ ...roundDefaults(...inputs), nemesis: ['none'] }),
   validate: validateRaces,
+  // Only a simulation can repeat a fault that cuts off a command.
+  suitsRealTime: (plan) => rounds.suitsRealTime(plan) && plan.nemeses.every((name) => name === 'none'),
   timeouts: (plan, call) => (isRaceCommand(call.value) ? extendTimeouts(plan, call.value) : roundTimeouts(plan, call)),
 };
 

@@ -17,7 +17,8 @@ import { type NemesisSelection, callsAdmin } from './selection.ts';
 type Event = NonNullable<DumpRequest['event']>;
 
 type Stage = { readonly until: Instant } & (
-  | { readonly kind: 'inspecting'; readonly event: Event }
+  | { readonly kind: 'inspecting'; readonly event: Event; readonly lead: number; readonly repeats: boolean }
+  | { readonly kind: 'leading'; readonly event: Event; readonly fault: Timed }
   | { readonly kind: 'loading' | 'resuming' }
 );
 
@@ -27,6 +28,9 @@ interface Choice {
 }
 
 type Planned = Choice & { readonly planned: PlannedFault };
+
+/** `duration` is in nanoseconds. */
+type Timed = Planned & { readonly duration: number };
 
 /**
  * The probability that nodes stopped between two quiet points stay down long enough for a failover. Otherwise they
@@ -54,6 +58,7 @@ export class EventScheduler extends FaultScheduler<Stage> {
   #lastCall: { readonly choice: Choice; readonly leader: NodeId } | undefined;
   /** The admin function after which the leader was last seen to have changed. */
   #failover: Choice | undefined;
+  #lastUnderLoad: Timed | undefined;
 
   constructor(selections: readonly NemesisSelection[], context: SchedulerContext, random: Random) {
     super(context, random);
@@ -63,24 +68,42 @@ export class EventScheduler extends FaultScheduler<Stage> {
     }));
   }
 
-  override onOperation(now: Instant, { event }: CompletedOperation, effects: ScheduleEffects): void {
+  override onOperation(now: Instant, { request = {} }: CompletedOperation, effects: ScheduleEffects): void {
+    const { event, lead = 0, repeats = false } = request;
     if (event === undefined || this.isStopped || this.until !== null) return;
     this.#holdClients(now, effects);
-    this.stage = { kind: 'inspecting', event, until: plus(now, this.context.inspectTimeout) };
+    this.stage = { kind: 'inspecting', event, lead, repeats, until: plus(now, this.context.inspectTimeout) };
     this.round.open(effects);
   }
 
   protected endStage(now: Instant, stage: Stage, effects: ScheduleEffects): void {
     this.stage = null;
     if (stage.kind === 'loading') return this.#holdClients(now, effects);
-    const fault = stage.kind === 'inspecting' ? this.#plan(stage.event, this.closeRound()) : undefined;
+    if (stage.kind === 'leading') return this.#inject(now, stage.event, stage.fault, effects);
+    const fault = stage.kind === 'inspecting' ? this.#choose(stage, this.closeRound()) : undefined;
     if (stage.kind === 'inspecting' && fault !== undefined) {
-      const duration = this.#drawDuration(stage.event, fault.selection);
-      const named = { nemesis: fault.selection.nemesis.name, variant: fault.variant.name, ...fault.planned };
-      this.tracker.start(now, named, (startedAt) => plus(startedAt, nanoseconds(Math.ceil(duration))), effects);
-      if (!hasLoad(stage.event)) return;
-      this.stage = { kind: 'loading', until: plus(now, nanoseconds(Math.ceil(loadFraction * stage.event))) };
+      if (stage.lead === 0) return this.#inject(now, stage.event, fault, effects);
+      this.stage = { kind: 'leading', event: stage.event, fault, until: plus(now, nanoseconds(stage.lead)) };
     }
+    effects.pauseClients(now);
+  }
+
+  #choose(
+    { event, repeats }: { readonly event: Event; readonly repeats: boolean },
+    view: NemesisView,
+  ): Timed | undefined {
+    if (repeats) return this.#lastUnderLoad;
+    const planned = this.#plan(event, view);
+    const fault = planned && { ...planned, duration: this.#drawDuration(event, planned.selection) };
+    if (hasLoad(event)) this.#lastUnderLoad = fault;
+    return fault;
+  }
+
+  #inject(now: Instant, event: Event, fault: Timed, effects: ScheduleEffects): void {
+    const named = { nemesis: fault.selection.nemesis.name, variant: fault.variant.name, ...fault.planned };
+    this.tracker.start(now, named, (startedAt) => plus(startedAt, nanoseconds(Math.ceil(fault.duration))), effects);
+    if (!hasLoad(event)) return;
+    this.stage = { kind: 'loading', until: plus(now, nanoseconds(Math.ceil(loadFraction * event))) };
     effects.pauseClients(now);
   }
 

@@ -104,6 +104,8 @@ export interface FaultOrder {
 }
 
 /** A completed client operation. */
+export type FaultRequest = Pick<DumpRequest, 'event' | 'lead' | 'repeats'>;
+
 export interface CompletedOperation {
   readonly f: string;
   readonly key: string;
@@ -118,7 +120,7 @@ export interface CompletedOperation {
    */
   readonly isRefused?: boolean;
   /** Set if the operation is a quiet point that asks for a fault. */
-  readonly event?: DumpRequest['event'];
+  readonly request?: FaultRequest;
 }
 
 /** Returns the earlier of two instants, ignoring null. */

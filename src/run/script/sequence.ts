@@ -26,6 +26,8 @@ const at = instant(0);
 function fromOperation({ f, type, input, called, returned, invokedAt, completedAt }: Operation): Step {
   const {
     event: _event,
+    lead: _lead,
+    repeats: _repeats,
     givesUpAfter: _givesUpAfter,
     known: _known,
     ...request

@@ -8,6 +8,7 @@ import { InvalidDump, canonicalize, toCanonicalReply, withoutLifetimes } from '.
 import { drawRacesFrom } from './races/default-races.ts';
 import type { RaceHooks } from './races/race-hooks.ts';
 import { RaceRunner, type Session } from './races/race-runner.ts';
+import { raceUnderFault } from './races/race-under-fault.ts';
 import { recordRace } from './races/record-race.ts';
 
 /** Returns undefined if the definition cannot empty the store. */
@@ -62,6 +63,8 @@ interface RaceStore<C, Address> {
 /** The history keeps this many characters of an error. */
 const maxErrorLength = 300;
 
+const quote = (error: unknown): string => redact(messageOf(error)).slice(0, maxErrorLength);
+
 export async function callRace<C, Address>(
   { hooks, isService, mayDiffer, isInternalError }: RaceStore<C, Address>,
   connection: RaceConnection<C, Address>,
@@ -91,20 +94,32 @@ export async function callRace<C, Address>(
     } catch (error) {
       if (isRedirect(error)) return null;
       if (!isRejection(error) || isInternalError(error)) throw error;
-      return { refused: redact(messageOf(error)).slice(0, maxErrorLength) };
+      return { refused: quote(error) };
     }
   }
   const toData = (dump: Json | object): RaceData =>
     withoutLifetimes(redactValue(canonicalize(dump, mayDiffer), redact));
   const checked = { ...hooks, reset: async (client: C, own: Address) => checkResult(await hooks.reset(client, own)) };
-  await using runner = new RaceRunner({ hooks: checked, nodes, open, close, toReply, toData }, command);
+  const isDefinite = (error: unknown): boolean => (isRejection(error) || isRedirect(error)) && !isInternalError(error);
+  await using runner = new RaceRunner(
+    { hooks: checked, nodes, open, close, toReply, toData, isDefinite, quote },
+    command,
+  );
   try {
     const model = hooks.model?.(address) ?? (isLinearizable ? 'linearizable' : 'serializable');
-    return { result: 'accepted', record: await recordRace(runner, command, model) };
+    const { race, stage, fault } = command;
+    // A single session has only one order, whatever the isolation.
+    if (fault !== undefined)
+      return {
+        result: 'accepted',
+        record: await raceUnderFault(runner, race, race.sessions.length > 1 ? model : 'serializable', fault),
+      };
+    const record = await recordRace(runner, command, model);
+    const more = stage === 'orders' && { setupReplies: runner.setupReplies, survivesFailovers: isLinearizable };
+    return { result: 'accepted', record: { ...record, ...more } };
   } catch (error) {
     if (error instanceof InvalidDump) throw new Error(`dump ${error.message}`, { cause: error });
     // A refusal or a redirect would tell the caller that the data has not changed.
-    const isMisleading = runner.hasStarted && (isRejection(error) || isRedirect(error)) && !isInternalError(error);
-    throw isMisleading ? new Error(messageOf(error), { cause: error }) : error;
+    throw runner.hasStarted && isDefinite(error) ? new Error(messageOf(error), { cause: error }) : error;
   }
 }

@@ -102,7 +102,7 @@ const racing = new WeakSet<CommandClient>();
 
 const deadlock = 1213;
 
-/** Uses the main connection, which already has variables such as `innodb_snapshot_isolation`. No race runs during a fault, so a deadlock is definite. */
+/** Uses the main connection, which already has variables such as `innodb_snapshot_isolation`. */
 async function querySession(own: CommandClient, sql: string): Promise<readonly Json[][]> {
   const { connection, database } = own.main;
   if (!racing.has(own)) {
@@ -112,9 +112,14 @@ async function querySession(own: CommandClient, sql: string): Promise<readonly J
   }
   const result = await connection
     .query<Json[][] | UpsertResult>({ sql, rowsAsArray: true, typeCast: (column) => toText(column.buffer()) })
-    .catch((error: SqlError) =>
-      error.errno === deadlock ? Promise.reject(new Refused(error.sqlMessage ?? '')) : reject(error),
-    );
+    .catch(async (error: SqlError) => {
+      if (error.errno !== deadlock) return reject(error);
+      // A Galera node also reports a deadlock if it loses its cluster during a commit, which may still take effect.
+      const lost = await connection.query<unknown[]>(
+        "show status where variable_name = 'wsrep_cluster_status' and value = 'non-Primary'",
+      );
+      throw lost.length > 0 ? error : new Refused(error.sqlMessage ?? '');
+    });
   return Array.isArray(result) ? result : [[result.affectedRows]];
 }
 

@@ -84,6 +84,15 @@ function scaleRounds(base: PlanRequest, test: Test, size: number): Settings {
   };
 }
 
+/** A seed with faults is simulated, which makes each race costly, so most of its time should go to the faults. */
+const racesBetweenFaults = 15;
+
+function shortenRaces(base: PlanRequest, test: Test): Settings {
+  const hasFaults = base.nemesis?.some((name) => name !== everything && name !== 'none') === true;
+  const isOpen = test.workload.hasRaces === true && userSettings(base, test).workload['races'] === undefined;
+  return hasFaults && isOpen ? { 'workload.races': racesBetweenFaults } : {};
+}
+
 function draw({ base, commands, size = 1 }: SearchContext, random: Random): Partial<PlanRequest> {
   const test = commands as Test;
   const fitting = size < 1 ? nodeCounts.slice(0, -1) : nodeCounts;
@@ -94,7 +103,7 @@ function draw({ base, commands, size = 1 }: SearchContext, random: Random): Part
     workload: test.plan.workload,
     nodeCount,
     pattern: undefined,
-    set: { ...base.set, ...options, ...scaleRounds(base, test, size) },
+    set: { ...base.set, ...options, ...scaleRounds(base, test, size), ...shortenRaces(base, test) },
     ...(includesAll(base.nemesis) && drawNemeses(base.nemesis ?? [], test, nodeCount, random.fork('nemeses'))),
   };
 }

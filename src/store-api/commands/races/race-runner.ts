@@ -1,7 +1,7 @@
 /** Makes single runs of a race on connections of their own: all commands at once, or one at a time. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Json } from '../../../core/json.ts';
-import { isRefusal, isSameReply, listChanges } from '../../../core/races/orders.ts';
+import { isRefusal, isSameReply, isUnknown, listChanges } from '../../../core/races/orders.ts';
 import {
   type RaceCommand,
   type RaceData,
@@ -30,6 +30,10 @@ export interface RaceHost<C, Address> {
   /** Converts what the hook `run` returns or throws. It rethrows any error but a rejection, and a redirect gives null. */
   readonly toReply: (running: Promise<unknown>, command: Json) => Promise<Reply | null>;
   readonly toData: (dump: Dump) => RaceData;
+  /** Whether an error is a rejection or a redirect. */
+  readonly isDefinite: (error: unknown) => boolean;
+  /** Returns the text of an error for the history. */
+  readonly quote: (error: unknown) => string;
 }
 
 /** Thrown if the store's results vary without a race. The message says what has varied. */
@@ -40,6 +44,9 @@ const settling = { maxMs: 5_000, minPauseMs: 5 };
 
 const unsettled = 'the dumps kept changing, or kept differing between the nodes';
 
+/** During a fault, a step without a reply for this long has an unknown outcome. */
+const faultTimeoutMs = 1_000;
+
 const noTurn: Turn = () => Promise.resolve();
 
 export class RaceRunner<C, Address> implements AsyncDisposable {
@@ -47,6 +54,10 @@ export class RaceRunner<C, Address> implements AsyncDisposable {
   isScheduled = false;
   /** Whether the store has accepted a reset, so that its data may have changed. */
   hasStarted = false;
+  /** Whether a step during a fault has had no reply in time. */
+  hasTimedOut = false;
+  /** The replies to the latest setup. */
+  setupReplies: readonly Reply[] = [];
   readonly #host: RaceHost<C, Address>;
   readonly #command: RaceCommand;
   readonly #commands: readonly Json[];
@@ -54,44 +65,31 @@ export class RaceRunner<C, Address> implements AsyncDisposable {
   /** The connection with the index i goes to the node with the index i, counted in a circle. */
   readonly #connections = new Map<number, Promise<Session<C, Address>>>();
   #runs = 0;
+  /** The index of the connection that sends the resets. */
+  #home: number;
 
   constructor(host: RaceHost<C, Address>, command: RaceCommand) {
     this.#host = host;
     this.#command = command;
     this.#commands = command.race.sessions.flat();
     this.#owners = listOwners(command.race);
+    this.#home = (command.fault?.firstNode ?? 0) % host.nodes.length;
   }
 
   /** Returns one result, or with `copies` one for each distinct reply to the read. */
   async runAtOnce(): Promise<readonly RaceRun[]> {
     const { sessions, setup } = this.#command.race;
-    // The sessions change their connections and their starting order, because a server may serve two on one thread.
     const shift = this.#runs++;
     const own = await Promise.all(sessions.map((_, session) => this.#connectionOf(session + shift)));
-    const acceptedSetup = await this.#reset(setup);
-    const turns = new Turns(sessions.keys());
-    const replies: (readonly Reply[])[] = [];
-    const spans: [number, number][] = [];
-    let tick = 0;
-    const play = async (session: number): Promise<void> => {
-      for (const index of this.#owners.keys().filter((one) => this.#owners[one] === session)) {
-        let sentAt = tick++;
-        let steps = 0;
-        replies[index] = await this.#sendCopies(own[session]!, index, async (position) => {
-          await turns.wait(session, position);
-          if (steps++ === 0) sentAt = tick++;
-        });
-        spans[index] = [sentAt, tick++];
-      }
-    };
-    const starts = sessions.map((_, index) => (index + (shift >> 1)) % sessions.length);
-    const playing = starts.map((session) => play(session).finally(() => turns.leave(session)));
-    // A session must not go on sending after the call has ended with another session's error.
-    await Promise.allSettled(playing);
-    await Promise.all(playing);
-    this.isScheduled = turns.isUsed;
+    const setupReplies = await this.#reset(setup);
+    const { replies, spans } = await this.#play(shift, (session, index, turn) =>
+      this.#sendCopies(own[session]!, index, turn),
+    );
     const { dump, data, isSettled } = await this.#settle();
-    const accepted = [...acceptedSetup, ...this.#commands.filter((_, index) => !isRefusal(replies[index]![0]!))];
+    const accepted = [
+      ...setup.filter((_, index) => !isRefusal(setupReplies[index]!)),
+      ...this.#commands.filter((_, index) => !isRefusal(replies[index]![0]!)),
+    ];
     const problem = isSettled
       ? await this.#host.hooks.check?.((await this.#connect(0)).client, dump, accepted)
       : unsettled;
@@ -99,10 +97,49 @@ export class RaceRunner<C, Address> implements AsyncDisposable {
     return replies.at(-1)!.map((last) => ({ replies: [...others, last], spans, data, ...(problem && { problem }) }));
   }
 
+  /** Resets the store during a fault, and returns the replies to the setup. After a refusal, the next node gets the next try. */
+  async tryReset(): Promise<readonly Reply[] | 'refused' | 'unknown'> {
+    const isConnected = (await this.#tryConnect(this.#home)) !== undefined;
+    try {
+      if (isConnected) return await this.#limit(this.#reset(this.#command.race.setup));
+    } catch (error) {
+      if (!this.#host.isDefinite(error)) return 'unknown';
+    }
+    this.#home = (this.#home + 1) % this.#host.nodes.length;
+    return 'refused';
+  }
+
+  /** Runs the sessions during a fault. A session sends nothing more after an unknown outcome. */
+  async tryAtOnce(): Promise<RaceRun> {
+    const shift = this.#runs++;
+    const own = await Promise.all(
+      this.#command.race.sessions.map((_, session) => this.#tryConnect(this.#indexOf(session + shift))),
+    );
+    const { replies, spans } = await this.#play(shift, async (session, index, turn) => {
+      const connection = own[session];
+      if (connection === undefined) return [{ refused: 'not sent' }];
+      return await this.#limit(this.#sendCopies(connection, index, turn)).catch((error: unknown) => {
+        own[session] = undefined;
+        return [{ unknown: this.#host.quote(error) }];
+      });
+    });
+    return { replies: replies.flat(), spans };
+  }
+
+  /** Reads the data on new connections. Returns undefined unless all nodes that the sessions use give the same. */
+  async tryRead(): Promise<RaceData | undefined> {
+    await this.disconnect();
+    const [data, ...others] = await this.#limit(this.#readDumps()).then(
+      (dumps) => dumps.map(this.#host.toData),
+      () => [],
+    );
+    return data !== undefined && others.every((other) => listChanges(data, other).length === 0) ? data : undefined;
+  }
+
   async runSerially(serial: Serial): Promise<SerialRun> {
     const { race } = this.#command;
     const setup = serial.start === undefined ? race.setup : this.#host.hooks.restore?.(race, serial.start);
-    const isRestored = setup !== undefined && (await this.#reset(setup)).length === setup.length;
+    const isRestored = setup !== undefined && !(await this.#reset(setup)).some(isRefusal);
     if (serial.start !== undefined && !isRestored) return { ...serial, replies: [], data: null };
     const replies: Reply[] = [];
     for (const index of serial.order) {
@@ -118,7 +155,7 @@ export class RaceRunner<C, Address> implements AsyncDisposable {
   async disconnect(): Promise<void> {
     const closing = [...this.#connections.values()].map(async (one) => await this.#host.close((await one).client));
     this.#connections.clear();
-    await Promise.allSettled(closing);
+    await this.#limit(Promise.allSettled(closing)).catch(() => null);
   }
 
   [Symbol.asyncDispose](): Promise<void> {
@@ -130,19 +167,78 @@ export class RaceRunner<C, Address> implements AsyncDisposable {
     return this.#connections.getOrInsertComputed(index, () => open(nodes[index % nodes.length]!));
   }
 
-  #connectionOf(session: number): Promise<Session<C, Address>> {
-    return this.#connect(session % Math.max(this.#command.race.sessions.length, this.#host.nodes.length));
+  #indexOf(session: number): number {
+    return session % Math.max(this.#command.race.sessions.length, this.#host.nodes.length);
   }
 
-  /** Returns the commands of `setup` that the store has accepted. */
-  async #reset(setup: readonly Json[]): Promise<readonly Json[]> {
-    const session = await this.#connect(0);
+  #connectionOf(session: number): Promise<Session<C, Address>> {
+    return this.#connect(this.#indexOf(session));
+  }
+
+  /** Returns undefined if the node is down or slow. The next run tries again. */
+  async #tryConnect(index: number): Promise<Session<C, Address> | undefined> {
+    const opening = this.#connect(index);
+    opening.catch(() => this.#connections.get(index) === opening && this.#connections.delete(index));
+    return await Promise.race([opening.catch(() => undefined), sleep(faultTimeoutMs, undefined, { ref: false })]);
+  }
+
+  async #limit<T>(work: Promise<T>): Promise<T> {
+    const { promise, reject } = Promise.withResolvers<never>();
+    const timer = setTimeout(
+      () => {
+        this.hasTimedOut = true;
+        reject(new Error('no reply in time'));
+      },
+      faultTimeoutMs + 4 * this.#command.settlesForMs,
+    );
+    return await Promise.race([work, promise]).finally(() => clearTimeout(timer));
+  }
+
+  /** Starts all sessions. `shift` changes their starting order, because a server may serve two on one thread. */
+  async #play(shift: number, send: (session: number, index: number, turn: Turn) => Promise<readonly Reply[]>) {
+    const { sessions } = this.#command.race;
+    const turns = new Turns(sessions.keys());
+    const replies: (readonly Reply[])[] = [];
+    const spans: [number, number][] = [];
+    let tick = 0;
+    const play = async (session: number): Promise<void> => {
+      for (const index of this.#owners.keys().filter((one) => this.#owners[one] === session)) {
+        let sentAt = tick++;
+        let steps = 0;
+        const own = await send(session, index, async (position) => {
+          await turns.wait(session, position);
+          if (steps++ === 0) sentAt = tick++;
+        });
+        replies[index] = own;
+        spans[index] = [sentAt, own.some(isUnknown) ? Number.MAX_SAFE_INTEGER : tick++];
+      }
+    };
+    const starts = sessions.map((_, index) => (index + (shift >> 1)) % sessions.length);
+    const playing = starts.map((session) => play(session).finally(() => turns.leave(session)));
+    // A session must not go on sending after the call has ended with another session's error.
+    await Promise.allSettled(playing);
+    await Promise.all(playing);
+    this.isScheduled = turns.isUsed;
+    return { replies, spans };
+  }
+
+  /** Returns the replies to `setup`. */
+  async #reset(setup: readonly Json[]): Promise<readonly Reply[]> {
+    const session = await this.#connect(this.#home);
     await this.#host.hooks.reset(session.client, session.address);
     this.hasStarted = true;
-    const accepted: Json[] = [];
-    for (const command of setup) if (!isRefusal(await this.#send(session, command, noTurn))) accepted.push(command);
+    const replies: Reply[] = [];
+    for (const command of setup) replies.push(await this.#send(session, command, noTurn));
     if (this.#command.settlesForMs > 0) await this.#requireSettled();
-    return accepted;
+    return (this.setupReplies = replies);
+  }
+
+  /** Leaves out the nodes that give no dumps by design. */
+  async #readDumps(): Promise<readonly Dump[]> {
+    const { hooks, nodes } = this.#host;
+    const sessions = await Promise.all(nodes.map((_, index) => this.#connect(index)));
+    const dumps = await Promise.all(sessions.map(({ client, address }) => hooks.dump(client, address)));
+    return dumps.filter((dump) => dump !== null);
   }
 
   /** A redirected command has had no effect, so it goes on to the node that has accepted the reset. */
@@ -150,11 +246,11 @@ export class RaceRunner<C, Address> implements AsyncDisposable {
     const { hooks, toReply, nodes, open, close } = this.#host;
     const reply = await toReply(hooks.run(client, command, address, turn), command);
     if (reply !== null) return reply;
-    const home = await open(nodes[0]!);
+    const home = await open(nodes[this.#home]!);
     const second = await toReply(hooks.run(home.client, command, home.address, turn), command).finally(() =>
       close(home.client),
     );
-    if (second === null) throw new Error(`${nodes[0]} accepted the reset, but then redirected a command`);
+    if (second === null) throw new Error(`${nodes[this.#home]} accepted the reset, but then redirected a command`);
     return second;
   }
 
@@ -173,13 +269,11 @@ export class RaceRunner<C, Address> implements AsyncDisposable {
 
   /** Waits until all nodes that the sessions use have the same data, and have kept it for the settling time. */
   async #settle(): Promise<{ readonly dump: Dump; readonly data: RaceData; readonly isSettled: boolean }> {
-    const { hooks, nodes, toData } = this.#host;
+    const { toData } = this.#host;
     const { settlesForMs } = this.#command;
-    const sessions = await Promise.all(nodes.map((_, index) => this.#connect(index)));
     const end = performance.now() + settling.maxMs + settlesForMs;
     for (let previous: RaceData[] = []; ; await sleep(Math.max(settlesForMs, settling.minPauseMs))) {
-      const dumps = await Promise.all(sessions.map(({ client, address }) => hooks.dump(client, address)));
-      const given = dumps.filter((dump) => dump !== null);
+      const given = await this.#readDumps();
       const all = given.map(toData);
       const [data = {}, ...others] = [...all, ...previous];
       const isSettled =

@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { seeded } from '../../../core/random.ts';
 import { explain, hasOrders, identifySerial } from '../../../core/races/explain.ts';
-import { compareSerialRuns } from '../../../core/races/orders.ts';
+import { compareSerialRuns, listAllOrders } from '../../../core/races/orders.ts';
 import {
   type RaceCommand,
   type RaceModel,
@@ -58,7 +58,6 @@ class Recorder {
 
   /** Gives up once the unexplained results are rarer than one in `runs` runs. */
   async confirm(): Promise<void> {
-    const pauseMs = (1000 * confirmation.seconds) / confirmation.runs;
     const random = seeded(JSON.stringify(this.#command.race));
     await this.#mayDependOnOrder();
     let hits = 0;
@@ -75,9 +74,28 @@ class Recorder {
       // In a fixed cycle, a counter in the store could always have the same value when the race runs.
       if (this.#serialRuns.size > 0 && random.chance(0.5))
         await this.#repeat(random.pick([...this.#serialRuns.values()]));
-      const aheadMs = Math.min(this.#runs, confirmation.runs) * pauseMs - this.#elapsedMs;
-      if (aheadMs > 0) await sleep(aheadMs);
+      await this.#pace(this.#runs);
     }
+  }
+
+  /** Runs all orders in turn, `runs` times. A confirming call spreads them over some seconds. */
+  async listOrders(): Promise<void> {
+    const { race, runs } = this.#command;
+    for (const order of listAllOrders(race)) await this.#add({ order });
+    for (let count = 1; count < runs; count++) {
+      for (const serial of this.#serialRuns.values()) {
+        if (this.#isOver) throw new OutOfTime();
+        await this.#repeat(serial);
+      }
+      if (runs >= confirmation.runs) await this.#pace(count + 1);
+    }
+  }
+
+  /** Waits so that the first runs of a confirmation take several seconds. */
+  async #pace(runs: number): Promise<void> {
+    const aheadMs =
+      (1000 * confirmation.seconds * Math.min(runs, confirmation.runs)) / confirmation.runs - this.#elapsedMs;
+    if (aheadMs > 0) await sleep(aheadMs);
   }
 
   get #elapsedMs(): number {
@@ -156,7 +174,8 @@ class Recorder {
 export async function recordRace(runner: Runner, command: RaceCommand, model: RaceModel): Promise<RaceRecord> {
   const recorder = new Recorder(runner, command, model);
   try {
-    await (command.stage === 'confirm' ? recorder.confirm() : recorder.search());
+    if (command.stage === 'orders') await recorder.listOrders();
+    else await (command.stage === 'confirm' ? recorder.confirm() : recorder.search());
     return recorder.record;
   } catch (error) {
     if (error instanceof OutOfTime) return { ...recorder.record, isCutShort: true };

@@ -1,0 +1,73 @@
+/**
+ * Repeats a race while a fault comes and goes. It stops at the first unknown outcome, because that command could still arrive
+ * during a later run. The serial runs have been made before the fault, so the data stays untouched until it has been read.
+ */
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { FaultPlan, Race, RaceModel, RaceRecord, RaceRun } from '../../../core/race.ts';
+import { explain, indexRuns } from '../../../core/races/explain.ts';
+import { isSameReply, isUnknown, listChanges } from '../../../core/races/orders.ts';
+import type { RaceRunner } from './race-runner.ts';
+
+type Runner = Pick<RaceRunner<unknown, unknown>, 'tryReset' | 'tryAtOnce' | 'tryRead' | 'hasTimedOut'>;
+
+/** The pauses after a reset that no node has accepted, and between two reads of the data. */
+const pauseMs = { reset: 20, read: 200 };
+
+/**
+ * Reads the data until a serial order explains it, because a node may serve before it has replayed its log. Other data counts
+ * once it has lasted for `patienceMs`. The result has no data if the nodes never agree for that long.
+ */
+async function addData(
+  runner: Runner,
+  run: RaceRun,
+  isExplained: (run: RaceRun) => boolean,
+  patienceMs: number,
+): Promise<RaceRun> {
+  let last: { readonly data: NonNullable<RaceRun['data']>; readonly since: number } | undefined;
+  for (const end = performance.now() + 2 * patienceMs; performance.now() < end; await sleep(pauseMs.read)) {
+    const data = await runner.tryRead();
+    if (data !== undefined && isExplained({ ...run, data })) return { ...run, data };
+    if (data === undefined || last === undefined || listChanges(data, last.data).length > 0)
+      last = data && { data, since: performance.now() };
+    else if (performance.now() - last.since >= patienceMs) return { ...run, data };
+  }
+  return run;
+}
+
+export async function raceUnderFault(
+  runner: Runner,
+  race: Race,
+  model: RaceModel,
+  plan: FaultPlan,
+): Promise<RaceRecord> {
+  const { startsAfterMs, endsAfterMs, patienceMs, setupReplies, serialRuns } = plan;
+  const end = performance.now() + endsAfterMs;
+  const findRun = indexRuns(serialRuns);
+  const isExplained = (run: RaceRun): boolean => explain(race, model, run, findRun).kind === 'explained';
+  /** The latest run, while the store still has its data. */
+  let last: RaceRun | undefined;
+  let runs = 0;
+  let isInterrupted = false;
+  await sleep(startsAfterMs);
+  while (!isInterrupted && performance.now() < end && (last === undefined || isExplained(last))) {
+    last = undefined;
+    const replies = await runner.tryReset();
+    isInterrupted = replies === 'unknown';
+    if (typeof replies === 'string' || !replies.every((reply, index) => isSameReply(reply, setupReplies[index]!))) {
+      await sleep(pauseMs.reset);
+      continue;
+    }
+    last = await runner.tryAtOnce();
+    isInterrupted = last.replies.some(isUnknown);
+    runs++;
+  }
+  await sleep(Math.max(0, end - performance.now()));
+  const result = last && (isExplained(last) ? await addData(runner, last, isExplained, patienceMs) : last);
+  return {
+    model,
+    runs,
+    results: result === undefined ? [] : [{ ...result, count: 1 }],
+    serialRuns,
+    ...(isInterrupted && { interruption: runner.hasTimedOut ? 'timeout' : 'error' }),
+  };
+}
