@@ -32,6 +32,7 @@ const expectations: { readonly [Rule in CommandRule]: string } = {
     'The store runs each request, or rejects it with an ordinary error. It reports no internal error or corruption.',
   absent: 'Each node returns its data while no fault is active.',
   unanswered: 'The store answers each command while no fault is active.',
+  race: 'Concurrent commands keep the isolation that the store promises, and leave valid data. A command that a fault cuts off takes effect wholly or not at all.',
 };
 
 const scriptOutcomes = {
@@ -102,19 +103,13 @@ function describeRace(race: RaceEvidence): readonly string[] {
   ];
 }
 
-function describeResult(
-  { models, findings, incidents, outcome, commandEvidence }: Run,
-  { rule }: CommandSteps,
-): readonly string[] {
+function describeResult({ models, findings, incidents, outcome }: Run, { rule }: CommandSteps): readonly string[] {
   const refutation = models.find(({ valid }) => valid === false)?.refutation;
   // The text of such a finding ends with the last lines of the node's log.
   const crash = findings.find(({ kind }) => exitFindings.includes(kind));
   const seen = [crash?.text, refutation?.sentence].filter((text) => text !== undefined);
   const expected = [
     ...(rule === undefined ? [] : [expectations[rule]]),
-    ...(commandEvidence?.breach?.race === undefined
-      ? []
-      : ['Concurrent commands keep the isolation that the store promises, and leave valid data.']),
     ...(crash === undefined
       ? []
       : ['No node crashes or exits by itself, and each node starts again after it was stopped.']),

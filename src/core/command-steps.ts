@@ -31,8 +31,8 @@ export interface StoreSetup {
   readonly hasOwnSetup: boolean;
 }
 
-/** The rules of the workload. A crash breaks none of them, because it fails any run. */
-export type CommandRule = 'stable' | 'replicas' | 'rejected' | 'verify' | 'internal' | 'absent' | 'unanswered';
+/** The rules of the workloads `commands` and `races`. A crash breaks none of them, because it fails any run. */
+export type CommandRule = 'stable' | 'replicas' | 'rejected' | 'verify' | 'internal' | 'absent' | 'unanswered' | 'race';
 
 /** The steps that lead to a failure. */
 export interface CommandFailure<Command = Json> {

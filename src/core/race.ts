@@ -3,6 +3,7 @@
  * `runCommand` runs a race, and also sends the same commands one at a time. The history records the results of both, so
  * the judge needs no store.
  */
+import type { CommandFailure } from './command-steps.ts';
 import { type Json, isObject } from './json.ts';
 import type { Random } from './random.ts';
 
@@ -17,6 +18,15 @@ export type Race<Command = Json> = {
   readonly skipsOrders?: true;
 };
 
+/** A race that has failed without a fault. */
+export interface RaceFailure<Command = Json> extends Pick<CommandFailure, 'nodes' | 'options' | 'starts'> {
+  readonly race: Race<Command>;
+  /** All orders of all commands that keep each session's own order. */
+  readonly orders: readonly (readonly number[])[];
+  /** The names of the objects that any run has left. */
+  readonly objects: readonly string[];
+}
+
 /** The hooks for races that need no connection to a node. */
 export interface RaceSyntax<Command = Json, Description = Json> {
   /** Like `commands.generator`, but the returned function draws a whole race. */
@@ -30,6 +40,8 @@ export interface RaceSyntax<Command = Json, Description = Json> {
    * those steps. The reply of `run` must then be a list with one element for each.
    */
   steps?(command: Command): readonly { readonly text: string; readonly position: number }[];
+  /** Returns a shell script that starts its own server, and exits with 1 if the race shows and with 0 if it does not. */
+  script?(failure: RaceFailure<Command>): string;
 }
 
 /**
@@ -103,7 +115,7 @@ export const confirmation: {
 };
 
 /** Returns the session of each command. Elsewhere, a command is identified by its index in `sessions.flat()`. */
-export const listOwners = ({ sessions }: Race): readonly number[] =>
+export const listOwners = ({ sessions }: Race<unknown>): readonly number[] =>
   sessions.flatMap((commands, session) => commands.map(() => session));
 
 /** `value` is canonical JSON, and `refused` is the store's error. Only a run during a fault records an `unknown` outcome. */

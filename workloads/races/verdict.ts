@@ -3,8 +3,8 @@ import type { Operation } from 'knossos-ts';
 import { type CommandTally, type RaceCounts, describeCommandCounts } from '../../src/core/command-tally.ts';
 import { formatCount, pluralize } from '../../src/core/format.ts';
 import { hasOrders } from '../../src/core/races/explain.ts';
-import { compareSerialRuns, isRefusal } from '../../src/core/races/orders.ts';
-import { isRaceCommand, listOwners, type RaceSyntax } from '../../src/core/race.ts';
+import { compareSerialRuns, isRefusal, listAllOrders } from '../../src/core/races/orders.ts';
+import { isRaceCommand, listOwners, type RaceFailure, type RaceSyntax } from '../../src/core/race.ts';
 import { formatRace, listLeafKinds } from '../../src/core/races/race-syntax.ts';
 import { type CommandSupport, runCommand } from '../../src/core/store-commands.ts';
 import type { PropertyResult, RunContext } from '../../src/generators/workload.ts';
@@ -169,6 +169,12 @@ function findShortage({ checked, overlapped, compared, orderMattered, discarded 
     : undefined;
 }
 
+const describeRace = ({ race, record }: Judged): Pick<RaceFailure, 'race' | 'orders' | 'objects'> => ({
+  race,
+  orders: listAllOrders(race).filter(({ length }) => length === race.sessions.flat().length),
+  objects: [...new Set([...record.results, ...record.serialRuns].flatMap(({ data }) => Object.keys(data ?? {})))],
+});
+
 function describeFailure(
   syntax: RaceSyntax,
   failed: Judged,
@@ -217,12 +223,20 @@ function describeFailure(
             sentence: `After ${race.sessions.length} concurrent sessions, ${result!.problem}. ${rate}.`,
           };
   const setup = run.describeSetup?.();
+  const script =
+    faulty === undefined &&
+    syntax.script?.({ ...describeRace(failed), nodes: run.nodes, options: run.options, starts: setup?.starts });
   return {
     valid: false,
     summary: violation.name,
     violation: { ...violation, offending: operation, others: [] },
     tally: { ...tally, suspects: [...new Set(kinds.flat())] },
-    steps: { lines: [formatRace(syntax, race)], ...(setup && { setup }) },
+    steps: {
+      lines: [formatRace(syntax, race)],
+      rule: 'race',
+      ...(setup && { setup }),
+      ...(script && { script, scriptJudges: true }),
+    },
     evidence: { breach: { comparisons: [], commandCount: 0, steps: [], race: evidence } },
   };
 }

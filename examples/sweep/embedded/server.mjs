@@ -115,13 +115,19 @@ let engine = await open();
 const sessions = new Map();
 
 async function callSession(method, path, body) {
-  if (method === 'DELETE') {
-    sessions.get(path)?.close();
-    sessions.delete(path);
-    return 'null';
-  }
-  if (!sessions.has(path)) sessions.set(path, await engine.connect());
-  return JSON.stringify((await sessions.get(path).query(body)).map((row) => row.map(toCell)));
+  if (method === 'DELETE') return await closeSession(path);
+  const session = sessions.getOrInsertComputed(path, () => ({ opening: Promise.resolve(engine.connect()) }));
+  session.last = session.opening.then((connection) => connection.query(body));
+  return JSON.stringify((await session.last).map((row) => row.map(toCell)));
+}
+
+/** A connection must not be closed while it runs a statement. */
+async function closeSession(path) {
+  const session = sessions.get(path);
+  sessions.delete(path);
+  await session?.last.catch(() => {});
+  (await session?.opening)?.close();
+  return 'null';
 }
 
 async function call(method, path, body) {
@@ -130,6 +136,7 @@ async function call(method, path, body) {
     return JSON.stringify((await (engine[path] ?? engine.sql)(body)).map((row) => row.map(toCell)));
   if (method === 'PUT') await engine.put(path, body);
   else if (path === 'compact') await engine.compact();
+  else if (sessions.size > 0) throw new Error('a session is open');
   else engine = await open(engine);
   return 'null';
 }
@@ -141,6 +148,8 @@ async function answer(request, response) {
   const isSession = request.url.startsWith('/session/');
   try {
     const body = await text(request);
+    // A session must not start while the database is being reopened or closed.
+    if (isSession) await previous;
     if (isSession) return void response.end(await callSession(request.method, request.url, body));
     const result = previous.then(() => call(request.method, request.url.slice(1), body));
     previous = result.catch(() => {});
@@ -152,7 +161,8 @@ async function answer(request, response) {
   }
 }
 
-function stop() {
+async function stop() {
+  await Promise.all([...sessions.keys()].map(closeSession));
   engine.close?.();
   process.exit();
 }

@@ -109,6 +109,16 @@ export class RaceRunner<C, Address> implements AsyncDisposable {
     return 'refused';
   }
 
+  /**
+   * Empties the store before a fault, so that a node that misses the next setup has visibly stale data. The next reset goes to
+   * another node. Returns false if the outcome is unknown.
+   */
+  async tryEmpty(): Promise<boolean> {
+    const isKnown = await this.#limit(this.#reset([])).then(() => true, this.#host.isDefinite);
+    this.#home = (this.#home + 1) % this.#host.nodes.length;
+    return isKnown;
+  }
+
   /** Runs the sessions during a fault. A session sends nothing more after an unknown outcome. */
   async tryAtOnce(): Promise<RaceRun> {
     const shift = this.#runs++;

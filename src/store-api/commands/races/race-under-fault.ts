@@ -8,7 +8,7 @@ import { explain, indexRuns } from '../../../core/races/explain.ts';
 import { isSameReply, isUnknown, listChanges } from '../../../core/races/orders.ts';
 import type { RaceRunner } from './race-runner.ts';
 
-type Runner = Pick<RaceRunner<unknown, unknown>, 'tryReset' | 'tryAtOnce' | 'tryRead' | 'hasTimedOut'>;
+type Runner = Pick<RaceRunner<unknown, unknown>, 'tryEmpty' | 'tryReset' | 'tryAtOnce' | 'tryRead' | 'hasTimedOut'>;
 
 /** The pauses after a reset that no node has accepted, and between two reads of the data. */
 const pauseMs = { reset: 20, read: 200 };
@@ -47,8 +47,9 @@ export async function raceUnderFault(
   /** The latest run, while the store still has its data. */
   let last: RaceRun | undefined;
   let runs = 0;
-  let isInterrupted = false;
-  await sleep(startsAfterMs);
+  const starting = sleep(startsAfterMs);
+  let isInterrupted = startsAfterMs > 0 && !(await runner.tryEmpty());
+  await starting;
   while (!isInterrupted && performance.now() < end && (last === undefined || isExplained(last))) {
     last = undefined;
     const replies = await runner.tryReset();

@@ -13,6 +13,7 @@ import { type CommandDescription, type ServerDescription, countKeys } from './de
 import { readKeys } from './dump.ts';
 import { generalGroups } from './generator.ts';
 import { askerOf, itemsOf, textOf } from './replies.ts';
+import { writeRaceScript } from './shell-script.ts';
 import { type Batch, type Words, isWords, toWire } from './syntax.ts';
 
 type Command = Words | Batch;
@@ -144,6 +145,7 @@ export const races: Partial<RaceHooks<Connection, StoreAddress, Command, ServerD
     return !isWords(command) && command.batch === 'pipeline' ? replies : throwIfError(replies.at(-1) ?? null);
   },
   dump,
+  script: writeRaceScript,
   // A server runs each command atomically, but a replica may lag.
   model: () => 'linearizable',
   usesOneNode: true,

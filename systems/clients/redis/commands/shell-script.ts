@@ -1,9 +1,20 @@
 /** Writes a shell script that repeats a failure with only a server, its command-line client and the usual tools. */
 import type { CommandFailure, CommandStep } from '../../../../src/core/command-steps.ts';
+import type { RaceFailure } from '../../../../src/core/race.ts';
 import { type ActiveStep, describeSoftware, writeJudgingScript } from '../../judging-script.ts';
 import { formatOwnStart } from '../../own-start.ts';
 import { mayDiffer } from './dump.ts';
-import { type RedisCommand, type Words, isWords, largeValue, quoteWord, serializedValue, toWire } from './syntax.ts';
+import { defineRaceJudge } from './race-script.ts';
+import {
+  type Batch,
+  type RedisCommand,
+  type Words,
+  isWords,
+  largeValue,
+  quoteWord,
+  serializedValue,
+  toWire,
+} from './syntax.ts';
 
 const ignoredFields = Object.keys(mayDiffer)
   .map((facet) => facet.slice(facet.indexOf('.') + 1))
@@ -154,7 +165,8 @@ class Script {
     this.#primary = failure.nodes[0] ?? 'n1';
   }
 
-  write(): string {
+  /** `raceJudge` defines the function `judge_race`, which takes the place of the steps. */
+  write(raceJudge?: string): string {
     const { object = '', options, nodes, steps, rule, starts = [] } = this.#failure;
     // dump.ts names a key of another database `KEY (database N)`, and other objects `library NAME` or `index NAME`.
     const [, key = '', database = '0'] = /^(.*?)(?: \(database (\d+)\))?$/s.exec(object) ?? [];
@@ -173,10 +185,12 @@ class Script {
           own?.launch ?? `settings='${formatSettings(options)}'\n${plainLaunch}`,
           definitions,
           ...(verifies ? [integrityCheck] : []),
+          ...(raceJudge === undefined ? [] : [raceJudge]),
         ].join('\n'),
         setup: ['require_own_data', ...(nodes.length > 1 ? [`promote ${this.#primary}`] : [])],
         check: verifies ? 'check_integrity' : undefined,
-        rules: ['verify', 'unanswered'],
+        lastCheck: raceJudge && 'judge_race',
+        rules: ['verify', 'unanswered', 'race'],
         software: own === undefined ? /redis|valkey/i : undefined,
         doubt: readsObject ? this.#findTimeDoubt() : 'it reads only keys',
         formatStep: (step) => this.#formatStep(step),
@@ -235,3 +249,12 @@ class Script {
 }
 
 export const writeScript = (failure: CommandFailure<RedisCommand>): string => new Script(failure).write();
+
+/** All sessions of a race use the primary, so the script needs only one node. */
+export function writeRaceScript(failure: RaceFailure<Words | Batch>): string {
+  const { nodes, options, starts } = failure;
+  const alone = { nodes: nodes.slice(0, 1), options, starts: starts?.slice(0, 1) };
+  return new Script({ ...alone, steps: [], object: undefined, hasCrashed: false, rule: 'race' }).write(
+    defineRaceJudge(failure),
+  );
+}
