@@ -16,7 +16,7 @@ export const describeStart = ({ isScheduled }: RaceEvidence): string =>
 export const describeRate = ({ hits, runs, fault }: RaceEvidence): string =>
   fault === undefined
     ? `The failure showed in ${formatCount(hits)} of ${pluralize(runs, 'run')}.`
-    : `This run overlapped the fault “${fault}”. The race was repeated during ${pluralize(runs, 'fault')}, and failed in ${formatCount(hits)}.`;
+    : `The race was repeated from just before the fault “${fault}” until this run. That was done for ${pluralize(runs, 'fault')}, and the failure showed for ${formatCount(hits)}.`;
 
 export const formatStep = ({ label, text, reply }: RaceStep): string =>
   `${label}: ${text}${reply === '' ? '' : ` → ${reply}`}`;

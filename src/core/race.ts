@@ -143,7 +143,7 @@ export type SerialRun = Serial & { readonly replies: readonly Reply[]; readonly 
 
 export type RaceRecord = {
   readonly model: RaceModel;
-  /** How often the race ran. */
+  /** How often the race ran, or in the stage `orders` each order. */
   readonly runs: number;
   /** Its distinct results, each with the number of runs that had it. */
   readonly results: readonly (RaceRun & { readonly count: number })[];
@@ -159,6 +159,16 @@ export type RaceRecord = {
   /** Set if the stage `fault` has ended at an unknown outcome, also of a reset or a setup. */
   readonly interruption?: 'error' | 'timeout';
 };
+
+/**
+ * Returns the time after which all nodes must restart, so that no command of an interrupted call can still arrive. On a
+ * single node, the restart that has broken the connection is enough.
+ */
+export const findLastSend = (
+  { invokedAt, completedAt }: { readonly invokedAt: number; readonly completedAt: number },
+  { interruption }: RaceRecord,
+  nodeCount: number,
+): number => (interruption === 'error' && nodeCount === 1 ? invokedAt : completedAt);
 
 /** The output of `runCommand`. */
 export type RaceOutput = { readonly result: 'accepted'; readonly record: RaceRecord };

@@ -202,7 +202,7 @@ export type DumpRequest = {
   readonly event?: 'quiet' | 'failover' | 'restart' | number;
   /** If `event` is a number, the clients send commands for this long before the fault starts, so that it can cut one off. */
   readonly lead?: number;
-  /** Asks for the same fault as the last `event` that was a number, on the same nodes and for the same time. */
+  /** Asks for the same fault as the last `event` that was a number. */
   readonly repeats?: boolean;
 };
 

@@ -49,6 +49,24 @@ it.each([
 });
 
 it.each([
+  ['none', 'rounds=3', 0],
+  ['torn-command', 'rounds=100', 1],
+])('with kills, the mistake %s and %s exit with %i', async (mistake, rounds, code) => {
+  using project = new ApiProject();
+  const flags = `--env local --nemesis kill --set mistake=${mistake},${rounds},races=${code === 0 ? 10 : 1}`;
+  const result = await harness(project, 'test', example('races/balances.mjs'), flags);
+  expect(result).toMatchObject({ code, out: expect.stringMatching(/during (?:a fault|\d+ faults)/) });
+});
+
+it('a node that serves reads after it has been cut off is found', async () => {
+  const store = readFileSync(new URL('../fixtures/replicated-balances.mjs.txt', import.meta.url), 'utf8');
+  using project = new ApiProject({ 'store.mjs': store });
+  const flags = '--env local --nemesis partition+stop --set mistake=stale-read,races=1,rounds=30';
+  const result = await harness(project, 'test', './store.mjs', flags);
+  expect(result).toMatchObject({ code: 1, out: expect.stringContaining('no serial order during a fault') });
+});
+
+it.each([
   ['redis', '--node-count 2'],
   ['etcd', '--node-count 3 --set rounds=1'],
   [example('commands/mariadb.mjs'), '--node-count 1 --set rounds=1'],

@@ -10,6 +10,7 @@
  */
 import type { Operation } from 'knossos-ts';
 import type { Comparisons } from '../../src/core/command-tally.ts';
+import { type RaceOutput, findLastSend } from '../../src/core/race.ts';
 import type { PastFault, RunContext } from '../../src/generators/workload.ts';
 import {
   type CommandOutput,
@@ -110,6 +111,11 @@ class Judge {
       const result = resultOf(command);
       if (isRejected(result) && result.isInternal === true)
         this.#judgeInternalError(command, command.node ?? 'The store', result.rejected);
+      // A race reports its commands with an unknown outcome in its result. They may have gone to any node.
+      const { record } = command.output as Partial<RaceOutput>;
+      if (record?.interruption === undefined) return;
+      const { node: _, ...anywhere } = command;
+      this.#lingering.push({ ...anywhere, invokedAt: findLastSend(command, record, this.#run.nodes.length) });
       return;
     }
     this.#lingering.push(command);

@@ -29,7 +29,7 @@ const maxCommands = 3;
 /** How many further faults a suspect race gets. */
 const maxRepeats = 40;
 /** How often each order runs before the first fault, and how often at most after an unexplained result. */
-const orderRuns = { first: 2, max: 150 };
+const orderRuns = { first: 2, max: 2000 };
 /** The seconds for which a race goes on after its fault has started. The fault lasts up to half of that time. */
 const load = { min: 0.2, max: 6 };
 /** The seconds for which a race runs before its fault. */
@@ -58,7 +58,7 @@ function fitToFault({ setup, sessions }: Race, model: RaceModel): Race {
   return { setup, sessions: model === 'linearizable' || model === 'serializable' ? kept : [kept.flat()] };
 }
 
-/** Returns a race in which each session sends one of the commands that have changed nothing, which reveals a stale node. */
+/** Picks a command that has changed nothing, and returns a race in which every session sends it. That reveals a stale node. */
 function readEverywhere(race: Race, { serialRuns }: RaceRecord, nodeCount: number): Race | undefined {
   const findRun = indexRuns(serialRuns);
   const initial = findRun({ order: [] })?.data ?? {};

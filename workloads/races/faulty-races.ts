@@ -5,7 +5,8 @@
 import { formatCount, pluralize } from '../../src/core/format.ts';
 import { groupBy } from '../../src/core/group-by.ts';
 import { sameJson } from '../../src/core/json.ts';
-import { confirmation } from '../../src/core/race.ts';
+import { type RaceRecord, confirmation, findLastSend } from '../../src/core/race.ts';
+import { compareSerialRuns } from '../../src/core/races/orders.ts';
 import type { PastFault, RunContext } from '../../src/generators/workload.ts';
 import type { Judged } from './judged-calls.ts';
 
@@ -20,15 +21,38 @@ export interface FaultyRace {
 export const listFaultsDuring = ({ operation }: Judged, { faults }: RunContext): readonly PastFault[] =>
   faults.filter(({ begunAt, endedAt }) => begunAt < operation.completedAt && endedAt > operation.invokedAt);
 
-/**
- * Whether a command of the earlier call, whose outcome is unknown, could still arrive during the later one. Only a restart of
- * all nodes rules that out. On a single node, the restart that has broken the connection is enough.
- */
+/** Whether a command of the earlier call could still arrive during the later one. Only a restart of all nodes rules that out. */
 function mayLinger({ operation, record }: Judged, later: Judged, { nodes, faults }: RunContext): boolean {
   if (record.interruption === undefined) return false;
-  const from = record.interruption === 'error' && nodes.length === 1 ? operation.invokedAt : operation.completedAt;
+  const from = findLastSend(operation, record, nodes.length);
   const between = faults.filter(({ begunAt, endedAt }) => begunAt >= from && endedAt <= later.operation.invokedAt);
   return !nodes.every((node) => between.some(({ restarted }) => restarted.includes(node)));
+}
+
+/** A run without data and without any reply is explained by every order. */
+const hasEvidence = ({ record }: Judged): boolean =>
+  record.results.some(({ data, replies }) => data !== undefined || replies.some((reply) => 'value' in reply));
+
+/** Only a call's last run is cut off or has its data read, whereas an odd reply has had a chance in each of its runs. */
+const isInLastRun = ({ record }: Judged): boolean =>
+  record.interruption !== undefined || record.results[0]?.data !== undefined;
+
+/** `control` is the record of the serial runs that were repeated after the unexplained results. */
+function ruleOn(
+  calls: readonly Judged[],
+  hits: readonly Judged[],
+  control: RaceRecord | undefined,
+): FaultyRace['ruling'] {
+  const expected = hits[0]?.record.serialRuns;
+  if (expected === undefined) return 'explained';
+  if (control?.variation !== undefined) return 'discarded';
+  if (control === undefined || control.runs < confirmation.runs) return 'unconfirmed';
+  if (control.serialRuns.some((one, index) => compareSerialRuns(one, expected[index]!) !== undefined))
+    return 'discarded';
+  const isBalanced = control.runs >= calls.reduce((sum, { record }) => sum + record.runs, 0);
+  return hits.filter((call) => isBalanced || isInLastRun(call)).length >= confirmation.faults
+    ? 'confirmed'
+    : 'unconfirmed';
 }
 
 /** `judged` has the calls of all stages. `lingering` counts the calls that an earlier unknown outcome has spoiled. */
@@ -38,18 +62,13 @@ export function judgeFaultyRaces(
 ): { readonly races: readonly FaultyRace[]; readonly lingering: number } {
   const all = judged.filter(({ stage }) => stage === 'fault');
   const trusted = all.filter((call, index) => !all.slice(0, index).some((earlier) => mayLinger(earlier, call, run)));
-  const counted = trusted.filter((call) => call.record.results.length > 0 && listFaultsDuring(call, run).length > 0);
+  const counted = trusted.filter((call) => hasEvidence(call) && listFaultsDuring(call, run).length > 0);
   const races = [...groupBy(counted, ({ race }) => JSON.stringify(race)).values()].map((calls): FaultyRace => {
     const hits = calls.filter((call) => call.hits > 0);
-    const [first] = hits;
-    if (first === undefined) return { calls, hits, ruling: 'explained' };
     const control = judged.find(
-      ({ stage, race, runs }) => stage === 'orders' && runs >= confirmation.runs && sameJson(race, first.race),
-    )?.record;
-    if (control === undefined || control.isCutShort === true) return { calls, hits, ruling: 'unconfirmed' };
-    if (control.variation !== undefined || !sameJson(control.serialRuns, first.record.serialRuns))
-      return { calls, hits, ruling: 'discarded' };
-    return { calls, hits, ruling: hits.length >= confirmation.faults ? 'confirmed' : 'unconfirmed' };
+      ({ stage, race, runs }) => stage === 'orders' && runs >= confirmation.runs && sameJson(race, calls[0].race),
+    );
+    return { calls, hits, ruling: ruleOn(calls, hits, control?.record) };
   });
   return { races, lingering: all.length - trusted.length };
 }

@@ -62,7 +62,7 @@ export class RaceSearch {
         const race = this.#drawRace(draw);
         if (race !== undefined && !(yield* this.#examine(race))) return;
       }
-      for (let count = 0; hasFaults && count < faultsPerRound; count++)
+      for (let count = 0; count < (hasFaults ? faultsPerRound : 0); count++)
         if (!(yield* faults.play(this.#drawRace(draw)))) return;
     }
   }

@@ -62,3 +62,59 @@ test('a race during a fault is not judged', () => {
   const fault = { label: 'kill n1', begunAt: 42, endedAt: 43, isCovered: true, restarted: [] };
   expect(judge([...passing, call('confirm', 10)], [fault]).valid).toBe(true);
 });
+
+/** An increment that was cut off, and has left `count`. Each call takes the times 2 * id and 2 * id + 1. */
+function cutOff(count: number) {
+  const serialRuns = [[], [0], [1], [0, 1], [1, 0]].map((order) => ({
+    order,
+    replies: toReplies(order.map((_, at) => at + 1)),
+    data: toData(order.length),
+  }));
+  const results = [
+    {
+      replies: [{ unknown: 'reset' }, { value: '1' }],
+      spans: [
+        [0, 9],
+        [1, 2],
+      ],
+      data: toData(count),
+      count: 1,
+    },
+  ];
+  return call('fault', 0, { runs: 1, results, serialRuns, interruption: 'error' });
+}
+
+function control(more = {}) {
+  const { input, ...rest } = call('orders', 0, {
+    results: [],
+    serialRuns: cutOff(0).output.record.serialRuns,
+    ...more,
+  });
+  return { ...rest, input: { ...input, runs: 20 } };
+}
+
+const lost = [cutOff(0), cutOff(0), cutOff(0)];
+
+test.each([
+  ['a whole and an absent command', [cutOff(1), cutOff(2)], {}, true],
+  ['an acknowledged command that is lost three times', [...lost, control()], {}, false],
+  ['one that is lost twice', [...lost.slice(1), control()], {}, 'unknown'],
+  ['one whose serial runs are not repeated', lost, {}, 'unknown'],
+  ['one whose serial runs vary', [cutOff(1), ...lost, control({ variation: 'a reply varied' })], {}, 'unknown'],
+  ['one that is lost in faults that the store need not survive', [...lost, control()], { isCovered: false }, 'unknown'],
+  ['one that an earlier command without a reply may have undone', [...lost, control()], { restarted: [] }, 'unknown'],
+])('during faults, %s', (_, calls, more, valid) => {
+  const faults = calls.flatMap(({ input }, index) => {
+    const begunAt = 2 * (passing.length + 1 + index) + 0.2;
+    const fault = {
+      label: 'kill n1',
+      begunAt,
+      healingAt: begunAt,
+      endedAt: begunAt + 0.5,
+      isCovered: true,
+      restarted: ['n1'],
+    };
+    return input.stage === 'fault' ? Object.assign(fault, more) : [];
+  });
+  expect(judge([...passing, ...calls], faults).valid).toBe(valid);
+});

@@ -43,6 +43,7 @@ export function judgeRaces(support: CommandSupport, operations: readonly Operati
       ...describeModel(judged),
       ...describeDiscarded(races, judged),
       ...describeLingering(faulty.lingering),
+      ...describeQuietFaults(judged, run),
     ],
   };
   if (base.valid === false) return { ...base, tally, figures };
@@ -56,7 +57,7 @@ export function judgeRaces(support: CommandSupport, operations: readonly Operati
     findUnconfirmed(races, judged) ??
     findRareFault(races, faulty.races) ??
     findUnfinished(calls.at(-1));
-  const shortage = run.isScript ? undefined : findShortage(counts.races);
+  const shortage = run.isScript ? undefined : (findShortage(counts.races) ?? findUnusedFaults(counts.races, calls));
   const gap = doubt ?? shortage ?? (judged.length === 0 ? 'no race was judged' : undefined);
   return {
     ...base,
@@ -103,7 +104,7 @@ function countRaces(judged: readonly Judged[], faulty: readonly FaultyRace[]): R
     overlapped: checked.filter(hasOverlapped).length,
     compared: checked.filter(({ race, record }) => hasOrders(race, record.model)).length,
     orderMattered: checked.filter(hasOrderMattered).length,
-    discarded: drawn.length - checked.length + late,
+    discarded: drawn.length - checked.length + late + faulty.filter(({ ruling }) => ruling === 'discarded').length,
     faults: duringFaults.length,
     cutOff: duringFaults.filter(({ record }) => record.interruption !== undefined).length,
   };
@@ -148,7 +149,7 @@ function findRareFault(syntax: RaceSyntax, faulty: readonly FaultyRace[]): strin
   const rare = faulty.find(({ ruling }) => ruling === 'unconfirmed');
   return (
     rare &&
-    `no serial order explains a result of “${formatRace(syntax, rare.hits[0]!.race)}” during ${describeRecurrence(rare)}, which is too rare to rule out chance`
+    `no serial order explains a result of “${formatRace(syntax, rare.hits[0]!.race)}” during ${describeRecurrence(rare)}, but too few repetitions have confirmed that`
   );
 }
 
@@ -158,6 +159,16 @@ function findUnfinished(last: Operation | undefined): string | undefined {
     ? 'no node accepted the reset'
     : 'a hook failed or got no reply during a race, which ends the run. If its error is a rejection by the store, throw Refused instead';
 }
+
+const findUnusedFaults = ({ faults }: RaceCounts, calls: readonly Operation[]): string | undefined =>
+  faults === 0 && calls.some(({ input }) => isRaceCommand(input) && input.stage === 'fault')
+    ? 'no race could be judged during a fault. Raise --set rounds, and check that the store must survive these faults'
+    : undefined;
+
+const describeQuietFaults = (judged: readonly Judged[], { nodes }: RunContext): readonly string[] =>
+  nodes.length > 1 && judged.some(({ record }) => record.survivesFailovers === false)
+    ? ['The faults came only between races, because the store has several nodes and does not claim linearizable.']
+    : [];
 
 function findShortage({ checked, overlapped, compared, orderMattered, discarded }: RaceCounts): string | undefined {
   if (discarded > checked)

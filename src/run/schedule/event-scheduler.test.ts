@@ -33,7 +33,7 @@ function play(events: readonly DumpRequest['event'][], seed: number, nemeses = [
       f: 'readDump',
       key: '',
       result: 'read-ok',
-      event,
+      request: { event },
     })),
     respond(node, _now, past) {
       const moves = past.filter(({ variant }) => variant === 'promote').length;
@@ -64,4 +64,23 @@ it.each(seeds)('a restart stops all nodes, with seed %i', (seed) => {
 it('an event that the selected nemeses cannot provide gets another fault', () => {
   expect(play(['restart'], 1, [adminCalls])).toEqual([expect.stringMatching(/^admin:/)]);
   expect(play(['failover'], 1, [stop])).toEqual([expect.stringMatching(/^stop:/)]);
+});
+
+it('a fault starts after its lead, and a repeated one is of the same kind', () => {
+  const requests = [false, true, true].map((repeats) => ({ event: seconds(4), lead: seconds(2), repeats }));
+  const { faults } = run({
+    nemeses: [stop, adminCalls],
+    seed: 1,
+    waitsForWorkload: true,
+    stopAt: seconds(240),
+    completed: requests.map((request, index) => ({
+      at: seconds(60 * (index + 1)),
+      f: 'readDump',
+      key: '',
+      result: 'read-ok',
+      request,
+    })),
+  });
+  expect(faults.map(({ startAt }) => Math.floor(startAt / 1e9))).toEqual([62, 122, 182]);
+  expect(new Set(faults.map(({ variant }) => variant)).size).toBe(1);
 });

@@ -92,7 +92,12 @@ export class EventScheduler extends FaultScheduler<Stage> {
     { event, repeats }: { readonly event: Event; readonly repeats: boolean },
     view: NemesisView,
   ): Timed | undefined {
-    if (repeats) return this.#lastUnderLoad;
+    const last = this.#lastUnderLoad;
+    if (repeats && last !== undefined) {
+      // A failure may need the same nodes, or nodes in the same roles, which a failover has changed.
+      const planned = this.random.chance(0.5) ? this.#planVariant(last, view) : null;
+      return { ...last, planned: planned ?? last.planned };
+    }
     const planned = this.#plan(event, view);
     const fault = planned && { ...planned, duration: this.#drawDuration(event, planned.selection) };
     if (hasLoad(event)) this.#lastUnderLoad = fault;

@@ -104,8 +104,6 @@ export interface FaultOrder {
 }
 
 /** A completed client operation. */
-export type FaultRequest = Pick<DumpRequest, 'event' | 'lead' | 'repeats'>;
-
 export interface CompletedOperation {
   readonly f: string;
   readonly key: string;
@@ -119,8 +117,8 @@ export interface CompletedOperation {
    * Whether the system rejected the write because of its data, as when a cas finds a value other than the expected one.
    */
   readonly isRefused?: boolean;
-  /** Set if the operation is a quiet point that asks for a fault. */
-  readonly request?: FaultRequest;
+  /** Set if the operation is a quiet point, which may ask for a fault. */
+  readonly request?: Pick<DumpRequest, 'event' | 'lead' | 'repeats'>;
 }
 
 /** Returns the earlier of two instants, ignoring null. */

@@ -4,7 +4,7 @@ import type { Json } from '../../core/json.ts';
 import type { RaceCommand, RaceData, RaceOutput, Reply } from '../../core/race.ts';
 import { redact, redactValue } from '../../core/secrets.ts';
 import type { CommandFields, CommandHooks } from './command-fields.ts';
-import { InvalidDump, canonicalize, toCanonicalReply, withoutLifetimes } from './dumps.ts';
+import { InvalidDump, canonicalize, toCanonicalReply, withoutExpiring, withoutLifetimes } from './dumps.ts';
 import { drawRacesFrom } from './races/default-races.ts';
 import type { RaceHooks } from './races/race-hooks.ts';
 import { RaceRunner, type Session } from './races/race-runner.ts';
@@ -63,6 +63,9 @@ interface RaceStore<C, Address> {
 /** The history keeps this many characters of an error. */
 const maxErrorLength = 300;
 
+/** An object that expires within this time may be gone before the data is read after a fault, so it is not compared. */
+const maxFaultSeconds = 600;
+
 const quote = (error: unknown): string => redact(messageOf(error)).slice(0, maxErrorLength);
 
 export async function callRace<C, Address>(
@@ -97,8 +100,9 @@ export async function callRace<C, Address>(
       return { refused: quote(error) };
     }
   }
+  const expiringWithin = command.stage === 'orders' || command.stage === 'fault' ? maxFaultSeconds : 0;
   const toData = (dump: Json | object): RaceData =>
-    withoutLifetimes(redactValue(canonicalize(dump, mayDiffer), redact));
+    withoutLifetimes(redactValue(withoutExpiring(canonicalize(dump, mayDiffer), expiringWithin), redact));
   const checked = { ...hooks, reset: async (client: C, own: Address) => checkResult(await hooks.reset(client, own)) };
   const isDefinite = (error: unknown): boolean => (isRejection(error) || isRedirect(error)) && !isInternalError(error);
   await using runner = new RaceRunner(

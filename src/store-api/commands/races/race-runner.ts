@@ -47,6 +47,9 @@ const unsettled = 'the dumps kept changing, or kept differing between the nodes'
 /** During a fault, a step without a reply for this long has an unknown outcome. */
 const faultTimeoutMs = 1_000;
 
+/** Work in the background that changes the data usually shows within this time. */
+const lastingMs = 10_000;
+
 const noTurn: Turn = () => Promise.resolve();
 
 export class RaceRunner<C, Address> implements AsyncDisposable {
@@ -159,6 +162,12 @@ export class RaceRunner<C, Address> implements AsyncDisposable {
       replies.push(reply!);
     }
     return { ...serial, replies, data: await this.#requireSettled() };
+  }
+
+  /** Throws unless the store keeps this data while no command is sent. */
+  async requireLasting(data: RaceData): Promise<void> {
+    await sleep(lastingMs);
+    if (listChanges(data, await this.#requireSettled()).length > 0) throw new Variation('the data changed by itself');
   }
 
   /** Closes all connections. The next run opens new ones, which the server may assign to other threads. */

@@ -62,6 +62,7 @@ export async function raceUnderFault(
     isInterrupted = last.replies.some(isUnknown);
     runs++;
   }
+  const interruption = runner.hasTimedOut ? 'timeout' : 'error';
   await sleep(Math.max(0, end - performance.now()));
   const result = last && (isExplained(last) ? await addData(runner, last, isExplained, patienceMs) : last);
   return {
@@ -69,6 +70,6 @@ export async function raceUnderFault(
     runs,
     results: result === undefined ? [] : [{ ...result, count: 1 }],
     serialRuns,
-    ...(isInterrupted && { interruption: runner.hasTimedOut ? 'timeout' : 'error' }),
+    ...(isInterrupted && { interruption }),
   };
 }

@@ -17,7 +17,10 @@ import {
 } from '../../../core/race.ts';
 import { type RaceRunner, Variation } from './race-runner.ts';
 
-type Runner = Pick<RaceRunner<unknown, unknown>, 'runAtOnce' | 'runSerially' | 'isScheduled' | 'disconnect'>;
+type Runner = Pick<
+  RaceRunner<unknown, unknown>,
+  'runAtOnce' | 'runSerially' | 'requireLasting' | 'isScheduled' | 'disconnect'
+>;
 
 /** A race that is repeated for long gets new connections after this many runs. */
 const runsPerConnection = 20;
@@ -78,16 +81,19 @@ class Recorder {
     }
   }
 
-  /** Runs all orders in turn, `runs` times. A confirming call spreads them over some seconds. */
+  /** Runs all orders in turn, `runs` times. A call that confirms a failure spreads them over some seconds. */
   async listOrders(): Promise<void> {
     const { race, runs } = this.#command;
+    const isConfirming = runs >= confirmation.runs;
     for (const order of listAllOrders(race)) await this.#add({ order });
-    for (let count = 1; count < runs; count++) {
+    // The last order has all commands. After a fault, the data is read much later than after a serial run.
+    if (isConfirming) await this.#runner.requireLasting([...this.#serialRuns.values()].at(-1)?.data ?? {});
+    for (this.#runs = 1; this.#runs < runs; this.#runs++) {
       for (const serial of this.#serialRuns.values()) {
         if (this.#isOver) throw new OutOfTime();
         await this.#repeat(serial);
       }
-      if (runs >= confirmation.runs) await this.#pace(count + 1);
+      if (isConfirming) await this.#pace(this.#runs + 1);
     }
   }
 

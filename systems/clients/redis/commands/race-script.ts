@@ -7,13 +7,14 @@ import { type Batch, type Words, toWire } from './syntax.ts';
 
 /** Every key gets all of these, and those for other types fail. PERSIST tells whether the key expires. */
 const reads = [
-  'TYPE @',
-  'GET @',
+  ...['TYPE', 'GET', 'LLEN', 'SMEMBERS', 'SCARD', 'HGETALL', 'HLEN', 'ZCARD', 'XLEN', 'PFCOUNT', 'JSON.GET'].map(
+    (name) => `${name} @`,
+  ),
   'LRANGE @ 0 -1',
-  'SMEMBERS @',
-  'HGETALL @',
   'ZRANGE @ 0 -1 WITHSCORES',
   'XRANGE @ - +',
+  'XINFO GROUPS @',
+  'XPENDING @ g0',
   'PERSIST @',
 ];
 
@@ -34,11 +35,12 @@ sub ask { my $socket = shift; syswrite $socket, encode(@_); replies($socket, @_)
 sub prepare { alarm $ENV{WAIT}; ask($sockets[-1], @setup) }
 sub data { 'data: ' . join ' ', grep { $_ ne 'error' } ask($sockets[-1], @reads) }
 connect_all();
-my %allowed;
+my (%allowed, @may_fail);
 for my $order (@orders) {
   prepare();
   my @replies;
   $replies[$_] = (ask($sockets[0], @{ $commands[$_] }))[-1] for @$order;
+  $may_fail[$_] ||= $replies[$_] eq 'error' for @$order;
   $allowed{ join(' | ', @replies, data()) } = 1;
 }
 my @sent = map { encode(map { @{ $commands[$_] } } @$_) } @sessions;
@@ -51,6 +53,8 @@ for my $run (1 .. $runs) {
   my @replies = map { my $socket = $sockets[$_]; map { (replies($socket, @{ $commands[$_] }))[-1] } @{ $sessions[$_] } } 0 .. $#sessions;
   my @last = (pop @replies, map { reply($sockets[$#sessions]) } 2 .. $copies);
   my $data = data();
+  # A server may refuse a command under contention.
+  next if grep({ $replies[$_] eq 'error' && !$may_fail[$_] } 0 .. $#replies) || !$may_fail[-1] && grep { $_ eq 'error' } @last;
   for my $result (map { join ' | ', @replies, $_, $data } @last) {
     next if $allowed{$result};
     print "Run $run gave these replies and data:\n  $result\nThe serial orders give:\n", map { "  $_\n" } sort keys %allowed;

@@ -4,7 +4,7 @@ import { rmSync } from 'node:fs';
 import { execa } from 'execa';
 import { expect, test } from 'vitest';
 import type { CommandFailure, CommandStep } from '../../../../src/core/command-steps.ts';
-import { writeScript } from './shell-script.ts';
+import { writeRaceScript, writeScript } from './shell-script.ts';
 import type { RedisCommand } from './syntax.ts';
 
 /** Runs the steps on one node, which gets the given port. The failure was a difference in the key `h`, unless `more` says otherwise. */
@@ -152,4 +152,22 @@ test('the script cannot tell without bash, which sends its pipeline', async () =
   const { exitCode, stdout, stderr } = await execa('sh', ['-c', `${withoutBash}\n${script}`], { env, reject: false });
   rmSync(/The logs are in (\S+)\.$/.exec(stdout)![1]!, { recursive: true });
   expect([exitCode, stderr]).toEqual([125, expect.stringContaining('needs bash')]);
+});
+
+test.each([
+  ['two increments', ['INCR', 'n'], 0],
+  // No two runs have the same reply, which stands in for a server with a race.
+  ['a result that no serial run gives', ['TIME'], 1],
+])("a race's script judges %s", async (_, command, exitCode) => {
+  const race = { setup: [['SET', 'n', '"$@\n']], sessions: [[['DEL', 'n'], command], [['INCR', 'n']]] };
+  const orders = [
+    [0, 1, 2],
+    [0, 2, 1],
+    [2, 0, 1],
+  ];
+  const script = writeRaceScript({ nodes: ['n1'], options: {}, race, orders, objects: ['n'] });
+  const env = { PORT: String((await findPort()) - 1), RUNS: '50' };
+  const result = await execa('sh', ['-c', script], { env, reject: false });
+  rmSync(/The logs are in (\S+)\.$/.exec(result.stdout)![1]!, { recursive: true });
+  expect(result.exitCode).toBe(exitCode);
 });
