@@ -252,7 +252,7 @@ function printResult(view: View, result: ExploreResult): void {
   for (const line of describeCrashCases(result.cases, result.coveredCases)) terminal.note(line);
   // Any other verdict counts the dropped seeds itself.
   if (report.outcome.exitCode === 1) for (const line of describeDropped(totals)) terminal.note(line);
-  for (const line of describeAvoided(result.avoidedCommands)) terminal.note(line);
+  for (const line of describeAvoided(result.avoidedCommands, options.workload)) terminal.note(line);
   if (report.outcome.exitCode !== 0) return;
   for (const line of totals.commandCounts === undefined ? [] : describeCommandCounts(totals.commandCounts))
     terminal.note(line);

@@ -33,11 +33,11 @@ export function describeCrashCases({ total }: CrashCases, covered: number): read
   return [`The seeds covered ${formatCount(covered)} of ${pluralize(total, 'crash case')} on one node.`];
 }
 
-export const describeAvoided = (kinds: readonly string[]): readonly string[] =>
+export const describeAvoided = (kinds: readonly string[], workload = 'commands'): readonly string[] =>
   kinds.length === 0
     ? []
     : [
-        `Some seeds left out ${joinNames(kinds)}, which had preceded repeated failures. To leave out nothing, pass --workload commands --set avoid=none.`,
+        `Some seeds left out ${joinNames(kinds)}, which had preceded repeated failures. To leave out nothing, pass --workload ${workload} --set avoid=none.`,
       ];
 
 /**

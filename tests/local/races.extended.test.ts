@@ -25,6 +25,13 @@ it('a search finds a lost update, and its shrunk run repeats in simulation', asy
   expect(await project.harness('replay', 'store/latest')).toMatchObject({ code: 1 });
 });
 
+it('seeds that fail at the same time each keep their own run', async () => {
+  using project = new ApiProject();
+  const flags = '--seeds 6 --keep-going --no-shrink --set mistake=lost-update';
+  const { code, out, err } = await harness(project, 'explore', example('races/balances.mjs'), flags);
+  expect([code, out + err]).toEqual([1, expect.not.stringContaining('different trace')]);
+});
+
 it.each([
   ['none', 0],
   ['lost-update', 1],

@@ -59,7 +59,8 @@ async function runSeed(job: IsolatedSeed, send: Send): Promise<IsolatedRun> {
   const plan = (): Test => withScreening(planTest(setup, request.seed), screening);
   const own = settingsOf(job, plan, (progress) => send({ progress }));
   const settings = { ...own, program, environment: enclosed(images, 'empty') };
-  const path = join(tmpdir(), 'run');
+  // This process may record several seeds at once.
+  const path = join(tmpdir(), `run-${request.seed}`);
   const finished = order === undefined ? await run(settings) : await recordFirstRun({ ...order, path }, settings);
   const result = seedResult(finished, requiredNemesisNames(own.test), own.cut);
   return {

@@ -55,8 +55,10 @@ export const describeRaceCommands = (
   },
   parts(value) {
     if (!isRaceCommand(value)) return hooks.parts?.(value) ?? hooks.simplify?.(value) ?? [];
-    const commands = [...value.race.setup, ...value.race.sessions.flat()];
-    const parts = commands.flatMap((command) => [command, ...(races.parts?.(command) ?? [])]);
+    const { setup, sessions } = value.race;
+    // A batch in the setup only saves time, so avoiding that kind of batch must not remove the race.
+    const prepared = setup.flatMap((command) => (races.parts?.(command).length ? races.parts(command) : [command]));
+    const parts = [...prepared, ...sessions.flat().flatMap((command) => [command, ...(races.parts?.(command) ?? [])])];
     return parts.map((part): Part => ({ racing: part, kind: kindOfCommand(races, part) }));
   },
   ...(typeof hooks.mayBeSlow === 'function' && {
