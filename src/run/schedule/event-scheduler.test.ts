@@ -22,7 +22,7 @@ const adminCalls: Nemesis = {
 };
 
 /** Asks for one event a minute. Each call of `promote` moves the leadership to the next node. */
-function play(events: readonly DumpRequest['event'][], seed: number, nemeses = [stop, adminCalls]) {
+function play(events: readonly NonNullable<DumpRequest['event']>[], seed: number, nemeses = [stop, adminCalls]) {
   const { faults } = run({
     nemeses,
     seed,

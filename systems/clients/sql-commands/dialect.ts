@@ -97,6 +97,8 @@ export type Statement = {
   readonly adds?: readonly Constraint[];
   /** Set for a statement of the setup that inserts rows. */
   readonly fills?: true;
+  /** Set for a statement between a savepoint and the rollback to it. Neither its reply nor its rejection counts. */
+  readonly isUndone?: true;
 };
 
 /** What the script of a bug report must know about an engine's own programs. Patterns are extended regular expressions. */

@@ -3,7 +3,7 @@ import type { Json } from '../../../../src/core/json.ts';
 import type { Turn } from '../../../../src/store-api/commands/races/race-hooks.ts';
 import { Refused, isRedirect } from '../../../../src/store-api/failures.ts';
 import { kindOfStatement } from '../command.ts';
-import type { Query, Statement } from '../dialect.ts';
+import type { Reader, Statement } from '../dialect.ts';
 
 /** `position` places the statement among those of all sessions. */
 export type Step = Statement & { readonly position: number };
@@ -28,19 +28,31 @@ export const listParts = ({ steps, ends }: RacingSql): readonly RacingSql[] =>
 export function simplify(command: RacingSql): readonly RacingSql[] {
   const { steps, ends } = command;
   if (ends === undefined) return [];
-  if (steps.length > 3) return steps.slice(1, -1).map((_, index) => ({ ends, steps: steps.toSpliced(index + 1, 1) }));
+  // A statement that is undone can go only together with its savepoint and its rollback.
+  const undone = steps.findIndex(({ isUndone }) => isUndone);
+  if (undone >= 0 && steps.length === 5) return [];
+  const removable = [...steps.keys()].slice(1, -1).filter((index) => undone < 0 || Math.abs(index - undone) > 1);
+  if (steps.length > 3)
+    return [
+      ...(undone < 0 ? [] : [{ ends, steps: steps.toSpliced(undone - 1, 3) }]),
+      ...removable.map((index) => ({ ends, steps: steps.toSpliced(index, 1) })),
+    ];
   return steps.slice(1).map(({ position }) => ({ steps: [{ ...steps[1]!, position }] }));
 }
 
 /** Returns one reply for each step. After any error it rolls the transaction back, so a refused command must leave no trace. */
-export async function runSteps({ steps, ends }: RacingSql, query: Query, turn: Turn): Promise<readonly Json[]> {
+export async function runSteps(
+  { steps, ends }: RacingSql,
+  { read: query, tryRead }: Reader,
+  turn: Turn,
+): Promise<readonly Json[]> {
   const replies: Json[] = [];
   try {
-    for (const { sql, position, hasReply } of steps) {
+    for (const { sql, position, hasReply, isUndone } of steps) {
       await turn(position);
-      const rows = await query(sql);
+      const rows = await (isUndone ? tryRead : query)(sql);
       replies.push(
-        hasReply ? rows.toSorted((one, other) => (JSON.stringify(one) < JSON.stringify(other) ? -1 : 1)) : null,
+        hasReply && rows ? rows.toSorted((one, other) => (JSON.stringify(one) < JSON.stringify(other) ? -1 : 1)) : null,
       );
     }
   } catch (error) {

@@ -98,13 +98,13 @@ class Draws {
       body[random.below(Math.min(2, body.length))] = random.pick([...schemaChanges, ...dialect.schemaChanges]);
     if (random.chance(0.3) || (changesSchema && dialect.commitsBeforeSchemaChange === true))
       return body.slice(0, 2).map((statement) => ({ statements: [statement] }));
-    // The reply to a statement that is rolled back is not compared, because the rollback may release its locks.
+    // The rollback may release the locks of the statement, so no isolation level covers what that has seen.
     if (dialect.hasSavepoints && random.chance(0.1))
       body.splice(
         random.below(body.length),
         0,
         { sql: 'SAVEPOINT s' },
-        { sql: drawData().sql },
+        { sql: drawData().sql, isUndone: true },
         { sql: 'ROLLBACK TO s' },
       );
     const begin = (changesSchema ? undefined : dialect.beginByMode?.[this.#description.mode]) ?? 'BEGIN';

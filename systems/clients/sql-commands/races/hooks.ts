@@ -4,7 +4,7 @@ import { anyTransactionModels } from '../../../../src/protocol/guarantees.ts';
 import type { RaceHooks } from '../../../../src/store-api/commands/races/race-hooks.ts';
 import type { StoreAddress } from '../../../../src/store-api/definition.ts';
 import { isolationLevel } from '../../sql.ts';
-import type { Query, RaceDialect, Reader } from '../dialect.ts';
+import type { RaceDialect, Reader } from '../dialect.ts';
 import { type RacingSql, format, kindOf, listParts, runSteps, simplify } from './command.ts';
 import { type RaceDescription, createRaceGenerator } from './generator.ts';
 import { checkTables, dropTables, dumpTables, restore } from './tables.ts';
@@ -23,7 +23,6 @@ export function createRaceHooks<C>(
   dialect: RaceDialect,
   sessionOf: (client: C) => Reader,
 ): RaceHooks<C, StoreAddress, RacingSql, RaceDescription> {
-  const queryOf = (client: C): Query => sessionOf(client).read;
   return {
     generator: createRaceGenerator(dialect),
     kindOf,
@@ -36,8 +35,8 @@ export function createRaceHooks<C>(
       for (const sql of dialect.session?.(isolationLevel(address)) ?? []) await read(sql);
       for (const sql of dialect.shortLockWaits ?? []) await tryRead(sql);
     },
-    reset: (client) => dropTables(queryOf(client)),
-    run: (client, command, _address, turn) => runSteps(command, queryOf(client), turn),
+    reset: (client) => dropTables(sessionOf(client).read),
+    run: (client, command, _address, turn) => runSteps(command, sessionOf(client), turn),
     dump: (client) => dumpTables(sessionOf(client)),
     check: (client, dump, accepted) => checkTables(sessionOf(client), dump, accepted),
     restore,
