@@ -76,7 +76,7 @@ export type FaultPlan = {
   readonly startsAfterMs: number;
   readonly endsAfterMs: number;
   /** For how long the data must stay unexplained after the fault. */
-  readonly patienceMs: number;
+  readonly dataTimeoutMs: number;
   /** Selects the node that gets the first reset, if the sessions use several. */
   readonly firstNode: number;
   /** The results of the stage `orders`. */
@@ -89,7 +89,7 @@ export const isRaceCommand = (value: unknown): value is RaceCommand =>
 
 /** A call starts no further run after this many seconds. Each run waits twice for the data to settle. */
 export function maxRaceSeconds({ stage, runs, settlesForMs, fault }: RaceCommand): number {
-  if (fault !== undefined) return (fault.endsAfterMs + 2 * fault.patienceMs) / 1000;
+  if (fault !== undefined) return (fault.endsAfterMs + 2 * fault.dataTimeoutMs) / 1000;
   const isLong = stage === 'confirm' || (stage === 'orders' && runs >= confirmation.runs);
   return isLong ? 60 + (200 * settlesForMs) / 1000 : (stage === 'orders' ? 10 : 2) + (20 * settlesForMs) / 1000;
 }

@@ -35,7 +35,7 @@ const load = { min: 0.2, max: 6 };
 /** The seconds for which a race runs before its fault. */
 const lead = { min: 0.05, max: 0.25 };
 /** The longest time for which unexplained data may still change after a fault. */
-const maxPatience = seconds(20);
+const maxDataTimeout = seconds(20);
 /** The probabilities that a race on several nodes starts only during its fault, and that it then reads on all of them. */
 const probabilities = { wait: 0.6, readEverywhere: 0.7 };
 
@@ -140,7 +140,7 @@ export class FaultSearch {
     const fault: FaultPlan = {
       startsAfterMs: wait === undefined ? 0 : Math.round(1000 * (leadTime + wait)),
       endsAfterMs: Math.round(1000 * (leadTime + 0.6 * loadTime)),
-      patienceMs: Math.min(dump.within, maxPatience) / 1e6,
+      dataTimeoutMs: Math.min(dump.within, maxDataTimeout) / 1e6,
       firstNode,
       setupReplies: orders.setupReplies ?? [],
       serialRuns: orders.serialRuns,

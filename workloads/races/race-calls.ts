@@ -6,7 +6,7 @@ import { Calls, type Steps, hasInternalError, retries } from '../commands/calls.
 export type Result = RaceRuling & { readonly record: RaceRecord };
 
 /** A confirmation waits this many times as long for the data to settle, so that slow background work cannot pass for a race. */
-const confirmingPatience = 5;
+const confirmingSettleFactor = 5;
 
 export class RaceCalls extends Calls {
   /** What the store promises, according to the latest record. */
@@ -15,7 +15,7 @@ export class RaceCalls extends Calls {
   settlesForMs = 0;
 
   toCommand(race: Race, stage: RaceCommand['stage'], runs: number): RaceCommand {
-    return { race, stage, runs, settlesForMs: this.settlesForMs * (stage === 'confirm' ? confirmingPatience : 1) };
+    return { race, stage, runs, settlesForMs: this.settlesForMs * (stage === 'confirm' ? confirmingSettleFactor : 1) };
   }
 
   /**

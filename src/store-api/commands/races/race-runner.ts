@@ -82,10 +82,10 @@ export class RaceRunner<C, Address> implements AsyncDisposable {
   /** Returns one result, or with `copies` one for each distinct reply to the read. */
   async runAtOnce(): Promise<readonly RaceRun[]> {
     const { sessions, setup } = this.#command.race;
-    const shift = this.#runs++;
-    const own = await Promise.all(sessions.map((_, session) => this.#connectionOf(session + shift)));
+    const rotation = this.#runs++;
+    const own = await Promise.all(sessions.map((_, session) => this.#connectionOf(session + rotation)));
     const setupReplies = await this.#reset(setup);
-    const { replies, spans } = await this.#play(shift, (session, index, turn) =>
+    const { replies, spans } = await this.#play(rotation, (session, index, turn) =>
       this.#sendCopies(own[session]!, index, turn),
     );
     const { dump, data, isSettled } = await this.#settle();
@@ -124,11 +124,11 @@ export class RaceRunner<C, Address> implements AsyncDisposable {
 
   /** Runs the sessions during a fault. A session sends nothing more after an unknown outcome. */
   async tryAtOnce(): Promise<RaceRun> {
-    const shift = this.#runs++;
+    const rotation = this.#runs++;
     const own = await Promise.all(
-      this.#command.race.sessions.map((_, session) => this.#tryConnect(this.#indexOf(session + shift))),
+      this.#command.race.sessions.map((_, session) => this.#tryConnect(this.#indexOf(session + rotation))),
     );
-    const { replies, spans } = await this.#play(shift, async (session, index, turn) => {
+    const { replies, spans } = await this.#play(rotation, async (session, index, turn) => {
       const connection = own[session];
       if (connection === undefined) return [{ refused: 'not sent' }];
       return await this.#limit(this.#sendCopies(connection, index, turn)).catch((error: unknown) => {
@@ -213,8 +213,8 @@ export class RaceRunner<C, Address> implements AsyncDisposable {
     return await Promise.race([work, promise]).finally(() => clearTimeout(timer));
   }
 
-  /** Starts all sessions. `shift` changes their starting order, because a server may serve two on one thread. */
-  async #play(shift: number, send: (session: number, index: number, turn: Turn) => Promise<readonly Reply[]>) {
+  /** Starts all sessions. `rotation` changes their starting order, because a server may serve two on one thread. */
+  async #play(rotation: number, send: (session: number, index: number, turn: Turn) => Promise<readonly Reply[]>) {
     const { sessions } = this.#command.race;
     const turns = new Turns(sessions.keys());
     const replies: (readonly Reply[])[] = [];
@@ -232,7 +232,7 @@ export class RaceRunner<C, Address> implements AsyncDisposable {
         spans[index] = [sentAt, own.some(isUnknown) ? Number.MAX_SAFE_INTEGER : tick++];
       }
     };
-    const starts = sessions.map((_, index) => (index + (shift >> 1)) % sessions.length);
+    const starts = sessions.map((_, index) => (index + (rotation >> 1)) % sessions.length);
     const playing = starts.map((session) => play(session).finally(() => turns.leave(session)));
     // A session must not go on sending after the call has ended with another session's error.
     await Promise.allSettled(playing);

@@ -15,21 +15,21 @@ const pauseMs = { reset: 20, read: 200 };
 
 /**
  * Reads the data until a serial order explains it, because a node may serve before it has replayed its log. Other data counts
- * once it has lasted for `patienceMs`. The result has no data if the nodes never agree for that long.
+ * once it has lasted for `dataTimeoutMs`. The result has no data if the nodes never agree for that long.
  */
 async function addData(
   runner: Runner,
   run: RaceRun,
   isExplained: (run: RaceRun) => boolean,
-  patienceMs: number,
+  dataTimeoutMs: number,
 ): Promise<RaceRun> {
   let last: { readonly data: NonNullable<RaceRun['data']>; readonly since: number } | undefined;
-  for (const end = performance.now() + 2 * patienceMs; performance.now() < end; await sleep(pauseMs.read)) {
+  for (const end = performance.now() + 2 * dataTimeoutMs; performance.now() < end; await sleep(pauseMs.read)) {
     const data = await runner.tryRead();
     if (data !== undefined && isExplained({ ...run, data })) return { ...run, data };
     if (data === undefined || last === undefined || listChanges(data, last.data).length > 0)
       last = data && { data, since: performance.now() };
-    else if (performance.now() - last.since >= patienceMs) return { ...run, data };
+    else if (performance.now() - last.since >= dataTimeoutMs) return { ...run, data };
   }
   return run;
 }
@@ -40,7 +40,7 @@ export async function raceUnderFault(
   model: RaceModel,
   plan: FaultPlan,
 ): Promise<RaceRecord> {
-  const { startsAfterMs, endsAfterMs, patienceMs, setupReplies, serialRuns } = plan;
+  const { startsAfterMs, endsAfterMs, dataTimeoutMs, setupReplies, serialRuns } = plan;
   const end = performance.now() + endsAfterMs;
   const findRun = indexRuns(serialRuns);
   const isExplained = (run: RaceRun): boolean => explain(race, model, run, findRun).kind === 'explained';
@@ -64,7 +64,7 @@ export async function raceUnderFault(
   }
   const interruption = runner.hasTimedOut ? 'timeout' : 'error';
   await sleep(Math.max(0, end - performance.now()));
-  const result = last && (isExplained(last) ? await addData(runner, last, isExplained, patienceMs) : last);
+  const result = last && (isExplained(last) ? await addData(runner, last, isExplained, dataTimeoutMs) : last);
   return {
     model,
     runs,

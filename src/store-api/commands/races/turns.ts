@@ -1,7 +1,7 @@
 /** Lets the sessions of a race send their steps in a fixed order, so that an interleaving of transactions repeats. */
 
 /** A step without a reply after this time is probably waiting for a lock, which only another session can release. */
-const patienceMs = 50;
+const stepTimeoutMs = 50;
 
 export class Turns {
   /** Whether any session has asked for a turn. */
@@ -42,6 +42,6 @@ export class Turns {
     this.#timer ??= setTimeout(() => {
       this.#running.clear();
       this.#advance();
-    }, patienceMs);
+    }, stepTimeoutMs);
   }
 }
