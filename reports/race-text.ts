@@ -16,7 +16,7 @@ export const describeStart = ({ isScheduled }: RaceEvidence): string =>
 export const describeRate = ({ hits, runs, fault }: RaceEvidence): string =>
   fault === undefined
     ? `The failure showed in ${formatCount(hits)} of ${pluralize(runs, 'run')}.`
-    : `The race was repeated from just before the fault “${fault}” until this run. That was done for ${pluralize(runs, 'fault')}, and the failure showed for ${formatCount(hits)}.`;
+    : `This result came from repeating the race during the fault “${fault}”. The failure showed during ${formatCount(hits)} of ${pluralize(runs, 'fault')}.`;
 
 export const formatStep = ({ label, text, reply }: RaceStep): string =>
   `${label}: ${text}${reply === '' ? '' : ` → ${reply}`}`;

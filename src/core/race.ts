@@ -75,7 +75,7 @@ export type FaultPlan = {
   /** When the first run starts and when the fault has ended, counted from the start of the call. */
   readonly startsAfterMs: number;
   readonly endsAfterMs: number;
-  /** For how long the data must stay unexplained after the fault. */
+  /** How long unexplained data must stay the same after the fault before it counts. */
   readonly dataTimeoutMs: number;
   /** Selects the node that gets the first reset, if the sessions use several. */
   readonly firstNode: number;
@@ -161,7 +161,7 @@ export type RaceRecord = {
 };
 
 /**
- * Returns the time after which all nodes must restart, so that no command of an interrupted call can still arrive. On a
+ * Returns the earliest time at which a restart of all nodes discards the pending commands of an interrupted call. On a
  * single node, the restart that has broken the connection is enough.
  */
 export const findLastSend = (

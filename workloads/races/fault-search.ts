@@ -30,11 +30,11 @@ const maxCommands = 3;
 const maxRepeats = 40;
 /** How often each order runs before the first fault, and how often at most after an unexplained result. */
 const orderRuns = { first: 2, max: 2000 };
-/** The seconds for which a race goes on after its fault has started. The fault lasts up to half of that time. */
+/** The seconds of load that come with a fault. The fault lasts up to half of them, and the race repeats for 60%. */
 const load = { min: 0.2, max: 6 };
 /** The seconds for which a race runs before its fault. */
 const lead = { min: 0.05, max: 0.25 };
-/** The longest time for which unexplained data may still change after a fault. */
+/** The upper limit of `FaultPlan.dataTimeoutMs`. */
 const maxDataTimeout = seconds(20);
 /** The probabilities that a race on several nodes starts only during its fault, and that it then reads on all of them. */
 const probabilities = { wait: 0.6, readEverywhere: 0.7 };

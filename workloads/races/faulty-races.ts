@@ -33,7 +33,7 @@ function mayLinger({ operation, record }: Judged, later: Judged, { nodes, faults
 const hasEvidence = ({ record }: Judged): boolean =>
   record.results.some(({ data, replies }) => data !== undefined || replies.some((reply) => 'value' in reply));
 
-/** Only a call's last run is cut off or has its data read, whereas an odd reply has had a chance in each of its runs. */
+/** Whether the result was cut off or has data. That happens once per call, whereas any run can give a wrong reply. */
 const isInLastRun = ({ record }: Judged): boolean =>
   record.interruption !== undefined || record.results[0]?.data !== undefined;
 
@@ -77,7 +77,7 @@ export const describeLingering = (count: number): readonly string[] =>
   count === 0
     ? []
     : [
-        `Not judged: ${pluralize(count, 'race')} during faults, because a command without a reply could still have arrived. Add stop to --nemesis, so that all nodes restart after such a command.`,
+        `The races during ${pluralize(count, 'fault')} were not judged, because an earlier command without a reply could still have taken effect. Add stop to --nemesis, so that all nodes restart after such a command.`,
       ];
 
 export const describeRecurrence = ({ calls, hits }: FaultyRace): string =>

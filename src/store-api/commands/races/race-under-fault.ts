@@ -10,7 +10,7 @@ import type { RaceRunner } from './race-runner.ts';
 
 type Runner = Pick<RaceRunner<unknown, unknown>, 'tryEmpty' | 'tryReset' | 'tryAtOnce' | 'tryRead' | 'hasTimedOut'>;
 
-/** The pauses after a reset that no node has accepted, and between two reads of the data. */
+/** The pauses after a failed reset or setup, and between two reads of the data. */
 const pauseMs = { reset: 20, read: 200 };
 
 /**

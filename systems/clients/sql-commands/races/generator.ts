@@ -98,7 +98,7 @@ class Draws {
       body[random.below(Math.min(2, body.length))] = random.pick([...schemaChanges, ...dialect.schemaChanges]);
     if (random.chance(0.3) || (changesSchema && dialect.commitsBeforeSchemaChange === true))
       return body.slice(0, 2).map((statement) => ({ statements: [statement] }));
-    // The rollback may release the locks of the statement, so no isolation level covers what that has seen.
+    // The rollback may release the locks of the statement, so its reply is not compared.
     if (dialect.hasSavepoints && random.chance(0.1))
       body.splice(
         random.below(body.length),
