@@ -21,6 +21,9 @@ export type Race<Command = Json> = {
 /** A race that has failed without a fault. */
 export interface RaceFailure<Command = Json> extends Pick<CommandFailure, 'nodes' | 'options' | 'starts'> {
   readonly race: Race<Command>;
+  readonly model: RaceModel;
+  /** The most frequent result that the model does not allow. */
+  readonly result: RaceRun;
   /** All orders of all commands that keep each session's own order. */
   readonly orders: readonly (readonly number[])[];
   /** The names of the objects that any run has left. */
@@ -42,6 +45,8 @@ export interface RaceSyntax<Command = Json, Description = Json> {
   steps?(command: Command): readonly { readonly text: string; readonly position: number }[];
   /** Returns a shell script that starts its own server, and exits with 1 if the race shows and with 0 if it does not. */
   script?(failure: RaceFailure<Command>): string;
+  /** Set if the store's documentation promises atomic commands, so that `explore` draws races without `--workload races`. */
+  readonly isPromised?: boolean;
 }
 
 /**

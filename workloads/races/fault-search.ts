@@ -30,8 +30,8 @@ const maxCommands = 3;
 const maxRepeats = 40;
 /** How often each order runs before the first fault, and how often at most after an unexplained result. */
 const orderRuns = { first: 2, max: 2000 };
-/** The seconds of load that come with a fault. The fault lasts up to half of them, and the race repeats for 60%. */
-const load = { min: 0.2, max: 6 };
+/** The seconds of load that come with a fault. The fault lasts up to half of them, and the race repeats for the fraction `racing`. */
+const load = { min: 0.2, max: 6, racing: 0.6 };
 /** The seconds for which a race runs before its fault. */
 const lead = { min: 0.05, max: 0.25 };
 /** The upper limit of `FaultPlan.dataTimeoutMs`. */
@@ -139,7 +139,7 @@ export class FaultSearch {
     if (!(yield* calls.dump({ event: seconds(loadTime), lead: seconds(leadTime), repeats }))) return undefined;
     const fault: FaultPlan = {
       startsAfterMs: wait === undefined ? 0 : Math.round(1000 * (leadTime + wait)),
-      endsAfterMs: Math.round(1000 * (leadTime + 0.6 * loadTime)),
+      endsAfterMs: Math.round(1000 * (leadTime + load.racing * loadTime)),
       dataTimeoutMs: Math.min(dump.within, maxDataTimeout) / 1e6,
       firstNode,
       setupReplies: orders.setupReplies ?? [],
@@ -147,6 +147,8 @@ export class FaultSearch {
     };
     const outcome = yield* calls.send({ ...calls.toCommand(race, 'fault', 1), fault });
     if (outcome.type === 'info') return undefined;
+    // Only at the end of the load are the clients paused until the fault has healed. An earlier race could run into it.
+    yield seconds((1 - load.racing) * loadTime);
     const { record = { ...orders, runs: 0 } } = (outcome.type === 'ok' ? outcome.value : {}) as Partial<RaceOutput>;
     const needsRestart = record.interruption === 'timeout' || (record.interruption !== undefined && nodeCount > 1);
     if (needsRestart && !(yield* calls.dump({ event: 'restart' }))) return undefined;

@@ -180,8 +180,10 @@ function findShortage({ checked, overlapped, compared, orderMattered, discarded 
     : undefined;
 }
 
-const describeRace = ({ race, record }: Judged): Pick<RaceFailure, 'race' | 'orders' | 'objects'> => ({
+const describeRace = ({ race, record, unexplained }: Judged): Omit<RaceFailure, 'nodes' | 'options'> => ({
   race,
+  model: record.model,
+  result: unexplained[0]!,
   orders: listAllOrders(race).filter(({ length }) => length === race.sessions.flat().length),
   objects: [...new Set([...record.results, ...record.serialRuns].flatMap(({ data }) => Object.keys(data ?? {})))],
 });

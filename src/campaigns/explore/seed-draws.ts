@@ -13,7 +13,14 @@ import { listAlternatives } from './draw-options.ts';
 import { type Search, defaultSearch, drawsWorkloads, searches } from '../searches.ts';
 import { drawSwarm, expandWidest } from './protocols/swarm.ts';
 import { scaleTimeLimit } from './seed-sizes.ts';
-import { commandSeeds, findCommandTest, offersCommands, searchesOnlyCommands } from './tables/command-seeds.ts';
+import {
+  commandSeeds,
+  findCommandTest,
+  offersCommands,
+  promisesRaces,
+  raceSeeds,
+  searchesOnlyCommands,
+} from './tables/command-seeds.ts';
 import { programSeeds, programTimeout } from './tables/program-seeds.ts';
 import { type SearchContext, type SeedKind, type SeedRotation, rotateKinds } from './tables/seed-kind.ts';
 import { storeSeeds } from './tables/store-seeds.ts';
@@ -28,7 +35,7 @@ export type Swarm = ((seed: number, size?: number) => PlanRequest) & {
   readonly workloads?: readonly string[];
   /** Whether the seeds would draw the workload `commands`, but the user's flags rule it out. */
   readonly omitsCommands?: boolean;
-  /** Whether some seeds have the workload `commands`. */
+  /** Whether some seeds have the workload `commands` or `races`. */
   readonly hasCommands?: boolean;
 };
 
@@ -66,11 +73,12 @@ export function createSwarm(
     const isOpen = measured !== undefined && drawsWorkloads(request, widest);
     const expandOther = (other: PlanRequest): Test => expandWidest(other, (one) => expand(one, choice, catalogue));
     const workloads = listWorkloads(request, widest, isOpen ? Object.keys(catalogue.workloads) : [], expandOther);
-    const added = isOpen ? findCommandTest(request, widest, expandOther) : undefined;
+    const added = isOpen && offersCommands(widest) ? findCommandTest('commands', request, expandOther) : undefined;
+    const races = isOpen && promisesRaces(widest) ? findCommandTest('races', request, expandOther) : undefined;
     const commands = searchesOnlyCommands(widest) ? widest : added;
-    const swarm = createTableSwarm({ base, widest, workloads, commands, policy: searches[search] }, measured);
+    const swarm = createTableSwarm({ base, widest, workloads, commands, races, policy: searches[search] }, measured);
     return Object.assign(swarm, {
-      hasCommands: commands !== undefined,
+      hasCommands: (commands ?? races) !== undefined,
       omitsCommands: isOpen && offersCommands(widest) && commands === undefined,
     });
   }
@@ -95,14 +103,14 @@ export function createSwarm(
   };
 }
 
-/** Omits `commandSeeds` for a store without commands of its own, so that a search does not report it as unavailable. */
+/** Omits the kinds that the store does not offer, so that a search does not report them as unavailable. */
 function chooseStoreSeeds(test: Test): readonly SeedKind[] {
   if (searchesOnlyCommands(test)) return [commandSeeds];
-  return offersCommands(test) ? [...storeSeeds, commandSeeds] : storeSeeds;
+  return [...storeSeeds, ...(offersCommands(test) ? [commandSeeds] : []), ...(promisesRaces(test) ? [raceSeeds] : [])];
 }
 
 function createTableSwarm(known: Omit<SearchContext, 'measured' | 'pace'>, calibration?: Measurements): Swarm {
-  const { base, widest, workloads, commands } = known;
+  const { base, widest, workloads, commands, races } = known;
   const measured = calibration ?? unmeasured;
   const [table, timeout] =
     widest.system.kind === 'store'
@@ -118,10 +126,11 @@ function createTableSwarm(known: Omit<SearchContext, 'measured' | 'pace'>, calib
       base.timeLimit === undefined && { timeLimit: scaleTimeLimit(fields, size, pace) };
     // Neither a program nor a store claims a recovery time, so only `drawLiveness` can add a liveness phase.
     const drawn = { ...base, ...fields, ...scaled, seed, liveness: false };
-    return calibration === undefined || kind.name === commandSeeds.name
+    return calibration === undefined || kind.name === commandSeeds.name || kind.name === raceSeeds.name
       ? drawn
       : drawLiveness(base, drawn, widest, calibration);
   };
-  const names = [...workloads, ...(commands === undefined ? [] : [commands])].map(({ plan }) => plan.workload);
+  const drawsRaces = rotation.rows.some(({ name, lacks }) => name === raceSeeds.name && lacks === undefined);
+  const names = [...workloads, commands, drawsRaces ? races : undefined].flatMap((test) => test?.plan.workload ?? []);
   return Object.assign(draw, { rotation, workloads: [...new Set(names)] });
 }

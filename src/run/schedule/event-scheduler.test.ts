@@ -61,6 +61,12 @@ it.each(seeds)('a restart stops all nodes, with seed %i', (seed) => {
   expect(play(['restart', 'restart'], seed)).toEqual(['stop:all', 'stop:all']);
 });
 
+it('a nemesis that needs commands does not take every turn if all events have them', () => {
+  const disk: Nemesis = { ...stop, name: 'disk', needs: ['disk'] };
+  const events = Array.from({ length: 4 }, () => seconds(1));
+  expect(play(events, 1, [stop, disk]).map((name) => name.split(':')[0])).toEqual(['disk', 'stop', 'disk', 'stop']);
+});
+
 it('an event that the selected nemeses cannot provide gets another fault', () => {
   expect(play(['restart'], 1, [adminCalls])).toEqual([expect.stringMatching(/^admin:/)]);
   expect(play(['failover'], 1, [stop])).toEqual([expect.stringMatching(/^stop:/)]);

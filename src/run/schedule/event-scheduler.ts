@@ -59,6 +59,8 @@ export class EventScheduler extends FaultScheduler<Stage> {
   /** The admin function after which the leader was last seen to have changed. */
   #failover: Choice | undefined;
   #lastUnderLoad: Timed | undefined;
+  /** The number of events so far with commands during the fault, minus the number of the others. */
+  #loadSurplus = 0;
 
   constructor(selections: readonly NemesisSelection[], context: SchedulerContext, random: Random) {
     super(context, random);
@@ -101,6 +103,8 @@ export class EventScheduler extends FaultScheduler<Stage> {
     const planned = this.#plan(event, view);
     const fault = planned && { ...planned, duration: this.#drawDuration(event, planned.selection) };
     if (hasLoad(event)) this.#lastUnderLoad = fault;
+    // A restart is only the aftermath of another event.
+    if (event !== 'restart') this.#loadSurplus += hasLoad(event) ? 1 : -1;
     return fault;
   }
 
@@ -148,9 +152,9 @@ export class EventScheduler extends FaultScheduler<Stage> {
 
   #planInTurn(event: Event, view: NemesisView): Planned | undefined {
     const candidates = this.#queue.filter(({ selection }) => hasLoad(event) || !needsLoad(selection));
-    // Rounds with commands are rarer, so the nemeses that need them go first. Until an admin function has moved the
-    // leadership, a request for a failover tries the next one.
-    const goesFirst = event === 'failover' ? callsAdmin : needsLoad;
+    // While events with commands are the rarer ones, the nemeses that need them go first. Until an admin function has moved
+    // the leadership, a request for a failover tries the next one.
+    const goesFirst = event === 'failover' ? callsAdmin : this.#loadSurplus <= 0 ? needsLoad : () => false;
     for (const entry of candidates.toSorted(
       (one, other) => Number(goesFirst(other.selection)) - Number(goesFirst(one.selection)),
     )) {

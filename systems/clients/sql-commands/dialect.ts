@@ -79,7 +79,14 @@ export interface RaceDialect {
   readonly maintenance: readonly string[];
   /** The changes of the schema that not every engine has. */
   readonly schemaChanges: readonly Statement[];
+  readonly driver: RaceDriver;
 }
+
+/**
+ * Returns JavaScript for the script of a bug report. `connect` defines an async function of that name, which opens a connection
+ * and returns a function like `SqlEngine.querySession`. With a `doubt`, the script never reports that the bug is absent.
+ */
+export type RaceDriver = (options: CommandFailure['options']) => { readonly connect: string; readonly doubt?: string };
 
 /** A promise about one column of a table. `references` refers to the column `id` of the table `t`. */
 export type Constraint = {

@@ -135,7 +135,8 @@ const refusal = `#!/bin/sh
 echo 'This script cannot tell whether the bug shows: a statement may reach outside the database. Run the steps by hand.' >&2
 exit 125`;
 
-export function writeScript(failure: CommandFailure<SqlCommand>, dialect: SqlDialect): string {
+/** `raceJudge` defines the shell function `judge_race`, which then runs after the steps. */
+export function writeScript(failure: CommandFailure<SqlCommand>, dialect: SqlDialect, raceJudge?: string): string {
   const { object, facet, objectType, rule } = failure;
   const { shell } = dialect;
   const statements = failure.steps.flatMap((step) => (step.type === 'command' ? listStatements(step.command) : []));
@@ -144,6 +145,7 @@ export function writeScript(failure: CommandFailure<SqlCommand>, dialect: SqlDia
   const integrity = rule === 'verify' || rule === 'internal' ? shell.integrity : undefined;
   return writeJudgingScript(failure, {
     definitions: [
+      ...(raceJudge === undefined ? [] : [raceJudge]),
       shell.define(failure),
       `error=${quoteText(shell.error)} end_mark=${quoteText(shell.endMark)}`,
       sessionFunctions,
@@ -156,8 +158,11 @@ export function writeScript(failure: CommandFailure<SqlCommand>, dialect: SqlDia
     ].join('\n'),
     setup: [...(shell.setup?.(failure) ?? []), ...(integrity?.setup ?? [])],
     check: integrity && 'check_integrity',
-    lastCheck: query && `! grep -qsx unreadable "$dir/before.data" || doubt='${unreadable}.'`,
-    rules: shell.integrity === undefined ? ['internal'] : ['internal', 'verify'],
+    lastCheck:
+      raceJudge === undefined
+        ? query && `! grep -qsx unreadable "$dir/before.data" || doubt='${unreadable}.'`
+        : 'judge_race',
+    rules: shell.integrity === undefined ? ['internal', 'race'] : ['internal', 'race', 'verify'],
     software: shell.software,
     doubt: object !== undefined && query === undefined ? unreadable : shell.findDoubt?.(failure),
     formatStep: (step) => formatStep(step, dialect),

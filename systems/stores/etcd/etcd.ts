@@ -55,7 +55,11 @@ export const etcd: DefinedStore = defineStore<EtcdClient>({
       if (!members.some(({ peerURLs }) => isAt(peer, peerURLs)))
         await cluster.memberAdd({ peerURLs: [`http://${peer}`] });
   },
-  commands: { ...etcdCommands.commands, onlyIfNamed: false },
+  commands: {
+    ...etcdCommands.commands,
+    onlyIfNamed: false,
+    races: { ...etcdCommands.commands.races, isPromised: true },
+  },
   admin: {
     compact: ({ connection }) => compact(connection),
     defragment: ({ connection }) => connection.maintenance.defragment(),

@@ -64,6 +64,7 @@ export const postgres: DefinedStore = defineStore({
   // The primary keeps 1 GB of WAL, which is more than a run writes, so a standby can always catch up.
   converges: true,
   functions: ['read', 'write', 'cas', 'delete', 'txn'],
+  commands: { ...client.commands!, races: { ...client.commands?.races, isPromised: true } },
   admin: {
     checkpoint: ({ connection }) => execute(connection, 'checkpoint'),
     // Rewrites each table into new files. A standby refuses that.

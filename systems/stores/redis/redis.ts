@@ -26,7 +26,11 @@ export const redis: DefinedStore = defineStore({
   options: { ...redisClient.options, writes: { ...writesOption, explored: ['multi'] } },
   claim: 'eventual',
   admin,
-  commands: { ...redisCommands.commands, onlyIfNamed: false },
+  commands: {
+    ...redisCommands.commands,
+    onlyIfNamed: false,
+    races: { ...redisCommands.commands.races, isPromised: true },
+  },
   likelyCause: (violation, options) =>
     explainPowerLoss(violation, options) ?? redisClient.likelyCause?.(violation, options),
   async ready({ server }, address) {

@@ -1,4 +1,4 @@
-/** The kind of seed that tests a store with its own commands (see workloads/commands). */
+/** The kinds of seed that test a store with its own commands (see workloads/commands and workloads/races). */
 import { UsageError } from '../../../core/errors.ts';
 import { type NemesisList, everything, includesAll } from '../../../core/options/nemesis-list.ts';
 import type { Settings } from '../../../core/options/settings.ts';
@@ -15,18 +15,17 @@ import { loadOf } from '../../../run/plan/load.ts';
 export const offersCommands = ({ system }: Test): boolean =>
   system.kind === 'store' && system.commands !== undefined && system.commands.syntax.onlyIfNamed !== true;
 
-/**
- * Returns the test with the workload `commands`, if a search that draws its workloads may use it. `expand` throws a
- * UsageError if the user's options rule it out.
- */
+export const promisesRaces = ({ system }: Test): boolean =>
+  system.kind === 'store' && system.commands?.races?.syntax.isPromised === true;
+
+/** Returns the test with this workload, or undefined if the user's options or claims rule it out. */
 export function findCommandTest(
+  workload: 'commands' | 'races',
   request: PlanRequest,
-  widest: Test,
   expand: (request: PlanRequest) => Test,
 ): Test | undefined {
-  if (!offersCommands(widest)) return undefined;
   try {
-    const test = expand({ ...request, workload: 'commands', pattern: undefined });
+    const test = expand({ ...request, workload, pattern: undefined });
     return claimsOf(test).some(({ model }) => model === test.workload.property?.name) ? test : undefined;
   } catch (error) {
     if (error instanceof UsageError) return undefined;
@@ -118,6 +117,33 @@ export const commandSeeds: SeedKind = {
     },
   ],
   draw,
+};
+
+/** A race seed among the seeds of other workloads has one round of this many races, which takes a few seconds. */
+const racesInMixedSearch = 50;
+
+/** These seeds have no faults, so a user who names nemeses gets none of them. */
+export const raceSeeds: SeedKind = {
+  name: 'races',
+  weight: 2,
+  needs: [
+    { what: 'flags that the workload races accepts', isMet: ({ races }) => races !== undefined },
+    {
+      what: 'a search without named nemeses',
+      isMet: ({ base }) => base.nemesis?.every((name) => name === everything) === true,
+    },
+  ],
+  draw({ base, races }, random) {
+    const test = races as Test;
+    const options = drawSystem(userSettings(base, test).system, test, random.fork('store options'));
+    return {
+      workload: test.plan.workload,
+      nodeCount: base.nodeCount ?? random.fork('nodes').pick(nodeCounts),
+      nemesis: ['none'],
+      pattern: undefined,
+      set: { ...base.set, ...options, 'workload.rounds': 1, 'workload.races': racesInMixedSearch },
+    };
+  },
 };
 
 /** Whether every seed of a search with this widest test comes from `commandSeeds`. */

@@ -15,6 +15,8 @@ export interface SearchContext {
   readonly workloads: readonly Test[];
   /** The test with the workload `commands`, if a seed may draw it. Only `commandSeeds` uses it. */
   readonly commands?: Test | undefined;
+  /** The same for the workload `races` and `raceSeeds`. */
+  readonly races?: Test | undefined;
   readonly policy: SearchPolicy;
   readonly measured: FailoverFacts;
   /** A program's longest timeout or a store's failover time, in seconds. All drawn times are multiples of it. */

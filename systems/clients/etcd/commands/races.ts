@@ -11,18 +11,26 @@ import { raceShapes } from '../../../../src/store-api/commands/races/default-rac
 import type { RaceHooks } from '../../../../src/store-api/commands/races/race-hooks.ts';
 import type { StoreAddress } from '../../../../src/store-api/definition.ts';
 import { withTexts } from '../../reply-texts.ts';
-import { type Body, classify, encodeBody, hasRevision, senders } from './requests.ts';
+import { defineRaceJudge } from './race-script.ts';
+import { type Body, type RacingRequest, classify, encodeBody, hasRevision, senders } from './requests.ts';
+import { writeScript } from './shell-script.ts';
 
 interface Client {
   readonly connection: Etcd3;
 }
 
-type Command = { readonly type: 'kv/put' | 'kv/deleterange' | 'kv/txn' | 'kv/range'; readonly body: Body };
-
 const marker = 'reset';
 const allKeys = { key: 'k', range_end: 'l' };
 
-function send(connection: Etcd3, { type, body }: Command, base = 0): Promise<unknown> {
+const requests = {
+  reset: {
+    type: 'kv/txn',
+    body: { success: [{ request_delete_range: allKeys }, { request_put: { key: marker, value: '' } }] },
+  },
+  dump: { type: 'kv/range', body: allKeys },
+} as const;
+
+function send(connection: Etcd3, { type, body }: RacingRequest, base = 0): Promise<unknown> {
   const request = encodeBody(body, { bytes: (bytes) => bytes, revision: (offset) => base + offset }) as never;
   return (type === 'kv/range' ? connection.kv.range(request) : senders[type](connection, request)).catch(classify);
 }
@@ -38,11 +46,10 @@ const normalize = (reply: unknown, base: number): Json =>
   }) as Json;
 
 export async function reset({ connection }: Client): Promise<void> {
-  const success = [{ request_delete_range: allKeys }, { request_put: { key: marker, value: '' } }];
-  await send(connection, { type: 'kv/txn', body: { success } });
+  await send(connection, requests.reset);
 }
 
-function drawRace(random: Random): Race<Command> {
+function drawRace(random: Random): Race<RacingRequest> {
   const key = (): Body => ({ key: `k${random.below(2)}` });
   const keys = (): Body => (random.chance(0.3) ? allKeys : key());
   const value = (): string => `v${random.below(4)}`;
@@ -59,21 +66,21 @@ function drawRace(random: Random): Race<Command> {
     ]),
   });
   const few = (draw: () => Body): Json => Array.from({ length: 1 + random.below(2) }, draw);
-  const transaction = (): Command => ({
+  const transaction = (): RacingRequest => ({
     type: 'kv/txn',
     body: { compare: few(comparison), success: few(part), failure: few(part) },
   });
-  const write = (): Command => ({ type: 'kv/put', body: put() });
-  const read = (): Command => ({ type: 'kv/range', body: keys() });
-  const remove = (): Command => ({ type: 'kv/deleterange', body: { ...keys(), prev_kv: true } });
-  const draw = (): Command => random.pick([transaction, transaction, write, read, remove])();
+  const write = (): RacingRequest => ({ type: 'kv/put', body: put() });
+  const read = (): RacingRequest => ({ type: 'kv/range', body: keys() });
+  const remove = (): RacingRequest => ({ type: 'kv/deleterange', body: { ...keys(), prev_kv: true } });
+  const draw = (): RacingRequest => random.pick([transaction, transaction, write, read, remove])();
   return {
     setup: Array.from({ length: random.below(3) }, write),
     sessions: random.pick(raceShapes).map((length) => Array.from({ length }, draw)),
   };
 }
 
-export const races: Partial<RaceHooks<Client, StoreAddress, Command>> = {
+export const races: Partial<RaceHooks<Client, StoreAddress, RacingRequest>> = {
   generator: (random) => () => drawRace(random),
   parts: () => [],
   async run({ connection }, command) {
@@ -83,12 +90,14 @@ export const races: Partial<RaceHooks<Client, StoreAddress, Command>> = {
     return normalize(reply, base ?? (await readBase(connection)));
   },
   async dump({ connection }) {
-    const [base, reply] = await Promise.all([
-      readBase(connection),
-      send(connection, { type: 'kv/range', body: allKeys }),
-    ]);
+    const [base, reply] = await Promise.all([readBase(connection), send(connection, requests.dump)]);
     const { kvs } = normalize(reply, base) as { readonly kvs: readonly { readonly key: string }[] };
     return Object.fromEntries(kvs.map(({ key, ...facets }) => [key, facets])) as Dump;
+  },
+  script(failure) {
+    const { nodes, options, starts } = failure;
+    const empty = { nodes, options, starts, steps: [], object: undefined, hasCrashed: false };
+    return writeScript({ ...empty, rule: 'race' }, defineRaceJudge(failure, requests));
   },
   // Every request here is linearizable, whatever the options of the other workloads say.
   model: () => 'linearizable',

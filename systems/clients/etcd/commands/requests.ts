@@ -16,6 +16,9 @@ export type RequestType =
 
 export type EtcdCommand = { readonly type: RequestType; readonly body: Body };
 
+/** A command of the workload `races`. */
+export type RacingRequest = { readonly type: 'kv/put' | 'kv/deleterange' | 'kv/txn' | 'kv/range'; readonly body: Body };
+
 export const senders: { readonly [Type in RequestType]: (connection: Etcd3, body: never) => Promise<unknown> } = {
   'kv/put': ({ kv }, body) => kv.put(body),
   'kv/deleterange': ({ kv }, body) => kv.deleteRange(body),

@@ -2,6 +2,7 @@ import { rmSync } from 'node:fs';
 import { execa } from 'execa';
 import { expect, test } from 'vitest';
 import type { CommandStep } from '../../../../src/core/command-steps.ts';
+import { races } from './races.ts';
 import type { EtcdCommand } from './requests.ts';
 import { writeScript } from './shell-script.ts';
 
@@ -30,4 +31,36 @@ test.each<[string, readonly CommandStep<EtcdCommand>[], number, RegExp]>([
   const { exitCode, stdout } = await execa('sh', ['-c', script], { env, reject: false });
   rmSync(/The logs are in (\S+)\.$/.exec(stdout)![1]!, { recursive: true });
   expect([exitCode, stdout]).toEqual([code, expect.stringMatching(output)]);
+});
+
+test.each([
+  ['passes linearizable reads', false, 0],
+  ['finds a stale read', true, 1],
+])("a race's script %s", async (_, serializable, code) => {
+  const compare = [{ key: 'k0', target: 2, result: 0, mod_revision: '<revision+1>' }];
+  const swap = { type: 'kv/txn', body: { compare, success: [{ request_put: { key: 'k0', value: 'w' } }] } } as const;
+  const race = {
+    setup: [{ type: 'kv/put', body: { key: 'k0', value: 'v' } }] as const,
+    sessions: [[swap], [{ type: 'kv/range', body: { key: 'k0', serializable } }]] as const,
+  };
+  const orders = [
+    [0, 1],
+    [1, 0],
+  ];
+  const result = { replies: [], spans: [] };
+  const script = races.script!({
+    nodes: ['n1', 'n2', 'n3'],
+    options: {},
+    race,
+    orders,
+    objects: [],
+    model: 'linearizable',
+    result,
+  });
+  const { exitCode, stdout } = await execa('sh', ['-c', script], {
+    env: { ...env, RUNS: code === 0 ? '20' : '5000' },
+    reject: false,
+  });
+  rmSync(/The logs are in (\S+)\.$/.exec(stdout)![1]!, { recursive: true });
+  expect(exitCode).toBe(code);
 });

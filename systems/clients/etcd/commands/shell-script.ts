@@ -56,12 +56,14 @@ function formatStep(step: ActiveStep<EtcdCommand>): readonly string[] | undefine
   return variant === 'compact' ? nodes.map((node) => formatCommand(compaction, node)) : undefined;
 }
 
-export function writeScript(failure: CommandFailure<EtcdCommand>): string {
+/** `raceJudge` defines the shell function `judge_race`, which then runs after the steps. */
+export function writeScript(failure: CommandFailure<EtcdCommand>, raceJudge?: string): string {
   const snapshotCount = Number(failure.options['snapshot-count'] ?? 0);
   return writeJudgingScript(failure, {
-    definitions: `flags='${snapshotCount > 0 ? `--snapshot-count ${snapshotCount}` : ''}'\n${definitions}`,
+    definitions: `flags='${snapshotCount > 0 ? `--snapshot-count ${snapshotCount}` : ''}'\n${definitions}\n${raceJudge ?? ''}`,
     setup: [],
-    rules: [],
+    lastCheck: raceJudge && 'judge_race',
+    rules: ['race'],
     software: /etcd/i,
     doubt: failure.object === pastKeys ? 'it does not read earlier revisions' : undefined,
     formatStep,

@@ -165,7 +165,15 @@ test.each([
     [0, 2, 1],
     [2, 0, 1],
   ];
-  const script = writeRaceScript({ nodes: ['n1'], options: {}, race, orders, objects: ['n'] });
+  const script = writeRaceScript({
+    nodes: ['n1'],
+    options: {},
+    race,
+    orders,
+    objects: ['n'],
+    model: 'linearizable',
+    result: { replies: [], spans: [] },
+  });
   const env = { PORT: String((await findPort()) - 1), RUNS: '50' };
   const result = await execa('sh', ['-c', script], { env, reject: false });
   rmSync(/The logs are in (\S+)\.$/.exec(result.stdout)![1]!, { recursive: true });

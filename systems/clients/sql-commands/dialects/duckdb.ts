@@ -5,6 +5,7 @@ import { type Reader, type SqlDialect, type SqlShell, extendGrammar } from '../d
 import { collectFacets, filterFacets, readCatalogs, readRows } from '../dumps.ts';
 import { commonGrammar, postgresLikeGrammar, richTypeGrammar } from './common-grammar.ts';
 import { defineEmbeddedShell } from './embedded-shell.ts';
+import { duckdbDriver } from './race-drivers.ts';
 import { onConflictClauses, postgresLikeChanges } from './race-statements.ts';
 
 const grammar = extendGrammar(commonGrammar, postgresLikeGrammar, richTypeGrammar, {
@@ -117,5 +118,6 @@ export const duckdb: SqlDialect = {
     upserts: onConflictClauses,
     maintenance: ['CHECKPOINT', 'CHECKPOINT', 'VACUUM ANALYZE t'],
     schemaChanges: postgresLikeChanges,
+    driver: duckdbDriver,
   },
 };

@@ -3,6 +3,7 @@ import { type Reader, type SqlDialect, extendGrammar } from '../dialect.ts';
 import { commonGrammar, postgresLikeGrammar, richTypeGrammar, savepointGrammar } from './common-grammar.ts';
 import { amcheckQueries, amcheckSetup, dump, relations, surveyData } from './postgres-dump.ts';
 import { postgresShell } from './postgres-shell.ts';
+import { postgresDriver } from './race-drivers.ts';
 import { onConflictClauses, postgresLikeChanges } from './race-statements.ts';
 
 const grammar = extendGrammar(commonGrammar, postgresLikeGrammar, richTypeGrammar, savepointGrammar, {
@@ -107,5 +108,6 @@ export const postgres: SqlDialect = {
     upserts: onConflictClauses,
     maintenance: ['VACUUM t', 'VACUUM FULL t', 'REINDEX TABLE t', 'ANALYZE t'],
     schemaChanges: postgresLikeChanges,
+    driver: postgresDriver,
   },
 };

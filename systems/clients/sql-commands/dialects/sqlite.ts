@@ -12,6 +12,7 @@ import {
 import { collectFacets, quoteName, quoteString, readRows } from '../dumps.ts';
 import { commonGrammar, postgresLikeGrammar, savepointGrammar } from './common-grammar.ts';
 import { defineEmbeddedShell } from './embedded-shell.ts';
+import { sqliteDriver, tursoDriver } from './race-drivers.ts';
 import { dropIndex, onConflictClauses } from './race-statements.ts';
 
 /** The conflict clause FAIL is missing, because it keeps the rows that a rejected statement has already changed. */
@@ -205,6 +206,7 @@ const races: RaceDialect = {
   upserts: onConflictClauses,
   maintenance: ['PRAGMA wal_checkpoint(TRUNCATE)', 'PRAGMA wal_checkpoint(PASSIVE)', 'VACUUM', 'ANALYZE'],
   schemaChanges: [dropIndex],
+  driver: sqliteDriver,
 };
 
 export const sqlite: SqlDialect = {
@@ -246,5 +248,6 @@ export const turso: SqlDialect = {
     model: 'snapshot-isolation',
     modeQuery: 'PRAGMA journal_mode',
     beginByMode: { mvcc: 'BEGIN CONCURRENT' },
+    driver: tursoDriver,
   },
 };

@@ -18,9 +18,30 @@ const nameRow = (table: string, tag: unknown): string => `row ${Number(tag)} of 
 const listRows = <Facets>(dump: { readonly [name: string]: Facets }, table: string): [string, Facets][] =>
   Object.entries(dump).filter(([name]) => name.endsWith(` of ${table}`));
 
+export const dropStatements: readonly string[] = Object.keys(tables)
+  .toReversed()
+  .map((table) => `DROP TABLE IF EXISTS ${table}`);
+
 export async function dropTables(query: Query): Promise<void> {
-  for (const table of Object.keys(tables).toReversed()) await query(`DROP TABLE IF EXISTS ${table}`);
+  for (const sql of dropStatements) await query(sql);
 }
+
+/** Converts the data that a history has recorded. */
+export const parseDump = (data: RaceData): Dump =>
+  Object.fromEntries(
+    Object.entries(data).map(([name, row]) => [
+      name,
+      Object.fromEntries(Object.entries(row).map(([column, json]) => [column, JSON.parse(json) as number | null])),
+    ]),
+  );
+
+/** Returns a query for each table, and the rows that it returns for this dump. */
+export const listScans = (dump: Dump): readonly { readonly sql: string; readonly rows: unknown }[] =>
+  Object.entries(tables).map(([table, own]) => {
+    const columns = ['tag', ...own];
+    const rows = listRows(dump, table).map(([, row]) => columns.map((column) => row?.[column]));
+    return { sql: `SELECT ${columns.join(', ')} FROM ${table}`, rows };
+  });
 
 /** A table that a shrunk setup no longer creates has no rows. */
 export async function dumpTables({ tryRead }: Reader): Promise<Dump> {
@@ -69,13 +90,23 @@ function checkConstraint(dump: Dump, { kind, table, column }: Constraint): strin
     : `a row of ${table} has ${column} = ${bad}, although its foreign key needs a row of t with that id`;
 }
 
-/** Looks up each value of each column of `t`, which uses an index if there is one, and compares the result with the scan. */
-async function checkLookups({ tryRead }: Reader, dump: Dump): Promise<string | undefined> {
-  const lookups = tables.t.flatMap((column) =>
+export const findBrokenConstraint = (dump: Dump, accepted: readonly RacingSql[]): string | undefined =>
+  accepted
+    .flatMap(({ steps }) => steps.flatMap(({ adds = [] }) => adds))
+    .map((one) => checkConstraint(dump, one))
+    .find((text) => text !== undefined);
+
+/** Returns a condition for each value of each column of `t`, and the number of rows in the dump that meet it. */
+export const listLookups = (dump: Dump): readonly { readonly condition: string; readonly length: number }[] =>
+  tables.t.flatMap((column) =>
     [...groupBy(listValues(dump, 't', column), (value) => value)].flatMap(([value, { length }]) =>
       value === null ? [] : { condition: `${column} = ${value}`, length },
     ),
   );
+
+/** A lookup uses an index if there is one, so its result may differ from the scan. */
+async function checkLookups({ tryRead }: Reader, dump: Dump): Promise<string | undefined> {
+  const lookups = listLookups(dump);
   if (lookups.length === 0) return undefined;
   const selects = lookups.map(({ condition }, index) => `SELECT ${index}, tag FROM t WHERE ${condition}`);
   const found = (await tryRead(selects.join(' UNION ALL ')))?.map(([index]) => Number(index));
@@ -91,7 +122,5 @@ export async function checkTables(
   dump: Dump,
   accepted: readonly RacingSql[],
 ): Promise<string | undefined> {
-  const constraints = accepted.flatMap(({ steps }) => steps.flatMap(({ adds = [] }) => adds));
-  const problem = constraints.map((one) => checkConstraint(dump, one)).find((text) => text !== undefined);
-  return problem ?? (await checkLookups(reader, dump));
+  return findBrokenConstraint(dump, accepted) ?? (await checkLookups(reader, dump));
 }
