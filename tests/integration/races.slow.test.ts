@@ -23,6 +23,7 @@ it('a lost update is shrunk and reported, and check finds it without the store',
   expect([code, out]).toEqual([1, expect.stringMatching(/no serial order \(deposit \| \w+\)[^]*In the order B, A/)]);
   expect(readFileSync(project.path('store/latest/bug-report.md'), 'utf8')).toContain('| Session A | Session B |');
   expect(await project.harness('check', 'store/latest')).toMatchObject({ code: 1 });
+  expect(await project.harness('check', 'store/latest', '--claim', 'read-committed')).toMatchObject({ code: 254 });
 });
 
 it('the correct store passes', async () => {

@@ -98,6 +98,11 @@ it('the summary counts the seeds of each kind, and names what the other kinds la
   ]);
 });
 
+it('a built-in store gets races without faults, unless the user names a nemesis', () => {
+  expect(draw('etcd', ['all']).plans['races']).toMatchObject({ workload: 'races', nemeses: ['none'] });
+  expect(draw('etcd', ['all', 'clock']).plans).not.toHaveProperty('races');
+});
+
 it('--fail-on clock adds seeds that set clocks back', () => {
   const added = [[], ['clock'] as const].map(
     (failOn) => draw('etcd', ['all'], 'deep', measured, failOn).plans['more-clock-back'],
@@ -125,16 +130,16 @@ function drawWorkloads(request: Omit<PlanRequest, 'seed'>) {
 }
 
 it.each<[Omit<PlanRequest, 'seed'>, string, string]>([
-  [{ system: 'postgres' }, 'append,register,wr', ''],
-  [{ system: 'postgres', claim: 'serializable' }, 'append,wr', ''],
+  [{ system: 'postgres' }, 'append,register,wr', 'races'],
+  [{ system: 'postgres', claim: 'serializable' }, 'append,wr', 'races'],
   [{ system: 'postgres', workload: 'register' }, 'register', ''],
   [{ system: 'postgres', set: { cas: 0 } }, 'register', ''],
   [{ system: 'postgres', set: { 'max-txn-length': 2 } }, 'append,wr', ''],
-  [{ system: 'redis' }, 'commands,register', 'set'],
+  [{ system: 'redis' }, 'commands,register', 'races,set'],
   [{ system: 'redis', claim: 'eventual' }, 'register', 'set'],
   [{ system: 'redis', nemesis: ['partition'] }, 'commands,register', ''],
-  [{ system: 'etcd' }, 'append,commands,insert,register,set,watch,wr', 'lock'],
-  [{ system: 'etcd', claim: 'linearizable' }, 'insert,register,set,watch', 'lock'],
+  [{ system: 'etcd' }, 'append,commands,insert,register,set,watch,wr', 'lock,races'],
+  [{ system: 'etcd', claim: 'linearizable' }, 'insert,register,set,watch', 'lock,races'],
 ])('a search of %j draws %s with faults, and "%s" only without', (request, faulty, others) => {
   expect(drawWorkloads(request)).toEqual([faulty, others]);
 });

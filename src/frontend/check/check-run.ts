@@ -66,6 +66,10 @@ async function judgeByClaim(
   claim: string,
   { config }: CheckArguments,
 ): Promise<FinishedRun> {
+  if (recording.test.workload.hasRaces === true)
+    throw new UsageError(
+      'A run of races records only the serial orders that its own claim needs, so it cannot be checked against another. Repeat the test with --claim.',
+    );
   const test = withClaim(recording.test, claim);
   const { report, ...finished } = await finish({ ...recording, test }, defaultCheckLimits, { ...folder, write() {} });
   const command = `${programName()} check ${quote(folder.path || '.')} --claim ${quote(claim)}${config === undefined ? '' : ` --config ${quote(config)}`}`;
