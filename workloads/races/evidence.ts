@@ -2,17 +2,9 @@
 import type { RaceEvidence, RaceStep } from '../../src/core/command-evidence.ts';
 import { formatCommand } from '../../src/core/command-syntax.ts';
 import { hasOrders, indexRuns } from '../../src/core/races/explain.ts';
-import {
-  type DataChange,
-  findMismatch,
-  findPrecedence,
-  isRefusal,
-  isUnknown,
-  listOrders,
-} from '../../src/core/races/orders.ts';
+import { findMismatch, findPrecedence, listOrders } from '../../src/core/races/orders.ts';
 import {
   type Race,
-  type RaceData,
   type RaceRecord,
   type RaceRun,
   type Reply,
@@ -21,23 +13,11 @@ import {
   type RaceSyntax,
 } from '../../src/core/race.ts';
 import { nameSession } from '../../src/core/races/race-syntax.ts';
-
-const formatReply = (reply: Reply): string =>
-  isUnknown(reply) ? `unknown: ${reply.unknown}` : isRefusal(reply) ? `refused: ${reply.refused}` : reply.value;
+import { formatObject, formatReply, formatValue, nameChange } from '../../src/core/races/result-text.ts';
 
 /** A step without a reply of its own, such as `BEGIN`, gets an empty text. */
 const listStepReplies = ({ value }: { readonly value: string }): readonly string[] =>
   (JSON.parse(value) as readonly unknown[]).map((one) => (one === null ? '' : JSON.stringify(one)));
-
-const formatObject = (facets: RaceData[string]): string =>
-  Object.entries(facets)
-    .map(([facet, value]) => `${facet}=${value}`)
-    .join(', ');
-
-function formatValue(data: RaceData, { object, facet }: DataChange): string {
-  if (!Object.hasOwn(data, object)) return 'missing';
-  return facet === undefined ? formatObject(data[object]!) : (data[object]![facet] ?? 'missing');
-}
 
 /** Returns a label for each command, such as `A`, or `A2` in a session with several. */
 const labelCommands = ({ sessions }: Race): readonly string[] =>
@@ -113,9 +93,8 @@ function listMisses(
         result.replies[command]!,
       );
     }
-    const subject = mismatch.facet === undefined ? mismatch.object : `“${mismatch.facet}” of ${mismatch.object}`;
     return {
-      subject,
+      subject: nameChange(mismatch),
       serial: formatValue(serial.data ?? {}, mismatch),
       race: formatValue(result.data ?? {}, mismatch),
     };

@@ -58,6 +58,14 @@ test.each([
   expect(judge(calls).valid).toBe(valid);
 });
 
+test('a search must not take a run with many discarded races for one that was only short', () => {
+  const { summary, tally } = judge([call('search', 0, { variation: 'a reply was 1, and then 2' })]);
+  expect([summary, tally]).toEqual([
+    expect.stringContaining('1, and then 2'),
+    expect.not.objectContaining({ isShort: true }),
+  ]);
+});
+
 test('a race during a fault is not judged', () => {
   const fault = { label: 'kill n1', begunAt: 42, endedAt: 43, isCovered: true, restarted: [] };
   expect(judge([...passing, call('confirm', 10)], [fault]).valid).toBe(true);

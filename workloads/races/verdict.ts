@@ -8,7 +8,7 @@ import { isRaceCommand, listOwners, type RaceFailure, type RaceSyntax } from '..
 import { formatRace, listLeafKinds } from '../../src/core/races/race-syntax.ts';
 import { type CommandSupport, runCommand } from '../../src/core/store-commands.ts';
 import type { PropertyResult, RunContext } from '../../src/generators/workload.ts';
-import { shorten } from '../commands/breach-text.ts';
+import { shorten, shortenError } from '../commands/breach-text.ts';
 import { judgeCommands } from '../commands/verdict.ts';
 import { collectRaceEvidence } from './evidence.ts';
 import {
@@ -36,12 +36,13 @@ export function judgeRaces(support: CommandSupport, operations: readonly Operati
   const faulty = judgeFaultyRaces(judged, run);
   const counts = { ...(base.tally as CommandTally).counts, races: countRaces(judged, faulty.races) };
   const tally = { ...(base.tally as CommandTally), counts };
+  const discarded = describeDiscarded(races, judged);
   const figures = {
     values: counts,
     lines: [
       ...describeCommandCounts(counts),
       ...describeModel(judged),
-      ...describeDiscarded(races, judged),
+      ...discarded,
       ...describeLingering(faulty.lingering),
       ...describeQuietFaults(judged, run),
     ],
@@ -56,7 +57,8 @@ export function judgeRaces(support: CommandSupport, operations: readonly Operati
     (base.valid === true ? undefined : base.summary) ??
     findUnconfirmed(races, judged) ??
     findRareFault(races, faulty.races) ??
-    findUnfinished(calls.at(-1));
+    findUnfinished(calls.at(-1)) ??
+    (run.isScript ? undefined : findManyDiscards(counts.races, discarded));
   const shortage = run.isScript ? undefined : (findShortage(counts.races) ?? findUnusedFaults(counts.races, calls));
   const gap = doubt ?? shortage ?? (judged.length === 0 ? 'no race was judged' : undefined);
   return {
@@ -124,7 +126,7 @@ function describeDiscarded(syntax: RaceSyntax, judged: readonly Judged[]): reado
   const first = judged.find(({ stage, record }) => stage !== 'shrink' && record.variation !== undefined);
   if (first === undefined) return [];
   return [
-    `One race was discarded because ${shorten(first.record.variation ?? '')}: ${shorten(formatRace(syntax, first.race))}`,
+    `The first discarded race was “${shorten(formatRace(syntax, first.race))}”. In its serial runs, ${first.record.variation}.`,
   ];
 }
 
@@ -157,7 +159,7 @@ function findUnfinished(last: Operation | undefined): string | undefined {
   if (last === undefined || last.type === 'ok') return undefined;
   return last.type === 'fail'
     ? 'no node accepted the reset'
-    : 'a hook failed or got no reply during a race, which ends the run. If its error is a rejection by the store, throw Refused instead';
+    : `a hook failed or got no reply during a race${last.error === undefined ? '' : ` (${shortenError(last.error.text)})`}, which ends the run. If its error is a rejection by the store, throw Refused instead`;
 }
 
 const findUnusedFaults = ({ faults }: RaceCounts, calls: readonly Operation[]): string | undefined =>
@@ -170,9 +172,17 @@ const describeQuietFaults = (judged: readonly Judged[], { nodes }: RunContext): 
     ? ['The faults came only between races, because the store has several nodes and does not claim linearizable.']
     : [];
 
-function findShortage({ checked, overlapped, compared, orderMattered, discarded }: RaceCounts): string | undefined {
-  if (discarded > checked)
-    return `${formatCount(discarded)} of ${pluralize(checked + discarded, 'race')} were discarded, because their serial runs varied or did not finish. Check that the reset removes everything, and leave ids and times out of the replies and the dump`;
+/** `example` has at most one line, which ends with a full stop. */
+const findManyDiscards = ({ checked, discarded }: RaceCounts, example: readonly string[]): string | undefined =>
+  discarded > checked
+    ? [
+        `${formatCount(discarded)} of ${pluralize(checked + discarded, 'race')} were discarded, because their serial runs varied or did not finish.`,
+        ...example,
+        'Check that the reset removes everything, and leave ids and times out of the replies and the dump',
+      ].join(' ')
+    : undefined;
+
+function findShortage({ overlapped, compared, orderMattered }: RaceCounts): string | undefined {
   if (overlapped < minRaces.overlapped)
     return `the commands overlapped in only ${pluralize(overlapped, 'race')}, and ${minRaces.overlapped} are needed. Raise --set races`;
   return compared > 0 && orderMattered < minRaces.orderMattered

@@ -55,7 +55,11 @@ test('a lost update stops the search at its first run', async () => {
 
 test('a reply that differs in every run discards the race', async () => {
   let id = 0;
-  expect(await call(() => id++)).toMatchObject({ hits: 0, isDiscarded: true, variation: 'a reply varied' });
+  expect(await call(() => id++)).toMatchObject({
+    hits: 0,
+    isDiscarded: true,
+    variation: expect.stringMatching(/^a reply was \d+, and then \d+$/),
+  });
 });
 
 test.each([

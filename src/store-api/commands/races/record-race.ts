@@ -2,7 +2,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { seeded } from '../../../core/random.ts';
 import { explain, hasOrders, identifySerial } from '../../../core/races/explain.ts';
-import { compareSerialRuns, listAllOrders } from '../../../core/races/orders.ts';
+import { type Mismatch, compareSerialRuns, listAllOrders } from '../../../core/races/orders.ts';
+import { formatReply, formatValue, nameChange } from '../../../core/races/result-text.ts';
 import {
   type RaceCommand,
   type RaceModel,
@@ -29,6 +30,18 @@ const runsPerConnection = 20;
 const runsIfOrderless = 3;
 
 class OutOfTime extends Error {}
+
+/** A message shows this many characters of a value. */
+const maxValueLength = 100;
+
+/** Names what differs between two runs of the same order, and quotes both values. */
+function describeVariation(mismatch: Mismatch, runs: readonly SerialRun[]): string {
+  const quote = (valueOf: (run: SerialRun) => string): string =>
+    runs.map((run) => valueOf(run).slice(0, maxValueLength)).join(', and then ');
+  if ('command' in mismatch)
+    return `a reply was ${quote(({ order, replies }) => formatReply(replies[order.indexOf(mismatch.command)]!))}`;
+  return `${nameChange(mismatch)} was ${quote(({ data }) => formatValue(data ?? {}, mismatch))}`;
+}
 
 class Recorder {
   readonly #runner: Runner;
@@ -170,10 +183,7 @@ class Recorder {
     if (first.data === null && again.data === null) return;
     if (first.data === null || again.data === null) throw new Variation('the store accepted a snapshot only sometimes');
     const mismatch = compareSerialRuns(first, again);
-    if (mismatch === undefined) return;
-    throw new Variation(
-      'command' in mismatch ? 'a reply varied' : `${mismatch.facet ?? 'the existence'} of ${mismatch.object} varied`,
-    );
+    if (mismatch !== undefined) throw new Variation(describeVariation(mismatch, [first, again]));
   }
 }
 
