@@ -81,12 +81,14 @@ export class RaceSearch {
   *#examine(drawn: Race): Steps<boolean> {
     const first = yield* this.#calls.race(drawn, 'search', runs.search);
     if (first === undefined || first.hits === 0) return first !== undefined;
+    // Invalid data may need no concurrency.
+    const minSessions = first.unexplained[0]?.problem === undefined ? 2 : 1;
     let race = drawn;
     let runsPerHit = runs.confirm;
     const tried = new Set<string>();
     for (let isSmaller = true; isSmaller;) {
       isSmaller = false;
-      for (const smaller of blameDefinition(() => simplifyRace(this.#plan.syntax, race))) {
+      for (const smaller of blameDefinition(() => simplifyRace(this.#plan.syntax, race, minSessions))) {
         const id = JSON.stringify(smaller);
         if (tried.has(id) || tried.size === maxShrinkCalls) continue;
         tried.add(id);

@@ -126,3 +126,8 @@ test.each([
   });
   expect(judge([...passing, ...calls], faults).valid).toBe(valid);
 });
+
+test('an interruption is not blamed on a hook', () => {
+  const open = { ...call('search', 0), type: 'info', completedAt: Infinity };
+  expect(judge([...passing, open]).summary).toBe('the run ended during a race');
+});

@@ -4,11 +4,11 @@ import { type CommandTally, type RaceCounts, describeCommandCounts } from '../..
 import { formatCount, pluralize } from '../../src/core/format.ts';
 import { hasOrders } from '../../src/core/races/explain.ts';
 import { compareSerialRuns, isRefusal, listAllOrders } from '../../src/core/races/orders.ts';
-import { isRaceCommand, listOwners, type RaceFailure, type RaceSyntax } from '../../src/core/race.ts';
+import { confirmation, isRaceCommand, listOwners, type RaceFailure, type RaceSyntax } from '../../src/core/race.ts';
 import { formatRace, listLeafKinds } from '../../src/core/races/race-syntax.ts';
 import { type CommandSupport, runCommand } from '../../src/core/store-commands.ts';
 import type { PropertyResult, RunContext } from '../../src/generators/workload.ts';
-import { shorten, shortenError } from '../commands/breach-text.ts';
+import { shorten } from '../commands/breach-text.ts';
 import { judgeCommands } from '../commands/verdict.ts';
 import { collectRaceEvidence } from './evidence.ts';
 import {
@@ -151,15 +151,16 @@ function findRareFault(syntax: RaceSyntax, faulty: readonly FaultyRace[]): strin
   const rare = faulty.find(({ ruling }) => ruling === 'unconfirmed');
   return (
     rare &&
-    `no serial order explains a result of “${formatRace(syntax, rare.hits[0]!.race)}” during ${describeRecurrence(rare)}, but too few repetitions have confirmed that`
+    `no serial order explains a result of “${formatRace(syntax, rare.hits[0]!.race)}” during ${describeRecurrence(rare)}, but ${rare.hits.length < confirmation.faults ? 'that is too few' : 'too few serial runs have followed'} to rule out chance`
   );
 }
 
 function findUnfinished(last: Operation | undefined): string | undefined {
   if (last === undefined || last.type === 'ok') return undefined;
-  return last.type === 'fail'
-    ? 'no node accepted the reset'
-    : `a hook failed or got no reply during a race${last.error === undefined ? '' : ` (${shortenError(last.error.text)})`}, which ends the run. If its error is a rejection by the store, throw Refused instead`;
+  if (last.type === 'fail') return 'no node accepted the reset';
+  return last.completedAt === Infinity
+    ? 'the run ended during a race'
+    : 'a hook failed or got no reply during a race, which ends the run. If the error that harness test prints is a rejection by the store, throw Refused instead';
 }
 
 const findUnusedFaults = ({ faults }: RaceCounts, calls: readonly Operation[]): string | undefined =>
@@ -243,7 +244,7 @@ function describeFailure(
           }
         : {
             name: `invalid data (${sessions})`,
-            sentence: `After ${race.sessions.length} concurrent sessions, ${result!.problem}. ${rate}.`,
+            sentence: `After ${race.sessions.length === 1 ? 'a single session' : `${race.sessions.length} concurrent sessions`}, ${result!.problem}. ${rate}.`,
           };
   const setup = run.describeSetup?.();
   const script =

@@ -65,7 +65,9 @@ export class SeedSource {
 
   get isolates(): RunnerOptions['isolates'] {
     const { places, swarm } = this.#options;
-    return places && ((swarm.workloads?.length ?? 1) === 1 ? 'most' : 'some');
+    const { workloads = [] } = swarm;
+    // A seed of races hardly waits, so more seeds at once would only delay every result.
+    return places && (workloads.length > 1 || workloads.includes('races') ? 'some' : 'most');
   }
 
   /** Returns the request that gives the seed's result. Saving and shrinking a failure must use it. */

@@ -66,6 +66,10 @@ export async function shrinkSavedRun(
     { plan, failure, from, original: saved.report, recorded, catalogue, store, pool, pull, budget, observer },
     signal,
   );
+  if (result.kind === 'gone' && isReal && recorded?.report.commandTally?.needsTiming === true)
+    return giveUp(
+      `${path} needs a fault in the middle of a command, which only a simulation can repeat. To search there, run its command with explore in place of test, and without --env.`,
+    );
   if (result.kind === 'gone' && isReal)
     return giveUp(
       `The commands and faults of ${path} did not show ${describeFailure(failure)} again, so it probably depends on their timing. To search for it in simulation, which repeats the timing exactly, use ${programName()} explore.`,

@@ -24,8 +24,8 @@ export function listLeafKinds(syntax: RaceSyntax, commands: readonly Json[]): re
 const listShorter = (commands: readonly Json[]): readonly (readonly Json[])[] =>
   commands.map((_, index) => commands.toSpliced(index, 1));
 
-/** Lists the smaller forms of a race, those that remove the most first. Each keeps at least two sessions. */
-export function simplifyRace(syntax: RaceSyntax, race: Race): readonly Race[] {
+/** Lists the smaller forms of a race, those that remove the most first. */
+export function simplifyRace(syntax: RaceSyntax, race: Race, minSessions = 2): readonly Race[] {
   const { setup, sessions, copies: _, ...rest } = race;
   const listSimpler = (commands: readonly Json[]): readonly (readonly Json[])[] =>
     commands.flatMap((one, index) => (syntax.simplify?.(one) ?? []).map((simpler) => commands.with(index, simpler)));
@@ -38,7 +38,7 @@ export function simplifyRace(syntax: RaceSyntax, race: Race): readonly Race[] {
     sessions: sessions.toSpliced(index, 1),
   });
   return [
-    ...(sessions.length > 2 ? [...sessions.keys()].map(withoutSession) : []),
+    ...(sessions.length > minSessions ? [...sessions.keys()].map(withoutSession) : []),
     ...editSessions(listShorter),
     ...editSessions(listSimpler),
     ...[...listShorter(setup).toReversed(), ...listSimpler(setup)].map((own) =>
