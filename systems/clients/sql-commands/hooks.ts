@@ -1,7 +1,6 @@
 /** The hooks of the workloads `commands` and `races` for any SQL engine. */
 import { joinNames } from '../../../src/core/format.ts';
 import type { Json } from '../../../src/core/json.ts';
-import type { RaceFailure } from '../../../src/core/race.ts';
 import type { CommandFields, CommandHooks } from '../../../src/store-api/commands/command-fields.ts';
 import { sampleKinds } from '../../../src/store-api/commands/generator-calls.ts';
 import { isInNodeFolder } from '../../../src/store-api/commands/user-data.ts';
@@ -11,9 +10,7 @@ import { type SqlCommand, format, kindOf, listParts, runSql } from './command.ts
 import type { Query, Reader, SqlDialect } from './dialect.ts';
 import { parseSql } from './file.ts';
 import { type Table, createGenerator, toTables } from './generator.ts';
-import type { RacingSql } from './races/command.ts';
 import { createRaceHooks, findModel } from './races/hooks.ts';
-import { writeRaceScript } from './races/script.ts';
 import { writeScript } from './shell-script.ts';
 import { simplify } from './simplify.ts';
 
@@ -70,7 +67,8 @@ export function sqlCommands<C>(engine: SqlEngine<C>): SqlFields<C> {
   const readerOf = (client: C): Reader =>
     toReader((sql) => (engine.read === undefined ? engine.query(client, sql) : engine.read(client, sql)));
   const raceHooks =
-    races && createRaceHooks<C>(races, (client) => toReader((sql) => engine.querySession!(client, sql)));
+    races &&
+    createRaceHooks<C>({ ...dialect, races }, (client) => toReader((sql) => engine.querySession!(client, sql)));
   async function prepare(client: C): Promise<void> {
     for (const sql of dialect.preparation ?? []) await engine.query(client, sql).catch(ignoreRejection);
   }
@@ -121,10 +119,7 @@ export function sqlCommands<C>(engine: SqlEngine<C>): SqlFields<C> {
     scriptJudges: true,
     parse: (text) => parseSql(text, dialect),
     fileSuffix: '.sql',
-    ...(raceHooks && {
-      reset: (client, address) => raceHooks.reset(client, address),
-      races: { ...raceHooks, script: (failure: RaceFailure<RacingSql>) => writeRaceScript(failure, dialect, races) },
-    }),
+    ...(raceHooks && { reset: (client, address) => raceHooks.reset(client, address), races: raceHooks }),
   };
   return {
     commands,

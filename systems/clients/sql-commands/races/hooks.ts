@@ -7,6 +7,7 @@ import { isolationLevel } from '../../sql.ts';
 import type { RaceDialect, Reader } from '../dialect.ts';
 import { type RacingSql, format, kindOf, listParts, runSteps, simplify } from './command.ts';
 import { type RaceDescription, createRaceGenerator } from './generator.ts';
+import { type RacingDialect, writeRaceScript } from './script.ts';
 import { checkTables, dropTables, dumpTables, restore } from './tables.ts';
 
 /** Without a claimed isolation, the engine must keep the strongest level that it has, unless the user has lowered it. */
@@ -20,9 +21,10 @@ export function findModel(dialect: RaceDialect, address: StoreAddress): RaceMode
 
 /** `sessionOf` returns functions that run statements on the client's own connection. */
 export function createRaceHooks<C>(
-  dialect: RaceDialect,
+  engine: RacingDialect,
   sessionOf: (client: C) => Reader,
 ): RaceHooks<C, StoreAddress, RacingSql, RaceDescription> {
+  const dialect = engine.races;
   return {
     generator: createRaceGenerator(dialect),
     kindOf,
@@ -40,6 +42,7 @@ export function createRaceHooks<C>(
     dump: (client) => dumpTables(sessionOf(client)),
     check: (client, dump, accepted) => checkTables(sessionOf(client), dump, accepted),
     restore,
+    script: (failure) => writeRaceScript(failure, engine),
     model: (address) => findModel(dialect, address),
     usesOneNode: true,
   };

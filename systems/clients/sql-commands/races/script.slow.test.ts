@@ -42,7 +42,7 @@ async function runScript(name: keyof typeof sqlDialects, more: Partial<RaceFailu
     ...writeSkew,
     ...more,
   } as const;
-  const script = writeRaceScript(failure, sqlDialects[name], sqlDialects[name].races!);
+  const script = writeRaceScript(failure, { ...sqlDialects[name], races: sqlDialects[name].races! });
   const { exitCode, all } = await execa('sh', ['-c', script], { env: { RUNS: '1' }, all: true, reject: false });
   rmSync(/The logs are in (\S+)\.$/m.exec(all)![1]!, { recursive: true, maxRetries: 5 });
   return { exitCode, all };

@@ -12,6 +12,8 @@ import { writeScript } from '../shell-script.ts';
 import type { RacingSql } from './command.ts';
 import { dropStatements, findBrokenConstraint, listLookups, listScans, parseDump } from './tables.ts';
 
+export type RacingDialect = SqlDialect & { readonly races: RaceDialect };
+
 const program = String.raw`const show = (rows) => rows.map((row) => JSON.stringify(row.map((cell) => (cell === null ? null : Number(cell))))).sort().join(' ');
 const names = [...new Set(steps.map(({ session }) => session))];
 const sessions = {};
@@ -98,7 +100,8 @@ function listConstants({ race, result, model, options }: RaceFailure<RacingSql>,
 }
 
 /** All sessions of a race use the primary, so the script needs at most one server. */
-export function writeRaceScript(failure: RaceFailure<RacingSql>, dialect: SqlDialect, races: RaceDialect): string {
+export function writeRaceScript(failure: RaceFailure<RacingSql>, dialect: RacingDialect): string {
+  const { races } = dialect;
   const { nodes, options, starts } = failure;
   const { connect, doubt } = races.driver(options);
   const judge = defineNodeJudge({
