@@ -2,14 +2,15 @@
 
 /** Node itself exits with 1 after an uncaught error, so the verdicts have other codes. */
 const preamble = String.raw`const [port, runs] = process.argv.slice(2).map(Number);
-function found(...lines) { console.log(lines.join('\n')); process.exit(10); }
+function found(...lines) { console.log(lines.join('\n')); process.exit(42); }
 function undecided(reason) { console.error(reason); process.exit(2); }
+if (!(runs >= 1)) undecided('RUNS must be a number of at least 1.');
 const watchdog = setTimeout(() => undecided('A run had not ended after WAIT seconds.'), 1000 * process.env.WAIT);`;
 
 export interface NodeJudge {
   /** Each becomes a constant of the program. */
   readonly constants: { readonly [name: string]: unknown };
-  /** Calls `found` or `undecided`, or else ends if the race does not show. It must call `watchdog.refresh()` before each run. */
+  /** Calls `found` if the bug shows, or `undecided` if it cannot tell. Otherwise it just ends. It must call `watchdog.refresh()` before each run. */
   readonly program: string;
   /** The default number of runs. */
   readonly runs: number;
@@ -23,19 +24,19 @@ function declare([name, value]: readonly [string, unknown]): string {
   return `const ${name} = ${text};`;
 }
 
-/** Returns the shell function `judge_race`. It must stand before any `cd`, because packages are found from the first folder. */
+/** Returns the shell function `judge_race`. Put it before any `cd`: Node looks for packages where the script has started. */
 export const defineNodeJudge = ({ constants, program, runs }: NodeJudge): string =>
   [
     '# RUNS is how often to try the race.',
     'origin=$PWD',
     'judge_race() {',
     `  command -v node >/dev/null || undecided 'a race needs node.'`,
-    `  (cd "$origin" && DIR=$dir WAIT=$WAIT exec node --input-type=module - "$PORT" "\${RUNS:-${runs}}") <<'RACE'`,
+    `  (cd "$origin" && DIR=$dir WAIT=$WAIT exec node --input-type=module - $((PORT)) "\${RUNS:-${runs}}") <<'RACE'`,
     ...Object.entries(constants).map(declare),
     preamble,
     program,
     'process.exit(0);',
     'RACE',
-    `  case $? in 0) ;; 10) found 'a correct store cannot give that result.' ;; *) check_running; undecided 'the race did not finish.' ;; esac`,
+    `  case $? in 0) ;; 42) found 'the claimed guarantee does not allow that result.' ;; *) check_running; undecided 'the race did not finish.' ;; esac`,
     '}',
   ].join('\n');

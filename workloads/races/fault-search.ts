@@ -147,7 +147,7 @@ export class FaultSearch {
     };
     const outcome = yield* calls.send({ ...calls.toCommand(race, 'fault', 1), fault });
     if (outcome.type === 'info') return undefined;
-    // Only at the end of the load are the clients paused until the fault has healed. An earlier race could run into it.
+    // Wait out the rest of the load. Only then do the clients pause for the healing, so an earlier race could meet the fault.
     yield seconds((1 - load.racing) * loadTime);
     const { record = { ...orders, runs: 0 } } = (outcome.type === 'ok' ? outcome.value : {}) as Partial<RaceOutput>;
     const needsRestart = record.interruption === 'timeout' || (record.interruption !== undefined && nodeCount > 1);

@@ -160,7 +160,7 @@ function findUnfinished(last: Operation | undefined): string | undefined {
   if (last.type === 'fail') return 'no node accepted the reset';
   return last.completedAt === Infinity
     ? 'the run ended during a race'
-    : 'a hook failed or got no reply during a race, which ends the run. If the error that harness test prints is a rejection by the store, throw Refused instead';
+    : 'a hook failed or got no reply during a race, which ends the run. harness test prints the error. If it is a rejection by the store, throw Refused from the hook';
 }
 
 const findUnusedFaults = ({ faults }: RaceCounts, calls: readonly Operation[]): string | undefined =>

@@ -78,7 +78,7 @@ export function createSwarm(
     const commands = searchesOnlyCommands(widest) ? widest : added;
     const swarm = createTableSwarm({ base, widest, workloads, commands, races, policy: searches[search] }, measured);
     return Object.assign(swarm, {
-      hasCommands: (commands ?? races) !== undefined,
+      hasCommands: commands !== undefined || swarm.workloads?.includes('races') === true,
       omitsCommands: isOpen && offersCommands(widest) && commands === undefined,
     });
   }

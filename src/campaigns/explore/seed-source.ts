@@ -66,7 +66,7 @@ export class SeedSource {
   get isolates(): RunnerOptions['isolates'] {
     const { places, swarm } = this.#options;
     const { workloads = [] } = swarm;
-    // A seed of races hardly waits, so more seeds at once would only delay every result.
+    // Seeds of races keep the CPU busy, so running more at once only slows each one.
     return places && (workloads.length > 1 || workloads.includes('races') ? 'some' : 'most');
   }
 

@@ -35,7 +35,7 @@ export interface RunnerOptions {
   readonly signal?: AbortSignal;
   /** Like `signal`, but only for the runs that may be dropped. */
   readonly overdue?: AbortSignal | undefined;
-  /** How many seeds mostly wait on isolated processes, if any use them. */
+  /** Whether most or only some seeds spend their time waiting for isolated processes. */
   readonly isolates?: 'most' | 'some' | undefined;
   /** Called as soon as a seed has failed, before the seed is rerun to compare traces. */
   readonly onFailure?: (result: SeedResult) => void;

@@ -68,7 +68,7 @@ export async function shrinkSavedRun(
   );
   if (result.kind === 'gone' && isReal && recorded?.report.commandTally?.needsTiming === true)
     return giveUp(
-      `${path} needs a fault in the middle of a command, which only a simulation can repeat. To search there, run its command with explore in place of test, and without --env.`,
+      `${path} needs a fault in the middle of a command, which only a simulation can repeat. To search there, repeat the original command line with explore in place of test, and without --env.`,
     );
   if (result.kind === 'gone' && isReal)
     return giveUp(

@@ -68,7 +68,7 @@ async function judgeByClaim(
 ): Promise<FinishedRun> {
   if (recording.test.workload.hasRaces === true)
     throw new UsageError(
-      'A run of races records only the serial orders that its own claim needs, so it cannot be checked against another. Repeat the test with --claim.',
+      'A run of races cannot be checked against another claim, because it records only the serial orders that its own claim needs. Run the test again with --claim.',
     );
   const test = withClaim(recording.test, claim);
   const { report, ...finished } = await finish({ ...recording, test }, defaultCheckLimits, { ...folder, write() {} });

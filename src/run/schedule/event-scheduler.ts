@@ -152,8 +152,8 @@ export class EventScheduler extends FaultScheduler<Stage> {
 
   #planInTurn(event: Event, view: NemesisView): Planned | undefined {
     const candidates = this.#queue.filter(({ selection }) => hasLoad(event) || !needsLoad(selection));
-    // While events with commands are the rarer ones, the nemeses that need them go first. Until an admin function has moved
-    // the leadership, a request for a failover tries the next one.
+    // Nemeses that need commands go first, unless the events with commands outnumber the others. Until an admin function has
+    // moved the leadership, a request for a failover tries the next one.
     const goesFirst = event === 'failover' ? callsAdmin : this.#loadSurplus <= 0 ? needsLoad : () => false;
     for (const entry of candidates.toSorted(
       (one, other) => Number(goesFirst(other.selection)) - Number(goesFirst(one.selection)),

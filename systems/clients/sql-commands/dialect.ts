@@ -83,10 +83,10 @@ export interface RaceDialect {
 }
 
 /**
- * Returns JavaScript for the script of a bug report. `connect` defines an async function of that name, which opens a connection
- * and returns a function like `SqlEngine.querySession`. With a `doubt`, the script never reports that the bug is absent.
+ * Returns JavaScript for the script of a bug report. The text in `connect` must define `async function connect()`, which opens a
+ * connection and returns a function like `SqlEngine.querySession`. With a `doubt`, the script never reports that the bug is absent.
  */
-export type RaceDriver = (options: CommandFailure['options']) => { readonly connect: string; readonly doubt?: string };
+export type RaceDriver = (statements: readonly string[]) => { readonly connect: string; readonly doubt?: string };
 
 /** A promise about one column of a table. `references` refers to the column `id` of the table `t`. */
 export type Constraint = {

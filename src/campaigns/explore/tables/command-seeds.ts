@@ -130,7 +130,7 @@ export const raceSeeds: SeedKind = {
     { what: 'flags that the workload races accepts', isMet: ({ races }) => races !== undefined },
     {
       what: 'a search without named nemeses',
-      isMet: ({ base }) => base.nemesis?.every((name) => name === everything) === true,
+      isMet: ({ base }) => base.nemesis?.every((name) => name === everything || name === 'none') === true,
     },
   ],
   draw({ base, races }, random) {

@@ -34,14 +34,15 @@ test.each<[string, readonly CommandStep<EtcdCommand>[], number, RegExp]>([
 });
 
 test.each([
-  ['passes linearizable reads', false, 0],
-  ['finds a stale read', true, 1],
-])("a race's script %s", async (_, serializable, code) => {
+  ['passes a correct store', 'k0', 0],
+  // The version of this key rises with each run, which stands in for a server with a race.
+  ['finds a result that no serial run gives', 'reset', 1],
+])("a race's script %s", async (_, key, code) => {
   const compare = [{ key: 'k0', target: 2, result: 0, mod_revision: '<revision+1>' }];
   const swap = { type: 'kv/txn', body: { compare, success: [{ request_put: { key: 'k0', value: 'w' } }] } } as const;
   const race = {
     setup: [{ type: 'kv/put', body: { key: 'k0', value: 'v' } }] as const,
-    sessions: [[swap], [{ type: 'kv/range', body: { key: 'k0', serializable } }]] as const,
+    sessions: [[swap], [{ type: 'kv/range', body: { key } }]] as const,
   };
   const orders = [
     [0, 1],
@@ -58,7 +59,7 @@ test.each([
     result,
   });
   const { exitCode, stdout } = await execa('sh', ['-c', script], {
-    env: { ...env, RUNS: code === 0 ? '20' : '5000' },
+    env: { ...env, RUNS: '20' },
     reject: false,
   });
   rmSync(/The logs are in (\S+)\.$/.exec(stdout)![1]!, { recursive: true });

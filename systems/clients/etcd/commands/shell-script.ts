@@ -8,7 +8,7 @@ const definitions = String.raw`# Member N listens on PORT + N for clients, and o
 ETCD=${'${ETCD:-etcd}'} error='"code":'
 programs="$ETCD curl"
 # These variables could send a member to other data, or curl to a proxy.
-unset $(env | sed -n 's/^\(ETCD_[A-Z0-9_]*\)=.*/\1/p') http_proxy all_proxy ALL_PROXY
+unset $(env | sed -n 's/^\(ETCD_[A-Z0-9_]*\)=.*/\1/p') http_proxy HTTP_PROXY all_proxy ALL_PROXY
 url() { echo "http://127.0.0.1:$((PORT + ${'${1#n}'} + ${'${2:-0}'}))"; }
 post() { printf %s "$3" | curl -q -s -m "$WAIT" "$(url "$1")/v3/$2" -d @-; echo; }
 revision() { echo $(($(post "$1" kv/range '{"key":"AA=="}' | sed 's/.*"revision":"\([0-9]*\)".*/\1/') + $2)); }

@@ -2,7 +2,8 @@
 import type { RaceDriver } from '../dialect.ts';
 
 const load = (name: string, path = ''): string =>
-  `await import('${name}${path}').catch(() => undecided('Run "npm install ${name}" in this folder first.'))`;
+  `await import('${name}${path}').catch(() => undecided('Run "npm install ${name}" in this folder first.'));
+console.log(import.meta.resolve('${name}'))`;
 
 export const postgresDriver: RaceDriver = () => ({
   connect: `const { default: pg } = ${load('pg')};
@@ -42,12 +43,12 @@ async function connect() {
   const db = new DatabaseSync(process.env.DIR + '/db', { returnArrays: true });
   return async (sql) => (/^(INSERT|UPDATE|DELETE)/.test(sql) ? [[db.prepare(sql).run().changes]] : db.prepare(sql).all());
 }`,
-  doubt: 'it uses the SQLite that is part of Node, which may be another version',
+  doubt: 'The SQLite that is part of Node may be another version than the tested one.',
 });
 
-export const tursoDriver: RaceDriver = ({ mvcc }) => ({
+export const tursoDriver: RaceDriver = (statements) => ({
   connect: `const { Database } = ${load('@tursodatabase/database', '/compat')};
-${mvcc === true ? `new Database(process.env.DIR + '/db').exec("PRAGMA journal_mode = 'mvcc'");` : ''}
+${statements.includes('BEGIN CONCURRENT') ? `new Database(process.env.DIR + '/db').exec("PRAGMA journal_mode = 'mvcc'");` : ''}
 async function connect() {
   const db = new Database(process.env.DIR + '/db');
   return async (sql) => {

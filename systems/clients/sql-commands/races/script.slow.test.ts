@@ -20,6 +20,10 @@ const skew = (id: number): RacingSql => ({
   ends: 'COMMIT',
 });
 
+const spans = [
+  [0, 2],
+  [1, 3],
+] as const;
 const toRow = (id: string, b: string) => ({ tag: id, id, a: id, b });
 const reply = { value: '[null,[["2"]],[[1]],null]' };
 
@@ -27,7 +31,7 @@ const writeSkew = {
   race: { setup, sessions: [[skew(1)], [skew(2)]] },
   result: {
     replies: [reply, reply],
-    spans: [],
+    spans,
     data: { 'row 1 of t': toRow('1', '0'), 'row 2 of t': toRow('2', '0') },
   },
 };
@@ -57,17 +61,24 @@ test.each([
   expect(await runScript(name, { options: { level } })).toEqual({ exitCode, all: expect.stringMatching(output) });
 });
 
+// The script never exits with 0 for SQLite, because Node may have another version than the tested one.
 test.each([
-  ['the recorded result', undefined, 1],
-  // Node's SQLite may be another version than the tested one, so the script never exits with 0.
-  ['a wrong lookup that does not recur', 'a lookup finds 0', 125],
-])('an embedded engine is judged by %s', async (_, problem, exitCode) => {
-  const read = alone({ sql: 'SELECT sum(b) FROM t' });
+  [
+    'a broken constraint',
+    { problem: 'two rows have b = 1' },
+    [{ kind: 'unique', table: 't', column: 'b' }],
+    1,
+    'had the result',
+  ],
+  ['a wrong lookup that does not recur', { problem: 'a lookup finds 0' }, [], 125, 'The last run'],
+  ['a result that a serial order gives too', {}, [], 125, 'A serial order gives'],
+] as const)('the script for an embedded engine judges %s', async (_, more, adds, exitCode, text) => {
+  const read = alone({ sql: 'SELECT sum(b) FROM t', adds });
   const sum = { value: '[[[2]]]' };
   const data = { 'row 1 of t': toRow('1', '1'), 'row 2 of t': toRow('2', '1') };
-  const result = { replies: [sum, sum], spans: [], data, ...(problem && { problem }) };
+  const result = { replies: [sum, sum], spans, data, ...more };
   expect(await runScript('sqlite', { race: { setup, sessions: [[read], [read]] }, result })).toEqual({
     exitCode,
-    all: expect.stringContaining('B: SELECT sum(b) FROM t -> [2]'),
+    all: expect.stringContaining(text),
   });
 });

@@ -1,8 +1,10 @@
 /**
- * Writes the script of a bug report for a SQL race. It sends the statements in the order of the original run, and reports the
- * bug if it gets the same replies and rows. Serial runs would not do, because snapshot isolation allows other results too.
+ * Writes the script of a bug report for a SQL race. It sends the statements in the order of the original run. The bug shows if
+ * that gives the recorded result, and no serial order does. A comparison with serial orders alone would not do, because
+ * snapshot isolation also allows results that no serial order gives.
  */
 import { type RaceFailure, type Reply, listOwners } from '../../../../src/core/race.ts';
+import { findPrecedence, listOrders } from '../../../../src/core/races/orders.ts';
 import { nameSession } from '../../../../src/core/races/race-syntax.ts';
 import { writeJudgingScript } from '../../judging-script.ts';
 import { defineNodeJudge } from '../../node-judge.ts';
@@ -22,53 +24,69 @@ for (const name of ['main', ...names]) {
   for (const sql of settings) await sessions[name](sql);
   for (const sql of optionalSettings) await sessions[name](sql).catch(() => {});
 }
-const ask = (sql) => sessions.main(sql).catch(() => []);
 let log;
-for (let run = 1; run <= runs; run++) {
+// Sends the steps, and returns whether they gave the recorded result. A command starts after those that before(command) lists.
+async function play(list, before) {
   watchdog.refresh();
-  for (const sql of setup) await ask(sql);
-  const pending = {}, refused = new Set(), differing = new Set();
   log = [];
-  for (const { session, command, sql, rows, isUndone } of steps) {
-    pending[session] = Promise.resolve(pending[session]).then(async () => {
-      if (refused.has(command)) return;
-      try {
-        const reply = await sessions[session](sql);
-        log.push(session + ': ' + sql + (rows ? ' -> ' + show(reply) : ''));
-        if (rows && show(reply) !== show(rows)) differing.add(command);
-        if (sql === 'ROLLBACK') refused.add(command);
-      } catch (error) {
-        log.push(session + ': ' + sql + ' -> ' + error.message);
-        if (isUndone) return;
-        refused.add(command);
-        await sessions[session]('ROLLBACK').catch(() => {});
-      }
-    });
+  for (const sql of setup) await sessions.main(sql).catch((error) => log.push(sql + ' -> ' + error.message));
+  const ended = commands.map(() => Promise.withResolvers()), pending = {};
+  const refused = new Set(refusals.filter((command) => !list.some((step) => step.command === command)));
+  let isSame = true;
+  async function send({ session, command, sql, rows, isUndone }) {
+    await Promise.all(before(command).map((earlier) => ended[earlier].promise));
+    if (refused.has(command)) return;
+    try {
+      const reply = await sessions[session](sql);
+      log.push(session + ': ' + sql + (rows ? ' -> ' + show(reply) : ''));
+      isSame &&= !rows || show(reply) === show(rows);
+      if (sql === 'ROLLBACK') refused.add(command);
+    } catch (error) {
+      log.push(session + ': ' + sql + ' -> ' + error.message);
+      if (sql.startsWith('BEGIN') && !refusals.includes(command)) undecided(log.join('\n'));
+      if (isUndone) return;
+      refused.add(command);
+      await sessions[session]('ROLLBACK').catch(() => {});
+    }
+  }
+  for (const step of list) {
+    const sending = (pending[step.session] = Promise.resolve(pending[step.session]).then(() => send(step)));
+    if (step === list.findLast(({ command }) => command === step.command)) ended[step.command].resolve(sending);
     // A statement that takes longer is probably waiting for a lock of another session.
     await Promise.race([Promise.all(Object.values(pending)), new Promise((resolve) => setTimeout(resolve, 200))]);
   }
   await Promise.all(Object.values(pending));
-  if (refused.size === commandCount && refusals.length < commandCount) undecided(log.join('\n'));
-  let isSame = differing.size === 0 && refused.size === refusals.length && refusals.every((one) => refused.has(one));
+  if (list === steps && refused.size === commands.length && refusals.length < commands.length) undecided(log.join('\n'));
   for (const { sql, rows } of scans) {
-    const reply = show(await ask(sql));
+    // The setup may have only one of the tables.
+    const reply = show(await sessions.main(sql).catch((error) => (rows.length === 0 ? [] : undecided([...log, error.message].join('\n')))));
     log.push(sql + ' -> ' + reply);
     isSame &&= reply === show(rows);
   }
-  let hasBadLookup = false;
+  return isSame && refused.size === refusals.length && refusals.every((one) => refused.has(one));
+}
+async function hasBadLookup() {
   for (const { sql, count } of lookups) {
     const { length } = await sessions.main(sql);
-    log.push(sql + ' -> ' + length + ' rows, of the ' + count + ' that the scan has');
-    hasBadLookup ||= length !== count;
+    if (length !== count) return log.push(sql + ' -> ' + length + ' rows, but the scan has ' + count);
   }
-  if (isSame && (lookups.length === 0 || hasBadLookup)) found('Run ' + run + ' had the result of the original run:', ...log);
 }
-console.log(log.join('\n'));`;
+let isExplained = false;
+for (const order of orders) {
+  const list = order.flatMap((command) => steps.filter((step) => step.command === command));
+  isExplained ||= await play(list, (command) => order.slice(0, order.indexOf(command)));
+}
+for (let run = 1; run <= runs && !isExplained; run++)
+  if ((await play(steps, (command) => commands[command].after)) && (lookups.length === 0 || (await hasBadLookup())))
+    found('Run ' + run + ' had the result of the original run:', ...log);
+console.log([isExplained ? 'A serial order gives the result of the original run:' : 'The last run:', ...log].join('\n'));
+if (doubt) undecided(doubt);`;
 
 const parseReplies = (reply: Reply): readonly unknown[] =>
   'value' in reply ? (JSON.parse(reply.value) as readonly unknown[]) : [];
 
 function listConstants({ race, result, model, options }: RaceFailure<RacingSql>, dialect: RaceDialect) {
+  const precedes = findPrecedence(race, result, model);
   const commands = race.sessions.flat();
   const owners = listOwners(race);
   const steps = commands.flatMap((own, command) => {
@@ -89,7 +107,10 @@ function listConstants({ race, result, model, options }: RaceFailure<RacingSql>,
     optionalSettings: dialect.shortLockWaits ?? [],
     setup: [...dropStatements, ...race.setup.flatMap((own) => own.steps.map(({ sql }) => sql))],
     steps: steps.toSorted((one, other) => one.position - other.position).map(({ step }) => step),
-    commandCount: commands.length,
+    commands: commands.map((_, later) => ({
+      after: [...commands.keys()].filter((earlier) => precedes(earlier, later)),
+    })),
+    orders: result.problem === undefined ? listOrders(result, precedes) : [],
     refusals,
     scans: listScans(dump),
     lookups: (needsLookups ? listLookups(dump) : []).map(({ condition, length }) => ({
@@ -103,9 +124,16 @@ function listConstants({ race, result, model, options }: RaceFailure<RacingSql>,
 export function writeRaceScript(failure: RaceFailure<RacingSql>, dialect: RacingDialect): string {
   const { races } = dialect;
   const { nodes, options, starts } = failure;
-  const { connect, doubt } = races.driver(options);
+  const { connect, doubt } = races.driver(
+    failure.race.sessions.flat().flatMap(({ steps }) => steps.map(({ sql }) => sql)),
+  );
+  // The history does not say which level the engine used for a weak claim.
+  const isLevelUnknown = failure.model === 'constraints' && options['level'] === 'auto';
   const judge = defineNodeJudge({
-    constants: listConstants(failure, races),
+    constants: {
+      ...listConstants(failure, races),
+      doubt: doubt ?? (isLevelUnknown && 'The original run may have used a stronger isolation level.'),
+    },
     program: `${connect}\n${program}`,
     runs: 10,
   });
@@ -120,7 +148,7 @@ export function writeRaceScript(failure: RaceFailure<RacingSql>, dialect: Racing
       lastCheck: 'judge_race',
       rules: ['race'],
       software: dialect.shell.software,
-      doubt,
+      doubt: undefined,
       formatStep: () => undefined,
     },
   );
