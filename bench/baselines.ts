@@ -1,5 +1,5 @@
 /**
- * Throughput per CPU second: the baseline, measured on the machine in docs/reference/benchmarks.md, and the project's target. If
+ * Throughput per CPU second: the baseline, measured on the machine in bench/README.md, and the project's target. If
  * a change improves a figure, commit the new baseline.
  */
 export const baselines: {

@@ -1,6 +1,6 @@
 /**
  * `npm run bench`: measures throughput and compares it with the baselines and targets. The comparison uses CPU time,
- * which depends less on the load of the machine than wall-clock time does. Results are in docs/reference/benchmarks.md.
+ * which depends less on the load of the machine than wall-clock time does. Results are in bench/README.md.
  */
 import { baselines } from './baselines.ts';
 import { clientFigure, driverFigure } from './driver.ts';

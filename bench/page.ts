@@ -1,7 +1,7 @@
 /**
  * `npm run bench:page`: measures the size of the HTML report for a run of 300,000 operations, and how long Chromium
  * (`/usr/bin/chromium`, or `$CHROMIUM`) takes to open it. The report must stay below 3 MB and open within 2 seconds.
- * Results are in docs/reference/benchmarks.md.
+ * Results are in bench/README.md.
  */
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';

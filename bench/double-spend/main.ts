@@ -52,6 +52,6 @@ ${rows.map(formatRow).join('\n')}
 
 The Wilson intervals have a joint confidence of 95% (Bonferroni). Of the ${rows.length} intervals, ${countInside('exact')} contain the exact probability, and ${countInside('nakamoto')} contain Nakamoto's.
 `;
-writeFileSync('docs/explanation/double-spend.md', page);
+writeFileSync('systems/ledger/double-spend.md', page);
 writeFileSync('docs/pictures/double-spend.png', drawPlot(rows));
 if (countInside('exact') < rows.length) process.exitCode = 1;

@@ -1,7 +1,7 @@
 /**
  * `npm run bench:rafts`: measures how quickly `harness explore --bin` finds realistic bugs in three Raft programs. A seed
  * that the correct program also fails is a false positive: it does not count, and the exit code is 1. Needs Linux, Go
- * and Python. The method is in docs/reference/benchmarks.md.
+ * and Python. The method is in bench/README.md.
  */
 import { appendFileSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -1,7 +1,7 @@
 /**
  * `npm run bench:search`: measures how many realistic bugs `explore` finds, and how quickly. Applies each mutation to
  * its system and searches until a seed fails or the CPU budget is spent. A seed that also fails without the mutation is
- * a false positive: it does not count, and the exit code is 1. Results are in docs/reference/benchmarks.md.
+ * a false positive: it does not count, and the exit code is 1. Results are in bench/README.md.
  *
  * These ideas were tried with `--search bursts` and found no more bugs:
  * - Replaying a run up to a state that no earlier run had reached, and continuing with new random numbers.

@@ -87,7 +87,7 @@ const text = formatShrinking(measured, {
 });
 process.stdout.write(`\n${text}\n`);
 if (measured.length === targets.length) {
-  const path = join(root, 'docs/reference/track-record.md');
+  const path = join(root, 'systems/track-record.md');
   const systems = [...new Set(plantedBugs().map(({ system }) => system))];
   writeFileSync(path, recordPage(readFileSync(path, 'utf8'), [{ system: shrinkingSection, text }], systems));
 }

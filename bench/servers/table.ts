@@ -1,6 +1,6 @@
 /**
  * `npm run bench:repeats`: runs `harness doctor --system` for every built-in store, and generates
- * docs/reference/simulated-stores.md. All stores must be installed.
+ * systems/stores/simulation.md. All stores must be installed.
  */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -50,4 +50,4 @@ const page = [
   'Each row is the result of `./bin/harness doctor --system STORE`, which runs the store twice with the same seed and `--nemesis all`, and compares every step. The cost is that of one run, including startup and recovery. Other versions may behave differently, so run the command on your machine.',
   markdownTable(rows).join('\n'),
 ];
-writeFileSync(join(root, 'docs/reference/simulated-stores.md'), `${page.join('\n\n')}\n`);
+writeFileSync(join(root, 'systems/stores/simulation.md'), `${page.join('\n\n')}\n`);

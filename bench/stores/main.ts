@@ -1,5 +1,5 @@
 /**
- * `npm run bench:stores -- --output docs/reference/real-stores.md`: reproduces the known behavior of real stores in
+ * `npm run bench:stores -- --output systems/stores/README.md`: reproduces the known behavior of real stores in
  * containers, and generates that page. Exits with 1 if a verdict is unexpected, a case cannot start, or every case is
  * skipped. A case is skipped only if the machine cannot inject its fault, such as a power loss without root.
  *

@@ -1,4 +1,4 @@
-/** Generates docs/reference/real-stores.md from the results of all stores. */
+/** Generates systems/stores/README.md from the results of all stores. */
 import { formatDuration } from '../../src/core/time-format.ts';
 import { formatCount, formatPercent } from '../../src/core/format.ts';
 import { markdownTable } from '../../src/campaigns/measure/markdown-table.ts';

@@ -2,7 +2,7 @@
 // here in `blobs`. The registers are therefore linearizable as long as every acknowledged blob can be read.
 //
 // `survives` keeps its default, 'power', because the writes use `fsync=true`, which SeaweedFS's source calls durable. The
-// server does not sync its index, though, so a power loss can hide blobs until `weed fix` is run (see docs/reference/real-bugs.md).
+// server does not sync its index, though, so a power loss can hide blobs until `weed fix` is run (see bench/real-bugs.md).
 // To leave out those failures, and with them all failed syncs, add `survives: 'kill'`.
 import { randomBytes } from 'node:crypto';
 import { connect } from 'node:http2';

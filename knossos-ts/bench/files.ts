@@ -1,7 +1,7 @@
 /**
  * `npm run bench:files -- [TABLE ...]`: times the command line from a file to its verdict, alternating with a program
  * that only calls `JSON.parse` on each line. Prints the median CPU times, the median ratio of the pairs, and the peak
- * memory of all runs. A wrong verdict aborts the benchmark. Results are in the repository's docs/reference/benchmarks.md.
+ * memory of all runs. A wrong verdict aborts the benchmark. Results are in the repository's bench/README.md.
  */
 import { spawnSync } from 'node:child_process';
 import { closeSync, mkdtempSync, openSync, rmSync, statSync, truncateSync, writeSync } from 'node:fs';

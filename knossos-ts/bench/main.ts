@@ -1,6 +1,6 @@
 /**
  * `npm run bench:checkers -- [CELL ...]`: runs the cells of cells.ts, each in its own process. `--here CELL` runs one
- * cell in this process. Results are in the repository's docs/reference/benchmarks.md.
+ * cell in this process. Results are in the repository's bench/README.md.
  */
 import { spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';

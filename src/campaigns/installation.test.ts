@@ -38,8 +38,8 @@ test('links to the manual are relative to the current folder', () => {
   expect(resolveDocLinks(text, store, folder)).toBe(
     'one part; needs --seed (node_modules/harness-ts/docs/guides/ci.md)',
   );
-  expect(resolveDocLinks('updates docs/reference/consistency.md if it exists', store, folder)).toMatchInlineSnapshot(
-    `"updates docs/reference/consistency.md if it exists"`,
+  expect(resolveDocLinks('updates systems/consistency.md if it exists', store, folder)).toMatchInlineSnapshot(
+    `"updates systems/consistency.md if it exists"`,
   );
 });
 

@@ -167,7 +167,7 @@ export const listFlags: Flags = {
     "with --claims: also measure them in simulation (about a minute); in a checkout, updates the manual's table",
   ),
   cap: toggle(
-    'measure every system under the same partition, and its latency without one; in a checkout, updates docs/explanation/cap.md',
+    'measure every system under the same partition, and its latency without one; in a checkout, updates systems/cap.md',
   ),
   seed: withValue('N', 'with --measured or --cap: random seed (default 1)'),
   output: withPath('FILE', 'with --measured or --cap: write the page to this file'),

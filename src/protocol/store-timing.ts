@@ -1,6 +1,6 @@
 /**
  * How slow a store is, and every deadline that follows from that. Each deadline has a floor that suits a fast store, and
- * grows with the times that a run measures or the user gives. docs/reference/timing.md describes the same rules.
+ * grows with the times that a run measures or the user gives. docs/reference/store-reference.md describes the same rules.
  */
 import { type Duration, nanoseconds, seconds } from '../core/time.ts';
 

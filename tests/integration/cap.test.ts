@@ -1,4 +1,4 @@
-/** Tests the measurements behind docs/explanation/cap.md, and the committed page against the registry. */
+/** Tests the measurements behind systems/cap.md, and the committed page against the registry. */
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { catalogue } from '../../src/catalogue/built-in.ts';
@@ -15,8 +15,8 @@ const rowsOf = (page: string): readonly (readonly string[])[] =>
     .filter((line) => line.startsWith('| ') && !line.startsWith('| -'))
     .map((line) => line.split(/ *\| */).slice(1, -1));
 
-it('docs/explanation/cap.md has every key-value system in both tables; update it with ./bin/harness list --cap', () => {
-  const rows = rowsOf(readFileSync(new URL('../../docs/explanation/cap.md', import.meta.url), 'utf8'));
+it('systems/cap.md has every key-value system in both tables; update it with ./bin/harness list --cap', () => {
+  const rows = rowsOf(readFileSync(new URL('../../systems/cap.md', import.meta.url), 'utf8'));
   const registers = Object.keys(systems).filter((name) => systems[name]?.operations.includes('write'));
   const missing = registers.filter((name) => rows.filter(([first]) => first === name).length !== 2);
   expect(missing).toEqual([]);

@@ -172,13 +172,13 @@ describe('harness bugs', () => {
 
   it('does not update the track record with partial results, and discards results from different code', async () => {
     mkdirSync(project.path('docs/reference'), { recursive: true });
-    writeFileSync(project.path('docs/reference/track-record.md'), 'precious');
+    writeFileSync(project.path('systems/track-record.md'), 'precious');
     const words = '--bug no-fsync --campaigns 1 --control-runs 2 --seed 1 --store part';
     const { err } = await bugs(words);
     expect(err).toContain(
-      'docs/reference/track-record.md was not updated for raft. An update needs all bugs of the system, 5 campaigns of 120 s each',
+      'systems/track-record.md was not updated for raft. An update needs all bugs of the system, 5 campaigns of 120 s each',
     );
-    expect(readFileSync(project.path('docs/reference/track-record.md'), 'utf8')).toBe('precious');
+    expect(readFileSync(project.path('systems/track-record.md'), 'utf8')).toBe('precious');
 
     const path = project.path('part/bugs/scoreboard.json');
     const board = readFileSync(path, 'utf8').replace(/"code": "\w+"/, '"code": "0123456789abcdef"');

@@ -1,4 +1,4 @@
-/** Generates docs/reference/fault-support.md by planning a run for each fault, environment and kind of node. */
+/** Generates docs/reference/commands.md by planning a run for each fault, environment and kind of node. */
 import { markdownTable } from '../../src/campaigns/measure/markdown-table.ts';
 import { catalogue, programCatalogue } from '../../src/catalogue/built-in.ts';
 import { UsageError } from '../../src/core/errors.ts';

@@ -73,7 +73,7 @@ export const withSystemTables = (readme: string, { name, options, bugs }: System
 
 /** Returns the page of the reference systems with its table brought up to date. */
 export const withSystemList = (readme: string): string =>
-  withTables('docs/reference/systems.md', readme, [
+  withTables('systems/README.md', readme, [
     rows(['`--system`', 'Design and default guarantee'], systems, ({ name, summary }) => [
       `[${code(name)}](../../systems/${name}/README.md)`,
       summary,
@@ -112,7 +112,7 @@ function exemptionTable(rules: typeof givenRules, impossible: readonly Exemption
 
 /** Returns the page of the rules of recovery with its tables brought up to date. */
 export const withRecoveryTables = (page: string): string =>
-  withTables('docs/reference/recovery.md', page, [
+  withTables('docs/reference/verdicts.md', page, [
     '### With a recovery time',
     exemptionTable(givenRules, ['real-time', 'no-recovery-time']),
     '### Without a recovery time',

@@ -19,15 +19,15 @@ it('docs/reference/commands.md is up to date', async () => {
   ).toMatchFileSnapshot(join(root, 'docs/reference/commands.md'));
 });
 
-it('docs/reference/fault-support.md is up to date', async () => {
+it('docs/reference/commands.md is up to date', async () => {
   await expect(faultSupportPage(), `The page is stale. Regenerate it with: ${regenerateCommand}`).toMatchFileSnapshot(
-    join(root, 'docs/reference/fault-support.md'),
+    join(root, 'docs/reference/commands.md'),
   );
 });
 
 it.each([
-  ['docs/reference/systems.md', withSystemList],
-  ['docs/reference/recovery.md', withRecoveryTables],
+  ['systems/README.md', withSystemList],
+  ['docs/reference/verdicts.md', withRecoveryTables],
 ])('the tables in %s are up to date', async (page, withTables) => {
   const path = join(root, page);
   await expect(

@@ -1,4 +1,4 @@
-/** Runs every command of docs/explanation/lessons.md. */
+/** Runs every command of systems/lessons.md. */
 import { describe, expect, it } from 'vitest';
 import { lessons, runLesson } from './lessons.ts';
 

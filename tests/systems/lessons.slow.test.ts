@@ -1,4 +1,4 @@
-/** Checks the form of every lesson in docs/explanation/lessons.md, and runs the first lesson. The extended test runs all of them. */
+/** Checks the form of every lesson in systems/lessons.md, and runs the first lesson. The extended test runs all of them. */
 import { expect, it } from 'vitest';
 import { lessons, runLesson } from './lessons.ts';
 

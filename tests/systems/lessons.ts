@@ -1,5 +1,5 @@
 /**
- * Reads the commands of docs/explanation/lessons.md. The paragraph that starts with "Exits N" describes a lesson's command, and one
+ * Reads the commands of systems/lessons.md. The paragraph that starts with "Exits N" describes a lesson's command, and one
  * that starts with "With `FLAGS`, it exits N" or "Without `FLAGS`, it exits N" describes a variation. Everything that
  * such a paragraph quotes must be in the text of the run's report.
  */
@@ -12,7 +12,7 @@ interface Run {
   readonly quotes: readonly string[];
 }
 
-const page = readFileSync(new URL('../../docs/explanation/lessons.md', import.meta.url), 'utf8');
+const page = readFileSync(new URL('../../systems/lessons.md', import.meta.url), 'utf8');
 
 export const lessons = page
   .split(/^### /m)

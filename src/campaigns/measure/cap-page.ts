@@ -1,4 +1,4 @@
-/** Generates docs/explanation/cap.md. Every statement about a system is derived from its measurements. */
+/** Generates systems/cap.md. Every statement about a system is derived from its measurements. */
 import { formatCount, formatPercentFloor } from '../../core/format.ts';
 import { inMilliseconds } from '../../core/time.ts';
 import type { ServedCounts } from '../../run/facts/availability.ts';

@@ -1,4 +1,4 @@
-/** Generates docs/reference/consistency.md, which compares the claims of each option set with measurements. */
+/** Generates systems/consistency.md, which compares the claims of each option set with measurements. */
 import { formatPercentFloor } from '../../core/format.ts';
 import { inSeconds } from '../../core/time.ts';
 import type { Availability, ServedCounts } from '../../run/facts/availability.ts';

@@ -1,5 +1,5 @@
 /**
- * Scores each planted bug, and generates docs/reference/track-record.md from the scores. Each system has its own
+ * Scores each planted bug, and generates systems/track-record.md from the scores. Each system has its own
  * section with the hash of the measured code. A scoreboard replaces only the sections of the systems that it measured,
  * so a change to one system does not require hours of measuring all the others.
  */

@@ -56,7 +56,7 @@ import { currentSystemName } from '../../core/options/aliases.ts';
  * The path of the project's track record. The page is updated only if it already exists and the scoreboard ran with at
  * least the default effort.
  */
-const trackRecordPath = 'docs/reference/track-record.md';
+const trackRecordPath = 'systems/track-record.md';
 
 function parseFilter(flags: FlagValues): BugFilter {
   // Only built-in systems have planted bugs, so the configuration is not loaded.

@@ -6,7 +6,7 @@ import { listOptionSets } from '../../campaigns/measure/measure.ts';
 import { catalogue } from '../../catalogue/built-in.ts';
 import { listCommand } from './list.ts';
 
-const page = readFileSync(new URL('../../../docs/reference/consistency.md', import.meta.url), 'utf8');
+const page = readFileSync(new URL('../../../systems/consistency.md', import.meta.url), 'utf8');
 
 /** Returns the system and options of each table row. */
 const rowsOf = (lines: readonly string[]): readonly string[] =>
@@ -20,7 +20,7 @@ const rowsOf = (lines: readonly string[]): readonly string[] =>
         .join(' '),
     );
 
-describe('docs/reference/consistency.md', () => {
+describe('systems/consistency.md', () => {
   it('shows the current claims; update it with ./bin/harness list --claims --measured', () => {
     const [, promises = ''] = page.split('## Claims');
     const table = promises

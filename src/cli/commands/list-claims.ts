@@ -25,7 +25,7 @@ const defaultSeed = 1;
 
 const measuredClaims: MeasuredPage<Measurement> = {
   flags: '--claims --measured',
-  path: 'docs/reference/consistency.md',
+  path: 'systems/consistency.md',
   measure,
   format: consistencyPage,
 };
@@ -54,7 +54,7 @@ export function listCap(flags: FlagValues, terminal: Terminal): Promise<number> 
   if (other !== undefined)
     throw new UsageError(`--cap measures all systems on its own. Remove either ${other} or --cap.`);
   return publish(
-    { flags: '--cap', path: 'docs/explanation/cap.md', measure: measureCap, format: capPage },
+    { flags: '--cap', path: 'systems/cap.md', measure: measureCap, format: capPage },
     flags,
     terminal,
   );

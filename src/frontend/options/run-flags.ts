@@ -86,7 +86,7 @@ const lab = {
   lab: withReader(
     asName<'6.5840'>,
     'COURSE',
-    "build and test a solution of MIT's Raft labs: --lab 6.5840 path/to/src (docs/reference/program-reference.md)",
+    "build and test a solution of MIT's Raft labs: --lab 6.5840 path/to/src (docs/guides/node-programs.md)",
   ),
   solution: withPath('DIR', 'with --lab: the src folder, which may also be given without this flag (default .)'),
 };
@@ -99,7 +99,7 @@ const network = withReader(
   asSettings((given, flag) => splitNetwork(asText(given, flag))),
   'PROFILE',
   'network conditions of the simulation or of node programs, as in delay=100 or delay=1-20,loss=0.01. Probabilities: loss, repair-loss, duplicate, slow, hold, stale, late-duplicate, late-request, replay. ' +
-    'Milliseconds: delay, client, exponential, late-init, slow-max, hold-max, stale-max, late-duplicate-max, late-request-max, replay-max-age (docs/explanation/simulation.md)',
+    'Milliseconds: delay, client, exponential, late-init, slow-max, hold-max, stale-max, late-duplicate-max, late-request-max, replay-max-age (docs/guides/searching.md)',
 );
 export const availability: Flag<'total' | number> = withReader(
   asAvailability,
@@ -143,7 +143,7 @@ const timeouts = {
 const timing = withReader(
   asTiming,
   'TIMES',
-  'how slow a store is, as in start=40s,latency=50ms,failover=30s,restart=20s; timeouts, faults and the time limit follow (default: measured, see docs/reference/timing.md)',
+  'how slow a store is, as in start=40s,latency=50ms,failover=30s,restart=20s; timeouts, faults and the time limit follow (default: measured, see docs/reference/store-reference.md)',
 );
 
 const recoveryTime = withTime(
@@ -172,7 +172,7 @@ const faultTiming = {
     asFaultPattern,
     'PATTERN',
     'timing of faults: long; bursts of short faults, mostly at the leader; churn, which keeps only a bare majority working; in simulation, failovers, which plays scenarios around changes of leader, or recoveries, which plays those that need no election; or, on real nodes, mixed (default long; on real nodes with --nemesis all, churn if the time limit allows). ' +
-      "Settings follow, as in churn,timeout=1s,changes=40: timeout is the system's longest timeout; in simulation, changes limits the quorum changes, and profile aims them (docs/explanation/simulation.md)",
+      "Settings follow, as in churn,timeout=1s,changes=40: timeout is the system's longest timeout; in simulation, changes limits the quorum changes, and profile aims them (docs/guides/searching.md)",
   ),
   liveness: toggle('at the end, keep some nodes healthy, fail the others permanently, and require progress'),
   'recovery-time': recoveryTime,
