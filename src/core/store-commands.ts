@@ -202,6 +202,8 @@ export type DumpRequest = {
   readonly event?: 'quiet' | 'failover' | 'restart' | number;
   /** If `event` is a number, the clients send commands for this long before the fault starts, so that it can cut one off. */
   readonly lead?: number;
+  /** If `event` is a number, how long the fault lasts. By default, it lasts a random time of up to half of `event`. */
+  readonly holdsFor?: number;
   /** Asks for the same fault as the last `event` that was a number. */
   readonly repeats?: boolean;
 };

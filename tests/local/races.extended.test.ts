@@ -68,7 +68,7 @@ it.each([
 it('a node that serves reads after it has been cut off is found', async () => {
   const store = readFileSync(new URL('../fixtures/replicated-balances.mjs.txt', import.meta.url), 'utf8');
   using project = new ApiProject({ 'store.mjs': store });
-  const flags = '--env local --nemesis partition+stop --set mistake=stale-read,races=1,rounds=30';
+  const flags = '--env local --nemesis partition+stop --set mistake=stale-read,races=1,rounds=60';
   const result = await harness(project, 'test', './store.mjs', flags);
   expect(result).toMatchObject({ code: 1, out: expect.stringContaining('no serial order during a fault') });
 });

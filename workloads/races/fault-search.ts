@@ -1,6 +1,6 @@
 /**
- * Generates the calls for one race during a fault. Its serial runs come first. If a result is unexplained, the same race and
- * the same fault are repeated. `faulty-races.ts` judges the results.
+ * Generates the calls that run races during faults. The serial runs of a race come first. If a result is unexplained, the same
+ * race and the same fault are repeated. `faulty-races.ts` judges the results.
  */
 import {
   type FaultPlan,
@@ -24,26 +24,35 @@ export interface FaultSearchPlan {
   readonly hasFailed?: (() => boolean) | undefined;
 }
 
+const faultsPerRound = 4;
 /** Each order of each subset of the commands must run before the fault, so a race gets at most this many. */
 const maxCommands = 3;
 /** How many further faults a suspect race gets. */
 const maxRepeats = 40;
 /** How often each order runs before the first fault, and how often at most after an unexplained result. */
 const orderRuns = { first: 2, max: 2000 };
-/** The seconds of load that come with a fault. The fault lasts up to half of them, and the race repeats for the fraction `racing`. */
-const load = { min: 0.2, max: 6, racing: 0.6 };
+/**
+ * The seconds for which a race repeats after its fault has started. The fault lasts up to half of that time. A race that waits
+ * for a failover needs longer, and its fault lasts for the fraction `failover.held` of it.
+ */
+const load = { min: 0.2, max: 3 };
+const failover = { min: 2, max: 8, held: 0.8 };
 /** The seconds for which a race runs before its fault. */
 const lead = { min: 0.05, max: 0.25 };
 /** The upper limit of `FaultPlan.dataTimeoutMs`. */
 const maxDataTimeout = seconds(20);
-/** The probabilities that a race on several nodes starts only during its fault, and that it then reads on all of them. */
-const probabilities = { wait: 0.6, readEverywhere: 0.7 };
+/** The probabilities that a race on several nodes only reads on all of them, and that any other race waits for a failover. */
+const probabilities = { readEverywhere: 0.5, wait: 0.4 };
 
-interface Attempt {
+interface Prepared {
   readonly race: Race;
   /** The record of the stage `orders`. */
   readonly orders: RaceRecord;
-  /** In seconds, like `wait`. */
+  readonly readsEverywhere: boolean;
+}
+
+/** All times are in seconds. */
+interface Timing {
   readonly loadTime: number;
   /** If set, the race starts only this long after the fault, when another node may have taken over. */
   readonly wait: number | undefined;
@@ -58,16 +67,22 @@ function fitToFault({ setup, sessions }: Race, model: RaceModel): Race {
   return { setup, sessions: model === 'linearizable' || model === 'serializable' ? kept : [kept.flat()] };
 }
 
-/** Picks a command that has changed nothing, and returns a race in which every session sends it. That reveals a stale node. */
+/**
+ * Returns a race in which every session sends the same read, which reveals a node that has missed the setup. The commands
+ * that have changed the data join the setup. Returns undefined if there is no read, or no data for it to miss.
+ */
 function readEverywhere(race: Race, { serialRuns }: RaceRecord, nodeCount: number): Race | undefined {
   const findRun = indexRuns(serialRuns);
   const initial = findRun({ order: [] })?.data ?? {};
-  const read = race.sessions.flat().find((_, index) => {
-    const { replies: [reply = {}] = [], data } = findRun({ order: [index] }) ?? {};
-    return 'value' in reply && listChanges(initial, data ?? {}).length === 0;
-  });
-  const sessions = Array.from({ length: Math.min(nodeCount, maxCommands) }, () => [read ?? null]);
-  return read === undefined ? undefined : { setup: race.setup, sessions };
+  const commands = race.sessions.flat();
+  const isWrite = (index: number): boolean => listChanges(initial, findRun({ order: [index] })?.data ?? {}).length > 0;
+  const read = commands.find(
+    (_, index) => !isWrite(index) && 'value' in (findRun({ order: [index] })?.replies[0] ?? {}),
+  );
+  const writes = commands.filter((_, index) => isWrite(index));
+  if (read === undefined || (writes.length === 0 && Object.keys(initial).length === 0)) return undefined;
+  const sessions = Array.from({ length: Math.min(nodeCount, maxCommands) }, () => [read]);
+  return { setup: [...race.setup, ...writes], sessions };
 }
 
 export class FaultSearch {
@@ -81,43 +96,71 @@ export class FaultSearch {
     this.#random = random;
   }
 
-  /** Returns whether the run can go on. If the race cannot be judged during a fault, the fault comes while no command runs. */
-  *play(drawn: Race | undefined): Steps<boolean> {
-    const calls = this.#calls;
-    const attempt = drawn === undefined || drawn.skipsOrders === true ? 'unfit' : yield* this.#prepare(drawn);
-    if (attempt === 'ended') return false;
-    if (attempt === 'unfit') return (yield* calls.dump({ event: 'quiet' })) && (yield* calls.dump({}));
+  /**
+   * Asks for `faultsPerRound` faults, and returns whether the run can go on. On several nodes, they all get the same race,
+   * because its serial runs take longer than a fault.
+   */
+  *play(draw: () => Race | undefined): Steps<boolean> {
+    const faultsPerRace = this.#plan.nodeCount === 1 ? 1 : faultsPerRound;
+    for (let count = 0; count < faultsPerRound; count += faultsPerRace) {
+      const drawn = draw();
+      const prepared = drawn === undefined || drawn.skipsOrders === true ? 'unfit' : yield* this.#prepare(drawn);
+      if (prepared === 'ended') return false;
+      const steps =
+        prepared === 'unfit' ? this.#injectWhileIdle(faultsPerRace) : this.#examine(prepared, faultsPerRace);
+      if (!(yield* steps)) return false;
+    }
+    return true;
+  }
+
+  /** The race cannot be judged during a fault, so the faults come while no command runs. */
+  *#injectWhileIdle(faults: number): Steps<boolean> {
+    for (let count = 0; count < faults; count++)
+      if (!((yield* this.#calls.dump({ event: 'quiet' })) && (yield* this.#calls.dump({})))) return false;
+    return true;
+  }
+
+  *#examine(prepared: Prepared, faults: number): Steps<boolean> {
     let hits = 0;
     let runs = 0;
-    for (let count = 0; count === 0 || (hits > 0 && hits < confirmation.faults && count <= maxRepeats); count++) {
-      const record = yield* this.#raceDuringFault(attempt, count > 0);
-      if (record === undefined) return false;
-      hits += ruleOnRace(attempt.race, record).hits;
-      runs += record.runs;
+    for (let fault = 0; fault < faults && hits === 0; fault++) {
+      const timing = this.#drawTiming(prepared);
+      for (let count = 0; count === 0 || (hits > 0 && hits < confirmation.faults && count <= maxRepeats); count++) {
+        const record = yield* this.#raceDuringFault(prepared, timing, count > 0);
+        if (record === undefined) return false;
+        hits += ruleOnRace(prepared.race, record).hits;
+        runs += record.runs;
+      }
     }
     if (hits === 0) return true;
     // The serial runs get as many chances to vary as the race has had, up to a limit.
-    const control = yield* calls.race(
-      attempt.race,
-      'orders',
-      Math.min(orderRuns.max, Math.max(confirmation.runs, runs)),
-    );
+    const controlRuns = Math.min(orderRuns.max, Math.max(confirmation.runs, runs));
+    const control = yield* this.#calls.race(prepared.race, 'orders', controlRuns);
     return control !== undefined && this.#plan.hasFailed?.() !== true;
   }
 
-  *#prepare(drawn: Race): Steps<Attempt | 'unfit' | 'ended'> {
+  *#prepare(drawn: Race): Steps<Prepared | 'unfit' | 'ended'> {
     const { nodeCount } = this.#plan;
-    const random = this.#random;
-    // A single node has no failover to wait for.
-    const loadTime = nodeCount === 1 ? load.min : logUniform(load.min, load.max, random);
-    const wait = nodeCount > 1 && random.chance(probabilities.wait) ? (random.unit() * loadTime) / 4 : undefined;
     const usual = fitToFault(drawn, this.#calls.model);
     const first = yield* this.#runOrders(usual);
     if (typeof first === 'string') return first;
-    const isReading = wait !== undefined && usual.sessions.length > 1 && random.chance(probabilities.readEverywhere);
-    const race = (isReading ? readEverywhere(usual, first, nodeCount) : undefined) ?? usual;
-    const orders = race === usual ? first : yield* this.#runOrders(race);
-    return typeof orders === 'string' ? orders : { race, orders, loadTime, wait, firstNode: random.below(nodeCount) };
+    const isReading = nodeCount > 1 && usual.sessions.length > 1 && this.#random.chance(probabilities.readEverywhere);
+    const race = isReading ? readEverywhere(usual, first, nodeCount) : undefined;
+    if (race === undefined) return { race: usual, orders: first, readsEverywhere: false };
+    const orders = yield* this.#runOrders(race);
+    return typeof orders === 'string' ? orders : { race, orders, readsEverywhere: true };
+  }
+
+  #drawTiming({ readsEverywhere }: Prepared): Timing {
+    const { nodeCount } = this.#plan;
+    const random = this.#random;
+    // A single node has no failover to wait for.
+    if (nodeCount === 1) return { loadTime: load.min, wait: undefined, firstNode: 0 };
+    const waits = readsEverywhere || random.chance(probabilities.wait);
+    const { min, max } = waits ? failover : load;
+    const loadTime = logUniform(min, max, random);
+    const wait = waits ? logUniform(loadTime / 10, loadTime / 2, random) : undefined;
+    return { loadTime, wait, firstNode: random.below(nodeCount) };
   }
 
   *#runOrders(race: Race): Steps<RaceRecord | 'unfit' | 'ended'> {
@@ -130,16 +173,20 @@ export class FaultSearch {
 
   /** Returns undefined if the run must end. */
   *#raceDuringFault(
-    { race, orders, loadTime, wait, firstNode }: Attempt,
+    { race, orders }: Prepared,
+    { loadTime, wait, firstNode }: Timing,
     repeats: boolean,
   ): Steps<RaceRecord | undefined> {
     const { dump, nodeCount } = this.#plan;
     const calls = this.#calls;
     const leadTime = logUniform(lead.min, lead.max, this.#random);
-    if (!(yield* calls.dump({ event: seconds(loadTime), lead: seconds(leadTime), repeats }))) return undefined;
+    const request = { event: seconds(loadTime), lead: seconds(leadTime), repeats };
+    const held = wait === undefined ? {} : { holdsFor: seconds(failover.held * loadTime) };
+    if (!(yield* calls.dump({ ...request, ...held }))) return undefined;
     const fault: FaultPlan = {
       startsAfterMs: wait === undefined ? 0 : Math.round(1000 * (leadTime + wait)),
-      endsAfterMs: Math.round(1000 * (leadTime + load.racing * loadTime)),
+      // By then the scheduler has paused the clients until the fault has healed, so the next race cannot meet it.
+      endsAfterMs: Math.round(1000 * (leadTime + loadTime)),
       dataTimeoutMs: Math.min(dump.within, maxDataTimeout) / 1e6,
       firstNode,
       setupReplies: orders.setupReplies ?? [],
@@ -147,8 +194,6 @@ export class FaultSearch {
     };
     const outcome = yield* calls.send({ ...calls.toCommand(race, 'fault', 1), fault });
     if (outcome.type === 'info') return undefined;
-    // Wait out the rest of the load. Only then do the clients pause for the healing, so an earlier race could meet the fault.
-    yield seconds((1 - load.racing) * loadTime);
     const { record = { ...orders, runs: 0 } } = (outcome.type === 'ok' ? outcome.value : {}) as Partial<RaceOutput>;
     const needsRestart = record.interruption === 'timeout' || (record.interruption !== undefined && nodeCount > 1);
     if (needsRestart && !(yield* calls.dump({ event: 'restart' }))) return undefined;

@@ -36,7 +36,6 @@ const runs = {
 /** The most smaller forms of one race that are tried. */
 const maxShrinkCalls = 80;
 const maxDraws = 100;
-const faultsPerRound = 4;
 
 export class RaceSearch {
   readonly #plan: SearchPlan;
@@ -62,8 +61,7 @@ export class RaceSearch {
         const race = this.#drawRace(draw);
         if (race !== undefined && !(yield* this.#examine(race))) return;
       }
-      for (let count = 0; count < (hasFaults ? faultsPerRound : 0); count++)
-        if (!(yield* faults.play(this.#drawRace(draw)))) return;
+      if (hasFaults && !(yield* faults.play(() => this.#drawRace(draw)))) return;
     }
   }
 

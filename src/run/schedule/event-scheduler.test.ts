@@ -90,3 +90,15 @@ it('a fault starts after its lead, and a repeated one is of the same kind', () =
   expect(faults.map(({ startAt }) => Math.floor(startAt / 1e9))).toEqual([62, 122, 182]);
   expect(new Set(faults.map(({ variant }) => variant)).size).toBe(1);
 });
+
+it('holds a fault under load for as long as the request says', () => {
+  const request = { event: seconds(10), holdsFor: seconds(8) };
+  const { faults } = run({
+    nemeses: [stop],
+    seed: 1,
+    waitsForWorkload: true,
+    stopAt: seconds(120),
+    completed: [{ at: seconds(60), f: 'readDump', key: '', result: 'read-ok', request }],
+  });
+  expect(faults.map(({ startAt, endAt }) => Math.round((endAt - startAt) / 1e9))).toEqual([8]);
+});

@@ -16,8 +16,15 @@ import { type NemesisSelection, callsAdmin } from './selection.ts';
 
 type Event = NonNullable<DumpRequest['event']>;
 
+interface Request {
+  readonly event: Event;
+  readonly lead: number;
+  readonly holdsFor: number | undefined;
+  readonly repeats: boolean;
+}
+
 type Stage = { readonly until: Instant } & (
-  | { readonly kind: 'inspecting'; readonly event: Event; readonly lead: number; readonly repeats: boolean }
+  | ({ readonly kind: 'inspecting' } & Request)
   | { readonly kind: 'leading'; readonly event: Event; readonly fault: Timed }
   | { readonly kind: 'loading' | 'resuming' }
 );
@@ -71,10 +78,10 @@ export class EventScheduler extends FaultScheduler<Stage> {
   }
 
   override onOperation(now: Instant, { request = {} }: CompletedOperation, effects: ScheduleEffects): void {
-    const { event, lead = 0, repeats = false } = request;
+    const { event, lead = 0, holdsFor, repeats = false } = request;
     if (event === undefined || this.isStopped || this.until !== null) return;
     this.#holdClients(now, effects);
-    this.stage = { kind: 'inspecting', event, lead, repeats, until: plus(now, this.context.inspectTimeout) };
+    this.stage = { kind: 'inspecting', event, lead, holdsFor, repeats, until: plus(now, this.context.inspectTimeout) };
     this.round.open(effects);
   }
 
@@ -90,10 +97,7 @@ export class EventScheduler extends FaultScheduler<Stage> {
     effects.pauseClients(now);
   }
 
-  #choose(
-    { event, repeats }: { readonly event: Event; readonly repeats: boolean },
-    view: NemesisView,
-  ): Timed | undefined {
+  #choose({ event, holdsFor, repeats }: Request, view: NemesisView): Timed | undefined {
     const last = this.#lastUnderLoad;
     if (repeats && last !== undefined) {
       // A failure may need the same nodes, or nodes in the same roles, which a failover has changed.
@@ -101,7 +105,7 @@ export class EventScheduler extends FaultScheduler<Stage> {
       return { ...last, planned: planned ?? last.planned };
     }
     const planned = this.#plan(event, view);
-    const fault = planned && { ...planned, duration: this.#drawDuration(event, planned.selection) };
+    const fault = planned && { ...planned, duration: this.#drawDuration(event, planned.selection, holdsFor) };
     if (hasLoad(event)) this.#lastUnderLoad = fault;
     // A restart is only the aftermath of another event.
     if (event !== 'restart') this.#loadSurplus += hasLoad(event) ? 1 : -1;
@@ -175,12 +179,12 @@ export class EventScheduler extends FaultScheduler<Stage> {
   }
 
   /**
-   * Returns how long to hold a fault. Under load, this is at most half of the load time, so that commands also arrive during
-   * the recovery.
+   * Returns how long to hold a fault. Under load, the default is at most half of the load time, so that commands also arrive
+   * during the recovery.
    */
-  #drawDuration(event: Event, selection: NemesisSelection): number {
+  #drawDuration(event: Event, selection: NemesisSelection, holdsFor: number | undefined): number {
     if (callsAdmin(selection)) return 0;
-    if (hasLoad(event)) return (this.random.unit() * event) / 2;
+    if (hasLoad(event)) return holdsFor ?? (this.random.unit() * event) / 2;
     // A fault that does not stop a node needs some time to have any effect.
     const isLong = this.random.chance(longProbability) || !selection.nemesis.needs.includes('kill');
     return isLong ? this.context.interval : 0;

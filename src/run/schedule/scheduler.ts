@@ -118,7 +118,7 @@ export interface CompletedOperation {
    */
   readonly isRefused?: boolean;
   /** Set if the operation is a quiet point, which may ask for a fault. */
-  readonly request?: Pick<DumpRequest, 'event' | 'lead' | 'repeats'>;
+  readonly request?: Pick<DumpRequest, 'event' | 'lead' | 'holdsFor' | 'repeats'>;
 }
 
 /** Returns the earlier of two instants, ignoring null. */

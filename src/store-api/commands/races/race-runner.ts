@@ -104,7 +104,7 @@ export class RaceRunner<C, Address> implements AsyncDisposable {
   async tryReset(): Promise<readonly Reply[] | 'refused' | 'unknown'> {
     const isConnected = (await this.#tryConnect(this.#home)) !== undefined;
     try {
-      if (isConnected) return await this.#limit(this.#reset(this.#command.race.setup));
+      if (isConnected) return await this.#reset(this.#command.race.setup);
     } catch (error) {
       if (!this.#host.isDefinite(error)) return 'unknown';
     }
@@ -117,7 +117,7 @@ export class RaceRunner<C, Address> implements AsyncDisposable {
    * another node. Returns false if the outcome is unknown.
    */
   async tryEmpty(): Promise<boolean> {
-    const isKnown = await this.#limit(this.#reset([])).then(() => true, this.#host.isDefinite);
+    const isKnown = await this.#reset([]).then(() => true, this.#host.isDefinite);
     this.#home = (this.#home + 1) % this.#host.nodes.length;
     return isKnown;
   }
@@ -241,14 +241,15 @@ export class RaceRunner<C, Address> implements AsyncDisposable {
     return { replies, spans };
   }
 
-  /** Returns the replies to `setup`. */
+  /** Returns the replies to `setup`. During a fault, each step has its own time limit, because a store is then slower. */
   async #reset(setup: readonly Json[]): Promise<readonly Reply[]> {
-    const session = await this.#connect(this.#home);
-    await this.#host.hooks.reset(session.client, session.address);
+    const step = <T>(work: Promise<T>): Promise<T> => (this.#command.fault === undefined ? work : this.#limit(work));
+    const session = await step(this.#connect(this.#home));
+    await step(this.#host.hooks.reset(session.client, session.address));
     this.hasStarted = true;
     const replies: Reply[] = [];
-    for (const command of setup) replies.push(await this.#send(session, command, noTurn));
-    if (this.#command.settlesForMs > 0) await this.#requireSettled();
+    for (const command of setup) replies.push(await step(this.#send(session, command, noTurn)));
+    if (this.#command.settlesForMs > 0) await step(this.#requireSettled());
     return (this.setupReplies = replies);
   }
 
