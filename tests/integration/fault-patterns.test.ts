@@ -13,8 +13,8 @@ import { localFaultSupport } from '../../src/environments/local/local.ts';
 import { repeatCommand } from '../../src/run/plan/command.ts';
 import { type PlanRequest, expand } from '../../src/run/plan/expand.ts';
 import { explainExcess } from '../../src/nemesis/bounds.ts';
-import type { RoundOptions } from '../../src/run/schedule/real/round-schedule.ts';
-import { nodes, runRounds } from '../../src/run/schedule/testing/schedule-run.ts';
+import type { WaveOptions } from '../../src/run/schedule/real/wave-schedule.ts';
+import { nodes, runWaves } from '../../src/run/schedule/testing/schedule-run.ts';
 import { member } from '../../src/nemesis/testing/view.ts';
 import { systems } from '../../systems/index.ts';
 import { workloads } from '../../workloads/index.ts';
@@ -79,8 +79,8 @@ const completed = Array.from(
   (_, index) => ({ at: milliseconds(300 * index), f: 'write', key: 'k', result: 'write-ok' }) as const,
 );
 
-const run = (pattern: RoundOptions['pattern'], options: Partial<Parameters<typeof runRounds>[1]> = {}) =>
-  runRounds(
+const run = (pattern: WaveOptions['pattern'], options: Partial<Parameters<typeof runWaves>[1]> = {}) =>
+  runWaves(
     { pattern, pace: seconds(1), timeLimit, style: shortFaultStyles.store },
     { nemeses: [partition, kill, pause], stopAt: timeLimit, completed, start: milliseconds(200), ...options },
   );

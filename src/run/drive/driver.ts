@@ -126,8 +126,8 @@ class Driver {
   }
 
   #advance(): void {
-    const { test, phase, operations, cluster, world, watches, injector, round } = this.#run;
-    const excess = checkStepBudget(test.plan, phase, operations.counts, cluster, round?.progress);
+    const { test, phase, operations, cluster, world, watches, injector, livenessStage } = this.#run;
+    const excess = checkStepBudget(test.plan, phase, operations.counts, cluster, livenessStage?.progress);
     if (excess !== null) return this.#end(excess);
     watches.timing?.advance(world.now(), () => watches.leaders.ready(injector.exempt).ready);
     if (phase !== 'end') this.#phases.at(-1)?.advance();

@@ -16,7 +16,7 @@ import type { ClockSkew, Result, Faults, MembershipFault } from '../../environme
 import type { ChurnOptions } from '../schedule/churn/scheduler.ts';
 import { type FailoverOptions, lastScenarioPaces } from '../schedule/failovers/plan.ts';
 import type { FaultChange, FaultRecord, ScheduleEffects } from '../schedule/fault-record.ts';
-import { RoundSchedule } from '../schedule/real/round-schedule.ts';
+import { WaveSchedule } from '../schedule/real/wave-schedule.ts';
 import {
   type FaultSchedule,
   Schedule,
@@ -83,10 +83,10 @@ export class FaultInjector {
     this.#effects = {
       start: (id, fault) => faults.inject(id, fault, (result) => this.#step({ kind: 'started', id, result })),
       end: (id) => faults.heal(id, (result) => this.#step({ kind: 'ended', id, result })),
-      inspect: (round, node) =>
-        faults.inspect(node, (result) => this.#step({ kind: 'inspected', round, node, result })),
-      awaitInput: (round, random) =>
-        faults.awaitInput?.(random, (nodes) => this.#step({ kind: 'nodeInput', round, nodes })),
+      inspect: (requestId, node) =>
+        faults.inspect(node, (result) => this.#step({ kind: 'inspected', requestId, node, result })),
+      awaitInput: (requestId, random) =>
+        faults.awaitInput?.(random, (nodes) => this.#step({ kind: 'nodeInput', requestId, nodes })),
       watchTriggers: (favoured) =>
         faults.watchTriggers?.(favoured, (trigger) => this.#step({ kind: 'triggered', trigger })),
       countSteps: (countdown) => faults.countSteps?.(countdown),
@@ -249,7 +249,7 @@ export function createSchedule(
       waitsForWorkload: loadOf(test).asksForFaults,
       hasQuietPeriods: needsQuietPeriods(test),
     });
-  return new RoundSchedule(schedulePlan(test, nodes), {
+  return new WaveSchedule(schedulePlan(test, nodes), {
     pattern: pattern.name,
     pace: pattern.pace ?? estimatePace(test),
     timeLimit: test.plan.timeLimit,

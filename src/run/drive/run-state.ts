@@ -90,8 +90,8 @@ export class RunState {
   readonly operations: Operations;
   readonly injector: FaultInjector;
   readonly rulings: Rulings;
-  /** The latest round of the liveness phase. Only a tour has several. Null if the run has had no liveness phase. */
-  round: Liveness | null = null;
+  /** The latest stage of the liveness phase. Only a tour has several. Null if the run has had no liveness phase. */
+  livenessStage: Liveness | null = null;
   /** The result of the latest quiesce phase. */
   recovery: Recovery | null = null;
   /** The keys that the clients had used when the second recovery started. Null before that. */

@@ -36,12 +36,12 @@ export function nextCallsAt({ plan, system }: Test, waited: number, recoveryTime
   if (waited >= recoveryTime / 2 && waited < recoveryTime) return recoveryTime;
   if (system.kind !== 'program') return waited;
   // The time of one call per node, even if every call times out.
-  const round = plan.nodes.length * Math.max(1e9 / plan.rate, plan.operationTimeout / plan.concurrency);
+  const cycle = plan.nodes.length * Math.max(1e9 / plan.rate, plan.operationTimeout / plan.concurrency);
   if (waited >= recoveryTime) {
     const offset = (waited - recoveryTime) % period;
-    return offset < Math.max(burstCalls.after * round, plan.operationTimeout) ? waited : waited - offset + period;
+    return offset < Math.max(burstCalls.after * cycle, plan.operationTimeout) ? waited : waited - offset + period;
   }
-  const burst = burstCalls.before * round;
+  const burst = burstCalls.before * cycle;
   const start = burst * 3 ** Math.floor(Math.log(Math.max(1, waited / burst)) / Math.log(3) + 1e-9);
   return waited < start + burst ? waited : Math.min(3 * start, recoveryTime);
 }

@@ -23,7 +23,7 @@
  * - `member`: the id by which a store's logs refer to a node. Written just before the end.
  * - `timing`: a store's timing, and the length of the main phase derived from it. Written just before the end.
  * - `counters`: the sums of the nodes' counters, written just before the end.
- * - `peek`: one node's values, in one round of reading all keys from all nodes. Keys for which it abstained are omitted.
+ * - `peek`: one node's values, in one pass that reads all keys from all nodes. Keys for which it abstained are omitted.
  *
  * With these marks, the history contains everything that the analysis needs, even if the run was killed.
  */
@@ -138,6 +138,7 @@ export type Mark =
   | {
       readonly mark: 'peek';
       /** Starts at 1. */
+      /** The number of the pass over the replicas, starting at 1. Saved histories have it under this name. */
       readonly round: number;
       readonly node: string;
       readonly values: { readonly [key: string]: Json };
@@ -420,7 +421,7 @@ export function withoutFalseLeaders(marks: readonly MarkEvent[]): readonly MarkE
 export const mainPhaseStart = (marks: readonly MarkEvent[]): Instant | null =>
   (marks.find(({ mark }) => mark.mark === 'phase' && mark.phase === 'main')?.at ?? null) as Instant | null;
 
-/** Returns the marks since the last round of a second recovery started, or all marks if the run has none. */
+/** Returns the marks since the last cycle of a second recovery started, or all marks if the run has none. */
 export const sinceLastResume = (marks: readonly MarkEvent[]): readonly MarkEvent[] =>
   marks.slice(marks.findLastIndex(({ mark }) => mark.mark === 'phase' && mark.phase === 'resume') + 1);
 

@@ -47,7 +47,7 @@ export function finalReadsBound(test: Test): Duration | undefined {
 export const maxQuietPointTime = (test: Test): Duration =>
   loadOf(test).quietPointTime(test.plan, convergenceBound(test, 0));
 
-/** The minimum wait for agreement. It allows for several rounds of polling. */
+/** The minimum wait for agreement. It allows for several passes over the replicas. */
 const minAgreementWait = seconds(2);
 
 /**

@@ -11,7 +11,7 @@ import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
 import { givenTiming } from './timing.ts';
 import { loadOf } from './load.ts';
 
-/** Whether the test runs on real nodes that support rounds of short faults. */
+/** Whether the test runs on real nodes that support waves of short faults. */
 function supportsPatterns({ plan, system }: Test): boolean {
   const { startsCluster, simulatesHardware } = traitsOf(plan.environment);
   return startsCluster && !simulatesHardware && !capabilitiesOf(system).alwaysSimulatesNetwork;

@@ -178,7 +178,10 @@ export type PlannedPattern =
       readonly changes: number;
       readonly profile?: ChurnPreset | undefined;
     }
-  /** Processes and containers only: rounds of short faults. Without a `pace`, the run estimates one. */
+  /**
+   * Processes and containers only: waves of short faults. Without a `pace`, the run estimates one. Saved plans call this
+   * kind `rounds`, but it has nothing to do with the rounds of a workload.
+   */
   | { readonly kind: 'rounds'; readonly name: Exclude<RealPatternName, 'long'>; readonly pace?: Duration | undefined }
   /** Exactly the listed faults. */
   | { readonly kind: 'schedule'; readonly schedule: PlannedSchedule }

@@ -69,14 +69,14 @@ export class AdminScheduler extends FaultScheduler<Stage> {
     else if (stage.kind === 'inspecting') this.#call(now, effects);
     else if (!this.#awaitsFault && this.context.isQuiet?.(now) !== true) {
       this.stage = { kind: 'inspecting', until: plus(now, this.context.inspectTimeout) };
-      this.round.open(effects);
+      this.poll.open(effects);
     }
     this.#pauseIfIdle(now);
   }
 
   #call(now: Instant, effects: ScheduleEffects): void {
     const random = this.random;
-    const view = this.closeRound();
+    const view = this.closePoll();
     const dealt = this.#bag.deal((variant) => variant.plan(view));
     if (dealt === null) return;
     const { variant, planned } = dealt;

@@ -59,8 +59,8 @@ function play(selections: readonly NemesisSelection[], assumes?: Assumptions): {
       active.delete(id);
       schedule.step(now, { kind: 'ended', id, result: confirmation }, effects);
     },
-    inspect: (round, node) =>
-      schedule.step(now, { kind: 'inspected', round, node, result: { ok: false, error: 'silent' } }, effects),
+    inspect: (requestId, node) =>
+      schedule.step(now, { kind: 'inspected', requestId, node, result: { ok: false, error: 'silent' } }, effects),
     wakeAt: (at) => (alarm.at = at),
     record: () => {},
     done: () => {},

@@ -61,8 +61,8 @@ export class BurstScheduler extends FaultScheduler<Stage> {
   readonly #plan: ShortFaultPlan;
   readonly #profile: BurstProfile;
   readonly #rotation: FaultRotation;
-  /** The `round` number of the latest `awaitInput` request. */
-  #inputRound = 0;
+  /** The ID of the latest `awaitInput` request. */
+  #inputRequestId = 0;
   #hasBackground = false;
 
   constructor(plan: ShortFaultPlan, context: SchedulerContext, random: Random) {
@@ -79,8 +79,8 @@ export class BurstScheduler extends FaultScheduler<Stage> {
   }
 
   /** Ends the current pause, so that the next fault starts now and is likely to target one of these nodes. */
-  override onInput(now: Instant, round: number, nodes: readonly NodeId[]): void {
-    if (round !== this.#inputRound || this.stage?.kind !== 'pausing') return;
+  override onInput(now: Instant, requestId: number, nodes: readonly NodeId[]): void {
+    if (requestId !== this.#inputRequestId || this.stage?.kind !== 'pausing') return;
     this.stage = { kind: 'pausing', until: now, burst: { ...this.stage.burst, relatedNodes: nodes } };
   }
 
@@ -90,12 +90,12 @@ export class BurstScheduler extends FaultScheduler<Stage> {
    */
   #inspect(now: Instant, { burst }: Stage, effects: ScheduleEffects): void {
     this.stage = { kind: 'inspecting', until: afterPaces(now, 0.002, this.#plan), burst };
-    this.round.open(effects);
+    this.poll.open(effects);
   }
 
   #injectNext(now: Instant, { burst }: Stage, effects: ScheduleEffects): void {
     const random = this.random;
-    const view = this.closeRound();
+    const view = this.closePoll();
     if (!this.#hasBackground) this.#startBackground(now, view, effects);
     const drawn = this.#rotation.next(view, () => chooseTarget(view, burst.relatedNodes));
     if (drawn === null) return this.#pause(now, 0.2, this.#newBurst(), effects);
@@ -121,8 +121,8 @@ export class BurstScheduler extends FaultScheduler<Stage> {
     const until = afterPaces(now, paces, this.#plan);
     this.stage = until < this.#plan.until ? { kind: 'pausing', until, burst } : null;
     if (this.stage === null || !this.random.chance(this.#profile.onInput)) return;
-    this.#inputRound = this.context.nextRound();
-    effects.awaitInput?.(this.#inputRound, this.random.fork(`moment ${this.#inputRound}`));
+    this.#inputRequestId = this.context.nextRequestId();
+    effects.awaitInput?.(this.#inputRequestId, this.random.fork(`moment ${this.#inputRequestId}`));
   }
 
   #startBackground(now: Instant, view: NemesisView, effects: ScheduleEffects): void {

@@ -79,10 +79,10 @@ export class CorruptionScheduler extends FaultScheduler<Stage> {
   protected endStage(now: Instant, stage: Stage, effects: ScheduleEffects): void {
     if (stage.kind === 'pausing') {
       this.stage = { kind: 'inspecting', until: plus(now, this.context.inspectTimeout) };
-      return this.round.open(effects);
+      return this.poll.open(effects);
     }
     this.stage = { kind: 'pausing', until: this.#after(now, times.poll) };
-    const view = this.closeRound();
+    const view = this.closePoll();
     if (this.#pending !== null) this.#corrupt(now, this.#pending, view, effects);
     else if (now >= this.#nextAt && this.tracker.until === null && this.context.isQuiet?.(now) !== true)
       this.#kill(now, view, effects);

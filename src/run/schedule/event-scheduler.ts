@@ -82,14 +82,14 @@ export class EventScheduler extends FaultScheduler<Stage> {
     if (event === undefined || this.isStopped || this.until !== null) return;
     this.#holdClients(now, effects);
     this.stage = { kind: 'inspecting', event, lead, holdsFor, repeats, until: plus(now, this.context.inspectTimeout) };
-    this.round.open(effects);
+    this.poll.open(effects);
   }
 
   protected endStage(now: Instant, stage: Stage, effects: ScheduleEffects): void {
     this.stage = null;
     if (stage.kind === 'loading') return this.#holdClients(now, effects);
     if (stage.kind === 'leading') return this.#inject(now, stage.event, stage.fault, effects);
-    const fault = stage.kind === 'inspecting' ? this.#choose(stage, this.closeRound()) : undefined;
+    const fault = stage.kind === 'inspecting' ? this.#choose(stage, this.closePoll()) : undefined;
     if (stage.kind === 'inspecting' && fault !== undefined) {
       if (stage.lead === 0) return this.#inject(now, stage.event, fault, effects);
       this.stage = { kind: 'leading', event: stage.event, fault, until: plus(now, nanoseconds(stage.lead)) };

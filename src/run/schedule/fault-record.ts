@@ -9,10 +9,10 @@ export interface ScheduleEffects {
   start(id: FaultId, fault: Fault): void;
   /** Heals a fault. Only called after `start` has returned a result or timed out. */
   end(id: FaultId): void;
-  /** Inspects a node. The response must carry the same `round`. */
-  inspect(round: number, node: NodeId): void;
-  /** See `Faults.awaitInput`. The response must carry the same `round`. If omitted, no node input is ever reported. */
-  awaitInput?(round: number, random: Random): void;
+  /** Inspects a node. The response must carry the same `requestId`. */
+  inspect(requestId: number, node: NodeId): void;
+  /** See `Faults.awaitInput`. The response must carry the same `requestId`. If omitted, no node input is ever reported. */
+  awaitInput?(requestId: number, random: Random): void;
   watchTriggers(favoured: number): void;
   countSteps(countdown: Countdown): void;
   /** See `Faults.watchStalls`. An accepted thread causes a `stalled` input. */

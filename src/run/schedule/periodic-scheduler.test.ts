@@ -17,17 +17,17 @@ const variants = ['a', 'b', 'c', 'd'].map((name): NemesisVariant => ({
 const deal = (bag: VariantBag, possible: (name: string) => boolean = () => true): string | null =>
   bag.deal(({ name }) => (possible(name) ? name : null))?.planned ?? null;
 
-test('a round deals the favored variants and then all variants', () => {
+test('a cycle deals the favored variants and then all variants', () => {
   for (let seed = 0; seed < 20; seed++) {
     const bag = new VariantBag(variants, seeded(seed));
-    const round = Array.from({ length: 5 }, () => deal(bag));
+    const cycle = Array.from({ length: 5 }, () => deal(bag));
 
-    expect(round[0]).toBe('a');
-    expect(round.slice(1).map(String).toSorted()).toEqual(['a', 'b', 'c', 'd']);
+    expect(cycle[0]).toBe('a');
+    expect(cycle.slice(1).map(String).toSorted()).toEqual(['a', 'b', 'c', 'd']);
   }
 });
 
-test('a variant that could not be planned is dealt as soon as it can be, even after several rounds', () => {
+test('a variant that could not be planned is dealt as soon as it can be, even after several cycles', () => {
   for (let seed = 0; seed < 20; seed++) {
     const bag = new VariantBag(variants, seeded(seed));
     for (let turn = 0; turn < 4 + seed; turn++) expect(deal(bag, (name) => name !== 'c')).not.toBe('c');

@@ -105,12 +105,12 @@ export class PeriodicScheduler extends FaultScheduler<Stage> {
 
   #inspect(now: Instant, effects: ScheduleEffects): void {
     this.stage = { kind: 'inspecting', until: plus(now, this.context.inspectTimeout) };
-    this.round.open(effects);
+    this.poll.open(effects);
   }
 
   #plan(now: Instant, effects: ScheduleEffects): void {
     const { nodes, clocks, interval, pacing, active, sparing, upgraded } = this.context;
-    const seen = this.closeRound();
+    const seen = this.closePoll();
     // Another nemesis may have injected its fault during the inspection.
     if (pacing?.isQuiet(now) === true) return this.#pause(now, this.#retryPause);
     const unresponsive = this.#isInspectable ? nodes.filter((node) => !seen.inspections.has(node)) : [];
@@ -207,32 +207,32 @@ interface Dealt<T> {
 }
 
 /**
- * A shuffle bag of variants. It hands them out in rounds, which guarantees that every variant is used; independent
- * random choices would not. A round consists of the favored variants in random order, followed by all variants in
+ * A shuffle bag of variants. It hands them out in cycles, which guarantees that every variant is used; independent
+ * random choices would not. A cycle consists of the favored variants in random order, followed by all variants in
  * random order. A variant that cannot be planned yet stays at the front.
  */
 export class VariantBag {
   readonly #variants: readonly NemesisVariant[];
   readonly #random: Random;
-  #round: NemesisVariant[] = [];
+  #cycle: NemesisVariant[] = [];
 
   constructor(variants: readonly NemesisVariant[], random: Random) {
     this.#variants = variants;
     this.#random = random;
   }
 
-  /** Returns the first variant of the round for which `plan` succeeds, or null if it fails for all variants. */
+  /** Returns the first variant of the cycle for which `plan` succeeds, or null if it fails for all variants. */
   deal<T>(plan: (variant: NemesisVariant) => T | null): Dealt<T> | null {
     return this.#takeFirst(plan) ?? (this.#refill(), this.#takeFirst(plan));
   }
 
   #takeFirst<T>(plan: (variant: NemesisVariant) => T | null): Dealt<T> | null {
     const refused = new Set<NemesisVariant>();
-    for (const [index, variant] of this.#round.entries()) {
+    for (const [index, variant] of this.#cycle.entries()) {
       if (refused.has(variant)) continue;
       const planned = plan(variant);
       if (planned !== null) {
-        this.#round.splice(index, 1);
+        this.#cycle.splice(index, 1);
         return { variant, planned };
       }
       refused.add(variant);
@@ -241,11 +241,11 @@ export class VariantBag {
   }
 
   /**
-   * Starts a new round. Each variant that could not be planned in the last round is carried over once, at the front.
+   * Starts a new cycle. Each variant that could not be planned in the last cycle is carried over once, at the front.
    */
   #refill(): void {
     const favoured = this.#variants.filter((variant) => variant.favoured === true);
     const fresh = [...this.#random.shuffle(favoured), ...this.#random.shuffle(this.#variants)];
-    this.#round = [...new Set(this.#round), ...fresh];
+    this.#cycle = [...new Set(this.#cycle), ...fresh];
   }
 }

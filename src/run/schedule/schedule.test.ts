@@ -130,7 +130,7 @@ test('nemeses start one after another, all within one and a third intervals', ()
 describe('variants', () => {
   const names = ['one', 'primary', 'halves', 'ring', 'bridge', 'one-way', 'third'];
 
-  test('are all used within one round, starting with the favored variants', () => {
+  test('are all used within one cycle, starting with the favored variants', () => {
     for (let seed = 0; seed < 30; seed++) {
       const many = nemesis('p', names, { favoured: ['one', 'primary'] });
       const { faults } = run({ nemeses: [many], stopAt: seconds(400), seed });
@@ -228,7 +228,7 @@ test('the timer is requested again if a tick arrives early', () => {
     record: () => {},
     done: () => {},
     wakeAt: (at) => wakes.push(at),
-    inspect: (round) => inspected.push(round),
+    inspect: (requestId) => inspected.push(requestId),
   };
   schedule.step(instant(0), { kind: 'tick' }, effects);
   const [due] = wakes as [Instant];

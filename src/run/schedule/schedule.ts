@@ -101,8 +101,13 @@ export interface ShortFaultOptions {
 export type ScheduleInput =
   /** The first tick starts the schedule; later ticks respond to `wakeAt`. Extra ticks are harmless. */
   | { readonly kind: 'tick' }
-  | { readonly kind: 'inspected'; readonly round: number; readonly node: NodeId; readonly result: Result<Inspection> }
-  | { readonly kind: 'nodeInput'; readonly round: number; readonly nodes: readonly NodeId[] }
+  | {
+      readonly kind: 'inspected';
+      readonly requestId: number;
+      readonly node: NodeId;
+      readonly result: Result<Inspection>;
+    }
+  | { readonly kind: 'nodeInput'; readonly requestId: number; readonly nodes: readonly NodeId[] }
   | { readonly kind: 'triggered'; readonly trigger: Trigger }
   | { readonly kind: 'stalled'; readonly fault: ThreadStall }
   | { readonly kind: 'started'; readonly id: FaultId; readonly result: Result<string> }
@@ -131,7 +136,7 @@ export class Schedule {
     const { nodes, interval, pacing, inspectTimeout = milliseconds(500), resultTimeout = seconds(25) } = plan;
     const { assumes = noLimits, stopsRemoved = false, awaitsLeader = [] } = plan;
     invariant(interval > 0 && nodes.length > 0, () => `interval ${interval}, ${nodes.length} nodes`);
-    let rounds = 0;
+    let requests = 0;
     let faults = plan.lastFaultId ?? 0;
     this.#plan = plan;
     this.#quiet = plan.hasQuietPeriods === true ? new QuietPeriods(() => this.#context.interval) : undefined;
@@ -159,7 +164,7 @@ export class Schedule {
       upgraded: plan.upgraded,
       isQuiet: (now) => this.#quiet?.isQuiet(now) === true || pacing?.isQuiet(now) === true,
       isHeldBack: () => this.#schedulers?.some(({ holdsBackOthers }) => holdsBackOthers) === true,
-      nextRound: () => ++rounds,
+      nextRequestId: () => ++requests,
       nextFault: () => ++faults,
     };
     this.#serial = new Serial((now, input, effects) => this.#handle(now, input, effects));
@@ -307,9 +312,9 @@ function extendOverlapping(all: readonly FaultScheduler[], id: FaultId, count: n
 function dispatch(scheduler: FaultScheduler, now: Instant, input: ScheduleInput, effects: ScheduleEffects): void {
   switch (input.kind) {
     case 'inspected':
-      return scheduler.onInspection(now, input.round, input.node, input.result, effects);
+      return scheduler.onInspection(now, input.requestId, input.node, input.result, effects);
     case 'nodeInput':
-      return scheduler.onInput?.(now, input.round, input.nodes, effects);
+      return scheduler.onInput?.(now, input.requestId, input.nodes, effects);
     case 'triggered':
       return scheduler.onTrigger?.(now, input.trigger, effects);
     case 'stalled':

@@ -51,6 +51,6 @@ export interface SchedulerContext {
   isQuiet?(now: Instant): boolean;
   /** Whether new periodic faults must wait for another scheduler. Default: never. */
   isHeldBack?(): boolean;
-  nextRound(): number;
+  nextRequestId(): number;
   nextFault(): FaultId;
 }

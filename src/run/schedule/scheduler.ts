@@ -8,7 +8,7 @@ import type { FaultRecord, ScheduleEffects } from './fault-record.ts';
 import { FaultTracker } from './fault-tracker.ts';
 import type { NemesisView, PlannedFault } from '../../nemesis/nemesis.ts';
 import type { DumpRequest } from '../../core/store-commands.ts';
-import { InspectionRound } from './inspection-round.ts';
+import { InspectionPoll } from './inspection-poll.ts';
 import type { SchedulerContext } from './scheduler-context.ts';
 
 /** `Stage` is the scheduler's state between two calls. Its field `until` is the deadline of the stage. */
@@ -23,7 +23,7 @@ export abstract class FaultScheduler<
   protected readonly endsAtLastResponse: boolean = false;
   protected readonly context: SchedulerContext;
   protected readonly random: Random;
-  protected readonly round: InspectionRound;
+  protected readonly poll: InspectionPoll;
   /** The current stage, or null if nothing is due. */
   protected stage: Stage | null = null;
   protected isStopped = false;
@@ -31,7 +31,7 @@ export abstract class FaultScheduler<
   constructor(context: SchedulerContext, random: Random) {
     this.context = context;
     this.random = random;
-    this.round = new InspectionRound(context);
+    this.poll = new InspectionPoll(context);
     this.tracker = new FaultTracker(
       context,
       (now) => this.onStarted?.(now),
@@ -53,7 +53,7 @@ export abstract class FaultScheduler<
   stop(now: Instant, effects: ScheduleEffects): void {
     this.isStopped = true;
     this.stage = null;
-    this.round.close();
+    this.poll.close();
     this.tracker.stop(now, effects);
   }
 
@@ -63,30 +63,35 @@ export abstract class FaultScheduler<
   }
 
   /** Receives a node's response to `ScheduleEffects.inspect`. */
-  onInspection(now: Instant, round: number, node: NodeId, result: Result<Inspection>, effects: ScheduleEffects): void {
-    if (!this.round.record(round, node, result)) return;
+  onInspection(
+    now: Instant,
+    requestId: number,
+    node: NodeId,
+    result: Result<Inspection>,
+    effects: ScheduleEffects,
+  ): void {
+    if (!this.poll.record(requestId, node, result)) return;
     this.onResponse?.(node, result);
-    if (this.endsAtLastResponse && this.round.isComplete && this.stage !== null)
-      this.endStage(now, this.stage, effects);
+    if (this.endsAtLastResponse && this.poll.isComplete && this.stage !== null) this.endStage(now, this.stage, effects);
   }
 
   /** Called when the time of a stage is up. */
   protected abstract endStage(now: Instant, stage: Stage, effects: ScheduleEffects): void;
-  /** Called for each response in this scheduler's current inspection round. */
+  /** Called for each response in this scheduler's current poll of the nodes. */
   protected onResponse?(node: NodeId, result: Result<Inspection>): void;
   /** Called when the injection of a fault completes or times out. */
   protected onStarted?(now: Instant): void;
   /** Called when the healing of a fault completes or times out. */
   protected onEnded?(now: Instant, fault: FaultRecord): void;
 
-  /** Ends the inspection round, and returns the view that a nemesis plans with. */
-  protected closeRound(): NemesisView {
+  /** Ends the poll of the nodes, and returns the view that a nemesis plans with. */
+  protected closePoll(): NemesisView {
     const { nodes, active, assumes } = this.context;
-    return { nodes, inspections: this.round.close(), active: [...active.values()], random: this.random, assumes };
+    return { nodes, inspections: this.poll.close(), active: [...active.values()], random: this.random, assumes };
   }
 
   /** Called when the node input requested with `ScheduleEffects.awaitInput` occurs. */
-  onInput?(now: Instant, round: number, nodes: readonly NodeId[], effects: ScheduleEffects): void;
+  onInput?(now: Instant, requestId: number, nodes: readonly NodeId[], effects: ScheduleEffects): void;
   /** Receives the triggers requested with `ScheduleEffects.watchTriggers` and `countSteps`. */
   onTrigger?(now: Instant, trigger: Trigger, effects: ScheduleEffects): void;
   /** Called when a thread has been accepted for a stall. */

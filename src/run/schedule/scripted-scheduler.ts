@@ -75,12 +75,12 @@ export class ScriptedScheduler extends FaultScheduler<Stage> {
     const running = nodes.filter((node) => !stopped.includes(node));
     if (running.length === 0) return this.#startDue(now, effects);
     this.stage = { kind: 'inspecting', until: plus(now, inspectTimeout) };
-    this.round.open(effects, running);
+    this.poll.open(effects, running);
   }
 
   #startDue(now: Instant, effects: ScheduleEffects): void {
     const { nodes, active } = this.context;
-    const inspections = this.round.close();
+    const inspections = this.poll.close();
     const due = this.#waiting.filter(({ at }) => at <= now);
     this.#waiting = this.#waiting.slice(due.length);
     this.stage = { kind: 'waiting', until: this.#waiting[0]?.at ?? null };

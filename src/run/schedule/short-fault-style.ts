@@ -23,5 +23,5 @@ export const shortFaultStyles: Record<'protocol' | 'program' | 'store', ShortFau
   store: { ...protocol, quietPaces: 1, pollsRoles: true, hasShortChurn: true, context: { isStore: true } },
 };
 
-/** The fields that override a style on processes and containers. See real/short-round.ts. */
+/** The fields that override a style on processes and containers. See real/short-wave.ts. */
 export const onRealNodes = { pollsRoles: true, hasShortChurn: false, stopsNodesTwice: false } as const;

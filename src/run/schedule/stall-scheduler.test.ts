@@ -58,7 +58,7 @@ class Host {
 
   constructor({ pace = 10, exceedsAssumptions, sites, ...context }: Given = {}) {
     const timeouts = { interval: seconds(20), inspectTimeout: seconds(1), resultTimeout: seconds(1000) };
-    const state = { active: new Map(), corrupted: new Set([]), nextRound: () => 1, nextFault: () => id };
+    const state = { active: new Map(), corrupted: new Set([]), nextRequestId: () => 1, nextFault: () => id };
     this.context = { nodes: nodeNames(3), assumes: noLimits, ...timeouts, ...state, ...context };
     const selection = {
       nemesis: nemesis('pause', []),

@@ -146,12 +146,12 @@ export class TriggeredScheduler extends FaultScheduler<Stage> {
   /** Inspects the nodes. The simulation responds at once with the last known state of each running node. */
   #inspect(now: Instant, triggerNodes: readonly NodeId[], effects: ScheduleEffects): void {
     this.stage = { kind: 'inspecting', until: plus(now, microseconds(1)), triggerNodes };
-    this.round.open(effects);
+    this.poll.open(effects);
   }
 
   #inject(now: Instant, triggerNodes: readonly NodeId[], effects: ScheduleEffects): void {
     const random = this.random;
-    const view = this.closeRound();
+    const view = this.closePoll();
     const drawn = this.#rotation.next(view, () => chooseTarget(view, triggerNodes));
     if (drawn === null) {
       this.stage = { kind: 'holding', until: afterPaces(now, times.minFault, this.#plan) };

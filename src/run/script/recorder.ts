@@ -50,7 +50,7 @@ export class ScriptRecorder implements Choices {
   readonly #aliases = new Map<string, RecordedStream>();
   #phase: Phase = 'setup';
   #mainEnd: Position | null = null;
-  /** The number of actions before the last round of a second recovery. Null if the run has had none. */
+  /** The number of actions before the last cycle of a second recovery. Null if the run has had none. */
   #resumedAt: number | null = null;
   #liveness: LivenessPlan | null = null;
   #now = (): Instant => instant(0);

@@ -6,8 +6,8 @@ import type { Done } from '../../../environments/faults.ts';
 import { pollReplicas } from './convergence.ts';
 import type { Mark } from '../../history/marks.ts';
 
-/** Polls nodes that return these values for x, one per round, repeating the last. `'silent'` stands for an error, and `'abstains'` for undefined. */
-function play(answers: { readonly [node: string]: readonly Json[] }, rounds: number, needsOwner = false) {
+/** Polls nodes that return these values for x, one per pass, repeating the last. `'silent'` stands for an error, and `'abstains'` for undefined. */
+function play(answers: { readonly [node: string]: readonly Json[] }, passes: number, needsOwner = false) {
   const marks: Mark[] = [];
   const waiting: (() => void)[] = [];
   const ended: true[] = [];
@@ -20,9 +20,9 @@ function play(answers: { readonly [node: string]: readonly Json[] }, rounds: num
     until: 0 as Instant,
     faults: {
       peek: (node: NodeId, _key: string, answer: Done<Json | undefined>) => {
-        const round = asked.get(node) ?? 0;
-        asked.set(node, round + 1);
-        const value = answers[node]?.[Math.min(round, answers[node].length - 1)] ?? null;
+        const pass = asked.get(node) ?? 0;
+        asked.set(node, pass + 1);
+        const value = answers[node]?.[Math.min(pass, answers[node].length - 1)] ?? null;
         answer(
           value === 'silent'
             ? { ok: false, error: 'it is down' }
@@ -33,7 +33,7 @@ function play(answers: { readonly [node: string]: readonly Json[] }, rounds: num
     mark: (mark) => marks.push(mark) as Instant,
     done: () => void ended.push(true),
   });
-  for (let round = 1; round < rounds; round++) waiting.shift()?.();
+  for (let pass = 1; pass < passes; pass++) waiting.shift()?.();
   return {
     done: ended.length === 1,
     ...(needsOwner ? { unowned: unowned() } : {}),
@@ -75,7 +75,7 @@ test('in a store, a key for which every node abstains stays unknown until a node
   expect(play({ ...answers, n2: ['silent'] }, 2, true).unowned).toEqual([]);
 });
 
-test('an unresponsive node is left out of the round and prevents agreement', () => {
+test('an unresponsive node is left out of the pass and prevents agreement', () => {
   expect(play({ n1: [1], n2: ['silent', 'silent', 1] }, 4)).toEqual({
     done: true,
     seen: ['1 n1 1', '2 n1 1', '3 n1 1', '3 n2 1', '4 n1 1', '4 n2 1'],
@@ -102,7 +102,7 @@ test('responses that arrive after stop are ignored', () => {
   expect([answers.length, marks]).toEqual([1, []]);
 });
 
-test('a sparing wait peeks only at the key that differs, and still ends with two full rounds', () => {
+test('a sparing wait peeks only at the key that differs, and still ends with two full passes', () => {
   const waiting: (() => void)[] = [];
   const asked: string[] = [];
   let lagging = 1;

@@ -44,8 +44,8 @@ export interface ConvergenceCheckOptions extends Pick<PollOptions, 'kept'> {
   readonly done: () => void;
 }
 
-/** After this many rounds without an answer from a node, the check of `converges` no longer waits for that node. */
-const maxSilentRounds = 5;
+/** The check of `converges` stops waiting for a node that has not answered in this many passes over the replicas. */
+const maxSilentPasses = 5;
 
 /** A replica that keeps receiving new values gets twice its bound to catch up, and at least this long. */
 const minCatchUpTime = seconds(300);
@@ -59,13 +59,13 @@ export class ConvergenceCheck {
   /** The time for which the replicas of a store may differ on a key. Null if they need not converge. */
   readonly #maxDifferingTime: Duration | null;
   /**
-   * The keys that differed in the last round. `lasted` is how long the key has differed without interruption. Only a
+   * The keys that differed in the last pass. `lasted` is how long the key has differed without interruption. Only a
    * lasting difference shows that a replica is stuck, because an indeterminate write may take effect at any time.
    */
   #differences: readonly (Difference & { readonly since: Instant; readonly lasted: number })[] = [];
-  /** The nodes that have failed at least one peek in every round. */
+  /** The nodes that have failed at least one peek in every pass. */
   #silent: readonly NodeId[];
-  #rounds = 0;
+  #passes = 0;
   #hasValues = false;
 
   constructor(options: ConvergenceCheckOptions) {
@@ -80,8 +80,8 @@ export class ConvergenceCheck {
     const due = this.bound === null ? undefined : plus(world.now(), this.bound);
     this.#startedAt = world.now();
     this.#silent = options.nodes;
-    const onRound = (answers: ReadonlyMap<NodeId, Values>): void => {
-      this.#rounds++;
+    const onPass = (answers: ReadonlyMap<NodeId, Values>): void => {
+      this.#passes++;
       this.#hasValues ||= [...answers.values()].some((values) => Object.keys(values).length > 0);
       this.#silent = others(this.#silent, [...answers.keys()]);
       const earlier = new Map(this.#differences.map((one) => [one.key, one]));
@@ -90,7 +90,7 @@ export class ConvergenceCheck {
         earlier.delete(one.key);
         return { ...one, since, lasted: world.now() - since };
       });
-      // Keep an earlier difference if one of its nodes did not answer in this round. That node may still disagree.
+      // Keep an earlier difference if one of its nodes did not answer in this pass. That node may still disagree.
       const unconfirmed = [...earlier.values()].filter(({ held }) => held.some(({ replica }) => !answers.has(replica)));
       this.#differences = [...current, ...unconfirmed];
     };
@@ -100,7 +100,7 @@ export class ConvergenceCheck {
       backoff: test.workload.peeks !== true,
       until,
       due,
-      onRound,
+      onPass,
       isSparing: isSimulatedStore(test),
     });
   }
@@ -108,7 +108,7 @@ export class ConvergenceCheck {
   /** Whether to wait beyond the deadline of the phase, because a replica may still catch up. */
   get isCatchingUp(): boolean {
     const now = this.#options.world.now();
-    const awaitsAnswers = this.#silent.length > 0 && this.#rounds < maxSilentRounds;
+    const awaitsAnswers = this.#silent.length > 0 && this.#passes < maxSilentPasses;
     const mayBeStuck =
       (awaitsAnswers || this.#differences.length > 0) && now - this.#startedAt < 2 * (this.#maxDifferingTime ?? 0);
     return (mayBeStuck && this.#stuck.length === 0) || this.#poller.isCatchingUp(now);
@@ -116,7 +116,7 @@ export class ConvergenceCheck {
 
   /** Whether `peek` seems not to support the workload's sets or counters. The final reads then decide convergence. */
   get isUnsupported(): boolean {
-    return this.#options.test.workload.settlement !== undefined && !this.#hasValues && this.#rounds >= maxSilentRounds;
+    return this.#options.test.workload.settlement !== undefined && !this.#hasValues && this.#passes >= maxSilentPasses;
   }
 
   /** The mark for a wait that ended without agreement. It lets the history be checked without the plan. */
@@ -124,7 +124,7 @@ export class ConvergenceCheck {
     return { mark: 'unconverged', nodes: this.#options.nodes, bound: this.bound };
   }
 
-  /** The nodes that differed from the others in the last round, or have never answered. */
+  /** The nodes that differed from the others in the last pass, or have never answered. */
   get lateNodes(): readonly string[] {
     return [...listDissenters(this.#differences), ...this.#silent];
   }
@@ -133,7 +133,7 @@ export class ConvergenceCheck {
     return this.#differences.filter(({ lasted }) => lasted >= (this.#maxDifferingTime ?? Infinity));
   }
 
-  /** Describes how the replicas differed in the last round. Null if they agreed, or if the run has no recovery time. */
+  /** Describes how the replicas differed in the last pass. Null if they agreed, or if the run has no recovery time. */
   get difference(): ObservationOf<'differing-replicas'> | null {
     if (this.#options.test.plan.stallTime === undefined || this.#differences.length === 0) return null;
     const keys = this.#differences.map(({ key }) => key);
@@ -178,7 +178,7 @@ export class ConvergenceCheck {
   }
 }
 
-/** The pause between two rounds of polling. */
+/** The pause between two passes over the replicas. */
 const pollInterval = milliseconds(200);
 const backoffFactor = 1.3;
 const maxBackoff = 10;
@@ -200,19 +200,19 @@ export interface PollOptions {
    * as unknown, and polling continues. By default, the key counts as absent.
    */
   readonly needsOwner?: boolean;
-  /** Whether to increase the pause after every round. */
+  /** Whether to increase the pause after every pass. */
   readonly backoff?: boolean;
-  /** Whether, before `due`, a round is left out if the keys that differed still have the same values. */
+  /** Whether, before `due`, a pass is left out if the keys that differed still have the same values. */
   readonly isSparing?: boolean | undefined;
-  /** When the replicas must agree. A round starts at that time, so that no verdict rests on earlier values. */
+  /** When the replicas must agree. A pass starts at that time, so that no verdict rests on earlier values. */
   readonly due?: Instant | undefined;
   /** The hard deadline, which applies even if replicas are still catching up. */
   readonly until: Instant;
   /** Appends a mark to the history and returns its time. */
   readonly mark: (mark: Mark) => Instant;
-  /** Called after each round, with the values of the nodes that answered. */
-  readonly onRound?: (answers: ReadonlyMap<NodeId, Values>) => void;
-  /** Called when all nodes agree in two consecutive rounds. That may never happen, so the caller needs a deadline. */
+  /** Called after each pass, with the values of the nodes that answered. */
+  readonly onPass?: (answers: ReadonlyMap<NodeId, Values>) => void;
+  /** Called when all nodes agree in two consecutive passes. That may never happen, so the caller needs a deadline. */
   readonly done: () => void;
 }
 
@@ -223,21 +223,21 @@ export interface ReplicaPoller {
   readonly stop: Cancel;
   /**
    * Whether to keep waiting, because some node has recently received a new value, or because the nodes differed in a
-   * round that started before `due`. False once `until` has passed.
+   * pass that started before `due`. False once `until` has passed.
    */
   readonly isCatchingUp: (now: Instant) => boolean;
-  /** Describes a difference found in the last round. Null if there was none, or if a node did not respond. */
+  /** Describes a difference found in the last pass. Null if there was none, or if a node did not respond. */
   readonly difference: () => string | null;
-  /** With `needsOwner`, returns the keys for which every node abstained in the last round. */
+  /** With `needsOwner`, returns the keys for which every node abstained in the last pass. */
   readonly unowned: () => readonly string[];
   /** Extends the deadline by the time for which the harness was stalled. */
   readonly extend: (by: Duration) => void;
 }
 
 /**
- * Reads every key from every node, in rounds, until all nodes agree twice in a row. One round is not enough, because an
+ * Reads every key from every node, in passes, until all nodes agree twice in a row. One pass is not enough, because an
  * indeterminate operation may still take effect. The values are written to the history and checked from there. A node
- * is left out of a round if any of its reads failed.
+ * is left out of a pass if any of its reads failed.
  */
 export function pollReplicas(options: PollOptions): ReplicaPoller {
   const { nodes, world, mark, done, backoff = false, kept = [] } = options;
@@ -252,34 +252,34 @@ export function pollReplicas(options: PollOptions): ReplicaPoller {
   };
   const startedAt = world.now();
   let { until, due = startedAt } = options;
-  /** When the last finished round started, and a difference that it found. */
+  /** When the last finished pass started, and a difference that it found. */
   let latestAt: Instant = startedAt;
   let difference: string | null = null;
-  const poll = (round: number, previous: Values | null, roundAt = world.now()): void =>
+  const poll = (pass: number, previous: Values | null, passStart = world.now()): void =>
     readReplicas(options, (answers) => {
       if (stopped) return;
       latest = answers;
-      latestAt = roundAt;
+      latestAt = passStart;
       difference = describeDifference(answers);
-      options.onRound?.(answers);
+      options.onPass?.(answers);
       for (const [node, values] of answers) {
-        const time = mark({ mark: 'peek', round, node, values });
+        const time = mark({ mark: 'peek', round: pass, node, values });
         for (const [key, value] of Object.entries(values)) catchingUp.note({ replica: node, key, value, time });
       }
       const isAgreed = answers.size > 0 && answers.size === nodes.length && difference === null;
       const agreed = isAgreed ? Object.fromEntries([...answers.values()].flatMap(Object.entries<Json>)) : null;
       const isComplete = agreed !== null && unowned().length === 0 && kept.every((key) => agreed[key] !== null);
       if (isComplete && previous !== null && sameJson(agreed, previous)) return done();
-      wait(roundAt, isComplete, () => poll(round + 1, agreed));
+      wait(passStart, isComplete, () => poll(pass + 1, agreed));
     });
-  const wait = (roundAt: Instant, isComplete: boolean, next: () => void): void => {
+  const wait = (passStart: Instant, isComplete: boolean, next: () => void): void => {
     const factor = backoff ? Math.min(maxBackoff, backoffFactor ** waits++) : 1;
     const pause = Math.max(Math.round(pollInterval * factor), isComplete ? 0 : longWaitPause(world.now() - startedAt));
-    const untilDue = roundAt < due ? Math.max(0, due - world.now()) : Infinity;
+    const untilDue = passStart < due ? Math.max(0, due - world.now()) : Infinity;
     cancel = world.after(nanoseconds(Math.min(pause, untilDue)), () => {
       if (options.isSparing !== true || world.now() >= due) return next();
       checkUnchanged(options, latest, (isUnchanged) =>
-        stopped ? undefined : isUnchanged ? wait(roundAt, false, next) : next(),
+        stopped ? undefined : isUnchanged ? wait(passStart, false, next) : next(),
       );
     });
   };

@@ -1,4 +1,4 @@
-/** Decides whether a run has a liveness phase, and plans its first round. */
+/** Decides whether a run has a liveness phase, and plans its first stage. */
 import { operationsIn } from 'knossos-ts';
 import { seeded } from '../../../core/random.ts';
 import { byzantineNodes } from '../../plan/byzantine.ts';
@@ -24,7 +24,7 @@ function createClaimed(options: LivenessOptions, ending: Ending | undefined): Li
   if (!test.plan.liveness) return null;
   const needs = { claims: progressClaimsOf(test), functions: test.workload.functions(test.plan.workloadOptions) };
   // Clients keep their home node only if they divide evenly among the nodes. Only then can each node be required to serve.
-  const plan = planRound(options, needs, test.plan.concurrency % nodes.length === 0);
+  const plan = planStage(options, needs, test.plan.concurrency % nodes.length === 0);
   if (plan === null) mark(toMark({ kind: 'skipped-liveness', because: 'no-claim' }));
   return plan && new ClaimedLiveness(options, plan);
 }
@@ -33,12 +33,12 @@ function createGiven(options: LivenessOptions, ending: Ending | undefined): Live
   if (options.rulings.on('progress').mode === 'skipped') return null;
   if (ending !== undefined) return ending.kind === 'liveness' ? new GivenLiveness(options, ending) : null;
   const functions = pickRequiredFunctions(options.test, operationsIn(options.events));
-  const plan = planRound(options, { claims: listGivenClaims(options), functions }, false);
+  const plan = planStage(options, { claims: listGivenClaims(options), functions }, false);
   return plan && new GivenLiveness(options, { ...plan, groups: true });
 }
 
 /** Without `requiresEachNode`, a success on any healthy node is enough. */
-function planRound(
+function planStage(
   { test, nodes, injector }: LivenessOptions,
   needs: Pick<Candidates, 'claims' | 'functions'>,
   requiresEachNode: boolean,

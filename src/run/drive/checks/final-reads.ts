@@ -142,7 +142,7 @@ export class FinalReads {
 
   /**
    * Returns the reads to retry. The followers of a node program may refuse reads forever. Waiting for them would cost
-   * more CPU time than the rest of a simulated run, so two rules apply after `followerRetries` rounds:
+   * more CPU time than the rest of a simulated run, so two rules apply after `followerRetries` retries:
    * - A read is dropped once any node has served it.
    * - Each remaining read is also sent to the node that most recently served a read.
    */
@@ -162,8 +162,8 @@ export class FinalReads {
     const { operations, world, done } = this.#options;
     const failed = this.#listRetries();
     if (this.#stopped || failed.length === 0) return done();
-    const round = ++this.#retries;
-    const reads = failed.map(({ node, call }) => ({ node, call: retryCall(call, round) }));
+    const attempt = ++this.#retries;
+    const reads = failed.map(({ node, call }) => ({ node, call: retryCall(call, attempt) }));
     this.#cancelPause = world.after(retryPause, () => {
       this.#cancelPause = null;
       operations.runGenerator(readAt(reads), () => this.#retry());
@@ -172,7 +172,7 @@ export class FinalReads {
 }
 
 /** Returns the call for a retry. An acquire gets a new owner, because the previous attempt may have taken the lock. */
-const retryCall = (call: Call, round: number): Call =>
+const retryCall = (call: Call, attempt: number): Call =>
   call.f === 'acquire' && typeof call.value === 'string'
-    ? { ...call, value: `${call.value.replace(/-retry\d+$/, '')}-retry${round}` }
+    ? { ...call, value: `${call.value.replace(/-retry\d+$/, '')}-retry${attempt}` }
     : call;

@@ -3,9 +3,9 @@
  * phase. A key belongs to the group whose nodes have acknowledged its calls. A key that was never served has no known
  * group, because a failed call may have reached the wrong node.
  *
- * The workload would soon retire the keys of a stuck group, so it is paused. Instead, a few calls per round probe the
+ * The workload would soon retire the keys of a stuck group, so it is paused. Instead, small batches of calls probe the
  * groups that have not served yet. The workload may have no call left for a group's keys, so the check gives up on a
- * requirement that no call has tested after the first few rounds.
+ * requirement that no call has tested after the first few batches.
  */
 import { type HistoryEvent, operationsIn } from 'knossos-ts';
 import type { NodeId } from '../../../core/ids.ts';
@@ -32,16 +32,16 @@ export interface GroupRequirement {
   lastError?: string;
 }
 
-/** A round lasts at least one operation timeout. After this many, even a client that was busy has completed a probe. */
-const maxUntestedRounds = 3;
+/** A batch lasts at least one operation timeout. After this many, even a client that was busy has completed a probe. */
+const maxUntestedBatches = 3;
 
 export class GroupProgress {
   unmet: readonly GroupRequirement[];
   readonly #test: Test;
   readonly #history: GroupHistory;
   readonly #owners = new Map<unknown, string>();
-  #rounds = 0;
-  #nextRound = 0;
+  #batches = 0;
+  #nextBatchAt = 0;
 
   /** `unmet` is empty unless `events`, the history before the phase, shows the keys of at least two groups. */
   constructor(test: Test, events: readonly HistoryEvent[], { healthy, required }: LivenessPlan) {
@@ -78,16 +78,16 @@ export class GroupProgress {
     if (!isTooEarly) requirement.failedOn.push(home);
   }
 
-  /** Starts a round of probes if one is due. Until the recovery time ends at `due`, the rounds get ever rarer. */
+  /** Starts a batch of probes if one is due. Until the recovery time ends at `due`, the batches get ever rarer. */
   probe(clients: Pick<Operations, 'pauseClients' | 'sendCall'>, now: Instant, start: number, due: number): void {
-    if (now < this.#nextRound || this.unmet.length === 0) return;
+    if (now < this.#nextBatchAt || this.unmet.length === 0) return;
     const { operationTimeout, pattern } = this.#test.plan;
-    this.#nextRound = now + Math.max(operationTimeout, Math.min(now - start, due - now));
-    if (this.#rounds++ === maxUntestedRounds)
+    this.#nextBatchAt = now + Math.max(operationTimeout, Math.min(now - start, due - now));
+    if (this.#batches++ === maxUntestedBatches)
       this.unmet = this.unmet.filter(({ lastError }) => lastError !== undefined);
     // A script already contains the probes, so its calls must go on.
     if (pattern.kind === 'script') return clients.pauseClients(now);
-    clients.pauseClients(instant(this.#nextRound + operationTimeout));
+    clients.pauseClients(instant(this.#nextBatchAt + operationTimeout));
     for (const one of this.unmet)
       for (const node of one.nodes)
         clients.sendCall(node, (call) => this.#isTestedBy(one, call), one.kind === 'read' ? one.key : undefined);

@@ -1,10 +1,10 @@
 /**
- * One round of the liveness phase, which checks that a system makes progress. A set of nodes that is enough for progress
- * stays healthy, and the others are disabled for the whole round. The guaranteed operations must then succeed before a
+ * One stage of the liveness phase, which checks that a system makes progress. A set of nodes that is enough for progress
+ * stays healthy, and the others are disabled for the whole stage. The guaranteed operations must then succeed before a
  * deadline. TigerBeetle's simulator, the VOPR, has the same two phases: first safety under faults, then liveness of a core.
  *
  * The deadline is the recovery time plus several operation timeouts, because clients issue operations at their own pace.
- * The round ends as soon as everything has succeeded, usually after a second or two; only a failure takes the full time.
+ * The stage ends as soon as everything has succeeded, usually after a second or two; only a failure takes the full time.
  * A rare operation may be tried only once before the deadline, and fail because of a conflict. The deadline is
  * therefore extended while only a few operations have failed.
  *
@@ -50,9 +50,9 @@ export interface LivenessOptions {
   /** Receives the finding of a stall. Default: `mark`. */
   readonly onStall?: (finding: MarkOf<'finding'>) => void;
   /**
-   * The round number within the tour (see tour.ts), starting at 1. Undefined for the initial round, before the tour.
+   * The stage number within the tour (see tour.ts), starting at 1. Undefined for the initial stage, before the tour.
    */
-  readonly round?: number;
+  readonly stage?: number;
 }
 
 /** `stuck` means that the earlier faults did not heal in time. */
@@ -81,7 +81,7 @@ export const maxTimeouts = 12;
  * conflict.
  */
 export const minTries = 3;
-/** A round is extended until it has had this many deadlines. */
+/** A stage is extended until it has had this many deadlines. */
 const maxPeriods = 5;
 
 export abstract class Liveness {
@@ -95,7 +95,7 @@ export abstract class Liveness {
   readonly #startedAt: Instant;
   readonly #stepsBefore: number;
   #deadline: Instant;
-  /** When the faults of this round became the only active faults. Null until then. */
+  /** When the faults of this stage became the only active faults. Null until then. */
   #settledAt: Instant | null = null;
   #failedHeals = 0;
 
@@ -114,21 +114,21 @@ export abstract class Liveness {
     this.recoveryTime = this.ruling.within ?? defaultRecovery;
     this.#deadline = plus(options.world.now(), prepareLimit);
     this.requirements = plan.required.map(({ node, f }) => ({ node, f, met: false, failedOn: [], lastError: '' }));
-    const firstId = firstFaultId + (options.round ?? 0) * faultKinds.length;
+    const firstId = firstFaultId + (options.stage ?? 0) * faultKinds.length;
     this.#faults = plan.faults.map((one, index) => ({ ...one, id: firstId + index }));
   }
 
-  /** How long the round may last beyond the recovery time, in nanoseconds. */
+  /** How long the stage may last beyond the recovery time, in nanoseconds. */
   protected abstract get grace(): number;
   /** The time by which the deadline is extended if too few calls have failed. */
   protected abstract get extension(): Duration;
-  /** How long the clients go on without faults after the round. */
+  /** How long the clients go on without faults after the stage. */
   protected abstract get quietTime(): Duration;
-  /** Counts an operation that started at a healthy node after the round had settled. */
+  /** Counts an operation that started at a healthy node after the stage had settled. */
   protected abstract count(operation: EndedOperation, isWithinRecovery: boolean): void;
   /** Counts the failed calls that speak for a stall. */
   protected abstract countTries(requirement: Pick<Requirement, 'failedOn'>): number;
-  /** Called on each tick once the round has settled. Returns whether everything that is required has succeeded. */
+  /** Called on each tick once the stage has settled. Returns whether everything that is required has succeeded. */
   protected abstract poll(settledAt: Instant): boolean;
   protected abstract needsMoreTries(): boolean;
   /** Writes to the history what had not succeeded by the last deadline. */
@@ -161,7 +161,7 @@ export abstract class Liveness {
     this.count(operation, invokedAt < this.#settledAt + this.recoveryTime);
   }
 
-  /** The number of faults that have ended without a confirmed healing. Includes the faults of earlier rounds. */
+  /** The number of faults that have ended without a confirmed healing. Includes the faults of earlier stages. */
   get unhealed(): number {
     return this.options.injector.unhealed + this.#failedHeals;
   }
@@ -192,7 +192,7 @@ export abstract class Liveness {
   }
 
   /**
-   * Polls the state of the round. If the system made no progress, that is written to the journal before this returns
+   * Polls the state of the stage. If the system made no progress, that is written to the journal before this returns
    * `done`.
    */
   state(interrupted: boolean): LivenessState {
@@ -234,7 +234,7 @@ export abstract class Liveness {
     return this.options.test.plan.pattern.kind === 'script';
   }
 
-  /** The time from the settling of the round to its first deadline. */
+  /** The time from the settling of the stage to its first deadline. */
   protected get limit(): Duration {
     return nanoseconds(this.recoveryTime + this.grace);
   }
@@ -288,7 +288,7 @@ export abstract class Liveness {
     const answered = countdown(this.#faults.length, done);
     for (const { id, fault, nodes } of this.#faults) {
       const label =
-        this.options.round === undefined
+        this.options.stage === undefined
           ? { variant: fault.kind, targets: `${nodes.join(' ')} for good` }
           : { variant: tourVariant, targets: `${nodes.join(' ')} (primary) | ${this.plan.healthy.join(' ')}` };
       injectAndMark(this.options, { id, nemesis: 'liveness', ...label, nodes, fault }, answered);

@@ -27,7 +27,7 @@ interface Given {
   readonly before?: readonly (readonly TimedEvent[])[];
   /** The keys of the main phase. */
   readonly keys?: readonly string[];
-  /** The nodes that the ordinary round keeps down. */
+  /** The nodes that the ordinary stage keeps down. */
   readonly down?: readonly string[];
   readonly failover?: number;
   readonly removals?: TourOptions['injector']['removals'];
@@ -62,7 +62,7 @@ class FakeStore {
   stale: readonly string[] = [];
   silent: readonly string[] = [];
   heals = true;
-  round: Liveness;
+  stage: Liveness;
   #now = instant(seconds(100));
   #delayed: (() => void)[] | null = null;
 
@@ -130,13 +130,13 @@ class FakeStore {
       player: ending === undefined ? null : this.player,
       mark: record,
       onStall: (finding) => this.tour?.reportStall(finding),
-      onRound: (round) => (this.round = round),
+      onStage: (stage) => (this.stage = stage),
     };
     const healthy = nodes.filter((node) => !down.includes(node));
     this.keys = [...keys];
-    this.round = new GivenLiveness(options, { healthy, required: [{ node: null, f: 'write' }], faults: [] });
-    this.tour = Tour.create(options, this.round);
-    this.round.start();
+    this.stage = new GivenLiveness(options, { healthy, required: [{ node: null, f: 'write' }], faults: [] });
+    this.tour = Tour.create(options, this.stage);
+    this.stage.start();
   }
 
   /** The observations and findings that the tour has recorded. */
@@ -157,13 +157,13 @@ class FakeStore {
   /** Lets a write succeed under this leader after `time` seconds, and polls the tour. */
   serve(leader: string | null, time = 0, interrupted = false): LivenessState | undefined {
     this.leader = leader;
-    this.#complete(this.round.plan.healthy[0] as NodeId, { type: 'ok', value: 1 });
+    this.#complete(this.stage.plan.healthy[0] as NodeId, { type: 'ok', value: 1 });
     return this.poll(time, interrupted);
   }
 
   /** Lets enough writes fail on every connected node for a finding. */
   failWrites(): void {
-    for (const node of this.round.plan.healthy)
+    for (const node of this.stage.plan.healthy)
       for (let count = 0; count < 3; count++)
         this.#complete(node, { type: 'fail', error: { code: null, text: 'no quorum' } });
   }
@@ -184,7 +184,7 @@ class FakeStore {
 
   #complete(home: NodeId, outcome: Outcome): void {
     const call = { f: 'write', key: 'k', value: 1 };
-    this.round.ended({ home, call, invokedAt: this.#now, outcome, node: home });
+    this.stage.ended({ home, call, invokedAt: this.#now, outcome, node: home });
   }
 }
 
@@ -226,7 +226,7 @@ describe('a run has no tour', () => {
   });
 });
 
-describe('the rounds of a tour', () => {
+describe('the stages of a tour', () => {
   it('cut off each leader in turn until every node has led, and heal a leader only once its successor is cut off', () => {
     const store = new FakeStore();
     const states = [store.poll(1), store.serve('n1'), store.poll(1), store.serve('n2'), store.serve('n3')];
@@ -240,7 +240,7 @@ describe('the rounds of a tour', () => {
   it('isolate the leader in both directions, and require the same operations of the other nodes', () => {
     const store = afterFirstCut();
     const cut = partition('n1>n2', 'n1>n3', 'n2>n1', 'n3>n1');
-    expect(store.round.plan).toEqual({
+    expect(store.stage.plan).toEqual({
       healthy: ['n2', 'n3'],
       required: [{ node: null, f: 'write' }],
       faults: [{ fault: cut, nodes: ['n1'] }],
@@ -282,7 +282,7 @@ describe('the rounds of a tour', () => {
     const healthy = [3, 4, 5].map((count) => {
       const removals = [{ kind: 'membership', node: 'n3' as NodeId } as const];
       const store = afterFirstCut({ plan: { nodes: nodeNames(count) }, removals });
-      return store.requests.includes('cut n1') ? store.round.plan.healthy : null;
+      return store.requests.includes('cut n1') ? store.stage.plan.healthy : null;
     });
     expect(healthy).toEqual([null, null, ['n2', 'n4', 'n5']]);
   });
@@ -315,7 +315,7 @@ describe('a tour is abandoned', () => {
     expect([store.serve(null, 5), store.poll(10.999), store.poll(0.001)]).toEqual(['running', 'running', 'done']);
   });
 
-  it('if only the node that is cut off claims to lead, and each round gets its own 2 s', () => {
+  it('if only the node that is cut off claims to lead, and each stage gets its own 2 s', () => {
     const store = afterFirstCut();
     expect([store.serve('n1', 5), store.poll(2)]).toEqual(['running', 'done']);
     expect(store.reported).toEqual([{ kind: 'abandoned-tour', because: 'no-leader', cuts: 1 }]);
@@ -328,20 +328,20 @@ describe('a tour is abandoned', () => {
     expect(store.reported).toEqual([{ kind: 'abandoned-tour', because: 'no-leader', cuts: 0 }]);
   });
 
-  it('if a round needs more than half of the recovery time', () => {
+  it('if a stage needs more than half of the recovery time', () => {
     const store = new FakeStore();
     const states = [store.serve('n1', 30), store.serve('n2', 30), store.serve('n1', 30.001)];
     expect(states).toEqual(['running', 'running', 'done']);
     expect(store.reported).toEqual([{ kind: 'abandoned-tour', because: 'slow-round', cuts: 2 }]);
   });
 
-  it('unless the slow round was the last one', () => {
+  it('unless the slow stage was the last one', () => {
     const store = afterFirstCut();
     store.serve('n2');
     expect([store.serve('n3', 40), store.reported]).toEqual(['done', [{ kind: 'finished-tour', cuts: 2 }]]);
   });
 
-  it('unless the round has served in time, and only its status was late', () => {
+  it('unless the stage has served in time, and only its status was late', () => {
     const store = new FakeStore();
     store.serve(null, 30);
     store.leader = 'n1';
@@ -367,7 +367,7 @@ describe('a tour is abandoned', () => {
   });
 });
 
-describe('a round that does not serve', () => {
+describe('a stage that does not serve', () => {
   it.each<[string, Given, number]>([
     ['5 s if its failover time is unknown', {}, 5],
     ['5 s if it fails over quickly', { failover: 0.5 }, 5],
@@ -456,7 +456,7 @@ describe('the keys of the main phase', () => {
     expect(store.requests).toEqual(['new keys', 'cut n1']);
   });
 
-  it('are compared once per round, and the cut waits for the answers', () => {
+  it('are compared once per stage, and the cut waits for the answers', () => {
     const store = new FakeStore({ keys: ['a'], system: undeclared });
     store.keys.push('new');
     const answer = store.delayAnswers();
@@ -507,7 +507,7 @@ describe('the finding of a stall', () => {
     `);
   });
 
-  it('names the nodes that the ordinary round has kept down', () => {
+  it('names the nodes that the ordinary stage has kept down', () => {
     expect(report(new FakeStore({ down: ['n3'] }), null)).toMatchInlineSnapshot(`
       [
         {
@@ -552,7 +552,7 @@ describe('the finding of a stall', () => {
     `);
   });
 
-  it('names a follower that lagged on the last eight keys when the round started, although it has caught up', () => {
+  it('names a follower that lagged on the last eight keys when the stage started, although it has caught up', () => {
     const store = new FakeStore();
     store.keys.push('a', 'b', 'c', 'd', 'e', 'f', 'g', 'h', 'i');
     store.stale = ['n3'];
@@ -571,7 +571,7 @@ describe('the finding of a stall', () => {
     expect(report(store, 'n3')).toMatchObject([{ nodes: ['n3', 'n1'] }]);
   });
 
-  it('does not blame a follower for its lag in an earlier round', () => {
+  it('does not blame a follower for its lag in an earlier stage', () => {
     const store = new FakeStore({ plan: { nodes: nodeNames(4) } });
     store.keys.push('a');
     store.stale = ['n4'];

@@ -43,21 +43,21 @@ export interface TourOptions extends LivenessOptions {
   readonly failover: Duration | undefined;
   /** Null unless the run follows a script. */
   readonly player: Pick<Player, 'isExhausted'> | null;
-  /** Called before each round starts. The new round heals the faults of the previous one. */
-  readonly onRound: (round: Liveness) => void;
+  /** Called before each stage starts. The new stage heals the faults of the previous one. */
+  readonly onStage: (stage: Liveness) => void;
 }
 
 /**
- * A round times out after `failovers` times the failover time, or after `minTime` if that is longer. This applies only
+ * A stage times out after `failovers` times the failover time, or after `minTime` if that is longer. This applies only
  * to stores that do not declare `anyMajorityServes`.
  */
-const undeclaredRound = { failovers: 5, minTime: seconds(5) };
+const undeclaredTimeout = { failovers: 5, minTime: seconds(5) };
 /**
  * How long to wait for a node's `status` to show that it leads, after the cluster has served. A store with a longer failover
  * time gets that long, because its `status` may need a call that the failover has held up.
  */
 const minLeaderTimeout = seconds(2);
-/** The number of keys that are compared at the start of a round. */
+/** The number of keys that are compared at the start of a stage. */
 const recentKeys = 8;
 /** The number of differing keys that are read from each leader. Every read needs an idle client. */
 const maxRereads = 3;
@@ -66,20 +66,20 @@ export class Tour {
   readonly #options: TourOptions;
   readonly #isDeclared: boolean;
   readonly #recoveryTime: Duration;
-  /** The leader that each round has cut off. */
+  /** The leader that each stage has cut off. */
   readonly #cut: NodeId[] = [];
-  #round: Liveness;
+  #stage: Liveness;
   /**
-   * The connected nodes whose values differed at the start of the round. Comparing values after a stall would be too
+   * The connected nodes whose values differed at the start of the stage. Comparing values after a stall would be too
    * late: no write commits during a stall, so a single snapshot makes a stuck follower look up to date.
    */
   #lagging: readonly NodeId[] = [];
-  #roundStart: Instant;
+  #stageStart: Instant;
   #servedAt: Instant | null = null;
   /** The keys of the main phase on which the replicas have not been seen to agree. */
   #suspectKeys: readonly string[];
   /**
-   * The deadline for reading `#suspectKeys` from the leader in this round. Null until the replicas are compared, and
+   * The deadline for reading `#suspectKeys` from the leader in this stage. Null until the replicas are compared, and
    * Infinity while that comparison is in progress.
    */
   #readsEnd: number | null = null;
@@ -87,45 +87,45 @@ export class Tour {
   #scriptEnd: Instant | null = null;
   #stall: 'none' | 'diagnosing' | 'reported' = 'none';
 
-  /** `first` is the ordinary round of the liveness phase. Returns null if the run has no tour. */
+  /** `first` is the ordinary stage of the liveness phase. Returns null if the run has no tour. */
   static create(options: TourOptions, first: Liveness): Tour | null {
     return whyNoTour(options.test, options.rulings.facts) === null ? new Tour(options, first) : null;
   }
 
   private constructor(options: TourOptions, first: Liveness) {
     this.#options = options;
-    this.#round = first;
-    this.#roundStart = options.world.now();
+    this.#stage = first;
+    this.#stageStart = options.world.now();
     this.#isDeclared = declares(options.test, 'anyMajorityServes');
     this.#recoveryTime = options.rulings.on('tour').within ?? seconds(0);
     this.#suspectKeys = options.clients.keys;
     options.clients.replaceKeys();
   }
 
-  /** Polls the current round, and starts the next one when it has succeeded. */
+  /** Polls the current stage, and starts the next one when it has succeeded. */
   state(interrupted: boolean): LivenessState {
     if (this.#stall !== 'none') return this.#stall === 'reported' || interrupted ? 'done' : 'running';
-    const state = this.#round.state(interrupted);
+    const state = this.#stage.state(interrupted);
     if (this.#stall !== 'none') return 'running';
-    if (state === 'running') return this.#cut.length > 0 && this.#round.isSettled && this.#givesUp() ? 'done' : state;
-    return state === 'done' && !interrupted && this.#round.hasServed ? this.#advance() : state;
+    if (state === 'running') return this.#cut.length > 0 && this.#stage.isSettled && this.#givesUp() ? 'done' : state;
+    return state === 'done' && !interrupted && this.#stage.hasServed ? this.#advance() : state;
   }
 
-  /** Whether to end the round early. A round ends early once further waiting cannot produce a finding. */
+  /** Whether to end the stage early. A stage ends early once further waiting cannot produce a finding. */
   #givesUp(): boolean {
     const { test, world, cluster, player, failover = 0, mark } = this.#options;
     if (cluster.findings().length > 0) return true;
     if (player?.isExhausted === true) this.#scriptEnd ??= plus(world.now(), test.plan.operationTimeout);
-    if (world.now() > (this.#scriptEnd ?? Infinity) && !this.#round.hasFailed) return true;
-    const { failovers, minTime } = undeclaredRound;
+    if (world.now() > (this.#scriptEnd ?? Infinity) && !this.#stage.hasFailed) return true;
+    const { failovers, minTime } = undeclaredTimeout;
     const waited = Math.max(minTime, failovers * Math.max(failover, paceIn(test.plan) ?? 0));
-    if (this.#isDeclared || world.now() - this.#roundStart < Math.min(waited, this.#recoveryTime)) return false;
+    if (this.#isDeclared || world.now() - this.#stageStart < Math.min(waited, this.#recoveryTime)) return false;
     mark(toMark({ kind: 'unserving-majority', leader: this.#cut.at(-1) as NodeId, waited: this.#elapsed }));
     return true;
   }
 
   get #elapsed(): number {
-    return this.#options.world.now() - this.#roundStart;
+    return this.#options.world.now() - this.#stageStart;
   }
 
   /** The nodes that are confirmed to be members. */
@@ -138,7 +138,7 @@ export class Tour {
     const { test, nodes, world, watch, player, injector, rulings } = this.#options;
     const leaderTimeout = Math.max(minLeaderTimeout, paceIn(test.plan) ?? 0);
     this.#servedAt ??= world.now();
-    const leader = watch.leaderAmong(this.#round.plan.healthy);
+    const leader = watch.leaderAmong(this.#stage.plan.healthy);
     if (!watch.hasSingleLeader) return this.#abandon('no-leader');
     if (leader === null) return world.now() - this.#servedAt < leaderTimeout ? 'running' : this.#abandon('no-leader');
     if (this.#readsEnd === null) this.#readSuspectKeys(leader);
@@ -147,10 +147,10 @@ export class Tour {
     if (isComplete && this.#isDeclared) this.#options.mark(toMark({ kind: 'finished-tour', cuts: this.#cut.length }));
     if (isComplete || player?.isExhausted === true || rulings.on('tour').mode === 'skipped') return 'done';
     if (!keepsMajorities([...injector.removals, { kind: 'kill', nodes: [leader] }], nodes, [])) return 'done';
-    // Abandon the tour after a slow round. Nodes reconnect with exponential backoff, so a node that was cut off for
-    // long might not rejoin within the next round's recovery time.
-    if (this.#servedAt - this.#roundStart > this.#recoveryTime / 2) return this.#abandon('slow-round');
-    this.#startRound(leader);
+    // Abandon the tour after a slow stage. Nodes reconnect with exponential backoff, so a node that was cut off for
+    // long might not rejoin within the next stage's recovery time.
+    if (this.#servedAt - this.#stageStart > this.#recoveryTime / 2) return this.#abandon('slow-round');
+    this.#startStage(leader);
     return 'running';
   }
 
@@ -171,14 +171,14 @@ export class Tour {
     });
   }
 
-  #startRound(leader: NodeId): void {
-    const { nodes, world, clients, injector, onRound } = this.#options;
-    const previous = this.#round;
+  #startStage(leader: NodeId): void {
+    const { nodes, world, clients, injector, onStage } = this.#options;
+    const previous = this.#stage;
     this.#cut.push(leader);
-    this.#roundStart = world.now();
+    this.#stageStart = world.now();
     this.#servedAt = null;
     this.#readsEnd = null;
-    this.#round = new GivenLiveness(
+    this.#stage = new GivenLiveness(
       {
         ...this.#options,
         injector: {
@@ -189,7 +189,7 @@ export class Tour {
             return previous.unhealed;
           },
         },
-        round: this.#cut.length,
+        stage: this.#cut.length,
       },
       {
         healthy: others(this.#members, [leader]),
@@ -197,8 +197,8 @@ export class Tour {
         faults: [{ fault: { kind: 'partition', cut: cutOff(nodes, [leader], true) }, nodes: [leader] }],
       },
     );
-    onRound(this.#round);
-    this.#round.start();
+    onStage(this.#stage);
+    this.#stage.start();
     this.#lagging = [];
     if (this.#isDeclared)
       this.#compare(clients.keys.slice(-recentKeys), (differences) => {
@@ -206,10 +206,10 @@ export class Tour {
       });
   }
 
-  /** Reports the stall of a round, with the nodes that may be stuck. */
+  /** Reports the stall of a stage, with the nodes that may be stuck. */
   reportStall(finding: MarkOf<'finding'>): void {
     const { clients, watch, mark } = this.#options;
-    const { healthy } = this.#round.plan;
+    const { healthy } = this.#stage.plan;
     const cut = this.#cut.at(-1);
     const leader = watch.leaderAmong(healthy);
     const report = (nodes: readonly NodeId[], what: string): void => {

@@ -13,7 +13,7 @@ export class HealPhase extends RunPhase {
   #pending = 2;
 
   start(): void {
-    const { test, player, operations, injector, round, isViolated } = this.run;
+    const { test, player, operations, injector, livenessStage, isViolated } = this.run;
     const { plan } = test;
     const limit = traitsOf(plan.environment).restartsKilledNodes
       ? maxPodRestart
@@ -21,7 +21,7 @@ export class HealPhase extends RunPhase {
     this.run.enter('heal', limit, isViolated ? { violated: true } : {});
     operations.whenIdle(() => this.#settle());
     const stop = (): void => (player ?? operations).stop();
-    if (round !== null) return round.heal(() => (stop(), this.#settle()));
+    if (livenessStage !== null) return livenessStage.heal(() => (stop(), this.#settle()));
     stop();
     injector.stop(() => this.#settle());
   }

@@ -19,26 +19,26 @@ export class LivenessPhase extends RunPhase {
     const options = { ...parts, clients: operations, events: journal.events, onStall };
     const first = createLiveness(options, recorder?.adapter?.ending ?? scriptIn(test.plan)?.ending);
     if (first === null) return this.go.next();
-    this.run.round = first;
-    const onRound = (round: Liveness): void => void (this.run.round = round);
+    this.run.livenessStage = first;
+    const onStage = (stage: Liveness): void => void (this.run.livenessStage = stage);
     const failover = watches.timing?.failover;
-    this.#tour = Tour.create({ ...options, watch: watches.leaders, failover, player, onRound }, first);
+    this.#tour = Tour.create({ ...options, watch: watches.leaders, failover, player, onStage }, first);
     recorder?.liveness({ ...first.plan, ...(this.#tour !== null && { tour: true }) });
     this.run.enter('liveness', seconds(0));
     first.start();
   }
 
   advance(): void {
-    const state = (this.#tour ?? this.run.round)?.state(this.run.interrupted);
+    const state = (this.#tour ?? this.run.livenessStage)?.state(this.run.interrupted);
     if (state === 'done') this.go.next();
     if (state === 'stuck') this.go.end({ kind: 'late-healing' });
   }
 
   override ended(operation: EndedOperation): void {
-    this.run.round?.ended(operation);
+    this.run.livenessStage?.ended(operation);
   }
 
   override extend(by: Duration): void {
-    this.run.round?.extend(by);
+    this.run.livenessStage?.extend(by);
   }
 }

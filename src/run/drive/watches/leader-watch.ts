@@ -55,7 +55,7 @@ export class LeaderWatch {
   readonly #previous = new Map<NodeId, Inspection>();
   /** The latest leader of each group. The key is undefined in a cluster without groups. */
   readonly #leaders = new Map<string | undefined, Leader>();
-  #round = 0;
+  #generation = 0;
 
   /**
    * Calls `onLeader` for each leader whose term is higher than any before. In a system without terms, calls it whenever
@@ -79,10 +79,10 @@ export class LeaderWatch {
     for (const node of this.#nodes) {
       if (this.#inFlight.has(node)) continue;
       this.#inFlight.add(node);
-      const round = this.#round;
+      const generation = this.#generation;
       this.#faults.inspect(node, (answer) => {
         this.#inFlight.delete(node);
-        if (round !== this.#round) return;
+        if (generation !== this.#generation) return;
         if (answer.ok) this.#observe(node, answer.value);
         else this.#inspections.delete(node);
         this.#onInspected(node, answer.ok ? answer.value : null);
@@ -116,7 +116,7 @@ export class LeaderWatch {
 
   /** Discards all responses so far, including those of inspections that are still in flight. */
   reset(): void {
-    this.#round++;
+    this.#generation++;
     this.#inspections.clear();
   }
 

@@ -609,7 +609,7 @@ it.each([
 
 /** n1 and n2 both lead during a partition, and miss each other's writes of `k`. A later kill loses the `lost` keys. */
 async function explainSplitBrainAndKill(lost: readonly string[]) {
-  const rounds = [11, 15, 19].flatMap((at) => [
+  const missedWrites = [11, 15, 19].flatMap((at) => [
     call(at, 'n1', 'write', 'k', at),
     call(at + 1, 'n2', 'read', 'k', at - 2),
     call(at + 2, 'n2', 'write', 'k', at + 2),
@@ -619,7 +619,7 @@ async function explainSplitBrainAndKill(lost: readonly string[]) {
   const run = timedHistory(
     call(1, 'n2', 'write', 'k', 9),
     timedFault(1, cut, 10, 30),
-    ...rounds,
+    ...missedWrites,
     ...['a', 'b', 'c'].map((key) => call(16.5, 'n2', 'write', key, 1)),
     call(35, 'n2', 'read', 'k', 21),
     timedFault(2, kill, 40, 41),

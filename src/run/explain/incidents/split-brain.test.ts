@@ -46,8 +46,8 @@ const leads = (node: string, is = true): RoleChange => ({
 });
 
 /** Each node writes a value, and then reads its own value although the other has written since. */
-const round = (one: number) => `n1 write ${one}, n2 read ${one - 1}, n2 write ${one + 1}, n1 read ${one}`;
-const split = `n2 write 0, ${[1, 3, 5].map(round).join(', ')}`;
+const missWrites = (one: number) => `n1 write ${one}, n2 read ${one - 1}, n2 write ${one + 1}, n1 read ${one}`;
+const split = `n2 write 0, ${[1, 3, 5].map(missWrites).join(', ')}`;
 
 it('finds two leaders that keep acknowledging writes which the other does not show', () => {
   const sides = [
@@ -105,7 +105,7 @@ it('finds none if the two nodes lead one after the other', () => {
 });
 
 it('keeps a split brain whole when another fault starts during it', () => {
-  const { operations, ...missed } = analyze(`n2 write 0, ${[1, 3, 5, 7, 9, 11, 13].map(round).join(', ')}`);
+  const { operations, ...missed } = analyze(`n2 write 0, ${[1, 3, 5, 7, 9, 11, 13].map(missWrites).join(', ')}`);
   const input = { operations, leaders: [leads('n1'), leads('n2')], shards: new GroupHistory([]) };
   const { all } = new Aftermaths(missed, { ...input, faults: [kill('n5', 13e9)] });
   expect(all.map(({ splitBrain }) => splitBrain)).toEqual([missed.splitBrain]);

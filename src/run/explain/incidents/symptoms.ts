@@ -330,13 +330,13 @@ function describeFinding({ kind, node, text }: FindingReport): string {
 }
 
 /**
- * Returns the start time of the last phase that started before `time`. Each round of a tour counts as a phase, which
+ * Returns the start time of the last phase that started before `time`. Each stage of a tour counts as a phase, which
  * starts once its partition is confirmed.
  */
 function phaseStartBefore(marks: readonly MarkEvent[], time: number): number {
-  const rounds = marks.flatMap(({ mark }) => (mark.mark === 'begin' && mark.variant === tourVariant ? mark.id : []));
+  const stages = marks.flatMap(({ mark }) => (mark.mark === 'begin' && mark.variant === tourVariant ? mark.id : []));
   const isStart = ({ mark }: MarkEvent): boolean =>
-    mark.mark === 'phase' || (mark.mark === 'begun' && rounds.includes(mark.id));
+    mark.mark === 'phase' || (mark.mark === 'begun' && stages.includes(mark.id));
   return marks.findLast((one) => one.at < time && isStart(one))?.at ?? 0;
 }
 

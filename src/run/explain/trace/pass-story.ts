@@ -17,7 +17,7 @@ import { logPrecision, shorten } from './story-event.ts';
 import type { StoryStyle } from './story-style.ts';
 
 const maxSteps = 8;
-const maxElectionRounds = 2;
+const maxElectionSteps = 2;
 const maxCandidates = 30;
 const maxNames = 5;
 
@@ -44,7 +44,7 @@ export function tellPass(input: PassInput): readonly StorySentence[] {
     .toSorted((one, other) => one.score - other.score)
     .at(-1);
   if (example === undefined) return [];
-  const { operation, request, reply, rounds } = example;
+  const { operation, request, reply, batches } = example;
   const election = tellElection(input, causes, request.sentAt);
   const start = request.receivedAt ?? request.sentAt;
   const end = stepOf(reply);
@@ -61,8 +61,8 @@ export function tellPass(input: PassInput): readonly StorySentence[] {
       start,
       [request],
     ),
-    ...tellRounds(
-      rounds,
+    ...tellBatches(
+      batches,
       maxSteps - election.length - 2,
       end,
       input.log.filter(({ at }) => !isLoggedAt(at, end)),
@@ -81,7 +81,7 @@ interface Example {
   readonly operation: Operation;
   readonly request: TracedMessage;
   readonly reply: TracedMessage;
-  readonly rounds: readonly Round[];
+  readonly batches: readonly Batch[];
   /** The highest score makes the clearest example. */
   readonly score: number;
 }
@@ -106,12 +106,12 @@ function followOperation(operation: Operation, { messages, roles, style }: PassI
       (related.has(one) || findKeyIn(one, { keys }) !== undefined),
   );
   const isUnbroken = awaited.length > 0 && chain.includes(request);
-  // Leave out the rounds that the reply is known not to have waited for, but keep a decision that is sent with it.
+  // Leave out the batches that the reply is known not to have waited for, but keep a decision that is sent with it.
   const matters = (one: TracedMessage): boolean =>
     stepOf(one) === stepOf(reply)
       ? awaited.every(({ type }) => type !== one.type)
       : !isUnbroken || awaited.includes(one);
-  const rounds = causes.toRounds(between).filter((round) => round.some(matters));
+  const batches = causes.toBatches(between).filter((batch) => batch.some(matters));
   const { attempts, refused } = effectsOf(operation);
   const merits = [
     awaited.length > 0,
@@ -125,7 +125,7 @@ function followOperation(operation: Operation, { messages, roles, style }: PassI
     during.filter(({ from }) => from === client).length === 1,
     !during.some((one) => isOfClient(one) && one.from !== client && one.to !== client),
   ];
-  return { operation, request, reply, rounds, score: merits.reduce((score, merit) => 2 * score + Number(merit), 0) };
+  return { operation, request, reply, batches, score: merits.reduce((score, merit) => 2 * score + Number(merit), 0) };
 }
 
 const isOfClient = ({ from, to }: TracedMessage): boolean => /^c\d+$/.test(from) || /^c\d+$/.test(to);
@@ -139,25 +139,25 @@ function tellElection({ roles, messages, style }: PassInput, causes: Causes, bef
   const votes = messages.filter((one) => related.has(one) && stepOf(one) < at && !isOfClient(one));
   const text = `${won.node} ${style.pollsRoles ? 'was first seen as' : won.at === 0 ? 'started as' : 'became'} ${nameRole(won)}.`;
   return [
-    ...tellRounds(causes.toRounds(votes), maxElectionRounds, at - 2 * logPrecision, []),
+    ...tellBatches(causes.toBatches(votes), maxElectionSteps, at - 2 * logPrecision, []),
     { ...toStep(text, at, []), actors: [won.node] },
   ];
 }
 
 /** Messages of one type that are equally far from the start of their chain. */
-type Round = readonly TracedMessage[];
+type Batch = readonly TracedMessage[];
 
-/** Spreads the rounds over at most `limit` steps. A step ends when its messages have arrived, but by `end`. */
-function tellRounds(
-  rounds: readonly Round[],
+/** Spreads the batches over at most `limit` steps. A step ends when its messages have arrived, but by `end`. */
+function tellBatches(
+  batches: readonly Batch[],
   limit: number,
   end: number,
   log: readonly LogLine[],
 ): readonly StorySentence[] {
-  const exchanges: Round[][] = [];
-  for (const [index, round] of rounds.entries()) {
-    if (rounds.length > limit && isAnswer(round, rounds[index - 1] ?? [])) exchanges.at(-1)?.push(round);
-    else exchanges.push([round]);
+  const exchanges: Batch[][] = [];
+  for (const [index, batch] of batches.entries()) {
+    if (batches.length > limit && isAnswer(batch, batches[index - 1] ?? [])) exchanges.at(-1)?.push(batch);
+    else exchanges.push([batch]);
   }
   const count = Math.min(limit, exchanges.length);
   const boundary = (index: number): number => Math.ceil((index * exchanges.length) / count);
@@ -165,10 +165,10 @@ function tellRounds(
   return Array.from({ length: count }, (_, index) => {
     const own = exchanges.slice(boundary(index), boundary(index + 1)).flat(2);
     const parts = [...groupBy(own, ({ type }) => type).values()];
-    const clauses = parts.map((round, position) => {
+    const clauses = parts.map((batch, position) => {
       const previous = parts[position - 1];
-      if (previous === undefined) return describeRound(round, log);
-      return isAnswer(round, previous) ? `, which answered with ${quoteType(round)}` : `. ${describeRound(round, log)}`;
+      if (previous === undefined) return describeBatch(batch, log);
+      return isAnswer(batch, previous) ? `, which answered with ${quoteType(batch)}` : `. ${describeBatch(batch, log)}`;
     });
     at = Math.min(
       end,
@@ -178,23 +178,23 @@ function tellRounds(
   });
 }
 
-const quoteType = ([first]: Round): string => `“${shorten(first?.type ?? '', 40)}”`;
+const quoteType = ([first]: Batch): string => `“${shorten(first?.type ?? '', 40)}”`;
 
 /** Whether every recipient of a broadcast replied to its sender, in the step that handled it. */
-const isAnswer = (round: Round, requests: Round): boolean =>
+const isAnswer = (batch: Batch, requests: Batch): boolean =>
   requests.length > 1 &&
   requests.every(
     ({ from, to, receivedAt }) =>
       from === requests[0]?.from &&
-      round.some((one) => one.from === to && one.to === from && stepOf(one) === receivedAt),
+      batch.some((one) => one.from === to && one.to === from && stepOf(one) === receivedAt),
   );
 
-function describeRound(round: Round, log: readonly LogLine[]): string {
-  const first = round[0] as TracedMessage;
-  const senders = round.map(({ from }) => from);
-  const recipients = round.map(({ to }) => to);
-  const what = first.segment === undefined ? quoteType(round) : `data that contains ${first.segment.key}`;
-  const isForwarded = round.length > 1 && senders.slice(1).every((sender, index) => sender === recipients[index]);
+function describeBatch(batch: Batch, log: readonly LogLine[]): string {
+  const first = batch[0] as TracedMessage;
+  const senders = batch.map(({ from }) => from);
+  const recipients = batch.map(({ to }) => to);
+  const what = first.segment === undefined ? quoteType(batch) : `data that contains ${first.segment.key}`;
+  const isForwarded = batch.length > 1 && senders.slice(1).every((sender, index) => sender === recipients[index]);
   if (isForwarded)
     return `The ${first.segment === undefined ? 'message ' : ''}${what} went from ${[first.from, ...recipients].join(' to ')}`;
   const done = new Set(senders).size === 1 ? describeStep(first, log) : '';
@@ -262,7 +262,7 @@ class Causes {
     return all;
   }
 
-  toRounds(messages: readonly TracedMessage[]): readonly Round[] {
+  toBatches(messages: readonly TracedMessage[]): readonly Batch[] {
     const identify = (one: TracedMessage): string => {
       const chain = this.chainTo(one.from, stepOf(one));
       const root = chain.at(-1) ?? one;

@@ -19,9 +19,9 @@ const history = (...marks: readonly Mark[]): HistoryEvent[] =>
   ].map((event, index) => ({ index, ...event }));
 
 const healed: Mark = { mark: 'phase', phase: 'quiesce' };
-const peek = (round: number, node: string, value: number | null): Mark => ({
+const peek = (pass: number, node: string, value: number | null): Mark => ({
   mark: 'peek',
-  round,
+  round: pass,
   node,
   values: { x: value },
 });
@@ -38,7 +38,7 @@ test('replicas converge at the time when the last replica is first seen with its
   expect(found?.found.valid).toBe(true);
 });
 
-test('replicas that differ in the last round have not converged, and the message names them', () => {
+test('replicas that differ in the last pass have not converged, and the message names them', () => {
   const found = judged(healed, peek(1, 'n1', 2), peek(1, 'n2', 1));
 
   expect(found?.report).toMatchObject({ valid: false, agreed: 0, after: null });
@@ -53,7 +53,7 @@ test('an excuse covers divergence, but not a key that every replica has lost', (
   expect(found.map((one) => one?.report.valid)).toEqual(['unknown', false]);
 });
 
-test('a node that abstains in the last round does not diverge, whatever it held before', () => {
+test('a node that abstains in the last pass does not diverge, whatever it held before', () => {
   const abstains: Mark = { mark: 'peek', round: 2, node: 'n2', values: {} };
   const found = judged(healed, peek(1, 'n1', 2), peek(1, 'n2', 1), peek(2, 'n1', 2), abstains);
 
@@ -63,7 +63,7 @@ test('a node that abstains in the last round does not diverge, whatever it held 
   });
 });
 
-test('convergence is unknown if a node did not respond in the last round', () => {
+test('convergence is unknown if a node did not respond in the last pass', () => {
   const found = judged(healed, peek(1, 'n1', 2), peek(1, 'n2', 2), peek(2, 'n1', 2));
 
   expect(found?.found).toMatchObject({ valid: 'unknown' });

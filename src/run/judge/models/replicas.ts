@@ -45,7 +45,7 @@ interface Replicas {
 
 /**
  * Checks whether the replicas converged. Returns null if their final values were never read. Nodes that did not respond
- * in the last round are left out.
+ * in the last pass over the replicas are left out.
  *
  * - `isComplete`: the run was not cut short, so the replicas had time to converge.
  * - `onlyCompare`: compare the replicas only with each other, because they do not store the written values verbatim.
@@ -63,12 +63,12 @@ export function checkConvergence(
     excuse = isComplete ? undefined : 'the run ended before the replicas had time to converge',
   }: Readonly<{ isComplete: boolean; onlyCompare: boolean; keepsKeys?: boolean; excuse?: string | undefined }>,
 ): Replicas | null {
-  const rounds = sinceLastResume(marks).flatMap(({ at, mark }) =>
+  const peekMarks = sinceLastResume(marks).flatMap(({ at, mark }) =>
     mark.mark === 'peek' ? [{ ...mark, time: at }] : [],
   );
   const healed = marks.findLast(({ mark }) => mark.mark === 'phase' && mark.phase === 'quiesce');
-  if (rounds.length === 0 || healed === undefined) return null;
-  const { peeks, abstains, lastRound: present } = readPeekRounds(rounds);
+  if (peekMarks.length === 0 || healed === undefined) return null;
+  const { peeks, abstains, lastRound: present } = readPeekRounds(peekMarks);
   const judged = judgeConvergence(operations, peeks, {
     since: healed.at,
     replicas: nodes,

@@ -70,7 +70,7 @@ function makeController(
     assumes: noLimits,
     active: new Map(),
     corrupted: new Set<never>(),
-    nextRound: () => 0,
+    nextRequestId: () => 0,
     nextFault: () => ++faults,
   };
   const selections = [{ nemesis: selected, variants: selected.variants }];

@@ -119,7 +119,7 @@ export class ChurnScheduler extends FaultScheduler<Stage> {
    */
   #inspect(now: Instant, controller: ChurnController | null, effects: ScheduleEffects): void {
     this.stage = { kind: 'inspecting', until: plus(now, microseconds(1)), controller };
-    this.round.open(effects);
+    this.poll.open(effects);
   }
 
   #advance(now: Instant, existing: ChurnController | null, effects: ScheduleEffects): void {
@@ -132,6 +132,6 @@ export class ChurnScheduler extends FaultScheduler<Stage> {
         return controller.until;
       },
     };
-    controller.advance(now, this.round.close(), effects);
+    controller.advance(now, this.poll.close(), effects);
   }
 }

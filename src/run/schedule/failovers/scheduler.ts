@@ -77,7 +77,7 @@ export class FailoverScheduler extends FaultScheduler<Stage> {
 
   protected endStage(now: Instant, stage: Stage, effects: ScheduleEffects): void {
     if (stage.kind === 'waiting') return this.#inspect(now, null, effects);
-    const moment = { now, effects, view: this.closeRound() };
+    const moment = { now, effects, view: this.closePoll() };
     const cluster = (this.#cluster ??= new FailoverCluster(this.#plan, this.tracker, moment));
     cluster.moment = moment;
     const { done, value: wait } = (this.#steps ??= this.#play(cluster)).next(stage.node);
@@ -89,7 +89,7 @@ export class FailoverScheduler extends FaultScheduler<Stage> {
   /** The simulation answers an inspection at once, so the scenario continues a microsecond later. */
   #inspect(now: Instant, node: NodeId | null, effects: ScheduleEffects): void {
     this.stage = { kind: 'inspecting', node, until: plus(now, microseconds(1)) };
-    this.round.open(effects);
+    this.poll.open(effects);
   }
 
   *#play(cluster: FailoverCluster): Steps {

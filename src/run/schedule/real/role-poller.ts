@@ -6,9 +6,9 @@ import type { Result } from '../../../environments/faults.ts';
 import type { ScheduleEffects } from '../fault-record.ts';
 
 /**
- * The `round` number of the poller's inspections. It cannot collide with a schedule's round numbers, which start at 1.
+ * The request ID of the poller's inspections. It cannot collide with a schedule's request IDs, which start at 1.
  */
-export const pollingRound = 0;
+export const pollerRequestId = 0;
 
 export class RolePoller {
   readonly #nodes: readonly NodeId[];
@@ -38,7 +38,7 @@ export class RolePoller {
     this.#until = plus(now, this.#interval);
     for (const node of this.#nodes.filter((one) => !this.#inFlight.has(one))) {
       this.#inFlight.add(node);
-      effects.inspect(pollingRound, node);
+      effects.inspect(pollerRequestId, node);
     }
   }
 

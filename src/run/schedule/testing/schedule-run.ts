@@ -7,7 +7,7 @@ import { instant, milliseconds, plus, seconds, type Duration, type Instant } fro
 import { type Result, type FaultId, type ThreadStall, success } from '../../../environments/faults.ts';
 import type { CompletedOperation } from '../scheduler.ts';
 import type { Nemesis, NemesisView, PlannedFault } from '../../../nemesis/nemesis.ts';
-import { type RoundOptions, RoundSchedule } from '../real/round-schedule.ts';
+import { type WaveOptions, WaveSchedule } from '../real/wave-schedule.ts';
 import { type FaultSchedule, Schedule, type ScheduleInput, type SchedulePlan } from '../schedule.ts';
 import { type FaultChange, type FaultRecord, type ScheduleEffects } from '../fault-record.ts';
 import { follower } from '../../../nemesis/testing/view.ts';
@@ -89,8 +89,8 @@ const defaultTimes = { start: milliseconds(5), end: milliseconds(5), inspect: mi
 
 export const run = (options: Run): RunResult => runWith((plan) => new Schedule(plan), options);
 
-export const runRounds = (rounds: RoundOptions, options: Run): RunResult<RoundSchedule> =>
-  runWith((plan) => new RoundSchedule(plan, rounds), options);
+export const runWaves = (waves: WaveOptions, options: Run): RunResult<WaveSchedule> =>
+  runWith((plan) => new WaveSchedule(plan, waves), options);
 
 function runWith<S extends FaultSchedule>(create: (plan: SchedulePlan) => S, options: Run): RunResult<S> {
   const { nemeses, seed = 1, stopAt, result = confirmation, completed = [], stalls = [], ...more } = options;
@@ -124,8 +124,8 @@ function runWith<S extends FaultSchedule>(create: (plan: SchedulePlan) => S, opt
       requests.push(`end ${id}`);
       later(end, { kind: 'ended', id, result });
     },
-    inspect: (round, node) => later(inspect, { kind: 'inspected', round, node, result: inspection(node) }),
-    awaitInput: (round) => later(inputDelay, { kind: 'nodeInput', round, nodes: nodes.slice(0, 1) }),
+    inspect: (requestId, node) => later(inspect, { kind: 'inspected', requestId, node, result: inspection(node) }),
+    awaitInput: (requestId) => later(inputDelay, { kind: 'nodeInput', requestId, nodes: nodes.slice(0, 1) }),
     watchTriggers: () => {},
     countSteps() {
       const stepped = stepper === undefined ? nodes.slice(0, 1) : [stepper([...faults.values()])];

@@ -1,14 +1,14 @@
-/** Asks nodes for their state, and collects the responses. Each round replaces the previous one. */
+/** Asks nodes for their state, and collects the responses. Each poll replaces the previous one. */
 import type { NodeId } from '../../core/ids.ts';
 import type { Inspection } from '../../core/inspection.ts';
 import type { Result } from '../../environments/faults.ts';
 import type { ScheduleEffects } from './fault-record.ts';
 import type { SchedulerContext } from './scheduler-context.ts';
 
-export class InspectionRound {
+export class InspectionPoll {
   readonly #context: SchedulerContext;
-  /** Null unless a round is open. */
-  #round: number | null = null;
+  /** Null unless a poll is open. */
+  #requestId: number | null = null;
   #pending = new Set<NodeId>();
   #inspections = new Map<NodeId, Inspection>();
 
@@ -22,24 +22,24 @@ export class InspectionRound {
   }
 
   open(effects: ScheduleEffects, nodes: readonly NodeId[] = this.#context.nodes): void {
-    const round = this.#context.nextRound();
-    this.#round = round;
+    const requestId = this.#context.nextRequestId();
+    this.#requestId = requestId;
     this.#pending = new Set(nodes);
-    for (const node of nodes) effects.inspect(round, node);
+    for (const node of nodes) effects.inspect(requestId, node);
   }
 
   /** Returns false for a response that is late or belongs to another scheduler. */
-  record(round: number, node: NodeId, result: Result<Inspection>): boolean {
-    if (round !== this.#round) return false;
+  record(requestId: number, node: NodeId, result: Result<Inspection>): boolean {
+    if (requestId !== this.#requestId) return false;
     this.#pending.delete(node);
     if (result.ok) this.#inspections.set(node, result.value);
     return true;
   }
 
-  /** Ends the round, and returns the inspections that have arrived. */
+  /** Ends the poll, and returns the inspections that have arrived. */
   close(): ReadonlyMap<NodeId, Inspection> {
     const inspections = this.#inspections;
-    this.#round = null;
+    this.#requestId = null;
     this.#inspections = new Map();
     return inspections;
   }

@@ -1,5 +1,5 @@
 /**
- * Runs one round of fault bursts or quorum churn on real nodes. Their schedulers are written for the simulation, where
+ * Runs one wave of fault bursts or quorum churn on real nodes. Their schedulers are written for the simulation, where
  * faults and inspections take no time and every step of a node is visible. This adapter provides the same conditions:
  *
  * - The schedule's clock stands still while a fault is being injected or healed, and until restarted nodes respond. A
@@ -33,7 +33,7 @@ interface Request {
   send: (() => void) | null;
 }
 
-export class ShortRound {
+export class ShortWave {
   readonly #schedule: Schedule;
   readonly #options: ShortFaultOptions;
   readonly #group: string | undefined;
@@ -68,7 +68,7 @@ export class ShortRound {
       if (groups.length > 0 && groups.every(({ name }) => name !== group)) this.#otherGroups.add(node);
   }
 
-  /** Like `Schedule.step`, but `inspected` inputs are the results of polling. The round stops by itself. */
+  /** Like `Schedule.step`, but `inspected` inputs are the results of polling. The wave stops by itself. */
   step(now: Instant, input: ScheduleInput, host: ScheduleEffects): void {
     if (now > this.#runsFrom) {
       this.#clock = instant(this.#clock + now - this.#runsFrom);
@@ -123,9 +123,14 @@ export class ShortRound {
         if (change === 'ended') this.#onHealed(now, fault);
         host.record(change, fault);
       },
-      inspect: (round, node) => {
+      inspect: (requestId, node) => {
         const known = this.#isStopped(node) ? undefined : this.#inspections.get(node);
-        step({ kind: 'inspected', round, node, result: known === undefined ? failure('no response') : success(known) });
+        step({
+          kind: 'inspected',
+          requestId,
+          node,
+          result: known === undefined ? failure('no response') : success(known),
+        });
       },
       watchTriggers: () => {},
       countSteps: () => void (this.#awaitsStep = true),

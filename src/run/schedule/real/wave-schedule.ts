@@ -1,7 +1,7 @@
 /**
  * The fault schedule of a run on real nodes with fault bursts or quorum churn. A simulation tries many short runs, each
- * with its own profile. A real run is long, so it consists of rounds instead: one round of long faults, if any, and then
- * rounds of short faults. Between two rounds, all faults are healed and the cluster recovers.
+ * with its own profile. A real run is long, so it consists of waves instead: one wave of long faults, if any, and then
+ * waves of short faults. Between two waves, all faults are healed and the cluster recovers.
  */
 import { splitByGroup } from '../../../core/inspection.ts';
 import { Serial } from '../../../core/serial.ts';
@@ -14,10 +14,10 @@ import { type NemesisSelection, callsAdmin } from '../selection.ts';
 import { type ShortFaultStyle, onRealNodes } from '../short-fault-style.ts';
 import { paces } from '../fault-rotation.ts';
 import { type RealPatternName, canChurn, hasRealShortFaults } from './pattern.ts';
-import { RolePoller, pollingRound } from './role-poller.ts';
-import { ShortRound } from './short-round.ts';
+import { RolePoller, pollerRequestId } from './role-poller.ts';
+import { ShortWave } from './short-wave.ts';
 
-export interface RoundOptions extends Pick<ChurnOptions, 'hasByzantineQuorums'> {
+export interface WaveOptions extends Pick<ChurnOptions, 'hasByzantineQuorums'> {
   readonly pattern: Exclude<RealPatternName, 'long'>;
   /** The longest timeout of the system. */
   readonly pace: Duration;
@@ -27,11 +27,11 @@ export interface RoundOptions extends Pick<ChurnOptions, 'hasByzantineQuorums'> 
 
 type Stage =
   /** At `until`, the remaining long faults are healed. */
-  | { readonly kind: 'long'; readonly round: Schedule; readonly until: Instant }
-  | { readonly kind: 'short'; readonly round: ShortRound }
+  | { readonly kind: 'long'; readonly wave: Schedule; readonly until: Instant }
+  | { readonly kind: 'short'; readonly wave: ShortWave }
   | { readonly kind: 'recovering'; readonly until: Instant }
   /**
-   * No further round starts. Either the schedule was stopped, or an unhealed fault still counts against the
+   * No further wave starts. Either the schedule was stopped, or an unhealed fault still counts against the
    * assumptions.
    */
   | { readonly kind: 'idle' | 'done' };
@@ -42,29 +42,29 @@ type Stage =
  */
 const times = { poll: 0.1, rest: 1, maxRecovery: 10, bursts: 8, maxChurn: 60 };
 const minPollInterval = milliseconds(50);
-const transitionsPerRound = 6;
-/** The fraction of a run that its round of long faults takes. */
+const transitionsPerWave = 6;
+/** The fraction of a run that its wave of long faults takes. */
 const longFraction = 1 / 3;
 
-const joinsShortRounds = (selection: NemesisSelection): boolean =>
+const joinsShortWaves = (selection: NemesisSelection): boolean =>
   hasRealShortFaults(selection) || callsAdmin(selection);
 
-export class RoundSchedule implements FaultSchedule {
+export class WaveSchedule implements FaultSchedule {
   readonly observesOperations = true;
   readonly #plan: SchedulePlan;
-  readonly #options: RoundOptions;
+  readonly #options: WaveOptions;
   readonly #poller: RolePoller;
   readonly #serial: Serial<ScheduleInput, ScheduleEffects>;
   /** Null before the first step. */
   #stage: Stage | null = null;
-  /** The tick that the current round has requested. */
+  /** The tick that the current wave has requested. */
   #wakeAt: Instant | null = null;
-  #shortRounds = 0;
+  #shortWaves = 0;
   #lastFaultId = 0;
   #hasUnhealed = false;
   #isStopping = false;
 
-  constructor(plan: SchedulePlan, options: RoundOptions) {
+  constructor(plan: SchedulePlan, options: WaveOptions) {
     this.#plan = plan;
     this.#options = options;
     this.#poller = new RolePoller(plan.nodes, nanoseconds(Math.max(minPollInterval, paces(times.poll, this.#options))));
@@ -77,9 +77,10 @@ export class RoundSchedule implements FaultSchedule {
 
   #handle(now: Instant, input: ScheduleInput, effects: ScheduleEffects): void {
     this.#isStopping ||= input.kind === 'stop';
-    if (input.kind === 'inspected' && input.round === pollingRound) this.#poller.onInspection(input.node, input.result);
+    if (input.kind === 'inspected' && input.requestId === pollerRequestId)
+      this.#poller.onInspection(input.node, input.result);
     this.#stage ??= this.#firstStage(now);
-    this.#advance(now, this.#stage, input, this.#roundEffects(now, effects));
+    this.#advance(now, this.#stage, input, this.#waveEffects(now, effects));
     const stage = this.#stage;
     if (this.#isStopping && (stage.kind === 'recovering' || stage.kind === 'idle')) {
       this.#stage = { kind: 'done' };
@@ -93,21 +94,21 @@ export class RoundSchedule implements FaultSchedule {
   }
 
   #advance(now: Instant, stage: Stage, input: ScheduleInput, effects: ScheduleEffects): void {
-    if (stage.kind === 'long' || stage.kind === 'short') stage.round.step(now, input, effects);
-    if (stage.kind === 'long' && now >= stage.until) stage.round.step(now, { kind: 'stop' }, effects);
+    if (stage.kind === 'long' || stage.kind === 'short') stage.wave.step(now, input, effects);
+    if (stage.kind === 'long' && now >= stage.until) stage.wave.step(now, { kind: 'stop' }, effects);
     if (stage.kind !== 'recovering' || this.#isStopping) return;
     const rested = plus(now, paces(times.rest, this.#options));
     const areAllUp = this.#poller.inspections.size === this.#plan.nodes.length;
     if (now >= stage.until) {
-      const round = this.#createShortRound(now);
-      this.#stage = { kind: 'short', round };
-      round.step(now, { kind: 'tick' }, effects);
+      const wave = this.#createShortWave(now);
+      this.#stage = { kind: 'short', wave };
+      wave.step(now, { kind: 'tick' }, effects);
     } else if (input.kind === 'completed' && input.result === 'write-ok' && areAllUp && rested < stage.until) {
       this.#stage = { kind: 'recovering', until: rested };
     }
   }
 
-  #roundEffects(now: Instant, host: ScheduleEffects): ScheduleEffects {
+  #waveEffects(now: Instant, host: ScheduleEffects): ScheduleEffects {
     return {
       ...host,
       wakeAt: (at) => void (this.#wakeAt = at),
@@ -122,14 +123,14 @@ export class RoundSchedule implements FaultSchedule {
 
   #firstStage(now: Instant): Stage {
     const isMixed = this.#options.pattern === 'mixed';
-    const selections = this.#plan.selections.filter((selection) => isMixed || !joinsShortRounds(selection));
+    const selections = this.#plan.selections.filter((selection) => isMixed || !joinsShortWaves(selection));
     if (selections.length === 0) return this.#recover(now);
     // Reserve two intervals for the last pause and the last fault of each nemesis.
     const lastTurn = nanoseconds(2 * this.#plan.interval);
     const length = Math.ceil(longFraction * this.#options.timeLimit) - lastTurn;
     const lastFaultsFrom = plus(now, nanoseconds(Math.max(0, length)));
-    const round = new Schedule({ ...this.#plan, selections, lastFaultsFrom });
-    return { kind: 'long', round, until: plus(lastFaultsFrom, lastTurn) };
+    const wave = new Schedule({ ...this.#plan, selections, lastFaultsFrom });
+    return { kind: 'long', wave, until: plus(lastFaultsFrom, lastTurn) };
   }
 
   #recover(now: Instant): Stage {
@@ -137,21 +138,21 @@ export class RoundSchedule implements FaultSchedule {
   }
 
   /**
-   * Creates the next round of short faults. If there are several replication groups, each gets its own, shorter round
-   * in turn. With the `mixed` pattern, the run switches between churn and bursts once every group has had a round.
+   * Creates the next wave of short faults. If there are several replication groups, each gets its own, shorter wave
+   * in turn. With the `mixed` pattern, the run switches between churn and bursts once every group has had a wave.
    */
-  #createShortRound(now: Instant): ShortRound {
+  #createShortWave(now: Instant): ShortWave {
     const { pattern, pace, style, hasByzantineQuorums } = this.#options;
     const { inspections } = this.#poller;
-    const index = this.#shortRounds++;
+    const index = this.#shortWaves++;
     const groups = [...splitByGroup(inspections)];
     const turns = Math.max(1, groups.length);
     const [group, members] = groups[index % turns] ?? [];
     const scale = turns === 1 ? 1 : 0.5;
-    const selections = this.#plan.selections.filter(joinsShortRounds);
+    const selections = this.#plan.selections.filter(joinsShortWaves);
     const isChurnsTurn = Math.floor(index / turns) % 2 === 0 && canChurn(selections, this.#plan.nodes.length);
     const churn = {
-      transitions: scale * transitionsPerRound,
+      transitions: scale * transitionsPerWave,
       functions: [],
       hasByzantineQuorums,
       groupNodes: members && this.#plan.nodes.filter((node) => members.has(node)),
@@ -163,10 +164,11 @@ export class RoundSchedule implements FaultSchedule {
     const plan = {
       ...this.#plan,
       selections,
+      // Changing this label would change the faults that a seed draws.
       random: this.#plan.random.fork(`round ${index}`),
       lastFaultId: this.#lastFaultId,
       shortFaults: { pace, style: { ...style, ...onRealNodes }, ...faults },
     };
-    return new ShortRound(now, plan, inspections, group);
+    return new ShortWave(now, plan, inspections, group);
   }
 }
