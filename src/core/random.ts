@@ -66,7 +66,7 @@ class Sfc32 extends RandomBase {
     this.#a = spread(path, 0x9e3779b9);
     this.#b = spread(path, 0x85ebca6b);
     this.#c = spread(path, 0xc2b2ae35);
-    for (let round = 0; round < 12; round++) this.#next();
+    for (let step = 0; step < 12; step++) this.#next();
   }
 
   #next(): number {
