@@ -45,7 +45,7 @@ export class Markers {
   /** For each target that has redirected a call, the nodes that it named. */
   readonly #redirects = new Map<Target, Set<unknown>>();
   #isSetUp = false;
-  #round = 0;
+  #pass = 0;
 
   constructor(system: StoreSystem) {
     this.#system = system;
@@ -77,16 +77,16 @@ export class Markers {
   async advance(targets: readonly Target[]): Promise<void> {
     const [write, read] = findPair(this.#system) ?? [];
     if (write === undefined || read === undefined) return;
-    const round = this.#round++;
-    if (!this.#isSetUp) this.#isSetUp = await this.#setUp(targets, round, setUpTimeoutsMs.first);
+    const pass = this.#pass++;
+    if (!this.#isSetUp) this.#isSetUp = await this.#setUp(targets, pass, setUpTimeoutsMs.first);
     const groups = this.groups(targets);
     const unplaced = targets.filter((one) => !groups.flat().includes(one));
     // An unrelated store needs a setup of its own.
-    if (groups.length > 0 && round % 5 === 4) await this.#setUp(unplaced, round, setUpTimeoutsMs.later);
-    const writers = [...unplaced, ...groups.flatMap((group) => group[round % group.length] ?? [])];
+    if (groups.length > 0 && pass % 5 === 4) await this.#setUp(unplaced, pass, setUpTimeoutsMs.later);
+    const writers = [...unplaced, ...groups.flatMap((group) => group[pass % group.length] ?? [])];
     const mark = async (writer: Target): Promise<void> => {
       // Each attempt has a new key, because another shard may own the last one.
-      const key = `marker-${writer.node}-${writer.port}-${round}`;
+      const key = `marker-${writer.node}-${writer.port}-${pass}`;
       if (await this.#write(writer, write, key)) this.#markers.set(writer, { key, holders: new Set() });
     };
     await Promise.all(writers.filter((one) => !this.#markers.has(one)).map(mark));
@@ -102,10 +102,10 @@ export class Markers {
   }
 
   /** The first attempts show the setup only these targets, because it may form a cluster from all nodes that it sees. */
-  async #setUp(targets: readonly Target[], round: number, timeoutMs: number): Promise<boolean> {
-    const target = targets[round % targets.length];
+  async #setUp(targets: readonly Target[], pass: number, timeoutMs: number): Promise<boolean> {
+    const target = targets[pass % targets.length];
     const setUp = async (connection: NodeConnection) => (await this.#system.setUp?.(connection), true);
-    const nodes = this.#isSetUp || round < 2 || round % 2 === 0 ? targets : undefined;
+    const nodes = this.#isSetUp || pass < 2 || pass % 2 === 0 ? targets : undefined;
     return (await target?.call(setUp, nodes, timeoutMs).catch(this.#record(target, 'setup'))) === true;
   }
 
