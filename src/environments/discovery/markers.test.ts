@@ -5,7 +5,7 @@ import { Markers, type Target } from './markers.ts';
 
 type Server = (body: RequestBody) => ResponseBody;
 
-/** Returns the names in each group after two rounds. */
+/** Returns the names in each group after two passes. */
 async function findGroups(
   operations: readonly string[],
   servers: { readonly [name: string]: Server },
@@ -15,7 +15,7 @@ async function findGroups(
     return { service: name, node: name, port: 1, call: (use) => use(connection) };
   });
   const markers = new Markers({ operations } as StoreSystem);
-  for (let round = 0; round < 2; round++) await markers.advance(targets);
+  for (let pass = 0; pass < 2; pass++) await markers.advance(targets);
   const groups = markers.groups(targets).map((group) => group.map(({ node }) => node).toSorted());
   return groups.join(' ');
 }
