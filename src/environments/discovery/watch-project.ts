@@ -16,7 +16,7 @@ export interface WatchOptions extends Pick<Survey, 'isListed' | 'startWithin' | 
   onExit?(service: string): void;
 }
 
-const roundIntervalMs = 300;
+const pollIntervalMs = 300;
 
 /**
  * Polls the services until it is clear which of them are nodes.
@@ -32,7 +32,7 @@ export async function watchProject(prober: Prober, options: WatchOptions, signal
    */
   const states = new Set<string>();
   let changedAt = 0;
-  await sleep(roundIntervalMs, null, { signal });
+  await sleep(pollIntervalMs, null, { signal });
   for (;;) {
     const services = await prober.observe();
     const { size } = states;
@@ -59,7 +59,7 @@ export async function watchProject(prober: Prober, options: WatchOptions, signal
     }
     options.onStatus({ text: `the nodes to be found: ${decision.reason}`, details: decision.details });
     if (decision.needsMarkers) await prober.advanceMarkers();
-    await sleep(Math.min(1000, roundIntervalMs + 20 * elapsed()), null, { signal });
+    await sleep(Math.min(1000, pollIntervalMs + 20 * elapsed()), null, { signal });
   }
 }
 
