@@ -41,7 +41,7 @@ for (const isPartition of [false, true])
   );
 
 async function kill({ process: identity }: Of<'process'>): Promise<void> {
-  for (let round = 0; round < 50 && !isDead(identity); round++) {
+  for (let attempt = 0; attempt < 50 && !isDead(identity); attempt++) {
     killProcess(identity);
     await sleep(10);
   }
@@ -52,7 +52,7 @@ async function kill({ process: identity }: Of<'process'>): Promise<void> {
  * the cgroup's last process.
  */
 async function removeCgroup({ path }: Of<'cgroup'>): Promise<void> {
-  for (let round = 0; round < 200 && existsSync(path); round++) {
+  for (let attempt = 0; attempt < 200 && existsSync(path); attempt++) {
     try {
       return rmdirSync(path);
     } catch {
@@ -69,7 +69,7 @@ async function removeContainers({ run, location }: Of<'containers'>): Promise<vo
   if (!engine.available) return;
   // Repeat the removal, because resources that the engine was still creating when the harness died appear a little
   // later.
-  for (let round = 0; round < 4; round++) {
+  for (let attempt = 0; attempt < 4; attempt++) {
     await removeRun(engine.docker, run).catch(() => null);
     await sleep(500);
   }
