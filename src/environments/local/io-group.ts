@@ -74,7 +74,7 @@ export function removeIoGroups(prefix: string): void {
   const { root } = findController();
   const names = ignoreErrors(() => readdirSync(root)) ?? [];
   for (const path of names.filter((name) => name.startsWith(prefix)).map((name) => join(root, name)))
-    for (let round = 0; round < 100; round++) {
+    for (let attempt = 0; attempt < 100; attempt++) {
       ignoreErrors(() => rmdirSync(path));
       if (!existsSync(path)) break;
       Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 10);
