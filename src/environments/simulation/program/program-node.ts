@@ -168,7 +168,7 @@ export class ProgramNode implements Machine<ProtocolTypes> {
   }
 
   /**
-   * Runs the program until it has received all pending input. That may take several rounds, because a reply to a setup
+   * Runs the program until it has received all pending input. That may take several steps, because a reply to a setup
    * request releases further input.
    */
   #run(now: Now, effects: Effects<ProtocolTypes>): void {
