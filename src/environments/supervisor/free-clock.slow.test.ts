@@ -8,8 +8,8 @@ import { whyNoSupervisor } from './testing/facilities.ts';
 
 /** Returns the output of a program that reads its clock between its writes, with the time and the stream of each part. */
 function run(reads: number): readonly string[] {
-  const script = `for (let round = 0; round < 40; round++) {
-    fs.writeSync(2 - (round % 2), '.');
+  const script = `for (let write = 0; write < 40; write++) {
+    fs.writeSync(2 - (write % 2), '.');
     fs.closeSync(fs.openSync('/dev/null'));
     for (let read = 0; read < ${reads}; read++) Date.now();
   }`;
