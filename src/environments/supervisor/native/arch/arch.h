@@ -74,7 +74,7 @@ typedef struct {
 } Step;
 
 Step arch_plan_step(Registers *registers, uint32_t code);
-// Clears the flags that may differ between two rounds of a busy-wait loop.
+// Clears the flags that may differ between two iterations of a busy-wait loop.
 void arch_clear_volatile_flags(Registers *registers);
 
 // The code of the vDSO, which has four functions. The first is clock_gettime, which does the same as clock_read. The
