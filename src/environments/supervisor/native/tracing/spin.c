@@ -1,7 +1,7 @@
 // Preempts a thread that waits for another thread in a loop without system calls.
 //
 // The watchdog interrupts a busy thread at a moment that depends on real time. The thread is then single-stepped. If
-// its registers and the top of its stack recur, it is in a cycle, and the number of completed rounds makes no
+// its registers and the top of its stack recur, it is in a cycle, and the number of iterations makes no
 // difference. Stopping it at a chosen point of the cycle is therefore deterministic. Any other thread continues
 // undisturbed.
 //
