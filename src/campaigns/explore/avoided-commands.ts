@@ -1,10 +1,10 @@
 /**
  * Keeps one frequent bug from ending most seeds of the workload `commands`, which would hide the other bugs.
  *
- * Once several seeds have failed with the same symptom, later seeds leave out the kind of command that best explains those
- * failures: it was sent just before many of them, and in few other bursts. This is the Ochiai score of spectrum-based fault
- * localization (Abreu et al. 2007). It needs no further run, and it corrects itself: if the symptom returns without that
- * command, another kind explains it better.
+ * Once several seeds have failed with the same symptom, the search blames a kind of command, such as Redis's `HSET`,
+ * and most later seeds do not send it. It blames the kind that was sent just before many of those failures, and was
+ * rare otherwise. This is the Ochiai score of spectrum-based fault localization (Abreu et al. 2007). It needs no
+ * further run, and it corrects itself: if the symptom returns without that command, another kind gets the better score.
  */
 import type { PlanRequest } from '../../run/plan/expand.ts';
 import type { CommandTally } from '../../core/command-tally.ts';
@@ -12,24 +12,27 @@ import { seeded } from '../../core/random.ts';
 import { type SeedResult, isFailing } from '../seed-result.ts';
 
 /**
- * Nothing is blamed until a symptom has this many failures. A kind of command is a candidate if it preceded that many. It is
- * also one if it was the only suspect in a failure, because several commands may share one bug.
+ * The number of failures with one symptom that are needed before any kind of command is blamed for it. A kind can be
+ * blamed if it was sent just before this many of them. One failure is enough for a kind that was the only suspect in
+ * it, because several commands may share one bug.
  */
 const minFailures = 2;
 
 /**
- * Some seeds still send a blamed command, because it may be innocent, or have a second bug. Their fraction is at most this,
- * and is 1/n once its symptom has had n failures.
+ * The highest probability that a seed sends a blamed kind of command anyway. Some seeds must, because the blame may be
+ * wrong, or the command may have a second bug. After n failures with one symptom, the probability is 1/n if that is
+ * lower.
  */
 const maxSendProbability = 0.25;
 
 /**
- * A seed would test little without a kind that makes up more than `usual` of the accepted commands. Such a kind is blamed
- * only after `failures` failures. The kinds that a seed leaves out never make up more than `max` together.
+ * Limits on leaving out common commands, such as INSERT in SQL, without which a seed would test little. `usual` and
+ * `max` are fractions of all commands that the store has accepted. A kind above `usual` is blamed only once it has
+ * preceded `failures` failures. The kinds that one seed leaves out never exceed `max` together.
  */
 const shares = { usual: 0.25, max: 0.5, failures: 5 };
 
-/** A seed that has not failed sends more commands than this, unless its generator is stuck. */
+/** A seed that sends fewer commands than this, without failing, has a generator that is stuck. */
 const minCommands = 20;
 
 /** The kinds of command that were sent just before one failure. */
@@ -39,20 +42,26 @@ function addCounts(totals: Map<string, number>, counts: Readonly<Record<string, 
   for (const [kind, count] of Object.entries(counts)) totals.set(kind, (totals.get(kind) ?? 0) + count);
 }
 
-/** What the seeds so far have shown. It holds only data, so that a checkpoint can save it. */
+/** The statistics from which commands are blamed for failures. They are plain data, so that `--resume` can restore them. */
 export interface AvoidanceState {
-  /** For each kind of command, the number of bursts of all seeds that had it. */
+  /** For each kind of command, the number of bursts (the commands of one round) that contained it, over all seeds. */
   readonly bursts: Map<string, number>;
   /** The number of accepted commands of all seeds, by kind. */
   readonly accepted: Map<string, number>;
   readonly failuresBySymptom: Map<string | undefined, Suspects[]>;
-  /** The kinds that are blamed now, by symptom. */
+  /** For each symptom, the kinds of command that are currently thought to cause it. */
   readonly blamed: Map<string | undefined, readonly string[]>;
-  /** The kinds that the store has accepted in every seed that could send commands. */
+  /**
+   * The kinds of command that the store has accepted in every seed so far, ignoring seeds with fewer than
+   * `minCommands`.
+   */
   universal?: readonly string[];
-  /** The kinds without which the generator has nothing to draw, as CREATE TABLE is for SQL. They are never left out. */
+  /** The kinds of command that all others depend on, such as CREATE TABLE in SQL. They are never left out. */
   readonly needed: Set<string>;
-  /** What each seed leaves out. It is fixed when the seed starts, because saving and shrinking must repeat that run. */
+  /**
+   * The kinds of command that each seed leaves out. They are fixed when the seed starts, because saving and shrinking
+   * must repeat the same run.
+   */
   readonly bySeed: Map<number, readonly string[]>;
 }
 
@@ -111,7 +120,7 @@ export class AvoidedCommands {
     const kinds = [...blamed].flatMap(([symptom, own]) =>
       draw > Math.min(maxSendProbability, 1 / (failuresBySymptom.get(symptom)?.length ?? 1)) ? own : [],
     );
-    // Several symptoms together must not leave a seed with too little to send.
+    // With several symptoms, many kinds may be blamed. Limit their total, so that the seed still has enough to send.
     let left = shares.max * this.#countAccepted();
     const fits = (kind: string): boolean => {
       const count = accepted.get(kind) ?? 0;
@@ -126,7 +135,11 @@ export class AvoidedCommands {
     return this.#state.accepted.values().reduce((sum, count) => sum + count, 0);
   }
 
-  /** A seed that sent almost nothing lacked a prerequisite. Marks its omitted kinds as needed if every other seed used them. */
+  /**
+   * Detects kinds of command that must not be left out, such as CREATE TABLE. If a seed sent almost nothing without
+   * failing, its generator lacked such a prerequisite. Each kind that it left out is then marked as needed, provided
+   * that the store accepted that kind in all seeds that sent enough commands.
+   */
   #findNeeded(result: SeedResult, { counts }: CommandTally): void {
     if (counts.commands >= minCommands)
       this.#state.universal = (this.#state.universal ?? Object.keys(counts.accepted)).filter(
@@ -137,7 +150,10 @@ export class AvoidedCommands {
         if (this.#state.universal?.includes(kind)) this.#state.needed.add(kind);
   }
 
-  /** One symptom may have several causes, so this goes on with the failures that the best kind does not explain. */
+  /**
+   * Returns the kinds of command to blame for these failures. One symptom may have several causes, so it picks the kind
+   * with the best score, and then recurses on the failures in which that kind was not a suspect.
+   */
   #blame(failures: readonly Suspects[]): readonly string[] {
     const total = this.#countAccepted();
     const [best] = [...new Set(failures.flat())]

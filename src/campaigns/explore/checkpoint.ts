@@ -1,6 +1,8 @@
 /**
- * Saves how far a search has come, so that `--resume` can continue it after its process was killed. Another build of
- * harness discards the checkpoint after comparing its `identity`, so the rest of the format may change.
+ * Saves the progress of a search, so that `--resume` can continue it after its process was killed.
+ *
+ * The format needs no migrations, as long as the field `identity` stays readable. That field includes a hash of
+ * harness's code, so another build discards the checkpoint without using the rest.
  */
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -20,24 +22,30 @@ import { type AvoidanceState, createAvoidanceState } from './avoided-commands.ts
 import type { FirstExamples } from './examples.ts';
 import { type SearchIdentity, describeChange } from './search-identity.ts';
 
-/** The work of a search so far, over all its attempts. */
+/** The progress of a search, summed over the original command and every `--resume` of it. */
 export interface SearchWork {
   /** The totals of consecutive seeds, from the first seed of the shard on. */
   readonly totals: SeedTotals;
-  /** The number of crash cases whose fault hit its disk call, and that had a verdict. */
+  /**
+   * The number of crash cases (see crash-cases.ts) that crashed the node at the intended disk call and reached a
+   * verdict.
+   */
   readonly coveredCases: number;
   /** The time that counts against `--for`, which includes calibration. */
   readonly spentSeconds: number;
-  /** The time that the seeds alone took. */
+  /** The time spent running seeds, without the calibration. */
   readonly seedSeconds: number;
   readonly cpuSeconds: SeedPool['cpuSeconds'];
 }
 
-/** What a search has learned from its seeds. The search changes these values in place. */
+/** The state besides the totals that a search builds up from finished seeds. The search mutates it in place. */
 export interface SearchMemory {
   readonly examples: FirstExamples;
   readonly avoidance: AvoidanceState;
-  /** The requests of the seeds whose result does not come from the run that they drew. */
+  /**
+   * For each seed whose result came from another run than the one it drew, the request of that run. An example is a
+   * second run that has confirmed a failure. See `PlacedResult` for the fields.
+   */
   readonly requests: Map<number, { readonly request: PlanRequest; readonly screened: PlanRequest | undefined }>;
 }
 
@@ -97,7 +105,7 @@ export class Checkpoint {
     return saved;
   }
 
-  /** Writes the state now, or after a short pause. */
+  /** Writes the state to disk, or schedules that write if the previous one was too recent. */
   update(state: SearchState): void {
     this.#latest = state;
     const pause = this.#nextWrite - performance.now();

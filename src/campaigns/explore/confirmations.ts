@@ -1,7 +1,9 @@
 /**
- * Confirms the failures that seeds on isolated processes suggest. Those seeds run in real time on a busy machine, and wait
- * only briefly for late data. A failure counts only if its commands and faults fail again with the full waiting times: in
- * simulation, or else on isolated processes that have the machine to themselves.
+ * Rules out false positives among the failures found on isolated processes, which run the store without the simulation.
+ *
+ * Such seeds run in real time on a busy machine and use short timeouts, so a replica that only lags can look like lost
+ * data. A failure therefore counts only if the same commands and faults fail again with the full timeouts. The second
+ * run is simulated if possible. If that does not show the failure, it uses isolated processes while no other seed runs.
  */
 import { UsageError } from '../../core/errors.ts';
 import { type Duration, inSeconds, nanoseconds, seconds } from '../../core/time.ts';
@@ -23,7 +25,7 @@ export interface PlacedResult {
   readonly result: SeedResult;
   /** The request of the run that gave the result. */
   readonly request: PlanRequest;
-  /** If `request` has a script, this is the request of the run from which that script was read. */
+  /** Set if the seed ran again from a script of its commands and faults. It is the request of the seed's first run. */
   readonly screened?: PlanRequest;
 }
 
@@ -39,12 +41,18 @@ export interface ConfirmationOptions {
   readonly maySimulate: () => boolean;
 }
 
-/** The first wait for a lasting difference between dumps. It grows whenever a failure does not recur. */
+/**
+ * How long an unexpected dump of the store's data must persist, at first, before a seed on isolated processes fails.
+ * Each false positive multiplies the wait by `waitGrowth`.
+ */
 const firstWait = seconds(2);
 const waitGrowth = 3;
 const maxWait = seconds(3600);
 
-/** A check takes about a minute. After two hangs with one kind of command, most seeds leave that kind out. */
+/**
+ * How often a search checks one kind of command for a hang (see hang-check.ts). A check takes about a minute. Two are
+ * enough, because after two hangs most seeds stop sending that kind.
+ */
 const maxHangChecks = 2;
 
 export const orUsageError = <Result>(running: Promise<Result>): Promise<Result | UsageError> =>
@@ -56,16 +64,22 @@ export class Confirmations {
   readonly #options: ConfirmationOptions;
   /** The lowest seed in which each group of failures was confirmed. */
   readonly #confirmed = new Map<string, number>();
-  /** The names of the confirmed changes of data, after which later seeds go on. */
+  /**
+   * The confirmed violations in which the data changed on all replicas alike, such as `data changed (list items)`.
+   * Later seeds do not stop at these, so that they can find other bugs.
+   */
   readonly #knownChanges = new Set<string>();
-  /** Seeds that run side by side often fail alike, so they are confirmed one at a time. */
+  /**
+   * A lock that lets one seed be confirmed at a time. Concurrent seeds often hit the same bug, which needs only one
+   * rerun.
+   */
   readonly #turns = new Slots(1);
   /** How often a missing reply was suspected to be a hang, by the kind of its command. */
   readonly #hangChecks = new Map<string, number>();
-  /** Aborted once the search has the failure at which it ends. */
+  /** Aborted once a new failure is confirmed, which ends the search unless it has `--keep-going`. */
   readonly #isDecided = new AbortController();
   #wait: Duration = firstWait;
-  /** Whether a confirmed failure is like no known one, so that the search fails whatever the other seeds show. */
+  /** Whether a confirmed failure matches no known failure. The search then fails, whatever the other seeds show. */
   #hasNewFailure = false;
 
   constructor(options: ConfirmationOptions) {
@@ -77,12 +91,12 @@ export class Confirmations {
     return this.#turns.count;
   }
 
-  /** The settings of the next seed on isolated processes. */
+  /** Tells the next seed on isolated processes how long to wait for the expected data, and which violations to run past. */
   get screening(): Screening {
     return { givesUpAfter: this.#wait, known: [...this.#knownChanges] };
   }
 
-  /** Records the result of a run that had the full waiting times. */
+  /** Records a result that needs no confirmation, because its run used the full timeouts. Passing results are ignored. */
   add(result: SeedResult): void {
     if (!isFailing(result)) return;
     this.#hasNewFailure ||= isNewFailure(withLikeness(result, this.#options.setup.comparison));
@@ -93,12 +107,13 @@ export class Confirmations {
   }
 
   /**
-   * Returns the final result of a seed whose first run gave `result` and `script`.
+   * Reruns a seed that seems to have failed or hung, unless a lower seed has confirmed the same failure. Returns the
+   * seed's final result. `script` has the commands and faults of the first run, and `result` is the result of that run.
    * @throws Overdue if the time is up, but only once the search has another failure to report.
    */
   async confirm(planned: IsolatedRun, result: SeedResult, script: Script, run: Run): Promise<PlacedResult> {
     const { request } = planned;
-    // A missing reply may be due to slow work even if an earlier one was a hang.
+    // Never skip the check of a possible hang. This command may only be slow, even if an earlier one really hung.
     const isConfirmed = (): boolean =>
       !mayHang(result) && (this.#confirmed.get(identifyGroup(result)) ?? Infinity) < request.seed;
     if (isConfirmed()) return { result, request };
@@ -137,8 +152,9 @@ export class Confirmations {
   }
 
   /**
-   * A race has been confirmed within its own run, and depends on no deadline. It runs again only to be saved by itself, so
-   * it needs neither the simulation nor an idle machine.
+   * Reruns only the failed race (a few concurrent commands) on a fresh cluster, so that the saved run has nothing else.
+   * The first run has already confirmed the failure, which does not depend on a timeout. So the rerun needs neither the
+   * simulation nor an idle machine.
    */
   async #repeatRace(
     { request: first, isolation }: IsolatedRun,
@@ -168,7 +184,10 @@ export class Confirmations {
     return { result: isFailing(first) ? undecidedResult(request.seed, reason) : first, request };
   }
 
-  /** Returns a run of `script` that fails. If none does, it returns one that passes, or else an inconclusive one. */
+  /**
+   * Runs `script` with the full timeouts: in simulation if possible, and, unless that fails, on isolated processes
+   * while no other seed runs. Of the two results, it prefers a failure to a pass, and a pass to an inconclusive one.
+   */
   async #repeat({ request: first, isolation, mayDrop }: IsolatedRun, script: Script, run: Run): Promise<PlacedResult> {
     const used = [...new Set(faultsIn(script).map(({ nemesis }) => nemesis))];
     const request = { ...first, script, nemesis: used.length === 0 ? ['none'] : used };
@@ -188,11 +207,15 @@ export class Confirmations {
     return alone.result.kind === 'inconclusive' && simulated?.result.kind === 'valid' ? simulated : alone;
   }
 
-  /** Returns null unless two fresh runs of the shrunk commands show a hang. */
+  /**
+   * Shrinks the commands before a missing reply, and returns the failed result if the shrunk script hangs in two fresh
+   * runs. Otherwise returns null.
+   */
   async #repeatHang(planned: IsolatedRun, script: Script, run: Run): Promise<PlacedResult | null> {
     const { setup, maxCores, signal } = this.#options;
     const { request, isolation, mayDrop, cutsAt } = planned;
-    // The check takes longer than a search may overrun. Once another failure is confirmed, it stops at the end of `--for`.
+    // The check takes longer than a search may run past `--for`. So if the search already has another failure to
+    // report, abort the check when the time is up.
     const timeLeft = mayDrop === true && cutsAt !== undefined ? [Math.max(0, Math.ceil(cutsAt - Date.now()))] : [];
     const needless = AbortSignal.any([this.#isDecided.signal, ...timeLeft.map((ms) => AbortSignal.timeout(ms))]);
     const suspect = { test: planTest({ ...setup, request }, request.seed), script, images: isolation.images, maxCores };

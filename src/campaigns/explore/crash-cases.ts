@@ -1,6 +1,9 @@
 /**
- * Gives some seeds of a store's search to the crash cases of a disk sweep on one node, in the order of their rank. A
- * recovery bug needs a crash at one exact disk call, which drawn faults rarely hit, and replicas hide its damage.
+ * Mixes crash cases into the search of a store. A crash case runs the store on a single node, and crashes it at one
+ * chosen disk call, such as a rename or an fsync. The cases are those of `harness sweep disk`, most promising first.
+ *
+ * Random faults rarely find recovery bugs. They seldom hit the exact disk call, and replicas hide the damage to one
+ * node.
  */
 import { includesAll } from '../../core/options/nemesis-list.ts';
 import { isCrashEffect } from '../../core/observed/disk-calls.ts';
@@ -19,7 +22,10 @@ import { type SeedResult, isConclusive, isFailing } from '../seed-result.ts';
 import { defaultSearch, searches } from '../searches.ts';
 import { loadOf } from '../../run/plan/load.ts';
 
-/** A failed baseline is a case too, which has no site. */
+/**
+ * A run that crashes the node at one disk call. If the baseline (the run without faults that lists the disk calls)
+ * fails by itself, it becomes the only case, and has no `siteId` or `problem`.
+ */
 export type CrashCase = Pick<SweepCase, 'request'> & Partial<Pick<SweepCase, 'siteId' | 'problem'>>;
 
 export interface CrashCases {
@@ -31,24 +37,33 @@ export interface CrashCases {
 
 export const noCrashCases: CrashCases = { bySeed: new Map(), total: 0 };
 
-/** A shorter search has no cases, because listing them costs as much as several seeds. */
+/** A search with fewer seeds than this runs no crash cases, because listing them costs as much as several seeds. */
 const minSeeds = 10;
 
-/** Calibrating and listing cost about `runs` calibration runs, and may use `fraction` of `--for`. */
+/**
+ * The calibration and the listing of crash cases together take about as long as `runs` calibration runs. If that
+ * exceeds `fraction` of `--for`, the search runs no crash cases.
+ */
 const preparation = { runs: 3, fraction: 0.2 };
 
-/** A case costs about half as much as another seed, so this fraction of the seeds takes about a third of the CPU time. */
+/**
+ * The fraction of the seeds that run a crash case. A case costs about half as much as another seed, so the cases take
+ * about a third of the CPU time.
+ */
 const caseFraction = 1 / 2;
 
 /**
- * Whether the seed at this offset from a shard's first seed may get a case. The first never does. Multiples of the golden
- * ratio have no period, so the other seeds still reach every row of the table of seeds.
+ * Whether the seed at this offset from a shard's first seed may run a crash case. The first seed never does.
+ *
+ * Taking every second seed would starve some kinds of seed, because the kinds are assigned in a fixed cycle (see
+ * `rotateKinds`). Multiples of the golden ratio give a pattern without a period instead.
  */
 const isSlot = (offset: number): boolean => ((offset * (1 + Math.sqrt(5))) / 2) % 1 >= 1 - caseFraction;
 
 /**
- * Runs a baseline to list the cases, unless the store or the user's options rule them out. `calibrationWork` is computed from
- * simulated steps, so all shards decide alike.
+ * Runs the store once without faults to find its disk calls, and returns the crash cases for them. Returns none if the
+ * store or the user's options rule them out. `calibrationWork` estimates the seconds that the calibration run took. It
+ * is computed from simulated steps and not measured, so all shards agree on whether `--for` leaves enough time.
  */
 export async function listCrashCases(
   setup: Setup,
@@ -69,7 +84,7 @@ export async function listCrashCases(
   const drawn = { ...alone, request: { ...alone.request, set: { ...alone.request.set, ...drawExplored(alone) } } };
   const running = runBaseline(drawn, signal);
   const first = await running.catch(() => null);
-  // A seed repeats a baseline that has found a bug by itself, so that the search reports and shrinks it.
+  // If the run without faults already fails, assign it to a seed, so that the search reports and shrinks that failure.
   if (first?.run.report.outcome.exitCode === 1) return { bySeed: assignSeeds([first], range.first, shard), total: 1 };
   const baseline = await tryBaseline(setup, 'The search runs no crash cases on one node.', running);
   if (baseline === null) return noCrashCases;
@@ -77,7 +92,7 @@ export async function listCrashCases(
   return { bySeed: assignSeeds(all, range.first, shard), total: all.length };
 }
 
-/** Deals the cases to the shards in turn, and gives those of this shard to its seeds, from `first` on. */
+/** Distributes the cases evenly over the shards, and assigns this shard's cases to seeds after `first` (see `isSlot`). */
 export function assignSeeds<Case>(
   all: readonly Case[],
   first: number,
@@ -93,14 +108,20 @@ export function assignSeeds<Case>(
   return bySeed;
 }
 
-/** Returns the request with which a seed runs its case. The simulation keeps the seed of the baseline. */
+/**
+ * Returns the request with which `seed` runs a crash case. The simulation still uses the seed of the run that listed
+ * the disk calls, so that the same calls occur.
+ */
 export const requestOfCase = ({ request }: CrashCase, seed: number): PlanRequest => ({
   ...request,
   seed,
   schedule: request.schedule && { ...request.schedule, seed: request.seed },
 });
 
-/** Adds the site to the result of a crash case, so that it is grouped, saved and compared as a case of a sweep is. */
+/**
+ * If the seed ran a crash case, adds the site of its disk call to the result. The failure is then grouped, saved and
+ * compared with known failures just as in `harness sweep disk`.
+ */
 export function withCase({ bySeed }: CrashCases, result: SeedResult): SeedResult {
   const own = bySeed.get(result.seed);
   if (own === undefined) return result;
@@ -112,7 +133,7 @@ export function withCase({ bySeed }: CrashCases, result: SeedResult): SeedResult
 export const isCoveredCase = (result: SeedResult): boolean =>
   result.place !== undefined && (isFailing(result) || isConclusive(result));
 
-/** Leaves out what only a search has, so that `sweep disk --node-count 1` with the same seed has the same cases. */
+/** Converts a search's request to that of `sweep disk --node-count 1`, so that both list the same cases for one seed. */
 const toSweepRequest = (request: PlanRequest): PlanRequest => ({
   ...request,
   nodeCount: 1,
@@ -126,7 +147,10 @@ const toSweepRequest = (request: PlanRequest): PlanRequest => ({
   upgradeFrom: undefined,
 });
 
-/** A variant such as `kill:one` does not count, because every case takes down the whole cluster. */
+/**
+ * Whether `--nemesis` allows the whole nemesis `name`. A variant such as `kill:one` is not enough, because a crash of
+ * the only node takes down the whole cluster.
+ */
 const mayUse = ({ nemesis }: PlanRequest, name: string): boolean =>
   includesAll(nemesis) || nemesis?.includes(name) === true;
 
@@ -144,7 +168,10 @@ function allowsCases(request: PlanRequest, alone: Setup): boolean {
   );
 }
 
-/** Returns the crashes after the first start, best first, without those that repeat the state of an earlier one. */
+/**
+ * Selects the cases that crash the node, most promising first. It drops those in the sweep's last stage, such as
+ * crashes during the first start, and those that would leave the same files and acknowledged writes as an earlier case.
+ */
 function selectCrashes(cases: readonly SweepCase[], mayLosePower: boolean): readonly SweepCase[] {
   const crashes = cases.filter(({ problem: { effect } }) => (mayLosePower ? isCrashEffect(effect) : effect === 'kill'));
   const states = new Set<string>();

@@ -5,7 +5,10 @@ import { listKinds } from '../seeds/seed-totals.ts';
 /** Saving a seed runs it again, so a search saves at most this many. */
 const maxExamples = 8;
 
-/** The first seed with each kind of excuse or doubt. */
+/**
+ * The first seed with each kind of excuse (a suspicious event that did not fail the run, such as a warning), and the
+ * first with each reason for being inconclusive.
+ */
 export type FirstExamples = Map<string, SeedResult>;
 
 export class Examples {
@@ -28,7 +31,7 @@ export class Examples {
 
   /** Must be called with each result, in the order of the seeds. */
   add(result: SeedResult): void {
-    // Only a simulated run can be repeated to save it.
+    // Saving an example means running it again, and only a simulated run, which has a trace, repeats exactly.
     if (result.trace === null) return;
     const { excuses, doubts } = listKinds(result);
     for (const kind of [...excuses, ...(this.#includesUndecided ? doubts : [])])

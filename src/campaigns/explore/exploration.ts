@@ -76,7 +76,10 @@ export function judgeWithinBudget(totals: SeedTotals, gap: string | null): Explo
   return withGap(judgeExploration(totals, totals.count), gap);
 }
 
-/** Applies `--fail-on unreached`. A single shard may reach less than the whole search, so apply it only to the whole. */
+/**
+ * Applies `--fail-on unreached`: the search is inconclusive if no seed reached one of the system's assertions. Call it
+ * only on the result of all shards, because another shard may reach an assertion that this one missed.
+ */
 export function requireReach(exploration: Exploration): Exploration {
   if (exploration.properties === undefined)
     return withGap(exploration, '--fail-on unreached has tested nothing, because the system reported no assertions.');
@@ -86,7 +89,7 @@ export function requireReach(exploration: Exploration): Exploration {
   return withGap(exploration, `No seed reached ${subject} "${printable(first.id)}".`);
 }
 
-/** Makes a search without a failure inconclusive, unless `gap` is null. */
+/** Makes a search inconclusive, with `gap` as the reason. Does nothing if the search has failed or `gap` is null. */
 function withGap(exploration: Exploration, gap: string | null): Exploration {
   const { outcome } = exploration;
   if (gap === null || outcome.exitCode === 1) return exploration;

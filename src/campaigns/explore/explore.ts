@@ -40,9 +40,9 @@ import type { SeedRotation } from './tables/seed-kind.ts';
 
 export type ExploreEvent =
   | PlanningEvent
-  /** The seeds are about to run. `isResumed` says whether they continue those of an earlier attempt. */
+  /** The seeds are about to run. `isResumed` is true if `--resume` has restored finished seeds from a checkpoint. */
   | { readonly type: 'attempt-started'; readonly isResumed: boolean }
-  /** A failure is on disk. `result` is what the search would report if it ended now. */
+  /** A failing run has been saved. `result` is what the search would report if it ended now. */
   | { readonly type: 'failure-saved'; readonly result: ExploreResult }
   /** The verdict is known. Saving the failures and shrinking the first one come next. */
   | {
@@ -63,9 +63,15 @@ export interface ExploreResult extends CampaignResult<Exploration> {
   /** The kinds of seed of a node program or a store. */
   readonly rotation: SeedRotation | undefined;
   readonly cases: CrashCases;
-  /** The number of crash cases whose fault hit its disk call, and that had a verdict. */
+  /**
+   * The number of crash cases (see crash-cases.ts) that crashed the node at the intended disk call and reached a
+   * verdict.
+   */
   readonly coveredCases: number;
-  /** The kinds of command that some seeds have left out, because they came before repeated failures. */
+  /**
+   * The kinds of command, such as `HSET`, that some seeds did not send because they seemed to trigger a frequent
+   * failure.
+   */
   readonly avoidedCommands: readonly string[];
   /** The run that decided the outcome in place of the seeds. */
   readonly neverWorked: FinishedRun | undefined;
@@ -117,7 +123,7 @@ function completeResult(search: Search, result: SeedsResult): ExploreResult {
 export const willShrink = ({ shrink }: ExploreOptions, { failing }: Exploration): boolean =>
   shrink !== false && failing !== null;
 
-/** The start of this attempt, minus the time that earlier attempts have used. */
+/** Returns the time from which `--for` counts. After `--resume`, it is moved back by the time that was already spent. */
 const findStart = ({ startedAt, state }: Search): number => startedAt - 1000 * state.work.spentSeconds;
 
 function selectSeeds(search: Search): Seeds {
@@ -140,7 +146,10 @@ function selectSeeds(search: Search): Seeds {
   };
 }
 
-/** Returns a function that adds the times of this attempt, from now on, to those of the earlier attempts. */
+/**
+ * Starts timing the seeds. The returned function gives the search's times so far, including those from before
+ * `--resume`.
+ */
 function startTimes({ startedAt, state: { work } }: Search, pool: SeedPool) {
   const seedsStartedAt = performance.now();
   return (): Pick<SearchWork, 'spentSeconds' | 'seedSeconds' | 'cpuSeconds'> => {
@@ -166,7 +175,8 @@ async function runSearch(search: Search, pool: SeedPool, { emit }: Observer<Expl
   let { coveredCases } = state.work;
   let stoppedSeeds = 0;
   const saveProgress = (totals: SeedTotals): void => {
-    // A failure on isolated processes ends the lower seeds, and might not recur in another attempt.
+    // A checkpoint normally needs all lower seeds to be finished. A failure on isolated processes aborts the lower
+    // seeds, and might not recur after `--resume`, so save the progress anyway.
     const hasEnded = source.isolates !== undefined && seeds.keepGoing !== true && totals.failures.length > 0;
     if (hasEnded || isConsecutive(totals, seeds.first))
       checkpoint?.update({ memory: state.memory, work: { totals, coveredCases, ...readTimes() } });
@@ -212,20 +222,30 @@ async function runSearch(search: Search, pool: SeedPool, { emit }: Observer<Expl
   return completeResult(search, { ...result, seconds, cpuSeconds, coveredCases, isOutOfTime });
 }
 
-/** An example must run again to be saved. Once the time is up, that is worthwhile only to explain a missing verdict. */
+/**
+ * Whether a search without failures saves some example seeds, such as an inconclusive one. Saving a seed means running
+ * it again. Once `--for` is over, that is worthwhile only if the search did not pass, and the examples may show why.
+ */
 const savesExamples = ({ seeds, judge }: Campaign<Exploration>, totals: SeedTotals, signal: AbortSignal): boolean =>
   totals.failures.length === 0 &&
   !signal.aborted &&
   (seeds.isOutOfTime?.() !== true || judge(totals).outcome.exitCode !== 0);
 
-/** Returns nothing if the time is already up. Only the first seed or the dropped ones then remain, and they run to their end. */
+/**
+ * Creates the deadline that stops running seeds at the end of `--for`. Returns undefined without `--for`, or if the
+ * time is already up. In the latter case, the search runs only its first seed, or the seeds that it had dropped before
+ * `--resume`, and lets them finish.
+ */
 function startDeadline(search: Search, { isOutOfTime }: Seeds): Deadline | undefined {
   const { options, seeds, state } = search;
   if (options.for === undefined || isOutOfTime?.() === true) return undefined;
   return new Deadline(options.for, findStart(search), () => seeds.finished.seeds + state.work.totals.count > 0);
 }
 
-/** After an interruption, a failure is reported even if lower seeds were abandoned. A checkpoint would skip those. */
+/**
+ * Whether the totals account for every seed from `first` to their last. Ctrl-C can leave a gap: if seed 7 has failed,
+ * it counts although seed 5 was aborted. A checkpoint of such totals would make `--resume` skip seed 5.
+ */
 const isConsecutive = ({ last, count, dropped = [] }: SeedTotals, first: number): boolean =>
   Math.max(last, ...dropped) === first + count + dropped.length - 1;
 
@@ -237,7 +257,10 @@ function reportRunning({ running }: SeedPool, source: SeedSource, seeds: Seeds, 
   }, 1000);
 }
 
-/** One failure per symptom is saved, up to this many. A failure whose first run was not recorded must run again. */
+/**
+ * The maximum number of failures to save, one per symptom. It is lower if seeds are not recorded as they run, because
+ * each failure must then run again.
+ */
 const maxSavedRuns = ({ savesFirstRuns }: Kind): number => (savesFirstRuns ? maxKeptRuns : 3);
 
 function checkDeterminism(search: Search, { isOutOfTime }: Seeds): DeterminismCheck {

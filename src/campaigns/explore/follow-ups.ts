@@ -11,19 +11,20 @@ import type { PlanRequest } from '../../run/plan/expand.ts';
 import type { SeedResult } from '../seed-result.ts';
 
 /**
- * Returns the request of the second run, or null if the seed needs none. `allowsTours` says whether the calibration run has
- * measured two failovers, and the user has left liveness checks on.
+ * Returns the request of the second run, or null if the seed needs none. `allowsTours` says whether the second run may
+ * read from each leader in turn. That needs two failovers in the calibration run, and liveness checks that the user has
+ * not turned off.
  */
 export function planFollowUp(
   drawn: PlanRequest,
   { lostCommitAfter, hasDifferingReplicas, leaderChanges }: SeedResult,
   allowsTours: boolean,
 ): PlanRequest | null {
-  // The second run must repeat the first up to the warning, and only quorum churn times its faults independently of the
-  // time limit. The liveness phase is left out, because it writes.
+  // The second run must repeat the first up to the warning, but with a shorter time limit. Only under quorum churn does
+  // that leave the times of the faults unchanged. Skip the liveness phase, because its writes could hide the loss.
   if (lostCommitAfter !== undefined && drawn.pattern?.name === 'churn')
     return { ...drawn, timeLimit: lostCommitAfter, liveness: false, recoveryTime: undefined, stallTime: undefined };
-  // `liveness` gives a tour only to a run with partitions and a change of leader.
+  // Turning `liveness` on adds a tour only if the run has partitions and a change of leader.
   const gainsTour = drawn.liveness !== true && drawn.nemesis?.includes('partition') === true && leaderChanges > 0;
   return hasDifferingReplicas && allowsTours && gainsTour ? { ...drawn, liveness: true } : null;
 }

@@ -1,6 +1,7 @@
 /**
- * Finds out whether a command without a reply has hung, or was only slow because of the data that its seed had written. It
- * shrinks the seed's commands with a short timeout, and then runs the shrunk script with a long one (see workloads/commands/hangs.ts).
+ * Finds out whether a command without a reply has hung, or was only slow, as a SQL query on large tables can be. It
+ * first shrinks the seed's commands with a short timeout, which leaves little data. It then runs the shrunk script with
+ * a long timeout (see workloads/commands/hangs.ts).
  */
 import { addAbortListener } from 'node:events';
 import { type CommandSupport, mayBeSlow, readDump, runCommand } from '../../core/store-commands.ts';
@@ -21,15 +22,15 @@ import type { RunTrial } from '../trials/trial.ts';
 
 const failureOf = ({ workload }: Test): Failure => ({ kind: 'violation', model: (workload.property as Property).name });
 const shortWaits: Waits = { dump: seconds(1), settling: seconds(0.1), reply: seconds(1) };
-/** The seconds that the trials of one check may take. */
+/** The budget for shrinking the commands of one possible hang. `work` is in seconds. */
 const budget = { work: 90, timeUsed: () => 0 };
 
-/** The first long timeout, and the longest that is tried. */
+/** The range of timeouts for running the shrunk script. The first run uses `min`. */
 const timeouts = { min: seconds(16), max: seconds(300) };
 const maxLongRuns = 3;
 /** A server that uses the CPU for more than this fraction of the wait is computing, and not blocked. */
 const busyFraction = 0.2;
-/** A repeated run waits this much longer than it seems to need. */
+/** If a timeout was too short to prove a hang, the next run uses the estimated necessary timeout times this factor. */
 const margin = 1.3;
 
 /** A script whose last command has hung, and the timeout with which a run shows that. */
@@ -40,14 +41,14 @@ export interface Hang {
 
 export interface HangSuspect {
   readonly test: Test;
-  /** Its last command got no reply. */
+  /** The commands and faults of the seed, up to the command that got no reply. */
   readonly script: Script;
   readonly images: StoreImages;
   readonly maxCores: number | undefined;
 }
 
 /**
- * Returns null unless a short script without faults shows a hang.
+ * Tries to reproduce the missing reply with a few commands and no faults. Returns null if that does not show a hang.
  * @throws UsageError if the store does not run on isolated processes.
  */
 export async function findHang(
@@ -92,14 +93,18 @@ export async function findHang(
   return timeout === null ? null : { candidate: shrunk.candidate, timeout };
 }
 
-/** Returns the timeout that a hang needs, or null if the command was answered or the script does not prove a hang. */
+/**
+ * Runs the shrunk script with growing timeouts, and returns the first one that is long enough to prove a hang. Returns
+ * null if the command gets a reply, or if no run proves a hang.
+ */
 async function waitForReply(plan: RunPlan, failure: Failure, runTrial: RunTrial): Promise<Duration | null> {
   let timeout: Duration = timeouts.min;
   for (let run = 0; run < maxLongRuns && timeout <= timeouts.max; run++) {
     const times = { attemptTimeout: timeout, operationTimeout: nanoseconds(2 * timeout) };
     const { failed, unanswered, serverSeconds = 0 } = await runTrial({ plan: { ...plan, ...times }, failure });
     if (unanswered === undefined || (failed === null && unanswered.minWait <= timeout)) return null;
-    // On a busy machine, a server that computes gets only part of the time.
+    // On a busy machine, a slow command may get only part of a core. Extend the wait accordingly: twice for half a
+    // core.
     const share = Math.min(1, seconds(serverSeconds) / timeout);
     const needed = unanswered.minWait / (share > busyFraction ? share : 1);
     if (failed !== null && needed <= timeout) return timeout;

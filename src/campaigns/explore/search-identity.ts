@@ -13,7 +13,10 @@ import { readEntries } from '../known-failures/entries.ts';
 import { type Setup, planTest, unsavedRun } from '../run-test.ts';
 import { listDefiningFiles, listLibraries } from './defining-files.ts';
 
-/** The parts of an identity, each with the message to print if it has changed. The first changed part is reported. */
+/**
+ * The inputs that must not change before `--resume`, each with the reason to print if it has. The first change is
+ * reported.
+ */
 const changes = {
   flags: 'its checkpoint was saved with other flags',
   harness: 'harness or Node has changed since its checkpoint was saved',
@@ -56,7 +59,10 @@ export async function identifySearch(setup: Setup, given: Given, signal: AbortSi
   };
 }
 
-/** Paths are left out, because the project may be in another folder now. */
+/**
+ * Hashes the contents of the files, and the settings. It ignores paths, because the project may have moved since the
+ * checkpoint.
+ */
 function digest(files: readonly Binary[], settings: readonly string[] = []): string {
   const hashes = files.map(({ sha256, content = sha256 }) => content);
   return createHash('sha256')
@@ -64,7 +70,10 @@ function digest(files: readonly Binary[], settings: readonly string[] = []): str
     .digest('hex');
 }
 
-/** Starts a store for a virtual second, because only a run shows which programs its commands and scripts start. */
+/**
+ * Lists the programs that a store executes. A start script may launch any program, so this runs the store for one
+ * virtual second to find out.
+ */
 async function listStartedBinaries(setup: Setup, signal: AbortSignal): Promise<readonly Binary[]> {
   const { system } = planTest(setup, setup.request.seed);
   if (system.kind !== 'store') return [];

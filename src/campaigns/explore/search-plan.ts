@@ -42,14 +42,17 @@ export type PlanningEvent =
   | {
       readonly type: 'planned';
       readonly range: SeedRange;
-      /** The test as it was requested, and with the options of the first seed. */
+      /**
+       * `requested` plans the test with only the user's options. `drawn` also has the options that the first seed
+       * draws.
+       */
       readonly requested: () => Test;
       readonly drawn: Test;
       readonly omitted: string | null;
       /** Whether the seeds will mostly use isolated processes. */
       readonly isolates: boolean;
     }
-  /** `workloads` has the names of those that the seeds draw from. */
+  /** The calibration has ended. `workloads` names the workloads that the seeds choose from. */
   | {
       readonly type: 'calibrated';
       readonly preparation: Preparation;
@@ -73,7 +76,7 @@ export interface Search {
   readonly range: SeedRange;
   /** When the time of `for` started, on the clock of `performance.now`. */
   readonly startedAt: number;
-  /** The state from which this attempt continues. */
+  /** The progress that `--resume` has restored, or an empty state for a new search. */
   readonly state: SearchState;
   readonly checkpoint?: Checkpoint | undefined;
   readonly seeds: SeedSource;
@@ -82,7 +85,10 @@ export interface Search {
   readonly rotation?: SeedRotation | undefined;
 }
 
-/** Returns a function that plans the test whose flags repeat a seed. */
+/**
+ * Returns a function that plans a seed's test with its drawn options, as they appear in the command that repeats the
+ * seed.
+ */
 export const planSeed =
   ({ setup, seeds }: Search): ((seed: number) => Test) =>
   (seed: number): Test =>
@@ -109,7 +115,7 @@ export function planSearch(
   const range = chooseSeeds(options, request.seed, kind);
   const swarm = createSwarm(request, setup.chosen, catalogue, options.search);
   const state = createSearchState();
-  // These seeds do not change the search's memory, which a checkpoint may replace.
+  // Give this provisional source of seeds its own memory, because `--resume` may yet replace the search's.
   const seeds = new SeedSource({ swarm, first: range.first, memory: createSearchState().memory, cases: noCrashCases });
   const search = { options, setup, kind, range, seeds, startedAt: 0, state, cases: noCrashCases };
   const requested = (): Test => planTest(setup, range.first);
@@ -124,7 +130,10 @@ export function planSearch(
   return search;
 }
 
-/** Only a simulated seed can be run twice to compare its steps. */
+/**
+ * Whether seeds may run on isolated processes instead of in simulation. `--check-determinism` rules that out, because
+ * only a simulated seed repeats step by step.
+ */
 const mayIsolate = ({ env, checkDeterminism: twice = 0 }: ExploreOptions): boolean =>
   env !== 'sim' && twice === 0 && findLimitation('store') === null;
 
@@ -178,7 +187,7 @@ export async function calibrate(
   return { ...search, preparation, seeds, cases, rotation: swarm.rotation, state, checkpoint };
 }
 
-/** With the option `resume`, also loads the state of the previous attempt. */
+/** Creates the checkpoint in which the search saves its progress. With `--resume`, also loads the progress saved there. */
 async function openCheckpoint(
   { options: { flagsKey: flags, failures, shard, resume }, setup, state }: Search,
   preparation: Preparation | undefined,
@@ -186,7 +195,7 @@ async function openCheckpoint(
 ): Promise<Pick<Search, 'state' | 'checkpoint'>> {
   if (flags === undefined) return { state };
   const identity = await identifySearch(setup, { flags, failures, preparation }, signal);
-  // An interrupted start may have listed too few programs. That identity must not replace the saved one.
+  // After Ctrl-C, the identity may lack some of the store's programs. Do not overwrite a good checkpoint with it.
   if (signal.aborted) return { state };
   const checkpoint = new Checkpoint(setup, shard, identity);
   return { state: (resume === true ? checkpoint.load() : null) ?? state, checkpoint };

@@ -27,8 +27,9 @@ import { storeSeeds } from './tables/store-seeds.ts';
 import { listWorkloads } from './tables/store-workloads.ts';
 
 /**
- * Draws the request of a seed. Only a store's seeds have a `size` (see seed-sizes.ts). The fields are set for a node program or a store, whose seeds come from a table.
- * `workloads` has the names of those that the seeds draw from.
+ * A function that draws the request of a seed. `size` scales the length of the run, and applies only to a store (see
+ * seed-sizes.ts). The properties are set only for a node program or a store, whose kinds of seed are listed in tables/.
+ * `workloads` names the workloads that the seeds choose from.
  */
 export type Swarm = ((seed: number, size?: number) => PlanRequest) & {
   readonly rotation?: SeedRotation;
@@ -103,7 +104,10 @@ export function createSwarm(
   };
 }
 
-/** Omits the kinds that the store does not offer, so that a search does not report them as unavailable. */
+/**
+ * Returns the kinds of seed for a store. The kinds `commands` and `races` are included only if its definition offers
+ * them, so that the search does not list them as unavailable for every other store.
+ */
 function chooseStoreSeeds(test: Test): readonly SeedKind[] {
   if (searchesOnlyCommands(test)) return [commandSeeds];
   return [...storeSeeds, ...(offersCommands(test) ? [commandSeeds] : []), ...(promisesRaces(test) ? [raceSeeds] : [])];

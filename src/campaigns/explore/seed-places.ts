@@ -1,6 +1,7 @@
 /**
- * Runs each seed of the workload `commands` where it is cheapest: on isolated processes if they support its faults and
- * options, and otherwise in simulation.
+ * Chooses where each seed of the workload `commands` runs. There are two places: isolated processes, which run the
+ * store in real time, and the simulation. Isolated processes are cheaper, so a seed uses them if they support its
+ * faults and options.
  */
 import { availableParallelism } from 'node:os';
 import { UnsupportedError, UsageError, messageOf } from '../../core/errors.ts';
@@ -25,21 +26,28 @@ import { isOnlyShort } from './seed-sizes.ts';
 import { simulatedNemeses } from './tables/command-seeds.ts';
 
 /**
- * A simulated seed can cost as much as twenty isolated ones. A seed therefore keeps the drawn faults that need the simulation
- * only while simulated seeds have had less than this fraction of the cores' time.
+ * The fraction of the cores' time for seeds whose faults need the simulation, such as a power loss. It is limited
+ * because a simulated seed can cost as much as twenty on isolated processes. Above the limit, seeds drop such faults,
+ * unless the user has named them.
  */
 const simulatedShare = 0.15;
 
-/** The seconds for which a long fault lasts. It allows a usual failover, and is short because the wait is real. */
+/**
+ * The default `--nemesis-interval` on isolated processes, in seconds. It is long enough for a typical failover, but no
+ * longer, because these seeds wait in real time.
+ */
 const longFaultTime = 2;
 
-/** Tracks whether a place is worth using. A miss is a seed that only the other place could decide. */
+/**
+ * Tracks how well the store runs in one place: in simulation, or on isolated processes. A miss is a seed that got no
+ * verdict in this place, but got one in the other.
+ */
 class Reliability {
   readonly #toleratedMisses: number;
   #verdicts = 0;
   #misses = 0;
 
-  /** A place is given up once it has more misses than `toleratedMisses`, and more misses than verdicts. */
+  /** `isUsable` turns false for good once the misses outnumber both `toleratedMisses` and the verdicts. */
   constructor(toleratedMisses: number) {
     this.#toleratedMisses = toleratedMisses;
   }
@@ -56,7 +64,7 @@ class Reliability {
     if (this.isUsable) this.#verdicts++;
   }
 
-  /** Returns whether this miss has made the place unusable. */
+  /** Counts a seed that got a verdict only in the other place. Returns true if that turns `isUsable` false. */
   addMiss(): boolean {
     const wasUsable = this.isUsable;
     this.#misses++;
@@ -96,7 +104,7 @@ class SimulatedTime {
 export class SeedPlaces {
   readonly #setup: Setup;
   readonly #signal: AbortSignal;
-  /** One miss on isolated processes may be due to a busy machine. */
+  /** Tolerates one seed without a verdict on isolated processes, because the machine may just have been busy. */
   readonly #isolation = new Reliability(1);
   readonly #simulation = new Reliability(0);
   readonly #confirmations: Confirmations;
@@ -113,7 +121,10 @@ export class SeedPlaces {
     return this.#confirmations.pending;
   }
 
-  /** If one place has no verdict on the seed, the other place runs it too. */
+  /**
+   * Runs a seed on isolated processes if possible, and otherwise in simulation. Without a verdict, it may try the
+   * other.
+   */
   async run(planned: PlannedRun, run: Run): Promise<PlacedResult> {
     const plain = withoutSimulatedFaults(planned);
     const needsSimulation = plain.request.nemesis?.join() !== planned.request.nemesis?.join();
@@ -147,7 +158,8 @@ export class SeedPlaces {
 
   async #simulateFirst(planned: PlannedRun, run: Run): Promise<PlacedResult> {
     const first = await orUsageError(this.#simulate(planned, run));
-    // Fall back only if the store has never run in simulation. Otherwise this seed may have found a bug.
+    // Fall back to isolated processes only if no simulated seed has had a verdict yet. If one has, the simulation can
+    // run the store, and this seed may have found a bug.
     const isRefused =
       !this.#simulation.hasVerdict &&
       (first instanceof Error
@@ -165,7 +177,7 @@ export class SeedPlaces {
     return second;
   }
 
-  /** Returns null if the seed needs the simulation. */
+  /** Converts a planned run to one on isolated processes. Returns null if the seed needs the simulation. */
   async #isolate(planned: PlannedRun): Promise<IsolatedRun | null> {
     const test = this.#plan(planned.request);
     if (test?.system.kind !== 'store' || !loadOf(test).suitsRealTime(test.plan)) return null;
@@ -196,11 +208,15 @@ export class SeedPlaces {
   }
 }
 
-/** A second run in the other place would not help a seed that was too short, and could hide an unconfirmed failure. */
+/**
+ * Whether a result is final, so that the seed is not retried in simulation or on isolated processes. Some inconclusive
+ * results are final too. A retry would not help a seed that was too short, and a passing retry could hide a failure
+ * that was seen but not confirmed.
+ */
 const isDecided = ({ result, screened }: Pick<PlacedResult, 'result' | 'screened'>): boolean =>
   screened !== undefined || isConclusive(result) || isOnlyShort(result) || result.cutAt !== undefined;
 
-/** Leaves out the faults that the seed has drawn and that need the simulation. Those that the user has named remain. */
+/** Removes the nemeses that need the simulation (`power` and `partition`), unless the user has asked for them by name. */
 function withoutSimulatedFaults({ request, ...planned }: PlannedRun): PlannedRun {
   const isKept = (name: string): boolean =>
     !simulatedNemeses.includes(name) || !request.optionalNemeses?.includes(name);

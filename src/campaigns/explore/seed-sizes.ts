@@ -1,6 +1,7 @@
 /**
- * The seeds of a store start small, so that a search gives its first verdicts within seconds. Later seeds mix in larger
- * sizes, which reach more states. A size is a multiple of the usual number of rounds or faults.
+ * Varies the length of a store's seeds. The first seeds are short, so that a search gives its first verdicts within
+ * seconds. Later seeds mix in longer runs, which reach more states. A seed's size is a factor: at 0.3, it has 30% of
+ * the usual number of rounds or faults.
  */
 import { seeded } from '../../core/random.ts';
 import type { PlanRequest } from '../../run/plan/expand.ts';
@@ -14,19 +15,26 @@ const firstSmallSeeds = 6;
 const laterSizes = [small, 1, 2, 2];
 /** A search with at most this many seeds has no small ones, because it would test too little as a whole. */
 const maxSeedsOfShortSearch = 10;
-/** A store that takes longer to fail over, in seconds, gets fewer faults per seed. */
+/**
+ * If a store's failover takes more than this many seconds, its seeds get fewer faults, so that they do not run too
+ * long.
+ */
 const maxUsualPace = 5;
 
 /**
- * `first` and `wanted` describe the whole search, so a seed has the same size in any shard. With `--for` and no
- * `--seeds`, the shards are `seedsPerMachine` apart, and each starts small.
+ * Returns the factor by which a seed is longer or shorter than usual. `first` and `wanted` are the first seed and the
+ * number of seeds over all shards, so sharding does not change a seed's size. With `--for` and no `--seeds`, the shards
+ * start `seedsPerMachine` seeds apart, and each starts with small seeds.
  */
 export function sizeOf(seed: number, { first, wanted }: { readonly first: number; readonly wanted: number }): number {
   if (wanted <= maxSeedsOfShortSearch) return 1;
   return (seed - first) % seedsPerMachine < firstSmallSeeds ? small : seeded(seed).fork('size').pick(laterSizes);
 }
 
-/** Returns the time limit of a seed with continuous load. It always leaves time for a whole fault. */
+/**
+ * Shortens the drawn time limit for a small seed, or for a store with slow failovers, but leaves time for one whole
+ * fault. `pace` is the store's failover time in seconds.
+ */
 export function scaleTimeLimit(
   { timeLimit, nemesisInterval = 0, pattern }: Partial<PlanRequest>,
   size: number,
@@ -39,10 +47,13 @@ export function scaleTimeLimit(
   return Math.max(0.1, rounded(fixed + scale * (timeLimit - fixed)));
 }
 
-/** The search as a whole needs one seed that meets this goal. */
+/** The name of a coverage goal of the workload `commands`. Small seeds may miss it, but at least one seed must meet it. */
 const enoughCommands = 'enough commands and comparisons';
 
-/** The goals that a short run may miss by chance. The search as a whole must still confirm its nemeses and an admin call. */
+/**
+ * The coverage goals that a short run may miss by chance. Over all its seeds, the search still needs a confirmed fault
+ * of each nemesis, and a successful admin call.
+ */
 const chanceGoals: ReadonlySet<string> = new Set(['faults happened', 'admin calls succeeded']);
 
 /** Whether the seed is inconclusive only because it had too few commands or faults. */
@@ -53,8 +64,11 @@ export const isOnlyShort = ({ kind, cause, coverage, commandTally, refusedToStar
   coverage.every(({ name, met }) => met || chanceGoals.has(name));
 
 /**
- * Counts a small seed as valid if it is only short, and leaves it to the search as a whole to test enough. If such a seed
- * has injected any fault, the search need not make up for its unused nemeses, except for those that the user has `named`.
+ * Turns the inconclusive result of a small seed into a pass, if the seed only had too few commands or faults. Coverage
+ * is then required of the search as a whole.
+ *
+ * The search needs a confirmed fault of every nemesis that its results list. So if such a seed has injected some fault,
+ * the nemeses that it had no time for are removed from its result, except for those that the user has `named`.
  */
 export function judgeSize(result: SeedResult, isSmall: boolean, named: readonly string[] = []): SeedResult {
   const { coverage, commandTally, proven } = result;

@@ -18,14 +18,20 @@ import { judgeSize } from './seed-sizes.ts';
 
 export interface SourceOptions {
   readonly swarm: Swarm;
-  /** The first seed of this shard. It is never cut short, and is dropped only once another seed has finished. */
+  /**
+   * The first seed of this shard. The end of `--for` never shortens its run, and aborts it only if another seed has
+   * finished.
+   */
   readonly first: number;
   readonly memory: Pick<SearchMemory, 'avoidance' | 'requests'>;
   readonly cases: CrashCases;
-  /** Whether an earlier attempt has run some seeds. */
+  /** Whether `--resume` has restored finished seeds from a checkpoint. */
   readonly isResumed?: boolean;
   readonly sizeOf?: ((seed: number) => number) | undefined;
-  /** Whether the system is a node program or a store. Only their seeds have follow-ups, and are slow enough to cut short. */
+  /**
+   * Whether the system is a node program or a store. Only their seeds may get a second run (see follow-ups.ts), and
+   * take long enough to be worth ending early when `--for` is over.
+   */
   readonly isSupervised?: boolean;
   /** The nemeses that the user has named. */
   readonly named?: readonly string[] | undefined;
@@ -35,7 +41,10 @@ export interface SourceOptions {
   readonly places?: SeedPlaces | undefined;
 }
 
-/** Whether a seed that was cut short has done too little to count. The cut does not explain a spin or a refused system call. */
+/**
+ * Whether a seed that was ended early by `--for` tested too little to count, for example because it had no fault yet. A
+ * seed in which a node spun or made an unsupported system call still counts, because the early end did not cause that.
+ */
 const isSpoiledByCut = (result: SeedResult): boolean =>
   result.kind === 'valid'
     ? result.nemeses.length > 0 && Object.keys(result.proven).length === 0
@@ -58,7 +67,10 @@ export class SeedSource {
     this.avoided = new AvoidedCommands(options.memory.avoidance);
   }
 
-  /** What the seeds of this attempt have done. Unlike the totals, it does not wait for lower seeds. */
+  /**
+   * Counts for the progress display, since this process started. A seed counts as soon as it finishes, whereas the
+   * search's totals wait for all lower seeds.
+   */
   get finished(): FinishedSeeds {
     return { ...this.#counts, suspected: this.#options.places?.suspected ?? 0 };
   }
@@ -70,15 +82,25 @@ export class SeedSource {
     return places && (workloads.length > 1 || workloads.includes('races') ? 'some' : 'most');
   }
 
-  /** Returns the request that gives the seed's result. Saving and shrinking a failure must use it. */
+  /**
+   * Returns the request of the run that produced the seed's result, which may be a second run and not the drawn one.
+   * Saving and shrinking a failure must use this request.
+   */
   readonly requestFor = (seed: number): PlanRequest =>
     this.#options.memory.requests.get(seed)?.request ?? this.#draw(seed);
 
-  /** Returns the request for a printed command. Flags cannot express a script, so a scripted seed gets its first request. */
+  /**
+   * Returns the request from which the command that repeats a seed is printed. If the seed's result came from a
+   * recorded script, which flags cannot express, this is the request of the seed's first run.
+   */
   readonly commandRequestFor = (seed: number): PlanRequest =>
     this.#options.memory.requests.get(seed)?.screened ?? this.requestFor(seed);
 
-  /** @throws UnsupportedError if the system was refused in every seed. That is a mistake in its definition, not a verdict. */
+  /**
+   * Checks that at least one seed was able to run the system.
+   * @throws UnsupportedError if the system did not start, or did something unsupported, in every seed. That points to a
+   * mistake in its definition, so the search gives no verdict.
+   */
   requireRun(): void {
     const [error] = this.#refusals.values();
     if (error !== undefined && !this.#hasRun) throw error;
@@ -88,7 +110,7 @@ export class SeedSource {
   async run(seed: number, run: Run, isRerun: boolean, endsAt: number | undefined): Promise<SeedResult> {
     const { first, cases, memory, isSupervised, sizeOf, named } = this.#options;
     const mayDrop = endsAt !== undefined;
-    // A case needs its fault at one disk call, which a cut could leave out.
+    // Never end a crash case early, because it might stop before the disk call at which it should crash.
     const cutsAt = seed !== first && isSupervised === true && !cases.bySeed.has(seed) ? endsAt : undefined;
     if (isRerun) return withCase(cases, await run({ request: this.requestFor(seed), mayDrop }));
     const drawn = this.#draw(seed);
@@ -98,10 +120,10 @@ export class SeedSource {
     const result = withCase(cases, judgeSize(placed.result, size < 1 || cutAt !== undefined, named));
     if (cutAt !== undefined && isSpoiledByCut(result)) throw new Overdue(true);
     const request = cutAt === undefined ? placed.request : { ...placed.request, cutAt };
-    // Most seeds on isolated processes pass, and are never run again.
+    // Do not remember the request of a seed that passed on isolated processes. There are many, and none runs again.
     if (request !== drawn && (result.trace !== null || result.kind !== 'valid'))
       memory.requests.set(seed, { request, screened: placed.screened });
-    // A resumed search may run a seed again.
+    // After `--resume`, a seed may run a second time, so remove any entry from its earlier run.
     else memory.requests.delete(seed);
     this.avoided.add(result);
     this.#count(result);
@@ -125,7 +147,10 @@ export class SeedSource {
     return own === undefined ? this.avoided.apply(swarm(seed, sizeOf?.(seed))) : requestOfCase(own, seed);
   }
 
-  /** Returns the result of the follow-up if that fails, and otherwise the seed's own result. */
+  /**
+   * Runs a seed, and runs it again with another ending if it nearly showed a bug (see follow-ups.ts). Returns the
+   * second result if that is a failure, and otherwise the first.
+   */
   async #runWithFollowUp(planned: PlannedRun, run: Run): Promise<PlacedResult> {
     const { isSupervised, allowsTours = false } = this.#options;
     const own = await this.#runOnce(planned, run);

@@ -45,7 +45,10 @@ const nodeCounts = [1, 2, 3, 3, 3, 4, 5, 5, 5, 6, maxNodes];
 const timeLimits = [5, 10, 10, 20];
 const concurrencies = ['1n', '2n', '2n', '3n'];
 
-/** The fraction of the seeds of `deep` that are drawn as in `mixed`. Each costs two to three times as much as the others. */
+/**
+ * The probability that a seed of `--search deep` draws its options as `--search mixed` does. It is low because such a
+ * seed costs two to three times as much as the others.
+ */
 const mixedProbability = 0.08;
 
 /**

@@ -11,7 +11,7 @@ import { drawSystem } from '../../explored-options.ts';
 import type { SearchContext, SeedKind } from './seed-kind.ts';
 import { loadOf } from '../../../run/plan/load.ts';
 
-/** Whether the store has commands that a search may use although the user has not named their workload. */
+/** Whether `explore` may choose the workload `commands` for this store by itself, without `--workload commands`. */
 export const offersCommands = ({ system }: Test): boolean =>
   system.kind === 'store' && system.commands !== undefined && system.commands.syntax.onlyIfNamed !== true;
 
@@ -33,13 +33,22 @@ export function findCommandTest(
   }
 }
 
-/** A single node shows what a replica would repair, and two nodes are the cheapest cluster that replicates. */
+/**
+ * The cluster sizes to draw from. A single node exposes data loss that a replica would repair. Two nodes are the
+ * cheapest cluster that replicates.
+ */
 const nodeCounts = [1, 2, 2, 2, 3];
 
-/** These nemeses work on any number of nodes. With another one, the seeds keep the count that the plan has validated. */
+/**
+ * The nemeses that work in a cluster of any size. If the user names another one, such as `partition`, the seeds do not
+ * draw a node count, but keep the one that was validated for that nemesis.
+ */
 const fitAnyCount: ReadonlySet<string> = new Set([everything, 'none', 'stop', 'admin', 'kill', 'power', 'pause']);
 
-/** The probability that a seed adds each nemesis to its graceful stops. Restarts find the most for their cost. */
+/**
+ * The probability that a seed uses each nemesis, in addition to graceful stops. Faults that restart a node get the most
+ * seeds, because they find the most bugs for their cost.
+ */
 const odds = { kill: 0.3, power: 0.15, pause: 0.1, partition: 0.1 };
 
 /** Isolated processes cannot inject these faults. */
@@ -54,7 +63,8 @@ function drawNemeses(
   random: Random,
 ): Pick<PlanRequest, 'nemesis' | 'optionalNemeses'> {
   const own = named.filter((name) => name !== everything);
-  // A user who asks about races may have a store that keeps its data only in memory.
+  // With the workload `races`, add no faults. The store may keep its data only in memory, and would lose it in a
+  // restart.
   if (test.workload.hasRaces === true) return { nemesis: own.length === 0 ? ['none'] : own };
   const drawn = Object.entries(odds).flatMap(([name, probability]) =>
     test.plan.nemeses.includes(name) && (name !== 'partition' || nodeCount > 1) && random.fork(name).chance(probability)
@@ -68,12 +78,15 @@ function drawNemeses(
 }
 
 /**
- * The maximum burst in a seed with more than the usual number of rounds. Each restart then follows few commands, so a later
- * command rarely overwrites what an earlier one has failed to save.
+ * The maximum number of commands per round in a seed that has more rounds than usual. With so few commands between
+ * restarts, a later write rarely overwrites, and so hides, a value that the store has failed to persist.
  */
 const shortBurst = 30;
 
-/** A user's file is always sent whole. */
+/**
+ * Returns the settings that multiply the number of rounds by `size`. Returns none if the user has set `rounds`, or has
+ * given a file of commands, which is always sent in full.
+ */
 function scaleRounds(base: PlanRequest, test: Test, size: number): Settings {
   const { rounds, burst, file } = userSettings(base, test).workload;
   if (size === 1 || rounds !== undefined || file !== undefined) return {};
@@ -83,7 +96,10 @@ function scaleRounds(base: PlanRequest, test: Test, size: number): Settings {
   };
 }
 
-/** A seed with faults is simulated, which makes each race costly, so most of its time should go to the faults. */
+/**
+ * The number of races per round in a seed that also injects faults. It is low because such a seed runs in simulation,
+ * where races are expensive, and most of its time should go to the faults.
+ */
 const racesBetweenFaults = 15;
 
 function shortenRaces(base: PlanRequest, test: Test): Settings {
@@ -119,10 +135,10 @@ export const commandSeeds: SeedKind = {
   draw,
 };
 
-/** A race seed among the seeds of other workloads has one round of this many races, which takes a few seconds. */
+/** The number of races in a seed of `races`, if the search also draws other workloads. They take a few seconds. */
 const racesInMixedSearch = 50;
 
-/** These seeds have no faults, so a user who names nemeses gets none of them. */
+/** The seeds that run the workload `races`. They inject no faults, so a search with `--nemesis kill`, say, skips them. */
 export const raceSeeds: SeedKind = {
   name: 'races',
   weight: 2,
@@ -146,5 +162,5 @@ export const raceSeeds: SeedKind = {
   },
 };
 
-/** Whether every seed of a search with this widest test comes from `commandSeeds`. */
+/** Whether the search runs only the workload `commands` or `races`, so that all its seeds come from `commandSeeds`. */
 export const searchesOnlyCommands = (widest: Test): boolean => loadOf(widest).name === 'rounds';

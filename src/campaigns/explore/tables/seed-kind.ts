@@ -15,13 +15,13 @@ export interface SearchContext {
   readonly workloads: readonly Test[];
   /** The test with the workload `commands`, if a seed may draw it. Only `commandSeeds` uses it. */
   readonly commands?: Test | undefined;
-  /** The same for the workload `races` and `raceSeeds`. */
+  /** The test with the workload `races`, if a seed may draw it. Only `raceSeeds` uses it. */
   readonly races?: Test | undefined;
   readonly policy: SearchPolicy;
   readonly measured: FailoverFacts;
   /** A program's longest timeout or a store's failover time, in seconds. All drawn times are multiples of it. */
   readonly pace: number;
-  /** The size of the seed that is being drawn (see seed-sizes.ts). Default: 1. */
+  /** The factor by which this seed's run is longer or shorter than usual (see seed-sizes.ts). Default: 1. */
   readonly size?: number;
 }
 

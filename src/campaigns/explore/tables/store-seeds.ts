@@ -112,7 +112,8 @@ export const storeSeeds: readonly SeedKind[] = [
   { name: 'named-faults', weight: 4, needs: [namedNemesis, noGivenTimeout(burstNeeds)], draw: plain(drawNamedFaults) },
   {
     name: 'slow-resume',
-    // These seeds are among the cheapest, and only some of them resume the leader at the right moment.
+    // The weight is high because these seeds are cheap, and only some of them resume the paused leader at the right
+    // moment.
     weight: 6,
     ...failovers({ uses: ['pause', 'packets'], required: 'pause', isPatient: true, keepsUsual: 1, paces: 24 }),
   },
@@ -176,13 +177,16 @@ function withWorkload(
   };
 }
 
-/** The probability that a seed with crashes or disk errors gets a second recovery. */
+/**
+ * The probability that a seed with crashes or disk errors gets `--second-recovery`: after the store has recovered, the
+ * run writes more data and restarts the nodes again.
+ */
 const secondRecoveryProbability = 0.3;
 
 function withSecondRecovery(drawn: Partial<PlanRequest>, context: SearchContext, random: Random): Partial<PlanRequest> {
   const { base, widest } = context;
   const harmsFiles = drawn.nemesis?.some((name) => ['kill', 'power', 'disk'].includes(withoutVariant(name))) === true;
-  // A variant such as `kill:one` does not allow a kill of all nodes.
+  // A second recovery kills all nodes, which a user who named only a variant such as `kill:one` has not allowed.
   const mayKillAll = widest.plan.nemeses.some((name) => name === 'kill' || name === 'kill:all');
   const isPossible = mayKillAll && ownData.isMet(context) && survivalOf(widest) !== 'nothing';
   if (!harmsFiles || !isPossible || base.availability !== undefined || !random.chance(secondRecoveryProbability))

@@ -34,7 +34,7 @@ export function listWorkloads(
   for (const workload of names)
     try {
       const test = expand({ ...request, workload, nemesis: ['none'], pattern: undefined });
-      // Skip a workload that times its own faults, because these seeds choose a fault pattern.
+      // Skip a workload such as `commands`, which decides itself when faults happen. These seeds use a fault pattern.
       if (loadOf(test).asksForFaults) continue;
       const isClaimed = areClaimsDecidable(test) && claimsOf(test).some((claim) => isEnforceable(claim, test));
       if (!isClaimed || tests.some((other) => addsNothingTo(other, test))) continue;
