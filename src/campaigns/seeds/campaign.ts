@@ -31,11 +31,12 @@ export interface Campaign<Report extends BatchReport> extends Pick<RunnerOptions
   readonly selectSeedsToSave: (totals: SeedTotals, first: SeedResult | null) => readonly SeedResult[];
   /** Simulation only: whether each seed is recorded as it runs, so that a failure need not run again to be saved. */
   readonly savesFirstRuns?: boolean;
-  /** `totals` includes the result. */
+  /** Called with each seed's result, and with the totals so far, which already include it. */
   readonly onResult?: (result: SeedResult, totals: SeedTotals) => void;
   /**
-   * Simulation only: receives the result so far whenever a failure has been saved before the end. Like the result of an
-   * interrupted campaign, it includes the failure even if lower seeds have not finished.
+   * Simulation only: called whenever a failure has been saved while the campaign is still running. It receives the
+   * result that the campaign would report if it were interrupted now, which includes the failure even if lower seeds
+   * have not finished.
    */
   readonly onSaved?: (result: CampaignResult<Report>) => void;
   /**
@@ -100,7 +101,10 @@ export async function runCampaign<Report extends BatchReport>(
   return { report, totals, startedAt, seconds, ...(await save()) };
 }
 
-/** A runaway may have exceeded its limit by chance, so it counts only once it has failed again. */
+/**
+ * Whether a saved failure may be reported yet. A seed that exceeded a limit on CPU time or memory may have done so by
+ * chance, so it counts only once it has failed again.
+ */
 const isConfirmed = ({ result, run }: SavedSeed): boolean =>
   run === null ? !isRunaway(result) : run.report.outcome.exitCode === 1;
 
@@ -128,7 +132,8 @@ async function runSimulated(
     campaign.onResult(result, totals);
   };
   const { requestFor, overdue, isolates, runSeed = (seed, run) => run({ request: requestFor(seed) }) } = campaign;
-  // With isolated processes, many later seeds are running when one fails, and each might confirm a failure of its own.
+  // Abort the remaining seeds once the verdict is final. On isolated processes, many run at once, and each might
+  // otherwise spend time on confirming a failure of its own.
   const complete = new AbortController();
   const onComplete = isolates && (() => complete.abort());
   const stop = AbortSignal.any([signal, complete.signal]);
@@ -138,7 +143,8 @@ async function runSimulated(
     isolates,
     onFailure: (result) => {
       found.add(result);
-      // Which seeds fail on isolated processes varies anyway, so the campaign does not wait for the lower ones.
+      // A campaign normally waits for the lower seeds, so that it always reports the same failure. On isolated
+      // processes, the failing seeds vary anyway, so stop at once.
       const { script, isolatedAs } = requestFor(result.seed);
       if ((script ?? isolatedAs) !== undefined && campaign.seeds.keepGoing !== true) onComplete?.();
     },

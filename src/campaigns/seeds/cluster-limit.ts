@@ -1,6 +1,7 @@
 /**
- * Decides how many clusters on isolated processes run at once. They run in real time, so one store mostly waits, and
- * another is busy for seconds at each start. The limit therefore follows the measured idle time of the cores.
+ * Decides how many clusters run at once on isolated processes. They run in real time, and no fixed number fits all
+ * stores: one mostly waits, whereas another keeps a core busy for seconds at each start. The limit therefore follows
+ * the measured idle time of the cores.
  */
 import { cpus } from 'node:os';
 import { chooseCores } from '../../environments/local/isolated/enclosure.ts';
@@ -9,14 +10,17 @@ import type { Slots } from './slots.ts';
 export const clustersPerCore = { min: 2, max: 8 } as const;
 /** The memory to allow for one cluster, with its client and its files. */
 const clusterBytes = 2 ** 30;
-/** The limit rises while the cores are idle for more than the upper fraction of the time, and falls below the lower one. */
+/** More clusters run while the cores' idle fraction is above `upper`, and fewer while it is below `lower`. */
 const idleFractions = { lower: 0.03, upper: 0.15 };
 const intervalMs = 500;
 
 export const countMaxClusters = (cores: number): number =>
   Math.max(cores, Math.min(clustersPerCore.max * cores, Math.floor(process.availableMemory() / clusterBytes)));
 
-/** Adjusts the limit of `slots` until the result is disposed. The limit at the start is the lowest. */
+/**
+ * Adjusts `slots.limit` to the idle time of the cores until the result is disposed. It never goes below its initial
+ * value.
+ */
 export function followIdleTime(slots: Slots, cores: number): Disposable {
   const { limit: min } = slots;
   const max = countMaxClusters(cores);

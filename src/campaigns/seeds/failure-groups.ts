@@ -14,7 +14,10 @@ export const groupFailures = (failures: readonly SeedResult[]): readonly Failure
   ...groupBy(failures, identifyGroup).values(),
 ];
 
-/** Selects up to `count` failures of different groups. Groups that differ only in their warning or place come last. */
+/**
+ * Selects up to `count` failures, each from another group. Different symptoms come first. Failures that repeat a
+ * symptom, but with another warning or at another site of a sweep, fill the rest.
+ */
 export function selectExamples(failures: readonly SeedResult[], count: number): readonly SeedResult[] {
   const firsts = groupFailures(failures).map(([first]) => first);
   const distinct = Array.from(groupBy(firsts, ({ identity }) => identity).values(), ([first]) => first);
@@ -22,8 +25,8 @@ export function selectExamples(failures: readonly SeedResult[], count: number): 
 }
 
 /**
- * Returns a key that is equal for the failures of one group. Cases at different places form different groups, because
- * bugs in recovery mostly have the same symptom, a lost write.
+ * Returns a key that is equal for the failures of one group. It includes where a sweep injected its fault (`place`),
+ * because different recovery bugs mostly have the same symptom, a lost write.
  */
 export const identifyGroup = (failure: Pick<SeedResult, 'identity' | 'warnings' | 'place' | 'like'>): string =>
   JSON.stringify([failure.identity, findMainWarning(failure)?.kind, failure.place, failure.like?.name]);

@@ -34,8 +34,8 @@ const resultFile = 'finished.v8';
 export const maxKeptRuns = 20;
 
 /**
- * A runaway may have exceeded its limit on CPU time by chance, so it is confirmed by a second run. A case runs again
- * too, because its bug report needs the disk calls.
+ * Whether a failure must be rerun to be saved, even if its first run was recorded. A seed that exceeded a limit on CPU
+ * time may have done so by chance. A case of a disk sweep needs its disk calls recorded for the bug report.
  */
 const mustRunAgain = (result: SeedResult): boolean => isRunaway(result) || result.place !== undefined;
 
@@ -83,8 +83,8 @@ export class FirstRuns extends ScratchRuns {
   }
 
   /**
-   * Whether the first run of the seed can be saved. A worker thread does not know which seeds are cases, so their runs
-   * are in the temporary folder too, until `prune` removes them.
+   * Whether the seed has a recorded first run that can be saved. The file alone does not show that: worker threads also
+   * record crash cases, which must run again, and those files remain until `prune` removes them.
    */
   has(result: SeedResult): boolean {
     return !mustRunAgain(result) && existsSync(join(this.orderFor(result.seed).path, resultFile));
@@ -100,7 +100,7 @@ export class FirstRuns extends ScratchRuns {
     for (const name of readdirSync(path)) renameSync(join(path, name), join(folder.path, name));
     const { report } = finished;
     const { program, customResultsFolder } = this.#saving;
-    // The command that repeats a script names its folder.
+    // A scripted run is repeated with `harness replay FOLDER`, so update its command for the new folder.
     const command =
       report.planCommand === undefined ? report.command : replayCommand(folder.name, program, customResultsFolder);
     return { ...finished, folder, report: { ...report, name: folder.name, command } };

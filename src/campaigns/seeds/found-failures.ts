@@ -27,14 +27,17 @@ const protocolDelayMs = 2_000;
 export interface SavingOptions {
   readonly requestFor: (seed: number) => PlanRequest;
   readonly firstRuns: FirstRuns | undefined;
-  /** Receives all failures so far, whenever the plan or the report of one has been written. It stops at `select`. */
+  /**
+   * Called with all failures so far, whenever the plan or the report of one has been written. Not called after
+   * `select`.
+   */
   readonly onSaved: (saved: readonly SavedSeed[]) => void;
 }
 
 interface Saving {
   /** Undefined if the plan could not be written. */
   readonly folder: RunFolder | undefined;
-  /** It has no run until `done` resolves. */
+  /** The state of the save so far. Its `run` is null until `done` resolves. */
   saved: SavedSeed;
   done?: Promise<void>;
 }
@@ -81,7 +84,7 @@ export class FoundFailures implements AsyncDisposable {
     this.#setup.observer.emit({ type: 'failure-found', result, test: this.#testFor(seed), path });
   }
 
-  /** Called when the seeds have ended, with the results whose runs are kept. Writes their plans at once. */
+  /** Must be called after the last seed, with the results whose runs should be kept. Writes their plans to disk at once. */
   select(results: readonly SeedResult[]): void {
     clearTimeout(this.#timer);
     this.#selected = results;
@@ -99,7 +102,8 @@ export class FoundFailures implements AsyncDisposable {
       await (saving.done ??= this.#saveRun(saving, role));
       const { unfinished, ...one } = { ...saving.saved, result };
       if (lacksReports && one.run !== null) await observer.writeReports(one.run, role);
-      // A plan without a report is worth keeping only for a failure.
+      // If saving did not finish, the folder has only the run's plan. Keep it for a failure, which can be replayed from
+      // it.
       if (unfinished !== undefined && !isFailing(result)) discardRun(store, unfinished);
       saved.push(unfinished !== undefined && isFailing(result) ? { ...one, unfinished } : one);
     }

@@ -1,4 +1,7 @@
-/** The entry point of a process in an enclosure. It runs the seeds and trials that it receives, side by side. */
+/**
+ * The entry point of the process that `IsolatedWorker` starts in an enclosure: Linux namespaces with a private network
+ * and in-memory files. It runs the seeds and shrinking trials that it receives, several at once.
+ */
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { getEachMessage, sendMessage } from 'execa';
@@ -29,7 +32,7 @@ export type IsolatedJob = IsolatedSeed | { readonly trial: TrialRequest; readonl
 
 export interface IsolatedRun {
   readonly result: RunResult;
-  /** Where the run was recorded, as a path in the enclosure. */
+  /** The folder of the recorded run, as a path inside this process's private file system. */
   readonly path: string;
   /** The CPU time of this process and its servers so far. */
   readonly cpuSeconds: number;

@@ -1,4 +1,8 @@
-/** Runs seeds and trials on plain processes in an enclosure. One process runs them all, also several at once, so it loads the client only once. */
+/**
+ * Runs seeds and shrinking trials on real processes in an enclosure: Linux namespaces with a private network and
+ * in-memory files. One child process (isolated-program.ts) runs all jobs, several at once if needed, so the store's
+ * client is loaded only once.
+ */
 import { mkdirSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { execa } from 'execa';
@@ -15,7 +19,10 @@ import type { IsolatedJob, IsolatedRun } from './isolated-program.ts';
 import type { Isolation, RunResult, SeedJob, SeedProgress } from './seed-job.ts';
 import { type WorkerMessage, type WorkerReply, toError } from './serve-jobs.ts';
 
-/** The process gets its own group, so that harness decides what Ctrl-C stops. It exits when its channel closes. */
+/**
+ * Starts the child process. It gets its own process group, so that Ctrl-C reaches only harness, which decides what to
+ * stop. The child exits when its IPC channel closes.
+ */
 const spawn = (hasContainers: boolean, maxCores: number | undefined) =>
   execa(...enclose([process.execPath, bundledPath('isolated-program')], hasContainers, maxCores), {
     ipc: true,
@@ -28,10 +35,16 @@ const spawn = (hasContainers: boolean, maxCores: number | undefined) =>
 
 const exitTimeoutMs = 1000;
 
-/** The process sends a message every second, unless a store's generator or client has blocked its event loop. */
+/**
+ * The timeout for the child's heartbeat. It sends one every second, unless a store's generator or client blocks its
+ * event loop.
+ */
 const maxSilentSeconds = 20;
 
-/** Kills a process that stays silent. It counts its own ticks, so a suspended machine does not count as silence. */
+/**
+ * Kills the child if its heartbeats stop. This counts timer ticks and not elapsed time, so that suspending the machine
+ * does not trigger it.
+ */
 async function killIfSilent(child: ReturnType<typeof spawn>, onSilence: () => void): Promise<void> {
   let silentSeconds = 0;
   using _ = setInterval(() => {
@@ -52,7 +65,7 @@ export class IsolatedWorker {
   /** Started by the first job. */
   #process: ReturnType<typeof spawn> | undefined;
 
-  /** All workers of this process that have the same `maxCores` share those cores. */
+  /** `maxCores` pins the child to that many cores. All workers of this process with the same value use the same cores. */
   constructor(maxCores?: number) {
     this.#maxCores = maxCores;
   }
@@ -89,7 +102,10 @@ export class IsolatedWorker {
     await child;
   }
 
-  /** Copies a recorded run out of the enclosure's memory. A run that was not worth keeping is missing there. */
+  /**
+   * Copies a recorded run from the child's in-memory file system to the disk. The copy may fail, because the child
+   * deletes runs that are not worth keeping.
+   */
   async #copyOut(from: string, to: string): Promise<void> {
     removeFolder(to);
     mkdirSync(dirname(to), { recursive: true });

@@ -1,7 +1,7 @@
 /** Executes numbered runs in parallel, and reports their results in order. */
 import { type SeedResult, isFailing } from '../seed-result.ts';
 
-/** A run was dropped, because the time of its campaign was up. */
+/** Thrown for a run that was dropped (aborted, or never started) because the time of `--for` was up. */
 export class Overdue extends Error {
   readonly hasStarted: boolean;
 
@@ -52,7 +52,10 @@ export async function runInOrder(
    */
   let hasGap = false;
   let hasFailed = false;
-  /** The dropped runs that have not been reported. One that never started is reported only if a later run started. */
+  /**
+   * The runs that ran out of time and have not been passed to `onDropped` yet. A run that never started is passed on
+   * only if a later run did start.
+   */
   const dropped: number[] = [];
   const errors: unknown[] = [];
   let wake: (() => void) | undefined;

@@ -8,7 +8,7 @@ export type RunSeed = (seed: number) => Promise<SeedResult>;
 export interface Seeds {
   readonly first: number;
   readonly count: number;
-  /** The totals of the first seeds, if an earlier attempt has run them. Only the dropped ones run again. */
+  /** The totals that `--resume` has restored. Their seeds are skipped, except for those in `dropped`, which run again. */
   readonly earlier?: SeedTotals;
   /** Whether to continue after a seed has failed. */
   readonly keepGoing?: boolean;

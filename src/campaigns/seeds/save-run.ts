@@ -31,7 +31,7 @@ export interface SavedSeed {
 export interface RunToSave {
   readonly result: SeedResult;
   readonly request: PlanRequest;
-  /** The folder from `saveOnlyPlan`. Undefined if that could not be written. */
+  /** The run folder that `saveOnlyPlan` has created. Undefined if that failed. */
   readonly folder: RunFolder | undefined;
   readonly role?: RunRole;
   readonly firstRuns?: FirstRuns | undefined;
@@ -58,7 +58,10 @@ export async function saveRun(setup: Setup, one: RunToSave, grace: GracePeriod):
   }
 }
 
-/** Runs the request again in `folder`, and writes its reports. A case also gets a report for the store's maintainers. */
+/**
+ * Runs the request again in `folder`, and writes its reports. A sweep case also gets a bug report for the store's
+ * maintainers.
+ */
 export async function repeatRun(
   setup: Setup,
   { result, request, folder, role = 'seed' }: RunToSave,

@@ -1,4 +1,4 @@
-/** What a worker is given to run one seed, and the settings that follow from it. */
+/** The job that a worker receives to run one seed, and the run settings that are derived from it. */
 import type { HistoryEvent } from 'knossos-ts';
 import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
 import { Cut } from '../../run/drive/cut.ts';
@@ -16,16 +16,16 @@ import type { Screening } from '../../generators/workload.ts';
 import { type SeedResult, isFailing, mayHang } from '../seed-result.ts';
 import type { RecordingOptions } from './first-runs.ts';
 
-/** One run of a seed. It is plain data. */
+/** Describes one run of a seed. It is plain data, so that it can be sent to a worker. */
 export interface PlannedRun {
   readonly request: PlanRequest;
   /** Set if the run uses isolated processes. Otherwise it is simulated. */
   readonly isolation?: Isolation | undefined;
   /** When the main phase ends at the latest, as a value of `Date.now()`. */
   readonly cutsAt?: number | undefined;
-  /** Whether a simulated run that may hang returns its script. */
+  /** Whether a simulated run returns its commands and faults if it seems to have hung, so that the hang can be checked. */
   readonly reportsHang?: boolean;
-  /** Whether the run is abandoned once the search is overdue. */
+  /** Whether the run may be aborted once the search has run too far past `--for` (see `Deadline`). */
   readonly mayDrop?: boolean;
 }
 
@@ -37,18 +37,24 @@ export interface Isolation {
 }
 
 export interface SeedJob extends PlannedRun {
-  /** Set if the run is saved in case it fails. */
+  /** Where and how to record the run, so that a failure can be saved without a rerun. Undefined if it is not recorded. */
   readonly order?: RecordingOptions | undefined;
 }
 
 export interface RunResult extends SeedResult {
-  /** The commands and faults of a run that needs a second one, because it has failed while screening, or may hang. */
+  /**
+   * The run's commands and faults, for a second run that confirms the result. Set if the run failed with the short
+   * timeouts of isolated processes, or seems to have hung.
+   */
   readonly script?: Script;
 }
 
 /**
- * Adds the script for a second run, if the result needs one. If the run may have hung, the script ends there. It omits the
- * commands on objects that had known changes, because a later failure may only follow from those.
+ * If the run failed or seems to have hung, adds a script of its commands and faults, with which a second run can
+ * confirm that. For a hang, the script ends at the unanswered command.
+ *
+ * A run may continue after an already confirmed bug has changed an object, such as a Redis key. The script omits the
+ * commands on such objects, because the later failure may be only a consequence of that bug.
  */
 export function withScript(result: SeedResult, history: readonly HistoryEvent[], { plan }: Test): RunResult {
   if (!isFailing(result) && !mayHang(result)) return result;

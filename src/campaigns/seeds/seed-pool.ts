@@ -1,6 +1,6 @@
 /**
- * A pool of workers that run seeds or shrinking trials. It runs one simulation per processor. Isolated processes run in
- * real time and mostly wait, so it runs several of their clusters per processor.
+ * A pool of workers that run seeds or shrinking trials. It runs one simulation per core. A cluster on isolated
+ * processes runs in real time and mostly waits, so several of those share a core.
  */
 import { setMaxListeners } from 'node:events';
 import { availableParallelism } from 'node:os';
@@ -33,9 +33,12 @@ export type Run = (planned: PlannedRun) => Promise<RunResult>;
 export interface RunnerOptions {
   /** Aborting it rejects the unfinished seeds, and terminates their workers. */
   readonly signal?: AbortSignal;
-  /** Like `signal`, but only for the runs that may be dropped. */
+  /** Like `signal`, but aborts only the runs with `mayDrop`. It fires once the search has run too far past `--for`. */
   readonly overdue?: AbortSignal | undefined;
-  /** Whether most or only some seeds spend their time waiting for isolated processes. */
+  /**
+   * How many of the seeds run on isolated processes, where they mostly wait. The pool then runs more seeds than it has
+   * cores.
+   */
   readonly isolates?: 'most' | 'some' | undefined;
   /** Called as soon as a seed has failed, before the seed is rerun to compare traces. */
   readonly onFailure?: (result: SeedResult) => void;
@@ -48,7 +51,7 @@ export interface RunnerOptions {
   readonly runSeed?: ((seed: number, run: Run, isRerun: boolean) => Promise<SeedResult>) | undefined;
 }
 
-/** The workers of one kind. Each is started when no other is idle. */
+/** A set of interchangeable workers, such as threads. A new worker is started only when a job finds none idle. */
 class Workers<Worker extends PoolWorker> {
   /** Includes the workers that have been discarded. */
   readonly started = new Set<Worker>();
@@ -77,7 +80,8 @@ class Workers<Worker extends PoolWorker> {
       this.#idle.push(worker);
       return value;
     } catch (error) {
-      // Discard the worker if it may still be busy or have crashed. An error in one job must not end the others.
+      // Discard the worker if it may still be busy or have crashed. Keep a worker that runs several jobs at once,
+      // unless the job was aborted, because closing it would end the other jobs too.
       const isDiscarded = signal.aborted || this.#maxJobs === 1;
       this.#idle = isDiscarded ? this.#idle.filter((other) => other !== worker) : [...this.#idle, worker];
       if (isDiscarded) await worker.close();
@@ -91,12 +95,18 @@ class Workers<Worker extends PoolWorker> {
 export class SeedPool implements AsyncDisposable {
   readonly running: Set<RunningSeed> = new Set();
   readonly #threads: Workers<SeedRunner>;
-  /** These repeat a seed to check its determinism, so that the two runs never share a thread's state. */
+  /**
+   * The threads that run a seed a second time to check its determinism, so that the two runs never share a thread's
+   * state.
+   */
   readonly #otherThreads: Workers<SeedRunner>;
   readonly #sharedEnclosures: Workers<IsolatedWorker>;
-  /** For images, whose nodes have fixed addresses, and for runs that need the machine to themselves. */
+  /**
+   * Workers that run one cluster at a time. They take the stores that run from container images, whose nodes have fixed
+   * addresses, and the runs that need the machine to themselves.
+   */
   readonly #enclosures: Workers<IsolatedWorker>;
-  /** Every run takes one slot, unless it needs the machine to itself. */
+  /** Limits the number of active runs. A run takes one slot, or all of them if it needs the machine to itself. */
   readonly #slots: Slots;
   #limiter: Disposable | undefined;
   readonly #processors: Slots;
@@ -186,7 +196,10 @@ export class SeedPool implements AsyncDisposable {
     await Promise.all(this.#workers.map((worker) => worker.close()));
   }
 
-  /** A script confirms a failure, so it does not queue behind further seeds. */
+  /**
+   * Waits until the machine has room for the run. A run with a script goes to the front of the queue, because it
+   * confirms a failure, which matters more than starting new seeds.
+   */
   async #reserve({ isolation, request }: PlannedRun): Promise<Disposable> {
     const taken = new DisposableStack();
     const place = request.script === undefined ? 'last' : 'first';

@@ -62,9 +62,15 @@ export interface SeedTotals {
   readonly counts: SeedResult['counts'];
   readonly figures: Figures;
   readonly leaderChanges: number;
-  /** How many seeds reached each hard state. Missing if that is unknown for any of them. */
+  /**
+   * How many seeds had a leader change, a stalled thread or a successful admin call. Missing if any seed did not record
+   * that.
+   */
   readonly reached?: Reached | undefined;
-  /** The sums over the seeds with the workload `commands`, if there are any. */
+  /**
+   * The numbers of commands and comparisons, summed over the seeds of the workload `commands`. Missing if there are
+   * none.
+   */
   readonly commandCounts?: CommandCounts | undefined;
   /** The assertions of a store or a node program, if it has any. */
   readonly properties?: readonly Property[] | undefined;
@@ -83,9 +89,15 @@ export interface SeedTotals {
   readonly undecided: readonly { readonly seed: number; readonly reason: string }[];
   /** The reasons why seeds were inconclusive, in order of first occurrence. */
   readonly doubts: readonly InconclusiveReason[];
-  /** The excuses of the seeds that did not fail, in order of first occurrence. */
+  /**
+   * The suspicious events that did not count as failures, such as warnings, in order of first occurrence. Failed seeds
+   * are not included.
+   */
   readonly excuses?: readonly ExcuseCount[] | undefined;
-  /** The checks of the seeds that did not fail. */
+  /**
+   * For each check, such as the final reads, how many seeds completed, abandoned or skipped it. Failed seeds are not
+   * included.
+   */
   readonly checks?: readonly CheckCount[] | undefined;
   /** The failures that are like a known one. `failures` omits them. */
   readonly alike?: readonly AlikeSeeds[] | undefined;

@@ -33,7 +33,10 @@ export class JobThread<Request> {
     await this.#worker.terminate();
   }
 
-  /** `name` identifies the job in an error message. `ports` are the ports that the job contains. */
+  /**
+   * Sends a job to the thread, and resolves to its result. `name` identifies the job in an error message. `ports` lists
+   * the message ports inside the job, which must be transferred.
+   */
   send<Value>(
     job: Request,
     name: string,
@@ -58,7 +61,7 @@ export class JobThread<Request> {
 
 /** A worker thread that runs one seed or trial at a time. */
 export class SeedWorker extends JobThread<Job> {
-  /** See `SeedRun`. */
+  /** The CPU time of the node programs and servers in all runs of this thread so far. */
   supervisedSeconds = 0;
 
   constructor(task: WorkerTask) {

@@ -38,7 +38,10 @@ export function loadCatalogue({
   return known;
 }
 
-/** Returns the result of a job, or its error. `hooks` are those that the sender has installed for older files. */
+/**
+ * Runs a job, and returns its result or its error. `hooks` names the compatibility hooks for runs saved in older
+ * formats that the sender has installed. This worker installs the same ones.
+ */
 export async function answerJob<Value>(
   hooks: readonly (keyof StoredHooks)[],
   run: () => Promise<Value>,
@@ -47,7 +50,7 @@ export async function answerJob<Value>(
     installHooks(hooks);
     return { ok: true, value: await run() };
   } catch (thrown) {
-    // Attribute the error to the temporary folder, because the programs and servers of a job keep their files there.
+    // If a resource such as disk space ran out, name the temporary folder, where the job's servers keep their files.
     const error = isExhausted(thrown) ? machineError(thrown, inTemporary(tmpdir())) : thrown;
     return { ok: false, error: messageOf(error), kind: classify(error) };
   }

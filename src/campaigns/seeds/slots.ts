@@ -1,4 +1,7 @@
-/** Limits how many runs are active at once. Only the head of the queue is served, so a run that must be alone does not starve. */
+/**
+ * A semaphore that limits how many runs are active at once. It serves requests strictly in queue order, so that a
+ * request for all slots does not starve.
+ */
 export class Slots {
   readonly #waiting: { readonly count: number; readonly start: () => void }[] = [];
   readonly #taken = new Set<{ readonly count: number }>();
@@ -12,7 +15,7 @@ export class Slots {
     return this.#limit;
   }
 
-  /** A lower limit does not affect the active runs. */
+  /** Changes the number of slots. Lowering it does not stop runs that are already active. */
   set limit(limit: number) {
     this.#limit = limit;
     this.#serve();
