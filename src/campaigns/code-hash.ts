@@ -1,4 +1,4 @@
-/** Computes a hash of the running code, because measurements of one build do not apply to another. */
+/** Hashes harness's own compiled code, so that results saved by one build are not reused by another. */
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync, readdirSync } from 'node:fs';
 import { join, sep } from 'node:path';
@@ -17,7 +17,10 @@ export function hashCode(folders: readonly string[]): string {
   return hash.digest('hex');
 }
 
-/** Hashes all code that determines how a simulated run behaves and how it is checked. The reports are not included. */
+/**
+ * Hashes all code that determines how a simulated run behaves and how it is checked. Code that writes reports is left
+ * out.
+ */
 export function hashBuiltCode(): string {
   const root = fileURLToPath(new URL('../..', import.meta.url));
   const library = join(root, '..', 'knossos-ts', 'dist');

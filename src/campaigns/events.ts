@@ -18,11 +18,11 @@ export interface RunningSeed {
 export interface FinishedSeeds {
   seeds: number;
   failed: number;
-  /** The seeds whose failure or possible hang awaits its second run. */
+  /** The number of seeds that seem to have failed or hung, and are waiting for a second run to confirm that. */
   suspected: number;
-  /** The operations of the seeds with continuous load. */
+  /** The number of client operations. Seeds of the workloads `commands` and `races` count in `comparisons` instead. */
   operations: number;
-  /** The comparisons of dumps in the seeds of the workload `commands`. */
+  /** How often the workload `commands` has compared dumps of the store's data, plus the races that `races` has checked. */
   comparisons: number;
 }
 
@@ -54,14 +54,17 @@ export type CampaignEvent =
       readonly isLate: boolean;
     }
   | { readonly type: 'seed-finished'; readonly result: SeedResult }
-  /** A seed has failed, and the verdict may still take minutes. `path` is its folder, once it has one. */
+  /**
+   * Reports a failed seed right away, because the campaign's verdict may still take minutes. `path` is the seed's run
+   * folder, if that exists yet.
+   */
   | {
       readonly type: 'failure-found';
       readonly result: SeedResult;
       readonly test: Test;
       readonly path?: string | undefined;
     }
-  /** Asks the observer to write the report for the store's maintainers into the folder of a saved case. */
+  /** Asks the observer to write a bug report for the store's maintainers into `folder`, which holds a saved sweep case. */
   | { readonly type: 'bug-facts-collected'; readonly facts: BugFacts; readonly folder: RunFolder };
 
 /** What a saved run is to its campaign. It determines which reports the run gets. */

@@ -26,7 +26,11 @@ export const drawSystem = (
     }),
   );
 
-/** Returns the workload's setting for some deletes, if the client has them, and they leave the checked claims as they are. */
+/**
+ * Returns the workload option that mixes some deletes into the operations. Returns no option if the user has set
+ * `delete` or turned writes off, if the workload or the client has no deletes, or if deletes would change which claims
+ * are checked.
+ */
 export function addDeletes(set: Test['plan']['workloadOptions'], test: Test): { readonly delete?: number } {
   const { system, workload, plan } = test;
   const isOpen = workload.options.some(({ shareOf }) => shareOf === 'delete') && !Object.hasOwn(set, 'delete');

@@ -125,7 +125,8 @@ async function composeFinder(
   const { name } = defined;
   const apply = await readComposeOrigin(defined, origin);
   // When harness runs inside its control container, it cannot reach Docker. The harness process on the host has then
-  // done the discovery already, and has handed over the result. An export has that result too.
+  // done the discovery already, and has handed over the result. An archive from `harness export` contains the result
+  // too.
   const entries = findHandover()?.services[name] ?? listed ?? (await findExportedProject())?.entries;
   return {
     draft: apply(entries ?? []),

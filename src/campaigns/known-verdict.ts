@@ -12,8 +12,8 @@ export interface Tested {
   /** The options that differ from their defaults, such as `reads=lease`. Those that a search draws are not listed. */
   readonly options: string;
   /**
-   * The folder of each option that names a file, because `options` has only the file's name. An option that an entry does
-   * not list here matches a file in any folder.
+   * For each option whose value is a file, the folder of that file, because `options` has only its name. If a known
+   * failure records no folder for an option, it matches a file of that name in any folder.
    */
   readonly folders?: { readonly [option: string]: string } | undefined;
 }

@@ -86,7 +86,10 @@ export type RunOptions = StoreOption &
     nodeCount: number;
     /** The simulated network conditions, such as `{ delay: '1-20', loss: 0.01 }`. */
     network: Settings;
-    /** What a simulated power loss keeps. With `posix`, a change to a name needs a sync of its directory. Default: `ext4`. */
+    /**
+     * Which changes survive a simulated power loss. With `posix`, a created, renamed or deleted file needs an fsync of
+     * its directory to be durable. Default: `ext4`.
+     */
     fileSystem: 'ext4' | 'posix';
     /** The neighbors that the broadcast workload suggests to a node program. */
     topology: string;
@@ -139,11 +142,15 @@ export type TestOptions = RunOptions &
     /** A file with the exact faults to inject, such as a run's `schedule.json`. */
     schedule: Path;
     /**
-     * After the first recovery, `restart` writes and restarts the nodes. `all` then writes, deletes old keys, calls the
-     * admin functions and restarts the nodes again.
+     * Tests whether the store can recover a second time. With `restart`, the run writes more data after the first
+     * recovery, and restarts the nodes. With `all`, it then also writes, deletes old keys, calls the admin functions
+     * and restarts the nodes again.
      */
     secondRecovery: 'all' | 'restart';
-    /** Ends the main phase after this time, without changing the faults before it. A search prints it for a shortened seed. */
+    /**
+     * Ends the main phase after this time. Unlike a lower `timeLimit`, it leaves the faults before that time unchanged.
+     * `explore` prints this option in the command for a seed that it ended early because `--for` was over.
+     */
     cutAt: Seconds;
     /** Swaps nodes so that each fault of the schedule hits the same roles. */
     matchRoles: boolean;
@@ -159,7 +166,10 @@ export type TestOptions = RunOptions &
 
 export type ExploreOptions = Omit<RunOptions, 'failOn'> &
   Optional<{
-    /** As for a single run. With `unreached`, the search is inconclusive unless its seeds reach every assertion. */
+    /**
+     * The events that also count as failures, as in `test`. With `unreached`, the search is inconclusive unless each of
+     * the system's assertions is reached by some seed.
+     */
     failOn: readonly SearchFailOn[];
     /** The mix of fault patterns. Default: `deep`. */
     search: 'deep' | 'focused' | 'mixed' | 'bursts' | 'classic';

@@ -1,6 +1,6 @@
 /**
- * The searches that `--search` selects. For programs and stores, a search only selects rows of the tables in
- * explore/tables/.
+ * The search strategies that `--search` selects. For a node program or a store, a strategy only determines which kinds
+ * of seed are used, out of those in explore/tables/.
  */
 import type { PlanRequest } from '../run/plan/expand.ts';
 import type { Test } from '../run/plan/plan.ts';

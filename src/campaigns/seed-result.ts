@@ -42,7 +42,10 @@ export interface SeedResult {
   readonly symptoms?: RunReport['symptoms'];
   /** Set if the seed failed. See `identifyInBuild`. */
   readonly identity?: string | undefined;
-  /** Set if the run is a case: the site of its fault, or the services whose messages get it. Empty for a baseline. */
+  /**
+   * Where the fault hit, if the run is a case of a sweep: the id of the disk call's site, or the two services whose
+   * message was affected. Empty for the sweep's baseline, which has no fault.
+   */
   readonly place?: string;
   /** Set if the seed failed like an entry in the folder of failures. */
   readonly like?: Likeness | undefined;
@@ -78,7 +81,10 @@ export interface SeedResult {
   readonly isNondeterministic?: true;
   /** The seconds after which the main phase was cut short, because the time of the search was up. */
   readonly cutAt?: number;
-  /** Set if `explore` with only this seed would make another run, so that only a command with all options repeats it. */
+  /**
+   * Set if `explore --seed N` alone would not repeat this run, for example because the search had shortened it. The
+   * printed command must then spell out all options.
+   */
   readonly needsFullCommand?: true;
   readonly trace: RunReport['trace'];
   /** Whether the seed was run twice, in different threads, to compare trace hashes. */
@@ -181,7 +187,8 @@ export function seedResult(
     provenVariants[name] = (provenVariants[name] ?? 0) + 1;
   }
   const { ok, fail, info, rejected } = counts;
-  // The workload commands can always decide its claim, unless the run has tested too little.
+  // The claim of the workload `commands` is always decidable. An unknown verdict there means that the run tested too
+  // little.
   const undecided =
     outcome.kind === 'inconclusive' && report.commandTally === undefined
       ? models.filter(({ judged, valid }) => judged && valid === 'unknown')

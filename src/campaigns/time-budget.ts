@@ -10,16 +10,19 @@ export function startClock({ seconds }: TimeBudget, start: number = performance.
   return () => performance.now() >= end;
 }
 
-/** A search ends within this fraction of its budget after the budget is used up, or `minOvertimeMs` if that is more. */
+/** How long a search may run past `--for`, as a fraction of that time. It always gets at least `minOvertimeMs`. */
 const overtimeFraction = 0.1;
 const minOvertimeMs = 15_000;
 /** The part of the overtime that is left for stopping the workers, saving the failures and printing the result. */
 const cleanupFraction = 0.2;
 const pollMs = 100;
 
-/** The end of a search's time. Running seeds are cut short at `endsAt`, and dropped when `overdue` is aborted. */
+/**
+ * Enforces `--for` on the seeds that are still running. At `endsAt`, they end their main phase early. When `overdue`
+ * fires, some time later, the unfinished ones are dropped without a result.
+ */
 export class Deadline implements Disposable {
-  /** A value of `Date.now()`, which all threads and processes share. */
+  /** The end of `--for`, as a value of `Date.now()`, because all threads and processes share that clock. */
   readonly endsAt: number;
   readonly #overdue = new AbortController();
   readonly #timer: NodeJS.Timeout;

@@ -328,7 +328,7 @@ export const rounded = (number: number): number => Number(number.toPrecision(2))
 /** The timeout that is assumed if the system's is unknown, in milliseconds. */
 export const defaultTimeout = 1000;
 
-/** Stands in for the result of a calibration run that was not needed. */
+/** Default values for a search that skips the calibration run, such as a search with the workload `commands`. */
 export const unmeasured: Calibration = {
   timeout: defaultTimeout,
   replacesLeader: false,

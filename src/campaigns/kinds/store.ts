@@ -47,7 +47,7 @@ async function prepareSearch(setup: Setup, signal: AbortSignal): Promise<Prepara
   const nodeCount = setup.request.nodeCount ?? setup.catalogue.systems[setup.request.system]?.nodeCount;
   const completed = (): Test => planCalibration(setup, nodeCount ?? 3, 60 + inSeconds(maxFailoverWait));
   const test = completed();
-  // The rounds wait for as long as the store needs, so no time has to be measured.
+  // The workloads `commands` and `races` wait after each fault until the store has recovered, so skip the calibration.
   if (loadOf(test).checksRecovery)
     return { request: { ...setup.request, nodeCount }, measured: unmeasured, remarks: [] };
   const { failover: given } = givenTiming({ ...test, plan: { ...test.plan, timing: setup.request.timing } });

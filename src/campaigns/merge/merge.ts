@@ -40,8 +40,8 @@ export const identifyFlags = (flags: ShardResult['asked']): string =>
   JSON.stringify(Object.entries(flags).toSorted(([one], [other]) => (one < other ? -1 : 1)));
 
 /**
- * Marks the results of a shard's earlier attempts as outdated. Otherwise, if the new attempt were killed, `merge` would
- * report the verdict of an earlier one, which may have tested another build.
+ * Marks the saved results of earlier runs of this shard as outdated, when the shard starts over. Otherwise, if the new
+ * run were killed, `merge` would report the old verdict, which may be for another build of the system.
  */
 export function supersedeShard(store: string, shard: Shard, asked: ShardResult['asked']): void {
   for (const record of readRecords(store).filter(isShard)) {

@@ -25,7 +25,7 @@ export interface ShardResult {
   readonly wanted: number;
   readonly keepGoing: boolean;
   readonly checksDeterminism: boolean;
-  /** Whether the search has `--fail-on unreached`, which applies only to the merged result. */
+  /** Set for `--fail-on unreached`. Only `merge` can apply that flag, because any shard may reach a given assertion. */
   readonly needsReach?: true;
   readonly seconds: number;
   readonly totals: SeedTotals;
@@ -49,7 +49,10 @@ const resultPath = (store: string, record: string): string => join(store, 'parts
 export const writeShardResult = (store: string, record: string, part: ShardResult): void =>
   writeAtomically(resultPath(store, record), `${JSON.stringify({ schema: currentFormat, ...part })}\n`);
 
-/** Returns null if the file is missing or is no shard's result. Throws a UsageError if it is damaged or too new. */
+/**
+ * Returns null if the file is missing or holds something else. Throws a UsageError if it is damaged or from a newer
+ * harness.
+ */
 export function readShardResult(store: string, record: string): ShardResult | null {
   const path = resultPath(store, record);
   if (!existsSync(path)) return null;

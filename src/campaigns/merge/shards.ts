@@ -12,7 +12,7 @@ export interface StoredShard {
   readonly groupKey: string;
   /** The remaining work, such as `12 cells`; null if the shard has finished. */
   readonly left: string | null;
-  /** See `ShardResult`. */
+  /** The hash of the tested system's programs, images and definition, if it is known. */
   readonly systemHash?: string | undefined;
 }
 
@@ -56,7 +56,10 @@ function distinct(all: readonly StoredShard[]): readonly StoredShard[] {
   return [...shards.values()].toSorted((one, other) => one.record.shard.index - other.record.shard.index);
 }
 
-/** Counts the saved runs of an earlier attempt among those of the shard, so that they do not appear as tests of their own. */
+/**
+ * Returns `shard` with the run folders that an `earlier` execution of the same shard has saved. Without this, those
+ * folders would be listed as separate tests.
+ */
 function withRunsOf(earlier: StoredShard | undefined, shard: StoredShard): StoredShard {
   const [row] = shard.record.rows;
   if (earlier === undefined || row === undefined || shard.record.command !== 'explore') return shard;
@@ -66,7 +69,10 @@ function withRunsOf(earlier: StoredShard | undefined, shard: StoredShard): Store
   return { ...shard, record: { ...shard.record, rows: [{ ...row, others: [...(row.others ?? []), ...folders] }] } };
 }
 
-/** This is only a warning, because two machines that build the same source may get different files. */
+/**
+ * Warns if the shards have tested different builds of the system. That is not an error, because two machines that build
+ * the same source may get different files.
+ */
 const describeMixedBuilds = ({ shards }: ShardGroup): readonly string[] =>
   new Set(shards.flatMap(({ systemHash }) => systemHash ?? [])).size > 1
     ? ['Warning: the shards have tested different builds of the system. Their programs, images or definitions differ.']

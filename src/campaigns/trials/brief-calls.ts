@@ -1,6 +1,7 @@
 /**
- * Lets the trials of a sequential script wait only briefly for late data and for replies. A brief wait also catches a
- * store that is merely slow, so the result must be confirmed with the full timeouts.
+ * Speeds up the shrinking of a sequential script, such as a run of the workload `commands`, by shortening its timeouts.
+ * A short timeout also fails a store that is merely slow, so the shrunk script must be confirmed with the full
+ * timeouts.
  */
 import { type HistoryEvent, type Operation, operationsIn } from 'knossos-ts';
 import { type DumpRequest, type QuietPoint, readDump, runCommand } from '../../core/store-commands.ts';
@@ -8,7 +9,10 @@ import { type Duration, nanoseconds, seconds } from '../../core/time.ts';
 import { type RunPlan, scriptIn } from '../../run/plan/plan.ts';
 import type { Script } from '../../run/plan/script.ts';
 
-/** How long a trial waits for equal dumps, for those dumps to stay the same, and for the reply to a command. */
+/**
+ * The timeouts of a shrinking trial. `dump` is the time for the nodes to return equal dumps of their data. `settling`
+ * is how long those dumps must then stay unchanged. `reply` is the time for a command's reply.
+ */
 export interface Waits {
   readonly dump: Duration;
   readonly settling: Duration;
@@ -28,7 +32,10 @@ function timeToAgree({ input, output, invokedAt, completedAt }: Operation): numb
   return (output as unknown as QuietPoint).end === 'agreed' ? [completedAt - invokedAt - settlesFor] : [];
 }
 
-/** If a node has crashed, the waits also cover the time that it took to die. */
+/**
+ * Derives the timeouts for shrinking from how fast the store was in the original run. If a command crashed a node at
+ * `crashedAt`, the reply timeout also covers the time from that command to the crash.
+ */
 export function measureWaits(history: readonly HistoryEvent[], crashedAt = -1): Waits {
   const operations = operationsIn(history);
   const answered = operations.filter(({ type }) => type === 'ok');
@@ -47,7 +54,10 @@ export function measureWaits(history: readonly HistoryEvent[], crashedAt = -1): 
   };
 }
 
-/** The factor by which waits grow once they have proved too brief. A trial also waits that much longer for a restart than for equal dumps. */
+/**
+ * The factor by which the timeouts grow if they turn out to be too short. It is also the ratio of the time that a trial
+ * allows for a restart to the timeout `dump`.
+ */
 const timeoutGrowth = 10;
 
 export const lengthen = ({ dump, settling, reply }: Waits): Waits => ({
@@ -76,7 +86,7 @@ export function withWaits(plan: RunPlan, { dump, settling, reply }: Waits): RunP
     ...plan,
     pattern: { kind: 'script', script: { ...script, actions } },
     attemptTimeout: nanoseconds(Math.min(plan.attemptTimeout, reply)),
-    // A command may have to wait for a restart or an election, as a quiet point does.
+    // Like a dump, a command may first have to wait for a restart or an election.
     operationTimeout: nanoseconds(Math.min(plan.operationTimeout, reply + timeoutGrowth * dump)),
   };
 }

@@ -1,16 +1,20 @@
-/** A script on real nodes may fail only some of the time, so one pass does not show a fix. */
+/**
+ * The accepted probability of calling a bug fixed although it is still there. On real nodes, a script may fail only
+ * some of the time, so it must pass several times.
+ */
 import { pluralize } from '../../core/format.ts';
 import type { RunReport } from '../../report/run-report.ts';
 import { type RunPlan, scriptIn } from '../../run/plan/plan.ts';
 import type { FailureRate } from '../../run/plan/script.ts';
 
 const maxMissProbability = 0.01;
-/** Limits the repetitions of a script whose rate was edited by hand. */
+/** Caps the number of runs, in case a user has edited the script's recorded failure rate to a tiny value. */
 const maxRuns = 500;
 
 /**
- * Returns how many runs must pass before a miss is less than 1% likely. The true rate is known only from a few runs, so
- * this uses Laplace's rule of succession: after f failures in n runs, the next run fails with probability (f+1)/(n+2).
+ * Returns how many runs in a row must pass, so that an unfixed bug would stay hidden with a probability below 1%. The
+ * failure rate is known only from a few runs, so this uses Laplace's rule of succession: after f failures in n runs,
+ * the next run fails with probability (f+1)/(n+2).
  */
 export function countRunsToRuleOut({ runs, failures }: FailureRate = { runs: 1, failures: 1 }): number {
   let passes = 0;
@@ -22,7 +26,7 @@ export function countRunsToRuleOut({ runs, failures }: FailureRate = { runs: 1, 
 export interface Repetitions<Run> {
   /** The run that failed, or else one that was inconclusive, or else the last one. */
   readonly shown: Run;
-  /** Says how often the script passed, if it never failed. */
+  /** A message for the user that says how often the script passed. Undefined unless every run passed. */
   readonly account: string | undefined;
 }
 
@@ -34,7 +38,8 @@ export async function repeatUntilFailure<Run extends { readonly report: RunRepor
   const rate = scriptIn(plan)?.rate;
   const needed = countRunsToRuleOut(rate);
   let shown = await runOnce();
-  // After an interruption, the next run is inconclusive or rejects, so too few passes never count as a fix.
+  // The loop needs no check for Ctrl-C: the next run is then inconclusive or rejects, so the bug is not reported as
+  // fixed.
   for (let runs = 1; runs < needed && shown.report.outcome.exitCode === 0; runs++) shown = await runOnce();
   const hasPassed = shown.report.outcome.exitCode === 0;
   return { shown, account: hasPassed ? describePasses(needed, rate !== undefined && needed < maxRuns) : undefined };

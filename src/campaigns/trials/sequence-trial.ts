@@ -1,4 +1,7 @@
-/** Runs a sequential script in any environment, and reports whether it still has the failure. */
+/**
+ * Runs one shrinking trial of a sequential script, in which each command or fault starts after the previous one has
+ * completed. It works in any environment, and reports whether the script still has the failure.
+ */
 import { type QuietPoint, readDump } from '../../core/store-commands.ts';
 import type { Environment } from '../../environments/environment.ts';
 import { exitFindings } from '../../report/failure-symptom.ts';
@@ -14,15 +17,21 @@ import { type Failure, showsFailure } from './failure.ts';
 import { type TrialRequest, type TrialResult, findEvidence, unsaved } from './trial.ts';
 import { measureWork } from './work.ts';
 
-/** Real nodes get their own namespaces and disks only if the plan names a nemesis that needs them. */
+/**
+ * Returns the plan with exactly the nemeses that its script uses. They must be listed, because real nodes get their own
+ * namespaces and disks only if one of the plan's nemeses needs them.
+ */
 export function withOwnNemeses(plan: RunPlan): RunPlan {
   const nemeses = new Set(faultsIn(scriptIn(plan) as Script).map(({ nemesis }) => nemesis));
   return { ...plan, nemeses: nemeses.size === 0 ? ['none'] : [...nemeses] };
 }
 
 /**
- * Names the violations that a run shows first, without the names of objects. Which of two replicas has the extra object,
- * and which difference comes first, depends on the leader, which varies on real nodes. So each difference gets a name.
+ * Returns names for a run's first violation, by which shrinking recognizes the same bug in another run. The names leave
+ * out which object, such as a key or a table, was affected.
+ *
+ * If dumps differ in several ways, each difference gets a name. Their order, and which replica has an extra object,
+ * depend on the leader, which varies between runs on real nodes.
  */
 export function nameViolations(report: RunReport, failure: Failure): readonly string[] {
   if (failure.kind !== 'violation') return [];
@@ -33,8 +42,9 @@ export function nameViolations(report: RunReport, failure: Failure): readonly st
 }
 
 /**
- * Arbitrary commands often reach several bugs, so a violation counts only if it has the name `violation`. A crash during
- * a restart counts whether the environment reports it as an exit or as a failed restart.
+ * Whether a run shows the failure that is being shrunk. Random commands often hit several bugs, so a violation must
+ * also have the name `violation` (see `nameViolations`). A crash during a restart matches whether the environment
+ * reports it as an exit or as a failed restart.
  */
 export function showsSameFailure(
   report: RunReport,
@@ -47,11 +57,14 @@ export function showsSameFailure(
   );
 }
 
-/** Returns the time from which no step matters to the failure. A crash may be noticed late, so it needs all steps. */
+/**
+ * Returns the time at which a violation became visible, so that later steps can be cut from the script. Returns
+ * Infinity for other failures, because a crash may be noticed late.
+ */
 export const findFailureEnd = (report: RunReport, failure: Failure): number =>
   (failure.kind === 'violation' ? findEvidence(report, failure).at : null) ?? Infinity;
 
-/** Returns the script up to its last action that a run had started by the time `until`. */
+/** Removes the actions that the run had not started by the time `until`. `calls` is the number of calls started by then. */
 function cutAfter(script: Script, { faults }: RunReport, calls: number, until: number): Script {
   const left = { call: calls, inject: faults.filter(({ begunAt }) => begunAt < until).length, heal: Infinity };
   const end = script.actions.findIndex(({ type }) => left[type]-- === 0);

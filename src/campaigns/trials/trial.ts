@@ -73,7 +73,7 @@ export interface FailedTrial {
   readonly scenarios: readonly PlayedScenario[];
   /** The name of the violation, such as `lost write`. */
   readonly anomaly: string | undefined;
-  /** The object in which the dumps of the workload `commands` differed. */
+  /** For the workload `commands`, the object (such as a key or a table) that differed between two dumps of the data. */
   readonly object?: string | undefined;
   /** The kind of rule that a node broke before the failure. */
   readonly rule: NodeWarning['kind'] | undefined;
