@@ -27,15 +27,21 @@ export interface Baseline extends Listing {
   readonly acknowledgedAt: readonly number[];
   /** When all nodes are killed, since the start of the main phase. */
   readonly killedAt: number;
-  /** When admin functions were running, since the start of the main phase. */
+  /** The calls of admin functions, such as a compaction: their nodes, and their times since the start of the main phase. */
   readonly adminCalls: readonly { readonly nodes: readonly string[]; readonly from: number; readonly to: number }[];
-  /** Whether the workload finds lost data only by comparing dumps across a restart. */
+  /**
+   * Whether the workload detects lost data only by dumping the store's data before and after a restart, as `commands`
+   * does.
+   */
   readonly comparesDumps: boolean;
   readonly pace: Pace;
   readonly sizes: ValueSizes;
 }
 
-/** Settings of the workload. They are ignored if it cannot pad its values, or if the user has chosen a size. */
+/**
+ * The workload settings that pad written values, such as `value-bytes`. They are ignored if the workload cannot pad its
+ * values, or if the user has chosen a size.
+ */
 type ValueSizes = Load['settings'];
 
 export interface Pace {
@@ -53,8 +59,9 @@ const firstPace: Pace = { admin: milliseconds(500), recovery: seconds(1) };
 const slowRecovery = seconds(2);
 
 /**
- * Returns the time by which a run must outlast this many recoveries, if they are slow. The calls during a recovery fail,
- * and a run is conclusive only if most calls outside its faults succeed.
+ * Returns the extra time that a run needs if the store restarts slowly: `count` times its recovery time, or 0 if it
+ * recovers within 2 s. Client calls fail during a recovery, and a run is conclusive only if most calls outside its faults
+ * succeed.
  */
 export const outlast = ({ recovery }: Pace, count: number): number => (recovery > slowRecovery ? count * recovery : 0);
 
@@ -71,12 +78,16 @@ const minAdminCalls = 3;
 /** Many keys with few writes each, so that a later or concurrent write rarely hides a loss from the final reads. */
 const workloadSettings = { keys: 10, 'operations-per-key': 6, read: 10, write: 90, cas: 0 };
 
-/** Every case repeats the rounds of the workload `commands` up to its fault, so there are only a few. */
+/**
+ * The settings for the workload `commands`. It gets only a few rounds, because every case of the sweep runs them again
+ * before it reaches its fault.
+ */
 const roundSettings = { rounds: 3, burst: 150 };
 
 /**
- * The sizes of values that a baseline tries in turn, because a store or its client may limit them. Only a write that spans
- * two blocks can be cut short or torn, and only a still larger one overflows a store's buffers.
+ * The sizes of written values, largest first. If the baseline does not pass with one, it tries the next, because a store
+ * or its client may limit the size. Large values are worth trying: only a write that spans two disk blocks can be cut
+ * short or torn, and only a still larger one overflows a store's buffers.
  */
 const valueSizes: readonly ValueSizes[] = [
   { 'value-bytes': 6000, 'large-value-bytes': 96_000 },
@@ -84,14 +95,20 @@ const valueSizes: readonly ValueSizes[] = [
   {},
 ];
 
-/** Gives each option of the system one of its `explored` values, unless the user has set it. The seed decides which. */
+/**
+ * Picks a value for each option of the system that lists `explored` values, such as a low snapshot threshold. The seed
+ * decides which value. Options that the user has set are left alone.
+ */
 export function drawExplored(setup: Setup): Settings {
   const { request } = setup;
   const test = planTest(setup, request.seed);
   return drawSystem(userSettings(request, test).system, test, seeded(request.seed).fork('store options'), 0);
 }
 
-/** Runs the baseline with the largest values with which it passes. */
+/**
+ * Runs the baseline, the run that lists a sweep's disk calls. It writes large values first, and falls back to smaller
+ * ones if it does not pass.
+ */
 export async function runBaseline(setup: Setup, signal: AbortSignal): Promise<Baseline> {
   let baseline = await runAtPace(setup, valueSizes[0] ?? {}, signal);
   for (const smaller of valueSizes.slice(1)) {
@@ -132,8 +149,9 @@ async function runAtPace(given: Setup, sizes: ValueSizes, signal: AbortSignal): 
 }
 
 /**
- * Postpones the baseline's faults until a workload with rounds has played them all. Its last dump must then survive every
- * later crash, whereas a crash during a command leaves open what the data should be.
+ * For a workload such as `commands`, delays the baseline's faults until all rounds have finished. A run without faults
+ * measures how long that takes. The store's data after the last round is then known, and must survive every later crash.
+ * After a crash in the middle of a command, it would be unclear what the data should be.
  */
 async function waitingForRounds(setup: Setup, signal: AbortSignal): Promise<Setup> {
   const { workload, plan } = planTest(setup, setup.request.seed);
@@ -143,7 +161,7 @@ async function waitingForRounds(setup: Setup, signal: AbortSignal): Promise<Setu
   const { run } = await runListing(setup, { request, end: 0 }, signal);
   const main = mainPhase(marksOf(run.history));
   const length = main === null ? 0 : inSeconds(nanoseconds(main.to - main.from));
-  // A plan without a schedule is valid only if its time limit exceeds the interval of its nemeses.
+  // The next run has no fixed fault schedule, so its time limit is valid only if it exceeds the nemesis interval.
   const least = inSeconds(plan.nemesisInterval) + 1;
   return { ...setup, request: { ...loaded, timeLimit: Math.max(least, length) + (setup.request.timeLimit ?? 0) } };
 }
@@ -166,7 +184,10 @@ export const withFaults = (request: PlanRequest, faults: readonly ScriptedFault[
   timeLimit: Math.ceil(10 * inSeconds(nanoseconds(end))) / 10,
 });
 
-/** A saved run writes its schedule into its folder. Naming that file makes the command that repeats the run work. */
+/**
+ * Points the request at the `schedule.json` that a saved run writes into its `folder`. The command line that repeats the
+ * run then names a file that exists.
+ */
 export const scheduleIn = (request: PlanRequest, folder: string): PlanRequest => ({
   ...request,
   schedule: request.schedule && { ...request.schedule, file: join(folder, 'schedule.json') },
@@ -193,8 +214,8 @@ export function withLoad(setup: Setup, { rate, concurrency, settings }: Load): P
 }
 
 function planFaults({ system, plan: { nodes } }: Test, pace: Pace): readonly ScriptedFault[] {
-  const round = adminFunctions(system).flatMap((name) => nodes.map((node) => ({ name, node })));
-  const calls = round.length === 0 ? [] : Array.from({ length: Math.ceil(minAdminCalls / round.length) }, () => round);
+  const cycle = adminFunctions(system).flatMap((name) => nodes.map((node) => ({ name, node })));
+  const calls = cycle.length === 0 ? [] : Array.from({ length: Math.ceil(minAdminCalls / cycle.length) }, () => cycle);
   const admin = calls.flat().map(({ name, node }, index) => {
     const at = 2 * pause + index * pace.admin;
     return schedule({ kind: 'admin', nodes: [node], name }, at, at);

@@ -1,4 +1,4 @@
-/** Gives the saved run of a case its report for the store's maintainers. */
+/** Writes the bug report for a saved run with a disk or network fault. The report is meant for the store's maintainers. */
 import type { CallProblem } from '../../core/observed/disk-calls.ts';
 import { messageOf } from '../../core/errors.ts';
 import type { Environment } from '../../environments/environment.ts';
@@ -16,8 +16,9 @@ import { collectDiskFacts, collectNetworkFacts } from './bug-facts.ts';
 import { listening } from './listing.ts';
 
 /**
- * Calls `runIn` with an environment that records the disk calls, and then writes the report. `plan` is asked again after
- * the run, because the workload of a store may be known only once its client has been loaded.
+ * Performs a run by calling `runIn`, and then writes its bug report. If the plan has a fault at a disk call, the run's
+ * environment records all disk calls for the report. `plan` is a function because it is called again after the run: a
+ * store's workload may be known only once its client has been loaded.
  */
 export async function withBugReport(
   setup: Setup,

@@ -1,4 +1,7 @@
-/** Divides the cases at disk calls into stages, and orders them. */
+/**
+ * Divides the cases of a disk sweep into stages, and orders each stage so that the cases most likely to find a bug run
+ * first.
+ */
 import type { SweepCase } from './disk-cases.ts';
 
 /**
@@ -14,7 +17,10 @@ export interface StagedCase extends SweepCase {
   readonly stage: Stage;
 }
 
-/** A case's rank grows by this much for each earlier case that has the same kind of call and the same file or stack. */
+/**
+ * Spreads out similar cases, such as many writes to one log file. A case's rank grows by this much, so that it runs
+ * later, for each earlier case with the same kind of call on the same file or from the same stack.
+ */
 const repetitionPenalty = 0.25;
 
 const isLast = ({ problem, hasPreparedCopy }: SweepCase): boolean =>
@@ -31,7 +37,8 @@ export function assignStages(cases: readonly SweepCase[]): readonly StagedCase[]
   const stageOf = (one: SweepCase): Stage => {
     const { problem, scope, siteId, isOtherContext, crashState } = one;
     if (isLast(one)) return 3;
-    // A cluster of one has no hangs. Stage 1 has those at the sites that a single node reaches, such as the leader.
+    // A hanging fsync is tested only in a cluster of several nodes. It is in stage 1 if only one node, such as the
+    // leader, makes that call.
     if (problem.effect === 'power-hung') return one.isOfOneNode && !isOtherContext ? 1 : 2;
     if (
       problem.failsRetry === true ||

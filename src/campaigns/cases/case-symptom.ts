@@ -1,11 +1,20 @@
-/** The symptom that names the fault and the site of a disk case. It keeps a known failure from hiding one at another site. */
+/**
+ * Builds the symptom that identifies a failed disk case by its fault and its call site, such as ENOSPC on a write to the
+ * log. A known failure matches only if its symptoms do, so it cannot hide a new bug at another call site.
+ */
 import type { CallEffect, CallSite } from '../../core/observed/disk-calls.ts';
 import type { FailureSymptom } from '../../report/failure-symptom.ts';
 
-/** The number of functions that name a call site. Callers further out change more often, and say less. */
+/**
+ * The number of innermost stack frames that name a call site. The outer frames change more often, and say less about the
+ * call.
+ */
 const siteDepth = 3;
 
-/** Names the site without its id, because the id of a call site changes with every build. */
+/**
+ * Returns the symptom of a disk case. It names the call site by its call, file and functions, because the site's id
+ * changes with every build of the store.
+ */
 export function toDiskSymptom(
   outcome: string,
   { effect, site }: { readonly effect: CallEffect; readonly site: Pick<CallSite, 'call' | 'file' | 'functions'> },

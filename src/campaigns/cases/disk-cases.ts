@@ -29,7 +29,7 @@ export interface SweepCase {
   readonly siteId: string;
   readonly problem: CallProblem & { readonly site: CallSite };
   readonly scope: Scope;
-  /** Whether only one node makes this call. */
+  /** Whether only one node of the cluster, such as the leader, makes this disk call. */
   readonly isOfOneNode: boolean;
   readonly request: PlanRequest;
   /** Cases with a lower rank are more likely to find a bug. */
@@ -158,8 +158,9 @@ export function planCases(baseline: Baseline, keepsUnsynced: boolean): readonly 
 }
 
 /**
- * Returns the syncs that may hang: each site's first sync of each file. A hang matters because the node goes on
- * replicating, and most of all just after it has switched to another file.
+ * Returns the fsyncs that get a case in which they hang until the power fails: on each node, the first sync of each file
+ * from each call site. A hang matters because the node keeps replicating data that it has not synced. That is riskiest
+ * just after it has switched to a new file. A one-node cluster replicates nothing, so it gets no such cases.
  */
 function listHangs({ nodes, calls }: Baseline): ReadonlySet<ListedCall> {
   const syncs = nodes.length === 1 ? [] : calls.filter(({ site, at }) => site.call === 'sync' && at > 0);
@@ -172,7 +173,10 @@ function duringAdminCalls({ adminCalls }: Baseline): (call: ListedCall) => boole
   return ({ node, at }) => adminCalls.some((one) => one.nodes.includes(node) && one.from <= at && at <= one.to);
 }
 
-/** After a hang, the cluster must serve again within this many seconds, or within ten of its measured recoveries. */
+/**
+ * The minimum time in seconds that the cluster gets to serve again after a hung fsync and a power loss. A store that
+ * restarts slowly gets ten times its measured recovery time instead.
+ */
 const minStallTime = 30;
 
 type Targets = readonly [latest: ListedCall, ...earlier: ListedCall[]];
@@ -199,9 +203,14 @@ function selectTargets(nodes: readonly NodeId[], latestFirst: Targets): readonly
  * Plans a run that follows the baseline up to the fault, and then restarts the affected nodes. `all` has every call of
  * the site.
  *
- * A crash is followed by a whole second recovery, and a short write by its first restart. A store that appends new data
- * after a partial record loses that data only in its next recovery. A leftover file may do harm only once a compaction
- * has used it. A workload with rounds gets a restart after every fault, because it needs two dumps to compare.
+ * Some damage shows only later, so the run may go on after that recovery (see `--second-recovery`):
+ *
+ * - After a short write, the clients write again and all nodes restart. A store that appends new data after a partial
+ *   record loses that data only in its next recovery.
+ * - After a crash, the run then also deletes keys, calls the admin functions and restarts again. A leftover file may do
+ *   harm only once a compaction has used it.
+ * - The workload `commands` gets the further restart after every fault, because it compares the data before and after a
+ *   restart.
  */
 function planCase(
   { request, pace, killedAt, comparesDumps }: Baseline,
@@ -232,9 +241,10 @@ function planCase(
     { ...fault, targets: `${fault.targets}: ${describeCallProblem(problem)}` },
   ];
   // If the fault starts early, keep the clients running after the restart, because a run is conclusive only if it has
-  // operations outside its faults. Do so after a hang too, because a replica may acknowledge a few writes before it finds
-  // that it cannot follow, and those would satisfy the check of progress.
-  // A fault in the baseline's recovery causes another one, which the run must wait for and then outlast as well.
+  // operations outside its faults. Do so after a hung fsync too: a replica may acknowledge a few writes before it finds
+  // that it cannot follow the leader, and in a short run those writes would pass for progress.
+  // A fault that hits while the nodes recover from the baseline's kill causes a further recovery. If the store restarts
+  // slowly, the run needs extra time for that recovery, and for successful calls after it.
   const extra = latest.at > killedAt ? outlast(pace, 3) : 0;
   const end = extra + (from < pause || isHang ? until + pace.recovery + pause : until);
   const secondRecovery: PlanRequest['secondRecovery'] = isCrashEffect(effect.effect)
@@ -242,7 +252,8 @@ function planCase(
     : effect.effect === 'short' || comparesDumps
       ? 'restart'
       : undefined;
-  // The replicas may be unable to follow a node that has lost what it had sent them.
+  // After a hung fsync, the node loses data that it has already replicated. Its replicas may then be unable to follow it,
+  // so check for a stall.
   const stallTime = isHang ? Math.max(minStallTime, Math.ceil(10 * inSeconds(pace.recovery))) : undefined;
   const own = { ...withFaults(request, faults, end), secondRecovery, stallTime };
   return { siteId: nameSite(first.site), problem, request: own };
