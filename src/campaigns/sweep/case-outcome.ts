@@ -9,7 +9,10 @@ import { concurrentCalls } from './network/message-target.ts';
 import { type PlannedCase, isMessageCase } from './stages.ts';
 import { type CaseOutcome, type CaseResult, isMessageResult, type CaseIdentity, isFinding } from './results.ts';
 
-/** The values of `--fail-on` that the run of each case applies. The sweep itself applies the others. */
+/**
+ * The values of `--fail-on` that a sweep passes on to the run of each case. The others, such as `crash` and `gateway`,
+ * are applied by the sweep itself, to the cases' results.
+ */
 export const failOnInRuns: readonly FailOn[] = failOnChoices.filter((name) =>
   listFailOn(({ isInCase }) => isInCase === undefined).includes(name),
 );
@@ -32,7 +35,7 @@ export function toCaseResult(one: PlannedCase, result: SeedResult): CaseResult {
       return ['undecided', reasons[0] ?? headline];
     if (asserted !== undefined) return ['crashed', asserted.text];
     const crash = effects.find((found): found is Reaction => found.kind === 'crashed');
-    // The text of a healed disk fault does not mention a crash during the recovery.
+    // `reaction` describes a disk fault only until it was healed, so it would miss a crash during the recovery.
     if (crash !== undefined) return ['crashed', isMessageCase(one) ? reaction : crash.text];
     return [effects.some((found) => found.kind === 'exited') ? 'exited' : 'passed', reaction];
   })();
@@ -89,6 +92,9 @@ export const hasCheckedClaims = ({ kind, undecidable, coverage, cause }: SeedRes
   kind === 'valid' ||
   (cause?.kind === 'coverage' && undecidable.length === 0 && coverage.every(({ met, f }) => met || f !== undefined));
 
-/** Whether a case is conclusive, except that it may be too short for one of the rare deletes to succeed. */
+/**
+ * Whether a case's run was conclusive, or would have been with a successful `delete`. Deletes are rare, so a short run
+ * may have none.
+ */
 const lacksOnlyDeletes = (result: SeedResult): boolean =>
   isConclusive(result) || (hasCheckedClaims(result) && result.coverage.every(({ met, f }) => met || f === 'delete'));

@@ -42,7 +42,7 @@ export class SavedFindings implements AsyncDisposable {
    */
   #saving = Promise.resolve();
 
-  /** `onSaved` is called whenever the reports of a case have been written. */
+  /** `onSaved` is called each time a case has been run again and saved with its reports. */
   constructor(setup: Setup, signal: AbortSignal, onSaved: () => void) {
     this.#onSaved = onSaved;
     this.#setup = setup;

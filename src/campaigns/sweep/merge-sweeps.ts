@@ -9,7 +9,10 @@ const orderOf = (one: CaseResult): number => (isMessageResult(one) ? one.order :
 
 interface ShardOfSweep {
   readonly sweep?: SweepResults | undefined;
-  /** The verdict of a shard that stopped before it listed its cases. Its `sweep.planned` is then 0. */
+  /**
+   * The verdict of a shard that stopped before it could list its cases, for example because its baseline run failed. Its
+   * `sweep.planned` is then 0.
+   */
   readonly neverWorked?: RunOutcome | undefined;
 }
 

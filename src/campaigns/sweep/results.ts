@@ -1,4 +1,7 @@
-/** The results of the cases of a sweep, and how they form findings. They are plain data, so that shards can save them. */
+/**
+ * The results of a sweep's cases, and their grouping into findings: cases that fail alike at the same call site, or
+ * between the same two services. The results are plain data, so that shards can save them.
+ */
 import type { CallProblem, CallSite } from '../../core/observed/disk-calls.ts';
 import { groupBy } from '../../core/group-by.ts';
 import type { MessageSite } from '../../core/observed/messages.ts';
@@ -58,16 +61,25 @@ interface CommonResult {
   readonly isUnconfirmed?: true;
   /** The symptoms of the case's run, followed by that of the case itself. Set only if the case may show a bug. */
   readonly symptoms?: readonly FailureSymptom[];
-  /** For a failed case, see `identifyInBuild`. For an excused assertion, it is the id. */
+  /**
+   * A key that is equal for cases with the same failure. For a failed case, it comes from `identifyInBuild`. For a node
+   * that crashed on an assertion without failing the run, it is the assertion's id.
+   */
   readonly identity?: string | undefined;
   /** Set if the case is like an entry in the folder of failures. */
   readonly like?: Likeness | undefined;
   readonly unlike?: RunOutcome['unlike'];
   /** Set if the case has symptoms, and its run could not have shown another failure. */
   readonly isUntested?: true;
-  /** The run's unread assertions, and those of its other excused events that its own `--fail-on` can turn into a failure. */
+  /**
+   * Events that did not fail the case's run, but are shown beside its outcome: assertions that harness could not read,
+   * and events that `--fail-on` can turn into a failure of the run.
+   */
   readonly excuses?: readonly Excuse[];
-  /** A sentence that says why a sweep with this case cannot pass, whatever the outcomes are. */
+  /**
+   * A sentence that says why a sweep with this case cannot pass, even if every case has passed. It is set when a shard
+   * from an earlier version of harness has left messages untested.
+   */
   readonly objection?: string;
   /** The saved run's path in the results folder. Only the first case of each finding is saved. */
   readonly folder?: string;
@@ -101,7 +113,7 @@ export interface SweepResults {
   readonly shard?: Shard | undefined;
   readonly failOn?: readonly NetworkFailOn[] | undefined;
   readonly tested?: Tested | undefined;
-  /** The connections that no parser could read. Set only for a network sweep. */
+  /** The connections whose protocol harness could not parse. Set only for a network sweep. */
   readonly unread?: UnreadConnections | undefined;
 }
 
@@ -128,12 +140,16 @@ const findingOutcomes: readonly CaseOutcome[] = caseOutcomes.slice(0, caseOutcom
 /** Whether the case may show a bug. */
 export const isFinding = (one: CaseResult): boolean => findingOutcomes.includes(one.outcome) && !isUnstarted(one);
 
-/** Returns the call site of a case, or a name for the messages between its two services. */
+/**
+ * Returns where a case's fault hit, for grouping failures: the id of a disk call site, or the two services that exchange
+ * the message.
+ */
 export const placeOfCase = (one: CaseResult): string => (isMessageResult(one) ? placeOf(one.message) : one.siteId);
 
 /**
- * Returns a key that is equal for the cases of one finding. Failures are grouped as those of a search are. The harm of a
- * gateway's error is a finding of its own, because it may not fail the sweep.
+ * Returns a key that is equal for the cases of one finding. Failed cases are grouped by the same rule as the failed seeds
+ * of `explore`. Cases that inject a gateway's error 504 form separate findings, because they fail the sweep only with
+ * `--fail-on gateway`.
  */
 export function identifyFinding(one: CaseResult): string {
   const identity = one.identity ?? (one.outcome === 'failed' ? one.text : '');

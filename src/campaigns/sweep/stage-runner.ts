@@ -34,7 +34,10 @@ export interface StageCost extends Pick<StagePlan, 'stage' | 'isSkipped'> {
 }
 
 export interface StageRunnerOptions extends Pick<SweepResults, 'failOn'>, Omit<BootStageOptions, 'first'> {
-  /** The boot that has listed the cases of the shared boots. Null in a disk sweep. */
+  /**
+   * The first run of a network sweep, which has listed the messages for stage 1. That stage starts the system with the
+   * same settings. Null in a disk sweep.
+   */
   readonly first: BootStageOptions['first'] | null;
   readonly pool: SeedPool;
   readonly findings: SavedFindings;

@@ -1,4 +1,4 @@
-/** Selects the cases of a sweep that a command asks for, stage by stage. */
+/** Selects the cases of a sweep according to `--site`, `--skip-site`, `--shard` and `--stages`, and groups them by stage. */
 import { createHash } from 'node:crypto';
 import { UsageError } from '../../core/errors.ts';
 import { describeSite } from '../../core/observed/messages.ts';

@@ -51,7 +51,10 @@ function describeStages({ cases, stages = [], selectsSites, shard }: SweepResult
   });
 }
 
-/** `gap` explains why some cases were not run, if the time of `--for` is not the reason. */
+/**
+ * Returns the verdict of a whole sweep. `gap` is a sentence that explains why some cases were not run, for a reason other
+ * than the time limit `--for`.
+ */
 export function judgeSweep(results: SweepResults, gap?: string): RunOutcome {
   const alike = results.cases.filter((one) => one.like !== undefined && failsSweep(one, results));
   const entries = [...groupBy(alike, ({ like }) => `${like?.isTolerated} ${like?.name}`).values()].flatMap((own) =>
@@ -105,9 +108,13 @@ function judgeCases(results: SweepResults, gap: string | undefined): RunOutcome 
 
 const isOpen = ({ outcome }: CaseResult): boolean => outcome === 'undecided' || outcome === 'missed';
 
-/** Returns the reasons why a sweep without a failure has tested too little. `why` says why it has ended early. */
+/**
+ * Returns the reasons why a sweep that found no failure is inconclusive, such as too many undecided cases. An empty list
+ * means that it passes. `why` is the reason why the sweep ended early, if it did.
+ */
 function listDoubts(results: SweepResults, why: string | undefined): readonly string[] {
-  // Cases whose fault cannot fail the sweep, such as a gateway's error, neither add to the doubts nor make up for others.
+  // Ignore the cases that cannot fail the sweep, such as a gateway's error without `--fail-on gateway`. They count
+  // neither as undecided nor as decided.
   const cases = results.cases.filter(({ effect }) => failsSweep({ effect, outcome: 'failed' }, results));
   const open = cases.filter(isOpen);
   const unstarted = cases.filter(isUnstarted);
@@ -117,9 +124,9 @@ function listDoubts(results: SweepResults, why: string | undefined): readonly st
     reasons.push('In every case, a node refused to start after a fault at its first start, so no data was checked.');
   const lowShare = explainLowShare(decided, 'cases');
   if (lowShare !== undefined) reasons.push(lowShare, `Site ${open[0]?.siteId}: ${open[0]?.text}`);
-  // One network case with the verdict `unknown` is enough to make the sweep inconclusive, because it may hide a bug.
-  // For example, an invariant may have been violated at the deadline, while the checked value was still changing.
-  // So is an undecided baseline of the later stages, because none of their cases could then run.
+  // One network case with the verdict `unknown` is enough to make the sweep inconclusive, because it may hide a bug. For
+  // example, an invariant may have been violated at the deadline, while the checked value was still changing. The same
+  // goes for an undecided baseline run of stages 2 and 3, because none of their cases could then run.
   const unknown = cases
     .filter(isMessageResult)
     .find((one) => one.outcome === 'undecided' && (one.kind === 'unknown' || one.siteId === concurrentCalls.id));
@@ -128,7 +135,8 @@ function listDoubts(results: SweepResults, why: string | undefined): readonly st
     reasons.push('The later stages did not run, because their first run has failed without a fault.');
   const messages = cases.filter(isMessageResult);
   reasons.push(...new Set(cases.flatMap(({ objection }) => objection ?? [])));
-  // A shard has only some of the cases of each operation, so this condition applies once the shards are merged.
+  // On a connection whose protocol harness cannot parse, each client function that writes needs a case with a verdict.
+  // One shard has only some of those cases, so a sharded sweep is checked when it is merged.
   if (why === undefined && results.shard === undefined)
     reasons.push(...explainUntestedWrites(messages.map((one) => ({ ...one, isJudged: !isOpen(one) }))));
   if (results.failOn?.includes('unread') === true && messages.some(({ message }) => message.unread !== undefined))
@@ -142,7 +150,10 @@ function listDoubts(results: SweepResults, why: string | undefined): readonly st
   return reasons;
 }
 
-/** `sites` is a phrase that counts all sites. */
+/**
+ * Returns the headline for the failed cases, such as `3 cases failed, at 2 of 40 call sites.` Here `sites` is
+ * `40 call sites`.
+ */
 function describeFailures(failed: readonly CaseResult[], sites: string): string {
   const own = failed.filter(hasSite);
   const cases = own.length === 0 ? [] : [`${pluralize(own.length, 'case')} failed, at ${countSites(own)} of ${sites}.`];
@@ -152,7 +163,10 @@ function describeFailures(failed: readonly CaseResult[], sites: string): string 
   ].join(' ');
 }
 
-/** Says why the sweep has ended early, unless that is allowed. `ran` counts the cases that have run. */
+/**
+ * Returns a sentence that says why the sweep is incomplete. Returns undefined if it is complete, or if `--for` ended it
+ * after its first stage, which is allowed. `ran` is a phrase such as `120 of 300 cases`.
+ */
 function describeGap(results: SweepResults, ran: string): string | undefined {
   const { cases, planned, isOutOfTime, stages = [] } = results;
   if (cases.length < planned) return isOutOfTime ? describeCut(results) : `Only ${ran} were run.`;

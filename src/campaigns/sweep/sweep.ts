@@ -34,9 +34,15 @@ import type { PlannedCase, StagePlan } from './stages.ts';
 
 export type SweepEvent =
   | StageEvent
-  /** A finding is on disk. `result` has the stages that have ended, and the saved cases of the current one. */
+  /**
+   * A case that may show a bug has been saved with its reports. `result` is the sweep so far: all cases of the finished
+   * stages, and the saved cases of the current stage.
+   */
   | { readonly type: 'finding-saved'; readonly result: SweepResult }
-  /** `explored` has the options of the system that the seed has drawn. */
+  /**
+   * The test has been planned. `explored` has the values that the seed picked for the system's options, such as a low
+   * snapshot threshold.
+   */
   | { readonly type: 'planned'; readonly test: Test; readonly explored: Settings };
 
 export interface SweepResult {
@@ -122,7 +128,10 @@ export async function sweep(
   return { ...result, shrunk: await findings.shrinkFirst(pool, result.results) };
 }
 
-/** Runs the stages in `plans` and then any later ones. Resolves to the state of every stage. */
+/**
+ * Runs the stages in `plans`, and then those whose cases are listed only afterward, such as stages 2 and 3 of a network
+ * sweep. Returns the status of every stage.
+ */
 async function runStages(
   runner: StageRunner,
   first: FirstRun,

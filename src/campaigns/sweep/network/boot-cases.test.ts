@@ -18,9 +18,9 @@ const seen = (at: SeenSite, moment: Moment = 'steady', to = at.to === 'api' ? n1
 const request = (id: string, more: Partial<SeenSite> = {}) =>
   site(id, { from: 'api', to: 'db', reply: undefined, ...more });
 
-/** The listing has taken 100 s for 20 rounds. */
+/** The listing has taken 100 s for 20 cycles. */
 function plan(occurrences: readonly Occurrence[], service?: ServiceOptions): readonly BootCase[] {
-  return planBootCases({ test: planTest(fakeSetup(service), 1), occurrences, seconds: 100, rounds: 20 });
+  return planBootCases({ test: planTest(fakeSetup(service), 1), occurrences, seconds: 100, cycles: 20 });
 }
 
 describe('the faults of a site', () => {
@@ -203,7 +203,7 @@ it('orders the cases by how likely they are to show a bug, with lost replies to 
   `);
 });
 
-it('estimates two rounds for a case, and a part of a boot that depends on its fault and its moment', () => {
+it('estimates two cycles for a case, and a part of a boot that depends on its fault and its moment', () => {
   const cases = plan([seen(commit), seen({ ...select, id: 'load' }, 'first')]);
   expect(cases.map((one) => [nameCase(one), one.seconds, one.isDurable])).toEqual([
     ['reset commit', 4.5, true],

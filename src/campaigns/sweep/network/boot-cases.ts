@@ -58,9 +58,12 @@ export const hasNodeAsReceiver = ({ to, link }: SentMessage): boolean => to === 
 interface Listed {
   readonly test: Test;
   readonly occurrences: readonly Occurrence[];
-  /** The wall-clock duration of the run that discovered the message sites. That run made `rounds` rounds of calls. */
+  /**
+   * The wall-clock duration of the run that discovered the message sites. That run made `cycles` cycles, each of which
+   * calls every client function once.
+   */
   readonly seconds: number;
-  readonly rounds: number;
+  readonly cycles: number;
 }
 
 /** Returns the cases, ordered from most to least likely to expose a bug. */
@@ -68,8 +71,8 @@ export function planBootCases({ test, occurrences, ...listed }: Listed): readonl
   if (occurrences.length === 0)
     throw new UsageError('The nodes sent no message over TCP, so there is nothing to sweep.');
   const mayKill = survivalOf(test) !== 'nothing';
-  const seconds = { boot: listed.seconds, round: listed.seconds / (listed.rounds + roundsPerBoot) };
-  const common = { stage: 1, moments: [], isDurable: false, seconds: 2 * seconds.round } as const;
+  const seconds = { boot: listed.seconds, cycle: listed.seconds / (listed.cycles + cyclesPerBoot) };
+  const common = { stage: 1, moments: [], isDurable: false, seconds: 2 * seconds.cycle } as const;
   const named = assignUnreadSites(occurrences, ({ moment }) => moment === 'steady' || moment === 'idle');
   const atSites = [...groupBy(named, ({ site }) => site.id).values()].flatMap((all): readonly BootCase[] => {
     const durable = all.filter(({ site }) => site.role === 'durable');
@@ -105,8 +108,8 @@ export function planBootCases({ test, occurrences, ...listed }: Listed): readonl
  */
 const bootsPerCase = { first: 0.3, kill: 0.15, hold: 0.1, reset: 0.005, gateway: 0.005 };
 
-/** Starting and stopping the system is assumed to cost as much as this many rounds of calls. */
-const roundsPerBoot = 30;
+/** Starting and stopping the system is assumed to cost as much as this many cycles through the client functions. */
+const cyclesPerBoot = 30;
 
 /** Ranks a case; lower ranks run first. Losing the reply to a durable write exposes most known bugs, so it is first. */
 function rank({ problem: { site, effect }, moments, isDurable }: BootCase): number {

@@ -19,10 +19,11 @@ import { type Work, hasOutgrownBoot } from './work.ts';
 export interface BootPlan {
   readonly cases: readonly BootCase[];
   /**
-   * The number of rounds without a new case after which the program moves on to the next moment. A round is one call of
-   * each function. Null in the run that lists the sites, which finds this number out.
+   * The number of cycles without a new case after which the program moves on to the next moment. A cycle calls each
+   * client function once, for example a read and a write. Null in the run that lists the sites, which finds this number
+   * out.
    */
-  readonly rounds: number | null;
+  readonly cycles: number | null;
   /** Whether the run that lists the sites resets all connections once. */
   readonly listsReconnect?: boolean;
   /** How long the system is left idle, so that its timers fire. */
@@ -65,13 +66,13 @@ const times = {
 };
 
 /**
- * The listing ends once this many rounds and messages have shown no new site, or after `maxCalls`. It counts messages
- * instead of time, so that a slow application gets few calls, and all shards decide alike.
+ * The run that lists the sites ends once this many cycles and messages have shown no new site, or after `maxCalls`. It
+ * counts messages instead of time, so that a slow application gets few calls, and all shards decide alike.
  */
-const listing = { rounds: 3, messages: 600, maxCalls: 150 };
+const listing = { cycles: 3, messages: 600, maxCalls: 150 };
 
-/** The rounds on one key. Only the first finds the key empty. */
-const roundsPerKey = 3;
+/** The number of cycles through the client functions that use the same key. Only the first finds the key empty. */
+const cyclesPerKey = 3;
 
 /** The number of calls in a case that repeats calls. Whether concurrent attempts collide depends on their timing. */
 const repeatedCalls = 4;
@@ -82,9 +83,12 @@ export class BootProgram {
   readonly records: CaseRecord[] = [];
   /** The messages of the run that lists the sites. */
   readonly occurrences: Occurrence[] = [];
-  /** The number of rounds since the last case. In the listing, it ends as the number of all rounds. */
-  rounds = 0;
-  /** The simulation steps of the rounds that have waited for a case's message, or listed the sites. */
+  /**
+   * The number of cycles through the client functions since the last case. The run that lists the sites has no cases, so
+   * there it counts all cycles.
+   */
+  cycles = 0;
+  /** The simulation steps of the cycles that have waited for a case's message, or listed the sites. */
   steps = 0;
   /** Whether the program has left its pending cases to a new boot, because its checks have become too expensive. */
   isOutgrown = false;
@@ -97,7 +101,7 @@ export class BootProgram {
   readonly #checks: number[] = [];
   /** Null while a case is being checked. */
   #moment: Moment | null = null;
-  #roundsOnKey = 0;
+  #cyclesOnKey = 0;
   #isWarm = false;
   #lastCall: SentCall | null = null;
   /** The case that has had its fault, but has no record yet. */
@@ -116,19 +120,19 @@ export class BootProgram {
 
   observe(message: SentMessage): void {
     const moment = this.#moment;
-    if (this.#plan.rounds !== null) this.faults.observe(message);
+    if (this.#plan.cycles !== null) this.faults.observe(message);
     else if (moment !== null && message.link !== null)
       for (const site of message.sites) if (site.from !== testClients) this.occurrences.push({ site, moment, message });
   }
 
   *run(): Steps {
-    yield* this.#plan.rounds === null ? this.#list() : this.#runCases(this.#plan.rounds);
+    yield* this.#plan.cycles === null ? this.#list() : this.#runCases(this.#plan.cycles);
     // A run in which no call succeeded outside a fault, or no job ever ran, would be inconclusive. But a further call
     // could also repair what the last case has left undone, for example by waking a worker.
     const last = this.records.at(-1);
     const needsJob = last?.moments[0] === 'first' && this.#controls.test.workload.sharesState !== true;
-    const hasClosed = this.rounds > 0;
-    if (!this.#isStopped && !hasClosed && (last?.hasSettled !== false || needsJob)) yield* this.#round();
+    const hasClosed = this.cycles > 0;
+    if (!this.#isStopped && !hasClosed && (last?.hasSettled !== false || needsJob)) yield* this.#cycle();
   }
 
   /** Must be called when the run has ended. A case can end it early, for example by making a service spin. */
@@ -139,25 +143,25 @@ export class BootProgram {
 
   *#list(): Steps {
     const known = new Set<string>();
-    let lastNew = { rounds: 0, messages: 0 };
+    let lastNew = { cycles: 0, messages: 0 };
     const isComplete = (): boolean =>
-      this.rounds - lastNew.rounds >= listing.rounds && this.occurrences.length - lastNew.messages >= listing.messages;
-    while (!isComplete() && this.rounds * this.clients.functions.length < listing.maxCalls) {
+      this.cycles - lastNew.cycles >= listing.cycles && this.occurrences.length - lastNew.messages >= listing.messages;
+    while (!isComplete() && this.cycles * this.clients.functions.length < listing.maxCalls) {
       const size = known.size;
       const from = this.occurrences.length;
-      yield* this.#attemptRound();
+      yield* this.#attemptCycle();
       for (const { site } of this.occurrences.slice(from)) known.add(site.id);
-      if (known.size > size) lastNew = { rounds: this.rounds, messages: this.occurrences.length };
+      if (known.size > size) lastNew = { cycles: this.cycles, messages: this.occurrences.length };
     }
     yield* this.#attempt('idle', [], this.#idle());
     if (this.#plan.listsReconnect === true) yield* this.#attempt('reconnect', [], this.#reconnect());
   }
 
-  *#runCases(rounds: number): Steps {
+  *#runCases(cycles: number): Steps {
     // Without keys, a site of first use occurs only in the first call at each node.
-    const firstRounds = this.#deadline === undefined ? rounds : this.clients.servers.length;
-    const wants = (moment: Moment, limit: number): boolean => this.#select(moment).length > 0 && this.rounds < limit;
-    while (wants('steady', rounds) || wants('first', firstRounds)) yield* this.#attemptRound();
+    const firstCycles = this.#deadline === undefined ? cycles : this.clients.servers.length;
+    const wants = (moment: Moment, limit: number): boolean => this.#select(moment).length > 0 && this.cycles < limit;
+    while (wants('steady', cycles) || wants('first', firstCycles)) yield* this.#attemptCycle();
     // A slow worker may send its steady messages only once the clients are idle.
     yield* this.#repeat(['idle', 'steady'], () => this.#idle());
     yield* this.#repeat(['reconnect'], () => this.#reconnect());
@@ -168,7 +172,7 @@ export class BootProgram {
   /** Repeats the steps for as long as they reach a pending case of these moments. */
   *#repeat(wanted: readonly [Moment, ...Moment[]], steps: () => Steps): Steps {
     while (this.#select(...wanted).length > 0) {
-      if (!this.#isWarm) yield* this.#round();
+      if (!this.#isWarm) yield* this.#cycle();
       if (!(yield* this.#attempt(wanted[0], this.#select(...wanted), steps()))) return;
     }
   }
@@ -180,27 +184,28 @@ export class BootProgram {
   }
 
   /**
-   * The first round on a key arms the cases that need it. A durable message gets its faults only in a later round, when
-   * its key has data, which may also be cached.
+   * Calls each client function once, and injects the fault of the first armed case whose message is sent. The first cycle
+   * on a key arms the cases that need a new key. A message that changes durable data gets its faults only in a later
+   * cycle, when its key has data, which may also be cached.
    */
-  *#attemptRound(): Steps {
-    if (this.#roundsOnKey >= roundsPerKey) this.#replaceKeys();
+  *#attemptCycle(): Steps {
+    if (this.#cyclesOnKey >= cyclesPerKey) this.#replaceKeys();
     const first = this.#select('first');
     const steady = this.#select('steady');
     const onNewKey = first.length > 0 || !this.#isWarm ? first : steady.filter(({ isDurable }) => !isDurable);
-    const isFirst = this.#roundsOnKey === 0;
+    const isFirst = this.#cyclesOnKey === 0;
     const cases = isFirst ? onNewKey : [...first, ...steady];
-    if (yield* this.#attempt(isFirst ? 'first' : 'steady', cases, this.#round())) return;
+    if (yield* this.#attempt(isFirst ? 'first' : 'steady', cases, this.#cycle())) return;
     // Every later case follows a check of the invariants, whose reads may fill caches. So does the first one.
     if (isFirst && this.#controls.test.workload.sharesState === true) yield* this.#awaitWork(0, nanoseconds(0));
-    this.rounds++;
-    this.#roundsOnKey++;
+    this.cycles++;
+    this.#cyclesOnKey++;
   }
 
   #replaceKeys(): void {
     if (this.#deadline !== undefined) return;
     this.clients.replaceKeys();
-    this.#roundsOnKey = 0;
+    this.#cyclesOnKey = 0;
   }
 
   /** Performs the steps until one of the cases gets its fault, and then completes that case. Returns whether one did. */
@@ -231,7 +236,7 @@ export class BootProgram {
   }
 
   /** Calls each function once. Returns whether the system served a call. */
-  *#round(functions: readonly string[] = this.clients.functions): Steps<boolean> {
+  *#cycle(functions: readonly string[] = this.clients.functions): Steps<boolean> {
     let isServed = false;
     for (const f of functions) isServed = (yield* this.#call({ f })) || isServed;
     this.#isWarm = true;
@@ -248,7 +253,7 @@ export class BootProgram {
   }
 
   *#idle(): Steps {
-    yield* this.#round();
+    yield* this.#cycle();
     yield this.#plan.idle;
   }
 
@@ -257,7 +262,7 @@ export class BootProgram {
     this.faults.armed = [];
     yield* this.#resetAllConnections(armed);
     // With several replicas, each has its own connections to open.
-    for (let turn = 0; turn <= this.clients.servers.length; turn++) yield* this.#round();
+    for (let turn = 0; turn <= this.clients.servers.length; turn++) yield* this.#cycle();
     yield times.reconnect;
   }
 
@@ -291,10 +296,10 @@ export class BootProgram {
   *#runWithoutMessage(one: BootCase): Steps {
     const { repeats } = one;
     this.#current = one;
-    yield* this.#round();
+    yield* this.#cycle();
     if (repeats === undefined) yield* this.#resetAllConnections();
     else for (let count = 0; count < repeatedCalls; count++) yield* this.#call({ f: repeats.f, repeat: repeats.when });
-    if (repeats === undefined) yield* this.#round();
+    if (repeats === undefined) yield* this.#cycle();
     yield* this.#complete(one, []);
   }
 
@@ -311,14 +316,14 @@ export class BootProgram {
     if (!hasSettled && this.#deadline !== undefined && test.workload.sharesState !== true && this.#pending.size > 1) {
       const next = journal.events.length;
       isUsable =
-        moments[0] === 'first' || ((yield* this.#round()) && (yield* this.#awaitWork(next, this.#deadline)).hasSettled);
+        moments[0] === 'first' || ((yield* this.#cycle()) && (yield* this.#awaitWork(next, this.#deadline)).hasSettled);
     }
     this.#record(one, moments, { hasSettled, checkedFrom });
     this.#plan.onCase?.(one);
     const { work } = this.#plan;
     this.isOutgrown = work !== undefined && hasOutgrownBoot(this.#checks, this.#pending.size, work);
     this.#isStopped = this.#pending.size > 0 && (!isUsable || this.isOutgrown || this.#plan.shouldStop?.() === true);
-    this.rounds = 0;
+    this.cycles = 0;
     this.#replaceKeys();
   }
 
@@ -336,8 +341,8 @@ export class BootProgram {
     const { functions } = this.clients;
     const reads = functions.filter((f) => this.clients.onlyReads(f));
     const checkedFrom = this.#controls.journal.events.length - 1;
-    const hasSettled = yield* this.#retry(times.recovery, () => this.#round(reads.length > 0 ? reads : functions));
-    if (hasSettled && isDurable) yield* this.#round();
+    const hasSettled = yield* this.#retry(times.recovery, () => this.#cycle(reads.length > 0 ? reads : functions));
+    if (hasSettled && isDurable) yield* this.#cycle();
     return { hasSettled, checkedFrom };
   }
 

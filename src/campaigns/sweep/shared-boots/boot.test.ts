@@ -29,7 +29,7 @@ async function boot(
   const keys = (service.workload ?? 'register') === 'register' ? { keys: 1 } : {};
   const set = { ...setup.request.set, ...keys };
   const request = { concurrency: '4n', attemptTimeout: 20, operationTimeout: 20, ...setup.request, set };
-  const whole = { cases, rounds: 4, idle: seconds(6), hold: seconds(10), ...plan };
+  const whole = { cases, cycles: 4, idle: seconds(6), hold: seconds(10), ...plan };
   return await runBoot(setup, () => request, whole, signal);
 }
 
@@ -75,7 +75,7 @@ const staysDown = harmedBy('reset select', (service) => (service.refuses = () =>
 
 describe('the boot that lists the sites', () => {
   const list = (service?: ServiceOptions, listsReconnect = false) =>
-    boot([], service, { rounds: null, listsReconnect });
+    boot([], service, { cycles: null, listsReconnect });
   const listSites = ({ occurrences }: Boot) => [...new Set(occurrences.map((one) => `${one.moment} ${one.site.id}`))];
   const many = (count: number) => Array.from({ length: count }, () => select);
 
@@ -95,10 +95,10 @@ describe('the boot that lists the sites', () => {
         "reconnect commit",
       ]
     `);
-    expect([listed.rounds, listed.records, hasKeptClaims(listed)]).toEqual([75, [], true]);
+    expect([listed.cycles, listed.records, hasKeptClaims(listed)]).toEqual([75, [], true]);
   });
 
-  it('makes three rounds on each key, and ends with an idle period and a reset of all connections', async () => {
+  it('makes three cycles on each key, and ends with an idle period and a reset of all connections', async () => {
     expect(tell(await list({ messages: () => many(100) }, true))).toMatchInlineSnapshot(`
       "0.01 read k1
       0.13 write k1
@@ -129,16 +129,16 @@ describe('the boot that lists the sites', () => {
     [60, 6],
     [59, 7],
   ])(
-    'goes on for three rounds and 600 messages: with %d messages per call, it has %d rounds',
-    async (count, rounds) => {
-      expect((await list({ messages: () => many(count) })).rounds).toBe(rounds);
+    'goes on for three cycles and 600 messages: with %d messages per call, it has %d cycles',
+    async (count, cycles) => {
+      expect((await list({ messages: () => many(count) })).cycles).toBe(cycles);
     },
   );
 
-  it('counts those rounds from the last new site', async () => {
+  it('counts those cycles from the last new site', async () => {
     let calls = 0;
     const messages = () => [...many(100), ...(++calls === 5 ? [commit] : [])];
-    expect((await list({ messages })).rounds).toBe(6);
+    expect((await list({ messages })).cycles).toBe(6);
   });
 
   it('leaves out the requests of the test, the messages that no node takes part in, and the final reads', async () => {
@@ -261,7 +261,7 @@ describe('a boot with keys', () => {
     `);
   });
 
-  it('keeps the first round on a key for the cases of first use, as long as there are any', async () => {
+  it('keeps the first cycle on a key for the cases of first use, as long as there are any', async () => {
     const cases = [caseAt(select), caseAt(create, 'reset', 'first'), caseAt(create, 'kill', 'first')];
     expect(listCases(await boot(cases))).toEqual([
       'reset create (first)',
@@ -299,14 +299,14 @@ describe('a boot with keys', () => {
     `);
   });
 
-  it('gives up a message after the planned number of rounds and one idle period', async () => {
+  it('gives up a message after the planned number of cycles and one idle period', async () => {
     const result = await boot([caseAt(site('never'))]);
-    expect([result.records, result.rounds, countCalls(result, 'write')]).toEqual([[], 4, 5]);
+    expect([result.records, result.cycles, countCalls(result, 'write')]).toEqual([[], 4, 5]);
   });
 
   it('looks for a first use on further keys', async () => {
     const result = await boot([caseAt(site('never'), 'reset', 'first')]);
-    expect([result.records, result.rounds, countCalls(result, 'write')]).toEqual([[], 4, 4]);
+    expect([result.records, result.cycles, countCalls(result, 'write')]).toEqual([[], 4, 4]);
   });
 
   it('lets the nodes take turns, and gives each the chance to reconnect', async () => {
@@ -438,7 +438,7 @@ describe('a boot with keys', () => {
     `);
   });
 
-  it('neither writes again nor makes a closing round after a last case that has not settled', async () => {
+  it('neither writes again nor makes a closing cycle after a last case that has not settled', async () => {
     const result = await boot(
       [caseAt(commit)],
       harmedBy('reset commit', (service) => (service.refuses = () => true)),
@@ -454,7 +454,7 @@ describe('a boot with keys', () => {
     ]);
   });
 
-  it('stops after the current case when it is told to, without a closing round', async () => {
+  it('stops after the current case when it is told to, without a closing cycle', async () => {
     const result = await boot([caseAt(select), caseAt(commit), resetOfAll], {}, { shouldStop: () => true });
     expect(tell(result)).toMatchInlineSnapshot(`
       "0.01 read k1
@@ -553,14 +553,14 @@ describe('a boot with jobs', () => {
     ]);
   });
 
-  it('looks for a first use only in one round per node', async () => {
+  it('looks for a first use only in one cycle per node', async () => {
     const result = await bootJobs([caseAt(site('never'), 'reset', 'first')], { request: { nodeCount: 2 } });
     expect(countCalls(result, 'submit')).toBe(2);
   });
 
-  it('counts only its very first round as a first use, because it has no keys to replace', async () => {
+  it('counts only its very first cycle as a first use, because it has no keys to replace', async () => {
     const messages = () => Array.from({ length: 100 }, () => commit);
-    const { occurrences } = await boot([], { workload: 'jobs', messages }, { rounds: null });
+    const { occurrences } = await boot([], { workload: 'jobs', messages }, { cycles: null });
     expect(occurrences.filter(({ moment }) => moment === 'first')).toHaveLength(100);
   });
 

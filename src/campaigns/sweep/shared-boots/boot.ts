@@ -19,7 +19,7 @@ import { perform } from './pacing.ts';
 /** Whether the boot has checked the claims, and found no violation. */
 export const hasKeptClaims = ({ run }: Pick<Boot, 'run'>): boolean => hasCheckedClaims(seedResult(run, []));
 
-export interface Boot extends Pick<BootProgram, 'records' | 'occurrences' | 'rounds' | 'steps' | 'isOutgrown'> {
+export interface Boot extends Pick<BootProgram, 'records' | 'occurrences' | 'cycles' | 'steps' | 'isOutgrown'> {
   readonly test: Test;
   readonly run: FinishedRun;
   /** The request that repeats the boot as a script. */
@@ -64,8 +64,8 @@ export async function runBoot(
   };
   const nemesis = faultsIn(script).length === 0 ? ['none'] : ['packets'];
   const timeLimit = Math.max(1, Math.ceil(inSeconds(script.end.at)));
-  const { records = [], occurrences = [], rounds = 0, steps = 0, isOutgrown = false } = program ?? {};
+  const { records = [], occurrences = [], cycles = 0, steps = 0, isOutgrown = false } = program ?? {};
   const repeated = { ...request(), script, nemesis, timeLimit };
   const time = (performance.now() - startedAt) / 1000;
-  return { test: planned(), run, records, occurrences, rounds, steps, isOutgrown, request: repeated, seconds: time };
+  return { test: planned(), run, records, occurrences, cycles, steps, isOutgrown, request: repeated, seconds: time };
 }

@@ -1,4 +1,7 @@
-/** Injects the fault of a case of a shared boot when one of its messages is sent. */
+/**
+ * Injects the faults of a network sweep's cases while many of them share one boot of the system. It watches every
+ * message, and injects a case's fault, such as a connection reset, when the message that the case targets is sent.
+ */
 import { type MessageProblem, allConnections, isTarget } from '../../../core/observed/messages.ts';
 import { type Instant, instant } from '../../../core/time.ts';
 import type { SentMessage } from '../../../environments/environment.ts';

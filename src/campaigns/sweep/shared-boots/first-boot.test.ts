@@ -21,10 +21,10 @@ const failsIfPrepared = (service: FakeService): void => {
 };
 
 describe('the first boot', () => {
-  it('starts from prepared folders and resets all connections, and later boots do the same number of rounds', async () => {
+  it('starts from prepared folders and resets all connections, and later boots do the same number of cycles', async () => {
     const { first, ...rest } = await list();
     expect(rest).toEqual({ boots: ['prepared, reset all'], notes: [], hasListed: true });
-    expect([first.base.prepared, first.plan]).toEqual([true, { idle: seconds(31), hold: seconds(35), rounds: 4 }]);
+    expect([first.base.prepared, first.plan]).toEqual([true, { idle: seconds(31), hold: seconds(35), cycles: 4 }]);
   });
 
   it('is repeated from empty folders if it does not pass', async () => {

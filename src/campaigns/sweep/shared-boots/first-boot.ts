@@ -49,9 +49,9 @@ export async function runFirstBoot(
   const times = { idle: seconds(setup.request.timeLimit ?? defaultIdleTime), hold: seconds(hold) };
   const list = async (prepared: true | undefined, listsReconnect: boolean): Promise<FirstBoot> => {
     const request = (): PlanRequest => ({ ...withTimeouts(withSerialLoad(setup), hold), prepared });
-    const boot = await runBoot(setup, request, { ...times, cases: [], rounds: null, listsReconnect }, signal);
-    const work = estimateWork(boot.run.report.trace?.events ?? 0, boot.steps, boot.rounds);
-    return { ...boot, base: request(), plan: { ...times, rounds: boot.rounds }, work };
+    const boot = await runBoot(setup, request, { ...times, cases: [], cycles: null, listsReconnect }, signal);
+    const work = estimateWork(boot.run.report.trace?.events ?? 0, boot.steps, boot.cycles);
+    return { ...boot, base: request(), plan: { ...times, cycles: boot.cycles }, work };
   };
   const isFinal = (boot: FirstBoot): boolean => signal.aborted || hasListedSites(boot);
   const canPrepare = canPlan({ ...setup, request: { ...setup.request, prepared: true } });

@@ -54,7 +54,7 @@ async function runStage(cases: readonly BootCase[], given: Given = {}) {
   });
   const keys = given.service?.workload === undefined && { keys: 1 };
   const base = { ...setup.request, concurrency: '4n', set: { ...setup.request.set, ...keys } };
-  const first = { base, work, plan: { rounds: 3, idle: seconds(1), hold: seconds(2) } } as unknown as FirstBoot;
+  const first = { base, work, plan: { cycles: 3, idle: seconds(1), hold: seconds(2) } } as unknown as FirstBoot;
   const events: BootStageEvent[] = [];
   const stage = new BootStage({
     setup,

@@ -24,12 +24,13 @@ const minBootsPerPart = 5;
 const firstCasesPerBoot = 3;
 
 /**
- * Estimates the work from the boot that has listed the sites. It has taken `all` steps, `inRounds` of them in its rounds.
- * A case takes about two rounds: one to reach its message, and one to check it.
+ * Estimates the work from the first boot, which has listed the message sites. That boot took `all` simulation steps,
+ * `inCycles` of them in its cycles through the client functions. A case takes about two cycles: one to reach its message,
+ * and one to check the system afterward.
  */
-export const estimateWork = (all: number, inRounds: number, rounds: number): Work => ({
-  boot: uncountedStart + all - inRounds,
-  case: (2 * inRounds) / Math.max(1, rounds),
+export const estimateWork = (all: number, inCycles: number, cycles: number): Work => ({
+  boot: uncountedStart + all - inCycles,
+  case: (2 * inCycles) / Math.max(1, cycles),
 });
 
 /** Divides the cases, in their order, into at least `minParts` parts of similar work. The parts may run in parallel. */
