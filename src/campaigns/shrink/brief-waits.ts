@@ -6,7 +6,10 @@
 import { type Duration, instant, nanoseconds } from '../../core/time.ts';
 import { type RunPlan, paceIn } from '../../run/plan/plan.ts';
 
-/** The recovery time of a trial, in failover times. The rounds of a tour must succeed within half of it. */
+/**
+ * The time that a trial gives the store to recover, as a multiple of its failover time. If the run cuts off each leader
+ * in turn (see tour.ts), the other nodes must serve again within half of that time.
+ */
 const briefPaces = 5;
 
 /**

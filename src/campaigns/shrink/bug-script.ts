@@ -1,4 +1,7 @@
-/** Runs the shell script of a bug report once, in an enclosure, so that the report can say whether it shows the bug. */
+/**
+ * A bug report may include a shell script that reproduces the bug without harness. This module runs that script once,
+ * isolated in Linux namespaces, so that the report can say whether it works.
+ */
 import { execa } from 'execa';
 import type { CommandSteps } from '../../core/command-steps.ts';
 import { enclose } from '../../environments/local/isolated/enclosure.ts';
@@ -7,7 +10,10 @@ import type { FinishedRun } from '../../run/finish.ts';
 
 const timeoutMs = 120_000;
 
-/** The script is saved as a file first, because the programs that it starts may read its standard input. */
+/**
+ * The shell command that saves the script from its standard input to a file, and runs that file. If the script were piped
+ * to `sh`, the programs that it starts could read the rest of it as their input.
+ */
 const saveAndRun = 'cat >"$TMPDIR/script.sh" && exec sh "$TMPDIR/script.sh" </dev/null';
 
 async function runScript(script: string, signal: AbortSignal): Promise<CommandSteps['scriptOutcome']> {
@@ -25,8 +31,9 @@ async function runScript(script: string, signal: AbortSignal): Promise<CommandSt
 }
 
 /**
- * Adds the script's outcome to the report. A script runs this machine's programs, so it is not tried for a store that ran
- * in an image, whose version may differ.
+ * Runs the bug report's shell script, and adds to the report whether it reproduced the bug. The script uses the programs
+ * that are installed on this machine. It is therefore skipped if the store ran in a container image, whose version may
+ * differ.
  */
 export async function withScriptOutcome(run: FinishedRun, signal: AbortSignal): Promise<FinishedRun> {
   const steps = run.report.commandSteps;

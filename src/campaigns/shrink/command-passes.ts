@@ -1,6 +1,7 @@
 /**
- * The passes for the workload `commands`. Sequential scripts share some of them. The full list is for a script with exact
- * times, which a power loss or a race needs. Each trial starts the store, so the passes that remove the most come first.
+ * The shrinking passes for the workload `commands`. The full list is for a script with exact times, which is needed if
+ * the failure depends on a power loss or a race. sequence-search.ts, which keeps only the order of the steps, reuses some
+ * of the passes. Each trial has to start the store, so the passes that remove the most come first.
  */
 import { namesObject } from '../../core/command-syntax.ts';
 import type { Json } from '../../core/json.ts';
@@ -29,12 +30,15 @@ const callsOf = (name: string): Calls => ({
 
 export const commands: Calls = callsOf(runCommand);
 
-/** The first quiet point shows that the store has started, so it is never removed. */
+/**
+ * The calls that dump the store's data, except the first. That one shows that the store has started, so it is never
+ * removed.
+ */
 export const laterDumps: Calls = { ...commands, list: (candidate) => callsOf(readDump).list(candidate).slice(1) };
 
 /**
- * Returns parts whose removal also closes the gap up to the next remaining action. A simulated store uses CPU
- * time while it is idle, so every later trial would pay for those gaps.
+ * Wraps `remove` so that it also cuts the removed actions' time out of the script: the next remaining action moves up. A
+ * simulated store uses CPU time even while it is idle, so the gaps would slow down every later trial.
  */
 const withTheirTime = <Part>(
   list: Parts<Part>['list'],
@@ -61,8 +65,8 @@ const timedDumps = withTheirTime(laterDumps.list, removeCalls);
 const timedFaults = withTheirTime(faults.list, removeFaults);
 
 /**
- * The pause that is inserted before the last fault. After an edit, the preceding quiet point may end later, and a quiet
- * point that overlaps a fault is ignored.
+ * The pause that is inserted before the last fault, so that the preceding dump of the store's data finishes first. After
+ * an edit, that dump may end later than it did, and the checker ignores a dump that overlaps a fault.
  */
 const faultDelay = milliseconds(500);
 
@@ -71,7 +75,10 @@ function delayLastFault(candidate: Candidate): Candidate {
   return last === undefined ? candidate : insertTime(candidate, last.at - 1, faultDelay);
 }
 
-/** Most failures need no fault or only the last one, and only the quiet points before and after it. */
+/**
+ * Tries to remove all faults, or else all but the last, together with the dumps before the last two. Most failures need
+ * no more than a dump of the store's data, one fault such as a kill, and a second dump.
+ */
 async function keepLastRound(search: Search): Promise<void> {
   const { best } = search;
   const all = faults.list(best);
@@ -85,8 +92,9 @@ async function keepLastRound(search: Search): Promise<void> {
 }
 
 /**
- * Lists the commands that do not name the object in which the dumps differed, or none if no command names it. The failure
- * may still need them, for example if the object was renamed.
+ * Lists the commands that do not mention `object`, the object (such as a Redis key) whose data differed between two
+ * dumps. Returns an empty list if no command mentions it. The failure may still need these commands, for example if the
+ * object was renamed.
  */
 export function listUnrelatedCommands(candidate: Candidate, object: string | undefined): readonly CallAction[] {
   const all = commands.list(candidate);
@@ -99,7 +107,10 @@ async function keepNamingCommands(search: Search): Promise<void> {
   if (others.length > 0) await search.attempt(timedCommands.remove(search.best, others));
 }
 
-/** Keeps only the last commands. Many failures need one command, and at most a few that prepare its object. */
+/**
+ * Tries to keep only the last 1, 8 or 64 commands. Many failures need one command, and at most a few earlier ones that
+ * create the data that it works on.
+ */
 export async function keepLastCommands(search: Search, { remove }: Parts<CallAction>): Promise<void> {
   const { best } = search;
   const all = commands.list(best);
@@ -107,7 +118,10 @@ export async function keepLastCommands(search: Search, { remove }: Parts<CallAct
   await search.tryInOrder(counts.map((count) => remove(best, all.slice(0, -count))));
 }
 
-/** Removes the last node, because the first one often has a fixed role. The workload requires that the concurrency stays 1. */
+/**
+ * Removes the last node, because the first one often has a fixed role, such as the primary. The workload `commands` must
+ * keep exactly one client.
+ */
 function withoutLastNode(candidate: Candidate): Candidate | null {
   const smaller = removeNode(candidate, candidate.nodes.length - 1);
   return smaller && { ...smaller, concurrency: 1 };

@@ -5,15 +5,15 @@
 import type { Candidate } from '../trials/edits.ts';
 import type { Search } from './search.ts';
 
-/** A list of parts that can be removed from a candidate. */
+/** How to list and remove one kind of part of a run, such as its faults or its client calls. */
 export interface Parts<Part> {
   readonly list: (candidate: Candidate) => readonly Part[];
   readonly remove: (candidate: Candidate, parts: readonly Part[]) => Candidate | null;
 }
 
 /**
- * Removes ever smaller chunks, starting with the whole list. Stops when the list would split into more than
- * `maxChunks`.
+ * Tries to remove all parts at once, then each half, each quarter and so on. Keeps each removal after which the run still
+ * fails. Stops before the list would split into more than `maxChunks` chunks.
  */
 export async function removeChunks<Part>(
   search: Search,
@@ -47,8 +47,8 @@ export function* lazily<Item>(
 }
 
 /**
- * Tries each edit that `list` returns, in order. After an edit is accepted, calls `list` for the new candidate and
- * continues at the same index.
+ * Tries the edits that `list` returns, in order, and keeps each edit after which the run still fails. A kept edit changes
+ * the run, so `list` is then called again, and the loop continues at the same index of the new list.
  */
 export async function tryEach(
   search: Search,

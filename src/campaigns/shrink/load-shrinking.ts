@@ -1,4 +1,7 @@
-/** How shrinking differs between continuous load and rounds. */
+/**
+ * The rules of shrinking that depend on the kind of workload. Most workloads, such as `register`, send calls
+ * continuously. `commands` and `races` run in rounds, and compare dumps of the store's data.
+ */
 import { type LoadName, loadOf } from '../../run/plan/load.ts';
 import type { Test } from '../../run/plan/plan.ts';
 import { isUnfoundedRead } from '../../run/facts/anomalies.ts';
@@ -9,12 +12,18 @@ import { coarsePasses, finePasses, finalPasses, type PassPlan } from './passes.t
 import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
 
 interface LoadShrinking {
-  /** Whether the calls and faults form one sequence, which can be repeated without its times, and so on real nodes. */
+  /**
+   * Whether a run can be repeated from the order of its calls and faults alone, without their exact times. Such a run can
+   * also be shrunk on real nodes.
+   */
   readonly isSequence: boolean;
   passes(test: Test): PassPlan;
   /** Returns the fewest nodes to which shrinking may reduce a store. */
   minNodes(test: Test): number;
-  /** Whether a smaller run that shows `anomaly` counts as the failure that showed `original`. */
+  /**
+   * Whether a smaller run with `anomaly` still shows the same failure as the original run, whose anomaly was `original`.
+   * An anomaly is a name such as `stale read`.
+   */
   allowsAnomaly(anomaly: string | undefined, original: string | undefined): boolean;
 }
 
@@ -25,9 +34,10 @@ const continuous: LoadShrinking = {
     fine: finePasses,
     final: finalPasses,
   }),
-  // A store's claims do not cover a smaller cluster.
+  // A store's guarantees are declared for the original cluster size, so a failure with fewer nodes may not be a bug.
   minNodes: ({ plan }) => plan.nodes.length,
-  // Without the write whose value an operation observed, the run fails in a way that the original did not.
+  // Removing a write can leave a read of a value that was never written. That is a different failure, unless the original
+  // run had it too.
   allowsAnomaly: (anomaly, original) => isUnfoundedRead(original) || !isUnfoundedRead(anomaly),
 };
 
@@ -37,10 +47,11 @@ const rounds: LoadShrinking = {
     test.system.kind === 'store' && test.system.commands !== undefined
       ? commandPasses(test.system.commands.syntax)
       : continuous.passes(test),
-  // The rules of a quiet point hold for any size, but a store that defines its size may not start with another.
+  // The checks of the dumps hold for any number of nodes. But a store whose definition fixes its node count or its
+  // members may not start with fewer.
   minNodes: ({ system, plan }) =>
     system.nodeCount === undefined && membersOf(system).length === 0 ? 1 : plan.nodes.length,
-  // Arbitrary commands often reach several bugs in one run, and a smaller run must not drift to another.
+  // Random commands often hit several bugs in one run. Require the same anomaly, so that shrinking stays with one bug.
   allowsAnomaly: (anomaly, original) => anomaly === original,
 };
 

@@ -25,7 +25,10 @@ import { type Parts, removeChunks, removeEach, lazily, tryEach } from './delta-d
 
 export type Pass = (search: Search) => Promise<void>;
 
-/** The passes of one kind of run. `coarse` runs once, `fine` while it has an effect, and `final` only tidies up. */
+/**
+ * The shrinking passes for one kind of run. The `coarse` passes run once. The `fine` passes repeat until the run stops
+ * getting smaller. The `final` passes only make the result easier to read.
+ */
 export type PassPlan = Readonly<Record<'coarse' | 'fine' | 'final', readonly Pass[]>>;
 
 export const faults: Parts<InjectAction> = { list: ({ script }) => faultsIn(script), remove: removeFaults };
@@ -84,15 +87,15 @@ export async function trimStart(search: Search): Promise<void> {
       at > start + pace / 2 && (at - start > minSaving * script.end.at || faultsIn(script).some((one) => one.at < at)),
   );
   function* candidates(): Iterable<Candidate> {
-    const rounds = isSlow ? 3 : 6;
+    const attempts = isSlow ? 3 : 6;
     // Go along the diagonals, so that short candidates get more tries before the first long one.
-    for (let diagonal = 0; diagonal < cuts.length + rounds; diagonal++)
-      for (let round = 0; round < rounds; round++) {
-        const to = cuts[diagonal - round];
+    for (let diagonal = 0; diagonal < cuts.length + attempts; diagonal++)
+      for (let attempt = 0; attempt < attempts; attempt++) {
+        const to = cuts[diagonal - attempt];
         if (to === undefined) continue;
-        const rest = skipTo(search, start, Math.round(start + (0.2 + 0.137 * round) * pace), to);
+        const rest = skipTo(search, start, Math.round(start + (0.2 + 0.137 * attempt) * pace), to);
         yield rest;
-        if (round === 0 && !isSlow && elections.length === 0)
+        if (attempt === 0 && !isSlow && elections.length === 0)
           for (const order of reorderings(best.nodes.length)) yield permuteNodes(rest, order, start);
       }
   }

@@ -1,4 +1,7 @@
-/** The environments in which the commands of a failed run can be tried, the cheapest first. */
+/**
+ * The environments in which shrinking can rerun the commands of a failed run. From the cheapest to the most expensive,
+ * they are isolated local processes, the simulation, and the real nodes of the original run.
+ */
 import { traitsOf } from '../../core/environment-traits.ts';
 import { type Fault, isMessageFault, isThreadStall } from '../../environments/faults.ts';
 import type { Environment } from '../../environments/environment.ts';
@@ -18,18 +21,18 @@ import { IsolatedWorker } from '../seeds/isolated-worker.ts';
 import type { ShrinkSettings } from './saved-result.ts';
 
 export interface Place {
-  /** Completes the sentence "The commands run ...". */
+  /** Names the environment in messages, such as `in simulation`. It completes the sentence "The commands run ...". */
   readonly label: string;
   /** The plan of the original run, moved to this environment. */
   readonly plan: RunPlan;
-  /** The original steps, without the faults that are not tried here. */
+  /** The commands and faults of the original run, without the faults that are not tried in this environment. */
   readonly original: Candidate;
-  /** How often to try the whole script before giving up. */
+  /** How many times to run the unshrunk script here before concluding that its failure does not recur. */
   readonly maxAttempts: number;
   readonly createRunner: (abandon: AbortSignal) => RunTrial;
 }
 
-/** An abandoned trial counts as one that did not fail. */
+/** Wraps `run` so that a trial that `abandon` cuts off is reported as not failing. */
 const unlessAbandoned =
   (run: RunTrial, abandon: AbortSignal): RunTrial =>
   async (request) =>
@@ -40,7 +43,10 @@ const toKill = (action: InjectAction): InjectAction =>
     ? { ...action, nemesis: 'kill', fault: { kind: 'kill', nodes: action.fault.nodes } }
     : action;
 
-/** Turns each power loss into a kill, because many failures need only the restart. Then removes the faults that `keeps` rejects. */
+/**
+ * Turns each power loss into a kill, because many failures need only the restart. Then removes every fault for which
+ * `keeps` returns false.
+ */
 function restrictFaults(original: Candidate, keeps: (fault: Fault) => boolean): Candidate {
   const killed = replaceActions(original, (action) => [action.type === 'inject' ? toKill(action) : action]);
   return removeFaults(
@@ -56,10 +62,13 @@ const needsOnlySignals = (fault: Fault): boolean =>
   ['kill', 'pause', 'admin', 'membership', 'corrupt'].includes(fault.kind) && !isThreadStall(fault);
 
 export class Places implements AsyncDisposable {
-  /** Null if this machine lacks the supervisor or user namespaces, which the simulation needs too. */
+  /**
+   * Local processes in Linux namespaces. Null if this machine cannot run harness's process supervisor or create user
+   * namespaces. The simulation needs both too.
+   */
   readonly isolated: Place | null;
   readonly simulated: Place | null;
-  /** Where the failure was found. Null if that is the simulation. */
+  /** The real nodes on which the failure was found, such as containers. Null if it was found in simulation. */
   readonly real: Place | null;
   readonly #settings: ShrinkSettings;
   readonly #runner = new IsolatedWorker();
@@ -70,7 +79,8 @@ export class Places implements AsyncDisposable {
     const { plan, pool, failure, catalogue } = settings;
     const isReal = !traitsOf(plan.environment).isDeterministic;
     const hasNamespaces = findLimitation('store') === null;
-    // Only the simulation notices an endless loop or allocation, and stops it before it harms the machine.
+    // Do not rerun an endless loop or allocation on isolated processes. Only the simulation detects one, and stops it
+    // before it harms the machine.
     const isRunaway = isLoop(failure);
     this.#settings = settings;
     this.#signal = signal;
@@ -85,7 +95,9 @@ export class Places implements AsyncDisposable {
     const simulated: Place = {
       label: 'in simulation',
       plan: { ...plan, environment: 'sim', environmentReason },
-      // If a simulated failure needs a disk, stall or message fault, its script with exact times is shrunk instead.
+      // For a run that was simulated, drop the faults that need exact timing: disk faults, thread stalls and message
+      // faults. If the failure needs one, it does not recur here, and shrink-run.ts shrinks the script with exact times
+      // instead.
       original: isReal ? original : restrictFaults(original, (fault) => !needsExactTimes(fault)),
       maxAttempts: 1,
       createRunner: (abandon) => pool.trialRunners(abandon)[0] as RunTrial,
@@ -106,7 +118,10 @@ export class Places implements AsyncDisposable {
     this.real = isReal ? real : null;
   }
 
-  /** Opens the environment of the original run, once. It must support the faults of `steps`. */
+  /**
+   * Opens the real environment of the original run on the first call, and reuses it afterward. The environment must
+   * support the faults in `steps`.
+   */
   async openReal(steps: Candidate): Promise<Environment> {
     const { plan, catalogue, pull, observer } = this.#settings;
     const opened = { plan: withOwnNemeses(scriptedPlan(plan, steps)), catalogue };

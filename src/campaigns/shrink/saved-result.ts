@@ -1,4 +1,7 @@
-/** The outcomes of shrinking with scripts, and the run that saves the smallest script with its reports. */
+/**
+ * The settings and possible results of shrinking a script, and the final run that saves the smallest script with its
+ * reports.
+ */
 import type { HistoryEvent } from 'knossos-ts';
 import { formatRunSize } from '../../../reports/shrinkage.ts';
 import { Interruption } from '../../core/errors.ts';
@@ -23,7 +26,10 @@ export interface ShrinkSettings extends SessionSettings {
   readonly from: string | null;
   /** The report of the original run, if it has one. */
   readonly original?: Pick<RunReport, 'trace' | 'counts'> | null;
-  /** The original run, if its commands may be shrunk as a sequence. */
+  /**
+   * The report and history of the original run. Set only if its commands can be rerun in order without their exact times,
+   * as those of the workload `commands` can.
+   */
   readonly recorded?: { readonly report: RunReport; readonly history: readonly HistoryEvent[] } | undefined;
   readonly pool: Pick<SeedPool, 'trialRunners'>;
   /** The value of `--pull`, for a run in containers. */
@@ -34,8 +40,8 @@ export type ShrinkRunResult =
   /** Shrinking succeeded. The reports of the shrunk run have not been written yet. */
   | { readonly kind: 'shrunk'; readonly run: FinishedRun }
   /**
-   * An interruption, the time limit or `error` prevented the rerun of the shrunk run. The folder contains only the
-   * script.
+   * A smaller script was found, but an interruption, the time limit or `error` prevented its final run. The folder
+   * contains the script and no reports.
    */
   | {
       readonly kind: 'script';
@@ -50,12 +56,15 @@ export type ShrinkRunResult =
    * sentences.
    */
   | { readonly kind: 'unrepeatable'; readonly reason: string }
-  /** The time limit or an interruption ended shrinking before it had a result that repeats. */
+  /** The time limit or an interruption ended shrinking before any result had been shown to fail again. */
   | { readonly kind: 'unfinished' };
 
 export const unconfirmed = 'Its failure has not been confirmed with the full waiting times.';
 
-/** Runs a shrunk plan in a new folder. If that run is cut short, the folder keeps the script. */
+/**
+ * Runs the shrunk plan, and saves it with its results in a new folder. If the run is cut short, the folder has only the
+ * script, and the result has the kind `script`.
+ */
 export async function runShrunk(
   settings: ShrinkSettings,
   session: ShrinkSession,
@@ -86,7 +95,10 @@ export async function runShrunk(
   }
 }
 
-/** Describes a result of the kind `script`. */
+/**
+ * Returns the message for a shrunk script that was saved without a report, with the commands that replay it or shrink it
+ * further.
+ */
 export const describeScript = ({ folder, size, error }: ShrinkRunResult & { kind: 'script' }, store: string): string =>
   `The smallest failing run so far${size === undefined ? '' : ` (${formatRunSize(size)})`} was saved without a report.${error === null ? '' : ` ${error}`}
   To write one: ${formatRunCommand('replay', folder.path, { store })}

@@ -63,7 +63,7 @@ function listExcerpts(failed: FailedTrial): readonly (readonly PlayedScenario[])
     for (let length = 1; length <= Math.min(last + 1, limits.scenarios, failed.scenarios.length - 1); length++) {
       const excerpt = all.slice(last + 1 - length, last + 1);
       const weight = length * (Math.abs(last - suspect) + 1);
-      for (let round = 1; round <= limits.seeds; round++) tries.push({ excerpt, rank: round * weight });
+      for (let attempt = 1; attempt <= limits.seeds; attempt++) tries.push({ excerpt, rank: attempt * weight });
     }
   return tries.toSorted((one, other) => one.rank - other.rank).map(({ excerpt }) => excerpt);
 }

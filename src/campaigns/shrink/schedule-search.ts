@@ -96,8 +96,8 @@ async function reproduce<Run>(
     if (previous === undefined || isSmaller(previous, whole)) candidates.push(whole);
   }
   while (candidates.length > 0) {
-    const round = candidates;
-    for (const schedule of round) {
+    const batch = candidates;
+    for (const schedule of batch) {
       const trial = await runTrial(schedule, { kind: 'reproduce' });
       if (trial.kind === 'recurred') return { ...trial, schedule };
       if (trial.kind === 'skipped') candidates = candidates.filter((other) => other !== schedule);
@@ -138,11 +138,11 @@ async function reduce<Run>(
     return { schedule, run, recurrence, faults, isFinished };
   };
   const shorter = shortenIdleTime(cutAfter(schedule, failedAt));
-  for (let round = 0; ; round++) {
+  for (let iteration = 0; ; iteration++) {
     const open = suspects.filter((fault) => !isNeeded(fault));
-    const removals = [...(round === 0 ? groupsOf(suspects) : []), ...open.map((fault) => [fault])];
+    const removals = [...(iteration === 0 ? groupsOf(suspects) : []), ...open.map((fault) => [fault])];
     const steps = removals.map((faults): Step => [withoutFaults(schedule, faults), { kind: 'remove', faults }]);
-    if (round < maxShortenings && isSmaller(shorter, schedule)) steps.unshift([shorter, { kind: 'shorten' }]);
+    if (iteration < maxShortenings && isSmaller(shorter, schedule)) steps.unshift([shorter, { kind: 'shorten' }]);
     if (steps.length === 0) return conclude(true);
     if (open.length > 0) steps.push([schedule, { kind: 'repeat' }]);
     for (const [candidate, purpose] of steps) {
@@ -169,7 +169,7 @@ function groupsOf(faults: readonly ScriptedFault[]): readonly (readonly Scripted
   return groups;
 }
 
-/** Stricter than the usual 0.05, because the test is repeated after every round of runs. */
+/** Stricter than the usual 0.05, because the test is repeated after each iteration, which tries every removal once. */
 const significanceLevel = 0.02;
 
 /**

@@ -1,6 +1,7 @@
 /**
- * Shrinks a sequential script in one environment. The rules of the workload `commands` hold for any subsequence of a run,
- * so commands, quiet points, faults and pauses can all be removed independently.
+ * Shrinks a sequential script, in which each step starts when the previous one has completed. The steps are commands,
+ * dumps of the store's data, faults and pauses. Each can be removed independently, because the checks of the workload
+ * `commands` hold for any subsequence of a run. All trials of one search run in the same environment.
  */
 import { traitsOf } from '../../core/environment-traits.ts';
 import { UsageError } from '../../core/errors.ts';
@@ -19,17 +20,17 @@ import { faults } from './passes.ts';
 import { type Budget, Search, Trials, candidatePlan, withoutRepeats } from './search.ts';
 
 export interface SequenceProblem {
-  /** The plan of the trials, apart from their nodes and scripts. */
+  /** The plan that all trials share. Each trial replaces its nodes and its script. */
   readonly plan: RunPlan;
   readonly original: Candidate;
   readonly failure: Failure;
-  /** The object in which the dumps differed. */
+  /** The object, such as a Redis key, whose data differed between two dumps of the store. */
   readonly object: string | undefined;
   /** The command during which the store failed, if there is one. */
   readonly lastCommand: Json | undefined;
   readonly syntax: CommandSyntax;
   readonly minNodes: number;
-  /** How often to try the whole script before giving up. */
+  /** How many times to run the unshrunk script before concluding that its failure does not recur. */
   readonly maxAttempts: number;
   readonly runner: RunTrial;
   readonly budget: Budget;
@@ -39,7 +40,7 @@ export interface SequenceProblem {
 export interface ShrunkSequence {
   readonly candidate: Candidate;
   readonly size: RunSize;
-  /** Whether the failure disappeared without each single command, fault and node. */
+  /** Whether the result is minimal: removing any one command, fault or node made the failure disappear. */
   readonly isComplete: boolean;
 }
 
@@ -53,7 +54,10 @@ export const measureSequence = (candidate: Candidate, duration: number): RunSize
   seconds: inSeconds(nanoseconds(Math.round(duration))),
 });
 
-/** A pause is represented by the action that follows it. */
+/**
+ * Lists and removes the pauses between the script's actions. A pause has no object of its own, so the action that follows
+ * it stands for it.
+ */
 const pauses = {
   list: ({ script: { actions } }: Candidate) => actions.filter(({ at }, index) => at > (actions[index - 1]?.at ?? 0)),
   remove(candidate: Candidate, parts: readonly Action[]): Candidate {
@@ -67,13 +71,19 @@ const pauses = {
   },
 };
 
-/** The last quiet point shows the failure, or gives a crash time to show. */
+/**
+ * The dumps of the store's data that shrinking may remove: all but the first one and one that ends the script. That last
+ * dump detects the wrong data, or gives a crash the time to be noticed.
+ */
 const innerDumps: typeof laterDumps = {
   ...laterDumps,
   list: (candidate) => laterDumps.list(candidate).filter((one) => one !== candidate.script.actions.at(-1)),
 };
 
-/** Most failures need only the last two quiet points, and the faults between them. */
+/**
+ * Removes the dumps before the last two, and the faults that precede both of those. The script's first dump and all
+ * commands stay. Most failures need only two dumps of the store's data and the faults between them.
+ */
 function keepLastRound(candidate: Candidate): Candidate {
   const { actions } = candidate.script;
   const dumps = laterDumps.list(candidate);
@@ -84,10 +94,16 @@ function keepLastRound(candidate: Candidate): Candidate {
 
 const listWords = (command: Json): readonly string[] => JSON.stringify(command).match(/[a-z_]\w*/gi) ?? [];
 
-/** A word that more than this fraction of the commands have is probably a keyword, and not the name of an object. */
+/**
+ * A word that occurs in more than this fraction of the commands is probably a keyword, such as `SELECT`, rather than the
+ * name of a key or a table.
+ */
 const maxNameFrequency = 0.25;
 
-/** Lists the commands that share no rare word with `last`, and so probably work on other objects. */
+/**
+ * Lists the commands that probably work on other keys or tables than the command `last`, because they share no rare word
+ * with it.
+ */
 function listUnlike(candidate: Candidate, last: Json): readonly CallAction[] {
   const all = commands.list(candidate).map((call) => ({ call, words: new Set(listWords(call.value)) }));
   const isRare = (word: string): boolean =>
@@ -96,7 +112,10 @@ function listUnlike(candidate: Candidate, last: Json): readonly CallAction[] {
   return names.size === 0 ? [] : all.filter(({ words }) => words.isDisjointFrom(names)).map(({ call }) => call);
 }
 
-/** Lists the scripts with which the search may start, the smallest first. */
+/**
+ * Lists the scripts to try first, from the smallest guess to the unchanged original. The guesses drop the pauses, then
+ * also the early dumps and faults, and then also the commands that seem unrelated to the failure.
+ */
 function listStarts({ original, object, lastCommand }: SequenceProblem): readonly Candidate[] {
   const hurried = pauses.remove(original, pauses.list(original));
   const lastRound = keepLastRound(hurried);
@@ -108,7 +127,10 @@ function listStarts({ original, object, lastCommand }: SequenceProblem): readonl
   return [...new Map([naming, lastRound, hurried, original].map((one) => [JSON.stringify(one), one])).values()];
 }
 
-/** Tries the last node first, because the first one often has a fixed role. The workload has only one client. */
+/**
+ * Tries to remove each node. The last node comes first, because the first one often has a fixed role, such as the
+ * primary. The workload `commands` must keep exactly one client.
+ */
 const removeNodes = (search: Search): Promise<void> =>
   tryEach(search, (best) =>
     best.nodes.map((_, index) => () => {
@@ -117,10 +139,16 @@ const removeNodes = (search: Search): Promise<void> =>
     }),
   );
 
-/** The last commands are removed again for at least this many trials, so a short script gets several tries for each. */
+/**
+ * The minimum number of trials that try again to remove the remaining commands, because a trial can miss the failure by
+ * chance. With two commands left, for example, each removal is retried three times.
+ */
 const minRetrials = 6;
 
-/** `retry` runs a pass whose trials are repeated even if they have passed before. */
+/**
+ * Removes faults, pauses, nodes, dumps and commands while the script still fails. `retry` runs a pass without the cache
+ * of passed trials, so that a removal that missed the failure by chance gets another try.
+ */
 async function reduce(
   search: Search,
   syntax: CommandSyntax,
@@ -155,7 +183,7 @@ const describe = ({ best, result }: Search, isComplete = false): ShrunkSequence 
 });
 
 /**
- * Returns null if the failure does not recur.
+ * Shrinks the script, and returns the smallest version that still fails. Returns null if the failure does not recur.
  * @throws UsageError if the store does not run in this environment.
  */
 export async function shrinkSequence(problem: SequenceProblem): Promise<ShrunkSequence | null> {
@@ -168,7 +196,8 @@ export async function shrinkSequence(problem: SequenceProblem): Promise<ShrunkSe
   );
   const found = await first.findFirst(requests);
   if (found === null) return null;
-  // If the whole script has passed before it failed, a single pass says little about a smaller one.
+  // If the unshrunk script needed several attempts to fail, the failure is flaky. Each smaller script then gets several
+  // attempts too, because one passing run would prove little.
   const attempts = 1 + 2 * Math.max(0, found.request.index + 1 - starts.length);
   let hasUndecided = false;
   const fresh: RunTrial = (request) =>
@@ -183,7 +212,8 @@ export async function shrinkSequence(problem: SequenceProblem): Promise<ShrunkSe
     });
   const [cached] = withoutRepeats([fresh]) as [RunTrial];
   let runner = cached;
-  // On real time, a trial can miss by chance, and would then leave a command that the failure does not need.
+  // Outside the simulation, a trial can miss the failure by chance, which would keep a command that is not needed. A
+  // retry therefore bypasses the cache of passed trials.
   const retry = async (pass: () => Promise<void>): Promise<void> => {
     runner = traitsOf(plan.environment).isDeterministic ? cached : fresh;
     await pass();
@@ -201,7 +231,7 @@ export async function shrinkSequence(problem: SequenceProblem): Promise<ShrunkSe
   return describe(search, !trials.isOver && !hasUndecided);
 }
 
-/** Repeats a trial until it fails. */
+/** Wraps `runner` so that it runs each trial up to `attempts` times, and stops at the first run that fails. */
 const repeating =
   (runner: RunTrial, attempts: number): RunTrial =>
   async (request) => {

@@ -1,7 +1,8 @@
 /**
- * Shrinks a failure of the workload `commands`, wherever it was found. The commands and faults come from the history, and
- * are tried as a sequential script in the cheapest environment in which the failure recurs. Those trials only suggest a
- * result. It counts once a saved run with the full waiting times has shown the failure, in simulation if possible.
+ * Shrinks a failure of the workload `commands`, whether it was found in simulation or on real nodes. The commands and
+ * faults are read from the history, and rerun one after another in the cheapest environment in which the failure recurs.
+ * Those trials use short timeouts, so their result may be a false positive. It is accepted only once a saved run with the
+ * full timeouts has failed in the same way, in simulation if possible.
  */
 import { operationsIn } from 'knossos-ts';
 import { UsageError, messageOf } from '../../core/errors.ts';
@@ -31,12 +32,18 @@ import type { ShrinkSession } from './shrink-session.ts';
 
 type Settings = ShrinkSettings & { readonly recorded: NonNullable<ShrinkSettings['recorded']> };
 
-/** A failure may need a certain leader, so a result from real nodes gets this many seeds to recur in simulation. */
+/**
+ * The number of seeds with which a script that was shrunk outside the simulation is tried in it. One seed may not be
+ * enough, because the failure may need a certain node to be the leader.
+ */
 const simulatedSeeds = 3;
-/** The rate of a script on real nodes is measured until either count is reached. */
+/** To measure how often a script fails on real nodes, it is run 20 times, or until it has failed 5 times. */
 const rateSample: FailureRate = { runs: 20, failures: 5 };
 
-/** Returns null if no sequence of the commands shows the failure. */
+/**
+ * Shrinks the commands and faults of the recorded run. Returns null if rerunning them in order, without their exact
+ * times, does not reproduce the failure.
+ */
 export async function shrinkCommands(settings: Settings, session: ShrinkSession): Promise<ShrinkRunResult | null> {
   const { plan, failure, recorded } = settings;
   if (recorded.report.commandTally?.needsTiming === true) return null;
@@ -53,7 +60,7 @@ class CommandShrinker {
   readonly #places: Places;
   readonly #original: Candidate;
   readonly #violation: string | undefined;
-  /** The places in which the store does not run. */
+  /** The environments in which the store could not be run. They are not tried again. */
   readonly #unusable = new Set<Place>();
   #waits: Waits;
 
@@ -72,7 +79,8 @@ class CommandShrinker {
     for (const place of [isolated, simulated, real].filter((one) => one !== null)) {
       const result = await this.#shrinkIn(place);
       if (typeof result === 'object') return result;
-      // The brief waits may have misled the search.
+      // The shrunk script did not fail with the full timeouts, so the trials' short ones may have caused a false
+      // positive. Use longer timeouts from now on.
       if (result === 'unconfirmed' && place !== real) this.#waits = patient;
     }
     if (real === null || this.#waits === patient) return null;
@@ -89,14 +97,17 @@ class CommandShrinker {
     const seeds = place === simulated ? 1 : simulatedSeeds;
     const inSimulation =
       simulated && (await this.#tolerate(simulated, () => this.#confirmInSimulation(simulated, found, seeds)));
-    // Unless the simulation has shown the failure, the script stays in the environment in which it was found.
+    // A failure from real nodes is confirmed on those nodes, unless the simulation has reproduced it.
     const isSimulated = inSimulation?.kind === 'shrunk' || (inSimulation !== null && place === simulated);
     const result = real === null || isSimulated ? inSimulation : await this.#confirmOnRealNodes(real, found);
     if (result === null) this.#session.discard();
     return result ?? 'unconfirmed';
   }
 
-  /** Returns null if the store does not run in that place. Where the failure was found, it must. */
+  /**
+   * Runs `work`. If the store cannot run in the environment `place`, tells the user and returns null. In the environment
+   * in which the failure was found, the store is known to run, so an error there is rethrown.
+   */
   async #tolerate<Result>(place: Place, work: () => Promise<Result | null>): Promise<Result | null> {
     if (this.#unusable.has(place)) return null;
     try {
@@ -133,7 +144,8 @@ class CommandShrinker {
       syntax: ((test.system as StoreSystem).commands as NonNullable<StoreSystem['commands']>).syntax,
       minNodes: shrinkingOf(test).minNodes(test),
     };
-    // A script that is saved before its confirmation must name an environment that `replay` can open.
+    // The smallest script so far is saved during the search. `replay` cannot open isolated processes, so such a script
+    // names the environment of the original run instead.
     const home = place === this.#places.isolated ? ((this.#places.real ?? this.#places.simulated) as Place) : place;
     const { warning } = await this.#session.search(
       `Repeating the commands ${place.label}`,
@@ -195,7 +207,7 @@ class CommandShrinker {
         ? { kind: 'unfinished' }
         : { kind: 'script', folder, size: found.size, error: unconfirmed };
     if (rate.failures === 0) return null;
-    // A script that sometimes passes may have lost a step only by chance.
+    // If the script fails only sometimes, a removal may have passed by chance, so the script is not known to be minimal.
     const isComplete = found.isComplete && rate.failures === rate.runs;
     const plan = this.#toPlan(place, { ...found, isComplete }, { rate });
     const environment = await this.#places.openReal(this.#original);
@@ -223,7 +235,10 @@ class CommandShrinker {
   }
 }
 
-/** Returns the command that broke a rule, or that a crash left without a reply. */
+/**
+ * Returns the command at which the store failed: the last one before the violation, or the one that got no reply because
+ * the store crashed.
+ */
 function findLastCommand({ report, history }: Settings['recorded'], failure: Failure): Json | undefined {
   const until = findFailureEnd(report, failure);
   const last = operationsIn(history).findLast(({ f, type, invokedAt }) =>
@@ -232,7 +247,10 @@ function findLastCommand({ report, history }: Settings['recorded'], failure: Fai
   return last?.f === runCommand ? (last.input as Json) : undefined;
 }
 
-/** Adds the hash of the run's steps to its saved script, so that a replay can tell whether it takes the same steps. */
+/**
+ * Adds the hash of the simulation's steps to the run's saved script, so that a later replay can detect whether it took
+ * the same steps.
+ */
 function saveTrace(plan: RunPlan, finished: FinishedRun): FinishedRun {
   const { folder, report } = finished;
   const { startedAt, versions, trace } = report;

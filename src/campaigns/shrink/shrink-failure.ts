@@ -38,11 +38,13 @@ export async function shrinkFailure(
 ): Promise<ShrunkFailure | null> {
   const { catalogue, store, observer, keepData } = setup;
   const failure = findFailure(report);
-  // The script of a shared boot has the same history as that boot, but not the same trace.
+  // A shared boot of a network sweep is saved as a script. The script's run has the same history as the boot but another
+  // trace hash, so the hashes of scripts are not compared.
   const isRepeated = scriptIn(settings.plan) !== undefined || isRepeatedBy(result, report);
   const isRepeatable = isRepeated && result.isNondeterministic !== true;
   if (signal.aborted || failure === null || folder === null) return null;
-  // A case fails because of its fault at one call, which needs the exact times of the simulation.
+  // `result.place` is set for a case of a sweep. Its fault must hit one particular disk call or message, so it needs the
+  // simulation's exact times, and cannot be shrunk as a plain sequence of commands.
   const isSequence = result.place === undefined && shrinkingOf(resolve(settings.plan, catalogue)).isSequence;
   if (!isRepeatable && !isSequence) return null;
   const recorded = isSequence ? { report, history } : undefined;

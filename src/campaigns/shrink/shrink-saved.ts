@@ -1,4 +1,7 @@
-/** `shrink` for whatever can become a script: a simulated run, a script file, or any run of the workload `commands`. */
+/**
+ * Implements `harness shrink` for the runs that can be turned into an editable script: simulated runs, script files, and
+ * runs of the workload `commands` in any environment.
+ */
 import { availableParallelism } from 'node:os';
 import { traitsOf } from '../../core/environment-traits.ts';
 import { formatDuration } from '../../core/time-format.ts';
@@ -24,7 +27,10 @@ import { type ShrinkSettings, describeScript } from './saved-result.ts';
 import { type ShrinkResult, giveUp } from './shrink-result.ts';
 import { shrinkRun } from './shrink-run.ts';
 
-/** `known` is the failure in the run's results, or null if it has no results. */
+/**
+ * Shrinks a saved run or a script file. `known` is the failure that its saved results show. If it is null, there are no
+ * results, and the run is first repeated to find its failure.
+ */
 export async function shrinkSavedRun(
   saved: SavedRun,
   known: Failure | null,

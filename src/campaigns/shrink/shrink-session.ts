@@ -1,4 +1,7 @@
-/** What all ways of shrinking one failure share: the time limit, the progress line, and the saved script of the smallest run. */
+/**
+ * The state of shrinking one failure: the time limit, the progress line, and the saved script of the smallest run so far.
+ * Shrinking may take several searches, for example one for each environment, and they all share this state.
+ */
 import { messageOf } from '../../core/errors.ts';
 import type { RunSize } from '../../report/shrinkage.ts';
 import { resolve } from '../../run/plan/expand.ts';
@@ -14,17 +17,20 @@ import type { RunTrial } from '../trials/trial.ts';
 import type { Budget } from './search.ts';
 
 export interface SessionSettings extends Pick<Setup, 'catalogue' | 'store' | 'keepData' | 'observer'> {
-  /** The command whose budget of work applies, or else a time limit in seconds. */
+  /**
+   * How much shrinking may spend: either a time limit in seconds, or the name of a command such as `explore`. Each
+   * command has a fixed budget of simulated work (see trials/work.ts).
+   */
   readonly budget: ShrinkingCommand | number;
 }
 
-/** What a search gets from its session. */
+/** The trial runners, the budget and the progress callbacks that `ShrinkSession.search` passes to a shrinking algorithm. */
 export interface SearchTools {
   /** One runner for each trial that may run at the same time. */
   readonly runners: readonly RunTrial[];
   /** When the budget is used up, shrinking returns the smallest run so far. */
   readonly budget: Budget;
-  /** Called with a phrase that says what shrinking does next. */
+  /** Called with the text for the progress line, such as `Removing faults and calls`. */
   readonly onStage?: ((stage: string) => void) | undefined;
   /** Called for each run that is the smallest so far, with its size and a function that returns its plan. */
   readonly onProgress?: ((size: RunSize, getPlan: () => RunPlan) => void) | undefined;
@@ -38,7 +44,10 @@ export interface SearchResult {
   readonly warning?: string;
 }
 
-/** A budget of work also ends after this many seconds per unit, in case a system's steps are unusually slow. */
+/**
+ * A unit of the shrinker's work budget takes about one CPU second. In case a system's steps are unusually slow, shrinking
+ * also stops after this many wall-clock seconds for each unit of its budget.
+ */
 const maxSecondsPerWork = 10;
 
 const tickMs = 100;
@@ -46,13 +55,13 @@ const checkpointMs = 2_000;
 /** How long running trials get to finish after an abort, and after the time limit. They are then abandoned. */
 const graceMs = { abort: 500, timeLimit: 1_500 };
 /**
- * The search stops early enough to leave time for this many runs, but reserves at most half of the time limit. The
- * first half of the reserve is for the trials that verify the result. The second half is for saving the result.
+ * The search stops early enough to leave time for this many runs, but gives up at most half of the time limit for that.
+ * Half of the reserved time is for the trials that verify the result, and the other half is for saving it.
  */
 const reservedRuns = 8;
 
 export class ShrinkSession implements Disposable {
-  /** Its simulations end soon after an interruption, or after the time limit. */
+  /** Provides simulations that are cut off soon after Ctrl-C, or after the time limit. */
   readonly grace: GracePeriod;
   /** Aborted by an interruption, or soon after the time limit. */
   readonly ended: AbortSignal;
@@ -105,7 +114,11 @@ export class ShrinkSession implements Disposable {
     this.#folder = null;
   }
 
-  /** Runs one search. `createRunners` gets a signal, which abandons the running trials. */
+  /**
+   * Calls the shrinking algorithm `shrink`, while showing its progress and saving its smallest run so far every 2 s.
+   * `stage` is the first text of the progress line. The signal that `createRunners` gets is aborted when the running
+   * trials must stop.
+   */
   async search(
     stage: string,
     createRunners: (abandon: AbortSignal) => readonly RunTrial[],
@@ -150,7 +163,8 @@ export class ShrinkSession implements Disposable {
         onStage: (next) => void (state.stage = next),
         budget: {
           work: this.#work,
-          // With a budget of work, time must not affect the search until it is up.
+          // Under a budget of work, the result must not depend on the machine's speed. The search therefore sees 0 until
+          // the time limit is reached.
           timeUsed: this.#work === Infinity ? timeUsed : () => Math.floor(timeUsed()),
           onWork: (used) => void (workUsed = Math.max(workUsed, used)),
         },

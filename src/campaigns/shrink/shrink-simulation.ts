@@ -56,10 +56,11 @@ const maxFineFaults = 16;
  */
 const limits = { scenarios: 0.5, reduce: 0.8, final: 0.9 };
 /**
- * The rounds that search for shorter runs. A round ends when the result is within its goal, after `work` units, or when
- * the fraction `limit` of the whole budget is used. The fine-grained passes then continue until `fineLimit`.
+ * The search for shorter runs has three steps. A step ends when the result has no more faults and operations than its
+ * `goal`, after `work` units, or when the fraction `limit` of the whole budget is used. The fine-grained passes then
+ * continue until `fineLimit`.
  */
-const searchRounds = [
+const searchSteps = [
   { goal: { faults: 3, operations: 10 }, work: 5, limit: 0.25, fineLimit: 0.45 },
   { goal: { faults: 3, operations: 10 }, work: 15, limit: 0.6, fineLimit: 0.6 },
   { goal: { faults: 8, operations: 25 }, work: Infinity, limit: 0.7, fineLimit: limits.reduce },
@@ -136,7 +137,7 @@ async function shrinkPlan(options: SimulationOptions): Promise<RunPlan | null> {
   const others = new OtherRuns(problem);
   // When a stall is replayed, too few calls may fail for it to count as a stall. In that case, look for the stall in
   // another run.
-  const first = replayed ?? (await others.find(Infinity, searchRounds[2].limit));
+  const first = replayed ?? (await others.find(Infinity, searchSteps[2].limit));
   if (first === null) return null;
   const size = measure(replayed?.best ?? { ...plan, script: original.failed.script });
   const before = plan.shrunk?.before ?? {
@@ -239,7 +240,7 @@ async function findSmallest(first: Search, others: OtherRuns | null, passes: Pas
     if (cost(search.best) < cost(best.best)) best = search;
   };
   await reduce(first);
-  for (const { goal, work, limit, fineLimit } of isSlow ? searchRounds.slice(-1) : searchRounds) {
+  for (const { goal, work, limit, fineLimit } of isSlow ? searchSteps.slice(-1) : searchSteps) {
     const maxWork = trials.work + work;
     while (measure(best.best).faults > goal.faults || measure(best.best).operations > goal.operations) {
       const search = (await others?.find(maxWork, limit)) ?? null;
@@ -329,8 +330,8 @@ function claimsChecker(test: Test): Problem['allows'] {
 }
 
 /**
- * Returns a predicate that accepts only candidates that keep enough of a store's nodes, and its startup time. A store's
- * claims do not cover a cluster that is still forming.
+ * Returns a predicate that rejects a candidate with fewer than `minNodes` nodes, or with an action before `readyAt`, the
+ * time at which the cluster had started. A store's guarantees do not cover a cluster that is still forming.
  */
 const keepsCluster =
   (minNodes: number, readyAt = 0): Problem['allows'] =>

@@ -11,7 +11,10 @@ import { findFailure, requireShrinkable } from '../trials/failure.ts';
 import { shrinkingOf } from './load-shrinking.ts';
 import type { ShrinkResult } from './shrink-result.ts';
 
-/** Whether the run can become a script. Otherwise shrinking removes only faults and idle time. */
+/**
+ * Whether shrinking can turn the run into a script and edit its single calls. It can for a simulated run, and for a
+ * workload such as `commands`. From any other run, it removes only faults and idle time.
+ */
 export function shrinksScript({ plan, catalogue }: Pick<SavedRun, 'plan' | 'catalogue'>): boolean {
   const workload = catalogue.workloads[plan.workload];
   return traitsOf(plan.environment).isDeterministic || (workload !== undefined && shrinkingOf({ workload }).isSequence);
