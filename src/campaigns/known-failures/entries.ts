@@ -29,7 +29,10 @@ export interface EntryFile {
   readonly symptoms: readonly FailureSymptom[];
   /** `file` is relative to the entry. The script has symptoms of its own, because shrinking can change them. */
   readonly script?: { readonly file: string; readonly symptoms: readonly FailureSymptom[] } | undefined;
-  /** Set if some of the symptoms may be aliases. See `FailureSymptom.alias`. */
+  /**
+   * Set if an earlier version of harness wrote this entry, and may have named its symptoms differently. A failure then
+   * also matches under its former symptom (`FailureSymptom.alias`).
+   */
   readonly matchesAliases?: true | undefined;
 }
 

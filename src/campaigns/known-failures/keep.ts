@@ -72,7 +72,8 @@ export function planEntry(folder: string, found: SavedSymptoms, options: KeepOpt
     tested: appliesTo({ tested }, found.tested) ? tested : [...tested, found.tested],
     symptoms: distinctSymptoms([...(known?.symptoms ?? []), ...found.symptoms]),
     script: open?.script,
-    // Keep the flag unless this run has shown every recorded symptom in today's wording.
+    // The entry may still have symptoms as an earlier version of harness named them. Stop matching those former names
+    // only if this run has shown every symptom of the entry under its current name.
     ...(known?.matchesAliases && !areAllAmong(recorded, found.symptoms) && { matchesAliases: true }),
   };
 }

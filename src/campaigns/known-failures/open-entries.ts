@@ -181,7 +181,8 @@ async function confirm(
   using _ = waitingFor(`the replay of ${entry.name}`, 'run');
   // Replay with the command's definition, unless it is for another system or for Kubernetes, which is not simulated.
   const isSame = saved.system === plan.system && plan.source?.kubernetes === undefined;
-  // Only the user of this command can say whether the data behind its definition may be destroyed.
+  // `disposable` allows the workload to destroy the store's data. Take it from the current command, never from the saved
+  // script, because only the current user knows whether that data matters.
   const disposable = plan.workloadOptions['disposable'] === true;
   const workloadOptions = { ...saved.workloadOptions, ...('disposable' in saved.workloadOptions && { disposable }) };
   const replayed = isSame ? { ...saved, source: plan.source, bug: plan.bug, workloadOptions } : saved;

@@ -1,4 +1,7 @@
-/** Describes what a command tests in terms that hold in any checkout, and decides whether an entry applies to it. */
+/**
+ * Decides whether a known failure applies to a command: both must test the same system, workload and options. Paths in
+ * the options are normalized, so that a committed entry also matches in another checkout.
+ */
 import { existsSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { dirname, join, relative, sep } from 'node:path';
@@ -8,7 +11,10 @@ import type { Tested } from '../known-verdict.ts';
 
 const absoluteFolder = /(?<==)\/.*\/(?=.)/;
 
-/** `set` lists the options that differ from their defaults. The result omits secrets, so that an entry can be committed. */
+/**
+ * Describes what a run has tested, as the entry of a known failure stores it. `set` lists the options that differ from
+ * their defaults, as in `a=1, b=2`. The result omits secrets, so that the entry can be committed.
+ */
 export function toTested({ system, workload }: Omit<Tested, 'options'>, set: string): Tested {
   const settings = set.split(', ').filter((one) => !one.endsWith(`=${secretReference(one.split('=', 1).join())}`));
   const folders = settings.flatMap((setting) => {
@@ -23,7 +29,10 @@ export function toTested({ system, workload }: Omit<Tested, 'options'>, set: str
   };
 }
 
-/** Returns the folder of the file that a setting names, unless it is a relative path that includes its folder. */
+/**
+ * If a setting's value is a file, returns the file's folder, relative to the working directory or to `~` where possible.
+ * Returns undefined for a relative path such as `bin/server`, which is already the same in every checkout.
+ */
 function findFolder(setting: string): string | undefined {
   const value = setting.replace(/^[^=]*=/, '');
   const [folder] = absoluteFolder.exec(setting) ?? [];

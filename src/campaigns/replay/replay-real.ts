@@ -40,7 +40,10 @@ export type RealReplayEvent =
       readonly type: 'planned';
       readonly schedule: RecordedSchedule;
       readonly failure: Failure | null;
-      /** Whether the faults are drawn from the seed again, instead of following the schedule. */
+      /**
+       * Whether the replay picks its faults from the original seed again, instead of injecting them at the recorded
+       * times.
+       */
       readonly repeatsSeed: boolean;
     }
   /** `number` counts from 1. */
@@ -55,7 +58,8 @@ export interface RealReplay {
 
 function planFaults(saved: SavedRun, failure: Failure | null, observer: Observer<RealReplayEvent>): RunPlan {
   const schedule = readFaultSchedule(saved);
-  // If the workload asked for each fault, their times mean nothing in another run, but the seed draws them again.
+  // A workload such as `commands` triggers each fault itself, between its commands. The recorded times would not fit
+  // another run, so repeat the seed instead, which picks the same faults.
   const repeatsSeed = !hasFixedFaults(saved.plan) && loadOf(resolve(saved.plan, saved.catalogue)).asksForFaults;
   observer.emit({ type: 'planned', schedule, failure, repeatsSeed });
   return repeatsSeed ? saved.plan : withSchedule(saved.plan, schedule, scheduleFile(saved));
@@ -76,7 +80,10 @@ export async function replayRealScript(
   return shown;
 }
 
-/** Repeats a script until it fails, or has passed often enough. Only the last run stays in the results folder. */
+/**
+ * Runs a script on real nodes until it fails, or until it has passed so often that its failure is unlikely to remain.
+ * Only the last run stays in the results folder.
+ */
 export async function repeatRealScript(
   saved: SavedRun,
   options: { readonly pull?: string | undefined },

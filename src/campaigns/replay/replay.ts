@@ -36,7 +36,10 @@ export type ReplayEvent =
 
 export type ReplayResult = { readonly kind: 'run'; readonly run: FinishedRun } | RealReplay;
 
-/** Whether the result of a replay is one run. Otherwise it counts how many runs on real nodes have failed. */
+/**
+ * Whether `replay` reports a single run: it does for a simulation, and for a script without `--repeat`. Otherwise it
+ * reports in how many runs on real nodes the failure recurred.
+ */
 export const hasOneResult = (plan: RunPlan, repeat: number): boolean =>
   traitsOf(plan.environment).isDeterministic || (scriptIn(plan) !== undefined && repeat === 1);
 

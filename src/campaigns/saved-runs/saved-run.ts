@@ -40,7 +40,10 @@ export interface SavedRun extends StoredPlan {
   readonly reports: readonly Reporter[];
   /** The results folder for new runs. */
   readonly store: string;
-  /** When new runs keep their nodes' data files. */
+  /**
+   * The value of `--keep-data` for the new runs: whether their nodes' data files are kept always, never or after a
+   * failure.
+   */
   readonly keepData?: ReplayOptions['keepData'];
 }
 
