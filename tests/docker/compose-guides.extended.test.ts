@@ -35,7 +35,7 @@ it.each([
 
 it('the slow store of the guide gets a run that is long enough for several failovers', async () => {
   using project = await copyExample('etcd');
-  const page = readPage('reference/timing.md');
+  const page = readPage('reference/store-reference.md');
   writeFileSync(project.path('slow.yaml'), /```yaml\n(.*?)```/s.exec(page)?.[1] ?? '');
   expect(await project.harness(...findCommand(page, 'slow.yaml'), ...simulated)).toMatchObject({ code: 0 });
   const { timing, durations } = JSON.parse(
