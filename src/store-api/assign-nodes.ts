@@ -26,7 +26,10 @@ export interface Selection extends Pick<StoreDefinition, 'roles' | 'ports'> {
   readonly listed: readonly string[];
   /** The names of the members that are not started. */
   readonly skipped: readonly string[];
-  /** If set, these rules decide what the rest leaves open, in place of discovery. */
+  /**
+   * Name-based rules that choose the nodes and ports that the user has not specified, instead of discovery. Set only for
+   * a plan that an earlier release saved without its nodes.
+   */
   readonly guesses?: NodeGuesses | undefined;
 }
 

@@ -58,7 +58,7 @@ export class CommandClient implements ClientMachine {
     this.#routing.step(now, this.#withServers(input), { ...effects, complete });
   }
 
-  /** The node that runs a race spreads its sessions over the nodes that serve clients. */
+  /** Adds the list of client-facing nodes to the request for a race, so that its sessions can connect to several nodes. */
   #withServers(input: ClientInput): ClientInput {
     if (input.kind !== 'invoke' || !isRaceCommand(input.call.value)) return input;
     const value: RaceRequest = { ...input.call.value, servers: this.#servers };
@@ -94,7 +94,10 @@ function mayHaveChanged(outcome: Outcome): boolean {
   return !keepsDump((outcome.value as CommandReply).result);
 }
 
-/** @throws UsageError if the command has locked the client out. */
+/**
+ * Converts a reply to an outcome, and keeps the result of the hook `inspect` out of the history.
+ * @throws UsageError if the store no longer accepts the client's login after the command.
+ */
 function withoutInspection(reply: Json): Outcome {
   const { result, inspected, lockout } = reply as CommandReply;
   if (lockout !== undefined) throw new UsageError(lockout);

@@ -9,7 +9,7 @@ import { validateDefinition } from './validate-definition.ts';
  */
 export function defineStore<C extends StoreClient | ExtendedStoreClient>(store: StoreDefinition<C>): DefinedStore {
   validateDefinition(store);
-  // A changed copy, as in `{ ...store, nodeCount: 5 }`, would run without its changes. A spread leaves out inherited
-  // fields, so such a copy is refused instead.
+  // Put the fields on the prototype, where a spread does not copy them. A copy such as `{ ...store, nodeCount: 5 }` is
+  // then rejected, instead of running with its change silently ignored.
   return recordDefinition(Object.create(toDefinedStore(store)) as DefinedStore, defineStore);
 }

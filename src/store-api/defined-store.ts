@@ -12,7 +12,7 @@ export interface DefinedStore {
   readonly kind: 'defined-store';
   readonly name: string;
   readonly origin: Origin;
-  /** The client and the checks. */
+  /** The object that was passed to `defineStore`, with the store's client and checks. */
   readonly definition: StoreDefinition;
   /**
    * A form of the store that is available without looking up any containers or pods. If harness launches the nodes

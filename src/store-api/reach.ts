@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { connect } from 'node:net';
 import type { StoreAddress } from './definition.ts';
 
-/** Returns the address of each node, or only this address if the nodes are unknown. */
+/** Returns the address of each node of the cluster, or just `address` if it does not list the nodes. */
 export const listAddresses = (address: StoreAddress): readonly StoreAddress[] =>
   address.nodes?.map(({ name, ...node }) => ({ ...address, ...node, node: name })) ?? [address];
 

@@ -132,14 +132,16 @@ function describeValue(value: unknown): string {
   return isPlain(value) || Array.isArray(value) ? `an object nested more than ${maxDepth} levels deep` : `a ${name}`;
 }
 
-/** How much of an existing file is examined before it is overwritten. */
+/** How many bytes of an existing file are read to decide whether it is a recording that may be overwritten. */
 const sampleBytes = 2 ** 20;
 
-/** Matches a line that a recorder writes. The history of a run looks alike, but its lines also name a node. */
+/**
+ * Matches a line that a recorder writes, but not a line of the history of a harness run, which also has the field `node`.
+ */
 const recordedLine =
   /^\{"index":\d+,"time":\d+,"process":(?:\d+|"nemesis"),"type":"\w+","f":"(?:[^"\\]|\\.)*","key":(?!.*,"node":"[^"]*"(?:,"final":true)?\}\r?$)/;
 
-/** Whether nothing would be lost by overwriting a file, other than an earlier recording. */
+/** Whether a file is missing, empty or an earlier recording, so that overwriting it destroys nothing else. */
 function mayOverwrite(path: string): boolean {
   const stats = statSync(path, { throwIfNoEntry: false });
   if (stats?.isFile() !== true || stats.size === 0) return true;

@@ -298,7 +298,8 @@ export class StoreConnection<C extends StoreClient = StoreClient> implements Nod
     for (const written of [body['value'], body['to']]) this.numbers.noteWrite(written);
     const requests = { count: 0 };
     try {
-      // A race during a fault has connections of its own, and must outlive this one to report what its commands got.
+      // A race during a fault uses its own connections. It must continue if this connection breaks, to report its
+      // replies.
       const outlives = isRaceCommand(body['value']) && body['value'].stage === 'fault';
       return await (outlives ? this.#runDetached(call) : this.run(() => countRequests(requests, call)));
     } catch (error) {
@@ -349,8 +350,8 @@ export class StoreConnection<C extends StoreClient = StoreClient> implements Nod
   }
 
   /**
-   * Runs code from the store definition. Also rejects if the client raises an uncaught error in the meantime. Everything
-   * that a store or its client returns or throws passes through here, and loses its secrets.
+   * Runs code from the store definition. Also rejects if the client raises an uncaught error in the meantime. Every
+   * result and error of a store or its client passes through here, and has its secrets redacted.
    */
   async run<T>(code: () => Promise<T>, redactText: typeof redact = redactDistinct): Promise<T> {
     const result = await new Promise<T>((resolve, reject) => {
@@ -374,7 +375,10 @@ export class StoreConnection<C extends StoreClient = StoreClient> implements Nod
     return redactValue(await running.catch(rethrowRedacted), redactDistinct);
   }
 
-  /** Like `run`, for a result that is only shown, or compared with other such results. It also redacts short secrets. */
+  /**
+   * Like `run`, but also redacts short secrets, such as the password `admin`. Use it for a result that is only displayed,
+   * or compared with other results of `quote`.
+   */
   quote<T>(code: () => Promise<T>): Promise<T> {
     return this.run(code, redact);
   }

@@ -48,7 +48,10 @@ export type NodeDump =
   | { readonly error: string; readonly isRefused: true; readonly hasAnswered: true }
   | { readonly mistake: string; readonly isTooLarge?: true };
 
-/** A node's reply to a command. Only `result` goes into the history. `lockout` is a message that ends the run. */
+/**
+ * A node's reply to a command. Only `result` goes into the history. `lockout` is set if the command has disabled the
+ * client's own login, for example by dropping its user. The run then ends with that message.
+ */
 export type CommandReply = { readonly result: CommandOutput; readonly inspected?: Json; readonly lockout?: string };
 
 type ServiceCommand = { readonly type: string; readonly input: Json; readonly id: string };
@@ -122,7 +125,7 @@ export interface CommandConnection<C, Address> extends RaceConnection<C, Address
   readonly quote: <T>(code: () => Promise<T>) => Promise<T>;
 }
 
-/** The limits in characters. They only keep a huge error or reply from filling the history. */
+/** The maximum lengths of quoted texts, in characters. They keep a huge error or reply from filling the history. */
 const maxErrorLength = 4000;
 const maxReplyLength = 1000;
 const maxQuotedCommand = 120;
@@ -132,11 +135,11 @@ type Quoting = Pick<CommandConnection<unknown, unknown>, 'quote'>;
 const cut = (text: string, maxLength: number): string =>
   text.length > maxLength ? `${text.slice(0, maxLength)}...` : text;
 
-/** Removes the secrets first, because a secret that was cut in two would not be found. */
+/** Returns an error's message, redacted and then truncated. A secret that truncation had cut in two would not be found. */
 const quoteError = async ({ quote }: Quoting, error: unknown): Promise<string> =>
   cut(await quote(async () => messageOf(error)), maxErrorLength);
 
-/** A replacer for `JSON.stringify` that throws at an instance of a class, such as a buffer or an HTTP response. */
+/** A replacer for `JSON.stringify` that throws if it meets a class instance, such as a buffer or an HTTP response. */
 function requirePlain(this: Readonly<Record<string, unknown>>, key: string, converted: unknown): unknown {
   const value = this[key];
   const isInstance =
@@ -148,7 +151,7 @@ function requirePlain(this: Readonly<Record<string, unknown>>, key: string, conv
   return converted;
 }
 
-/** Returns what the hook `run` has returned as JSON without secrets, or undefined if it is not JSON. */
+/** Serializes a result of the hook `run` as redacted, truncated JSON. Returns undefined if the result is not plain JSON. */
 async function quoteReply({ quote }: Quoting, reply: unknown): Promise<string | undefined> {
   const text = ignoreErrors(() => JSON.stringify(reply, requirePlain));
   if (typeof text !== 'string') return undefined;
@@ -218,13 +221,17 @@ async function runAndInspect<C, Address>(
   return inspected === undefined ? { result } : { result, inspected };
 }
 
-/** Matches the JSON of a command that may change an account. A new connection after every command would be slow. */
+/**
+ * Matches a command that may change an account, such as `ALTER USER` or `REVOKE`, in its JSON form. The login is tested
+ * only after those, because opening a new connection after every command would be slow.
+ */
 const accountChange =
   /(?:alter|drop|rename|replace)(?:\s|\\[nt])+(?:role|user)\b|\b(?:revoke|set password|identified|privileges)\b/i;
 
 /**
- * Returns a message if a command of a user's file has made the store reject the client's login. The open connections
- * would hide that until the next restart, which would then be blamed.
+ * Tests whether the client can still log in after a command from a user's file, such as `DROP USER`, and returns a
+ * message if it cannot. Open connections keep working, so the problem would otherwise appear only after the next restart,
+ * and be blamed on that restart.
  */
 async function findLockout<C, Address>(
   hooks: CommandHooks<C, Address>,

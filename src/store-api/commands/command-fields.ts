@@ -34,9 +34,12 @@ export interface CommandHooks<C, Address, Command = Json, Description = Json> ex
   inspect?(client: C, command: Command): Promise<Json | undefined>;
   /** Empties the store. The workload `races` needs it, and calls it before each run. Throw `Redirect` on a replica. */
   reset?(client: C, address: Address): Promise<unknown>;
-  /** Removes what may differ between two runs from a reply of `run`, such as an id or a time. Only `races` compares replies. */
+  /**
+   * Strips the parts of a reply that vary between runs, such as an id or a time. Only the workload `races` compares
+   * replies.
+   */
   normalizeReply?(reply: never, command: Command): unknown;
-  /** The hooks that differ in the workload `races`. The built-in clients have them. */
+  /** Overrides for the workload `races`, such as a different generator or dump. The built-in clients define them. */
   readonly races?: Partial<Omit<RaceHooks<C, Address>, 'reset'>>;
   /** Splits the text of a user's file into commands, for `--set file=PATH`. Every line ends with `\n`. */
   parse?(text: string): Iterable<FileEntry<Command>>;
@@ -55,9 +58,15 @@ export type FileEntry<Command = Json> = { readonly line: number } & (
       readonly session?: string;
       /** The names in `session` whose objects this command removes, so that they are not created again. */
       readonly ends?: readonly string[];
-      /** The objects that the command creates, drops or renames, so that a fault can test each before it is dropped. */
+      /**
+       * The objects, such as tables, that the command creates, drops or renames. harness uses them to inject a fault
+       * while each object still exists.
+       */
       readonly objects?: readonly ObjectChange[];
-      /** Why the command may reach outside its node. If so, the file is refused where the nodes are not confined. */
+      /**
+       * Set if the command may act outside its node, as dynamic SQL that writes a file does. It says how. harness then
+       * refuses the file, unless the environment isolates the nodes from the host, as `sim` and `docker` do.
+       */
       readonly escape?: string;
     }
   /** A short form of a line that is not sent. A pass lists it. */
@@ -89,8 +98,9 @@ export interface CommandFields<C, Address> {
   /** Restores the initial data of a service with `operations`, for `--workload races`. A store has `commands.reset` instead. */
   reset?(client: C, address: Address): Promise<unknown>;
   /**
-   * Describes the user data in all databases that the commands can reach, such as `2 keys`, without quoting it. Returns
-   * nothing if there is none, or if it lies in `address.folder`. Default: the objects in the dump that are not empty.
+   * Looks for existing data that the commands could destroy, in every database that they can reach. Returns a summary
+   * that quotes no data, such as `2 keys`. Returns nothing if the store is empty, or if it keeps its data in
+   * `address.folder`, which harness has created. Default: counts the non-empty objects in the dump.
    */
   findUserData?(client: C, address: Address): Promise<string | undefined>;
   /** Runs the store's own integrity check on this node. Returns the problem that it found, or nothing. */

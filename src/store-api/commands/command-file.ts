@@ -37,7 +37,8 @@ function readCommands(parser: Parser, path: string): CommandFile {
     throw new UsageError(`${path} has more than 16 MiB of commands. Leave out some of the data.`);
   const commands: CommandFile['commands'][number][] = [];
   const skipped = [...listing.skipped];
-  // A line may have several commands, and a tool may run a file several times.
+  // Counts the commands per `file:line`, so that each gets a unique label. A line may have several commands, and a
+  // migration tool may run a file several times.
   const counts = new Map<string, number>();
   let firstEscape: string | undefined;
   for (const file of files) {
@@ -52,7 +53,8 @@ function readCommands(parser: Parser, path: string): CommandFile {
       const fileLine = count === 1 ? position : `${position} #${count}`;
       const { command, escape, ...effects } = entry;
       if (escape !== undefined) firstEscape ??= `${file.path}, line ${line}: ${escape}`;
-      // The history records each command as it is sent, so the store does not get the secret either.
+      // Secrets are redacted before sending, because the history records exactly what is sent. The store therefore never
+      // sees them either.
       commands.push({ value: { fileLine, command: redactValue(command, redactDistinct) }, ...effects });
     }
   }
@@ -63,7 +65,7 @@ function readCommands(parser: Parser, path: string): CommandFile {
 interface Listing {
   /** The files to send, in order. */
   readonly files: readonly { readonly path: string; readonly name: string }[];
-  /** Phrases for the other files. */
+  /** Descriptions of the files that are not sent, such as `2 down migrations (1.down.sql and others)`. */
   readonly skipped: readonly string[];
   readonly tool?: MigrationTool | undefined;
 }
@@ -108,7 +110,9 @@ function listFiles(path: string, suffix: string): Listing {
   return { files: order.map((name) => ({ path: join(path, name), name })), skipped, tool };
 }
 
-/** Returns the text of a file, and after it the statements with which its tool restores the connection's settings. */
+/**
+ * Reads a migration file, and appends the statements that its tool sends after it, such as Flyway's `RESET search_path`.
+ */
 function readMigration(path: string, tool: MigrationTool | undefined): string {
   const text = readText(path);
   const restoring =
@@ -116,7 +120,7 @@ function readMigration(path: string, tool: MigrationTool | undefined): string {
   return text + restoring.join('');
 }
 
-/** Reads a file with any line ends. */
+/** Reads a text file, and converts its line endings to `\n`. */
 function readText(path: string): string {
   try {
     const text = decodeText(readFileSync(path));

@@ -14,7 +14,7 @@ const maxDumpLength = 16 * 2 ** 20;
 /** A longer string is replaced by its start, its length and its hash. */
 const maxStringLength = 200;
 const maxDigestLength = 24;
-/** How many facets of an object a report shows. */
+/** The maximum number of differing facets that a report shows for one object. */
 const maxRows = 12;
 
 /** Thrown for a result that the user must fix in the definition. The message is a clause that follows `dump`. */
@@ -22,7 +22,7 @@ export class InvalidDump extends Error {}
 
 export class TooManyObjects extends InvalidDump {}
 
-/** The facet with the seconds for which an object lives on. It changes all the time, so it is never compared. */
+/** The name of the facet that holds an object's remaining TTL in seconds. It keeps changing, so it is never compared. */
 const lifetime = 'expiresIn';
 
 const hash = (text: string): string => createHash('sha1').update(text).digest('base64url').slice(0, 10);
@@ -92,14 +92,14 @@ export function canonicalize(dump: unknown, mayDiffer: object): CanonicalDump {
 const mapValues = <In, Out>(record: Readonly<Record<string, In>>, change: (value: In) => Out): Record<string, Out> =>
   Object.fromEntries(Object.entries(record).map(([name, value]) => [name, change(value)]));
 
-/** Replaces each object that may expire within this many seconds by null. */
+/** Replaces each object whose TTL is at most `within` seconds by null, which excludes it from comparisons. */
 export const withoutExpiring = (dump: CanonicalDump, within: number): CanonicalDump =>
   mapValues(dump, (facets) => (Number(facets?.[lifetime]) <= within ? null : facets));
 
 const withoutLifetime = (facets: Readonly<Record<string, string>>): typeof facets =>
   Object.fromEntries(Object.entries(facets).filter(([facet]) => facet !== lifetime));
 
-/** Drops the objects that may expire at any time, and the lifetime of the others. */
+/** Removes the objects that may expire at any time (the nulls), and the remaining TTL of all other objects. */
 export const withoutLifetimes = (dump: CanonicalDump): RaceData =>
   Object.fromEntries(
     Object.entries(dump).flatMap(([name, facets]) => (facets === null ? [] : [[name, withoutLifetime(facets)]])),
@@ -156,7 +156,7 @@ function formatObject(facets: Readonly<Record<string, string>> | undefined): str
 
 function listRows(one: Facets, other: Facets): readonly FacetRow[] {
   const differing = Object.keys(withoutLifetime({ ...one, ...other })).filter((name) => one?.[name] !== other?.[name]);
-  // The report names the type of a missing object above its rows.
+  // If one dump lacks the object, the report's heading already shows its type, so the row `type` is redundant.
   const isTypeKnown = (one === undefined || other === undefined) && differing.length > 1;
   return differing
     .filter((facet) => facet !== 'type' || !isTypeKnown)

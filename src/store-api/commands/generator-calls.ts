@@ -1,4 +1,7 @@
-/** Calls a definition's generator, and interrupts it if it never returns. It would block the event loop, and every signal. */
+/**
+ * Calls a store definition's command generator with a timeout. An endless loop in it would otherwise block the event
+ * loop, and with it every signal handler.
+ */
 import { Script, createContext } from 'node:vm';
 import { listKindsIn } from '../../core/command-syntax.ts';
 import type { RaceSyntax } from '../../core/race.ts';
@@ -6,10 +9,12 @@ import type { Json } from '../../core/json.ts';
 import { type Random, seeded } from '../../core/random.ts';
 import type { CommandSyntax } from '../../core/store-commands.ts';
 
-/** A draw takes microseconds. The limit is short, because Ctrl-C has no effect until it has passed. */
+/** The timeout of one call. Generating a command takes microseconds, and Ctrl-C has no effect until the call has ended. */
 const maxCallMs = 4_000;
 
-/** Only a script can be given a timeout. The timeout also stops the functions that the script calls. */
+/**
+ * In Node, only a `vm` script can have a timeout for synchronous code. It also stops the functions that the script calls.
+ */
 const script = new Script('call()');
 let context: { call?: () => unknown } | undefined;
 
@@ -29,10 +34,16 @@ function start<Draw>(syntax: { generator(random: Random, description: Json): Dra
   return draw;
 }
 
-/** A generator picks the features of a run when it starts, so a rare kind needs many starts. */
+/**
+ * How often `sampleKinds` starts a generator, and how many commands it draws each time. A generator enables a random
+ * subset of its features when it starts, so finding a rare kind of command takes many starts.
+ */
 const trials = { starts: 500, draws: 100 };
 
-/** Yields the kinds in trial draws. `inspected` stands for the result of the hook `inspect`. */
+/**
+ * Runs the generator without a store, and yields the kind of each command, such as `HSET`. The generator receives
+ * `inspected` as the result of the hook `inspect`.
+ */
 export function* sampleKinds(syntax: CommandSyntax, description: Json, inspected: Json): Generator<string, void> {
   for (let trial = 0; trial < trials.starts; trial++) {
     const draw = start(syntax, seeded(trial), description);
@@ -50,7 +61,7 @@ export const guardRaceGenerator = (syntax: RaceSyntax): RaceSyntax => ({
   },
 });
 
-/** Returns the same hooks, with a time limit on the generator, and with the default of `kinds`. */
+/** Returns the same hooks, with a time limit on the generator. `kinds` also yields the kinds found by sampling it. */
 export const guardGenerator = (syntax: CommandSyntax): CommandSyntax => ({
   ...syntax,
   generator(random, description) {
@@ -58,10 +69,11 @@ export const guardGenerator = (syntax: CommandSyntax): CommandSyntax => ({
     return (names, inspected) => callWithLimit(() => draw(names, inspected));
   },
   *kinds(description) {
-    // Trial draws would miss the kinds that a generator draws only when the store has certain data.
+    // A generator that takes parameters depends on the store's data, so sampling it without a store would miss kinds.
     if (syntax.kinds === undefined && start(syntax, seeded(0), description).length > 0) return;
     yield* syntax.kinds?.(description) ?? [];
-    // A definition may have replaced the generator of a built-in client, but not its list.
+    // Sample even if `kinds` is defined: a definition may override a built-in client's generator, but inherit its
+    // `kinds`.
     yield* sampleKinds(syntax, description, null);
   },
 });

@@ -25,14 +25,19 @@ import { type CanonicalDump, compareDumps, toDigests, withoutExpiring } from './
 const confirmationTime = seconds(1);
 /** The pause between two polls is a quarter of the time that has passed, within these bounds. */
 const pauses = { min: milliseconds(20), max: seconds(5) };
-/** While some nodes give no dump, the others are asked only this often. Their dumps would be most of the cost of a restart. */
+/**
+ * While some nodes give no dump, for example during a restart, the other nodes are polled only this often. Dumping them
+ * again and again would be most of the cost of a restart.
+ */
 const fullPollInterval = seconds(1);
 /** Unexpected dumps count as final at the deadline only if they have not changed for this fraction of the wait. */
 const minStableFraction = 1 / 3;
-/** The rules judge the first few differences of a quiet point. A report also shows the further ones. */
+/** Only the first `maxDifferences` differences between dumps affect the verdict. Reports show up to `maxRecorded`. */
 const maxDifferences = 5;
 const maxRecorded = 50;
-/** An object that expires within this time may be gone before the other nodes, or the next poll, have read it. */
+/**
+ * Objects with a shorter TTL are not compared, because they may expire before the other nodes or the next poll read them.
+ */
 const minLifetime = pollTimeout + pauses.max;
 
 type Failure = Omit<Absence, 'node'>;
@@ -48,11 +53,11 @@ interface Poll extends Pick<QuietPoint, 'nodes' | 'abstained' | 'absent' | 'grou
   readonly isCaughtUp: boolean | undefined;
 }
 
-/** The objects on which all nodes have agreed, and when the nodes were asked for them. */
+/** A dump that was the same on all replicas, and the time at which it was requested. */
 export interface AgreedDump {
   readonly objects: CanonicalDump;
   readonly askedAt: Instant;
-  /** The position of each replication group, if the store reports them. */
+  /** The replication position of each group, such as a Raft index, if the store has the hook `position`. */
   readonly positions?: ReadonlyMap<string, Json | undefined>;
 }
 
@@ -62,7 +67,7 @@ export interface QuietPointOptions {
   readonly attempts: Attempts;
   /** The dump of the previous quiet point, if no command can have changed it since. */
   readonly expected: AgreedDump | undefined;
-  /** Returns the most by which a fault may have moved a node's clock ahead, which makes objects expire early. */
+  /** Returns how far a clock fault may have moved any node's clock ahead. Objects with a TTL expire that much earlier. */
   readonly clockLead?: (() => Duration) | undefined;
   readonly showDifference?: ClientContext['showDifference'];
 }
@@ -159,7 +164,7 @@ export class QuietPointCall {
       since: this.#since,
       end,
       ...compared,
-      // The judge compares the digests too, and must know which objects may have expired.
+      // The checker compares these digests with the previous ones, so objects that may have expired are recorded as null.
       digests: toDigests({ ...objects, ...listExpired(this.#options.expected?.objects, expected) }),
       ...(dumps.length > 0 && dumps.every(({ isSmall }) => isSmall) && { isSmall: true as const }),
       changes,
@@ -234,7 +239,8 @@ export class QuietPointCall {
     const hasSettled = isRepeated && stableFor >= settlesFor;
     if (isExpected && hasSettled && this.#isInStep(poll)) return 'agreed';
     const hasGivenUp = hasSettled && stableFor >= givesUpAfter && poll.absent.length === 0 && poll.isCaughtUp !== false;
-    // A node that hangs may keep a core busy, and the second run can wait for it.
+    // Stop early if a node does not answer at all, because a hung node may keep a core busy. With `givesUpAfter`, a
+    // second run confirms any failure, and that run can wait longer.
     const isSilent = givesUpAfter < Infinity && stableFor >= pollTimeout && poll.absent.some((one) => !one.isRefused);
     if (isSilent) return 'unsettled';
     const isLate = hasGivenUp || now - this.#startedAt >= within + settlesFor;
@@ -247,8 +253,9 @@ export class QuietPointCall {
   }
 
   /**
-   * Nodes that have restarted together may all be at the same position while they are still replaying their logs. Equal
-   * dumps that lack data therefore count early only if the position is known to have reached the previous one.
+   * Whether the nodes may still be replaying their logs after a restart. They can then have equal positions and equal
+   * dumps that both lack data. Missing data is therefore reported before the deadline only if the position has reached
+   * that of the previous dump.
    */
   #mayBeLoading({ dumps, differences }: Poll): boolean {
     const earlier = this.#options.expected?.positions;
@@ -301,11 +308,11 @@ function readAnswer(input: Extract<ClientInput, { readonly attempt: Attempt }>):
   return { error: typeof text === 'string' ? text : 'an error', isRefused: classifyCode(Number(code)) === 'definite' };
 }
 
-/** Returns a null for each object that the previous dump has, and that is no longer expected. */
+/** Returns the objects that may have expired since the previous dump, each with the value null. */
 const listExpired = (previous: CanonicalDump = {}, expected: CanonicalDump = {}): CanonicalDump =>
   Object.fromEntries(Object.entries(expected).filter(([name, facets]) => facets === null && previous[name] !== null));
 
-/** Only numbers, which may be written as strings, have an order. */
+/** Whether a replication position is at or past an earlier one. Positions that are not numeric must be equal. */
 const hasReached = (position: Json | undefined, earlier: Json | undefined): boolean =>
   JSON.stringify(position) === JSON.stringify(earlier) || Number(position) >= Number(earlier);
 

@@ -11,7 +11,7 @@ import { RaceRunner, type Session } from './races/race-runner.ts';
 import { raceUnderFault } from './races/race-under-fault.ts';
 import { recordRace } from './races/record-race.ts';
 
-/** Returns undefined if the definition cannot empty the store. */
+/** Returns the hooks for races, which default to those for `commands`. Returns undefined if there is no hook `reset`. */
 export function findRaceHooks<C, Address>(
   hooks: CommandHooks<C, Address>,
   dump: NonNullable<CommandFields<C, Address>['dump']>,
@@ -38,7 +38,7 @@ export function findRaceHooks<C, Address>(
 export interface RaceConnection<C, Address> {
   readonly address: Address;
   readonly node: string;
-  /** The models that the run is checked against. */
+  /** The consistency models that the run is checked against, such as `linearizable`. */
   readonly claims: readonly string[];
   /** Opens another connection to one of the cluster's nodes. */
   readonly open: (node: string) => Promise<Session<C, Address>>;
@@ -63,7 +63,7 @@ interface RaceStore<C, Address> {
 /** The history keeps this many characters of an error. */
 const maxErrorLength = 300;
 
-/** An object that expires within this time may be gone before the data is read after a fault, so it is not compared. */
+/** Objects with a TTL of at most this many seconds are not compared, because they may expire during a fault. */
 const maxFaultSeconds = 600;
 
 const quote = (error: unknown): string => redact(messageOf(error)).slice(0, maxErrorLength);
@@ -112,7 +112,7 @@ export async function callRace<C, Address>(
   try {
     const model = hooks.model?.(address) ?? (isLinearizable ? 'linearizable' : 'serializable');
     const { race, stage, fault } = command;
-    // A single session has only one order, whatever the isolation.
+    // With a single session there is no concurrency, so the result must be serializable at any isolation level.
     if (fault !== undefined)
       return {
         result: 'accepted',
@@ -123,7 +123,8 @@ export async function callRace<C, Address>(
     return { result: 'accepted', record: { ...record, ...more } };
   } catch (error) {
     if (error instanceof InvalidDump) throw new Error(`dump ${error.message}`, { cause: error });
-    // A refusal or a redirect would tell the caller that the data has not changed.
+    // Once the store has been reset, its data has changed. Rethrow a refusal or a redirect as a plain error, because the
+    // caller would take either to mean that the call had no effect.
     throw runner.hasStarted && isDefinite(error) ? new Error(messageOf(error), { cause: error }) : error;
   }
 }

@@ -28,7 +28,8 @@ export async function describeUserData<C, Address>(
 ): Promise<string | null> {
   if (store.findUserData !== undefined) return (await store.findUserData(client, address)) || null;
   const dump = await store.dump?.(client, address);
-  // A proxy has no data of its own, but may forward commands to a server that has some.
+  // A node without a dump may be a proxy in front of a server that has data. This text continues a message that says the
+  // node has data.
   if (dump === null) return 'or may have, because it gives no dump';
   try {
     const { length } = Object.values(canonicalize(dump, store.mayDiffer ?? {})).filter(holdsData);

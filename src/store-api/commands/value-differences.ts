@@ -3,13 +3,16 @@ import { ignoreErrors } from '../../core/errors.ts';
 import type { Json } from '../../core/json.ts';
 import type { DifferingPart, MarkedText } from '../../core/store-commands.ts';
 
-/** A list element up to this length is quoted whole, because its other fields identify it, as in a row of a table. */
+/** A differing list element of up to this length is quoted in full, so that a table row still shows its key. */
 const maxWholeElement = 60;
-/** A string up to this length is marked whole. In a longer one, only the words that differ are marked. */
+/** A differing string of up to this length is highlighted in full. In a longer one, only the differing words are. */
 const maxWholeString = 24;
-/** How many characters a sentence quotes before and after the first one in which two values differ. */
+/** The number of characters that a message quotes before and after the first difference between two values. */
 const quoted = { before: 60, after: 120 };
-/** The limits of a marked text: the lengths of an equal and of a marked piece, and the number of pieces. */
+/**
+ * The limits of a highlighted diff: the length of an unchanged piece, that of a highlighted one, and the number of
+ * pieces.
+ */
 const limits = { equal: 80, marked: 240, pieces: 25 };
 
 type Fields = { readonly [name: string]: Json };
@@ -24,7 +27,7 @@ const toText = (value: Json | undefined): string | undefined => JSON.stringify(v
 const fieldOf = (fields: Fields, name: string): Json | undefined =>
   Object.hasOwn(fields, name) ? fields[name] : undefined;
 
-/** A text that is no longer JSON, because a secret was redacted in it, counts as a string. */
+/** Parses JSON. If redacting a secret has made the text invalid, it is returned as a string. */
 const parse = (text: string | undefined): Json | undefined =>
   text === undefined ? undefined : (ignoreErrors(() => [JSON.parse(text) as Json]) ?? [text])[0];
 
@@ -39,7 +42,7 @@ export function excerpt(one: string | undefined, other: string | undefined): Pai
   return [cut(one), cut(other)];
 }
 
-/** Returns the indexes of the elements that are left over when each is paired with an equal one of `others`. */
+/** Computes the multiset difference `elements` minus `others`, and returns the indexes of the remaining elements. */
 function listUnpaired(elements: readonly string[], others: readonly string[]): readonly number[] {
   const left = new Map<string, number>();
   for (const text of others) left.set(text, (left.get(text) ?? 0) + 1);

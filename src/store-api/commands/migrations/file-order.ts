@@ -1,10 +1,10 @@
-/** The orders in which migration tools run the files of a folder, where that is not the order of their names. */
+/** Sorts migration files for the tools that do not run them in the order of their names: Sqitch, Flyway and Diesel. */
 import { posix } from 'node:path';
 
 export interface Folder {
   /** The paths of the files with commands, in the order of `compareNames`. Files that undo a migration are left out. */
   readonly names: readonly string[];
-  /** Returns the text of any file, by its path from the folder. Returns undefined if it does not exist. */
+  /** Reads a file, given its path relative to the folder. Returns undefined if it does not exist. */
   readonly read: (name: string) => string | undefined;
 }
 
@@ -18,7 +18,7 @@ export function arrangeSqitch({ names, read }: Folder): readonly string[] | unde
   const entries = plan?.split('\n').flatMap((line) => /^\s*\+?\s*([^\s%#-]\S*)/.exec(line)?.[1] ?? []) ?? [];
   const scripts = entries.flatMap((change, index) => {
     const reworkedAt = entries.indexOf(change, index + 1);
-    // If a change is reworked later, its earlier script is named after one of the tags in between.
+    // If the plan reworks a change later, the original script is `CHANGE@TAG.sql`, for a tag between the two entries.
     const suffixes = reworkedAt < 0 ? [''] : entries.slice(index, reworkedAt).filter((one) => one.startsWith('@'));
     const paths = suffixes.map((suffix) => `${own === undefined ? '' : 'deploy/'}${change}${suffix}.sql`);
     return paths.find((path) => names.includes(path)) ?? [];
@@ -71,7 +71,10 @@ export function arrangeFlyway({ names }: Folder): readonly string[] | undefined 
 
 const dieselVersion = (name: string): string => name.split('_', 1).join().replaceAll('-', '');
 
-/** Diesel names each migration's folder after a time, with or without dashes, and compares the times without them. */
+/**
+ * Diesel names each migration's folder after a timestamp, such as `2024-01-31-120000_users`. The dashes are optional, and
+ * Diesel ignores them when it sorts.
+ */
 export function arrangeDiesel({ names }: Folder): readonly string[] | undefined {
   const isDiesel = names.some((name) => /^\d{4}-\d\d-\d\d-\d{6}[^/]*\/up\.sql$/i.test(name));
   return isDiesel ? names.toSorted((one, other) => (dieselVersion(one) < dieselVersion(other) ? -1 : 1)) : undefined;

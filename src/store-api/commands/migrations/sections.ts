@@ -1,7 +1,10 @@
-/** Cuts a file at the directives of its migration tool. Like the tools, it reads lines and knows no SQL. */
+/**
+ * Splits a migration file at its tool's directives, such as `-- +goose Down`. Like the tools, it works line by line and
+ * does not parse SQL.
+ */
 import { type MigrationTool, migrationTools } from './tools.ts';
 
-/** `line` is counted from 1. No statement goes on from one section to the next. */
+/** A part of a migration file: SQL to send, or a down migration. `line` starts at 1. No statement spans two sections. */
 export type Section = { readonly line: number } & ({ readonly text: string } | { readonly isUndo: true });
 
 const hasMarker = (

@@ -1,41 +1,51 @@
 /**
- * The conventions of migration tools: which files they run and in which order, and which comments they read as directives.
- * A tool's conventions apply to a folder whose names identify it, and to a file that has one of its markers.
+ * The conventions of migration tools: which files they run and in which order, and which comments they read as
+ * directives. A tool is detected from the file names in a folder (Flyway's `V1__init.sql`), or from a directive in a file
+ * (`-- +goose Up`).
  */
 import { type Folder, arrangeDiesel, arrangeFlyway, arrangeSqitch } from './file-order.ts';
 
-/** Each pattern for a directive is tested against one line, without its surrounding spaces. */
+/** The conventions of one tool. The patterns for directives are matched against single trimmed lines. */
 export interface MigrationTool {
   readonly name: string;
   /** Matches the path, within the folder, of a file that undoes a migration. */
   readonly undoFile?: RegExp;
   /**
-   * Like `undoFile`, but it applies only if another file starts with the version that the pattern's first group captures.
-   * `7_scale_down.sql` without another file of version 7 is an ordinary migration.
+   * Like `undoFile`, but a match counts only if another file has the same version, which the first group captures. For
+   * example, `7_scale_down.sql` is an ordinary migration unless there is another file of version 7.
    */
   readonly pairedUndoFile?: RegExp;
-  /** Returns the files that the tool runs, in its order. Returns undefined if the folder is not one of this tool. */
+  /** Returns the files that the tool runs, in its order. Returns undefined if the folder does not belong to this tool. */
   readonly arrange?: (folder: Folder) => readonly string[] | undefined;
-  /** If a file matches a pattern, the tool sends that statement after it, so that a setting does not outlast its file. */
+  /**
+   * The statements that the tool sends after a file to reset the connection, each with a pattern for the files that need
+   * it. For example, Flyway resets `search_path` after a file that sets it.
+   */
   readonly restores?: readonly (readonly [change: RegExp, statement: string])[];
-  /** Starts a section that is sent, and so ends the previous statement. */
+  /** Matches the directive that starts an up migration, such as `-- +goose Up`. It also ends the previous statement. */
   readonly forward?: RegExp;
-  /** Starts a section that undoes the migration. It lasts until the next `forward` directive. */
+  /** Matches the directive that starts a down migration, which is skipped up to the next `forward` directive. */
   readonly undo?: RegExp;
-  /** Set if `undo` may also be an ordinary comment, so that only `forward` identifies the tool. */
+  /** Set if `undo` could be an ordinary comment, such as `-- Down`. The tool is then detected only by `forward`. */
   readonly needsForward?: true;
-  /** Ends the previous statement. Unlike the other directives, it may follow that statement on its line. */
+  /**
+   * Matches a directive that ends a statement, such as Drizzle's `--> statement-breakpoint`. Unlike the other directives,
+   * it may be on the same line as that statement.
+   */
   readonly separator?: RegExp;
-  /** Matches the tool's other directives, which MySQL would not take for comments. It does not identify the tool. */
+  /**
+   * Matches the tool's other directives, which must be removed because MySQL would not parse them as comments. They are
+   * not used to detect the tool.
+   */
   readonly ignored?: RegExp;
-  /** Its group is the text that ends a statement after this directive, in place of a semicolon. */
+  /** Matches a directive that replaces the semicolon as the statement delimiter. Its group captures the new delimiter. */
   readonly delimiter?: RegExp;
   /** Set if a semicolon inside a statement is written twice. */
   readonly doublesSemicolons?: true;
 }
 
 export const migrationTools: readonly MigrationTool[] = [
-  // Many tools use these names, such as golang-migrate, SQLx and Diesel.
+  // The names of down migrations that many tools share, such as golang-migrate, SQLx and Diesel.
   {
     name: 'any tool',
     undoFile: /(?:^|[./])(?:down|undo|rollback)\.\w+$|(?:^|\/)(?:down|undo|rollback|revert)s?\//i,
@@ -86,7 +96,9 @@ export const migrationTools: readonly MigrationTool[] = [
   { name: 'Drizzle', separator: /--> statement-breakpoint$/i },
 ];
 
-/** Flyway runs a file with such a name, however the name ends. */
+/**
+ * Matches a versioned Flyway migration. Flyway runs it even if its name looks like an undo, as `V3__scale_down.sql` does.
+ */
 const flywayVersion = /^V\d[\d._]*__[^/]*$/;
 
 /** Whether a file undoes a migration. `names` are all files of its folder. */

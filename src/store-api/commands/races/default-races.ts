@@ -5,7 +5,10 @@ import { isRaceCommand, type RaceSyntax } from '../../../core/race.ts';
 import { formatRace, simplifyRace } from '../../../core/races/race-syntax.ts';
 import { type CommandSyntax, mayBeSlow } from '../../../core/store-commands.ts';
 
-/** The number of commands in each session. Longer sessions would have too many orders. */
+/**
+ * The sizes of a race: `[2, 1]` is one session with two commands and another with one. Longer sessions would have too
+ * many serial orders to try.
+ */
 export const raceShapes: readonly (readonly number[])[] = [
   [1, 1],
   [1, 1],
@@ -18,7 +21,10 @@ export const raceShapes: readonly (readonly number[])[] = [
 
 const setupLengths = [0, 0, 2, 4, 8];
 
-/** Commands of one kind share their code and their checks, as two withdrawals do, so this fraction of the races has only one kind. */
+/**
+ * The fraction of races in which all commands are of the same kind, such as two withdrawals. Such commands run the same
+ * code and the same checks, so they are likely to conflict.
+ */
 const sameKindShare = 0.4;
 const maxDraws = 20;
 
@@ -41,7 +47,10 @@ export const drawRacesFrom =
     };
   };
 
-/** Extends the store's hooks to a `RaceCommand`. Reports, searches and shrinking then treat a race like any other command. */
+/**
+ * Wraps a store's hooks, such as `format` and `simplify`, so that they also accept a whole race (a `RaceCommand`).
+ * Reports, searches and shrinking can then treat a race like any other command.
+ */
 export const describeRaceCommands = (
   hooks: CommandSyntax,
   races: RaceSyntax,
@@ -50,13 +59,14 @@ export const describeRaceCommands = (
   format: (value) => (isRaceCommand(value) ? formatRace(races, value.race) : formatCommand(hooks, value)),
   simplify(value) {
     if (!isRaceCommand(value)) return hooks.simplify?.(value) ?? [];
-    // The run has already shrunk a race that it confirms.
+    // A race in the stage `confirm` has already been shrunk during the run.
     return value.stage === 'confirm' ? [] : simplifyRace(races, value.race).map((race) => ({ ...value, race }));
   },
   parts(value) {
     if (!isRaceCommand(value)) return hooks.parts?.(value) ?? hooks.simplify?.(value) ?? [];
     const { setup, sessions } = value.race;
-    // A batch in the setup only saves time, so avoiding that kind of batch must not remove the race.
+    // List only the contents of a batch in the setup, such as a Redis pipeline. The batch itself only saves time, so
+    // `--set avoid` with its kind must not exclude the race.
     const prepared = setup.flatMap((command) => (races.parts?.(command).length ? races.parts(command) : [command]));
     const parts = [...prepared, ...sessions.flat().flatMap((command) => [command, ...(races.parts?.(command) ?? [])])];
     return parts.map((part): Part => ({ racing: part, kind: kindOfCommand(races, part) }));
@@ -66,7 +76,10 @@ export const describeRaceCommands = (
   }),
 });
 
-/** A command inside a race. It carries its kind, because it may have another form than the store's usual commands. */
+/**
+ * One command of a race, as `parts` returns it. Its kind is stored with it, because the store's usual `kindOf` may not
+ * understand it: SQL races, for example, have their own command type.
+ */
 type Part = { readonly racing: Json; readonly kind: string };
 
 const isPart = (value: Json): value is Part => typeof value === 'object' && value !== null && 'racing' in value;

@@ -3,7 +3,10 @@ import type { Json } from '../../../core/json.ts';
 import type { Race, RaceData, RaceModel, RaceSyntax } from '../../../core/race.ts';
 import type { Dump } from '../../../core/store-commands.ts';
 
-/** Resolves when the step with this position may be sent. The steps of all sessions go in the order of their positions. */
+/**
+ * Waits until a step, such as one statement of a transaction, may be sent. The steps of all sessions are sent in
+ * ascending order of `position`, which makes the interleaving repeatable.
+ */
 export type Turn = (position: number) => Promise<void>;
 
 export interface RaceHooks<C, Address, Command = Json, Description = Json> extends RaceSyntax<Command, Description> {
@@ -14,11 +17,20 @@ export interface RaceHooks<C, Address, Command = Json, Description = Json> exten
   run(client: C, command: Command, address: Address, turn: Turn): Promise<unknown>;
   normalizeReply?(reply: never, command: Command): unknown;
   dump(client: C, address: Address): Promise<Dump | null>;
-  /** Returns why the data after a race is invalid, or nothing. `accepted` has the accepted commands, including the setup. */
+  /**
+   * Checks invariants after a race, such as a unique constraint. Returns the violation, or nothing. `accepted` lists the
+   * commands that the store has accepted, including those of the setup.
+   */
   check?(client: C, dump: Dump, accepted: readonly Command[]): Promise<string | undefined>;
-  /** Returns a setup that creates exactly this data. Snapshot isolation needs it. */
+  /**
+   * Returns setup commands that load exactly `data`. The check for snapshot isolation uses it to rerun a command on a
+   * snapshot.
+   */
   restore?(race: Race<Command>, data: RaceData): readonly Command[];
-  /** Default: `linearizable` if the store claims that, and otherwise `serializable`. */
+  /**
+   * Returns the model that races must satisfy. Default: `linearizable` if the store claims that, otherwise
+   * `serializable`.
+   */
   model?(address: Address): RaceModel;
   /** Whether all sessions must use the same node. Default: false for a service or a linearizable store, and otherwise true. */
   readonly usesOneNode?: boolean;

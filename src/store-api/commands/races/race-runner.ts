@@ -1,4 +1,4 @@
-/** Makes single runs of a race on connections of their own: all commands at once, or one at a time. */
+/** Executes a race once, on dedicated connections: either with all sessions concurrent, or serially in a given order. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Json } from '../../../core/json.ts';
 import { isRefusal, isSameReply, isUnknown, listChanges } from '../../../core/races/orders.ts';
@@ -20,14 +20,14 @@ export interface Session<C, Address> {
   readonly address: Address;
 }
 
-/** What a runner needs from the connection on which the race was called. */
+/** The hooks, nodes and conversions that a `RaceRunner` gets from the store connection that received the request. */
 export interface RaceHost<C, Address> {
   readonly hooks: RaceHooks<C, Address>;
-  /** The nodes over which the sessions are spread. The first is the one that was called. */
+  /** The nodes to which the sessions connect. The first is the node that received the request. */
   readonly nodes: readonly string[];
   readonly open: (node: string) => Promise<Session<C, Address>>;
   readonly close: (client: C) => Promise<unknown>;
-  /** Converts what the hook `run` returns or throws. It rethrows any error but a rejection, and a redirect gives null. */
+  /** Converts the outcome of the hook `run` to a `Reply`, or to null for a redirect. Rethrows any error but a rejection. */
   readonly toReply: (running: Promise<unknown>, command: Json) => Promise<Reply | null>;
   readonly toData: (dump: Dump) => RaceData;
   /** Whether an error is a rejection or a redirect. */
@@ -36,10 +36,13 @@ export interface RaceHost<C, Address> {
   readonly quote: (error: unknown) => string;
 }
 
-/** Thrown if the store's results vary without a race. The message says what has varied. */
+/**
+ * Thrown if the store is nondeterministic even without concurrency, for example if its data changes while it is idle. The
+ * message says what has varied.
+ */
 export class Variation extends Error {}
 
-/** How long the dumps may keep changing or differing after a run, and the shortest pause between two. */
+/** How long to wait after a run for the nodes' dumps to be stable and equal, and the minimum pause between two reads. */
 const settling = { maxMs: 5_000, minPauseMs: 5 };
 
 const unsettled = 'the dumps kept changing, or kept differing between the nodes';
@@ -47,17 +50,19 @@ const unsettled = 'the dumps kept changing, or kept differing between the nodes'
 /** During a fault, a step without a reply for this long has an unknown outcome. */
 const faultTimeoutMs = 1_000;
 
-/** Work in the background that changes the data usually shows within this time. */
+/**
+ * How long `requireLasting` leaves the store idle. A background job that changes the data usually runs within this time.
+ */
 const lastingMs = 10_000;
 
 const noTurn: Turn = () => Promise.resolve();
 
 export class RaceRunner<C, Address> implements AsyncDisposable {
-  /** Whether the hooks fix the order of all steps, so that a second run would add nothing. */
+  /** Whether the hook `run` uses `turn`. The interleaving is then fixed, so repeating the race would add nothing. */
   isScheduled = false;
   /** Whether the store has accepted a reset, so that its data may have changed. */
   hasStarted = false;
-  /** Whether a step during a fault has had no reply in time. */
+  /** Whether a request has timed out during a fault. */
   hasTimedOut = false;
   /** The replies to the latest setup. */
   setupReplies: readonly Reply[] = [];
@@ -65,7 +70,7 @@ export class RaceRunner<C, Address> implements AsyncDisposable {
   readonly #command: RaceCommand;
   readonly #commands: readonly Json[];
   readonly #owners: readonly number[];
-  /** The connection with the index i goes to the node with the index i, counted in a circle. */
+  /** The open connections by index. Connection `i` goes to `nodes[i % nodes.length]`. */
   readonly #connections = new Map<number, Promise<Session<C, Address>>>();
   #runs = 0;
   /** The index of the connection that sends the resets. */
@@ -79,7 +84,10 @@ export class RaceRunner<C, Address> implements AsyncDisposable {
     this.#home = (command.fault?.firstNode ?? 0) % host.nodes.length;
   }
 
-  /** Returns one result, or with `copies` one for each distinct reply to the read. */
+  /**
+   * Resets the store, and runs all sessions concurrently. Returns one result, unless the race sends `copies` of a read:
+   * then it returns one result for each distinct reply to that read.
+   */
   async runAtOnce(): Promise<readonly RaceRun[]> {
     const { sessions, setup } = this.#command.race;
     const rotation = this.#runs++;
@@ -100,7 +108,10 @@ export class RaceRunner<C, Address> implements AsyncDisposable {
     return replies.at(-1)!.map((last) => ({ replies: [...others, last], spans, data, ...(problem && { problem }) }));
   }
 
-  /** Resets the store during a fault, and returns the replies to the setup. After a refusal, the next node gets the next try. */
+  /**
+   * Resets the store during a fault, and returns the replies to the setup commands. If the node refuses, the next call
+   * tries the next node.
+   */
   async tryReset(): Promise<readonly Reply[] | 'refused' | 'unknown'> {
     const isConnected = (await this.#tryConnect(this.#home)) !== undefined;
     try {
@@ -113,8 +124,8 @@ export class RaceRunner<C, Address> implements AsyncDisposable {
   }
 
   /**
-   * Empties the store before a fault, so that a node that misses the next setup has visibly stale data. The next reset goes to
-   * another node. Returns false if the outcome is unknown.
+   * Empties the store before a fault starts. A node that then misses the setup has no data at all, which makes its stale
+   * reads visible. The next reset goes to another node. Returns false if the outcome is unknown.
    */
   async tryEmpty(): Promise<boolean> {
     const isKnown = await this.#reset([]).then(() => true, this.#host.isDefinite);
@@ -139,7 +150,10 @@ export class RaceRunner<C, Address> implements AsyncDisposable {
     return { replies: replies.flat(), spans };
   }
 
-  /** Reads the data on new connections. Returns undefined unless all nodes that the sessions use give the same. */
+  /**
+   * Dumps the data over new connections. Returns undefined if any of the sessions' nodes fails to answer, or if they
+   * differ.
+   */
   async tryRead(): Promise<RaceData | undefined> {
     await this.disconnect();
     const [data, ...others] = await this.#limit(this.#readDumps()).then(
@@ -164,7 +178,7 @@ export class RaceRunner<C, Address> implements AsyncDisposable {
     return { ...serial, replies, data: await this.#requireSettled() };
   }
 
-  /** Throws unless the store keeps this data while no command is sent. */
+  /** Leaves the store idle for `lastingMs`, and throws a `Variation` if its data then differs from `data`. */
   async requireLasting(data: RaceData): Promise<void> {
     await sleep(lastingMs);
     if (listChanges(data, await this.#requireSettled()).length > 0) throw new Variation('the data changed by itself');
@@ -194,7 +208,7 @@ export class RaceRunner<C, Address> implements AsyncDisposable {
     return this.#connect(this.#indexOf(session));
   }
 
-  /** Returns undefined if the node is down or slow. The next run tries again. */
+  /** Opens a connection during a fault. Returns undefined if the node is down or slow. The next run tries again. */
   async #tryConnect(index: number): Promise<Session<C, Address> | undefined> {
     const opening = this.#connect(index);
     opening.catch(() => this.#connections.get(index) === opening && this.#connections.delete(index));
@@ -213,7 +227,10 @@ export class RaceRunner<C, Address> implements AsyncDisposable {
     return await Promise.race([work, promise]).finally(() => clearTimeout(timer));
   }
 
-  /** Starts all sessions. `rotation` changes their starting order, because a server may serve two on one thread. */
+  /**
+   * Runs all sessions concurrently. `rotation` varies which session starts first, because a server that handles two
+   * sessions on one thread would otherwise always run them in the same order.
+   */
   async #play(rotation: number, send: (session: number, index: number, turn: Turn) => Promise<readonly Reply[]>) {
     const { sessions } = this.#command.race;
     const turns = new Turns(sessions.keys());
@@ -234,14 +251,17 @@ export class RaceRunner<C, Address> implements AsyncDisposable {
     };
     const starts = sessions.map((_, index) => (index + (rotation >> 1)) % sessions.length);
     const playing = starts.map((session) => play(session).finally(() => turns.leave(session)));
-    // A session must not go on sending after the call has ended with another session's error.
+    // Wait for every session before throwing, so that none is still sending after the call has failed.
     await Promise.allSettled(playing);
     await Promise.all(playing);
     this.isScheduled = turns.isUsed;
     return { replies, spans };
   }
 
-  /** Returns the replies to `setup`. During a fault, each step has its own time limit, because a store is then slower. */
+  /**
+   * Empties the store, sends the setup commands, and returns their replies. During a fault the store is slower, so the
+   * timeout applies to each request and not to the whole reset.
+   */
   async #reset(setup: readonly Json[]): Promise<readonly Reply[]> {
     const step = <T>(work: Promise<T>): Promise<T> => (this.#command.fault === undefined ? work : this.#limit(work));
     const session = await step(this.#connect(this.#home));
@@ -253,7 +273,7 @@ export class RaceRunner<C, Address> implements AsyncDisposable {
     return (this.setupReplies = replies);
   }
 
-  /** Leaves out the nodes that give no dumps by design. */
+  /** Returns the dump of each node, except for the nodes that have none by design, such as an arbiter. */
   async #readDumps(): Promise<readonly Dump[]> {
     const { hooks, nodes } = this.#host;
     const sessions = await Promise.all(nodes.map((_, index) => this.#connect(index)));
@@ -261,7 +281,9 @@ export class RaceRunner<C, Address> implements AsyncDisposable {
     return dumps.filter((dump) => dump !== null);
   }
 
-  /** A redirected command has had no effect, so it goes on to the node that has accepted the reset. */
+  /**
+   * Sends one command. If the node redirects it, it has had no effect, and is resent to the node that accepted the reset.
+   */
   async #send({ client, address }: Session<C, Address>, command: Json, turn: Turn): Promise<Reply> {
     const { hooks, toReply, nodes, open, close } = this.#host;
     const reply = await toReply(hooks.run(client, command, address, turn), command);
@@ -274,7 +296,7 @@ export class RaceRunner<C, Address> implements AsyncDisposable {
     return second;
   }
 
-  /** Returns the distinct replies. */
+  /** Sends a command, or `race.copies` concurrent copies if it is the race's last one. Returns the distinct replies. */
   async #sendCopies(session: Session<C, Address>, index: number, turn: Turn): Promise<readonly Reply[]> {
     const length = index === this.#commands.length - 1 ? (this.#command.race.copies ?? 1) : 1;
     const replies = await Promise.all(Array.from({ length }, () => this.#send(session, this.#commands[index]!, turn)));

@@ -1,6 +1,7 @@
 /**
- * Repeats a race while a fault comes and goes. It stops at the first unknown outcome, because that command could still arrive
- * during a later run. The serial runs have been made before the fault, so the data stays untouched until it has been read.
+ * Repeats a race while a fault is injected and healed. It stops at the first command with an unknown outcome, because
+ * that command could still take effect during a later repetition. The serial runs for comparison were recorded before the
+ * fault, so nothing overwrites the race's data before it is read.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { FaultPlan, Race, RaceModel, RaceRecord, RaceRun } from '../../../core/race.ts';
@@ -14,8 +15,9 @@ type Runner = Pick<RaceRunner<unknown, unknown>, 'tryEmpty' | 'tryReset' | 'tryA
 const pauseMs = { reset: 20, read: 200 };
 
 /**
- * Reads the data until a serial order explains it, because a node may serve before it has replayed its log. Other data counts
- * once it has lasted for `dataTimeoutMs`. The result has no data if the nodes never agree for that long.
+ * Adds the store's final data to a run. It polls until the data matches a serial order, because a restarted node may
+ * answer before it has replayed its log. Data that matches no order is accepted once it has been stable for
+ * `dataTimeoutMs`. If the nodes never agree for that long, the run is returned without data.
  */
 async function addData(
   runner: Runner,

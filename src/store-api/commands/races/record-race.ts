@@ -1,4 +1,7 @@
-/** Answers one call of the workload `races`: repeats the race, and makes the serial runs that its results need. */
+/**
+ * Handles one request of the workload `races`. It runs the race repeatedly, and runs the same commands serially in as
+ * many orders as it takes to find one with the same result. A result that no order gives is _unexplained_.
+ */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { seeded } from '../../../core/random.ts';
 import { explain, hasOrders, identifySerial } from '../../../core/races/explain.ts';
@@ -23,10 +26,12 @@ type Runner = Pick<
   'runAtOnce' | 'runSerially' | 'requireLasting' | 'isScheduled' | 'disconnect'
 >;
 
-/** A race that is repeated for long gets new connections after this many runs. */
+/**
+ * The connections are reopened after this many repetitions of a race, so that the server may move them to other threads.
+ */
 const runsPerConnection = 20;
 
-/** How often a race runs although its sessions give the same result in both directions, as two increments do. */
+/** The number of repetitions for a race whose sessions commute, such as two increments. */
 const runsIfOrderless = 3;
 
 class OutOfTime extends Error {}
@@ -63,21 +68,25 @@ class Recorder {
     return { model: this.#model, runs: this.#runs, results, serialRuns: [...this.#serialRuns.values()] };
   }
 
-  /** Stops at the first unexplained result. */
+  /** Repeats the race until it gives a result that no serial order gives, or until its runs or its time are used up. */
   async search(): Promise<void> {
     const isPromising = (await this.#mayDependOnOrder()) || this.#command.race.copies !== undefined;
     const runs = isPromising ? this.#command.runs : runsIfOrderless;
     while (!(await this.#race())) if (this.#runs >= runs || this.#runner.isScheduled || this.#isOver) return;
-    // Most results that depend on the clock show here, before any time goes into shrinking.
+    // Rerun the serial orders now. This exposes most results that merely depend on the clock, before time goes into
+    // shrinking.
     await this.#repeatSerialRuns();
   }
 
-  /** Gives up once the unexplained results are rarer than one in `runs` runs. */
+  /**
+   * Repeats a suspicious race, alternating with its serial orders, until the unexplained result has recurred
+   * `confirmation.hits` times. Gives up if that result is rarer than one in `command.runs`.
+   */
   async confirm(): Promise<void> {
     const random = seeded(JSON.stringify(this.#command.race));
     await this.#mayDependOnOrder();
     let hits = 0;
-    // Each order must run as often as the race, so an order that only a later result needs has to catch up.
+    // Each serial order must run as often as the race. An order that is added late catches up, so count the runs of each.
     const repeats = new Map<string, number>();
     while (!this.#isOver && (this.#runs < confirmation.runs || hits < confirmation.hits)) {
       if (this.#runs >= Math.max(confirmation.runs, this.#command.runs * (hits + 1))) return;
@@ -87,19 +96,24 @@ class Recorder {
           if (this.#isOver) throw new OutOfTime();
           await this.#repeat(serial);
         }
-      // In a fixed cycle, a counter in the store could always have the same value when the race runs.
+      // Add a run at random. In a fixed cycle, a counter inside the store could have the same value whenever the race
+      // runs.
       if (this.#serialRuns.size > 0 && random.chance(0.5))
         await this.#repeat(random.pick([...this.#serialRuns.values()]));
       await this.#pace(this.#runs);
     }
   }
 
-  /** Runs all orders in turn, `runs` times. A call that confirms a failure spreads them over some seconds. */
+  /**
+   * Runs every serial order of every subset of the commands, `runs` times. When it confirms a failure, it spreads the
+   * repetitions over several seconds.
+   */
   async listOrders(): Promise<void> {
     const { race, runs } = this.#command;
     const isConfirming = runs >= confirmation.runs;
     for (const order of listAllOrders(race)) await this.#add({ order });
-    // The last order has all commands. After a fault, the data is read much later than after a serial run.
+    // Check that the data does not change by itself, because after a fault it is read much later than after a serial run.
+    // The last order contains all commands.
     if (isConfirming) await this.#runner.requireLasting([...this.#serialRuns.values()].at(-1)?.data ?? {});
     for (this.#runs = 1; this.#runs < runs; this.#runs++) {
       for (const serial of this.#serialRuns.values()) {
@@ -110,7 +124,7 @@ class Recorder {
     }
   }
 
-  /** Waits so that the first runs of a confirmation take several seconds. */
+  /** Sleeps as needed to spread the first `confirmation.runs` repetitions evenly over `confirmation.seconds`. */
   async #pace(runs: number): Promise<void> {
     const aheadMs =
       (1000 * confirmation.seconds * Math.min(runs, confirmation.runs)) / confirmation.runs - this.#elapsedMs;
@@ -125,7 +139,7 @@ class Recorder {
     return this.#elapsedMs > 1000 * maxRaceSeconds(this.#command);
   }
 
-  /** Runs the sessions one after another, in both directions. Returns false if the results are the same. */
+  /** Runs the sessions serially, first as A then B, and then as B then A. Returns false if both give the same result. */
   async #mayDependOnOrder(): Promise<boolean> {
     const { race, stage } = this.#command;
     if (stage === 'shrink' || !hasOrders(race, this.#model)) return true;
@@ -134,7 +148,7 @@ class Recorder {
     const forward = await this.#add({ order });
     const backward = await this.#add({ order: order.toSorted((one, other) => owners[other]! - owners[one]!) });
     if (compareSerialRuns(forward, backward) === undefined) return false;
-    // The difference could also come from a reset that leaves something behind.
+    // Rerun the first order, because the difference could also come from a reset that leaves some state behind.
     await this.#repeat(forward);
     return true;
   }
@@ -162,7 +176,7 @@ class Recorder {
     }
   }
 
-  /** The serial runs that a result needs may take somewhat longer than the races, but must end before the call's timeout. */
+  /** Whether the call must stop to meet its timeout. The serial runs for the last result get `maxOvertimeSeconds` extra. */
   get #isLate(): boolean {
     return this.#elapsedMs > 1000 * (maxRaceSeconds(this.#command) + maxOvertimeSeconds);
   }

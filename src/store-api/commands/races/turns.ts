@@ -1,6 +1,9 @@
-/** Lets the sessions of a race send their steps in a fixed order, so that an interleaving of transactions repeats. */
+/**
+ * Makes the sessions of a race send their statements in a fixed order, so that an interleaving of transactions is
+ * repeatable.
+ */
 
-/** A step without a reply after this time is probably waiting for a lock, which only another session can release. */
+/** The next step is sent if a step has no reply after this time. It is probably waiting for another session's lock. */
 const stepTimeoutMs = 50;
 
 export class Turns {
