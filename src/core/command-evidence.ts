@@ -1,7 +1,10 @@
-/** What the console and the page show of a failure of the workload `commands`. */
+/** The details that the console and the HTML report show for a failure of the workload `commands`. */
 import type { FacetRow } from './store-commands.ts';
 
-/** The evidence of the first broken rule, and of the first finding, such as a crash. */
+/**
+ * The evidence for a run's first violated rule (`breach`), such as differing replicas, and for its first finding, such as
+ * a crash.
+ */
 export interface CommandEvidences {
   readonly breach?: CommandEvidence;
   readonly finding?: CommandEvidence;
@@ -12,15 +15,15 @@ export interface CommandEvidence {
   readonly comparisons: readonly DumpComparison[];
   /** Set if more objects differ than the history has recorded. */
   readonly hasMoreDifferences?: true;
-  /** The whole text of the error, or of the integrity check, that shows the failure. */
+  /** The full text of the store's error, or the output of its integrity check, if that is the failure. */
   readonly error?: string;
   /** The number of commands that were sent up to the failure. */
   readonly commandCount: number;
-  /** Set if `steps` has only commands that name this object. Otherwise it has the last ones. */
+  /** The key or table to which `steps` is filtered. If it is missing, `steps` has the last commands before the failure. */
   readonly object?: string;
   /** A few commands, with the faults and dumps that followed them, in the order of time. */
   readonly steps: readonly EvidenceStep[];
-  /** Set if a race has failed. It replaces all other evidence. */
+  /** Set for a failure of the workload `races`. Reports then show it instead of the other fields. */
   readonly race?: RaceEvidence;
 }
 
@@ -28,20 +31,23 @@ export interface RaceEvidence {
   readonly setup: readonly string[];
   /** The names of the sessions. */
   readonly sessions: readonly string[];
-  /** Whether each step waited for the one before it. Otherwise the sessions started at once. */
+  /** Whether the steps were sent in a fixed interleaving. Otherwise all sessions ran concurrently. */
   readonly isScheduled: boolean;
-  /** In the order in which they were sent. */
+  /** The steps of all sessions, in the order in which they were sent. */
   readonly steps: readonly RaceStep[];
-  /** One line for each object after the race. */
+  /** The store's data after the race, with one line for each object. */
   readonly data: readonly string[];
-  /** For each allowed order, the first reply or value in which it differs from the race. Empty if the data is invalid. */
+  /**
+   * Each serial order that the model allows, with the first reply or value (`subject`) in which it differs from the race.
+   * Empty if the failure is invalid data, such as a violated constraint.
+   */
   readonly orders: readonly {
     readonly order: readonly string[];
     readonly subject: string;
     readonly serial: string;
     readonly race: string;
   }[];
-  /** In how many of its `runs` the race had an unexplained result. */
+  /** The number of repetitions, out of `runs`, that gave a result that no serial order gives. */
   readonly hits: number;
   readonly runs: number;
   /** Names the fault during which the race ran. `hits` and `runs` then count faults. */
@@ -51,7 +57,7 @@ export interface RaceEvidence {
 export interface RaceStep {
   /** An index in `sessions`. */
   readonly session: number;
-  /** The name by which the orders refer to the step's command, such as `A2`. */
+  /** The label of the step's command in `orders`, such as `A2` for the second command of session A. */
   readonly label: string;
   readonly text: string;
   /** Empty if the step has no reply of its own. */
@@ -59,7 +65,10 @@ export interface RaceStep {
 }
 
 export interface DumpComparison {
-  /** The node of the first dump, and those of the second. Missing if an earlier dump is compared with a later one. */
+  /**
+   * The replicas that differ: `first` gave one dump, and `others` the other. Missing if dumps from two times are
+   * compared.
+   */
   readonly replicas?: { readonly first: string; readonly others: readonly string[] };
   readonly objects: readonly { readonly name: string; readonly type?: string; readonly rows: readonly FacetRow[] }[];
 }
@@ -81,6 +90,6 @@ export interface ShownCommand {
   readonly outcome: 'accepted' | 'rejected' | 'unanswered';
   /** The error of a rejected command, or the reply to an accepted one. */
   readonly answer?: string;
-  /** Set if the command is a suspect. It is a clause that says why. */
+  /** Set if the command may have caused the failure. It is a clause that says why. */
   readonly suspicion?: string;
 }

@@ -1,10 +1,13 @@
 /** The steps of a failure of the workload `commands`, as a bug report lists them. */
 import type { Json } from './json.ts';
 
-/** How a node was started. Its folder and addresses work on any machine, and `[redacted]` stands for each secret. */
+/**
+ * How a node was started, for a bug report. Its folder and addresses are rewritten to work on any machine, and each
+ * secret is replaced by `[redacted]`.
+ */
 export interface NodeSetup {
   readonly node: string;
-  /** The node's data folder. It is empty for a service of a Compose project, like `client` and `command`. */
+  /** The node's data folder. For a Compose service, this field, `client` and `command` are empty. */
   readonly folder: string;
   /** The `host:port` at which the node serves clients. */
   readonly client: string;
@@ -27,11 +30,14 @@ export interface StoreSetup {
   readonly composeFiles: readonly string[];
   /** The source code of a user's definition, by the name of each file. */
   readonly definition: { readonly [name: string]: string };
-  /** Whether those files have a `setup` function. */
+  /** Whether the files in `definition` have a `setup` function. */
   readonly hasOwnSetup: boolean;
 }
 
-/** The rules of the workloads `commands` and `races`. A crash breaks none of them, because it fails any run. */
+/**
+ * The rules that the workloads `commands` and `races` check, such as `replicas` (all replicas have the same data). See
+ * workloads/commands/rules.ts. There is no rule against crashes, because a crash fails a run of any workload.
+ */
 export type CommandRule = 'stable' | 'replicas' | 'rejected' | 'verify' | 'internal' | 'absent' | 'unanswered' | 'race';
 
 /** The steps that lead to a failure. */
@@ -50,7 +56,7 @@ export interface CommandFailure<Command = Json> {
   readonly facet?: string | undefined;
   /** The value of the object's facet `type`. */
   readonly objectType?: string | undefined;
-  /** The store's own words, for the rules `verify`, `internal` and `absent`. */
+  /** The store's error message, if `rule` is `verify`, `internal` or `absent`. */
   readonly error?: string | undefined;
   readonly starts?: readonly NodeSetup[] | undefined;
 }
@@ -64,7 +70,7 @@ export type CommandStep<Command = Json> =
       readonly keepsDump?: 'neutral' | 'rejected';
       /** How the store answered. Missing if it gave no reply, or an internal error. */
       readonly reply?: 'accepted' | 'rejected';
-      /** Set for the command that has broken the rule `internal` or `unanswered`. */
+      /** Set for the command that got an internal error (rule `internal`) or no reply (rule `unanswered`). */
       readonly isOffending?: true;
     }
   | { readonly type: 'dump' }
@@ -76,20 +82,23 @@ export type CommandStep<Command = Json> =
       readonly nodes: readonly string[];
     };
 
-/** The steps of a run that follows a script, for people. */
+/** The steps to reproduce a failure, formatted for a bug report. Only a run that replays a script has them. */
 export interface CommandSteps {
-  /** The commands in the store's own syntax. The faults and the quiet points stand between them, in parentheses. */
+  /** The commands in the store's own syntax. Faults and data comparisons appear between them, in parentheses. */
   readonly lines: readonly string[];
-  /** Markdown that says how to send a command as the lines show it. */
+  /** Markdown that tells the reader how to send the commands in `lines` to the store. */
   readonly notation?: string;
   /** A shell script that takes those steps without harness. Missing if the definition cannot write one. */
   readonly script?: string;
-  /** Set if that script starts its own servers, and judges the result. */
+  /** Set if `script` starts its own servers, and reports through its exit code whether the bug occurred. */
   readonly scriptJudges?: true;
-  /** What the script reported when harness ran it: exit code 1, 0 or any other. Missing if harness has not run it. */
+  /**
+   * The result of harness's trial run of `script`: `shown` for exit code 1, `not-shown` for 0, and `undecided` for any
+   * other. Missing if harness has not run it.
+   */
   readonly scriptOutcome?: 'shown' | 'not-shown' | 'undecided';
   /** The first rule that the store has broken. */
   readonly rule?: CommandRule;
-  /** Missing in the reports of earlier versions. */
+  /** How to set up the store without harness. Missing in reports that earlier versions saved. */
   readonly setup?: StoreSetup;
 }

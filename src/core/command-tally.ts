@@ -11,9 +11,12 @@ type Counts = { readonly [kind: string]: number };
 export type Comparisons = Readonly<Record<'stable' | 'idle' | 'replicas' | 'rejected' | 'verify' | 'skipped', number>>;
 
 /**
- * The numbers of races. `compared` counts those that were compared with serial runs, and `runs` the repetitions of all
- * races. A race is `discarded` if its serial runs vary, or if they cannot decide it. `faults` counts the faults during
- * which a race was judged, and `cutOff` those that left one of its commands without a reply.
+ * The statistics of the workload `races`.
+ * - `runs`: the repetitions of all races together.
+ * - `compared`: the races whose results were compared with serial runs of the same commands.
+ * - `discarded`: the races without a verdict, for example because the same serial order gave different results.
+ * - `faults`: the faults during which a race was checked.
+ * - `cutOff`: those faults that left a command of the race without a reply.
  */
 export type RaceCounts = Readonly<
   Record<'checked' | 'runs' | 'overlapped' | 'compared' | 'orderMattered' | 'discarded' | 'faults' | 'cutOff', number>
@@ -28,11 +31,11 @@ export type CommandCounts = {
   readonly races?: RaceCounts;
 };
 
-/** The first command that a healthy store has not answered, unless that command may rightly take any time. */
+/** A possible hang: the first command that a healthy store did not answer. Commands with `mayBeSlow` are excluded. */
 export interface Unanswered {
-  /** In nanoseconds since the start of the run. */
+  /** When the command was sent, in nanoseconds since the start of the run. */
   readonly sentAt: number;
-  /** For how many nanoseconds it must get no reply to count as a hang. */
+  /** How long the command must go without a reply to count as a hang, in nanoseconds. */
   readonly minWait: number;
   /** Whether a large amount of data could explain the wait, as in SQL. */
   readonly growsWithData: boolean;
@@ -46,16 +49,22 @@ export interface CommandTally {
   readonly suspects: readonly string[];
   /** The object in which the dumps differed, if that is how the run has failed. */
   readonly object?: string;
-  /** The name of the violation, if the data has changed although all replicas agree. A later run can go on after it. */
+  /**
+   * The name of the violation, such as `data changed (list items)`, if the data changed in the same way on all replicas.
+   * Once a search has confirmed it, later runs continue past that violation to look for others.
+   */
   readonly change?: string;
-  /** The objects that had known changes, if the run went on and then failed in another way. */
+  /**
+   * The objects affected by already confirmed violations (see `change`), if the run continued and then failed in another
+   * way.
+   */
   readonly knownObjects?: readonly string[];
   readonly unanswered?: Unanswered;
-  /** Set if the run has failed in its last race, which needs no earlier command or fault. */
+  /** Set if the failure is the run's last race, so that a reproduction needs none of the earlier commands or faults. */
   readonly isRace?: true;
-  /** Set if the failure needs a fault in the middle of a call, which a sequential script cannot repeat. */
+  /** Set if the failure needs a fault while a command is in flight, which a step-by-step script cannot reproduce. */
   readonly needsTiming?: true;
-  /** Set if the rounds have ended because a node gave neither an answer nor a refusal. */
+  /** Set if the workload stopped early because a node did not respond at all, not even with a refusal. */
   readonly hasSilentNode?: true;
   /** Set if the run is inconclusive only because it had too few commands, or too few comparisons across a fault. */
   readonly isShort?: true;

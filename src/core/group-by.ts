@@ -1,4 +1,4 @@
-/** `Map.groupBy`, with a type which says that no group is empty. */
+/** `Map.groupBy`, with groups typed as non-empty arrays. */
 export const groupBy = <Item, Key>(
   items: Iterable<Item>,
   keyOf: (item: Item) => Key,

@@ -17,7 +17,7 @@ const isCredential = (name: string): boolean =>
   isSecretName(name) ||
   /(?:encryption|private|access|master|signing)[-_]?key$/i.test(name) ||
   /^[A-Z\d_]+_KEY$/.test(name) ||
-  // The settings of Redis and Valkey.
+  // The password settings of Redis and Valkey.
   /^-*(?:requirepass|masterauth|primaryauth)$/.test(name);
 
 export function hideCredentials(text: string): string {

@@ -1,32 +1,37 @@
 /**
- * The operations of the workload `races`. A _race_ is a few commands that two or three sessions send at once. One call of
- * `runCommand` runs a race, and also sends the same commands one at a time. The history records the results of both, so
- * the judge needs no store.
+ * The operations of the workload `races`. A _race_ is a few commands that two or three sessions send concurrently. One
+ * call of `runCommand` runs a race, and also makes _serial runs_, which send the same commands one at a time. A result
+ * that no serial run gives is _unexplained_. The history records the results of both, so the checker needs no store.
  */
 import type { CommandFailure } from './command-steps.ts';
 import { type Json, isObject } from './json.ts';
 import type { Random } from './random.ts';
 
 export type Race<Command = Json> = {
-  /** Sent one at a time after each reset. A rejected command is ignored. */
+  /**
+   * The commands that create the initial data. They are sent one at a time after each reset, and rejections are ignored.
+   */
   readonly setup: readonly Command[];
   /** Each session has a connection of its own, and waits for each reply before it sends its next command. */
   readonly sessions: readonly (readonly Command[])[];
-  /** Set if the last session has a single read. It then sends this many copies at once, so that one may see half a write. */
+  /**
+   * Set if the last session is a single read. That many copies of the read are sent concurrently, so that one of them may
+   * see a partly applied write.
+   */
   readonly copies?: number;
-  /** Set if the store does not promise a serial order for these commands, as for a change of the schema. */
+  /** Set if the store does not guarantee serializability for these commands, as for a schema change. */
   readonly skipsOrders?: true;
 };
 
-/** A race that has failed without a fault. */
+/** A race that has failed without any fault, as it is passed to the hook that writes the bug report's script. */
 export interface RaceFailure<Command = Json> extends Pick<CommandFailure, 'nodes' | 'options' | 'starts'> {
   readonly race: Race<Command>;
   readonly model: RaceModel;
   /** The most frequent result that the model does not allow. */
   readonly result: RaceRun;
-  /** All orders of all commands that keep each session's own order. */
+  /** Every interleaving of the sessions' commands, as indexes into `race.sessions.flat()`. */
   readonly orders: readonly (readonly number[])[];
-  /** The names of the objects that any run has left. */
+  /** The names of the objects, such as keys, that existed after any of the runs. */
   readonly objects: readonly string[];
 }
 
@@ -39,13 +44,19 @@ export interface RaceSyntax<Command = Json, Description = Json> {
   simplify?(command: Command): readonly Command[];
   parts?(command: Command): readonly Command[];
   /**
-   * Define this if `run` awaits `turn` before each step of a command, such as each statement of a transaction. It returns
-   * those steps. The reply of `run` must then be a list with one element for each.
+   * Lists the steps of a command, such as the statements of a transaction. Define it if the hook `run` awaits `turn`
+   * before each step. `run` must then return a list with one reply for each step.
    */
   steps?(command: Command): readonly { readonly text: string; readonly position: number }[];
-  /** Returns a shell script that starts its own server, and exits with 1 if the race shows and with 0 if it does not. */
+  /**
+   * Returns a shell script for a bug report. It must start its own server, and exit with 1 if it reproduces the failure
+   * and with 0 if it does not.
+   */
   script?(failure: RaceFailure<Command>): string;
-  /** Set if the store's documentation promises atomic commands, so that `explore` draws races without `--workload races`. */
+  /**
+   * Set if the store's documentation guarantees atomic commands. `explore` then runs races even without
+   * `--workload races`.
+   */
   readonly isPromised?: boolean;
 }
 
@@ -62,15 +73,17 @@ export type RaceModel = 'linearizable' | 'serializable' | 'snapshot-isolation' |
 export type RaceCommand = {
   readonly race: Race;
   /**
-   * - `search` is a new race, and `shrink` a smaller form of one that had an unexplained result. Both stop at such a result.
-   * - `confirm` alternates the race with the serial runs, to rule out chance.
-   * - `orders` runs no race, but each order of each subset of its commands, `runs` times.
+   * What the call does:
+   * - `search` repeats a new race until it has an unexplained result.
+   * - `shrink` does the same with a reduced form of a race that had such a result.
+   * - `confirm` alternates the race with its serial runs, to rule out that the store is merely nondeterministic.
+   * - `orders` makes only serial runs: each order of each subset of the commands, `runs` times.
    * - `fault` repeats the race during a fault.
    */
   readonly stage: 'search' | 'shrink' | 'confirm' | 'orders' | 'fault';
-  /** How often to run the race before giving up on an unexplained result. */
+  /** The maximum number of repetitions in which to look for an unexplained result. */
   readonly runs: number;
-  /** For how many milliseconds the data must stay the same before it counts. */
+  /** How long the data must stay unchanged after a run before it is taken as the result, in milliseconds. */
   readonly settlesForMs: number;
   /** Set in the stage `fault`. */
   readonly fault?: FaultPlan;
@@ -80,11 +93,11 @@ export type FaultPlan = {
   /** When the first run starts and when the fault has ended, counted from the start of the call. */
   readonly startsAfterMs: number;
   readonly endsAfterMs: number;
-  /** How long unexplained data must stay the same after the fault before it counts. */
+  /** How long data that matches no serial run must stay unchanged after the fault before it is reported. */
   readonly dataTimeoutMs: number;
   /** Selects the node that gets the first reset, if the sessions use several. */
   readonly firstNode: number;
-  /** The results of the stage `orders`. */
+  /** The replies to the setup, and the serial runs, which the stage `orders` recorded before the fault. */
   readonly setupReplies: readonly Reply[];
   readonly serialRuns: readonly SerialRun[];
 };
@@ -92,19 +105,23 @@ export type FaultPlan = {
 export const isRaceCommand = (value: unknown): value is RaceCommand =>
   isObject(value) && isObject(value['race']) && 'sessions' in value['race'] && 'stage' in value;
 
-/** A call starts no further run after this many seconds. Each run waits twice for the data to settle. */
+/**
+ * Returns the time budget of a call in seconds, after which it starts no further run. The budget grows with
+ * `settlesForMs`, because each run waits for stable data twice: after the setup and after the race.
+ */
 export function maxRaceSeconds({ stage, runs, settlesForMs, fault }: RaceCommand): number {
   if (fault !== undefined) return (fault.endsAfterMs + 2 * fault.dataTimeoutMs) / 1000;
   const isLong = stage === 'confirm' || (stage === 'orders' && runs >= confirmation.runs);
   return isLong ? 60 + (200 * settlesForMs) / 1000 : (stage === 'orders' ? 10 : 2) + (20 * settlesForMs) / 1000;
 }
 
-/** The serial runs that the last result needs may take this many seconds more. */
+/** The extra time, beyond `maxRaceSeconds`, for the serial runs that are needed to check the last result. */
 export const maxOvertimeSeconds = 8;
 
 /**
- * A confirmation runs every serial order as often as the race. If a result varied by chance, its first `hits` odd values
- * would all fall on the race with a probability of at most 2^-hits.
+ * The thresholds for confirming a failure: at least `runs` repetitions over `seconds`, with `hits` unexplained results.
+ * Every serial order runs as often as the race. If the store were merely nondeterministic, the probability that its first
+ * `hits` deviations all occur in the race, and none in a serial run, would be at most 2^-hits.
  */
 export const confirmation: {
   readonly runs: number;
@@ -115,7 +132,7 @@ export const confirmation: {
   runs: 20,
   hits: 10,
   seconds: 3,
-  // A race during faults must be unexplained under this many of them.
+  // A failure that needs a fault must recur under this many separate faults.
   faults: 3,
 };
 
@@ -132,42 +149,45 @@ export type RaceData = { readonly [object: string]: { readonly [facet: string]: 
 /** The result of sending the commands at once. */
 export type RaceRun = {
   readonly replies: readonly Reply[];
-  /** When each command was sent and answered, on a counter of such events. */
+  /** When each command was sent and answered, on a logical clock that ticks at each of those events. */
   readonly spans: readonly (readonly [sent: number, answered: number])[];
-  /** Missing if a fault has kept it from being read. */
+  /** The store's data after the race. Missing if a fault prevented reading it. */
   readonly data?: RaceData;
-  /** Set if the data is invalid. It says why. */
+  /** Set if the data violates an invariant, such as a unique constraint. It describes the violation. */
   readonly problem?: string;
 };
 
-/** Some of the commands in one order. If `start` is set, they begin with that data instead of the setup. */
+/** A serial order of some or all of a race's commands. If `start` is set, they run on that data instead of the setup's. */
 export type Serial = { readonly order: readonly number[]; readonly start?: RaceData };
 
-/** `replies` follows `order`. `data` is null if the store has rejected the data of `start`. */
+/** The result of a serial run. `replies[i]` belongs to `order[i]`. `data` is null if the store refused to load `start`. */
 export type SerialRun = Serial & { readonly replies: readonly Reply[]; readonly data: RaceData | null };
 
 export type RaceRecord = {
   readonly model: RaceModel;
-  /** How often the race ran, or in the stage `orders` each order. */
+  /** The number of repetitions of the race. In the stage `orders`, it is the number of repetitions of each serial order. */
   readonly runs: number;
-  /** Its distinct results, each with the number of runs that had it. */
+  /** The distinct results of the race, each with the number of repetitions that gave it. */
   readonly results: readonly (RaceRun & { readonly count: number })[];
   readonly serialRuns: readonly SerialRun[];
   /** Set if the same serial order gave different results. It says what differed. */
   readonly variation?: string;
   /** Set if the time was up before the serial orders had run as often as needed. */
   readonly isCutShort?: true;
-  /** Set in the stage `orders`. */
+  /** The replies to the setup commands. Set in the stage `orders`. */
   readonly setupReplies?: readonly Reply[];
   /** Whether the store claims that it stays linearizable while nodes fail. Set in the stage `orders`. */
   readonly survivesFailovers?: boolean;
-  /** Set if the stage `fault` has ended at an unknown outcome, also of a reset or a setup. */
+  /**
+   * Set if the stage `fault` stopped at a request with an unknown outcome: a racing command, a reset or a setup command.
+   */
   readonly interruption?: 'error' | 'timeout';
 };
 
 /**
- * Returns the earliest time at which a restart of all nodes discards the pending commands of an interrupted call. On a
- * single node, the restart that has broken the connection is enough.
+ * Returns the time after which a restart of all nodes is sure to discard the commands that an interrupted race left in
+ * flight. Usually that is the end of the call. If the only node broke the connection, it is the start of the call, so
+ * that the restart that caused the error counts.
  */
 export const findLastSend = (
   { invokedAt, completedAt }: { readonly invokedAt: number; readonly completedAt: number },

@@ -84,15 +84,18 @@ function matchAny(secrets: readonly string[]): RegExp | null {
 export const redact = (text: string): string => (pattern === null ? text : text.replaceAll(pattern, '[redacted]'));
 
 /**
- * Like `redact`, but leaves short secrets. Use it for data that a check computes with: if the password is `admin`, a
- * user with that name must keep it, or the check would blame the store.
+ * Like `redact`, but does not redact short secrets. Use it for data that a checker reads. If the password is `admin`,
+ * redacting a user who is also named `admin` would cause a false positive.
  */
 export const redactDistinct = (text: string): string =>
   distinctPattern === null ? text : text.replaceAll(distinctPattern, '[redacted]');
 
 const isShortNumber = (text: string): boolean => /^\d{1,11}$/.test(text);
 
-/** Like `redact`, but leaves a short number, which could also be a part of the timestamps in a log. */
+/**
+ * Like `redact`, but does not redact a secret that is a short number, such as `1234`, which also occurs in log
+ * timestamps.
+ */
 export const redactLog = (text: string): string =>
   pattern === null ? text : text.replaceAll(pattern, (found) => (isShortNumber(found) ? found : '[redacted]'));
 
@@ -108,7 +111,7 @@ export function locateSecrets(content: string, isText: boolean): readonly { star
 
 export const hasSecrets = (): boolean => pattern !== null;
 
-/** Deeper values are circular, and are rejected by the code that receives them. */
+/** The depth at which `redactValue` stops. A deeper value is taken to be circular, and its receiver rejects it. */
 const maxDepth = 200;
 
 /** Applies `redactText` to the strings and the keys of a JSON value. Returns the value itself if it has no secret. */

@@ -18,9 +18,11 @@ export const commandFunctions: readonly string[] = [describeCommands, runCommand
 
 /**
  * The logical data of one node, by object and facet. An object is a key, a table or a user, and a facet is a part of it,
- * such as `rows` or `expiry`. The facet `type` names the kind of object in reports. The facet `expiresIn` is the number of
- * seconds after which the object, or a part of it, expires. It is not compared, and neither is the object once that time
- * is near. Null in place of an object means that it may expire at any time. Lists are compared in order, so sort a list whose order has no meaning.
+ * such as `rows` or `expiry`. Lists are compared in order, so sort a list whose order has no meaning.
+ * - The facet `type` names the kind of object in reports.
+ * - The facet `expiresIn` is the TTL of the object, or of a part of it, in seconds. It is never compared, and the whole
+ *   object is ignored once it is about to expire.
+ * - Null in place of an object means that it may expire at any time.
  */
 export type Dump = { readonly [object: string]: { readonly [facet: string]: Json | undefined } | null };
 
@@ -38,8 +40,8 @@ export interface CommandSyntax<Command = Json, Description = Json> {
    */
   kindOf?(command: Command): string;
   /**
-   * Lists the kinds that the generator can draw, so that `--set avoid` can refuse any other. harness finds them by
-   * trial draws, so this is needed only if the draws depend on the store's data.
+   * Lists the kinds of command that the generator can produce, so that `--set avoid` can reject a misspelled kind.
+   * harness finds them by sampling the generator, so define this only if its commands depend on the store's data.
    */
   kinds?(description: Description): Iterable<string>;
   /** Returns a command in the store's own syntax, for reports. Default: its JSON. */
@@ -53,41 +55,41 @@ export interface CommandSyntax<Command = Json, Description = Json> {
   /** Whether to take dumps just before and after this command, because it will probably change nothing. Default: false. */
   dumpsAround?(command: Command): boolean;
   /**
-   * Whether a correct store may take any time for a command, so that a missing reply is no failure. A function decides that
-   * for each command. Default: false.
+   * Whether a correct store may take arbitrarily long for a command, so that a missing reply is not reported as a hang.
+   * Give a function to decide that for each command. Default: false.
    */
   readonly mayBeSlow?: boolean | { check(command: Command): boolean }['check'];
   /**
-   * Define this if the time of a command grows with the data, as in SQL. It returns whether a dump has so little data that
-   * every command must be quick. A missing reply then fails only a run that has been shrunk to such data.
+   * Whether a dump has so little data that every command must finish quickly. Define this if commands get slower as the
+   * data grows, as in SQL. A missing reply is then reported as a hang only if the run can be shrunk to such a small dump.
    */
   isSmallDump?(dump: Dump): boolean;
   /** Returns a shell script that repeats a failure without harness, for `bug-report.md`. */
   script?(failure: CommandFailure<Command>): string;
   /**
-   * Set if that script starts its own servers, and exits with 1 if the bug shows and with 0 if it does not. harness then
-   * runs it once after shrinking. Default: false.
+   * Set if `script` starts its own servers, and exits with 1 if it reproduces the bug and with 0 if it does not. harness
+   * then runs the script once after shrinking. Default: false.
    */
   readonly scriptJudges?: boolean;
   /** Set if `harness explore` must use these commands only with `--workload commands`. Default: false. */
   readonly onlyIfNamed?: boolean;
 }
 
-/** Only a generator's author knows how long its commands can take, and nobody knows that for a user's file. */
+/** Whether a command may take arbitrarily long. That is true of every command in a user's file, which could do anything. */
 export const mayBeSlow = ({ mayBeSlow: own = false }: CommandSyntax, command: Json): boolean =>
   isFileCommand(command) || (typeof own === 'boolean' ? own : own(command));
 
 /** What the workload knows about a store that has the hooks. */
 export interface CommandSupport {
-  /** Its generator throws if a call takes too long. That guard starts a thread for each draw. */
+  /** The hooks that need no connection. Their generator has a timeout, which costs a watchdog thread for each command. */
   readonly syntax: CommandSyntax;
-  /** The same generator without that guard, for a process that its parent kills if it stops responding. */
+  /** The generator without the timeout, for use in a child process that is killed anyway if it stops responding. */
   readonly unguardedGenerator: CommandSyntax['generator'];
-  /** Missing if the definition has no `reset`. The two generators differ as those above do. */
+  /** The same two fields for the workload `races`. Missing if the definition has no `reset`. */
   readonly races?: {
     readonly syntax: RaceSyntax;
     readonly unguardedGenerator: RaceSyntax['generator'];
-    /** Whether its races can be judged by a level below serializable. */
+    /** Whether races can be checked against a weaker model than serializability, such as snapshot isolation. */
     readonly knowsIsolationLevels: boolean;
   };
   /** Whether the commands are the operations of a service, which may work on in the background. */
@@ -111,7 +113,10 @@ export const isFileCommand = (value: unknown): value is FileCommand =>
   'command' in value &&
   Object.keys(value).length === 2;
 
-/** A command of a user's file counts once, although it may be sent again to set up a new connection. */
+/**
+ * Keeps one operation for each command of a user's file, preferably a successful one. A command such as `SET search_path`
+ * is sent again on each new connection.
+ */
 export function withoutRepeats<Sent extends { readonly type: string; readonly input: unknown }>(
   commands: readonly Sent[],
 ): readonly Sent[] {
@@ -132,7 +137,10 @@ export interface CommandFile {
   }[];
   /** The lines and files that are not sent, each with its position. */
   readonly skipped: readonly string[];
-  /** The position of the first command that may reach outside its node, and why it may. Has no final period. */
+  /**
+   * Set if a command may act outside its node, such as by writing a file. It gives the first one's line and the reason,
+   * without a final period.
+   */
   readonly escape?: string | undefined;
 }
 
@@ -169,7 +177,7 @@ export const withoutReply = (output: CommandOutput): CommandResult =>
 export const findReply = ({ f, output }: { readonly f: string; readonly output: unknown }): string | undefined =>
   f === runCommand ? (output as { readonly reply?: string } | null)?.reply : undefined;
 
-/** Only this many characters identify an error, because a longer one may end with addresses or a stack trace. */
+/** Returns the start of an error, for comparing errors. The rest may have addresses or a stack trace, which vary. */
 export const identifyError = (text: string): string => text.slice(0, 400);
 
 /** Returns the store's error if an operation is a command that it has rejected. */
@@ -187,11 +195,11 @@ export type DumpRequest = {
   /** How long the nodes may take to give equal dumps. */
   readonly within: number;
   /**
-   * Set only if a second run will confirm any failure. Unexpected dumps of all nodes then count once they have stayed the
-   * same for this long.
+   * A shorter wait, for a quick search in which a second run confirms any failure. If every node has answered, and the
+   * unexpected dumps have stayed the same for this long, they are reported without waiting for `within`.
    */
   readonly givesUpAfter?: number;
-  /** The names of the violations that do not end the run, such as `data changed (list items)`. */
+  /** The already confirmed violations that the run continues past, by name, such as `data changed (list items)`. */
   readonly known?: readonly string[];
   readonly verifies?: true;
   /**
@@ -200,11 +208,11 @@ export type DumpRequest = {
    * moves the leadership, and `restart` prefers a restart of all nodes.
    */
   readonly event?: 'quiet' | 'failover' | 'restart' | number;
-  /** If `event` is a number, the clients send commands for this long before the fault starts, so that it can cut one off. */
+  /** If `event` is a number, how long the clients send commands before the fault starts, so that it can interrupt one. */
   readonly lead?: number;
   /** If `event` is a number, how long the fault lasts. By default, it lasts a random time of up to half of `event`. */
   readonly holdsFor?: number;
-  /** Asks for the same fault as the last `event` that was a number. */
+  /** Requests the same fault again that the last numeric `event` got. */
   readonly repeats?: boolean;
 };
 
@@ -241,14 +249,16 @@ export type Difference = {
 
 /** `path` leads from a facet to its part, as in `[2].name`. The values are shortened JSON, or null if they are missing. */
 export type DifferingPart = { readonly path: string } &
-  /** `order` means that two lists have the same elements, and that the path leads to the first that has moved. */
+  /**
+   * The kind `order` means that two lists have the same elements in another order. `path` leads to the first that moved.
+   */
   (
     | { readonly kind: 'value' | 'order'; readonly values: readonly [string | null, string | null] }
     /** The list of one dump has `count` elements that the other list lacks. */
     | { readonly kind: 'elements'; readonly side: 0 | 1; readonly first: string; readonly count: number }
   );
 
-/** A text in pieces. Those with an odd index differ from the other dump. */
+/** A text split for highlighting. The pieces with an odd index differ from the other dump: `['{"a":', '1', '}']`. */
 export type MarkedText = readonly string[];
 
 /** A facet in two dumps. A value is null if its dump lacks the facet. */
@@ -280,7 +290,7 @@ export type QuietPoint = {
   readonly nodes: readonly string[];
   /** The nodes that give no dumps by design. */
   readonly abstained: readonly string[];
-  /** The other nodes. */
+  /** The nodes that should have given a dump, but did not. */
   readonly absent: readonly Absence[];
   /** The number of replication groups that had at least two dumps to compare. */
   readonly groups: number;
@@ -292,9 +302,12 @@ export type QuietPoint = {
   readonly differences: readonly (Difference & { readonly nodes: readonly [string, string] })[];
   /** What has changed since the previous quiet point, if the client had sent no command that could change it. */
   readonly changes: readonly Difference[];
-  /** The differences or changes after the first few. Only reports show them, so they add no symptom to a failure. */
+  /**
+   * The differences or changes beyond the first few. They appear in reports, but do not affect how a failure is
+   * classified.
+   */
   readonly further?: readonly (Difference & { readonly nodes?: readonly [string, string] })[];
-  /** Set if there were even more than `further` has. */
+  /** Set if `further` was truncated too. */
   readonly hasMoreDifferences?: true;
   /** A facet that was still changing, if `end` is `unsettled`. */
   readonly changing?: Difference;

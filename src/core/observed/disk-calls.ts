@@ -18,7 +18,9 @@ export interface CallSite {
   readonly code: string;
   /** The program's functions, innermost first. Empty without symbols, and for interpreters. */
   readonly functions: readonly string[];
-  /** Other hashes under which a script may have recorded this site. Only `storedHooks` supplies them. */
+  /**
+   * The hashes that an earlier release computed for this site, so that its saved scripts still match. See `storedHooks`.
+   */
   readonly alias?: Pick<CallSite, 'stack' | 'code'>;
   /** The node's previous call, such as `sync wal/*.log`. It tells callers apart that the stack does not. */
   readonly previous: string;

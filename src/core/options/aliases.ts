@@ -1,6 +1,6 @@
 /**
- * The names that input may use in place of a flag, a system or a nemesis, because other tools and textbooks use them. Help,
- * completion and printed commands use only the names of harness.
+ * Alternative names that users may type for a flag, a system or a nemesis, such as `2pc` or `crash`, because other tools
+ * and textbooks use them. Help, completion and printed commands use only harness's own names.
  */
 
 /** Maps each alias to the name that it stands for. */
@@ -9,7 +9,7 @@ type Aliases = ReadonlyMap<string, string>;
 const systemAliases: Aliases = new Map([['2pc', 'two-phase-commit']]);
 const nemesisAliases: Aliases = new Map(Object.entries({ crash: 'kill', skew: 'clock', 'clock-skew': 'clock' }));
 
-/** Resolves Jepsen's `test-count`. Both names are without the leading dashes. */
+/** Translates Jepsen's flag `test-count` to `seeds`. Flag names are given without the leading dashes. */
 export const currentFlagName = (flag: string): string => (flag === 'test-count' ? 'seeds' : flag);
 
 /** Resolves the name before any colon. A key of `defined` is no alias, because a configuration may use any name. */

@@ -1,7 +1,7 @@
 /** Expresses Maelstrom's `--latency` and `--latency-dist` as a setting of `--network`. */
 import { unknownName } from '../suggest.ts';
 
-/** The setting of each distribution, given its mean in milliseconds. */
+/** For each distribution, a function that formats the `--network` setting from the mean latency in milliseconds. */
 const distributions = new Map<string, (mean: number) => string>([
   ['constant', (mean) => `delay=${mean}-${mean}`],
   ['uniform', (mean) => `delay=0-${2 * mean}`],

@@ -1,6 +1,6 @@
 /**
- * Decides whether the serial runs explain the result of a race. The client asks this to learn which serial run it must make
- * next, and the judge asks it again with the runs that the history has recorded.
+ * Decides whether some serial order of a race's commands gives the same replies and data as the race. The client calls
+ * this to learn which order to run next. The checker calls it again on the serial runs in the history.
  */
 import { findMismatch, findPrecedence, listOrders } from './orders.ts';
 import {
@@ -40,13 +40,13 @@ export function explain(race: Race, model: RaceModel, run: RaceRun, findRun: Fin
 }
 
 export interface RaceRuling {
-  /** The results that nothing explains, the most frequent first. Empty if the serial runs have varied. */
+  /** The results that no serial run gives, the most frequent first. Empty if the serial runs were nondeterministic. */
   readonly unexplained: RaceRecord['results'];
   /** The number of runs that had such a result. */
   readonly hits: number;
-  /** Whether those results have recurred so often, among as many runs of each order, that chance cannot explain them. */
+  /** Whether the unexplained results have recurred often enough to rule out chance. See `confirmation`. */
   readonly isConfirmed: boolean;
-  /** Whether some result could be neither explained nor blamed on the store. */
+  /** Whether the race has no verdict, for example because the serial runs were nondeterministic or incomplete. */
   readonly isDiscarded: boolean;
 }
 

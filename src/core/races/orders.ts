@@ -20,7 +20,7 @@ export function findPrecedence(race: Race, { spans }: RaceRun, model: RaceModel)
       : model === 'linearizable' && spans[earlier]![1] < spans[later]![0];
 }
 
-/** Lists the commands that no other one of `left` must precede. */
+/** Lists the commands that may run next: those in `left` whose predecessors have all run. */
 export const listNext = (left: readonly number[], precedes: Precedence): readonly number[] =>
   left.filter((one) => !left.some((other) => precedes(other, one)));
 
@@ -53,13 +53,16 @@ export function listOrders(run: RaceRun, precedes: Precedence): readonly (readon
   return selections.flatMap((selection) => permute(selection, precedes));
 }
 
-/** The text of an error is not compared, because it may name a process or a transaction. */
+/**
+ * Whether two replies match. An unknown outcome matches anything. Any two rejections match, because the text of an error
+ * may contain a process or transaction id.
+ */
 export function isSameReply(one: Reply, other: Reply): boolean {
   if (isUnknown(one) || isUnknown(other)) return true;
   return isRefusal(one) || isRefusal(other) ? isRefusal(one) === isRefusal(other) : one.value === other.value;
 }
 
-/** Lists each order of each subset of the commands, which is all that a fault can leave of a race. */
+/** Lists each order of each subset of the commands. A fault can lose any of the commands, so every subset is possible. */
 export function listAllOrders(race: Race): readonly (readonly number[])[] {
   const commands = race.sessions.flat();
   const run = { replies: commands.map(() => ({ unknown: '' })), spans: commands.map(() => [0, 1] as const) };
@@ -79,7 +82,7 @@ export function listChanges(one: RaceData, other: RaceData): readonly DataChange
 
 export type Mismatch = { readonly command: number } | DataChange;
 
-/** Returns the first reply or value in which a serial run differs. `replyOf` returns the reply that it must match. */
+/** Returns the first reply or value in which a serial run differs from the expected replies (`replyOf`) and data. */
 export function findMismatch(
   { order, replies, data }: SerialRun,
   replyOf: (command: number) => Reply,

@@ -12,7 +12,7 @@ export function formatRace(syntax: RaceSyntax, { setup, sessions, copies }: Race
   return setup.length === 0 ? race : `${race} | setup: ${format(setup)}`;
 }
 
-/** Lists the distinct kinds of some commands. A command with parts, such as a transaction, stands for those. */
+/** Lists the distinct kinds of some commands. For a transaction, it lists the kinds of the commands inside it. */
 export function listLeafKinds(syntax: RaceSyntax, commands: readonly Json[]): readonly string[] {
   const leaves = commands.flatMap((command) => {
     const parts = syntax.parts?.(command) ?? [];
@@ -24,7 +24,7 @@ export function listLeafKinds(syntax: RaceSyntax, commands: readonly Json[]): re
 const listShorter = (commands: readonly Json[]): readonly (readonly Json[])[] =>
   commands.map((_, index) => commands.toSpliced(index, 1));
 
-/** Lists the smaller forms of a race, those that remove the most first. */
+/** Lists the candidates for shrinking a race, starting with the largest reductions. */
 export function simplifyRace(syntax: RaceSyntax, race: Race, minSessions = 2): readonly Race[] {
   const { setup, sessions, copies: _, ...rest } = race;
   const listSimpler = (commands: readonly Json[]): readonly (readonly Json[])[] =>

@@ -17,7 +17,10 @@ import type { RaceData, RaceRun, Serial, SerialRun } from '../race.ts';
 /** Returns the recorded result of a serial run, or undefined if it has not been made. */
 export type FindRun = (serial: Serial) => SerialRun | undefined;
 
-/** `undecidable` means that the store has refused a snapshot, or a command on it. `needs` asks for another serial run. */
+/**
+ * Whether a race's result is allowed. `needs` means that the caller must make another serial run and ask again.
+ * `undecidable` means that the store refused to load a snapshot, or rejected a command when it ran on that snapshot.
+ */
 export type Explanation =
   | { readonly kind: 'explained' | 'unexplained' | 'undecidable' }
   | { readonly kind: 'needs'; readonly serial: Serial };
