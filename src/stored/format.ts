@@ -1,4 +1,4 @@
-/** Tells the formats of a stored JSON file apart. */
+/** Detects the format version of a saved JSON file, and upgrades an older file. */
 import { UsageError } from '../core/errors.ts';
 import { currentFormat } from '../core/file-format.ts';
 
@@ -17,8 +17,8 @@ export function refuseNewer(format: unknown, path: string): void {
 }
 
 /**
- * Returns the parsed content of a file in the current format. Content without a known `schema` is returned as it is,
- * so that the reader's validation can say what is wrong with it.
+ * Upgrades the parsed content of a file to the current format. Content without a known `schema` is returned unchanged, so
+ * that the caller's validation can report what is wrong with it.
  * @throws UsageError if a newer version of harness wrote the file.
  */
 export function upgraded(content: unknown, path: string, fromFormat1: (stored: Fields) => Fields): unknown {

@@ -1,6 +1,6 @@
 /**
- * Upgrades the history of a run of format 1. Its marks have some facts only as sentences. The patterns here match the
- * sentences in those files, so do not change them when you reword a message.
+ * Upgrades the history of a run of format 1. Its nemesis events (marks) record some facts only in prose, such as which
+ * nodes stalled. The patterns here parse the sentences in those files, so do not change them when you reword a message.
  */
 import { type HistoryEvent, RecordedHistory, type Value, nemesisEventsIn } from 'knossos-ts';
 import type { Circumstance, ExitKind } from '../core/observed/exits.ts';
@@ -9,7 +9,7 @@ import { readQuotedExit } from '../environments/quoted-exit.ts';
 import { noticeKinds } from '../report/notices.ts';
 import { type Fields, isFields } from './format.ts';
 
-/** `nodes` are the nodes of the run. Every event keeps its index. */
+/** Returns the events in the current format. `nodes` are the nodes of the run. Every event keeps its index. */
 export function upgradeHistory(events: readonly HistoryEvent[], nodes: readonly string[]): readonly HistoryEvent[] {
   const marks: Mark[] = [];
   const changed = new Map<number, Fields>();
@@ -40,7 +40,10 @@ interface Mark {
 
 const listFields = (list: unknown): readonly Fields[] => (Array.isArray(list) ? list.filter(isFields) : []);
 
-/** Fills in the `effects` of a fault's confirmation from its text, and the text of a stored reaction. */
+/**
+ * Adds `effects` to the mark that starts a kill or disk fault, by parsing its text. If the mark already records that a
+ * node crashed or exited in reaction, that effect gets the mark's text instead.
+ */
 function withEffects(mark: Fields): Fields {
   const { text, held, kind } = mark;
   if (typeof text !== 'string') return mark;
@@ -74,7 +77,10 @@ function readDataLoss(clause: string): readonly DataLoss[] {
 
 export const readCount = (digits = '0'): number => Number(digits.replaceAll(',', ''));
 
-/** Fills in the `nodes` of a stall from its text, which may also list the healthy nodes and quote an error. */
+/**
+ * Adds `nodes` to a liveness finding, by parsing its text. Node names in the list of healthy nodes or in a quoted error
+ * are ignored.
+ */
 function withStalledNodes(mark: Fields, all: readonly string[]): Fields {
   if (mark['mark'] !== 'finding' || mark['kind'] !== 'liveness' || mark['nodes'] !== undefined) return mark;
   const [line = ''] = String(mark['text']).split('\n', 1);
@@ -85,13 +91,13 @@ function withStalledNodes(mark: Fields, all: readonly string[]): Fields {
   return { ...mark, nodes: all.filter((node) => words.includes(node)) };
 }
 
-/** Turns a remark about a notice into a plain observation, because the table of notices words it now. */
+/** Replaces a remark by its observation if that is one of `noticeKinds`, whose text is now generated and not stored. */
 function withNotice(mark: Fields): Fields {
   const observation = listFields(mark['observations']).find(({ kind }) => String(kind) in noticeKinds);
   return mark['mark'] === 'remark' && observation !== undefined ? { mark: 'observation', observation } : mark;
 }
 
-/** The kinds of observation that each stand for an exit in one circumstance. */
+/** Format 1 had a separate kind of observation for each circumstance in which a node exited. This maps one to the other. */
 const oldExits: { readonly [kind: string]: Circumstance } = {
   'late-start': 'restart',
   'policy-restarts': 'restart-policy',
@@ -106,14 +112,18 @@ type OldExit = { readonly [Name in 'kind' | 'node' | 'service' | 'exit' | 'how']
   readonly lines?: readonly string[];
 };
 
-/** Converts a stored mark with such an observation. `time` is the time of the mark. Returns other marks unchanged. */
+/**
+ * Converts a mark with one of the `oldExits` to an observation of the kind `exit`. Returns other marks unchanged. `time`
+ * is the time of the mark.
+ */
 function withExit(mark: Fields, time: number): Fields {
   const old: OldExit | undefined = listFields([mark['observation'] ?? mark['observations']].flat())[0];
   const circumstance = oldExits[old?.kind ?? ''];
   if (old === undefined || circumstance === undefined) return mark;
   const { service, node = service, at = time, fault, isClean, how, lines = [] } = old;
   const text = old.exit ?? [`${node} ${how}.`, ...lines].join('\n    ');
-  // Only a crash after a disk error was classified. The others count as error exits, which fail no run by default.
+  // Format 1 classified only crashes after a disk error. Other unclean exits become `error`, which by default does not
+  // fail a run.
   const quoted = readQuotedExit(text);
   const kind = isClean || quoted.status === 0 ? 'clean' : how === undefined ? 'error' : 'memory-error';
   const exit = { ...quoted, kind, circumstances: [circumstance] };
@@ -124,8 +134,8 @@ function withExit(mark: Fields, time: number): Fields {
 }
 
 /**
- * Returns marks for the exits that a history has only in another form: as a warning after a thread's stall, or as the
- * effect of a fault at a disk call.
+ * Creates marks for the node exits that format 1 recorded only indirectly: in a warning after a stalled thread, or as the
+ * effect of a disk fault.
  */
 function listUnrecordedExits(marks: readonly Mark[]): readonly Fields[] {
   const recorded = marks.flatMap(({ fields: { observation } }) =>

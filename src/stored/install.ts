@@ -1,4 +1,4 @@
-/** Installs the code for those parts of format 1 that no pure function can upgrade. */
+/** Installs the compatibility hooks for files of format 1 that need more than a rewrite. See src/core/stored-hooks.ts. */
 import { type StoredHooks, storedHooks } from '../core/stored-hooks.ts';
 import type { Fault } from '../environments/faults.ts';
 import { nodeGuesses } from './compose-nodes.ts';
@@ -19,8 +19,8 @@ export function installHooks(names: readonly (keyof StoredHooks)[]): void {
 }
 
 /**
- * Installs the hooks for a plan with this source, whose script injects these faults. Must be called for a plan of any
- * format, because a plan that was shrunk from one of format 1 has the same needs.
+ * Installs the hooks that a plan needs, given its source and the faults in its script. Call it for plans of every format:
+ * shrinking a plan of format 1 saves it in the current format, but keeps its old message ids.
  */
 export function installHooksFor(faults: readonly Fault[], source: { readonly services?: unknown } | null): void {
   if (hasMarkedSites(faults)) installHooks(['sites']);

@@ -1,7 +1,7 @@
-/** Upgrades an entry of the folder of failures from format 1, which had no field `schema`. */
+/** Upgrades the file of a known failure from format 1, which had no field `schema`. */
 import { type Fields, isFields, upgraded } from './format.ts';
 
-/** Version 1.0 did not tell a long fork from the other cycles of its class, so such a symptom stands for both. */
+/** Adds the symptom "long fork" beside each "G-nonadjacent cycle", because version 1.0 used the latter name for both. */
 const withLongForks = (symptoms: unknown): unknown =>
   Array.isArray(symptoms)
     ? symptoms.flatMap((one: unknown) =>
@@ -11,7 +11,7 @@ const withLongForks = (symptoms: unknown): unknown =>
       )
     : symptoms;
 
-/** Whether version 1.0 may have given this symptom to a failure that has another one today. */
+/** Whether today's version may describe the same failure with a different symptom than this one from version 1.0. */
 const mayBeAlias = (one: unknown): boolean =>
   isFields(one) && (one['outcome'] === 'crashed' || (one['message'] !== undefined && one['finding'] !== 'assertion'));
 

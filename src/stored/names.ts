@@ -51,7 +51,7 @@ const optionAliases: ReadonlyMap<string, Aliases> = new Map([
   ['workload lock', aliases({ 'release-share': 'release-fraction', 'stranger-share': 'non-owner-fraction' })],
 ]);
 
-/** Both names are without the leading dashes. */
+/** Returns the current name of a flag, such as `network` for `weather`. Names are given without the leading dashes. */
 export const upgradeFlagName = (flag: string): string => renamedFlags.get(flag) ?? flag;
 
 const renameKeys = <Value>(
@@ -60,7 +60,7 @@ const renameKeys = <Value>(
 ): { readonly [key: string]: Value } =>
   Object.fromEntries(Object.entries(fields).map(([key, value]) => [rename(key), value]));
 
-/** Returns the options of a plan under their current names. A field that is no object is left for the reader to refuse. */
+/** Returns the options of a plan under their current names. A non-object is passed on, so that validation rejects it. */
 export function upgradeOptions(plan: Fields): Fields {
   const upgrade = (owner: 'system' | 'workload'): unknown => {
     const options = plan[`${owner}Options`];
@@ -123,8 +123,8 @@ export function upgradeFlags(stored: Fields): Fields {
 }
 
 /**
- * Upgrades one value of `--set`. A matrix stores its lists of systems and workloads under plural names,
- * and without a list it tests all reference systems.
+ * Renames the option in one value of `--set`, for each system and workload that the flags select. A matrix stores those
+ * as `systems` and `workloads`, and tests all reference systems by default.
  */
 function upgradeSet(text: string, flags: Fields): string {
   const list = (name: string, usual: string): readonly string[] =>
@@ -147,7 +147,7 @@ const formerSweepFlags = new Set(['sweep', 'nemesis', 'liveness', 'no-liveness',
  */
 const formerSweepKind = (hasNemesis: boolean): 'disk' | 'network' => (hasNemesis ? 'network' : 'disk');
 
-/** The flag that stands for `--time-limit` in a sweep of this kind. */
+/** Returns the flag that has replaced `--time-limit` in a sweep of this kind. */
 const sweepTimeFlag = (kind: string): string => (kind === 'disk' ? 'extra-load-time' : 'rare-message-wait');
 
 /** Converts the flags of `explore --sweep` to those of `harness sweep`. The field `sweep` gets the kind of sweep. */
@@ -181,7 +181,10 @@ export function upgradeCommand(command: string, tested: Tested): string {
   return upgradeSweepCommand(upgradePattern(renamed));
 }
 
-/** The pattern of `explore` has no name, because each seed draws its own. */
+/**
+ * Merges the old flags, such as `--fault-bursts`, into one `--fault-pattern`. For `explore`, it adds no pattern name,
+ * because each seed picks its own pattern.
+ */
 const upgradePattern = (command: string): string =>
   command.replace(
     separatePatternFlags,

@@ -1,6 +1,6 @@
 /**
- * Upgrades a test.json or a script file of format 1. The reader validates the result, so a field of the wrong type is
- * passed on unchanged.
+ * Upgrades a test.json or a script file of format 1. A field of the wrong type is passed on unchanged, because the result
+ * is validated afterward.
  */
 import { type Fields, isFields } from './format.ts';
 import { upgradeCommand, upgradeFlagName, upgradeOptions } from './names.ts';
@@ -14,12 +14,12 @@ export function upgradePlanFile(file: Fields): Fields {
     ...file,
     command: typeof command === 'string' ? upgradeCommand(command, tested) : command,
     plan: upgradePlan(plan, script !== undefined),
-    // Shrinking starts from a failure, but the first shrunk scripts did not record that.
+    // A shrunk script always comes from a failed run, but early versions did not set `failed` in it.
     ...(isFields(script) && { script: markSites(plan['shrunk'] === undefined ? script : { ...script, failed: true }) }),
   };
 }
 
-/** The result keeps fields such as `strikes` and `revision`, which the reader drops. */
+/** Upgrades the plan itself. Obsolete fields such as `strikes` and `revision` stay, because parsing drops them later. */
 function upgradePlan(plan: Fields, isScriptFile: boolean): Fields {
   const { source = null, weather = {}, promise, recoveryTime } = plan;
   return {
@@ -35,14 +35,17 @@ function upgradePlan(plan: Fields, isScriptFile: boolean): Fields {
   };
 }
 
-/** A source without `startedIn` has absolute paths. */
+/** Upgrades a plan's `source`. If it has no working directory (`startedIn`), its paths are absolute and need none. */
 const upgradeSource = ({ startedIn = '', defaults, ...source }: Fields): Fields => ({
   ...source,
   startedIn,
   defaults: Array.isArray(defaults) ? defaults.map((flag) => upgradeFlagName(String(flag))) : defaults,
 });
 
-/** Simulated bursts and churn have no `faultPattern`. `strikes` alone means bursts, and with `shifts` it means churn. */
+/**
+ * Derives the fault pattern from the separate fields of format 1. Simulated runs did not store `faultPattern` for bursts
+ * and churn: `strikes` alone means bursts, and `strikes` with `shifts` means churn.
+ */
 function readPattern(plan: Fields, isScriptFile: boolean): Fields {
   const { strikes: pace, shifts, churnProfile, faultPattern = 'long', schedule, script, environment } = plan;
   // A script or a schedule takes precedence, because the fault settings of the original run may be stored beside it.

@@ -1,4 +1,4 @@
-/** Upgrades a command's record of format 1, so that its rows match new runs of the same tests. */
+/** Upgrades the saved results of a harness command from format 1, so that its rows match new runs of the same tests. */
 import type { CommandRecord, Gap, MatrixProgress } from '../report/run-summary.ts';
 import { upgradeCommand, upgradeFlags, upgradeSettings, upgradeTitle } from './names.ts';
 

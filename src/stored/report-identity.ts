@@ -1,4 +1,4 @@
-/** Recovers the plan and the options of a report without `identity` from the command that repeats the run. */
+/** Reconstructs the field `identity` of an old report by parsing the command line that repeats its run. */
 import type { PlanIdentity, RunReport } from '../report/run-report.ts';
 import { upgradeCommand } from './names.ts';
 

@@ -1,4 +1,6 @@
-/** Derives the incidents of a report that has none from its counterexamples and findings. They have no node logs. */
+/**
+ * Builds the field `incidents` of an old report from its counterexamples and findings. These incidents have no node logs.
+ */
 import type { Operation } from 'knossos-ts';
 import { type Incident, type Interval, keyEvidence } from '../report/incident.ts';
 import type { FaultReport, FindingReport, ModelReport, RunReport } from '../report/run-report.ts';

@@ -22,7 +22,9 @@ export function upgradeReport(file: Fields): Fields {
   };
 }
 
-/** A fault without `served` has only the numbers of the operations that started during it, and of its writes. */
+/**
+ * Estimates the field `served` of an old fault report, which counted only all operations and the writes during the fault.
+ */
 function withServed(fault: Omit<FaultReport, 'served'>): FaultReport {
   const { during, writes } = fault;
   const all = during.ok + during.fail + during.info;

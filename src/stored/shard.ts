@@ -11,7 +11,7 @@ import { objectToOpaqueSites } from './site-ids/opaque-sites.ts';
 interface Totals {
   readonly doubts: readonly { readonly reason: string }[];
   readonly failures: readonly FailedSeed[];
-  /** The first warning of any seed, in a file without `excuses`. */
+  /** The first warning of any seed. Older files have this field instead of `excuses`. */
   readonly warning?: { readonly seed: number; readonly text: string };
 }
 
@@ -35,22 +35,22 @@ const upgradeTotals = ({ warning, ...totals }: Totals): Fields => ({
   ...totals,
   doubts: totals.doubts.map((doubt) => ({ cause: readSeedReason(doubt.reason), ...doubt })),
   failures: totals.failures.map((one) => ({ identity: identifySeed(one), ...one })),
-  // The seeds with the warning were not counted, so assume one.
+  // The file does not say how many seeds had the warning, so assume one.
   ...(warning && { excuses: [{ excuse: { kind: 'warning', text: warning.text }, seeds: 1, first: warning.seed }] }),
 });
 
 /** Returns a key under which texts that differ only in their numbers are counted together. */
 const withoutNumbers = (text: string): string => text.replaceAll(/\d+/g, '#');
 
-/** A reason has the form `crash on n1 (3 times): error`. */
+/** Returns a key for grouping seeds with the same failure. It parses a reason such as `crash on n1 (3 times): error`. */
 const identifySeed = ({ headline, findings: [finding], reasons: [reason = ''] }: FailedSeed): string =>
   withoutNumbers(finding === undefined ? headline : `${finding} ${/^(?:crash|exit).*?: (.*)/.exec(reason)?.[1]}`);
 
 const refusedCalls = /^The failure may be due to the simulation, which does not support (.*)\. .* --env (\w+)\.$/;
 
 /**
- * Parses the reason why a seed was inconclusive. Only the reasons that affect the merged verdict are recognized, and
- * any other one counts as a goal of coverage that was missed.
+ * Parses the sentence that says why a seed was inconclusive. Only the reasons that affect the merged verdict are
+ * recognized. Any other is treated as a missed coverage goal.
  */
 function readSeedReason(text: string): VerdictReason {
   if (text.startsWith('The system claims nothing with these options')) return { kind: 'no-claim' };

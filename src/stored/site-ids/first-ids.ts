@@ -1,4 +1,4 @@
-/** Computes the ids that the first release of harness gave the sites of a connection. See `former-ids.ts`. */
+/** Computes the ids that the first release of harness gave the messages on a connection. See `former-ids.ts`. */
 import { createHash } from 'node:crypto';
 import type { ReplyKind } from '../../core/observed/messages.ts';
 import { hashSite } from '../../environments/site-id.ts';

@@ -1,11 +1,11 @@
 /**
- * Computes the ids that earlier releases of harness gave the sites of a connection, because saved scripts
- * contain them. Some of these ids are hashes of payloads, so they serve only for matching, and must never be
- * printed or stored. The former naming has known mistakes, which must not be corrected, since the ids would change.
+ * Computes the ids that earlier releases gave to sites, which are the kinds of message that a fault can target. Saved
+ * scripts contain those ids. Some are hashes of payloads, so use them only for matching, and never print or store them.
+ * The old schemes have known mistakes. Do not fix those, because the ids would change.
  *
- * There have been two namings. `first-ids.ts` has the first. The second had today's parsers with the rules below, and
- * named all other messages by their first words. If a parser comes to name a message differently, the difference must
- * therefore become one of its `Rules`.
+ * There have been two earlier schemes. `first-ids.ts` implements the first. The second used today's protocol parsers with
+ * the `rules` below, and named any other message by its first words. If you change how a parser names a message, add a
+ * switch to `Rules` that keeps the old name here.
  */
 import { hashSite } from '../../environments/site-id.ts';
 import { amqp } from '../../environments/simulation/server/protocols/amqp.ts';
@@ -27,7 +27,7 @@ import { harmlessWords, hidingBy } from '../../environments/simulation/server/pr
 import { FirstIds } from './first-ids.ts';
 import { openByWords } from './former-words.ts';
 
-/** The protocols that the second naming read. A new protocol must not be added here, or former ids would change. */
+/** The protocols that the second id scheme could parse. Do not add a new protocol here, or the old ids would change. */
 const earlierProtocols = [http, postgres, mysql, redis, mongodb, amqp, memcachedText, memcachedBinary];
 
 const harmless = new RegExp(String.raw`^(?:${harmlessWords}|\w+_agg|jsonb?_\w+|to_\w+|current_\w+)$`, 'i');
@@ -38,19 +38,29 @@ const maxWaitingIds = 1_000;
 
 type Ids = readonly string[];
 
-/** Hands the ids of an older naming to the messages of a newer one, which may divide the writes differently. */
+/**
+ * Maps the ids of an older scheme to the messages of a newer one. The two may split the same bytes into different
+ * messages.
+ */
 class Handover {
-  /** The ids of writes that completed no message of the newer naming. They go to the write that completes it. */
+  /**
+   * The old ids of the writes in which the newer scheme saw only part of a message. They are assigned once it is
+   * complete.
+   */
   readonly #waiting = { caller: new Map<string, Ids>(), server: new Map<string, Ids>() };
 
-  /** `older` has the ids of each message of the older naming. Returns the ids of each of the `count` newer messages. */
+  /**
+   * Handles one write, in which the newer scheme found `count` messages. `older` has the ids of each message that the
+   * older scheme found. Returns the old ids for each of the newer messages.
+   */
   assign(side: Side, older: readonly Ids[], count: number): readonly Ids[] {
     const waiting = this.#waiting[side];
     for (const ids of older) if (count > 0 || waiting.size < maxWaitingIds) waiting.set(ids.join(), ids);
     if (count === 0) return [];
     const all = [...waiting.values()];
     waiting.clear();
-    // If the numbers of messages differ, any older message may stand for any newer one.
+    // If the two schemes found different numbers of messages, they cannot be paired, so each new message gets all old
+    // ids.
     return all.length === count ? all : Array.from({ length: count }, () => all.flat());
   }
 }
@@ -72,7 +82,9 @@ export class FormerIds {
     this.#first.arrived();
   }
 
-  /** Must be called for each write. Returns the former ids of each of its `count` sites. */
+  /**
+   * Must be called for each write. Returns the old ids of each of the `count` messages that today's parsers found in it.
+   */
   read(side: Side, bytes: Buffer, count: number): readonly Ids[] {
     const [from, to] = side === 'caller' ? this.#names : this.#names.toReversed();
     const messages = listDistinct(this.#second.read(side, bytes).filter((one) => !isSkipped(one)));

@@ -1,4 +1,7 @@
-/** How earlier releases named the writes that no parser read: by their first words. Only former ids depend on it. */
+/**
+ * Names a message of an unknown protocol by its first readable words, as earlier releases did. Used only to compute old
+ * ids.
+ */
 import { redact } from '../../core/secrets.ts';
 import { type Message, type Parsers, answer } from '../../environments/simulation/server/protocols/protocol.ts';
 import { opaqueRequest } from './opaque-sites.ts';
@@ -25,7 +28,7 @@ export const startsTls = (bytes: Buffer): boolean => bytes[0] === 0x16 && bytes[
 export const startsHttp2 = (bytes: Buffer): boolean => bytes.toString('latin1', 0, 12) === 'PRI * HTTP/2';
 
 export function openByWords(hasGivenUp: boolean): Parsers {
-  /** The requests that the server is assumed to be answering. They stay until new ones follow its reply. */
+  /** The requests that the server is assumed to be answering. The first request after a reply clears them. */
   const asked = new Map<string, Message>();
   let isAnswered = false;
   let isOpaque = hasGivenUp;

@@ -1,10 +1,16 @@
-/** Earlier releases gave a whole encrypted connection one site. Their shards can still be merged, but cannot pass. */
+/**
+ * Earlier releases treated all messages on an encrypted connection as one kind, so a network sweep skipped most of them.
+ * The shards of such a sweep can still be merged, but the result is never a pass.
+ */
 import { isFields } from '../format.ts';
 
 /** The name that earlier releases gave every encrypted message. */
 export const opaqueRequest = 'unreadable data';
 
-/** Upgrades the cases of a sweep's shard of format 1. The first case at such a site gets an `objection`. */
+/**
+ * Upgrades the cases in a sweep's shard of format 1. The first case that targets an encrypted connection gets an
+ * `objection`, which asks the user to run the sweep again.
+ */
 export function objectToOpaqueSites<Case extends object>(cases: readonly Case[]): readonly Case[] {
   const sites = cases.map((one) => ('message' in one && isFields(one.message) ? one.message : {}));
   const first = sites.findIndex((site) => site['isOpaque'] === true);

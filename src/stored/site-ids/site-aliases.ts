@@ -1,6 +1,7 @@
 /**
- * Finds the sites of a script of format 1, whose ids may come from any earlier release. The upgrade marks each such site
- * with `"format": 1`. The mark is part of the fault, so it is still there after the script has been shrunk and saved.
+ * Matches the fault targets (sites) in a script of format 1, whose ids may come from any earlier release. The upgrade
+ * tags each such site with `"format": 1`. The tag is part of the fault, so it survives when the script is shrunk and
+ * saved.
  */
 import type { SiteAliases } from '../../core/stored-hooks.ts';
 import type { Fault } from '../../environments/faults.ts';
@@ -9,7 +10,7 @@ import type { Sessions } from '../../environments/simulation/server/protocols/pr
 import { isFields } from '../format.ts';
 import { FormerIds } from './former-ids.ts';
 
-/** Returns a value with the mark on every site that it contains. An unread message is not matched by its id. */
+/** Adds `format: 1` to every site inside a value. Sites with `unread` are skipped, because they are not matched by id. */
 function mark(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(mark);
   if (!isFields(value)) return value;
@@ -34,7 +35,10 @@ export const hasMarkedSites = (faults: readonly Fault[]): boolean =>
     return 'site' in problem && isFields(problem.site) && problem.site['format'] === 1;
   });
 
-/** The ids are kept beside the sites, so that they can be neither printed nor stored. */
+/**
+ * The old ids of each observed site. They may be hashes of payloads, so they live here, where nothing prints or saves
+ * them.
+ */
 const idsBySite = new WeakMap<object, readonly string[]>();
 
 const sessionsByRun = new WeakMap<object, Sessions>();

@@ -1,4 +1,4 @@
-/** Gives a failure the symptom that version 1.0 gave it, so that the entries of that version still match. */
+/** Describes a failure as version 1.0 did, so that the known failures that it saved still match. */
 import { logMessage } from '../../core/logs/log-message.ts';
 import type { ExitError, SymptomAliases } from '../../core/stored-hooks.ts';
 import { findCrash, quoteLine } from '../../environments/crash-excerpt.ts';
@@ -6,11 +6,13 @@ import type { CrashFormat } from '../../environments/crash-formats.ts';
 import { isErrorAmong, listLastEntries } from '../../environments/read-exit.ts';
 
 interface ExtendedExit extends ExitError {
-  /** What version 1.0 read from the same output, if that differs. */
+  /**
+   * The error message and position that version 1.0 would have parsed from the same output, if they differ from today's.
+   */
   readonly former?: { readonly message: string; readonly position?: string };
 }
 
-/** The formats that version 1.0 knew. Never change them. Their kinds are not used. */
+/** The formats of crash output that version 1.0 recognized. Never change them. The field `kind` is unused here. */
 const formerFormats: readonly CrashFormat[] = [
   {
     start:
@@ -24,7 +26,9 @@ const formerFormats: readonly CrashFormat[] = [
   },
 ];
 
-/** Version 1.0 quoted an excerpt of the output, and then searched that excerpt for the message. */
+/**
+ * Extracts the crash message as version 1.0 did: it cut an excerpt from the output, and then searched only that excerpt.
+ */
 function readFormer(output: string, maxLines: number): ExtendedExit['former'] {
   const excerpt = findCrash(output, maxLines, formerFormats);
   const quoted = excerpt.lines.map(quoteLine);
