@@ -1,6 +1,7 @@
 /**
- * Assembles the shell script of a bug report that starts its own servers and judges their data. It exits with 1 if the bug
- * shows, with 0 if it does not, and with 125 if it cannot tell, which are the codes that `git bisect run` expects.
+ * Assembles the shell script of a bug report, which starts its own servers, repeats the failing steps and checks the
+ * data. It exits with 1 if it reproduces the bug, with 0 if it does not, and with 125 if it cannot tell. `git bisect run`
+ * expects those codes.
  */
 import type { CommandFailure, CommandRule, CommandStep } from '../../src/core/command-steps.ts';
 import { quoteText } from './shell-text.ts';
@@ -18,32 +19,36 @@ export interface ScriptedStore<Command> {
    * It may also replace what `defaults` defines.
    */
   readonly definitions: string;
-  /** The lines that make a cluster of the new nodes. */
+  /** The shell lines that join the started nodes into a cluster, for example by setting up replication. */
   readonly setup: readonly string[];
-  /** The line that follows each comparison, such as an integrity check. */
+  /** A shell line to run after each comparison of the data, such as an integrity check. */
   readonly check?: string | undefined;
-  /** The line that follows the steps. It may set the variable `doubt`. */
+  /** A shell line to run after the last step. It may set the variable `doubt`, which turns a pass into exit code 125. */
   readonly lastCheck?: string | undefined;
   /**
-   * The rules that the script checks, besides those about differing data. For `unanswered`, a command must exit with 124
-   * after a timeout.
+   * The kinds of failure that the script can detect besides differing data, such as `verify`. To detect `unanswered`, a
+   * command must exit with 124 when it times out, as `timeout` does.
    */
   readonly rules: readonly CommandRule[];
   /**
-   * Matches the start command, the files or the image of a node that runs the same server as the script. Missing if the
-   * script uses the nodes' own start commands.
+   * Matches the server that the script starts, such as `/etcd/i`. If the original nodes' start commands, files and images
+   * do not match, the run tested other software, and the script never exits with 0. Omit it if the script reuses the
+   * original start commands.
    */
   readonly software?: RegExp | undefined;
   /** Why the script may miss this failure, such as `it does not read the library`. It then never exits with 0. */
   readonly doubt: string | undefined;
   /**
-   * Returns the lines of a step, or undefined for a fault that a script cannot inject. A command's last line is a simple
-   * command of the shell, which prints the reply.
+   * Returns the shell lines for a step, or undefined for a fault that a script cannot inject. For a command, the last
+   * line must be a simple shell command (no pipeline or list) that prints the reply.
    */
   formatStep(step: ActiveStep<Command>): readonly string[] | undefined;
 }
 
-/** A failure of the shell itself must not look like a verdict, so the exit code comes from a variable. */
+/**
+ * The start of every script. The exit code comes from `$verdict`, so that a shell error cannot look like a reproduced
+ * bug.
+ */
 const preamble = String.raw`export LC_ALL=C
 dir=$(mktemp -d) && dir=$(cd "$dir" && pwd -P) || exit 125
 exec 3>&1
@@ -55,8 +60,10 @@ found() { printf 'The bug shows: %s\n' "$1" >&3; verdict=1; exit; }
 undecided() { printf 'This script cannot tell whether the bug shows: %s\n' "$1" >&2; exit; }`;
 
 /**
- * `before_start` runs in the script's own shell, unlike `launch`. `excuse_difference` gets the two files of data that
- * differ. `clean_exits` lists the statuses of a server that has stopped as it should.
+ * The shell definitions that a store may override:
+ * - `before_start` runs before a node starts, in the script's own shell, unlike `launch`.
+ * - `excuse_difference` gets two dump files that differ, and may call `undecided`, for example if a key has expired.
+ * - `clean_exits` lists the exit statuses of a normal shutdown.
  */
 const defaults = `send_signal() { kill "-$1" "$2"; }
 before_start() { :; }
@@ -143,7 +150,7 @@ const answered = `answered() {
   case $? in 0) ;; 124) check_running; found "a command had no reply after $WAIT s." ;; *) doubt='a command could not be sent.' ;; esac
 }`;
 
-/** A server that is writing its crash report still runs, but does not answer. */
+/** Checks for a late crash. It sends a request, because a server that is writing its crash report still has a process. */
 const awaitCrash = `# A crash may follow the last reply.
 sleep 1
 for node in $nodes; do [ ! -e "$dir/$node.pid" ] || retry is_ready "$node" || undecided "$node does not answer."; done
@@ -153,7 +160,7 @@ const ending = `[ -z "$doubt" ] || undecided "$doubt"
 echo 'The bug does not show.'
 verdict=0`;
 
-/** A shell script cannot cut the power, so it kills the process. That keeps the writes that were not synced. */
+/** The signal for each fault. A script cannot cut the power, so it sends SIGKILL, which does not lose unsynced writes. */
 const signals: ReadonlyMap<string, string> = new Map(Object.entries({ stop: 'TERM', kill: 'KILL', power: 'KILL' }));
 
 function formatActiveStep<Command>(
@@ -190,14 +197,17 @@ function formatSteps<Command>(
       if (isOmitted) doubts.push(`it cannot inject the fault ${step.nemesis}:${step.variant}`);
       lines.push(...(own ?? []));
     }
-    // After an internal error, a correct store may accept the command.
+    // The offending command counts as a write: it got an internal error in the run, but a correct store may accept it.
     const mayWrite = step.type === 'command' && (step.keepsDump === undefined || step.isOffending === true);
     hasWritten = step.type !== 'dump' && (hasWritten || mayWrite);
   }
   return { lines, doubts };
 }
 
-/** Returns a text in which to look for the name of the software that the nodes ran. It is empty if that is unknown. */
+/**
+ * Returns the nodes' start commands, files and images as one text, to search for a name such as `valkey`. Empty if
+ * unknown.
+ */
 export const describeSoftware = ({ starts = [] }: Pick<CommandFailure, 'starts'>): string =>
   starts.map((start) => JSON.stringify(start)).join('\n');
 

@@ -1,6 +1,9 @@
 /** Embeds a Node program in the script of a bug report, for races, which need several connections at once. */
 
-/** Node itself exits with 1 after an uncaught error, so the verdicts have other codes. */
+/**
+ * The start of every embedded program. `found` exits with 42 and `undecided` with 2, because Node uses 1 for uncaught
+ * errors.
+ */
 const preamble = String.raw`const [port, runs] = process.argv.slice(2).map(Number);
 function found(...lines) { console.log(lines.join('\n')); process.exit(42); }
 function undecided(reason) { console.error(reason); process.exit(2); }
@@ -8,15 +11,21 @@ if (!(runs >= 1)) undecided('RUNS must be a number of at least 1.');
 const watchdog = setTimeout(() => undecided('A run had not ended after WAIT seconds.'), 1000 * process.env.WAIT);`;
 
 export interface NodeJudge {
-  /** Each becomes a constant of the program. */
+  /** The values to declare as constants at the top of the program. */
   readonly constants: { readonly [name: string]: unknown };
-  /** Calls `found` if the bug shows, or `undecided` if it cannot tell. Otherwise it just ends. It must call `watchdog.refresh()` before each run. */
+  /**
+   * The JavaScript source. It must call `found` if it reproduces the bug, call `undecided` if it cannot tell, and
+   * otherwise just end. It must call `watchdog.refresh()` before each run of the race.
+   */
   readonly program: string;
   /** The default number of runs. */
   readonly runs: number;
 }
 
-/** A list has one line for each element. JSON has no line breaks of its own, so no value can end the shell's here-document. */
+/**
+ * Formats a `const` declaration, with one line per element of a list. JSON escapes line breaks, so no value can end the
+ * surrounding here-document.
+ */
 function declare([name, value]: readonly [string, unknown]): string {
   const text = Array.isArray(value)
     ? `[\n${value.map((item) => `  ${JSON.stringify(item)},\n`).join('')}]`
@@ -24,7 +33,10 @@ function declare([name, value]: readonly [string, unknown]): string {
   return `const ${name} = ${text};`;
 }
 
-/** Returns the shell function `judge_race`. Put it before any `cd`: Node looks for packages where the script has started. */
+/**
+ * Returns the shell function `judge_race`. Define it before any `cd`, because it records the starting directory, from
+ * which Node must resolve packages such as `pg`.
+ */
 export const defineNodeJudge = ({ constants, program, runs }: NodeJudge): string =>
   [
     '# RUNS is how often to try the race.',

@@ -17,7 +17,7 @@ function isMovable({ command, environment, files, folder, client, image, build }
   );
 }
 
-/** Quotes a text, in which the folders and addresses of the nodes become those of the script. */
+/** Quotes a text for the shell, and replaces the nodes' folders, hosts and ports with the script's, such as `$dir/n1`. */
 function relocate(text: string, starts: readonly NodeSetup[]): string {
   const places = new Map(
     starts.flatMap(({ node, folder, client }, index) => {
@@ -36,8 +36,8 @@ function relocate(text: string, starts: readonly NodeSetup[]): string {
 }
 
 /**
- * Returns the default of the variable SERVER and the function `launch`, which runs that program. Returns undefined unless
- * a script can start all nodes as the definition does.
+ * Returns the server's program, which becomes the default of `$SERVER`, and the shell function `launch`, which starts it.
+ * Returns undefined if any node cannot be started the way the definition starts it.
  */
 export function formatOwnStart(
   starts: readonly NodeSetup[],

@@ -67,8 +67,8 @@ const isFilter = ([name, value]: [string, unknown]): boolean =>
   /_(?:Do|Ignore)_(?:DB|Table)$/.test(name) && Boolean(value);
 
 /**
- * Whether a correct node keeps its accounts, and shows them. It need not if it has a replication filter, or if its grant
- * tables use MyISAM, which a crash may damage. Rejects if the client may not read those tables.
+ * Whether this node's accounts can be compared. They cannot if it has a replication filter, or if its grant tables use
+ * MyISAM, which a crash may damage. Rejects if the client may not read those tables.
  */
 async function keepsAccounts(address: StoreAddress): Promise<boolean> {
   const session = await connect(address);

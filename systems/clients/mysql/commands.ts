@@ -18,7 +18,10 @@ export interface CommandClient extends Pick<ResendGuard, 'annotate'> {
   /** The commands have their own connection, so that their settings and temporary tables cannot affect a dump. */
   readonly session: LazyConnection<Session>;
   readonly reader: LazyConnection<Session>;
-  /** The address with which the client was opened. A definition may have added a login, which the hooks' address lacks. */
+  /**
+   * The address with which the client was opened. Unlike the address passed to hooks, it has any login that the
+   * definition added.
+   */
   readonly address: StoreAddress;
   isReplica(): Promise<boolean>;
   close(): void;
@@ -97,12 +100,12 @@ const listPositionQueries = (isReplica: boolean): readonly string[] => [
 /** The bit SERVER_STATUS_IN_TRANS of the status that the server sends with each reply. */
 const inTransaction = 1;
 
-/** The clients whose main connection is ready for races. */
+/** The clients whose main connection has been set up for races: it is not on a replica, and has selected the database. */
 const racing = new WeakSet<CommandClient>();
 
 const deadlock = 1213;
 
-/** Uses the main connection, which already has variables such as `innodb_snapshot_isolation`. */
+/** Runs a statement of a race on the main connection, where settings such as `innodb_snapshot_isolation` already apply. */
 async function querySession(own: CommandClient, sql: string): Promise<readonly Json[][]> {
   const { connection, database } = own.main;
   if (!racing.has(own)) {

@@ -94,8 +94,9 @@ const aborted = [1020, 1047, 1049, 1146, 1205, 1213, 3101, 9007];
 const readOnly = [1290, 1836];
 
 /**
- * Old versions of Group Replication also report the error 3101 for a commit that was interrupted during certification, and
- * that may still take effect. That was fixed by 2019, so only MySQL 8.0.18 and later are trusted.
+ * Whether error 3101 (rollback by Group Replication) is ambiguous on this server. Old versions also report it for a
+ * commit that was interrupted during certification, and that may still take effect. That was fixed by 2019, so only MySQL
+ * 8.0.18 and later are trusted.
  */
 const confusesConflicts = ({ info }: Connection): boolean => info?.hasMinVersion(8, 0, 18) !== true;
 

@@ -10,8 +10,8 @@ export interface ResendGuard {
   /** Runs a write at most once. Behind ProxySQL, the write gets a transaction of its own. */
   readonly once: <T>(write: () => Promise<T>) => Promise<T>;
   /**
-   * Adds the comment that turns off ProxySQL's retries, if the connection leads to it. This suits a statement that cannot
-   * be put into a transaction, but ProxySQL ignores the comment if mysql-query_digests is off.
+   * Adds an SQL comment that disables ProxySQL's retries, if the connection goes through ProxySQL. Use it for a statement
+   * that cannot run in a transaction. ProxySQL ignores the comment if mysql-query_digests is off.
    */
   readonly annotate: (statement: string) => Promise<string>;
 }

@@ -58,7 +58,7 @@ function reject(error: unknown): never {
   throw new Refused(messageOf(error), { cause: error });
 }
 
-/** Class 58 has the errors of the operating system, such as a missing file of a table. */
+/** Whether an error has SQLSTATE class 58, which covers operating system errors such as a table's missing file. */
 const isFileError = (error: unknown): boolean => error !== undefined && codeOf(error).startsWith('58');
 
 /** A read has no side effects, so a file error is a definite failure. */

@@ -35,7 +35,7 @@ export interface SqlDialect {
   readonly lexicon: Lexicon;
   /** Matches a user's statement that can run a program, load code, use a file, reach a host or reconfigure the server. */
   readonly unsafe: RegExp;
-  /** Matches a user's statement that builds another one from strings, and runs it. */
+  /** Matches dynamic SQL in a user's file, such as `EXECUTE IMMEDIATE`, which runs a statement built from strings. */
   readonly dynamic?: RegExp;
   /** Matches a user's statement that is skipped, because a correct engine may lose or change data after it. */
   readonly skipped?: RegExp;
@@ -44,15 +44,18 @@ export interface SqlDialect {
   /** Returns the schema and the rows. A table is named as a statement would write it. */
   dump(reader: Reader): Promise<Dump>;
   /**
-   * Describes the user data in all databases, as in `2 tables`, and returns the path of the engine's file or folder if it reveals that. Default: the
-   * objects in the dump count.
+   * Looks for existing user data in all databases. `found` has phrases such as `2 tables`, and `path` is the engine's
+   * data file or folder, if it reveals that. Default: counts the objects in the dump.
    */
   surveyData?(reader: Reader): Promise<{ readonly found: readonly string[]; readonly path: Json | undefined }>;
   /** The statements that `verify` needs to have run once. Their errors are ignored. */
   readonly preparation?: readonly string[];
   verify?(reader: Reader): Promise<string | undefined>;
   isInternalError(error: Error): boolean;
-  /** Whether the engine also uses this internal error for bad input, which a user's file may have. */
+  /**
+   * Whether the engine also raises this internal error for bad input, as PostgreSQL does with XX000. A user's file may
+   * have such input.
+   */
   mayBeRejection?(error: Error): boolean;
   readonly mayDiffer?: { readonly [facet: string]: string };
   readonly shell: SqlShell;
@@ -60,35 +63,39 @@ export interface SqlDialect {
   readonly races?: RaceDialect;
 }
 
-/** The statements of a race use the tables `t (id, a, b)` and `c (id, p)`. */
+/** What the workload `races` must know about an engine. Its statements use the tables `t (id, a, b)` and `c (id, p)`. */
 export interface RaceDialect {
-  /** The strongest isolation that the engine has in all of its modes. */
+  /** The strongest isolation level that the engine provides regardless of its mode (see `modeQuery`). */
   readonly model: 'serializable' | 'snapshot-isolation';
   /** Returns the first statements of each connection. `level` is an isolation level, such as `repeatable read`. */
   session?(level: string): readonly string[];
   /** The settings that make the engine end a deadlock sooner. Their errors are ignored. */
   readonly shortLockWaits?: readonly string[];
-  /** A query for the mode of the database, and the statement that starts a transaction in some modes. Default: `BEGIN`. */
+  /**
+   * A query for a database setting that determines how transactions start. `beginByMode` maps its result to the statement
+   * that starts one. Default: `BEGIN`.
+   */
   readonly modeQuery?: string;
   readonly beginByMode?: { readonly [mode: string]: string };
   readonly hasSavepoints: boolean;
   readonly commitsBeforeSchemaChange?: true;
   /** The clauses that turn an `INSERT` into an upsert. */
   readonly upserts: readonly string[];
-  /** Statements that change no data. */
+  /** Maintenance statements that must not change any data, such as `VACUUM`. */
   readonly maintenance: readonly string[];
-  /** The changes of the schema that not every engine has. */
+  /** The schema changes that this engine supports in addition to the generator's portable ones. */
   readonly schemaChanges: readonly Statement[];
   readonly driver: RaceDriver;
 }
 
 /**
- * Returns JavaScript for the script of a bug report. The text in `connect` must define `async function connect()`, which opens a
- * connection and returns a function like `SqlEngine.querySession`. With a `doubt`, the script never reports that the bug is absent.
+ * Returns the JavaScript with which a bug report's script connects to the engine. `connect` must define
+ * `async function connect()`, which opens a connection and returns a function like `SqlEngine.querySession`. `doubt` says
+ * why the script may miss the bug. If it is set, the script never reports that the bug is absent.
  */
 export type RaceDriver = (statements: readonly string[]) => { readonly connect: string; readonly doubt?: string };
 
-/** A promise about one column of a table. `references` refers to the column `id` of the table `t`. */
+/** An SQL constraint on one column. `references` is a foreign key to `t (id)`. */
 export type Constraint = {
   readonly kind: 'unique' | 'not null' | 'references';
   readonly table: string;
@@ -108,36 +115,51 @@ export type Statement = {
   readonly isUndone?: true;
 };
 
-/** What the script of a bug report must know about an engine's own programs. Patterns are extended regular expressions. */
+/**
+ * How a bug report's script runs an engine and its command-line client, such as `psql`. Patterns are POSIX extended
+ * regexes.
+ */
 export interface SqlShell {
   /** Matches the start command, the files or the image of a node that runs this engine. */
   readonly software: RegExp;
-  /** Set if the engine's shell opens the database file itself. */
+  /** Set if there is no server, and the command-line client opens the database file itself, as `sqlite3` does. */
   readonly isEmbedded?: true;
   /**
-   * Returns shell code that defines the variable `programs` and the function `launch` of `ScriptedStore`. For an embedded
-   * engine, `launch` reads from `$dir/input`, and the variable `opening` has its first statements. A server also needs
-   * `is_listening`, `has_caught_up NODE`, and `client NODE WRAPPER...`, which replaces the shell with its client.
+   * Returns shell code that defines the variable `programs` and the function `launch`, as `ScriptedStore` describes them.
+   * For an embedded engine, `launch` must read SQL from `$dir/input`, and the variable `opening` holds the statements to
+   * send after each start. For a server, also define `is_listening`, `has_caught_up NODE`, and `client NODE WRAPPER...`,
+   * which must `exec` the command-line client.
    */
   define(failure: CommandFailure<unknown>): string;
-  /** Returns the lines that make a cluster of the new nodes. */
+  /** Returns the shell lines that join the started nodes into a cluster, for example by setting up replication. */
   setup?(failure: CommandFailure<unknown>): readonly string[];
-  /** Returns why the script's nodes may differ from those of the run. */
+  /** Returns why the script may miss the bug, if its cluster differs from the original one, as when the run used Galera. */
   findDoubt?(failure: CommandFailure<unknown>): string | undefined;
   /** The patterns for the first line of any error, and of an internal one, as the shell prints them. */
   readonly error: string;
   readonly internalError: string;
-  /** A format of `printf` for input that makes the shell print a text, even in a failed transaction. */
+  /**
+   * A `printf` format for input that makes the client print `%s`, even in a failed transaction, such as psql's
+   * `\echo %s`. The script uses it to find the end of a reply.
+   */
   readonly endMark: string;
-  /** Returns the query for a facet of the dump, or without a facet for the object's definition. Undefined if there is none. */
+  /**
+   * Returns the query that reads one facet of an object, such as a table's rows, or its definition if `facet` is
+   * undefined. Returns undefined if the script cannot read it.
+   */
   read(object: string, facet: string | undefined, type: string | undefined): string | undefined;
-  /** A command that prints a file with the result of `read`, without the parts that may rightly differ. */
+  /**
+   * A command that replaces `cat` for printing the result of `read`, and removes the parts that may legitimately differ.
+   */
   readonly filter?: string;
-  /** A query that returns one statement for each table, which reads all of its rows. */
+  /** A query that generates SQL: for each table, it returns a statement that reads all of its rows. */
   readonly listReads: string;
-  /** Shell code that prepares the integrity check, and that runs it on `$node` and calls `found` if it fails. */
+  /**
+   * Shell code for the integrity check. `setup` runs once. `check` runs for each `$node`, and calls `found` on
+   * corruption.
+   */
   readonly integrity?: { readonly setup?: readonly string[]; readonly check: string };
-  /** The statement for each admin function of the built-in stores and the examples. */
+  /** The SQL for each admin fault of the built-in stores and the examples, such as `VACUUM` for `compact`. */
   readonly admin?: ReadonlyMap<string, string>;
 }
 

@@ -25,8 +25,9 @@ export function collectFacets(rows: readonly (readonly Json[])[]): Objects {
 const maxListedRows = 30;
 
 /**
- * Returns the facet `rows`. `select` reads a table. `checksum` returns its number of rows and a sum of their hashes, which
- * saves their transfer if the engine has its functions. A correct engine may refuse to read a table, for example if a generated column overflows.
+ * Returns a table's rows for the dump, or only their number and checksum if there are many. `select` reads the table. The
+ * optional query `checksum` computes the number and a sum of row hashes in the engine, which avoids transferring the
+ * rows. A correct engine may refuse to read a table, for example if a generated column overflows.
  */
 export async function readRows(reader: Reader, select: string, checksum?: string): Promise<Json> {
   const rows = await reader.tryRead(checksum === undefined ? select : `${select} LIMIT ${maxListedRows + 1}`);
@@ -40,8 +41,8 @@ export async function readRows(reader: Reader, select: string, checksum?: string
 }
 
 /**
- * Returns an object for each query, whose rows are a facet and a value. If the engine refuses a query, its object is
- * unreadable, which a pass mentions.
+ * Dumps system catalogs, each as one object. Each query returns rows of facet and value. If the engine rejects a query,
+ * its object is marked as unreadable, and the report of a passing run says so.
  */
 export async function readCatalogs({ tryRead }: Reader, queries: Readonly<Record<string, string>>): Promise<Objects> {
   const objects: Objects = {};
@@ -53,7 +54,7 @@ export async function readCatalogs({ tryRead }: Reader, queries: Readonly<Record
   return objects;
 }
 
-/** Returns a query for the rows of `query` that belong to an object, and to one of its facets. `query` is as for `collectFacets`. */
+/** Narrows a query that returns rows of object, facet and value to one object, and optionally to one of its facets. */
 export function filterFacets(query: string, object: string, facet: string | undefined): string {
   const conditions = [`o = ${quoteString(object)}`, ...(facet === undefined ? [] : [`f = ${quoteString(facet)}`])];
   return `WITH facets (o, f, v) AS (${query})\n  SELECT f, v FROM facets WHERE ${conditions.join(' AND ')}`;

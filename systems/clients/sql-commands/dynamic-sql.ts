@@ -1,4 +1,6 @@
-/** Guesses which statements a user's statement builds from strings, so that they can be screened like written ones. */
+/**
+ * Guesses which statements dynamic SQL in a user's file will run, so that they get the same safety check as literal ones.
+ */
 import type { Lexicon } from './dialect.ts';
 import { readToken } from './lexer.ts';
 
@@ -28,8 +30,8 @@ function listStrings(text: string, lexicon: Lexicon, depth = 0): readonly string
 }
 
 /**
- * Returns the texts that the strings of a statement may add up to. Between two strings there may be nothing, or a value
- * that is quoted at run time, and a placeholder of `format` may stand for such a value too.
+ * Returns several ways in which a statement's string literals could be concatenated at run time: directly, or with a
+ * quoted value between them. The placeholders `%L` and `%s` of `format` are replaced by such a value too.
  */
 export function guessBuiltStatements(statement: string, lexicon: Lexicon): readonly string[] {
   const strings = listStrings(statement, lexicon).map((text) => text.replaceAll(/%(?:\d+\$)?[Ls]/g, "'x'"));

@@ -4,10 +4,16 @@ import type { Statement } from './split.ts';
 
 export const normalize = (name: string): string => name.replaceAll(/["`[\]]/g, '').toLowerCase();
 
-/** Matches statements, and gives the kind of the setting or object that the pattern's group names. */
+/**
+ * A table of statement patterns. Each pattern's first group captures a name, and `kind` says what it names, such as
+ * `table`.
+ */
 type Naming = readonly (readonly [kind: string, pattern: RegExp])[];
 
-/** The statements that change only their connection. Some of the excluded ones store a value in the database. */
+/**
+ * Matches the statements that change only connection state, such as SET, PREPARE and CREATE TEMP TABLE. It excludes
+ * look-alikes, some of which write to the database, such as `PRAGMA user_version`.
+ */
 const sessionStatements: Naming = [
   [
     'setting',
@@ -19,7 +25,10 @@ const sessionStatements: Naming = [
   ['table', /^create (?:or replace )?temp(?:orary)? (?:table|view) (?:if not exists )?([^\s(]+)/i],
 ];
 
-/** The statements after which a temporary object is gone. If it were created again, it could hide a table with its name. */
+/**
+ * Matches the statements that remove a temporary table or a prepared statement, which must not be recreated on a new
+ * connection afterward. A recreated temporary table could hide a permanent one with the same name.
+ */
 const endingStatements: Naming = [
   ['statement', /^(?:deallocate|drop(?= prepare))(?: prepare)? (\S+)/i],
   ['table', /^drop (?:temporary )?(?:table|view) (?:if exists )?(.+?)(?: cascade| restrict)?$/i],
@@ -33,7 +42,7 @@ const findNames = (naming: Naming, { code }: Statement): readonly string[] =>
     ),
   );
 
-/** Returns the fields of an entry that say how its statements change the connection. */
+/** Returns the fields `session` and `ends` of a `FileEntry`: the connection state that its statements create and remove. */
 export function describeSession(
   statements: readonly Statement[],
   isAlone: boolean,
@@ -61,7 +70,7 @@ const patterns = {
   ),
 };
 
-/** One statement may name the default schema, and another leave it out. */
+/** Returns a name such as `table users`. It strips the default schema, so that `public.users` and `users` are the same. */
 const nameObject = (kind: string, text: string): string =>
   `${kind.toLowerCase()} ${normalize(text).replace(/^(?:public|main)\./, '')}`;
 
@@ -79,7 +88,7 @@ function listChanges({ outline }: Statement): readonly ObjectChange[] {
   });
 }
 
-/** Returns the field of an entry that lists the objects which its statements create, drop or rename. */
+/** Returns the field `objects` of a `FileEntry`: the objects that its statements create, drop or rename. */
 export function describeObjects(statements: readonly Statement[]): { readonly objects?: readonly ObjectChange[] } {
   const objects = statements.flatMap(listChanges);
   return objects.length === 0 ? {} : { objects };

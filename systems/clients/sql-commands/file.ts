@@ -60,7 +60,10 @@ function findProblem(piece: Piece, { unsafe }: SqlDialect): string | undefined {
   return found && `“${shorten(found)}” can ${unsafeEffects}. Remove the statement`;
 }
 
-/** Returns the field `escape` of an entry, if a statement may build an unsafe one from its strings. */
+/**
+ * Returns the field `escape` of a `FileEntry` if dynamic SQL may build an unsafe statement, such as one that writes a
+ * file.
+ */
 function findEscape(statements: readonly Statement[], { unsafe, dynamic, lexicon }: SqlDialect) {
   const built = statements.flatMap((one) =>
     dynamic?.test(findRunnable(one)) ? guessBuiltStatements(one.text, lexicon) : [],
@@ -69,7 +72,10 @@ function findEscape(statements: readonly Statement[], { unsafe, dynamic, lexicon
   return found === undefined ? {} : { escape: `dynamic SQL like “${shorten(found)}” can ${unsafeEffects}` };
 }
 
-/** Whether the engine's shell may do more with a text than change its own database. */
+/**
+ * Whether running this SQL in the engine's command-line client could act outside the database, such as on the host's
+ * files.
+ */
 export function mayReachOutside(text: string, dialect: SqlDialect): boolean {
   const pieces = [...splitSql(`${text}\n`, dialect.lexicon)];
   const statements = pieces.filter((piece) => piece.type === 'statement');

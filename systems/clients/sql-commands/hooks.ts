@@ -40,13 +40,15 @@ export type SqlFields<C> = CommandFields<C, StoreAddress> &
 
 const changesSchema = /^(?:CREATE|ALTER|DROP|RENAME)\b/;
 
-/** Matches a statement that may take any time, or that allows later ones to, as `PRAGMA recursive_triggers` does. */
+/**
+ * Matches a statement that may run arbitrarily long, or that lets later ones do so, as `PRAGMA recursive_triggers` does.
+ */
 const unbounded = /recursive|sleep/i;
 
-/** No generated statement takes long on this many rows in all tables. */
+/** With at most this many rows in all tables together, every generated statement finishes quickly. */
 const fewRows = 20;
 
-/** A dump has only a checksum in place of the rows of a large table. */
+/** Returns the number of rows in a table's dump, or Infinity for a large table, of which the dump has only a checksum. */
 const countRows = (rows: Json = []): number => (Array.isArray(rows) ? rows.length : Infinity);
 
 async function findUserData(dialect: SqlDialect, reader: Reader, address: StoreAddress): Promise<string | undefined> {

@@ -7,7 +7,10 @@ const accountStatement = /\b(?:(?:create|alter)(?: or replace)? (?:role|user|gro
 /** The words that precede a password or its hash. In dynamic SQL, the password may be appended to a string. */
 const keywords = String.raw`\b(?:password\s*'\s*\|\|\s*quote_literal\s*\(|password(?!\s*'\s*\|\|)(?:\s+for\s+[^\s=]+\s*=|\s*[=(])?|identified\s+(?:(?:with|via)\s+\S+\s+)?(?:by|as|using)|(?<=['"]\s+)replace)\s*`;
 
-/** Inside another string, the quotes are doubled. Only MySQL reads a backslash as an escape in every string. */
+/**
+ * Returns a pattern for a clause such as `PASSWORD 'secret'`. It allows for doubled quotes, which occur inside dynamic
+ * SQL. Only MySQL reads a backslash as an escape in every string.
+ */
 function matchClause({ family }: Lexicon): RegExp {
   const character = family === 'mysql' ? String.raw`\\.|(?!\2).` : String.raw`(?!\2).`;
   const quoted = String.raw`(''(?=[^\s',;)])|'|")(?:${character}|\2\2(?!'))*\2`;
@@ -18,10 +21,13 @@ function matchClause({ family }: Lexicon): RegExp {
 const formatCall =
   /(\bformat\s*\(\s*'[^']*\bpassword\s+%L[^'%]*'(?:\s*,\s*(?:'[^']*'|\w+))*\s*,\s*)'(?:''|[^'])*'(?=\s*\))/gi;
 
-/** It has the kinds of character that the password policies of MySQL demand. */
+/** The replacement for each password. It mixes cases, digits and punctuation to satisfy MySQL's password policies. */
 const placeholder = 'Redacted-by-harness-1';
 
-/** Returns the text of the statement. A hash of MySQL is replaced by one of the same form, which the server accepts. */
+/**
+ * Returns the statement with its passwords replaced. A MySQL password hash becomes a dummy hash, which the server
+ * accepts.
+ */
 export function replacePasswords(statement: Statement, lexicon: Lexicon): string {
   if (!accountStatement.test(findRunnable(statement))) return statement.text;
   return statement.text

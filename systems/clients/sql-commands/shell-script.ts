@@ -7,8 +7,8 @@ import type { SqlDialect } from './dialect.ts';
 import { mayReachOutside } from './file.ts';
 
 /**
- * All commands use one connection, as in the original run. Its client reads them from a named pipe, which the script holds
- * open as file 4.
+ * The shell functions that send SQL. All commands use one connection, as in the original run. A single client process
+ * reads them from a named pipe, which the script holds open as file descriptor 4.
  */
 const sessionFunctions = String.raw`open_pipe() { exec 4>&-; rm -f "$dir/input"; mkfifo "$dir/input" && exec 4<>"$dir/input" || exit; }
 has_answered() { tail -c "+$offset" "$output" | grep -aq "end of reply $offset\." || has_ended "$session"; }
@@ -70,7 +70,7 @@ ask() {
 }
 is_ready() { ask "$1" 'SELECT 1;'; }`;
 
-/** Returns a pattern for the start of an error. Its numbers and paths may differ in another run. */
+/** Returns a regex for the start of an error message, with wildcards for its numbers and paths, which vary between runs. */
 const toPattern = (error: string): string =>
   error
     .replace(/^\w+ failed: /, '')
@@ -80,7 +80,10 @@ const toPattern = (error: string): string =>
     .map((part, index) => (index % 2 === 1 ? '.*' : part.replaceAll(/[$()*+.?[\\^{|]/g, String.raw`\$&`)))
     .join('');
 
-/** Only the error of the original run proves the bug, because an engine may use an internal error to refuse a statement. */
+/**
+ * Returns the shell function `check_answer`, which looks for errors in a reply. Only the original run's internal error
+ * counts as the bug, because an engine may use another one just to reject a statement.
+ */
 function formatAnswerCheck({ rule, error = '' }: CommandFailure<SqlCommand>, { shell }: SqlDialect): string {
   const internalChecks = [
     `  ! grep -aE ${quoteText(toPattern(error))} "$dir/errors" >&3 || found 'the engine has reported an internal error.'`,
@@ -96,8 +99,9 @@ function formatAnswerCheck({ rule, error = '' }: CommandFailure<SqlCommand>, { s
 }
 
 /**
- * The script compares only the facet that differed, because others may rightly differ, as the rows of an unlogged table
- * do. Without one, it reads all tables, which may be what crashes the engine.
+ * Returns the shell function `data`, which prints what the script compares. `query` reads only the facet that differed in
+ * the run, because others may legitimately differ, such as the rows of an unlogged table. Without a query, the function
+ * reads all tables, in case that is what crashes the engine.
  */
 function formatData(query: string | undefined, { shell }: SqlDialect): string {
   const read =
@@ -122,7 +126,7 @@ function formatCommand({ begin = [], statements, end = [], continues }: SqlComma
   return words.join(body.length > 1 ? ' \\\n  ' : ' ');
 }
 
-/** A server's commands all go to the first node, which stays the primary. */
+/** Returns the shell lines for a command or an admin fault. All commands go to the first node, which stays the primary. */
 function formatStep(step: ActiveStep<SqlCommand>, dialect: SqlDialect): readonly string[] | undefined {
   if (step.type === 'command') return [formatCommand(step.command, dialect)];
   const sql = step.nemesis === 'admin' ? dialect.shell.admin?.get(step.variant) : undefined;

@@ -16,8 +16,8 @@ export type Piece = { readonly line: number; readonly text: string } & (
 export type Statement = Extract<Piece, { readonly type: 'statement' }>;
 
 /**
- * Returns the part of a statement that can run. A string is only data in an INSERT and its like. In other statements, it
- * may be the body of a function or a prepared statement.
+ * Returns the text to search for unsafe SQL. For INSERT, UPDATE and the like, it omits string literals, which are only
+ * data. In other statements, a string may be code, such as the body of a function or a prepared statement.
  */
 export const findRunnable = ({ code, outline }: Statement): string =>
   /^(?:insert|replace|update|delete|comment|copy)\b/i.test(code) ? outline : code;

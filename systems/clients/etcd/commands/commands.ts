@@ -23,7 +23,7 @@ async function run({ connection }: Client, { type, body }: EtcdCommand): Promise
     revision: await findRevisions(connection, body),
   });
   const reply = await senders[type](connection, request as never).catch(classify);
-  // The header is the same for most requests, and would hide the rest of a reply in a report.
+  // Drop the header. It is nearly the same in every reply, and would crowd out the rest when a report truncates it.
   return withTexts({ ...(reply as object), header: undefined });
 }
 
@@ -61,7 +61,10 @@ async function compareHashes(
     : undefined;
 }
 
-/** Compares the leases that a member has stored with the leader's, which are the ones in every dump. */
+/**
+ * Checks that the leases in a member's own database match the leader's. Dumps cannot show that, because a follower
+ * forwards requests for a lease's details to the leader.
+ */
 async function compareLeases({ connection }: Client): Promise<string | undefined> {
   const { leases } = await connection.leaseClient.leaseLeases();
   if (leases.length === 0) return undefined;
@@ -75,7 +78,10 @@ async function compareLeases({ connection }: Client): Promise<string | undefined
   return undefined;
 }
 
-/** The user root exists on every cluster with authentication, and the generator never names it. */
+/**
+ * Counts the existing keys, leases or users. `root` is ignored: authentication requires it, and no generated command uses
+ * it.
+ */
 async function findUserData({ connection }: Client): Promise<string | undefined> {
   const zero = Buffer.of(0);
   const { count } = await connection.kv.range({ key: zero, range_end: zero, count_only: true });

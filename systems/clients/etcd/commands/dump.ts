@@ -8,7 +8,7 @@ const zero = Buffer.of(0);
 const allKeys = { key: zero, range_end: zero, serializable: true };
 /** The dump also has the keys as they were this many revisions ago. */
 const pastRevisions = 3;
-/** The name of the object that holds them. */
+/** The name under which the dump lists the keys of that past revision. */
 export const pastKeys = 'of earlier keys';
 
 const textOf = (bytes: Buffer | undefined): string => bytes?.toString('latin1') ?? '';
@@ -42,7 +42,10 @@ const readPast = ({ kv }: Etcd3, revision: number): Promise<Dump[string]> =>
     .range({ ...allKeys, keys_only: true, revision })
     .then(listVersions, (error: Error) => (error.message.includes('compacted') ? null : Promise.reject(error)));
 
-/** Only the list is the member's own. The rest comes from the leader, so `verify` also reads the member's database. */
+/**
+ * Dumps the leases. Only their IDs come from this member. Their TTLs and keys come from the leader, so `verify` also
+ * checks the member's own database.
+ */
 async function readLeases({ leaseClient }: Etcd3): Promise<readonly Entry[]> {
   const { leases } = await leaseClient.leaseLeases();
   const entries = leases.map(async ({ ID }): Promise<Entry> => {

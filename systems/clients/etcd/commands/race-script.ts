@@ -1,4 +1,7 @@
-/** Writes the part of a bug report's script that repeats a race. Like harness, it learns the allowed results from serial runs. */
+/**
+ * Writes the part of a bug report's script that reproduces an etcd race. Like harness, the script finds the allowed
+ * results by running the requests serially.
+ */
 import { type RaceFailure, listOwners } from '../../../../src/core/race.ts';
 import { defineNodeJudge } from '../../node-judge.ts';
 import { type RacingRequest, encodeBody } from './requests.ts';
@@ -48,7 +51,9 @@ const encode = ({ type, body }: RacingRequest) => ({
   body: encodeBody(body, { bytes: (bytes) => bytes.toString('base64'), revision: (offset) => `<revision+${offset}>` }),
 });
 
-/** `reset` empties the store, and `dump` reads all keys of the race. */
+/**
+ * Returns the shell function `judge_race`. The request `reset` empties the store, and `dump` reads all keys of the race.
+ */
 export function defineRaceJudge(
   { race, orders, nodes }: RaceFailure<RacingRequest>,
   { reset, dump }: { readonly reset: RacingRequest; readonly dump: RacingRequest },

@@ -1,6 +1,6 @@
 /**
- * The hooks of the workload `races` for etcd. A reset cannot lower the revision, so it writes a marker key, and all revisions
- * are counted from that write.
+ * The hooks of the workload `races` for etcd. Revisions only grow, so they would differ between two runs of a race. Each
+ * reset therefore writes a marker key, and revisions are compared relative to that write.
  */
 import type { Etcd3 } from 'etcd3';
 import type { Json } from '../../../../src/core/json.ts';
@@ -38,7 +38,7 @@ function send(connection: Etcd3, { type, body }: RacingRequest, base = 0): Promi
 const readBase = async ({ kv }: Etcd3): Promise<number> =>
   Number((await kv.range({ key: Buffer.from(marker) })).kvs[0]?.mod_revision);
 
-/** Counts the revisions from `base`, and keeps nothing else of a header. A revision of 0 means that there is none. */
+/** Makes the revisions in a reply relative to `base`, and reduces its header to the revision. 0 means none, and stays 0. */
 const normalize = (reply: unknown, base: number): Json =>
   JSON.parse(JSON.stringify(withTexts(reply)), (field, value: Json) => {
     if (field === 'header') return (value as { readonly revision?: Json } | null)?.revision;
@@ -84,7 +84,8 @@ export const races: Partial<RaceHooks<Client, StoreAddress, RacingRequest>> = {
   generator: (random) => () => drawRace(random),
   parts: () => [],
   async run({ connection }, command) {
-    // Reading the marker first would let a lagging member catch up, so that is done only if the request needs it.
+    // Read the marker first only if the request contains a revision. The read lets a lagging member catch up, which could
+    // hide a stale read.
     const base = hasRevision(command.body) ? await readBase(connection) : undefined;
     const reply = await send(connection, command, base);
     return normalize(reply, base ?? (await readBase(connection)));

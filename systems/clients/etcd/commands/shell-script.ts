@@ -41,7 +41,7 @@ function formatCommand({ type, body }: EtcdCommand, node: string): string {
     bytes: (bytes) => bytes.toString('base64'),
     revision: (offset) => `'$(revision ${node} ${offset})'`,
   });
-  // A quote or an invisible character in the name of a user or a role becomes an escape of JSON.
+  // Write single quotes and non-ASCII or control characters as JSON escapes. User and role names may contain them.
   const json = JSON.stringify(encoded).replaceAll(/'\$\(revision \w+ -?\d+\)'|[^ -&(-~]/g, (text) =>
     text.length > 1 ? text : `\\u${text.charCodeAt(0).toString(16).padStart(4, '0')}`,
   );

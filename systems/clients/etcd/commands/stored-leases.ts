@@ -25,7 +25,7 @@ function readBucket(header: Buffer, pageAt: (id: bigint) => Buffer): readonly En
   return readPage(root === 0n ? header.subarray(bucketHeaderBytes) : pageAt(root));
 }
 
-/** Reads the field 2 of the message `leasepb.Lease`. All its fields are varints, and one that is 0 is left out. */
+/** Reads the TTL (field 2) from a protobuf message `leasepb.Lease`. All its fields are varints, and zeros are omitted. */
 function readTtl(message: Buffer): bigint {
   const numbers = [0n];
   let shift = 0n;

@@ -56,7 +56,8 @@ function reject(error: Error): never {
 
 /** A value that the server rejects is skipped, because the generator only guesses the range of each setting. */
 async function applySettings(own: CommandClient, command: Settings): Promise<void> {
-  // The description has come from one node, and a replay has none, so ask every node before any of them changes.
+  // `CONFIG REWRITE` must not overwrite a user's file, so check every node before changing any. `describeServer` has
+  // checked only one node, and does not run in a replay.
   await own.forEachNode(async ({ server }, address) => {
     if (!(await hasOwnConfiguration(askerOf(server), address)))
       throw new Refused(`the configuration file of ${address.node} is not in its folder`);
@@ -92,11 +93,14 @@ async function askReplication({ server }: Connection): ReturnType<typeof askInfo
   return info;
 }
 
-/** Asks only questions that are cheap for a large server. `FLUSHALL` empties every database, so all of them count. */
+/**
+ * Looks for existing keys and functions, using only commands that are cheap on a large server. It covers every database,
+ * because `FLUSHALL` empties them all.
+ */
 async function findUserData({ server }: Connection, address: StoreAddress): Promise<string | undefined> {
   const ask = askerOf(server);
   const databases = new Set(await listDatabases(ask));
-  // Kvrocks reports an old number of keys in INFO, and an account may not be allowed to send that command.
+  // Also try RANDOMKEY, because Kvrocks reports a stale key count in INFO, and an account may not be allowed to run INFO.
   const key = await ask('RANDOMKEY');
   if (key !== null && typeof key !== 'string') throw new Error(`RANDOMKEY failed: ${textOf(key)}`);
   if (key !== null) databases.add('0');

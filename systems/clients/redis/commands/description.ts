@@ -106,7 +106,10 @@ export const countKeys = (all: readonly Argument[] | null): number =>
     0,
   );
 
-/** Whether the file that `CONFIG REWRITE` would overwrite is the run's own, and not one of the user's. */
+/**
+ * Whether the server's configuration file is in the folder that harness created, so that `CONFIG REWRITE` may overwrite
+ * it.
+ */
 export async function hasOwnConfiguration(ask: Ask, address: StoreAddress): Promise<boolean> {
   const [, file] = /^config_file:([^\r\n]*)/m.exec(textOf(await ask('INFO', 'server'))) ?? [];
   return isInNodeFolder(address, file && Buffer.from(file, 'latin1').toString());
@@ -134,7 +137,8 @@ export async function describeServer(ask: Ask, address: StoreAddress): Promise<S
       return (subcommands.length > 0 ? subcommands : [name]).map((one) => ({
         isSafe,
         isWrite: itemsOf(flags).includes('write'),
-        // Kvrocks also flags commands such as COMPACT as reads.
+        // Kvrocks flags keyless commands such as COMPACT as reads too, so the flag alone does not identify a read of
+        // data.
         hasKey: firstKey !== 0 || countKeys(describeCommand(one, 0, docs).arguments) > 0,
         command: describeCommand(one, Number(arity), docs),
       }));

@@ -120,11 +120,11 @@ export async function readKeys(ask: Ask, suffix: string): Promise<readonly Entry
   );
 }
 
-/** Returns the numbers of the databases that have keys, as far as the server tells them. */
+/** Returns the numbers of the databases that have keys according to `INFO keyspace`. */
 export const listDatabases = async (ask: Ask): Promise<readonly string[]> =>
   Array.from(textOf(await ask('INFO', 'keyspace')).matchAll(/^db(\d+):keys=[1-9]/gm), ([, number = '']) => number);
 
-/** A server before Redis 7 has no functions, and declines the request. */
+/** Dumps the function libraries. Before Redis 7, the server rejects `FUNCTION LIST`, which gives an empty list. */
 export const readFunctions = async (ask: Ask): Promise<readonly Entry[]> =>
   itemsOf(await ask('FUNCTION', 'LIST', 'WITHCODE'))
     .map(fieldsOf)

@@ -5,7 +5,10 @@
 import { type RaceFailure, listOwners } from '../../../../src/core/race.ts';
 import { type Batch, type Words, toWire } from './syntax.ts';
 
-/** Every key gets all of these, and those for other types fail. PERSIST tells whether the key expires. */
+/**
+ * The commands that dump the key `@`. All are sent for every key, and those for other types just fail. The reply to
+ * PERSIST shows whether the key had a TTL.
+ */
 const reads = [
   ...['TYPE', 'GET', 'LLEN', 'SMEMBERS', 'SCARD', 'HGETALL', 'HLEN', 'ZCARD', 'XLEN', 'PFCOUNT', 'JSON.GET'].map(
     (name) => `${name} @`,
@@ -62,7 +65,10 @@ for my $run (1 .. $runs) {
   }
 }`;
 
-/** Each character stands for one byte. Only harmless ones stay as they are, so no word can end the Perl text. */
+/**
+ * Formats an argument, with one character per byte, as a Perl string. Any byte that could end the string or the script is
+ * escaped.
+ */
 const formatWord = (word: string): string =>
   `"${word.replaceAll(/[^\w .,:+*()=#[\]<>-]/g, (byte) => `\\x{${byte.charCodeAt(0).toString(16)}}`)}"`;
 

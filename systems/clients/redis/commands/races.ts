@@ -18,20 +18,26 @@ import { type Batch, type Words, isWords, toWire } from './syntax.ts';
 
 type Command = Words | Batch;
 
-/** The commands whose result is random, depends on the clock, or concerns more than the keys that they name. */
+/**
+ * Matches the commands that races omit, because their result is random (SPOP), depends on the clock (TTL), or depends on
+ * keys that they do not name (DBSIZE).
+ */
 const unfit =
   /rand|^spop|ttl$|expiretime|scan$|^(?:object|dump|restore|move|swapdb|keys|dbsize|touch|xinfo|xpending|flush|memory|lolwut|v\w+)\b|^flush|^ts\./;
 
-/** These words compare an expiry with the clock, or take an id from it. */
+/** Whether a command's arguments make its result depend on the clock, as in `EXPIRE key 10 GT` or `XADD key * ...`. */
 const usesClock = ([name = '', ...rest]: Words): boolean =>
   (name.includes('EXPIRE') && rest.some((word) => word === 'GT' || word === 'LT')) ||
   (name === 'XADD' && rest.includes('*'));
 
-/** A negative distance is invalid, and a server that hangs on it would never get to race. The workload `commands` sends those. */
+/**
+ * Whether a GEO command may have a negative distance. That is invalid input, and a server that hangs on it would block
+ * all further races. The workload `commands` tests such input.
+ */
 const hasNegativeDistance = ([name = '', ...rest]: Words): boolean =>
   name.startsWith('GEO') && rest.some((word) => word.startsWith('-'));
 
-/** The commands that create a key of each family. `@` is the key, `#` a small number, and `%` a member. */
+/** Templates that create a key for each data type. `@` is the key, `#` a small number, and `%` a member. */
 const fills: ReadonlyMap<string, readonly string[]> = new Map([
   ['string', ['SET @ #']],
   ['bitmap', ['SETBIT @ # 1', 'SETBIT @ 9000 1']],
@@ -88,7 +94,7 @@ function drawRace(
   );
   const setup: readonly Command[] = filled.length === 0 ? [] : [{ batch: 'pipeline', commands: filled }];
   if (random.chance(readers.probability)) {
-    // A server may flag a command as a read although it stores its result.
+    // Skip the commands that end in STORE. They write their result, although a server may flag them as reads.
     const read = drawFrom(reads.filter(({ name }) => !name.endsWith('store')));
     return {
       setup,
@@ -100,7 +106,10 @@ function drawRace(
   return { setup, sessions: random.pick(raceShapes).map((length) => Array.from({ length }, () => drawBatch(all))) };
 }
 
-/** A command with several keys has more steps that another could come between, so it is drawn this many times as often. */
+/**
+ * Commands with several keys, such as RENAME, are drawn this many times as often. They have more internal steps between
+ * which another command could run.
+ */
 const multiKeyWeight = 4;
 
 const weigh = (commands: readonly CommandDescription[]): readonly CommandDescription[] =>
@@ -114,11 +123,14 @@ function throwIfError(reply: Json): Json {
 
 export async function reset({ server }: Connection): Promise<void> {
   const ask = askerOf(server);
-  // DEL needs a key, and makes a replica redirect even if it has none.
+  // The dummy key `none` keeps DEL valid on an empty server, so that an empty replica still answers READONLY.
   throwIfError(await ask('DEL', 'none', ...itemsOf(await ask('KEYS', '*')).map(textOf)));
 }
 
-/** An expiry that a command has given as a duration depends on the clock, so only its presence is compared. */
+/**
+ * Dumps all keys, and records only whether each has a TTL. The expiry time that `EXPIRE key 10` sets differs in every
+ * run.
+ */
 async function dump({ server }: Connection): Promise<Dump> {
   const entries = (await readKeys(askerOf(server), '')).map(([key, facets]) => {
     const { expiry = -1, 'field-expiries': times, ...rest } = facets ?? {};
@@ -130,7 +142,8 @@ async function dump({ server }: Connection): Promise<Dump> {
 
 export const races: Partial<RaceHooks<Connection, StoreAddress, Command, ServerDescription>> = {
   generator(random, { commands, reads }) {
-    // Guessed arguments are mostly rejected, so they are used only if the server describes no command.
+    // Use only commands whose arguments `COMMAND DOCS` describes, unless there are none. Guessed arguments are mostly
+    // rejected.
     const isDescribed = commands.some((one) => one.arguments !== null);
     const isFit = (one: CommandDescription): boolean =>
       !unfit.test(one.name) && !mayBlock(one) && (one.arguments !== null || !isDescribed);

@@ -20,10 +20,16 @@ const ignoredFields = Object.keys(mayDiffer)
   .map((facet) => facet.slice(facet.indexOf('.') + 1))
   .join(' ');
 
-/** Matches the times from November 2023 to 2096, in seconds or milliseconds. The generator's own times lie later. */
+/**
+ * Matches a Unix timestamp from November 2023 to 2096, in seconds or milliseconds. Generated timestamps are later than
+ * that.
+ */
 const absoluteTime = /^(?:1[7-9]|[23]\d)\d{8}(?:\d{3})?$/;
 
-/** Starts a server with settings of the script's own, if it cannot use the definition's start command. */
+/**
+ * The fallback `launch`, with a fixed configuration. It is used if the script cannot reuse the definition's start
+ * command.
+ */
 const plainLaunch = String.raw`launch() {
   mkdir -p "$dir/$1"
   [ -e "$dir/$1/conf" ] || printf "bind 127.0.0.1\nappendonly yes\nrepl-diskless-sync-delay 0\n$settings" >"$dir/$1/conf"
@@ -149,7 +155,10 @@ function formatSettings({ fsync, 'rewrite-bytes': rewriteBytes }: CommandFailure
   return String.raw`appendfsync ${fsync === 'everysec' ? fsync : 'always'}\n${rewrites}`;
 }
 
-/** A pipeline and a change of settings count as accepted even if the server rejects a part, so their replies are not checked. */
+/**
+ * Removes the expected reply from a pipeline or a change of settings. harness records those as accepted even if the
+ * server rejects a part, so the script cannot check them.
+ */
 function withCheckableReply(step: CommandStep<RedisCommand>): CommandStep<RedisCommand> {
   if (step.type !== 'command' || isWords(step.command)) return step;
   const { reply: _, ...unchecked } = step;
@@ -198,7 +207,10 @@ class Script {
     );
   }
 
-  /** An absolute time that was in the future during the run may have passed when the script runs. */
+  /**
+   * Returns a warning if a command has a timestamp, as in EXPIREAT. It may have been in the future during the original
+   * run, and be in the past when the script runs.
+   */
   #findTimeDoubt(): string | undefined {
     const words = this.#failure.steps.flatMap((step) => (step.type === 'command' ? toWire(step.command).flat() : []));
     const time = words.find((word) => absoluteTime.test(word));

@@ -109,7 +109,7 @@ async function dump(reader: Reader): Promise<Dump> {
 const count = (source: string, schema: string, name: string): string =>
   `(SELECT count(*) FROM information_schema.${source} WHERE ${isOwn(schema, name)})`;
 
-/** Counts the accounts that neither belong to the installation nor are the client's. */
+/** Counts the accounts other than the built-in ones, such as `root`, and the client's own. */
 const otherAccountsQuery = `SELECT count(*) FROM mysql.user
   WHERE user NOT REGEXP '^$|^(root|mysql|PUBLIC|(mysql|mariadb)[.].*)$' AND user <> substring_index(current_user(), '@', 1)`;
 
@@ -145,7 +145,9 @@ async function verify({ read }: Reader): Promise<string | undefined> {
  */
 const internalErrors = new Set<unknown>([1032, 1033, 1034, 1194, 1712, 1815, 1877, 1932]);
 
-/** Returns a query for one statement per table with transactions. `start` is the text before the table's name. */
+/**
+ * Returns a query that generates the statement `START TABLE_NAME;` for each transactional table, where START is `start`.
+ */
 const listPerTable = (start: string): string =>
   `WITH t (name, facet, kind) AS (${tablesQuery})\n  SELECT concat('${start} ', name, ';') FROM t WHERE kind = 'table'`;
 
@@ -156,7 +158,7 @@ const shell: SqlShell = {
   findDoubt(failure) {
     if (/wsrep|galera|xtradb|group.replication/i.test(describeSoftware(failure)))
       return 'it sets up only asynchronous replication';
-    // The client of the original run commits after each command, if a transaction is still open.
+    // harness commits any transaction that a command leaves open, but the script does not.
     return /autocommit|\bcall\b/i.test(JSON.stringify(failure.steps))
       ? 'it may have left a transaction open'
       : undefined;
@@ -195,7 +197,7 @@ export const mysql: SqlDialect = {
   surveyData,
   verify,
   isInternalError: ({ cause }) => internalErrors.has((cause as { readonly errno?: unknown } | undefined)?.errno),
-  // A user's SIGNAL may have any number.
+  // SQLSTATE 45000 comes from a user's SIGNAL statement, which can raise any error number, even an internal one.
   mayBeRejection: ({ cause }) => (cause as { readonly sqlState?: unknown } | undefined)?.sqlState === '45000',
   mayDiffer: {
     'other account.privileges':

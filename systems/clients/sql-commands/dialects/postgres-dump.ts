@@ -4,10 +4,10 @@ import type { Dump } from '../../../../src/core/store-commands.ts';
 import type { Reader, SqlDialect } from '../dialect.ts';
 import { collectFacets, filterFacets, readCatalogs, readRows } from '../dumps.ts';
 
-/** The condition on the name of a schema that users have made. The names that start with harness_ are harness's own. */
+/** An SQL condition on a schema's name. It excludes the system schemas, and harness's own, which start with `harness_`. */
 const ownSpace = "!~ '^(pg_|harness_|information_schema$)'";
 
-/** Selects the relations that users have made. */
+/** Common table expressions for the user's schemas (`spaces`) and the tables, views and sequences in them (`relations`). */
 export const relations: string = `
   spaces AS (SELECT oid, nspname FROM pg_namespace WHERE nspname ${ownSpace}),
   relations AS (
@@ -15,8 +15,9 @@ export const relations: string = `
     WHERE relnamespace IN (SELECT oid FROM spaces) AND relkind NOT IN ('i', 'I') AND relname !~ '^harness_')`;
 
 /**
- * An index that is not valid is left out, because a rejected CREATE INDEX CONCURRENTLY leaves one behind. So is the
- * current value of a sequence, which no rollback restores, and which a crash advances.
+ * Dumps the schema as rows of object, facet and value. It omits invalid indexes, because a rejected CREATE INDEX
+ * CONCURRENTLY leaves one behind. It also omits the current values of sequences, which a rollback does not restore and a
+ * crash advances.
  */
 const schemaQuery = `WITH ${relations}
   SELECT name, 'type', CASE relpersistence WHEN 'u' THEN 'unlogged ' ELSE '' END || CASE relkind
@@ -41,10 +42,13 @@ const schemaQuery = `WITH ${relations}
   UNION ALL SELECT 'schema ' || nspname, 'enums', concat_ws(' ', typname, enumsortorder, enumlabel)
     FROM spaces s JOIN pg_type t ON typnamespace = s.oid JOIN pg_enum ON enumtypid = t.oid`;
 
-/** Objects with a lower OID belong to the installation. */
+/** The lowest OID of an object that a user creates. Lower OIDs belong to built-in objects. */
 const firstUserOid = 16_384;
 
-/** Each query returns the facets of one catalog, and their values. A store that only speaks the protocol may lack their catalogs. */
+/**
+ * A query for each system catalog, which returns rows of facet and value. A store that only speaks PostgreSQL's protocol
+ * may lack some of these catalogs.
+ */
 const catalogQueries = {
   pg_roles: `SELECT 'attributes', concat_ws(' ', rolname, rolsuper, rolinherit, rolcreaterole, rolcreatedb, rolcanlogin,
       rolreplication, rolconnlimit, rolvaliduntil, rolbypassrls) FROM pg_roles WHERE oid >= ${firstUserOid}
@@ -60,7 +64,7 @@ const catalogQueries = {
       with_check) FROM pg_policies WHERE schemaname ${ownSpace}
     UNION ALL SELECT 'tables', concat_ws(' ', oid::regclass, relforcerowsecurity) FROM pg_class
       WHERE relrowsecurity AND relpersistence <> 't'`,
-  // The OID is the name of a large object.
+  // A large object has no name, so it is the one thing that the dump identifies by OID.
   pg_largeobject: `SELECT 'contents', concat_ws(' ', oid, lomowner::regrole, lomacl, md5(lo_get(oid)))
     FROM pg_largeobject_metadata`,
   pg_catalog: `WITH ${relations}
@@ -87,7 +91,10 @@ const catalogQueries = {
     pg_identify_object(classid, objid, 0) WHERE identity !~ 'pg_temp|harness_|^amcheck$'`,
 };
 
-/** Another database counts even if it is empty, because only a new connection could look inside. */
+/**
+ * Counts the existing user objects, roles and databases. Any other database counts as user data even if it is empty,
+ * because looking inside would need a new connection.
+ */
 export const surveyData: NonNullable<SqlDialect['surveyData']> = async ({ read, tryRead }) => {
   const [[objects, roles, databases] = []] = await read(`WITH ${relations} SELECT
     (SELECT count(*) FROM relations WHERE id NOT IN (SELECT objid FROM pg_depend WHERE deptype = 'e'))

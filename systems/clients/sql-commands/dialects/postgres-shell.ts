@@ -37,7 +37,7 @@ has_caught_up() {
   ask "$1" "SELECT pg_last_wal_replay_lsn() >= '$position';" && grep -qx t "$dir/answer"
 }`;
 
-/** Formats the options of the built-in store that affect its WAL. */
+/** Converts the built-in store's WAL options, such as `wal-segment-mb`, to flags for `initdb` and `postgres`. */
 function formatFlags({ 'wal-segment-mb': segment, 'wal-buffers-kb': buffers }: CommandFailure['options']): string {
   const initdb = Number(segment) > 0 ? `--wal-segsize ${Number(segment)}` : '';
   return `initdb_flags='${initdb}' flags='${Number(buffers) > 0 ? `-c wal_buffers=${Number(buffers)}kB` : ''}'`;

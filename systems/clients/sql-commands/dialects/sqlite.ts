@@ -158,7 +158,10 @@ async function dump(reader: Reader): Promise<Dump> {
 const internalError =
   /^(?:\w+ failed: )?(?:database disk image is malformed|malformed database schema|file is not a database|fts5: corrupt|corrupt database:|internal error:|i\/o error: short read)/i;
 
-/** The spaces in the text of the schema are left out, because Turso's VACUUM changes them. */
+/**
+ * Returns the query for a table's rows or definition. It strips whitespace from definitions, because Turso's VACUUM
+ * changes it.
+ */
 function selectFacet(object: string, facet: string | undefined, type: string | undefined): string {
   if (type === 'header field') return `PRAGMA main.${object}`;
   if (facet === 'rows') return `SELECT * FROM main.${object}`;
@@ -183,7 +186,10 @@ const shell: SqlShell = {
   admin: new Map([['compact', 'VACUUM']]),
 };
 
-/** The features that Turso's shell enables with a flag. An option of the definition with such a name enables it too. */
+/**
+ * Turso's experimental features. The script passes `--experimental-NAME` for each one that is set as an option of the
+ * store.
+ */
 const tursoFeatures = ['views', 'generated_columns', 'without_rowid', 'index_method', 'vacuum', 'autovacuum'];
 
 const tursoShell: SqlShell = {

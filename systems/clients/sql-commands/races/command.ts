@@ -5,7 +5,7 @@ import { Refused, isRedirect } from '../../../../src/store-api/failures.ts';
 import { kindOfStatement } from '../command.ts';
 import type { Reader, Statement } from '../dialect.ts';
 
-/** `position` places the statement among those of all sessions. */
+/** A statement of a race. The statements of all sessions are sent in ascending order of `position`. */
 export type Step = Statement & { readonly position: number };
 
 export type RacingSql = {
@@ -24,11 +24,14 @@ export const kindOf = ({ steps, ends }: RacingSql): string =>
 export const listParts = ({ steps, ends }: RacingSql): readonly RacingSql[] =>
   ends === undefined ? [] : steps.slice(1, -1).map((step) => ({ steps: [step] }));
 
-/** A transaction can lose a statement. Its last statement can run by itself, at its own position or at that of the commit. */
+/**
+ * Lists the candidates for shrinking a transaction, each with one statement fewer. If only one statement is left, the
+ * candidates run it without a transaction, either at its own position or at that of the COMMIT.
+ */
 export function simplify(command: RacingSql): readonly RacingSql[] {
   const { steps, ends } = command;
   if (ends === undefined) return [];
-  // A statement that is undone can go only together with its savepoint and its rollback.
+  // A statement between SAVEPOINT and ROLLBACK TO can be removed only together with those two.
   const undone = steps.findIndex(({ isUndone }) => isUndone);
   if (undone >= 0 && steps.length === 5) return [];
   const removable = [...steps.keys()].slice(1, -1).filter((index) => undone < 0 || Math.abs(index - undone) > 1);
@@ -57,7 +60,7 @@ export async function runSteps(
     }
   } catch (error) {
     if (ends !== undefined && replies.length > 0) await query('ROLLBACK').catch(() => null);
-    // Another node may repeat the command only if no part of it has run here.
+    // After a redirect, the whole command is resent to another node. That is safe only if none of its steps has run here.
     throw isRedirect(error) && replies.length > 0 ? new Error(error.message, { cause: error }) : error;
   }
   if (ends === 'ROLLBACK') throw new Refused('the session rolled it back');

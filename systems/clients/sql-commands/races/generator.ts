@@ -11,7 +11,7 @@ type Draft = { readonly statements: readonly Statement[]; readonly ends?: 'COMMI
 
 const unique = (column: string, table = 't'): Constraint => ({ kind: 'unique', table, column });
 
-/** None of these removes a constraint, or a column that other statements use. */
+/** The portable schema changes. None of them removes a constraint, or a column that other statements use. */
 const schemaChanges: readonly Statement[] = [
   { sql: 'CREATE INDEX j ON t (a)' },
   { sql: 'CREATE INDEX k ON t (b)' },
@@ -37,7 +37,7 @@ class Draws {
     this.#description = description;
     this.#hasForeignKey = random.chance(0.35);
     const all = this.#listTemplates();
-    // A race that uses few kinds of statement is more likely to have two that meet.
+    // Often use only a few kinds of statement, which makes it more likely that two of them conflict.
     const some = random.shuffle(all).slice(0, random.pick([3, 6, all.length]));
     this.#templates = this.#hasForeignKey && random.chance(0.5) ? this.#listKeyTemplates() : some;
   }
@@ -112,7 +112,7 @@ class Draws {
     return [{ statements: [{ sql: begin }, ...body, { sql: ends }], ends }];
   }
 
-  /** The statements on both sides of the foreign key. */
+  /** Returns templates for statements that change the parent table `t` or the child table `c` of the foreign key. */
   #listKeyTemplates(): readonly (() => string)[] {
     const id = (): number => 1 + this.#random.below(3);
     return [
@@ -144,9 +144,10 @@ class Draws {
       ]);
     const insert = (): string =>
       `INSERT INTO t (id, a, b, tag) VALUES (${number()}, ${number()}, ${nullable()}, ${++this.#tag})`;
-    // Each offset is larger than any earlier value, so that a conflict never depends on the order of the rows.
+    // Each offset for an UPDATE exceeds all earlier values, so a unique violation never depends on the order of the row
+    // updates.
     const offset = (): number => (this.#offset *= 2);
-    // An upsert looks at the latest rows, so snapshot isolation does not define its result.
+    // An upsert reads the latest rows and not its snapshot, so snapshot isolation does not define its result.
     const upserts = this.#description.model === 'snapshot-isolation' ? [] : this.#dialect.upserts;
     return [
       () => `SELECT id, a, b FROM t WHERE ${where()}`,

@@ -10,7 +10,10 @@ import { type RaceDescription, createRaceGenerator } from './generator.ts';
 import { type RacingDialect, writeRaceScript } from './script.ts';
 import { checkTables, dropTables, dumpTables, restore } from './tables.ts';
 
-/** Without a claimed isolation, the engine must keep the strongest level that it has, unless the user has lowered it. */
+/**
+ * Returns the model against which races are checked, based on the claimed isolation level. Without a claim, it is the
+ * engine's strongest level, or only `constraints` if the user has selected a level below serializable.
+ */
 export function findModel(dialect: RaceDialect, address: StoreAddress): RaceModel {
   const claim = anyTransactionModels.find((model) => address.claims?.includes(model));
   if (claim === undefined) return isolationLevel(address) === 'serializable' ? dialect.model : 'constraints';

@@ -99,7 +99,7 @@ function listConstants({ race, result, model, options }: RaceFailure<RacingSql>,
   const refusals = [...commands.keys()].filter((command) => 'refused' in result.replies[command]!);
   const dump = parseDump(result.data ?? {});
   const accepted = [...race.setup, ...commands.filter((_, command) => !refusals.includes(command))];
-  // If the rows themselves are valid, the problem was that a lookup disagreed with them.
+  // If the rows satisfy the constraints, the failure was an index lookup that disagreed with a table scan.
   const needsLookups = result.problem !== undefined && findBrokenConstraint(dump, accepted) === undefined;
   const claim = model === 'constraints' ? 'read-committed' : model;
   return {
@@ -127,7 +127,7 @@ export function writeRaceScript(failure: RaceFailure<RacingSql>, dialect: Racing
   const { connect, doubt } = races.driver(
     failure.race.sessions.flat().flatMap(({ steps }) => steps.map(({ sql }) => sql)),
   );
-  // The history does not say which level the engine used for a weak claim.
+  // With `level=auto` and a claim below snapshot isolation, the history does not record which level the run used.
   const isLevelUnknown = failure.model === 'constraints' && options['level'] === 'auto';
   const judge = defineNodeJudge({
     constants: {

@@ -8,7 +8,7 @@ import type { Dump } from '../../../../src/core/store-commands.ts';
 import type { Constraint, Query, Reader } from '../dialect.ts';
 import { type RacingSql, alone } from './command.ts';
 
-/** The parent comes first. */
+/** The columns of each table. `t` comes first, because `c.p` may be a foreign key to it. */
 const tables = { t: ['id', 'a', 'b'], c: ['id', 'p'] } as const;
 
 type Row = { readonly [column: string]: number | null };
@@ -26,7 +26,7 @@ export async function dropTables(query: Query): Promise<void> {
   for (const sql of dropStatements) await query(sql);
 }
 
-/** Converts the data that a history has recorded. */
+/** Converts data from the history, in which each value is JSON text, back to a dump. */
 export const parseDump = (data: RaceData): Dump =>
   Object.fromEntries(
     Object.entries(data).map(([name, row]) => [
@@ -35,7 +35,7 @@ export const parseDump = (data: RaceData): Dump =>
     ]),
   );
 
-/** Returns a query for each table, and the rows that it returns for this dump. */
+/** Returns a full scan of each table, with the rows that it must return if the database matches `dump`. */
 export const listScans = (dump: Dump): readonly { readonly sql: string; readonly rows: unknown }[] =>
   Object.entries(tables).map(([table, own]) => {
     const columns = ['tag', ...own];
@@ -43,7 +43,7 @@ export const listScans = (dump: Dump): readonly { readonly sql: string; readonly
     return { sql: `SELECT ${columns.join(', ')} FROM ${table}`, rows };
   });
 
-/** A table that a shrunk setup no longer creates has no rows. */
+/** Dumps both tables, with one object per row. A missing table counts as empty, because shrinking may remove its CREATE. */
 export async function dumpTables({ tryRead }: Reader): Promise<Dump> {
   const dump: Record<string, Row> = {};
   for (const [table, own] of Object.entries(tables)) {
@@ -104,7 +104,7 @@ export const listLookups = (dump: Dump): readonly { readonly condition: string; 
     ),
   );
 
-/** A lookup uses an index if there is one, so its result may differ from the scan. */
+/** Checks that lookups by value, which use an index if there is one, agree with the table scan in `dump`. */
 async function checkLookups({ tryRead }: Reader, dump: Dump): Promise<string | undefined> {
   const lookups = listLookups(dump);
   if (lookups.length === 0) return undefined;
