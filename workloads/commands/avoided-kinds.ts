@@ -1,4 +1,4 @@
-/** The option `avoid`, which names kinds of command that are not sent. */
+/** Implements `--set avoid`, which names kinds of command that must not be sent, such as `HSET`. */
 import { listKindsIn } from '../../src/core/command-syntax.ts';
 import { pluralize } from '../../src/core/format.ts';
 import type { Json } from '../../src/core/json.ts';
@@ -12,8 +12,9 @@ export const isAvoided = (syntax: CommandSyntax, avoided: readonly string[], com
   avoided.length > 0 && listKindsIn(syntax, command).some((kind) => avoided.includes(kind));
 
 /**
- * Returns an error if an avoided kind is not among `kinds`, unless there are none at all. It reads only as many of them as
- * it needs, because they may come from trial draws.
+ * Returns an error if `--set avoid` names a kind of command that is not in `kinds`, as after a typo. An empty `kinds`
+ * accepts every name. The iteration stops once all names are found, because `kinds` may be produced by drawing random
+ * commands.
  */
 export function checkAvoided(avoided: readonly string[], kinds: Iterable<string>): Error | undefined {
   if (avoided.length === 0) return undefined;
@@ -23,7 +24,10 @@ export function checkAvoided(avoided: readonly string[], kinds: Iterable<string>
   return known.size === 0 ? undefined : unknownName('kind of command in --set avoid', unknown, [...known]);
 }
 
-/** @throws UsageError if the file has no command of an avoided kind. */
+/**
+ * Removes the kinds of command in `--set avoid` from the user's file.
+ * @throws UsageError if one of those kinds does not occur in the file.
+ */
 export function withoutAvoided(syntax: CommandSyntax, avoided: readonly string[], file: CommandFile): CommandFile {
   if (avoided.length === 0) return file;
   const error = checkAvoided(

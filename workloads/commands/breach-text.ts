@@ -1,4 +1,4 @@
-/** Puts a breach of a rule, or a difference between two dumps, into words. */
+/** Writes the sentences that describe a violation of the workload `commands`, or a difference between two dumps. */
 import type { Operation } from 'knossos-ts';
 import { formatCommand, kindOfCommand } from '../../src/core/command-syntax.ts';
 import { joinNames, pluralize } from '../../src/core/format.ts';
@@ -59,7 +59,10 @@ export function describeDivergence(difference: QuietPoint['differences'][number]
   return `${place} of ${object} is ${values[0] ?? 'missing'} on ${nodes[0]} and ${values[1] ?? 'missing'} on ${nodes[1]}${noteOrder(difference)}`;
 }
 
-/** Names a difference without the name of its object, so that the same bug gets the same name in every run. */
+/**
+ * Names a difference by the object's type, as in `list items` or `missing list`. The key itself is left out, so that the
+ * same bug gets the same name in every run.
+ */
 const nameFacet = ({ type = 'object', facet, values }: Difference): string =>
   facet === undefined ? `${values[1] === null ? 'missing' : 'extra'} ${type}` : `${type} ${facet}`;
 
@@ -70,7 +73,10 @@ const nameError = (text: string): string =>
     .slice(0, maxErrorWords)
     .join(' ');
 
-/** The sentence quotes the store's error and the commands whole. Its brief form, for a headline, shortens them. */
+/**
+ * Describes a violation. `sentence` quotes the store's error and the commands in full, and `brief` shortens them for a
+ * headline.
+ */
 export function describeBreach(breach: Breach, support: CommandSupport): PropertyViolation {
   const whole = wordBreach(breach, support, { command: (text) => text, error: (text) => text });
   const { sentence } = wordBreach(breach, support, { command: shorten, error: shortenError });

@@ -20,32 +20,42 @@ import type { Outcome } from '../../src/protocol/outcomes.ts';
 /** A sequence of calls and pauses. Each `yield` of a call returns its outcome. */
 export type Steps<Result = void> = Generator<Call | Duration, Result, Outcome>;
 
-/** An empty store needs no time to catch up, so a hook that never settles is reported early. */
+/**
+ * The time limit for the dumps before the first command. An empty store has nothing to replicate, so a `dump` hook whose
+ * result keeps changing can be reported early.
+ */
 const maxFirstWait = seconds(15);
 
 /** How often a call that must reach the store is tried, and the pause between two attempts. */
 export const retries: { readonly attempts: number; readonly pause: Duration } = { attempts: 20, pause: seconds(0.5) };
 
 /**
- * After the data has changed without a command, further dumps show whether it keeps changing, as it does under another
- * writer. The watch lasts `short` seconds if a generated command has named the object. Otherwise it lasts `long` seconds,
- * which outlasts a job that runs every minute. The pauses double up to `maxPause`.
+ * How long to keep dumping an idle store after its data has changed without a command, in seconds. Further changes point
+ * to another writer, such as a background job, instead of a bug. `short` applies if the run's random commands have named
+ * every changed key or table. Otherwise `long` applies, which outlasts a job that runs every minute. The pauses between
+ * the dumps double up to `maxPause`.
  */
 const idleWatch = { short: 7, long: 63, maxPause: 16 };
 
-/** With this many changes between idle dumps, the changes are taken for the work of another writer. */
+/** If the data changes this often without a command or a fault, another writer is assumed, such as a background job. */
 export const minIdleChanges = 2;
 
 const dumpCall = (value: DumpRequest): Call => ({ f: readDump, key: noKey, value });
 
-/** Whether the run can go on after a quiet point. Otherwise every later one would only wait for its deadline. */
+/**
+ * Whether all nodes gave equal, stable dumps, so that the run can go on. After a missing node or a divergence, every
+ * later request for dumps would only wait for its timeout.
+ */
 export function isUsable(outcome: Outcome): boolean {
   if (outcome.type !== 'ok') return false;
   const { end, absent, differences, mistake } = outcome.value as QuietPoint;
   return end !== 'unsettled' && absent.length + differences.length === 0 && mistake === undefined;
 }
 
-/** An internal error ends the rounds, because the store may answer all later commands with consequences of it. */
+/**
+ * Whether the store answered with an error that reports a bug or a corruption. That ends the rounds, because all later
+ * errors may only be its consequences.
+ */
 export function hasInternalError(outcome: Outcome): boolean {
   const result = outcome.type === 'ok' ? (outcome.value as CommandResult) : 'accepted';
   return isRejected(result) && result.isInternal === true;
@@ -54,7 +64,7 @@ export function hasInternalError(outcome: Outcome): boolean {
 export class Calls {
   /** The names of the objects in the latest dump. */
   names: readonly string[] = [];
-  /** The latest result of the definition's hook `inspect`. */
+  /** The latest result of the store's optional `inspect` hook. The command generator receives it with each draw. */
   inspected: Json = null;
   hasReplicas = false;
   /** Whether no command has been sent since the latest dump. */
@@ -65,7 +75,7 @@ export class Calls {
   readonly #sent: Json[] = [];
   #hasWatched = false;
 
-  /** `hasFailed` asks the judge whether a rule is broken. If so, the rounds end. */
+  /** `hasFailed` checks the history so far for a violation. If it finds one, the rounds end. */
   constructor(request: DumpRequest, hasFailed: () => boolean = () => false, hasVerify = false) {
     this.#hasVerify = hasVerify;
     this.#request = request;
@@ -85,13 +95,17 @@ export class Calls {
   *send(command: Json): Steps<Outcome> {
     const outcome = yield { f: runCommand, key: noKey, value: command };
     this.isAfterDump = false;
-    // A user's file names the very tables that the user's background jobs write to.
+    // Leave out the commands of `--set file`. They name the user's real tables, which background jobs may write to as
+    // well, so a change there still needs the long watch (see `idleWatch`).
     if (!isFileCommand(command)) this.#sent.push(command);
     if (outcome.type === 'ok' && outcome.unrecorded !== undefined) this.inspected = outcome.unrecorded;
     return outcome;
   }
 
-  /** Whether the outcome of a command ends the rounds. Only the judge knows whether a fault excuses a missing reply. */
+  /**
+   * Whether to stop after this command: it got an internal error, or it got no reply and the checker finds a violation.
+   * Only the checker knows whether a fault explains a missing reply.
+   */
   endsRounds(outcome: Outcome): boolean {
     return outcome.type === 'info' ? this.#hasFailed() : hasInternalError(outcome);
   }
@@ -105,14 +119,16 @@ export class Calls {
     this.names = Object.keys(digests);
     this.hasReplicas = groups > 0;
     if (!isUsable(outcome)) return false;
-    // Only the judge knows whether a fault or a command without a reply excuses the change.
+    // Ask the checker about a change, because a fault or an earlier command without a reply may explain it.
     const isSuspect = changes.length > 0 || Object.values(verified).some((problem) => problem !== null);
     const hasFailed = isSuspect && this.#hasFailed();
     if (changes.length === 0) return !hasFailed;
-    // A quiet point that has reached its deadline has already seen the data stay the same for a long time.
+    // Dumps that were polled until their timeout have already stayed the same for a long time, which rules out another
+    // writer.
     const needsWatch = end !== 'deadline' && (hasFailed || !this.#hasWatched);
     if ((needsWatch && !(yield* this.#watchFor(changes))) || hasFailed) return false;
-    // The run goes on after a known change, unless that has also damaged the store.
+    // The run goes on after a bug that the search has already reported, but only if the store's integrity check still
+    // passes.
     if (!this.#hasVerify || (this.#request.known ?? []).length === 0) return true;
     return isUsable(yield dumpCall({ ...this.#request, verifies: true })) && !this.#hasFailed();
   }
@@ -124,7 +140,10 @@ export class Calls {
     return yield* this.#watchIdle(isNamed ? idleWatch.short : Math.max(idleWatch.short, long));
   }
 
-  /** Takes dumps for `time` seconds, and longer once one has changed. Returns whether the run can go on. */
+  /**
+   * Dumps the idle store for `time` seconds, or longer if its data changes. Returns false if the data keeps changing, or
+   * if the nodes give no equal dumps.
+   */
   *#watchIdle(time: number): Steps<boolean> {
     let limit = time;
     let changed = 0;

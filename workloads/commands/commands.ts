@@ -17,7 +17,10 @@ import { parseAvoided } from './avoided-kinds.ts';
 import { type RoundsPlan, playBurst, playLastQuietPoint, playRounds } from './rounds.ts';
 import { judgeCommands } from './verdict.ts';
 
-/** The default of the option `deadline`, in seconds. A service may finish its work long after it has replied. */
+/**
+ * The default of `--set deadline`: for how many seconds the nodes' data must stay unchanged before it counts as settled.
+ * A service gets longest, because it may finish its work long after it has replied.
+ */
 const settlingTime = ({ isService, hasPosition }: CommandSupport): number => (isService ? 45 : hasPosition ? 0.02 : 1);
 
 export const dumpRequest = ({ values, convergesWithin = seconds(0), screening }: WorkloadPlan): DumpRequest => ({
@@ -95,7 +98,10 @@ function isDumpRequest(value: unknown): boolean {
   return [settlesFor, within].every((time) => typeof time === 'number' && time >= 0);
 }
 
-/** Stands in for a store until `forSystem` is called. */
+/**
+ * A placeholder for a store's command hooks, so that the workload exists before a store is chosen. `forSystem` replaces
+ * it.
+ */
 export const noSupport: CommandSupport = {
   syntax: { generator: () => () => null },
   unguardedGenerator: () => () => null,

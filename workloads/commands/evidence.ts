@@ -24,13 +24,16 @@ import type { RunContext } from '../../src/generators/workload.ts';
 import { type Breach, pointOf } from './rules.ts';
 import { type Suspects, findSuspects } from './suspects.ts';
 
-/** A run with at most this many commands shows them all. A longer one shows `maxChosen`. */
+/** The report of a failure lists all commands if the run has at most this many. Otherwise it lists `maxChosen` of them. */
 const maxComplete = 10;
 const maxChosen = 7;
 const maxFaults = 3;
 const maxCommandLength = 2000;
 
-/** Returns undefined if the run has neither a breach nor a finding. */
+/**
+ * Collects the dumps and commands to show for a violation (`breach`), and for a finding such as a crash. Returns
+ * undefined if the run has neither.
+ */
 export function collectEvidence(
   syntax: CommandSyntax,
   operations: readonly Operation[],
@@ -93,7 +96,10 @@ function toShown(
 
 type TimedStep = readonly [at: number, step: EvidenceStep];
 
-/** Adds the dumps that a breach compares, and the last faults that were active between the first command and `end`. */
+/**
+ * Merges the commands into one timeline with the dumps that show the violation, and with the last few faults that were
+ * active between the first command and `end`.
+ */
 function orderSteps(
   commands: readonly TimedStep[],
   run: RunContext,
@@ -101,7 +107,8 @@ function orderSteps(
   end: number,
 ): readonly EvidenceStep[] {
   const start = commands.length === 0 ? 0 : Math.min(...commands.map(([at]) => at));
-  // The fault that a quiet point asks for starts at the instant at which that quiet point ends.
+  // A fault can start at the very instant at which the failing dump completes. It came after the failure, so leave it
+  // out.
   const isEarlier = (begunAt: number): boolean => (breach === undefined ? begunAt <= end : begunAt < end);
   const faults = run.faults.filter(({ begunAt, endedAt }) => isEarlier(begunAt) && endedAt > start).slice(-maxFaults);
   const dumps = breach === undefined ? [] : [...('previous' in breach ? [breach.previous] : []), breach.offending];
@@ -115,7 +122,10 @@ function orderSteps(
   return timed.toSorted(([one], [other]) => one - other).map(([, step]) => step);
 }
 
-/** Returns every difference at the quiet point of a breach, also those that have no breach of their own. */
+/**
+ * Returns every difference in the dumps that show a violation, including the differences that are not reported as
+ * violations of their own.
+ */
 function compare(breach: Breach | undefined): Pick<CommandEvidence, 'comparisons' | 'hasMoreDifferences'> {
   if (breach === undefined || !('difference' in breach)) return { comparisons: [] };
   const { differences, changes, further = [], hasMoreDifferences } = pointOf(breach.offending);
@@ -124,7 +134,7 @@ function compare(breach: Breach | undefined): Pick<CommandEvidence, 'comparisons
     nodes: group[0].nodes,
     objects: group.map(toObject),
   }));
-  // The replicas that deviate from a node in the same way share one comparison.
+  // If n2 and n3 differ from n1 in the same way, show them in one comparison.
   const alike = groupBy(pairs, ({ nodes, objects }) => JSON.stringify([nodes?.[0], objects]));
   const comparisons = [...alike.values()].map((group): DumpComparison => {
     const [{ nodes, objects }] = group;

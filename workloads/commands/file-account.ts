@@ -1,4 +1,7 @@
-/** Summarizes the rejected, skipped and unsent commands of a user's file, and decides whether enough of them have run. */
+/**
+ * Summarizes a run with `--set file`: which of the user's commands were rejected, skipped or never sent. Also decides
+ * whether enough of them have run for a pass.
+ */
 import type { Operation } from 'knossos-ts';
 import { kindOfCommand } from '../../src/core/command-syntax.ts';
 import { formatCount, pluralize } from '../../src/core/format.ts';
@@ -18,7 +21,7 @@ import { resultOf } from './rules.ts';
 
 export interface FileAccount {
   readonly lines: readonly string[];
-  /** A clause that says why the run is inconclusive. */
+  /** Why the run is inconclusive, as a clause such as `no command in the file changed the data that is compared`. */
   readonly gap: string | undefined;
 }
 
@@ -26,7 +29,9 @@ const maxListed = 5;
 
 const commandOf = ({ input }: Operation): FileCommand => input as unknown as FileCommand;
 
-/** Returns undefined if the run has sent random commands. */
+/**
+ * Summarizes what became of the commands of `--set file`. Returns undefined if the run has sent random commands instead.
+ */
 export function accountForFile(
   syntax: CommandSyntax,
   operations: readonly Operation[],
@@ -36,7 +41,8 @@ export function accountForFile(
   const summary = operations.find(({ f }) => f === describeCommands)?.input as FileSummary | null | undefined;
   if (summary === undefined || summary === null) return undefined;
   const sent = operations.filter(({ f }) => f === runCommand);
-  // A command that sets up the connection is repeated after each fault, and only its first result counts.
+  // A command that configures the connection, such as `SET` in SQL, is resent after each fault. Only its first result
+  // counts.
   const answered = groupBy(
     sent.filter(({ type }) => type === 'ok'),
     (one) => commandOf(one).fileLine,
@@ -67,7 +73,7 @@ function describeSkipped(skipped: readonly string[]): readonly string[] {
   return skipped.length === 0 ? [] : [`Not sent: ${skipped.slice(0, maxListed).join(', ')}${more}.`];
 }
 
-/** Names the objects that the file has dropped before any fault could test them. */
+/** Names the objects, such as tables, that the user's file created and dropped again with no fault in between. */
 function describeUntested(
   { dropped = [] }: FileSummary,
   answered: ReadonlyMap<string, readonly Operation[]>,

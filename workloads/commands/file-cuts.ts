@@ -1,23 +1,26 @@
 /**
- * Decides where a user's file is cut into bursts. A fault follows each burst.
+ * Decides where to split the commands of `--set file` into bursts. A fault follows each burst.
  *
- * An object that is created and dropped within one burst is never tested. That happens to every object if a migration tool
- * marks its undo sections in a way that harness does not know. Such drops therefore get cuts of their own.
+ * A table that is created and dropped within one burst never meets a fault. That happens to every table if a migration
+ * file has an undo section that harness does not recognize. The file is therefore also split just before such a drop.
  */
 import type { Random } from '../../src/core/random.ts';
 import type { CommandFile } from '../../src/core/store-commands.ts';
 
-/** An object that the commands create and drop again, and the indexes of those two commands. */
+/** An object, such as a table, that the user's file creates and later drops, with the indexes of those two commands. */
 export interface Lifetime {
   readonly object: string;
   readonly created: number;
   readonly dropped: number;
 }
 
-/** More cuts could make a long folder of migrations exceed the time limit. Each seed picks different ones. */
+/**
+ * The maximum number of extra splits before drops. Each adds a fault, so more could make a long folder of migrations
+ * exceed the time limit. Each seed picks different ones.
+ */
 const maxExtraCuts = 40;
 
-/** In the order of the drops. */
+/** Lists the objects that the commands create and later drop, in the order of the drops. It follows renames. */
 export function listLifetimes(commands: CommandFile['commands']): readonly Lifetime[] {
   const createdAt = new Map<string, number>();
   const lifetimes: Lifetime[] = [];
@@ -33,8 +36,8 @@ export function listLifetimes(commands: CommandFile['commands']): readonly Lifet
 }
 
 /**
- * Returns for each round how many commands have been sent at its end. If the file has fewer commands than the run has
- * rounds, the remaining rounds only inject their faults.
+ * Picks the points at which to split the file. For example, `[3, 7, 10]` means that the three rounds end after 3, 7 and
+ * 10 commands. If the file has fewer commands than the run has rounds, the remaining rounds only inject their faults.
  */
 export function drawEnds(
   count: number,
@@ -43,7 +46,8 @@ export function drawEnds(
   random: Random,
 ): readonly number[] {
   const drawn = random.shuffle(Array.from({ length: count - 1 }, (_, index) => index + 1)).slice(0, rounds - 1);
-  // A cut just before the drop finds the object with its rows. That fault also tests every other existing object.
+  // Split just before a drop, while the table still has its rows. That fault also tests every other table that exists
+  // then.
   const needed: number[] = [];
   for (const { created, dropped } of lifetimes)
     if (created < dropped && created >= (needed.at(-1) ?? 0)) needed.push(dropped);

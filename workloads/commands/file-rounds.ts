@@ -1,6 +1,6 @@
 /**
- * Generates the rounds that send a user's own commands. No command is
- * sent during a fault, because one with an unknown outcome could leave the later ones without their tables.
+ * Generates the rounds that send the user's own commands from `--set file`. No command is sent during a fault. If a
+ * `CREATE TABLE` had an unknown outcome, for example, the later commands might lack their table.
  */
 import type { Random } from '../../src/core/random.ts';
 import type { CommandFile, CommandSupport, DumpRequest, FileCommand } from '../../src/core/store-commands.ts';
@@ -28,7 +28,7 @@ export function* playFile({ commands, skipped }: CommandFile, plan: FilePlan, ra
   const session = new Map<string, FileCommand>();
   let start = 0;
   for (const end of drawEnds(commands.length, lifetimes, plan.rounds, random.fork('cuts'))) {
-    // The fault of the previous round may have replaced the connection.
+    // The previous fault may have closed the connection, so resend the commands that configure it.
     if (end > start) for (const value of session.values()) if (!(yield* deliver(calls, value))) return;
     for (const { value, session: name, ends = [] } of commands.slice(start, end)) {
       if (!(yield* deliver(calls, value))) return;

@@ -1,6 +1,7 @@
 /**
- * Decides what a missing reply from a healthy store means. A command that must be quick breaks rule 5. The time of a SQL
- * statement grows with its tables, so it counts as a hang only in a short script that runs on a few rows.
+ * Decides whether a command that timed out on a healthy store is a violation. It is one if the command must always be
+ * quick. A SQL statement may just be slow, because its time grows with its tables. It counts as a hang only in a shrunk
+ * script that runs on a few rows.
  */
 import type { Operation } from 'knossos-ts';
 import type { Json } from '../../src/core/json.ts';
@@ -15,25 +16,29 @@ import {
 import { seconds } from '../../src/core/time.ts';
 import type { RunContext } from '../../src/generators/workload.ts';
 
-/** A hang lasts at least `min`, and `factor` times as long as all other commands of its run together. */
+/**
+ * To count as a hang, a command must go unanswered for at least `min`, and for `factor` times as long as all earlier
+ * commands of the run took together.
+ */
 const hangTime = { min: seconds(15), factor: 100 };
 
 export interface Silence {
   readonly command: Operation;
   /**
-   * - `overdue`: the command must be quick.
-   * - `hang`: the data was too small to explain the wait, or a second run will check that.
-   * - `possible-hang`: its time grows with the data, which may explain the silence.
-   * - `slow`: it may rightly take any time.
+   * What the timeout means:
+   * - `overdue`: a violation, because this command must always be quick.
+   * - `hang`: a violation, because the store had too little data to explain the wait, or a second run will check that.
+   * - `possible-hang`: undecided, because the command's time grows with the data, as in SQL.
+   * - `slow`: no violation, because a correct store may take any time for this command.
    */
   readonly kind: 'overdue' | 'hang' | 'possible-hang' | 'slow';
-  /** For how long it must get no reply to count as a hang, in nanoseconds. */
+  /** How long the command must go unanswered to count as a hang, in nanoseconds. */
   readonly minWait: number;
 }
 
 const durationOf = ({ invokedAt, completedAt }: Operation): number => completedAt - invokedAt;
 
-/** `earlier` has all operations before the command. */
+/** Classifies a command that timed out on a healthy store. `earlier` has all operations before that command. */
 export function judgeSilence(
   command: Operation,
   earlier: readonly Operation[],

@@ -1,4 +1,7 @@
-/** Lets a run go on after a change of its data that the search has already reported, so that one bug does not hide the next. */
+/**
+ * Lets a run go on after a bug that `harness explore` has already reported, so that one bug does not hide the next. This
+ * applies only to data that has changed on all replicas alike, such as a list that loses an element in a restart.
+ */
 import { groupBy } from '../../src/core/group-by.ts';
 import type { CommandSupport, DumpRequest } from '../../src/core/store-commands.ts';
 import { describeBreach } from './breach-text.ts';
@@ -6,24 +9,37 @@ import type { Breach, Ruling } from './rules.ts';
 
 type Change = Extract<Breach, { readonly rule: 'stable' | 'rejected' }>;
 
-/** After a change, the replicas still agree with each other, so later dumps can be compared with the changed one. */
+/**
+ * Whether the violation is data that changed although no command should have changed it. The replicas still agree with
+ * each other then, so the run can go on and compare later dumps with the changed one.
+ */
 export const isChange = (breach: Breach): breach is Change => breach.rule === 'stable' || breach.rule === 'rejected';
 
 export interface WithoutKnown {
-  /** The ruling without the known changes. If the run has no other failure, it keeps the first known ones. */
+  /**
+   * The checker's result without the bugs that were already reported. If the run has no other failure, the first of them
+   * stays.
+   */
   readonly ruling: Ruling;
-  /** Whether the run has only known changes, and at least one. */
+  /** Whether the run has failed, but only with bugs that were already reported. */
   readonly isKnown: boolean;
-  /** The objects of the known changes that `ruling` omits in favor of another failure. */
+  /**
+   * The keys or tables that an already reported bug has changed. Empty unless the run has another failure, which `ruling`
+   * reports.
+   */
   readonly knownObjects: readonly string[];
 }
 
-/** `hasFinding` says whether the run has failed in a way that is no breach, such as a crash. */
+/**
+ * Removes the violations that the search has already reported. `hasFinding` says whether the run has also failed outside
+ * the rules of this workload, as with a crash.
+ */
 export function skipKnownChanges(ruling: Ruling, support: CommandSupport, hasFinding: boolean): WithoutKnown {
   const isListed = (breach: Breach): boolean =>
     isChange(breach) &&
     (breach.offending.input as unknown as DumpRequest).known?.includes(describeBreach(breach, support).name) === true;
-  // One bug often changes several objects, so the first change of a quiet point decides for all its changes.
+  // One bug often changes several keys or tables. If the first change in a dump is a known bug, skip all changes in that
+  // dump.
   const groups = [...groupBy(ruling.breaches.filter(isChange), ({ offending }) => offending).values()];
   const known = groups.filter(([first]) => isListed(first));
   const skipped = new Set<Breach>(known.flat());

@@ -15,7 +15,7 @@ import {
 import { shorten, shortenError } from './breach-text.ts';
 import { pointOf, resultOf } from './rules.ts';
 
-/** With fewer calls, a kind of command may have been rejected by chance. */
+/** A kind of command is listed as always rejected only after this many calls. With fewer, that may be chance. */
 const minRejections = 10;
 
 /** Returns the kinds of command that the store has never accepted, each with its last reason. */
@@ -27,7 +27,10 @@ function listAlwaysRejected(syntax: CommandSupport['syntax'], operations: readon
   });
 }
 
-/** Adds the objects of the last dump to a name of the form `type.facet`. A user will want to know which of their own those are. */
+/**
+ * Takes an entry of `mayDiffer` in the form `type.facet`, and appends the names of the objects of that type in the last
+ * dump. The user can then see which of their own objects are not fully compared.
+ */
 function withObjects(name: string, dumps: readonly Operation[]): string {
   const type = JSON.stringify(name.split('.', 1)[0]);
   const objects = dumps.slice(-1).flatMap((dump) => Object.entries(pointOf(dump).digests));
@@ -41,7 +44,7 @@ export function describeOmissions(
   dumps: readonly Operation[],
 ): string[] {
   const isFile = operations.some(({ input }) => isFileCommand(input));
-  // The description concerns only the generator.
+  // The store's list of omitted commands applies only to random commands, and not to `--set file`.
   const description = isFile ? undefined : operations.find(({ f, type }) => f === describeCommands && type === 'ok');
   const objects = dumps.flatMap((dump) => Object.values(pointOf(dump).digests));
   const lists = {
@@ -68,7 +71,7 @@ export function describeOmissions(
 
 const maxCounted = 5;
 
-/** Returns the first names, and the number of the others. */
+/** Shortens a list to its first `maxCounted` distinct names, followed by an entry such as `and 3 more`. */
 function countNames(names: readonly string[]): readonly string[] {
   const distinct = [...new Set(names)];
   const more = distinct.length - maxCounted;
@@ -77,7 +80,7 @@ function countNames(names: readonly string[]): readonly string[] {
 
 const unreadableDigest = JSON.stringify(unreadable);
 
-/** Lists every facet of every dump, and whether the store has returned it. */
+/** Lists each facet of each dumped object, such as the `rows` of a table, and whether the store allowed reading it. */
 const listFacets = (dumps: readonly Operation[]) =>
   dumps
     .flatMap((dump) => Object.entries(pointOf(dump).digests))
@@ -85,7 +88,7 @@ const listFacets = (dumps: readonly Operation[]) =>
       Object.entries(facets ?? {}).map(([facet, digest]) => ({ object, facet, isRead: digest !== unreadableDigest })),
     );
 
-/** Returns a clause if the store has refused to return some facet, such as `rows`, of every object that has it. */
+/** Returns why the run is inconclusive if some part of the data could never be read, such as the `rows` of every table. */
 export function findUnreadFacet(dumps: readonly Operation[]): string | undefined {
   const byFacet = [...groupBy(listFacets(dumps), ({ facet }) => facet).values()];
   const [unread] = byFacet.find((all) => all.every(({ isRead }) => !isRead)) ?? [];

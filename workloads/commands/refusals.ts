@@ -1,4 +1,4 @@
-/** Finds the command that has probably made a node refuse its dump. */
+/** Guesses which command is to blame when a node answers the request for its data with an error. */
 import type { Operation } from 'knossos-ts';
 
 const listWords = (text: string): readonly string[] => text.toLowerCase().match(/\w{2,}/g) ?? [];

@@ -1,7 +1,8 @@
 /**
- * Generates the rounds of the workload `commands`. A round has a burst of commands, a quiet point, one fault, and
- * another quiet point. In some rounds the commands continue during the fault, and a failover and a restart follow. One
- * client makes all calls, so no command is in flight during a quiet point.
+ * Generates the rounds of the workload `commands`. A round has a burst of commands, a quiet point, one fault, and another
+ * quiet point. At a quiet point, the client stops sending and dumps every node's data until the dumps stop changing. In
+ * some rounds the commands continue during the fault, and a failover and a restart follow. One client makes all calls, so
+ * no command is in flight during a quiet point.
  */
 import { UsageError, messageOf } from '../../src/core/errors.ts';
 import type { Json } from '../../src/core/json.ts';
@@ -31,13 +32,16 @@ export interface RoundsPlan {
   readonly maxBurst: number;
   /** The kinds of command that are not sent. */
   readonly avoided: readonly string[];
-  /** The user's own commands, which replace the generator's. */
+  /** The commands of `--set file`, such as SQL migrations. They are sent instead of random commands. */
   readonly file: CommandFile | undefined;
   readonly dump: DumpRequest;
   readonly hasFailed?: (() => boolean) | undefined;
 }
 
-/** The probabilities that a round sends commands during its fault, verifies the data, or dumps after each command. */
+/**
+ * The probabilities that a round keeps sending commands during its fault (`load`), runs the store's integrity check
+ * (`verify`), or dumps the data between single commands to see whether a rejected one took effect (`singleCommands`).
+ */
 const probabilities = { load: 0.3, verify: 0.25, singleCommands: 0.15 };
 const singleCommands = 6;
 /**
@@ -45,7 +49,10 @@ const singleCommands = 6;
  * times as long as the one before, so that the commands overlap both a short resync and a slow failover.
  */
 const load = { commands: 60, minTime: 0.1, maxTime: 3, growth: 1.08 };
-/** The load ends after this many commands without a reply, because each may have waited for its timeout. */
+/**
+ * The client stops sending during a fault after this many commands without a reply, because each may have waited for its
+ * full timeout.
+ */
 const maxUnanswered = 2;
 const maxDraws = 100;
 const burstBeforeRestart = 60;
@@ -68,7 +75,10 @@ class Rounds {
       if (!(yield* this.#playRound(this.#random.fork(`round ${round}`)))) return;
   }
 
-  /** If the commands come from a user's file, this only dumps the data, and sends no burst. */
+  /**
+   * Dumps the data, sends a burst of random commands, and dumps it again. With `--set file`, it takes only the first
+   * dump.
+   */
   *playBurst(): Steps {
     const { support, file, maxBurst } = this.#plan;
     if (!(yield* this.#calls.dump(support.hasVerify ? { verifies: true } : {})) || file !== undefined) return;
@@ -76,7 +86,7 @@ class Rounds {
       yield* this.#calls.dump({});
   }
 
-  /** Returns false if no node has described its commands. */
+  /** Asks the store which commands it has, and creates the generator for them. Returns false if no node has answered. */
   *#createGenerator(): Steps<boolean> {
     const description = yield* this.#calls.describe(null);
     if (description === undefined) return false;
@@ -137,14 +147,15 @@ class Rounds {
   }
 
   /**
-   * A replica that caught up while commands were arriving may have them in memory, but not on its disk. Restarting it does
-   * not show that, because it then copies the data from its leader again. It must become the leader first.
+   * Forces a failover, and then restarts all nodes. A replica that caught up while commands were arriving may have them
+   * in memory, but not on its disk. Restarting the replica alone hides that, because it copies the data from its leader
+   * again. It must become the leader first.
    */
   *#restartFromReplica(): Steps<boolean> {
     return (yield* this.#calls.dump({ event: 'failover' })) && (yield* this.#calls.dump({ event: 'restart' }));
   }
 
-  /** Returns `failed` if the command got no reply and the run has failed. */
+  /** Sends one random command. Returns `failed` if it got no reply and the history now shows a violation. */
   *#send(): Steps<'done' | 'unanswered' | 'failed'> {
     const command = this.#drawCommand();
     const outcome = command === undefined ? undefined : yield* this.#calls.send(command);
@@ -152,7 +163,7 @@ class Rounds {
     return this.#calls.endsRounds(outcome) ? 'failed' : 'unanswered';
   }
 
-  /** Returns undefined if the generator draws only commands that are avoided. */
+  /** Draws a random command. Returns undefined if `--set avoid` has excluded all of `maxDraws` draws. */
   #drawCommand(): Json | undefined {
     const { avoided, support } = this.#plan;
     const { names, inspected } = this.#calls;
@@ -187,11 +198,17 @@ export const playRounds = (plan: RoundsPlan): CallGenerator =>
       : playFile(withoutAvoided(plan.support.syntax, plan.avoided, plan.file), plan, random),
   );
 
-/** Returns the generator for a second recovery: a quiet point, a burst of commands, and another quiet point. */
+/**
+ * Returns the generator that runs after the cluster has recovered from the faults, and before it is restarted once more.
+ * It dumps the data, sends a burst of commands, and dumps the data again.
+ */
 export const playBurst = (plan: RoundsPlan): CallGenerator =>
   toGenerator((random) => new Rounds(plan, random.fork(`burst ${random.unit()}`)).playBurst());
 
-/** Returns the generator of the last quiet point. It takes none if an earlier one has ended the run, or if `hasFailed` returns true. */
+/**
+ * Returns the generator that dumps the nodes' data at the end of a run. It skips that dump if an earlier one has ended
+ * the run, for example because the replicas differed, or if `hasFailed` returns true.
+ */
 export function playLastQuietPoint({
   support,
   dump,
@@ -207,8 +224,9 @@ export function playLastQuietPoint({
 }
 
 /**
- * Unlike other generators, this one has state, because each call depends on the outcome of the previous one, and so does
- * the definition's own generator. It ignores a nemesis's request for an immediate call.
+ * Adapts a coroutine that yields calls and pauses to the interface of a workload's generator. Unlike other generators,
+ * the result is stateful, because each call depends on the outcome of the previous one, and the store's command generator
+ * has state too. It ignores a nemesis's request for an immediate call.
  */
 export function toGenerator(
   start: (random: Random) => Steps,

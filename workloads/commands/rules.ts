@@ -1,8 +1,10 @@
 /**
- * Judges a history of commands and quiet points. The rules refer only to the order of the operations and the faults, and
- * never to the plan of rounds, so any subsequence of a run is a valid test.
+ * Checks a history of the workload `commands`. It consists of commands and quiet points, at which every node's data is
+ * dumped while no command is in flight. The rules refer only to the order of the operations and the faults, and never to
+ * the planned rounds. Any subsequence of a run is therefore a valid test, which shrinking needs.
  *
- * 1. The data stays the same while no command is sent, or only commands that the definition calls neutral.
+ * 1. The data stays the same while no command is sent, or only commands that the store's definition calls neutral, such
+ *    as a transaction that is rolled back.
  * 2. The replicas agree at a quiet point.
  * 3. A rejected command changes nothing, if the definition calls it atomic.
  * 4. The store's own integrity check passes.
@@ -34,13 +36,16 @@ export type Breach = { readonly offending: Operation } & (
       readonly rule: 'stable' | 'rejected';
       readonly difference: Difference;
       readonly previous: Operation;
-      /** The faults, and the rejected or neutral commands, between the two quiet points. */
+      /**
+       * What happened between the two dumps: the faults, and the commands that must not change data, such as rejected
+       * ones.
+       */
       readonly faults: readonly PastFault[];
       readonly commands: readonly Operation[];
     }
   | { readonly rule: 'replicas'; readonly difference: QuietPoint['differences'][number] }
   | { readonly rule: 'verify' | 'internal'; readonly node: string; readonly text: string }
-  /** `command` is set if the node has refused its dump after some commands, and without a fault. It is the likely cause. */
+  /** A node has stopped returning its data. If that followed some commands and no fault, `command` is the likely cause. */
   | { readonly rule: 'absent'; readonly node: string; readonly text: string; readonly command: Operation | undefined }
   | { readonly rule: 'unanswered'; readonly isHang: boolean }
 );
@@ -49,13 +54,22 @@ export interface Ruling {
   /** In the order of the history. */
   readonly breaches: readonly Breach[];
   readonly counts: Comparisons;
-  /** The first quiet point at which the cluster did not settle, although no rule blames the store for that. */
+  /**
+   * The first request for dumps that got no stable answer from all nodes, where that is no violation. For example, the
+   * replicas were still catching up at the timeout.
+   */
   readonly unsettled: Operation | undefined;
-  /** The command of a user's file that is the likely cause, if the nodes refuse their dumps at that quiet point. */
+  /**
+   * The command in `--set file` that has probably made every node refuse its dump, as by dropping a table that the dump
+   * reads.
+   */
   readonly breakingCommand: Operation | undefined;
-  /** One of the changes, if the data has kept changing without a command or a fault. No change is a breach then. */
+  /**
+   * An example of a change, if the data has kept changing without a command or a fault. That points to another writer,
+   * such as a background job, so no change in this run counts as a violation.
+   */
   readonly foreignChange: Difference | undefined;
-  /** The commands that a healthy store did not answer in time, whether or not that is a breach. */
+  /** The commands that timed out although the store was healthy. This includes those that may only have been slow. */
   readonly silences: readonly Silence[];
 }
 
@@ -84,7 +98,7 @@ export function applyRules(operations: readonly Operation[], run: RunContext, sy
 
 class Judge {
   readonly breaches: Breach[] = [];
-  /** One change for each pair of different dumps between which there was neither a command nor a fault. */
+  /** The changes that happened without a command or a fault, at most one for each two consecutive dumps. */
   readonly idleChanges: Difference[] = [];
   breakingCommand: Operation | undefined;
   readonly counts = { stable: 0, idle: 0, replicas: 0, rejected: 0, verify: 0, skipped: 0 };
@@ -92,9 +106,9 @@ class Judge {
   readonly silences: Silence[] = [];
   readonly #run: RunContext;
   readonly #syntax: CommandSyntax;
-  /** The last quiet point at which all nodes agreed. */
+  /** The last dump on which all nodes agreed. The next dump is compared with it. */
   #previous: Operation | undefined;
-  /** The commands since then that reached a node. */
+  /** The commands that have reached a node since the dump `#previous`. */
   #commands: Operation[] = [];
   /** The commands with an unknown outcome that may still take effect. */
   #lingering: Operation[] = [];
@@ -111,7 +125,8 @@ class Judge {
       const result = resultOf(command);
       if (isRejected(result) && result.isInternal === true)
         this.#judgeInternalError(command, command.node ?? 'The store', result.rejected);
-      // A race reports its commands with an unknown outcome in its result. They may have gone to any node.
+      // In the workload `races`, an `ok` operation can contain commands with an unknown outcome. Those may have gone to
+      // any node, and may still take effect.
       const { record } = command.output as Partial<RaceOutput>;
       if (record?.interruption === undefined) return;
       const { node: _, ...anywhere } = command;
@@ -119,7 +134,8 @@ class Judge {
       return;
     }
     this.#lingering.push(command);
-    // A store may still be recovering after a fault has healed, so only a quiet point shows that it is healthy again.
+    // A store may still be recovering after a fault has healed. It counts as healthy again only once all nodes have given
+    // equal dumps.
     const healthySince = this.#previous && pointOf(this.#previous).since;
     const isHealthy = healthySince !== undefined && this.#faultsIn(healthySince, command.completedAt).length === 0;
     if (!isHealthy || command.completedAt - command.invokedAt < this.#run.timeout || !this.#mustServe(command)) return;
@@ -133,7 +149,7 @@ class Judge {
     const point = pointOf(dump);
     if (point.internal !== undefined && this.#judgeInternalError(dump, point.internal.node, point.internal.error))
       return;
-    // A result at the deadline counts only if the cluster had all of that time without a fault.
+    // Ignore dumps that overlap a fault. If the polling has timed out, its whole duration must be free of faults.
     const quietSince = point.end === 'agreed' || point.end === 'caught-up' ? point.since : dump.invokedAt;
     if (this.#faultsIn(quietSince, dump.completedAt).length > 0) return;
     if (this.#faultsIn(0, dump.completedAt).some(({ isCovered }) => !isCovered)) return void this.counts.skipped++;
@@ -153,7 +169,10 @@ class Judge {
     this.#commands = [];
   }
 
-  /** Returns whether the error counts. It does not during a fault, or after one that may have damaged the store. */
+  /**
+   * Records an internal error of the store as a violation, and returns true. Returns false instead during a fault, or
+   * after a fault that may have damaged the store.
+   */
   #judgeInternalError(offending: Operation, node: string, text: string): boolean {
     const counts =
       this.#mustServe(offending) && this.#faultsIn(offending.invokedAt, offending.completedAt).length === 0;
@@ -161,7 +180,10 @@ class Judge {
     return counts;
   }
 
-  /** Blames a node that gave the previous dump but refuses this one, unless some absent node may stay down. */
+  /**
+   * Reports a node that returned its data at the previous dump but refuses now. It is no violation if one of the missing
+   * nodes is allowed to stay down after its faults.
+   */
   #judgeAbsence(dump: Operation): void {
     const { absent } = pointOf(dump);
     const served = this.#previous === undefined ? [] : pointOf(this.#previous).nodes;
@@ -171,7 +193,7 @@ class Judge {
       return void (this.unsettled ??= dump);
     const hadFault = this.#faultsIn(this.#previous?.completedAt ?? 0, dump.completedAt).length > 0;
     const command = findLikelyCommand(refusing.hasAnswered && !hadFault ? this.#commands : [], refusing.error);
-    // A user's file may rightly drop what the dump reads. It then does so on every node.
+    // A command in `--set file` may legitimately drop a table that the dump reads. Every node then refuses its dump.
     if (command === undefined || !isFileCommand(command.input) || pointOf(dump).nodes.length > 0)
       this.breaches.push({ rule: 'absent', offending: dump, node: refusing.node, text: refusing.error, command });
     else if (this.unsettled === undefined) {
@@ -186,7 +208,8 @@ class Judge {
     if (previous === undefined || !commands.every((one) => one.type === 'ok' && keepsDump(resultOf(one)))) return;
     const faults = this.#faultsIn(previous.completedAt, dump.completedAt);
     const { changes, digests } = pointOf(dump);
-    // If the client had no previous dump to compare with, it did not wait for that data, so the difference may be transient.
+    // The digests can differ although the client has reported no change, if it had no previous dump to compare with. It
+    // then did not wait for the old data to return, so the difference may be transient.
     const isUnconfirmed = changes.length === 0 && !haveSameDigests(pointOf(previous).digests, digests);
     if (this.#lingering.length > 0 || isUnconfirmed) return void this.counts.skipped++;
     const rule = faults.length === 0 && commands.length > 0 ? 'rejected' : 'stable';
@@ -197,9 +220,9 @@ class Judge {
   }
 
   /**
-   * Whether a command with an unknown outcome can no longer take effect after this quiet point. This holds if every node
-   * has restarted since. It also holds if the receiving node has restarted and a later write has reached all nodes, which
-   * shows that no forwarded copy is pending.
+   * Whether a command with an unknown outcome, such as one that timed out, can no longer take effect after this dump.
+   * This holds if every node has restarted since. It also holds if the receiving node has restarted and a later write has
+   * reached all nodes, which shows that no forwarded copy is pending.
    */
   #hasEnded(command: Operation, dump: Operation): boolean {
     const crashes = this.#faultsIn(command.invokedAt, dump.completedAt).filter(
@@ -215,9 +238,10 @@ class Judge {
   }
 
   /**
-   * Whether the store must have been responsive during an operation. Some faults may slow down even a correct store. It
-   * returns false after a node has crashed, because the crash is reported separately with its own symptom. An operation
-   * that was still open when the run ended proves nothing, and its `completedAt` is Infinity.
+   * Whether the store was obliged to answer this operation. It was not in these cases:
+   * - An earlier fault, such as a clock jump or a disk error, may have slowed down even a correct store.
+   * - A node had crashed. The crash is reported separately.
+   * - The operation was still open when the run ended, so it proves nothing. Its `completedAt` is Infinity.
    */
   #mustServe({ completedAt }: Operation): boolean {
     if (completedAt >= this.#run.crashedAt) return false;
@@ -229,7 +253,7 @@ class Judge {
   }
 }
 
-/** Ignores the objects that may expire. */
+/** Whether two dumps have the same data. Ignores the objects that may expire, such as a key with a TTL. */
 export function haveSameDigests(one: QuietPoint['digests'], other: QuietPoint['digests']): boolean {
   return Object.keys({ ...one, ...other }).every(
     (name) => one[name] === null || other[name] === null || JSON.stringify(one[name]) === JSON.stringify(other[name]),

@@ -1,4 +1,4 @@
-/** Lists the steps of a run, so that a person can repeat it without harness. */
+/** Lists the commands, dumps and faults of a run in order, so that a person can repeat it without harness. */
 import type { Operation } from 'knossos-ts';
 import type { Json } from '../../src/core/json.ts';
 import type { PastFault, RunContext } from '../../src/generators/workload.ts';
@@ -10,11 +10,16 @@ import { type Breach, resultOf } from './rules.ts';
 interface TimedStep {
   readonly at: number;
   readonly step: CommandStep;
-  /** Missing for a step that needs no mention. */
+  /**
+   * The step as a line of text, such as `(take dumps)`. Missing for the end of an admin call, which has nothing to heal.
+   */
   readonly line?: string;
 }
 
-/** `breach` is the first breach of a rule, if the run has one. */
+/**
+ * Returns the steps as text, and as a shell script if the store can write one. `breach` is the run's first violation, if
+ * any.
+ */
 export function listSteps(
   syntax: CommandSyntax,
   operations: readonly Operation[],
@@ -25,7 +30,7 @@ export function listSteps(
   const dumps = operations.filter(({ f }) => f === readDump).slice(1);
   const timed = [
     ...commands.map((one) => fromCommand(syntax, one, nodes.length > 1, one === breach?.offending)),
-    // A quiet point waits for a fault to heal, so its end says when the dumps were taken.
+    // A request for dumps may first wait for a fault to heal, so the dumps date from its completion.
     ...dumps.map(({ completedAt }): TimedStep => ({ at: completedAt, step: { type: 'dump' }, line: '(take dumps)' })),
     ...faults.flatMap(fromFault),
   ].toSorted((one, other) => one.at - other.at);

@@ -1,6 +1,6 @@
 /**
- * Finds the commands that may have caused a failure. Only shrinking can prove a cause, so each suspect has a reason
- * that says no more than the history shows.
+ * Finds the commands that may have caused a failure. Only shrinking can prove a cause, so each suspect comes with a plain
+ * fact from the history, such as `it got no reply`.
  */
 import type { Operation } from 'knossos-ts';
 import { kindOfCommand, namesObject } from '../../src/core/command-syntax.ts';
@@ -19,7 +19,7 @@ import { type Breach, isAccepted } from './rules.ts';
 export interface Suspects {
   /** The commands that are worth showing, in the order of the history. */
   readonly candidates: readonly Operation[];
-  /** Set if the candidates are the commands that name this object. */
+  /** The key or table that differs, if `candidates` was narrowed to the commands that mention it. */
   readonly object?: string;
   /** The suspects, the most likely first, each with a clause that says why it is one. */
   readonly reasons: ReadonlyMap<Operation, string>;
@@ -33,8 +33,8 @@ const blame = (commands: readonly Operation[], reason: string): Suspects['reason
   new Map(commands.toReversed().map((command) => [command, reason]));
 
 /**
- * `operations` are those up to the failure, and `sent` are the commands among them that have reached a node. `breach` is
- * undefined if the failure is a finding, such as a crash.
+ * Picks the commands that most likely caused a failure. `operations` is the history up to the failure, and `sent` are its
+ * commands that reached a node. `breach` is the violation, or undefined for another failure, such as a crash.
  */
 export function findSuspects(
   syntax: CommandSyntax,
@@ -59,10 +59,16 @@ export function findSuspects(
   return among(run.isScript ? sent.slice(-1) : [], 'it was the last command');
 }
 
-/** Returns the command without its file name, which could be mistaken for an object's name. */
+/**
+ * Strips the position, such as `users.sql:12`, from a command of `--set file`. It could be mistaken for the name of a
+ * table.
+ */
 const commandOf = (input: unknown): Json => (isFileCommand(input) ? input.command : (input as Json));
 
-/** A command may leave out the qualifier in the name of an object, as in `bank.sessions` or `copy (database 1)`. */
+/**
+ * Returns the commands that mention an object. If none has its full name, such as `bank.sessions` or `copy (database 1)`,
+ * this looks for the unqualified name: `sessions` or `copy`.
+ */
 function listNaming(commands: readonly Operation[], object: string): readonly Operation[] {
   const naming = (name: string): readonly Operation[] =>
     commands.filter(({ input }) => namesObject(commandOf(input), name));
@@ -86,18 +92,19 @@ function findForDifference(
     return { ...shown, reasons: blame(suspects, 'it must not change the data') };
   }
   const isShrunk = run.isScript && sent.length <= maxShrunk;
-  // A command without a key, such as a compaction, is in a shrunk script only because the failure needs it.
+  // Suspect the last command even if it does not mention the object, as a compaction does not. Shrinking would have
+  // removed it unless the failure needs it.
   const last = isShrunk ? sent.slice(-1).filter((command) => !naming.includes(command)) : [];
   const keyless = blame(last, 'it was the last command');
   if (naming.length === 0) return { ...shown, reasons: keyless };
-  // The replicas agreed at the previous quiet point, so a later command is more likely to have made them differ.
+  // The replicas agreed at the previous dump, so a later command is more likely to have made them differ.
   const previous = operations.findLast((one) => one.f === readDump && one !== breach.offending);
   const later = naming.filter(({ called }) => breach.rule === 'replicas' && called > (previous?.called ?? -1));
   const ranked = rankNaming(syntax, later.length > 0 ? later : naming, breach.difference, isShrunk);
   return { ...shown, reasons: new Map([...keyless, ...ranked]) };
 }
 
-/** Chooses the suspects among the commands that name the object which differs. */
+/** Chooses the suspects among the commands that mention the key or table in which the dumps differ. */
 function rankNaming(
   syntax: CommandSyntax,
   naming: readonly Operation[],
@@ -108,7 +115,7 @@ function rankNaming(
   const writer = naming.findLast(({ input }) => element !== undefined && namesObject(commandOf(input), element));
   if (writer !== undefined) return blame([writer], `it is the last command that names ${object} and ${element}`);
   if (isShrunk || facet === undefined) return blame(naming.slice(-1), `it is the last command that names ${object}`);
-  // A wrong value outlasts many later commands, so several kinds of command remain possible.
+  // A wrong value can survive many later commands, so list the last command of each of the most recent kinds.
   const effective = naming.some(isAccepted) ? naming.filter(isAccepted) : naming;
   const kinds = groupBy(effective.toReversed(), ({ input }) => kindOfCommand(syntax, input as Json));
   const latest = [...kinds].slice(0, maxSuspects);

@@ -18,7 +18,7 @@ function countEach(kinds: readonly string[]): Record<string, number> {
   return Object.fromEntries(counts);
 }
 
-/** Splits the commands that reached a node at the first quiet point after each fault. */
+/** Groups the commands that reached a node into bursts, one per round. A burst ends at the first dump after a fault. */
 function listBursts(operations: readonly Operation[]): readonly (readonly Operation[])[] {
   const bursts: Operation[][] = [[]];
   let followsFault = false;
@@ -30,7 +30,10 @@ function listBursts(operations: readonly Operation[]): readonly (readonly Operat
   return bursts.filter(({ length }) => length > 0);
 }
 
-/** Returns the commands that a failure points to by itself. A crash is not a breach, and leaves a command unanswered. */
+/**
+ * Returns the commands that a failure directly implicates, such as the one that got an internal error. After a crash,
+ * `breach` is undefined, and this returns the last command without a reply.
+ */
 function listEvident(breach: Breach | undefined, burst: readonly Operation[]): readonly Operation[] {
   if (breach === undefined) return burst.filter(({ type }) => type === 'info').slice(-1);
   if (breach.rule === 'rejected') return breach.commands;
@@ -38,7 +41,10 @@ function listEvident(breach: Breach | undefined, burst: readonly Operation[]): r
   return breach.offending.f === runCommand ? [breach.offending] : [];
 }
 
-/** Returns the kinds of the commands that name an object. Of a batch, only the parts that name it count. */
+/**
+ * Returns the kinds of the commands, such as `HSET`, that mention this key or table. In a transaction or another batch,
+ * only the inner commands that mention it count.
+ */
 function listKindsNaming(syntax: CommandSyntax, burst: readonly Operation[], object: string): readonly string[] {
   const parts = burst.flatMap(({ input }) => listPartsOf(syntax, input as Json));
   const naming = parts.filter((part) => namesObject(part, object));

@@ -1,4 +1,4 @@
-/** Turns the ruling on a history of commands into a verdict: a violation, a pass, or the reason why it is neither. */
+/** Computes the verdict of the workload `commands`: a violation, a pass, or the reason why the run is inconclusive. */
 import type { Operation } from 'knossos-ts';
 import { UsageError } from '../../src/core/errors.ts';
 import { pluralize } from '../../src/core/format.ts';
@@ -31,8 +31,9 @@ const otherWriterAdvice =
   "Another writer may be at work, such as a background job. Stop it, or leave its data out of the store's dump, for example with mayDiffer";
 
 /**
- * Without `needsComparisons`, a run is not inconclusive for having few commands or dumps.
- * @throws UsageError if a hook of the definition has a bug.
+ * Checks a history of the workload `commands`. If `needsComparisons` is false, as in the workload `races`, a run can pass
+ * even with few commands or dumps.
+ * @throws UsageError if a hook of the store's definition has a bug.
  */
 export function judgeCommands(
   support: CommandSupport,
@@ -74,7 +75,8 @@ export function judgeCommands(
     const otherNames = [...new Set(others.map((one) => describeBreach(one, support).name))].filter(
       (name) => name !== violation.name,
     );
-    // A change without a command or a fault is provisional, because a second one would point to another writer.
+    // If the data changed without a command or a fault, the run must go on. A second such change would point to another
+    // writer, such as a background job, and cancel the violation.
     const isIdle = breach.rule === 'stable' && breach.faults.length + breach.commands.length === 0;
     const details = { ...violation, otherNames, ...((isIdle || isKnown) && { isProvisional: true as const }) };
     const own = { ...tally, ...(isChange(breach) && { change: violation.name }) };
@@ -95,8 +97,8 @@ export function judgeCommands(
 }
 
 /**
- * Reports a mistake in the definition if a dump keeps changing before the first fault, or if the nodes' dumps differ
- * before any command or fault.
+ * Throws a UsageError if the store's `dump` hook is unusable: its result keeps changing before the first fault, or it
+ * differs between the nodes before any command or fault.
  */
 function rejectBadHooks(dumps: readonly Operation[], commands: readonly Operation[], { faults }: RunContext): void {
   const { mistake, isTooLarge } = dumps.map(pointOf).find((point) => point.mistake !== undefined) ?? {};
@@ -119,7 +121,10 @@ function rejectBadHooks(dumps: readonly Operation[], commands: readonly Operatio
 const describeSlow = (syntax: CommandSupport['syntax'], command: Operation): string =>
   `The command “${shorten(formatCommand(syntax, command.input as Json))}” had no reply within ${formatElapsed(command.completedAt - command.invokedAt)}. This is not a violation, because it may only be slow.`;
 
-/** Names the command after which its node gave neither a reply nor a dump. */
+/**
+ * Returns why the run is inconclusive if a node timed out on a command and then gave no dump either. The node may hang,
+ * or the command may only be slow.
+ */
 function findPossibleHang(
   syntax: CommandSupport['syntax'],
   { silences, unsettled }: Ruling,
@@ -148,7 +153,10 @@ function findBrokenDump(syntax: CommandSupport['syntax'], { breakingCommand, uns
   return `the store answers, but has refused every dump, probably because of “${command}”. The error is “${shorten(absence.error)}”. Remove that command from the file, or let dump handle the error`;
 }
 
-/** Without a description, the run sends no command. The report lists the error of the calls. */
+/**
+ * Returns why the run is inconclusive if the store could not be asked which commands it has. The run then sends none. The
+ * report lists the error of those calls separately.
+ */
 function findFailedDescribe(operations: readonly Operation[]): string | undefined {
   const last = operations.findLast(({ f }) => f === describeCommands);
   return last === undefined || last.type === 'ok' ? undefined : 'the store could not be asked which commands it has';
@@ -162,7 +170,10 @@ const findLowCount = (accepted: number): string | undefined =>
     ? `the store accepted only ${pluralize(accepted, 'command')}, and ${minAccepted} are needed`
     : undefined;
 
-/** Returns a clause that says why the dumps cannot be trusted, if they cannot. */
+/**
+ * Returns why the dumps do not support a verdict, for example because another writer kept changing the data. Returns
+ * undefined if they do.
+ */
 function findDisorder({ unsettled, foreignChange }: Ruling, dumps: readonly Operation[]): string | undefined {
   if (foreignChange !== undefined)
     return `the data kept changing without a command or a fault: ${describeChange(foreignChange)}. ${otherWriterAdvice}`;
@@ -173,7 +184,10 @@ function findDisorder({ unsettled, foreignChange }: Ruling, dumps: readonly Oper
   return findUnreadFacet(dumps);
 }
 
-/** Returns a clause that says why the run has tested too little, if it has. `commandGap` is such a clause about its commands. */
+/**
+ * Returns why the run has tested too little to pass, for example because no command changed the data. `commandGap` is a
+ * reason that the caller has already found, such as too few accepted commands.
+ */
 function findGap(
   { counts }: Ruling,
   commandGap: string | undefined,

@@ -44,7 +44,7 @@ export const changed = dump('[2]', { changes: [difference] });
 
 export type Step = Partial<Record<'output' | 'fault', unknown> & { f: string; type: string; seconds: number }>;
 
-/** Starts a step every 100 seconds. */
+/** Builds a history in which one command, dump or fault starts every 100 seconds, and returns its verdict. */
 export function judge(steps: readonly Step[], context = {}, hooks = {}) {
   const timed = steps.map((step, index) => ({ ...step, index, at: 100 * index * second }));
   const operations = timed
