@@ -1,4 +1,4 @@
-/** Collects what a report shows of a race that has failed: the steps of each session, and why each order does not match. */
+/** Collects what a report shows of a failed race: the steps of each session, and why no serial order gives its result. */
 import type { RaceEvidence, RaceStep } from '../../src/core/command-evidence.ts';
 import { formatCommand } from '../../src/core/command-syntax.ts';
 import { hasOrders, indexRuns } from '../../src/core/races/explain.ts';
@@ -15,7 +15,10 @@ import {
 import { nameSession } from '../../src/core/races/race-syntax.ts';
 import { formatObject, formatReply, formatValue, nameChange } from '../../src/core/races/result-text.ts';
 
-/** A step without a reply of its own, such as `BEGIN`, gets an empty text. */
+/**
+ * Splits the reply to a transaction into one text per statement. A statement without a result, such as `BEGIN`, gets an
+ * empty text.
+ */
 const listStepReplies = ({ value }: { readonly value: string }): readonly string[] =>
   (JSON.parse(value) as readonly unknown[]).map((one) => (one === null ? '' : JSON.stringify(one)));
 
@@ -57,7 +60,10 @@ function listSteps(syntax: RaceSyntax, race: Race, { replies, spans }: RaceRun):
 
 type Miss = Omit<RaceEvidence['orders'][number], 'order'>;
 
-/** Of a command with steps, it shows only the first step whose reply differs. */
+/**
+ * Describes how a command's reply in the race differs from its reply in a serial order. For a transaction, it shows only
+ * the first statement whose reply differs.
+ */
 function compareReplies(
   label: string,
   steps: readonly { readonly text: string }[] | undefined,

@@ -1,6 +1,7 @@
 /**
- * Generates the calls that run races during faults. The serial runs of a race come first. If a result is unexplained, the same
- * race and the same fault are repeated. `faulty-races.ts` judges the results.
+ * Generates the calls that run a race, a few concurrent commands, during a fault. The commands first run serially in
+ * every order, which gives the allowed results. If the race then has another result, it is repeated under the same fault.
+ * `faulty-races.ts` judges the results.
  */
 import {
   type FaultPlan,
@@ -25,33 +26,43 @@ export interface FaultSearchPlan {
 }
 
 const faultsPerRound = 4;
-/** Each order of each subset of the commands must run before the fault, so a race gets at most this many. */
+/**
+ * The maximum number of commands in a race during a fault. The fault may abort any of them, so every order of every
+ * subset must first be run serially.
+ */
 const maxCommands = 3;
-/** How many further faults a suspect race gets. */
+/** How often a fault is repeated, at most, after it has led to a result that no serial order explains. */
 const maxRepeats = 40;
-/** How often each order runs before the first fault, and how often at most after an unexplained result. */
+/**
+ * How many times each serial order runs: before the first fault (`first`), and at most after an anomaly (`max`). The
+ * repetitions show whether the commands are deterministic.
+ */
 const orderRuns = { first: 2, max: 2000 };
 /**
- * The seconds for which a race repeats after its fault has started. The fault lasts up to half of that time. A race that waits
- * for a failover needs longer, and its fault lasts for the fraction `failover.held` of it.
+ * For how many seconds a race keeps repeating after its fault has started. The fault lasts up to half of that time. The
+ * range `failover` applies instead if the race starts late, so that another node can take over first. The fault then
+ * lasts for the fraction `failover.held` of the time.
  */
 const load = { min: 0.2, max: 3 };
 const failover = { min: 2, max: 8, held: 0.8 };
-/** The seconds for which a race runs before its fault. */
+/** For how many seconds a race is already repeating when its fault starts, so that the fault can interrupt a command. */
 const lead = { min: 0.05, max: 0.25 };
-/** The upper limit of `FaultPlan.dataTimeoutMs`. */
+/** The longest wait after a fault for wrong data to correct itself. It caps `FaultPlan.dataTimeoutMs`. */
 const maxDataTimeout = seconds(20);
-/** The probabilities that a race on several nodes only reads on all of them, and that any other race waits for a failover. */
+/**
+ * The probabilities of two variants on a cluster. With `readEverywhere`, all sessions send the same read, to find a stale
+ * node. Among the other races, `wait` is the fraction that starts late in the fault, after a possible failover.
+ */
 const probabilities = { readEverywhere: 0.5, wait: 0.4 };
 
 interface Prepared {
   readonly race: Race;
-  /** The record of the stage `orders`. */
+  /** The results of running the race's commands serially, in every order of every subset. */
   readonly orders: RaceRecord;
   readonly readsEverywhere: boolean;
 }
 
-/** All times are in seconds. */
+/** When a race runs, relative to the start of its fault. All times are in seconds. */
 interface Timing {
   readonly loadTime: number;
   /** If set, the race starts only this long after the fault, when another node may have taken over. */
@@ -59,7 +70,10 @@ interface Timing {
   readonly firstNode: number;
 }
 
-/** Keeps the first commands of each session. Unless the store promises a serial order, they all go into one session. */
+/**
+ * Cuts a race down to `maxCommands` commands, by keeping the first ones of each session. If the store's isolation level
+ * is weaker than serializable, they all go into one session, because concurrent sessions need not match a serial order.
+ */
 function fitToFault({ setup, sessions }: Race, model: RaceModel): Race {
   const length = Math.floor(maxCommands / sessions.length);
   const firstLength = maxCommands - length * (sessions.length - 1);
@@ -68,8 +82,8 @@ function fitToFault({ setup, sessions }: Race, model: RaceModel): Race {
 }
 
 /**
- * Returns a race in which every session sends the same read, which reveals a node that has missed the setup. The commands
- * that have changed the data join the setup. Returns undefined if there is no read, or no data for it to miss.
+ * Turns a race into a test for stale reads: its writes move into the setup, and every session sends the same read. A node
+ * that has missed those writes then gives a wrong reply. Returns undefined if the race has no read, or no data to miss.
  */
 function readEverywhere(race: Race, { serialRuns }: RaceRecord, nodeCount: number): Race | undefined {
   const findRun = indexRuns(serialRuns);
@@ -97,8 +111,8 @@ export class FaultSearch {
   }
 
   /**
-   * Asks for `faultsPerRound` faults, and returns whether the run can go on. On several nodes, they all get the same race,
-   * because its serial runs take longer than a fault.
+   * Runs races during `faultsPerRound` faults, and returns whether the run can go on. On a cluster, all these faults
+   * share one race, because running its serial orders takes longer than a fault.
    */
   *play(draw: () => Race | undefined): Steps<boolean> {
     const faultsPerRace = this.#plan.nodeCount === 1 ? 1 : faultsPerRound;
@@ -113,7 +127,10 @@ export class FaultSearch {
     return true;
   }
 
-  /** The race cannot be judged during a fault, so the faults come while no command runs. */
+  /**
+   * Injects the faults while no command runs, and compares the dumps around each. This is the fallback for a race that
+   * cannot be judged during a fault, such as a nondeterministic one.
+   */
   *#injectWhileIdle(faults: number): Steps<boolean> {
     for (let count = 0; count < faults; count++)
       if (!((yield* this.#calls.dump({ event: 'quiet' })) && (yield* this.#calls.dump({})))) return false;
@@ -133,7 +150,7 @@ export class FaultSearch {
       }
     }
     if (hits === 0) return true;
-    // The serial runs get as many chances to vary as the race has had, up to a limit.
+    // Rule out nondeterministic commands: run each serial order as often as the race has run, up to a limit.
     const controlRuns = Math.min(orderRuns.max, Math.max(confirmation.runs, runs));
     const control = yield* this.#calls.race(prepared.race, 'orders', controlRuns);
     return control !== undefined && this.#plan.hasFailed?.() !== true;
@@ -171,7 +188,7 @@ export class FaultSearch {
     return isPromised && record.variation === undefined && record.isCutShort !== true ? record : 'unfit';
   }
 
-  /** Returns undefined if the run must end. */
+  /** Requests one fault, repeats the race during it, and returns the results. Returns undefined if the run must end. */
   *#raceDuringFault(
     { race, orders }: Prepared,
     { loadTime, wait, firstNode }: Timing,
@@ -185,7 +202,8 @@ export class FaultSearch {
     if (!(yield* calls.dump({ ...request, ...held }))) return undefined;
     const fault: FaultPlan = {
       startsAfterMs: wait === undefined ? 0 : Math.round(1000 * (leadTime + wait)),
-      // By then the scheduler has paused the clients until the fault has healed, so the next race cannot meet it.
+      // By this time, the scheduler is holding back the clients until the fault has healed. The next race cannot overlap
+      // the fault.
       endsAfterMs: Math.round(1000 * (leadTime + loadTime)),
       dataTimeoutMs: Math.min(dump.within, maxDataTimeout) / 1e6,
       firstNode,

@@ -1,6 +1,7 @@
 /**
- * Judges the races that ran during faults. One such run cannot be repeated at will, so a race fails once it has had an
- * unexplained result under several faults, and its serial runs have then been shown not to vary.
+ * Judges the races that ran during faults. The exact timing of a fault cannot be repeated, so a race fails only on two
+ * conditions. It gave results that no serial order explains during several faults, and its commands then proved
+ * deterministic when they ran serially.
  */
 import { formatCount, pluralize } from '../../src/core/format.ts';
 import { groupBy } from '../../src/core/group-by.ts';
@@ -11,9 +12,9 @@ import type { PastFault, RunContext } from '../../src/generators/workload.ts';
 import type { Judged } from './judged-calls.ts';
 
 export interface FaultyRace {
-  /** The calls that count, in order. */
+  /** The calls that ran this race during a fault and can be judged, in the order of the history. */
   readonly calls: readonly Judged[];
-  /** Those with an unexplained result. */
+  /** The calls with a result that no serial order explains. */
   readonly hits: readonly Judged[];
   readonly ruling: 'explained' | 'discarded' | 'unconfirmed' | 'confirmed';
 }
@@ -21,7 +22,10 @@ export interface FaultyRace {
 export const listFaultsDuring = ({ operation }: Judged, { faults }: RunContext): readonly PastFault[] =>
   faults.filter(({ begunAt, endedAt }) => begunAt < operation.completedAt && endedAt > operation.invokedAt);
 
-/** Whether a command of the earlier call could still arrive during the later one. Only a restart of all nodes rules that out. */
+/**
+ * Whether an unanswered command of the first call could still take effect during the `later` call. Only a restart of all
+ * nodes in between rules that out.
+ */
 function mayLinger({ operation, record }: Judged, later: Judged, { nodes, faults }: RunContext): boolean {
   if (record.interruption === undefined) return false;
   const from = findLastSend(operation, record, nodes.length);
@@ -29,15 +33,24 @@ function mayLinger({ operation, record }: Judged, later: Judged, { nodes, faults
   return !nodes.every((node) => between.some(({ restarted }) => restarted.includes(node)));
 }
 
-/** A run without data and without any reply is explained by every order. */
+/**
+ * Whether the race got a reply, or its data could be read. A result with neither matches every serial order, and tests
+ * nothing.
+ */
 const hasEvidence = ({ record }: Judged): boolean =>
   record.results.some(({ data, replies }) => data !== undefined || replies.some((reply) => 'value' in reply));
 
-/** Whether the result was cut off or has data. That happens once per call, whereas any run can give a wrong reply. */
+/**
+ * Whether the result comes from the last repetition of a race during its fault: the fault interrupted it, or the data was
+ * read afterwards. That happens once per fault, whereas every repetition has a chance to give a wrong reply.
+ */
 const isInLastRun = ({ record }: Judged): boolean =>
   record.interruption !== undefined || record.results[0]?.data !== undefined;
 
-/** `control` is the record of the serial runs that were repeated after the unexplained results. */
+/**
+ * Decides whether a race's anomalies during faults are confirmed. `control` has the results of running its commands
+ * serially again afterwards. If those vary, the commands are nondeterministic, and the race is discarded.
+ */
 function ruleOn(
   calls: readonly Judged[],
   hits: readonly Judged[],
@@ -55,7 +68,10 @@ function ruleOn(
     : 'unconfirmed';
 }
 
-/** `judged` has the calls of all stages. `lingering` counts the calls that an earlier unknown outcome has spoiled. */
+/**
+ * Judges each race that ran during faults. `judged` must have all calls, including the serial runs. `lingering` counts
+ * the calls that were ignored, because an earlier command without a reply could have taken effect during them.
+ */
 export function judgeFaultyRaces(
   judged: readonly Judged[],
   run: RunContext,

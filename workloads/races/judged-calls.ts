@@ -1,17 +1,20 @@
-/** Selects the calls of a history whose races can be judged, and rules on each. */
+/** Selects the races in a history whose results can be trusted, and compares each with its serial orders. */
 import type { Operation } from 'knossos-ts';
 import type { RaceCommand, RaceOutput, RaceRecord } from '../../src/core/race.ts';
 import { type RaceRuling, ruleOnRace } from '../../src/core/races/explain.ts';
 import type { RunContext } from '../../src/generators/workload.ts';
 import { isAccepted } from '../commands/rules.ts';
 
-/** A call that has ended with a record. `runs` is the number that the call has asked for. */
+/**
+ * A completed call that ran a race, with its results and their comparison with the serial orders. `runs` is the requested
+ * number of repetitions, and `record.runs` the actual number.
+ */
 export interface Judged extends RaceCommand, RaceRuling {
   readonly operation: Operation;
   readonly record: RaceRecord;
 }
 
-/** The history is judged many times while a run goes on. */
+/** Caches the result for each race, because the whole history is checked again and again while a run goes on. */
 const cache = new WeakMap<object, RaceRuling>();
 
 function judgeCall(operation: Operation): Judged {
@@ -25,7 +28,11 @@ function judgeCall(operation: Operation): Judged {
   };
 }
 
-/** Only a call of the stage `fault` may overlap a fault. Nothing counts after a call without a record, or an uncovered fault. */
+/**
+ * Returns the races whose results count. A race that overlaps a fault counts only if it was meant to (stage `fault`). No
+ * race counts after a call with an unknown outcome, or after a fault that the store need not survive, such as a corrupted
+ * file.
+ */
 export function judgeCalls(calls: readonly Operation[], { faults }: RunContext): readonly Judged[] {
   const end = Math.min(
     ...faults.map(({ isCovered, begunAt }) => (isCovered ? Infinity : begunAt)),

@@ -5,13 +5,19 @@ import { Calls, type Steps, hasInternalError, retries } from '../commands/calls.
 
 export type Result = RaceRuling & { readonly record: RaceRecord };
 
-/** A confirmation waits this many times as long for the data to settle, so that slow background work cannot pass for a race. */
+/**
+ * While an anomaly is being confirmed, the wait for the data to settle is this many times `--set settle`. Otherwise slow
+ * background work could be mistaken for a race condition.
+ */
 const confirmingSettleFactor = 5;
 
 export class RaceCalls extends Calls {
-  /** What the store promises, according to the latest record. */
+  /**
+   * The store's guarantee for concurrent commands, such as `serializable`. The client reports it with the result of each
+   * race.
+   */
   model: RaceModel = 'constraints';
-  /** The option `settle`. */
+  /** `--set settle`: how long the data must stay unchanged after a race before it is compared. */
   settlesForMs = 0;
 
   toCommand(race: Race, stage: RaceCommand['stage'], runs: number): RaceCommand {
@@ -19,8 +25,8 @@ export class RaceCalls extends Calls {
   }
 
   /**
-   * Returns undefined if the run must end. That includes any unknown outcome, because a command without a reply could still
-   * arrive during a later race.
+   * Runs a race, and compares its results with the serial orders. Returns undefined if the whole run must end. It must
+   * after any unknown outcome, because a command without a reply could still arrive during a later race.
    */
   *race(race: Race, stage: RaceCommand['stage'], runs: number): Steps<Result | undefined> {
     for (let attempt = 0; attempt < retries.attempts; attempt++) {

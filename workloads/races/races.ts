@@ -1,7 +1,8 @@
 /**
- * A workload that checks concurrent commands without a model of them, because the store is its own model: some order of the
- * commands, sent one at a time, must give the same replies and the same data. `search.ts` generates the calls, and
- * `verdict.ts` judges them. The rules of the workload `commands` apply too.
+ * A workload that checks concurrent commands without a model of them. A race is a few commands that two or three sessions
+ * send at once. The store is its own model: some order of those commands, sent one at a time, must give the same replies
+ * and the same data. `search.ts` generates the calls, and `verdict.ts` judges them. The rules of the workload `commands`
+ * apply too.
  */
 import { UnsupportedError } from '../../src/core/errors.ts';
 import type { CommandSupport } from '../../src/core/store-commands.ts';
@@ -36,7 +37,11 @@ function planSearch(support: CommandSupport, plan: WorkloadPlan): SearchPlan {
   };
 }
 
-/** The data has already settled after the last race and after each fault. A run that has failed needs no further dump. */
+/**
+ * Returns the generator that dumps all nodes at the end of the run, or before a last restart. It waits at most 1 s for
+ * the data to settle, because that has already happened after the last race and after each fault. A run that has failed
+ * takes no dump.
+ */
 function playQuietPoint(support: CommandSupport, plan: WorkloadPlan): Generator {
   const dump = dumpRequest(plan);
   const settlesFor = Math.min(dump.settlesFor, seconds(1));
@@ -76,7 +81,8 @@ function create(support: CommandSupport): Workload {
     hasRaces: true,
     property: {
       name: 'atomicity',
-      // The client turns the claim into a `RaceModel`, which the history records with each race.
+      // The store's claim decides which results a race may have. The client maps it to a `RaceModel`, and the history
+      // records that model with each race.
       claimedAs: [
         'data-integrity',
         'linearizable',

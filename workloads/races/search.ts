@@ -1,6 +1,7 @@
 /**
- * Generates the calls of the workload `races`. It draws one race after another. If a result has no explanation, it shrinks
- * that race at once, which takes milliseconds on the running store, and then asks for a confirmation.
+ * Generates the calls of the workload `races`. It draws one race after another, each a few concurrent commands. If no
+ * serial order explains a result, it shrinks that race at once, which takes milliseconds on the running store. It then
+ * repeats the smallest race many times, to rule out chance.
  */
 import { type Race, type RaceSyntax, confirmation } from '../../src/core/race.ts';
 import { simplifyRace } from '../../src/core/races/race-syntax.ts';
@@ -26,14 +27,14 @@ export interface SearchPlan extends FaultSearchPlan {
 }
 
 const runs = {
-  /** How often a new race runs. */
+  /** How many times a newly drawn race is run, unless it gives a result that no serial order explains. */
   search: 8,
-  /** How often a smaller form of a suspect race may run without an unexplained result. */
+  /** While shrinking, how many times a smaller race is run before it is dropped for not showing the anomaly. */
   shrink: 150,
-  /** The most runs that a confirmation waits for each unexplained result. */
+  /** While confirming an anomaly, the maximum number of runs to wait for each recurrence. */
   confirm: 600,
 };
-/** The most smaller forms of one race that are tried. */
+/** The maximum number of smaller variants to try when shrinking one race. */
 const maxShrinkCalls = 80;
 const maxDraws = 100;
 
@@ -65,7 +66,7 @@ export class RaceSearch {
     }
   }
 
-  /** Returns undefined if every draw had an avoided command. */
+  /** Draws a random race. Returns undefined if all of `maxDraws` draws had a command that `--set avoid` excludes. */
   #drawRace(draw: ReturnType<RaceSyntax['generator']>): Race | undefined {
     const { support, avoided } = this.#plan;
     for (let draws = 0; draws < maxDraws; draws++) {
@@ -75,11 +76,12 @@ export class RaceSearch {
     return undefined;
   }
 
-  /** Returns whether the run can go on. */
+  /** Runs a race, and shrinks and confirms it if no serial order explains a result. Returns whether the run can go on. */
   *#examine(drawn: Race): Steps<boolean> {
     const first = yield* this.#calls.race(drawn, 'search', runs.search);
     if (first === undefined || first.hits === 0) return first !== undefined;
-    // Invalid data may need no concurrency.
+    // A wrong order needs two sessions, but a single session may be enough to leave invalid data, such as a broken
+    // constraint.
     const minSessions = first.unexplained[0]?.problem === undefined ? 2 : 1;
     let race = drawn;
     let runsPerHit = runs.confirm;
@@ -95,13 +97,15 @@ export class RaceSearch {
         if (result.hits === 0) continue;
         race = smaller;
         isSmaller = true;
-        // A frequent race needs few runs. That keeps a replay short in a simulation in which the race does not occur.
+        // An anomaly that shows often needs few runs to confirm. The lower limit keeps a replay short if the anomaly does
+        // not occur in that simulation.
         runsPerHit = Math.min(runs.confirm, 4 * confirmation.runs * result.record.runs);
         break;
       }
     }
     const last = yield* this.#calls.race(race, 'confirm', runsPerHit);
-    // Shrinking may have led to a race that varies by itself, although the original one does not.
+    // The shrunk race may be nondeterministic even when it runs serially, so that it proves nothing. Confirm the original
+    // race then.
     const isAstray = last?.isDiscarded === true && race !== drawn;
     return (isAstray ? yield* this.#calls.race(drawn, 'confirm', runs.confirm) : last)?.isConfirmed === false;
   }

@@ -1,4 +1,7 @@
-/** Turns a history of races into a verdict. A breach of the rules of the workload `commands` comes first. */
+/**
+ * Computes the verdict of the workload `races`. A violation of the rules of the workload `commands`, such as diverged
+ * replicas, takes precedence over a failed race.
+ */
 import type { Operation } from 'knossos-ts';
 import { type CommandTally, type RaceCounts, describeCommandCounts } from '../../src/core/command-tally.ts';
 import { formatCount, pluralize } from '../../src/core/format.ts';
@@ -20,11 +23,14 @@ import {
 } from './faulty-races.ts';
 import { type Judged, judgeCalls } from './judged-calls.ts';
 
-/** A run is inconclusive with fewer races that overlapped, or fewer in which the order mattered. */
+/**
+ * To pass, a run needs this many races whose commands really overlapped in time, and this many whose result depended on
+ * the order of the commands. With fewer, it is inconclusive.
+ */
 const minRaces = { overlapped: 20, orderMattered: 5 };
 
 export function judgeRaces(support: CommandSupport, operations: readonly Operation[], run: RunContext): PropertyResult {
-  // The store's shell script and its notation do not know races.
+  // Drop the hooks that write a shell script and explain the notation in a bug report. They handle only single commands.
   const syntax = { ...support.syntax };
   delete syntax.script;
   delete syntax.notation;
@@ -70,7 +76,10 @@ export function judgeRaces(support: CommandSupport, operations: readonly Operati
   };
 }
 
-/** A run in which the store has refused every command does not count. */
+/**
+ * Whether commands of different sessions were in flight at once in some repetition of the race. A repetition in which the
+ * store rejected every command does not count.
+ */
 function hasOverlapped({ race, record }: Judged): boolean {
   const owners = listOwners(race);
   return record.results.some(
@@ -82,7 +91,10 @@ function hasOverlapped({ race, record }: Judged): boolean {
   );
 }
 
-/** The first two serial runs of a new race have its sessions in opposite orders. */
+/**
+ * Whether a race's result depends on the order of its sessions. This compares its first two serial runs, which have the
+ * sessions in opposite orders.
+ */
 const hasOrderMattered = ({
   race,
   record: {
@@ -130,7 +142,10 @@ function describeDiscarded(syntax: RaceSyntax, judged: readonly Judged[]): reado
   ];
 }
 
-/** Returns a clause about the first unexplained result that its confirmation has neither confirmed nor discarded. */
+/**
+ * Returns why the run is inconclusive if a race had a result that no serial order explains, but repeating the race has
+ * neither confirmed the anomaly nor shown the commands to be nondeterministic. It describes the first such race.
+ */
 function findUnconfirmed(syntax: RaceSyntax, judged: readonly Judged[]): string | undefined {
   let suspect: Judged | undefined;
   for (const call of judged.filter(({ stage }) => stage !== 'fault')) {
@@ -173,7 +188,10 @@ const describeQuietFaults = (judged: readonly Judged[], { nodes }: RunContext): 
     ? ['The faults came only between races, because the store has several nodes and does not claim linearizable.']
     : [];
 
-/** `example` has at most one line, which ends with a full stop. */
+/**
+ * Returns why the run is inconclusive if most races were discarded, for example because their replies contain timestamps.
+ * `example` is empty, or one sentence about such a race.
+ */
 const findManyDiscards = ({ checked, discarded }: RaceCounts, example: readonly string[]): string | undefined =>
   discarded > checked
     ? [

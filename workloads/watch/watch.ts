@@ -21,7 +21,7 @@ const options: readonly OptionDefinition[] = [
     summary:
       'The revisions to compact at: those of all writes, only those of puts, or none. With --nodes and on Kubernetes, the default is none.',
     fallback: 'writes',
-    // A compaction discards the history of all keys, and not only of the test's.
+    // Do not compact a cluster that may have other users. A compaction discards the old revisions of their keys too.
     sharedFallback: 'none',
     choices: ['writes', 'puts', 'none'],
   },
