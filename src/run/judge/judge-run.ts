@@ -131,8 +131,9 @@ export async function judgeRun(
 }
 
 /**
- * Whether a run in progress has a finding of one of these kinds that nothing excuses. Only such a finding may end a run
- * before its remaining checks. A missed deadline does not count yet if a control run will decide on it.
+ * Whether the history so far has a finding of these kinds, such as a stall or a crash, that no fault excuses. Only such a
+ * finding may end a run before its remaining checks. A stall or divergence after a clock fault does not count yet if the
+ * run will be repeated without clock faults to decide it.
  */
 export function hasUnexcusedFinding(
   recording: Pick<Recording, 'test' | 'events'>,
@@ -152,7 +153,10 @@ export function checkPropertySoFar(test: Test, events: Recording['events']): Pro
   return claimedProperty(test)?.check(facts.operations, null, run);
 }
 
-/** Whether the operations of a run in progress violate the workload's property, and no later one can excuse that. */
+/**
+ * Whether the history so far violates the workload's property for certain. A provisional violation does not count, such
+ * as changed data that may yet turn out to come from a background job.
+ */
 export function hasViolatedProperty(test: Test, events: Recording['events']): boolean {
   const result = checkPropertySoFar(test, events);
   return result?.valid === false && result.violation.isProvisional !== true;
@@ -165,8 +169,8 @@ function countFailures(
   { models, findings }: Pick<RunReport, 'models' | 'findings'>,
   isComplete: boolean,
 ): AfterRefusals & { readonly coverage: readonly Coverage[] } {
-  // Check availability only if there is no finding but failed assertions. Others may end the run early and abort the calls in
-  // progress. Corrupted nodes need not be available.
+  // Check availability only if the run has no findings other than failed assertions. Another finding, such as a crash,
+  // may end the run early and abort the calls in progress. Corrupted nodes need not be available.
   const corruption = judgeCorruption(test, run, { models, findings });
   const { damaged } = run;
   const operations =
@@ -285,7 +289,7 @@ function extractFindings(
     down: starts.down,
     untolerated: [...excused, ...starts.stalls],
   });
-  // A program may exit right after a failed assertion, which then explains more than the exit.
+  // Sort by time. If a program fails an assertion and then exits, the assertion says more, and should be reported first.
   const failures = [...assertions.findings, ...exits.findings].toSorted((one, other) => one.at - other.at);
   return { excused, ...starts, ...exits, evidence, findings: [...failures, ...failOnNotices(test, evidence)] };
 }

@@ -73,7 +73,10 @@ export function accountForChecks(
   return [...accountForFinalReads(finalReads, observations), ...accounts.map(explain)];
 }
 
-/** Returns a function that says why a check was not complete. */
+/**
+ * Returns a function that gives the reason why a recovery check, such as `converges`, was skipped or not enforced. One
+ * such reason is that a node was still down.
+ */
 function explainChecks(
   test: Test,
   { marks, damaged }: Pick<InjectedRun, 'marks' | 'damaged'>,
@@ -81,7 +84,7 @@ function explainChecks(
   const recorded = marks.flatMap(({ mark }) => (mark.mark === 'phase' ? (mark.rulings ?? []) : []));
   const hasNodeDown =
     damaged.length > 0 || ofKind(observationsIn(marks), 'not-ready').some(({ silent }) => silent !== undefined);
-  // A run has no ruling on a check that it did not reach.
+  // The history records that decision only for the checks that the run has reached. Compute it now for the others.
   const ruleNow = (check: CheckName): Ruling => {
     const isRealTime = !traitsOf(test.plan.environment).hasVirtualTime;
     const hasFindings = marks.some(({ mark }) => mark.mark === 'finding' && mark.node !== '');

@@ -41,7 +41,7 @@ export interface FaultCoverageInput {
 
 export const isMembershipChange = ({ begin }: LoggedFault): boolean => begin.fault.kind === 'membership';
 
-/** Lists what the environment could not test, such as assertions that it could not read. */
+/** Lists the coverage gaps that the environment has reported, such as a node whose assertion output could not be read. */
 export const listEnvironmentGaps = (marks: FaultCoverageInput['marks']): readonly Coverage[] =>
   marks
     .flatMap(({ mark }) => (mark.mark === 'phase' ? (mark.coverageGaps ?? []) : []))

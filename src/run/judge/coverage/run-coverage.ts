@@ -36,8 +36,9 @@ export function findCoverage(
   const { operations, faults, marks, damaged } = injected;
   const ended = end !== undefined;
   const interrupted = end?.interrupted === true;
-  // Skip the coverage checks if a finding ended the run early, because the finding explains the missing coverage. A
-  // node program's run ends at its first finding, and any run ends at an endless loop. An excused finding explains nothing.
+  // Skip the coverage checks if a finding, such as a crash, ended the run early, because it explains the missing
+  // coverage. A node program's run ends at its first finding, and any run ends at an endless loop. A finding that was
+  // excused does not fail the run, so it is no reason to skip the checks.
   const hasLostNode = findings.some(({ kind, node }) => node !== '' && kind !== 'assertion');
   if (capabilitiesOf(system).endsAtFinding && hasLostNode) return [];
   if (findings.some(({ kind }) => kind === 'runaway')) return [];
@@ -59,10 +60,12 @@ export function findCoverage(
     const { script } = plan.pattern;
     const fix = mayPass ? checkFixCoverage(script, plan, end) : [];
     const required = faults.filter((one) => injected.mayRefuseMembership !== true || !isMembershipChange(one));
-    // A script needs no final reads, unless only they can show that the system has come back from an excused stall.
+    // A replayed script can normally pass without final reads. If it stalled and the stall was excused, they must
+    // succeed, because nothing else shows that the system has recovered.
     const hasStalled = marks.some(({ mark }) => mark.mark === 'finding' && mark.kind === 'liveness');
     const served = mayPass && hasStalled ? [finalReadsServed(finalReads)] : [];
-    // A script may be too short to use the volumes, so of the environment's gaps only unread assertions count.
+    // A script may be too short to write to the nodes' volumes, so ignore the environment's coverage gaps, unless some
+    // node's assertions could not be read.
     const unread = observationsIn(marks).some(({ kind }) => kind === 'unread-assertions')
       ? listEnvironmentGaps(marks)
       : [];
@@ -102,6 +105,9 @@ export function findCoverage(
   ];
 }
 
-/** Drops the requirements that calls succeed during and after faults. The workload's property judges its quiet points. */
+/**
+ * Drops the unmet requirements that an operation succeeds during a fault, and that the final reads succeed. The workloads
+ * `commands` and `races` may send nothing during a fault, and check the recovery themselves by dumping every node.
+ */
 const withoutServing = (items: readonly Coverage[]): readonly Coverage[] =>
   items.filter(({ name, met }) => met || (name !== finalReadsItem && name !== servedItem));

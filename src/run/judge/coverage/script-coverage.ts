@@ -48,7 +48,7 @@ export function checkScriptCoverage(
       },
     ];
   const commands = script.isSequential === true ? operations.filter(({ f }) => f === runCommand) : [];
-  // A rejected command has been answered, and a fix may consist in rejecting it.
+  // A command that the store rejects is `ok` here, because the fix for a bug may be to reject that command.
   if (
     commands.some(({ type }) => type === 'fail') ||
     (commands.length > 0 && commands.every(({ type }) => type !== 'ok'))

@@ -19,7 +19,10 @@ interface ExcusedAssertion {
   readonly assertionId: string;
 }
 
-/** The circumstances that may excuse an assertion. The fault may have hit another node than the one that failed. */
+/**
+ * The faults that may excuse a failed assertion, each with the words that introduce it in a report. They name no node,
+ * because the fault may have hit another node than the one whose assertion failed.
+ */
 const introductions = {
   'disk-error': 'After a disk error',
   corruption: "After a node's data was corrupted",
@@ -44,8 +47,9 @@ export function judgeAssertions(
 }
 
 /**
- * A disk error explains only the failures of its own node. Corrupted or lost data explains those of every node, because
- * a node that has forgotten its vote or its log breaks the invariants of its peers too.
+ * Returns the kind of earlier fault that may excuse a failed assertion, if there was one. A disk error excuses only the
+ * assertions of its own node. Corrupted or lost data excuses those of every node, because a node that has forgotten its
+ * vote or its log breaks the invariants of its peers too.
  */
 function findCircumstance(
   test: Test,
@@ -53,7 +57,7 @@ function findCircumstance(
   { node, at }: ObservationOf<'failed-assertion'>,
 ): keyof typeof introductions | undefined {
   const earlier = run.faults.filter(({ begunAt }) => begunAt <= at);
-  // The faults of the first start are recorded late.
+  // A disk fault during the nodes' first start appears in the history only later, so take such faults from the plan.
   const unrecorded = earlier.length === 0 ? listStartFaults(test.plan) : [];
   const lasting = [...unrecorded, ...listLastingFaults(earlier, at)];
   if (lasting.some((fault) => failsDiskCalls(fault) && affectedNodes(fault).some((one) => one === node)))
@@ -61,7 +65,8 @@ function findCircumstance(
   if (corruptedIn(earlier).length > 0) return 'corruption';
   const all = [...unrecorded, ...earlier.map(({ begin }) => begin.fault)];
   if (test.system.kind === 'store' && exceedsSurvival(test, all)) return 'lost-data';
-  // An invariant may rest on an assumption of the claims, such as a bound on the clock error.
+  // An assertion may rely on an assumption of the system, such as a bound on the clock error. Excuse it if the faults
+  // have exceeded an assumption of every claim.
   const exceeded = claimsOf(test).map((claim) => findExceededAssumption(claim, { ...run, faults: earlier }));
   return exceeded.length > 0 && !exceeded.includes(null) ? 'lost-data' : undefined;
 }

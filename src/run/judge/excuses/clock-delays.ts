@@ -76,7 +76,7 @@ function describeStepBack(faults: readonly LoggedFault[]): readonly string[] {
 export interface ClockDelays extends Failures {
   /** The outcome of the control run. Set only if a failure was excused. */
   readonly control?: ControlOutcome;
-  /** The excused failures, for the table of notices. */
+  /** The stalls and divergences that were blamed on a clock fault. The report shows them as notices instead of failures. */
   readonly evidence?: Pick<NoticeFacts, 'clockDelays' | 'hasJudgedReplicas'>;
   /** What the clocks did, if the failure counts. */
   readonly notes: readonly string[];

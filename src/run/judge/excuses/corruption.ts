@@ -53,9 +53,8 @@ export function judgeCorruption(
     };
   }
   // Excuse a node even if its corruption was not confirmed, because a file may still have changed. This cannot cause a
-  // false pass, because an unconfirmed fault makes the run inconclusive.
-  // `judgeExits` has already judged the exits of these nodes, so any that remain fail because of `--fail-on crash`.
-  // The same holds for their assertions.
+  // false pass, because an unconfirmed fault makes the run inconclusive. Exits and failed assertions after a corruption
+  // have already been judged (exits.ts, assertions.ts). Any that remain fail because of `--fail-on`, so keep them.
   const isExcused = ({ kind, node, at, exit }: FindingReport): boolean =>
     kind !== 'assertion' &&
     exit?.circumstances.includes('corruption') !== true &&

@@ -1,4 +1,4 @@
-/** Tells a workload's property which faults a run had, and what the system's claims say about them. */
+/** Summarizes a run for a workload's checker: which faults it had, and whether the system must survive each of them. */
 import { failsDiskCalls } from '../../../environments/faults.ts';
 import type { PastFault, RunContext } from '../../../generators/workload.ts';
 import { renamePrimary } from '../../../nemesis/target-label.ts';
@@ -28,7 +28,10 @@ export function describeRun(
   };
 }
 
-/** A fault at a disk call restarts the nodes that it has hit when it is healed, unless it hit their first start. */
+/**
+ * Returns the nodes that a fault has restarted. Besides a kill, a fault at a disk call, such as a failed fsync, restarts
+ * the nodes that it has hit when it heals. It does not if it hit their first start.
+ */
 function listRestarted({ begin: { fault }, proof, effects }: LoggedFault): readonly string[] {
   if (!proof.held) return [];
   if (fault.kind === 'kill') return fault.nodes;

@@ -1,4 +1,7 @@
-/** Describes how the nodes of a store were started, in a form that works on any machine and may be published. */
+/**
+ * Describes for a bug report how the nodes of a store were started. The description works on any machine, and may be
+ * published.
+ */
 import { readFileSync } from 'node:fs';
 import { basename, dirname, resolve } from 'node:path';
 import type { NodeSetup, StoreSetup } from '../../../core/command-steps.ts';
@@ -10,7 +13,7 @@ import type { StoreSystem } from '../../../protocol/system.ts';
 import { hidePrivateText, hideStartDetails } from '../../../report/private-text.ts';
 import { type RunPlan, type Test, systemOptionsOf } from '../../plan/plan.ts';
 
-/** A longer file of source code is only named. */
+/** The maximum length of a source file that a bug report includes, in characters. A longer file is only named. */
 const maxSourceLength = 32_768;
 const maxDefinitionFiles = 5;
 
@@ -25,7 +28,8 @@ function readSource(path: string): string | undefined {
 export function describeSetup({ system, plan }: Test): StoreSetup | undefined {
   if (system.kind !== 'store') return undefined;
   const files = readDefinition(plan);
-  // The module loader may rewrite the references to imports in a function, so only its first line is searched for.
+  // Find out whether the user's files define the `setup` hook. Search only for its first line, because the module loader
+  // may have rewritten the references to imports in its body.
   const setupStart = system.sources?.()['setup']?.split('\n', 1)[0];
   return {
     starts: listStarts(system, plan),
@@ -54,10 +58,12 @@ const usesPort = ({ client, command, environment, files }: NodeSetup): boolean =
 
 function listStarts(system: StoreSystem, plan: RunPlan): readonly NodeSetup[] {
   if (system.origin.kind !== 'launched') return listServices(system);
-  // With a port of its own for each node, a script can move all of them to one address. Some definitions ignore the port.
+  // Prefer a different port for each node, so that a reproduction script can run all nodes on one address. That does not
+  // work if the store's definition ignores the port that it is given.
   const moved = ignoreErrors(() => plan.nodes.map((node) => describeStart(system, plan, node, true)));
   if (moved?.every(usesPort) === true) return moved;
-  // A definition may fail without the variables of the original run, and the run must still be checked.
+  // The definition may throw without the environment variables of the original run. A saved run must still be checkable
+  // then.
   return ignoreErrors(() => plan.nodes.map((node) => describeStart(system, plan, node, false))) ?? [];
 }
 
@@ -81,7 +87,8 @@ function describeStart(system: StoreSystem, plan: RunPlan, node: NodeId, movesPo
   const context = { self: node, nodes, joins: false, options: systemOptionsOf(plan), life: 1, ...addresses };
   const folder = `/tmp/data/${node}`;
   const { command, environment = {}, files = {}, image, build } = launchNode(system, { ...context, directory: folder });
-  // A reader does not have the scripts that the command names, so they become files of the node.
+  // The start command may name a local script, such as `server.py`. The reader of a bug report lacks it, so include a
+  // copy.
   const scripts = new Map(
     command.map(String).map((word) => {
       const isLocal = (image ?? build) === undefined && !word.startsWith(folder) && !Object.hasOwn(files, word);

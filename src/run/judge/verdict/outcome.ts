@@ -145,7 +145,8 @@ function decide(input: OutcomeInput): Verdict | Omit<Verdict, 'headline'> {
   );
   const notes = input.notes.map(toReason);
   const reasons = [...groupFindings(findings).map(toFindingReason), ...unmet, ...notes];
-  // A failure ends a run with rounds, so more rounds would not have tested more.
+  // Drop the advice to raise `--set rounds` from a failed run. It stopped at the failure, so more rounds would not have
+  // run.
   const ofFailure = reasons.filter((reason) => !('advice' in reason && reason.advice?.includes(moreRounds)));
   if (listViolated(models).length > 0) return { kind: 'violated', exitCode: 1, reasons: ofFailure };
   if (findings.length > 0) return { kind: 'finding', exitCode: 1, reasons: ofFailure };
@@ -175,13 +176,17 @@ function decide(input: OutcomeInput): Verdict | Omit<Verdict, 'headline'> {
   return judgeCoverage(input, judged, gaps, notes);
 }
 
-/** Whether the only reason for a gap is that some node was not ready in time after the faults had healed. */
+/** Whether a coverage requirement is unmet only because some node was not ready in time after the faults had healed. */
 function isLateRecovery(gap: VerdictReason): boolean {
   const observations = gap.kind === 'coverage' ? (gap.observations ?? []) : [];
   return observations.length > 0 && observations.every((one) => one.kind === 'not-ready' && one.phase === 'quiesce');
 }
 
-/** Decides a run that has missed a deadline after a clock fault, while the same run without clock faults has not. */
+/**
+ * Returns the verdict of a run that recovered too slowly after a clock fault, as when a clock that was set back delays an
+ * election timer. The run was repeated without clock faults, and that control run was not late. The delay then fails
+ * nothing, but the run passes only if the control run has passed too.
+ */
 function judgeClockDelay(
   { subject, clockControl, checks }: OutcomeInput,
   gaps: readonly VerdictReason[],
@@ -195,7 +200,8 @@ function judgeClockDelay(
   }
   const delay = 'did not recover in time after a clock fault';
   if (clockControl !== 'passed') return inconclusive(`${midSentence(subject)} ${delay}.`, notes);
-  // The control run excuses only the deadline. The run itself must still test enough, which includes its final reads.
+  // A passing control run excuses only the slow recovery. This run must still meet its other coverage requirements, such
+  // as successful final reads.
   const others = gaps.filter((gap) => !isLateRecovery(gap));
   if (others.length > 0) return inconclusive(`${midSentence(subject)} ${delay}.`, [...gaps, ...notes]);
   const headline = `${subject} ${delay}, but passed its other checks. A run without clock faults passed too.`;
