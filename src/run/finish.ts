@@ -122,7 +122,10 @@ export async function finish(
   };
 }
 
-/** Formats the commands here, because the reporters do not have the store's definition. */
+/**
+ * Formats each command of the history in the store's own syntax, such as SQL. The reporters cannot do that later, because
+ * they do not have the store's definition.
+ */
 function formatCommands({ test: { system }, events }: Recording): Pick<RunReport, 'commandTexts'> {
   const syntax = system.kind === 'store' ? system.commands?.syntax : undefined;
   if (syntax === undefined) return {};

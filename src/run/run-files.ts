@@ -101,7 +101,10 @@ export class RunFiles {
     );
   }
 
-  /** Saved plans have paths relative to their folder. A search records a run elsewhere, and then moves it to this depth. */
+  /**
+   * The folder to which the paths in a saved plan are relative. A search records a run elsewhere and moves it into the
+   * results folder later, so this is a folder at that final depth instead of the current one.
+   */
   get #finalPath(): string {
     return join(this.#settings.resultsFolder ?? '', this.#name, formatFolderTime(this.#started));
   }

@@ -59,7 +59,8 @@ export async function run(settings: RunSettings): Promise<FinishedRun> {
       saveError: saveError ?? finished.saveError,
     };
   } catch (error) {
-    // A node may have replicated the data of a store outside the run.
+    // If the store had data that this run did not create, delete the nodes' data as after a pass. A node may have
+    // replicated it from a store outside the run.
     files.applyKeepData(error instanceof ForeignDataError);
     files.logError(error);
     throw withNextSteps(error, settings, files.folder);

@@ -44,7 +44,10 @@ export interface RunSettings {
   readonly recorder?: ScriptRecorder | undefined;
   /** Makes the calls and faults of the main phase, and ends it. The plan must have a schedule without faults. */
   readonly director?: Director | undefined;
-  /** Ends the main phase early. If it has, the recorded plan has that time as `cutAt`. */
+  /**
+   * Lets a search end the main phase early when its time is up. The saved plan then has that time as `cutAt`, so that a
+   * replay stops there too.
+   */
   readonly cut?: Cut | undefined;
   readonly signal: AbortSignal;
   readonly onProgress?: ((progress: Progress) => void) | undefined;

@@ -1,4 +1,7 @@
-/** Decides whether the end of a process can explain an unfinished line among a node's assertions. */
+/**
+ * Decides whether a truncated line in a node's assertion output is harmless, because the node was killed while writing
+ * it.
+ */
 import type { Observation } from '../../core/observed/observations.ts';
 import type { FaultKind } from '../../environments/faults.ts';
 import { type MarkEvent, observationsIn } from '../history/marks.ts';
@@ -6,9 +9,9 @@ import { type MarkEvent, observationsIn } from '../history/marks.ts';
 const faultsWithoutExit: readonly FaultKind[] = ['partition', 'packets', 'pause', 'clock'];
 
 /**
- * Reclassifies a node's cut lines as unread if none of its processes has ended during the run. No fault can explain them
- * then. Two threads may have written at the same time, and the damaged line may have been a failure. `final` are the
- * observations at the end of the run.
+ * Reports a node's assertions as unreadable if their output has a truncated line, although none of the node's processes
+ * has ended during the run. No kill explains the line then. Two threads may have written at the same time, and the
+ * damaged line may have been a failed assertion. `final` are the observations at the end of the run.
  */
 export function reviewCutAssertions(
   final: readonly Observation[],

@@ -1,4 +1,4 @@
-/** Ends the main phase of a run early, once the time of a search is up. */
+/** Ends the main phase of a run early, when the search that started the run has used up its time. */
 import { type Duration, inMilliseconds, milliseconds } from '../../core/time.ts';
 
 /** The shortest main phase that `--cut-at` accepts. */
@@ -13,7 +13,11 @@ export class Cut {
     this.#isDue = isDue;
   }
 
-  /** Picks the next millisecond. The driver polls several times per instant, so a replay cut at `elapsed` could stop earlier. */
+  /**
+   * Returns the time at which the main phase must end, or undefined while it may go on. That time is the next whole
+   * millisecond instead of `elapsed`. The driver polls several times at one instant, so a replay with `--cut-at` set to
+   * `elapsed` could stop at an earlier poll than this run did.
+   */
   poll(elapsed: Duration): Duration | undefined {
     if (this.at === undefined && this.#isDue())
       this.at = Math.max(minLength, milliseconds(Math.floor(inMilliseconds(elapsed)) + 1)) as Duration;

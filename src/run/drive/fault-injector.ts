@@ -127,7 +127,10 @@ export class FaultInjector {
     return this.#active.size === 0 && this.#unhealed === 0;
   }
 
-  /** The most by which the clock faults so far can have moved a node's wall clock ahead. */
+  /**
+   * An upper bound on how far the clock faults so far have set any node's wall clock ahead. Keys with a TTL may expire
+   * that much earlier.
+   */
   get clockLead(): Duration {
     const now = this.#options.world.now();
     const leads = this.#skews.map((skew) => Math.abs(skew.type === 'drift' ? skew.rate * now : skew.by));

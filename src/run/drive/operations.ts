@@ -446,7 +446,8 @@ export class ClientProcess {
     try {
       this.#machine.step(now, input, effects);
     } catch (error) {
-      // Completing an operation asks the generator for the next one, which reports a mistake in the definition this way.
+      // Do not blame the client for a UsageError. It comes from the workload's generator, which runs when an operation
+      // completes, and reports a mistake in the store's definition.
       if (isUsageError(error)) throw error;
       this.#listener.misbehaved(
         `The client threw an exception while handling the ${input.kind} event: ${messageOf(error)}`,

@@ -1,4 +1,4 @@
-/** The wording for dumps that differ while the store still has time to make them equal. */
+/** The messages about a key or table whose data differs, while the replicas still have time to catch up. */
 import { printable } from 'knossos-ts';
 
 const maxNameLength = 40;

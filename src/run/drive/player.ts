@@ -1,12 +1,12 @@
-/** A player performs the actions of a script, in place of the nemesis and the generator. */
+/** A player replays the calls and faults of a script, in place of the nemesis and the workload's generator. */
 import type { Generator } from '../../generators/generator.ts';
 import type { FaultOrder } from '../schedule/scheduler.ts';
 
-/** The player is also the generator of the main phase: it hands out the calls that are due. */
+/** Replays a script. It injects the faults itself, and acts as the generator from which the clients get their calls. */
 export interface Player extends Generator {
   /** Whether every call of the script has been invoked. */
   readonly isExhausted: boolean;
-  /** Called when the setup has started, and again when the main phase has. */
+  /** Called at the start of the setup phase, and again at the start of the main phase. */
   start(phase: 'setup' | 'main'): void;
   /** Skips the remaining actions. */
   stop(): void;
@@ -17,7 +17,7 @@ export interface Player extends Generator {
 }
 
 export interface PlayerTargets {
-  /** Asks the generator for calls. */
+  /** Makes the idle clients ask the generator for their next calls. */
   readonly poll: () => void;
   readonly order: (order: FaultOrder) => void;
   /** Starts the main phase unless it has started, even if the cluster is not ready. */

@@ -47,8 +47,8 @@ export class ProgressMeter {
   }
 
   /**
-   * Describes a quiet point whose dumps differ, or any call that has been open for at least 10 s. A workload with rounds
-   * makes one call at a time, so the run would otherwise appear to hang.
+   * Returns the progress text while the workload `commands` or `races` waits for differing dumps to agree, or has waited
+   * at least 10 s for any call. These workloads make one call at a time, so the run would otherwise appear to hang.
    */
   #describeLongCall({ test, phase, injector, pendingDifference }: RunState, now: Instant): Progress['outage'] {
     const waited = now - Math.max(this.#lastCompletion, this.#lastFault);

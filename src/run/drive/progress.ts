@@ -12,9 +12,10 @@ export interface Progress {
   /** The number of seconds that the replicas still have to converge. Set only while the run waits for that. */
   readonly convergenceLeft?: number | undefined;
   /**
-   * Set once operations have failed for 3 s without a success, except while final reads are retried, or once a call of a
-   * workload with rounds has been open for 10 s or has seen different dumps. `maxWait` is the number of seconds left for
-   * a recovery, and may be Infinity.
+   * What the run is waiting for. `maxWait` is the number of seconds left for a recovery, and may be Infinity. Set in
+   * these cases:
+   * - Operations have failed for 3 s without a success, except while final reads are retried.
+   * - A call of the workload `commands` or `races` has been open for 10 s, or is waiting for differing dumps to agree.
    */
   readonly outage?: { readonly text: string; readonly maxWait: number } | undefined;
 }

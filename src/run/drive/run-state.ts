@@ -83,14 +83,17 @@ export class RunState {
   readonly cut: Cut | undefined;
   readonly events: EventRecorder;
   readonly watches: Watches;
-  /** An object in which the dumps differ, while a quiet point still waits for them to agree. */
+  /** The name of a key or table in which the dumps differ, while the workload `commands` still waits for them to agree. */
   pendingDifference: string | undefined;
   /** Null unless the run follows a script. */
   readonly player: Player | null;
   readonly operations: Operations;
   readonly injector: FaultInjector;
   readonly rulings: Rulings;
-  /** The latest stage of the liveness phase. Only a tour has several. Null if the run has had no liveness phase. */
+  /**
+   * The latest stage of the liveness phase, or null if the run has had no such phase. There are several stages only if
+   * the phase cuts off each leader in turn (see checks/tour.ts).
+   */
   livenessStage: Liveness | null = null;
   /** The result of the latest quiesce phase. */
   recovery: Recovery | null = null;
@@ -107,7 +110,7 @@ export class RunState {
   /** Whether a violation has ended the main phase early. */
   isViolated = false;
   readonly #findingKinds = new Set<string>();
-  /** Whether a node has exited since the judge was last asked about the exits. */
+  /** Whether a node has exited since `mayEndAtExit` last checked the history. */
   #hasNewExit = false;
 
   constructor(options: DriveOptions, safe: Guard, hooks: RunHooks) {
@@ -158,8 +161,9 @@ export class RunState {
   }
 
   /**
-   * Whether a node has exited in a way that fails the run, and the run may end for that. That waits until no fault is active, and
-   * a replay still makes all the calls of its script.
+   * Whether to end the run now, because a node has crashed and nothing excuses that. Only the workloads `commands` and
+   * `races` end this early. The run goes on while a fault is active, and a replay first makes all the calls of its
+   * script.
    */
   mayEndAtExit(): boolean {
     const { test, injector, player, journal } = this;

@@ -1,4 +1,4 @@
-/** Performs each action of a script at its instant of virtual time. */
+/** Replays a script in a simulation: each call and fault happens at exactly its recorded virtual time. */
 import { invariant } from '../../core/errors.ts';
 import type { Cancel } from '../../core/time.ts';
 import type { Sequencer } from '../../environments/environment.ts';
@@ -44,7 +44,7 @@ export class ScriptPlayer implements Player {
     return this.#performed === this.#entries.length && this.#due.size === 0;
   }
 
-  /** The first action starts the main phase. */
+  /** Starts the replay during the setup. The script's first action then starts the main phase. */
   start(phase: 'setup' | 'main'): void {
     if (phase === 'setup') this.#schedule(0);
   }

@@ -15,17 +15,23 @@ interface SequenceHost extends Pick<World, 'after'> {
   readonly activeFaults: () => readonly FaultRecord[];
 }
 
-/** A call may need a node that is down. After this time without a reply, the next fault is therefore healed early. */
+/**
+ * If a call gets no reply for this long during a fault, the script's next heal is moved forward. The call may need a node
+ * that is down, and the script would otherwise wait for its timeout.
+ */
 const maxBlockedTime = seconds(1);
 
-/** A disk fault is confirmed only by a later write, so nothing waits for it to take effect. */
+/**
+ * Whether a fault is still being injected or healed, so that the script's next action must wait. The injection of a disk
+ * fault is not awaited, because only a later write can confirm it.
+ */
 const isChanging = ({ fault, startedAt, endAt }: FaultRecord): boolean =>
   endAt !== null || (startedAt === null && fault.kind !== 'disk');
 
 export class SequencePlayer implements Player {
   readonly #host: SequenceHost;
   readonly #targets: PlayerTargets;
-  /** The remaining actions with the pause before each, the next one last. */
+  /** The remaining actions in reverse order, so that `pop` returns the next one. Each has the pause that precedes it. */
   readonly #remaining: { readonly action: Action; readonly pause: number }[];
   readonly #injected = new Set<number>();
   #due: CallAction | undefined;

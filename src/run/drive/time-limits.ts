@@ -13,8 +13,9 @@ const setupTick = milliseconds(20);
 export const tickInterval = (phase: Phase): Duration => (phase === 'setup' ? setupTick : tick);
 
 /**
- * Whether to inspect the nodes on this tick. `count` starts at 0. An inspection of a real node costs as much as a command,
- * so it is rare while no outage or failover is being measured.
+ * Whether to ask the nodes for their status on this tick. `count` numbers the ticks from 0. On real nodes, a status
+ * request costs as much as a command. The workloads `commands` and `races` measure no outages or failovers, so their main
+ * phase asks only on every 20th tick there.
  */
 export function shouldInspect(test: Test, phase: Phase, count: number): boolean {
   const isRare =

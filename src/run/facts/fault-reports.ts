@@ -227,7 +227,9 @@ export class OperationIndex {
 export const hasWritten = (operation: Operation): boolean =>
   operation.type === 'ok' && (isIncrement(operation) || effectsOf(operation).writes.length > 0);
 
-/** An increment is a write, although it has no value that a read could return. */
+/**
+ * Whether the operation increments a counter. That counts as a write, although it has no value that a read could return.
+ */
 const isIncrement = ({ f }: Operation): boolean => f === 'increment';
 
 /** Whether the operation tried to change data. A rejected cas has only read the value. */

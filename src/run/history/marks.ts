@@ -137,7 +137,6 @@ export type Mark =
   | { readonly mark: 'unconverged'; readonly nodes: readonly string[]; readonly bound: Duration | null }
   | {
       readonly mark: 'peek';
-      /** Starts at 1. */
       /** The number of the pass over the replicas, starting at 1. Saved histories have it under this name. */
       readonly round: number;
       readonly node: string;
@@ -151,7 +150,7 @@ export interface RecordedRuling {
   readonly why?: Exemption;
 }
 
-/** Observations together with their description in `text`. They are missing if the text has no structured form. */
+/** A message in the history, with the structured observations that it describes. Plain text has none. */
 interface Worded {
   readonly text: string;
   readonly observations?: readonly Observation[];
@@ -421,7 +420,10 @@ export function withoutFalseLeaders(marks: readonly MarkEvent[]): readonly MarkE
 export const mainPhaseStart = (marks: readonly MarkEvent[]): Instant | null =>
   (marks.find(({ mark }) => mark.mark === 'phase' && mark.phase === 'main')?.at ?? null) as Instant | null;
 
-/** Returns the marks since the last cycle of a second recovery started, or all marks if the run has none. */
+/**
+ * Returns the marks since the last `resume` phase started, or all marks if the run has none. That phase writes to the
+ * recovered cluster or restarts it once more.
+ */
 export const sinceLastResume = (marks: readonly MarkEvent[]): readonly MarkEvent[] =>
   marks.slice(marks.findLastIndex(({ mark }) => mark.mark === 'phase' && mark.phase === 'resume') + 1);
 

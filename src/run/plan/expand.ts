@@ -100,9 +100,11 @@ export interface PlanRequest {
   /** Starts the nodes from prepared data folders. Only for stores in simulation. */
   readonly prepared?: true | undefined;
   readonly stopsEarly?: boolean | undefined;
-  /** In seconds. */
+  /** `--cut-at`: the time after which the main phase ends, in seconds. */
   readonly cutAt?: number | undefined;
-  /** Set by a search for a run on isolated processes. The value is the environment in which a user can repeat the run. */
+  /**
+   * Set if a search runs this seed on isolated processes. The value is the `--env` with which a user can repeat the run.
+   */
   readonly isolatedAs?: 'local' | 'docker' | undefined;
   readonly optionalNemeses?: RunPlan['optionalNemeses'];
   /** The value of `--claim`: the name of a consistency model. */

@@ -111,7 +111,7 @@ function storeSupport(system: StoreSystem, environment: EnvironmentFaults): Supp
     'partition:one-way',
     'On real nodes, stores do not support one-way partitions. Choose another partition, or use --env sim.',
   );
-  // The environment's own reason comes first, because it knows what this machine lacks.
+  // If the environment has already said why a fault is unavailable, keep that reason. It names what this machine lacks.
   const refuse = (fault: Fault, reason: string): void => void all.set(fault, all.get(fault) ?? reason);
   const elsewhere = 'only with --env sim, or as root with --env local';
   // A power loss needs the same control over the nodes' disks as a disk fault.

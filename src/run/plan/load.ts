@@ -1,7 +1,7 @@
 /**
- * A workload loads a store in one of two ways: its clients call continuously while faults come and go, or one client
- * plays rounds, each with one fault between two quiet points. Everything in which a run differs between the two is a
- * member of `Load`.
+ * A workload drives a store in one of two ways. In most workloads, such as `register`, the clients call continuously
+ * while faults come and go. In `commands` and `races`, one client works in rounds: it sends commands, dumps every node's
+ * data, requests a fault, and dumps the data again. `Load` lists everything in which these two kinds of run differ.
  */
 import { type RaceCommand, isRaceCommand, maxOvertimeSeconds, maxRaceSeconds } from '../../core/race.ts';
 import { type DumpRequest, maxDumpTime, readDump } from '../../core/store-commands.ts';
@@ -13,7 +13,9 @@ import type { EnvironmentFaults } from './fault-support.ts';
 import type { Defaults, RunPlan, Test } from './plan.ts';
 import { roundDefaults, validateRaces, validateRounds } from './rounds.ts';
 
-/** A layer above the plan keys its own tables by this name, such as the passes of shrinking. */
+/**
+ * Names the two kinds of load. Code outside the plan uses it to choose its own behavior, such as how to shrink a failure.
+ */
 export type LoadName = 'continuous' | 'rounds';
 
 export interface Load {
@@ -26,21 +28,26 @@ export interface Load {
   ): Partial<Defaults>;
   /** Throws a UsageError if the test cannot run under this load. */
   validate(test: Test): void;
-  /** Returns the most calls per second. */
+  /** Returns the rate limit, in calls per second. */
   rate(plan: RunPlan): number;
   /** Returns the timeouts of a call. A load omits this function if the run derives them from the measured latency. */
   readonly timeouts?: (plan: RunPlan, call: Call) => Pick<RunPlan, 'attemptTimeout' | 'operationTimeout'>;
-  /** Returns the longest time for which one call waits for equal dumps. The replicas get `within` to agree. */
+  /**
+   * Returns the longest time that one request for the dumps of all nodes can take, if the replicas get `within` to agree.
+   */
   quietPointTime(plan: RunPlan, within: Duration): Duration;
-  /** Whether a search gains by running the plan on plain processes. They cannot skip idle time, as a simulation does. */
+  /**
+   * Whether a search should run this plan on real processes instead of in a simulation. They cannot skip idle time as a
+   * simulation does, so a plan with long waits does not suit them.
+   */
   suitsRealTime(plan: RunPlan): boolean;
-  /** Rewords the advice to run longer. */
+  /** Adapts a report's advice to run longer. With rounds, it becomes the advice to raise `--set rounds`. */
   adaptAdvice<One extends Statement>(statement: One): One;
-  /** Whether the main phase ends with the workload's last call, so that the time limit is only a bound. */
+  /** Whether the main phase ends after the workload's last call. `--time-limit` is then only an upper bound. */
   readonly endsItself: boolean;
   /** Whether the run ends at its first failure. Otherwise it goes on, and so shows what that failure leads to. */
   readonly endsAtFailure: boolean;
-  /** Whether the workload asks for each fault. Otherwise the nemeses choose the times. */
+  /** Whether the workload decides when each fault starts, as after a dump. Otherwise the nemeses choose the times. */
   readonly asksForFaults: boolean;
   /** Whether the clients keep calling during faults. Only then can a run measure outages and failovers. */
   readonly callsDuringFaults: boolean;
@@ -53,9 +60,15 @@ export interface Load {
   readonly requiresCleanStop: boolean;
   /** Whether the calls may destroy any data in the store, and not only keys that the run has created. */
   readonly destroysData: boolean;
-  /** Whether the run checks the model that the store claims. Otherwise it checks rules that hold for every store. */
+  /**
+   * Whether the run checks the consistency model that the store claims, such as linearizability. Otherwise it checks
+   * rules that hold for every store, such as that a restart does not change the data.
+   */
   readonly needsClaim: boolean;
-  /** Whether the report of a failure draws the messages before it. With rounds, those are only the polls for dumps. */
+  /**
+   * Whether the report of a failure has a diagram of the messages before it. With rounds, it would show only requests for
+   * dumps.
+   */
   readonly tracesFailures: boolean;
 }
 
@@ -78,7 +91,10 @@ const continuous: Load = {
   tracesFailures: true,
 };
 
-/** Each round waits at least twice for the dumps to settle, for up to this many seconds. */
+/**
+ * The highest `--set deadline`, in seconds, at which a search still uses real processes. Each round waits that long at
+ * least twice for the data to settle, and only a simulation can skip the wait.
+ */
 const maxRealSettling = 2;
 
 const roundTimeouts: NonNullable<Load['timeouts']> = (plan, { f, value }) =>
@@ -105,7 +121,10 @@ const rounds: Load = {
   tracesFailures: false,
 };
 
-/** One call runs a race many times, so it gets that time in addition to the timeout of a single command. */
+/**
+ * Returns the timeouts for a call of the workload `races`. One call repeats its concurrent commands many times, so it
+ * gets the time for that in addition to the timeout of a single command.
+ */
 function extendTimeouts({ attemptTimeout, operationTimeout }: RunPlan, command: RaceCommand) {
   const extra = seconds(maxRaceSeconds(command) + maxOvertimeSeconds);
   return {
@@ -114,12 +133,15 @@ function extendTimeouts({ attemptTimeout, operationTimeout }: RunPlan, command: 
   };
 }
 
-/** Races need no fault, so they get only those that the user names. */
+/**
+ * The load of the workload `races`. A race condition needs no fault, so the run has only the faults that `--nemesis`
+ * names.
+ */
 const races: Load = {
   ...rounds,
   defaults: (...inputs) => ({ ...roundDefaults(...inputs), nemesis: ['none'] }),
   validate: validateRaces,
-  // Only a simulation can repeat a fault that cuts off a command.
+  // With faults, use a simulation. Only there can a fault interrupt a command at the same point again.
   suitsRealTime: (plan) => rounds.suitsRealTime(plan) && plan.nemeses.every((name) => name === 'none'),
   timeouts: (plan, call) => (isRaceCommand(call.value) ? extendTimeouts(plan, call.value) : roundTimeouts(plan, call)),
 };
@@ -127,6 +149,9 @@ const races: Load = {
 export const loadOf = ({ workload }: Pick<Test, 'workload'>): Load =>
   workload.hasRaces === true ? races : workload.hasRounds === true ? rounds : continuous;
 
-/** Whether the store must be shown to be the run's own, because the user has not declared its data disposable. */
+/**
+ * Whether harness must check that the store has no data of other users before it starts. The workload may destroy any
+ * data, and the user has not allowed that with `--set disposable`.
+ */
 export const needsOwnData = (test: Test): boolean =>
   loadOf(test).destroysData && test.plan.workloadOptions['disposable'] !== true;

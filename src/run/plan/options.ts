@@ -74,7 +74,10 @@ export const workloadFallbacks = (
     ),
   );
 
-/** The defaults of a workload that differ in this environment, because harness has not started the cluster. */
+/**
+ * Returns the workload's safer defaults for a cluster that harness has not started, and that may have other users. For
+ * example, the workload `watch` does not compact such a cluster. Empty if harness starts the cluster.
+ */
 export const sharedFallbacks = ({ options }: Pick<Workload, 'options'>, environment: EnvironmentName): OptionValues =>
   Object.fromEntries(
     (traitsOf(environment).startsCluster ? [] : options).flatMap(({ name, sharedFallback }) =>

@@ -185,7 +185,10 @@ export type PlannedPattern =
   | { readonly kind: 'rounds'; readonly name: Exclude<RealPatternName, 'long'>; readonly pace?: Duration | undefined }
   /** Exactly the listed faults. */
   | { readonly kind: 'schedule'; readonly schedule: PlannedSchedule }
-  /** A script replaces the nemeses and the workload's generator. `pace` is that of the recorded run. */
+  /**
+   * Replays a script's calls and faults, in place of the nemeses and the workload's generator. `pace` is copied from the
+   * run that the script was recorded from.
+   */
   | { readonly kind: 'script'; readonly script: Script; readonly pace?: Duration | undefined };
 
 /** Returns the name that `--fault-pattern` has for these scenarios. */

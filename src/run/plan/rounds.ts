@@ -1,4 +1,4 @@
-/** The defaults and the restrictions of a run whose workload has rounds, which are `commands` and `races`. */
+/** The defaults and the restrictions of the workloads `commands` and `races`, which work in rounds. */
 import { traitsOf } from '../../core/environment-traits.ts';
 import { UnsupportedError, UsageError } from '../../core/errors.ts';
 import { adminFunctions } from '../../protocol/store-accessors.ts';

@@ -25,7 +25,10 @@ export interface Script {
    * difference between the times of two actions is then the pause between them.
    */
   readonly isSequential?: true | undefined;
-  /** Set for a script on real nodes: how often it was run on the build with the bug, and how often it failed. */
+  /**
+   * How reliably the script reproduces its bug on real nodes: how often it was run against the buggy build, and how often
+   * it failed. Missing for a simulation.
+   */
   readonly rate?: FailureRate | undefined;
   /** Set if the script tests consistency. It is then inconclusive unless some operation succeeds. */
   readonly needsSuccess?: true | undefined;

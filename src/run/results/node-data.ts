@@ -62,5 +62,5 @@ export function deleteNodeData(
   return deletion;
 }
 
-/** Log rotation may have compressed a log. */
+/** Whether a file may be a text log. A `.gz` file counts too, because log rotation may have compressed it. */
 const isText = (path: string): boolean => path.endsWith('.gz') || isTextFile(path);

@@ -24,7 +24,10 @@ export const newRecordId = (at: Date): string =>
     .toString(16)
     .padStart(4, '0')}`;
 
-/** A record's `schema` describes the output of `--json`, so its file has a field of its own for the format. */
+/**
+ * Serializes the record of a command for its file, and adds the file's version as `format`. The record's own field
+ * `schema` cannot serve for that, because it versions the output of `--json`.
+ */
 const formatRecord = (record: CommandRecord): string => `${JSON.stringify({ format: currentFormat, ...record })}\n`;
 
 export const writeRecord = (resultsFolder: string, record: CommandRecord): void =>
@@ -35,8 +38,8 @@ export const readRecords = (resultsFolder: string, newest?: number): readonly Co
   readRecordsIn(recordsFolder(resultsFolder), newest);
 
 /**
- * Throws a UsageError if a record in the results folder or in `--past-results` has a newer format. A command whose
- * result comes from records must not skip one.
+ * Throws a UsageError if a newer version of harness has written a record in the results folder or in `--past-results`.
+ * `readRecords` skips the files that it cannot read, which would falsify a result that is computed from past records.
  */
 export function refuseNewerRecords(resultsFolder: string, pastResults?: string): void {
   const folders = [recordsFolder(resultsFolder), pastResults ?? []].flat();

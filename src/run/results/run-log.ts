@@ -16,7 +16,8 @@ export const silentLog: RunLog = { write: () => {}, follow: () => {} };
 /** `folder` is called for every line, because a run may be renamed. */
 export function fileLog(folder: () => string): RunLog {
   const write = (text: string): void => {
-    // The text may quote a store. CI systems read a line that starts with `::` as a command, even if it is indented.
+    // Start each further line with `|`. The text may quote a store's output, and CI systems run a line that starts with
+    // `::` as a command, even if it is indented.
     const entry = printableLines(text).replaceAll('\n', '\n| ');
     // The disk may be full or the folder deleted. The journal reports that, so ignore the error here.
     ignoreErrors(() => appendFileSync(join(folder(), 'harness.log'), `${new Date().toISOString()} ${entry}\n`));

@@ -46,14 +46,17 @@ export interface StoredPlan {
 }
 
 export interface ReadPlan extends StoredPlan {
-  /** The format that the file has on disk. The run's history has the same one. */
+  /** The format version in which the plan was saved, before any upgrade. The run's history file has the same version. */
   readonly format: number;
 }
 
 /** The name of the file in a run's folder that holds the script, if the run follows one. */
 export const scriptFile = 'script.json';
 
-/** A script is long, so it is stored after the plan, and only in a script file. */
+/**
+ * The fault pattern as it is saved, without the script of a replay. A script is long, so only a script file has it, in a
+ * separate field after the plan.
+ */
 type StoredPattern =
   | Exclude<PlannedPattern, { kind: 'script' }>
   | { readonly kind: 'script'; readonly pace?: Duration | undefined };

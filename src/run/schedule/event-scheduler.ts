@@ -36,7 +36,7 @@ interface Choice {
 
 type Planned = Choice & { readonly planned: PlannedFault };
 
-/** `duration` is in nanoseconds. */
+/** A planned fault, and how long to hold it, in nanoseconds. */
 type Timed = Planned & { readonly duration: number };
 
 /**
@@ -66,7 +66,10 @@ export class EventScheduler extends FaultScheduler<Stage> {
   /** The admin function after which the leader was last seen to have changed. */
   #failover: Choice | undefined;
   #lastUnderLoad: Timed | undefined;
-  /** The number of events so far with commands during the fault, minus the number of the others. */
+  /**
+   * How many more faults were requested with commands running than with an idle client. It is negative if there were
+   * fewer.
+   */
   #loadSurplus = 0;
 
   constructor(selections: readonly NemesisSelection[], context: SchedulerContext, random: Random) {
@@ -100,14 +103,15 @@ export class EventScheduler extends FaultScheduler<Stage> {
   #choose({ event, holdsFor, repeats }: Request, view: NemesisView): Timed | undefined {
     const last = this.#lastUnderLoad;
     if (repeats && last !== undefined) {
-      // A failure may need the same nodes, or nodes in the same roles, which a failover has changed.
+      // To reproduce a failure, the fault may have to hit the same nodes, or the same roles, such as the current leader.
+      // These differ after a failover, so choose one of the two at random.
       const planned = this.random.chance(0.5) ? this.#planVariant(last, view) : null;
       return { ...last, planned: planned ?? last.planned };
     }
     const planned = this.#plan(event, view);
     const fault = planned && { ...planned, duration: this.#drawDuration(event, planned.selection, holdsFor) };
     if (hasLoad(event)) this.#lastUnderLoad = fault;
-    // A restart is only the aftermath of another event.
+    // Do not count a requested restart, because it only follows up on an earlier fault.
     if (event !== 'restart') this.#loadSurplus += hasLoad(event) ? 1 : -1;
     return fault;
   }
@@ -156,8 +160,8 @@ export class EventScheduler extends FaultScheduler<Stage> {
 
   #planInTurn(event: Event, view: NemesisView): Planned | undefined {
     const candidates = this.#queue.filter(({ selection }) => hasLoad(event) || !needsLoad(selection));
-    // Nemeses that need commands go first, unless the events with commands outnumber the others. Until an admin function has
-    // moved the leadership, a request for a failover tries the next one.
+    // Prefer disk and packet faults, which have an effect only while commands run, unless most faults so far ran with
+    // commands. For a failover, prefer admin functions: try one after another until one has moved the leadership.
     const goesFirst = event === 'failover' ? callsAdmin : this.#loadSurplus <= 0 ? needsLoad : () => false;
     for (const entry of candidates.toSorted(
       (one, other) => Number(goesFirst(other.selection)) - Number(goesFirst(one.selection)),
@@ -179,8 +183,8 @@ export class EventScheduler extends FaultScheduler<Stage> {
   }
 
   /**
-   * Returns how long to hold a fault. Under load, the default is at most half of the load time, so that commands also arrive
-   * during the recovery.
+   * Returns how long to hold a fault. If the client keeps sending commands, the default is at most half of the time for
+   * which it sends, so that commands also arrive during the recovery.
    */
   #drawDuration(event: Event, selection: NemesisSelection, holdsFor: number | undefined): number {
     if (callsAdmin(selection)) return 0;

@@ -122,7 +122,10 @@ export interface CompletedOperation {
    * Whether the system rejected the write because of its data, as when a cas finds a value other than the expected one.
    */
   readonly isRefused?: boolean;
-  /** Set if the operation is a quiet point, which may ask for a fault. */
+  /**
+   * Set if the operation has dumped the nodes' data for the workload `commands` or `races`. It may request the next
+   * fault.
+   */
   readonly request?: Pick<DumpRequest, 'event' | 'lead' | 'holdsFor' | 'repeats'>;
 }
 

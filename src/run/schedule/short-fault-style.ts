@@ -8,7 +8,7 @@ const protocol = {
   hasShortChurn: false,
   /** Whether churn may kill or pause a node that is already killed or paused. Real nodes cannot confirm that. */
   stopsNodesTwice: true,
-  /** Whether churn counts a refused cas as progress. */
+  /** Whether quorum churn counts a compare-and-set that found another value as a sign that the cluster makes progress. */
   countsRefusals: false,
   /** The fields of `ShortFaultContext` that depend on the kind. */
   context: { isStore: false },

@@ -50,7 +50,10 @@ export class ScriptRecorder implements Choices {
   readonly #aliases = new Map<string, RecordedStream>();
   #phase: Phase = 'setup';
   #mainEnd: Position | null = null;
-  /** The number of actions before the last cycle of a second recovery. Null if the run has had none. */
+  /**
+   * The number of actions before the last `resume` phase, which writes to the recovered cluster or restarts it. Null
+   * without one.
+   */
   #resumedAt: number | null = null;
   #liveness: LivenessPlan | null = null;
   #now = (): Instant => instant(0);

@@ -1,4 +1,7 @@
-/** Reads the commands, quiet points and faults of a history as a sequential script, whichever environment recorded it. */
+/**
+ * Turns a history of the workload `commands` or `races` into a sequential script, which fixes only the order of the
+ * commands, dumps and faults. The history may come from a simulation or from real nodes.
+ */
 import { type HistoryEvent, type Operation, operationsIn } from 'knossos-ts';
 import { noKey } from '../../core/ids.ts';
 import type { Json } from '../../core/json.ts';
@@ -9,7 +12,7 @@ import { type RunPlan, simulationSeed } from '../plan/plan.ts';
 import type { Action, Script } from '../plan/script.ts';
 import { toInjection } from './recorder.ts';
 
-/** A shorter gap between two steps is the overhead of harness, and not a pause. */
+/** The shortest gap between two steps that the script keeps as a pause. A shorter gap is only the overhead of harness. */
 const minPause = milliseconds(5);
 
 interface Step {
@@ -22,7 +25,10 @@ interface Step {
 
 const at = instant(0);
 
-/** An answered call is ordered by its reply, so it follows a fault that began while it was open. */
+/**
+ * Turns a command or a dump into a step of the script. An answered call is placed at the time of its reply, so it comes
+ * after a fault that started while the call was open.
+ */
 function fromOperation({ f, type, input, called, returned, invokedAt, completedAt }: Operation): Step {
   const {
     event: _event,
@@ -46,20 +52,27 @@ function listFaultSteps(marks: readonly MarkEvent[], nodes: RunPlan['nodes']): r
     const answer = answers.get(`${mark.mark === 'begin' ? 'begun' : 'ended'} ${mark.id}`);
     const times = { startedAt, endedAt: answer?.at ?? startedAt };
     if (mark.mark === 'end') return [{ action: { at, type: 'heal', id: mark.id }, index, ...times }];
-    // A disk fault is confirmed only after the command whose write it affects.
+    // Place a fault where it was confirmed, but a disk fault where it was requested. Its confirmation comes only after
+    // the command whose write it hits.
     const place = mark.fault.kind === 'disk' ? index : (answer?.index ?? index);
     return [{ action: { at, ...toInjection(mark, nodes) }, index: place, ...times }];
   });
 }
 
-/** Keeps only the first quiet point, which shows that the store has started, and the last command. */
+/**
+ * Reduces a script to its first dump, which shows that the store has started, and its last command. That suffices for a
+ * race that failed without a fault.
+ */
 export function keepLastCommand(script: Script): Script {
   const calls = script.actions.filter((action) => action.type === 'call');
   const kept = [calls.find(({ f }) => f === readDump), calls.findLast(({ f }) => f === runCommand)];
   return { ...script, actions: kept.flatMap((action) => (action === undefined ? [] : { ...action, at })), end: { at } };
 }
 
-/** Returns the steps that had started by the time `until`. It omits the commands that reached no node. */
+/**
+ * Returns a script of the commands, dumps and faults that started before `until`. It omits the commands that reached no
+ * node.
+ */
 export function readSequence(history: readonly HistoryEvent[], plan: RunPlan, until: number): Script {
   const operations = operationsIn(history).filter(
     ({ f, type }) => f === readDump || (f === runCommand && type !== 'fail'),

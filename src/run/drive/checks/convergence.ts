@@ -202,7 +202,10 @@ export interface PollOptions {
   readonly needsOwner?: boolean;
   /** Whether to increase the pause after every pass. */
   readonly backoff?: boolean;
-  /** Whether, before `due`, a pass is left out if the keys that differed still have the same values. */
+  /**
+   * If set, the poller saves reads until `due`. It first rereads only the keys that differed, and skips the full pass
+   * over all keys if those are unchanged.
+   */
   readonly isSparing?: boolean | undefined;
   /** When the replicas must agree. A pass starts at that time, so that no verdict rests on earlier values. */
   readonly due?: Instant | undefined;

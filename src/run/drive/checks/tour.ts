@@ -87,7 +87,10 @@ export class Tour {
   #scriptEnd: Instant | null = null;
   #stall: 'none' | 'diagnosing' | 'reported' = 'none';
 
-  /** `first` is the ordinary stage of the liveness phase. Returns null if the run has no tour. */
+  /**
+   * `first` is the stage that starts the liveness phase, before any leader is cut off. Returns null if the run has no
+   * tour.
+   */
   static create(options: TourOptions, first: Liveness): Tour | null {
     return whyNoTour(options.test, options.rulings.facts) === null ? new Tour(options, first) : null;
   }

@@ -15,13 +15,14 @@ export function recordEnd(run: RunState, { signal, remarks = [] }: DriveOptions)
   // An interrupted simulation may stop before its next tick, so check for an interruption here too.
   if (run.phase !== 'end') run.interrupted ||= events.reportInterruption(signal);
   events.report();
-  // A script may end before the tick that would have noticed this.
+  // The driver checks for a failed environment on each tick, but a replayed script may end before the next one.
   run.interrupted ||= events.environmentFailed;
   const trace = cluster.virtualTime?.trace() ?? null;
   const observed = cluster.finalObservations();
   const hasCutLine = observed.some(({ kind }) => kind === 'cut-assertion');
   const final = hasCutLine ? reviewCutAssertions(observed, marksOf(journal.events)) : observed;
-  // A dead thread gets no warning if its whole node has failed, because that finding already quotes the thread's error.
+  // Drop the warning about a thread that died if its whole node has failed. That finding already quotes the thread's
+  // error.
   const failedNodes = listFailedNodes(run);
   const warnings = [...watches.terms.warnings, ...ofKind(final, 'node-warning').map(({ warning }) => warning)].filter(
     ({ kind, nodes }) => kind !== 'dead-thread' || !nodes.some((node) => failedNodes.includes(node)),

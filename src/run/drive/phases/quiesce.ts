@@ -11,7 +11,10 @@ import { loadOf } from '../../plan/load.ts';
 import { RunPhase } from './phase.ts';
 import { observeUnready } from './setup.ts';
 
-/** A node that has left a command or a dump unanswered may never answer again, so the run waits only this long for it. */
+/**
+ * How long to wait for the cluster to recover if a node has already timed out on a command or a dump of the workload
+ * `commands`. Such a node may hang forever, so the usual wait would be wasted.
+ */
 const hungLimit = seconds(3);
 
 export class QuiescePhase extends RunPhase {

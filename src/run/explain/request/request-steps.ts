@@ -125,7 +125,10 @@ export function listSteps(
   return steps;
 }
 
-/** If no recorded message has the site's id, its sender and receiver are matched instead. */
+/**
+ * Finds the recorded message that a fault has hit. If none matches the fault's target exactly, it takes a message of the
+ * same instant with the same sender and receiver.
+ */
 function findAffectedMessage(
   { site, from }: TracedFault,
   all: readonly RecordedMessage[],

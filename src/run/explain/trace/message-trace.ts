@@ -1,4 +1,7 @@
-/** Builds the message trace of a simulation, and keeps its messages in the run's folder for `check`. */
+/**
+ * Builds the message trace of a simulation. The messages are saved in the run's folder, so that `harness check` can use
+ * them later.
+ */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Operation, operationsIn } from 'knossos-ts';
