@@ -399,7 +399,7 @@ export const savedFailures = (
       const shown = (index === 0 ? shrunkReport : undefined) ?? report;
       // A seed also fails if it does not repeat, and its saved run then does not show why.
       const showsFailure = shown.outcome.exitCode === 1 && result.isNondeterministic !== true;
-      // A script repeats a failure that isolated processes have shown.
+      // If the saved run is a script, it is already the replay of a failure that first occurred on isolated processes.
       const isScript = report.planCommand !== undefined;
       const ranOnce = isFirstRun === true && !result.compared && !isScript && shown === report;
       const explanation = showsFailure

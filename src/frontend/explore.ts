@@ -91,7 +91,7 @@ export async function showExplore(
   if (given.resume === true && given.seed === undefined)
     throw new UsageError('--resume needs a --seed that is the same for every attempt, for example --seed 1.');
   const prepared = await prepareSearch(given, terminal, invocation);
-  // A store's seeds depend on `--env`, so its shards must agree on that flag.
+  // The test that a seed selects for a store depends on `--env`, so all shards must use the same value.
   const workFlags = { ...prepared.workFlags, ...(isStore(prepared.definitions) && given.env && { env: given.env }) };
   const view = { ...prepared, workFlags, summaries: new Summaries() };
   const { options, definitions } = view;
@@ -250,7 +250,7 @@ function printResult(view: View, result: ExploreResult): void {
   if (terminal.verbose && result.rotation !== undefined && totals.count > 0)
     for (const line of describeSeedKinds(result.rotation, totals, result.cases)) terminal.note(line);
   for (const line of describeCrashCases(result.cases, result.coveredCases)) terminal.note(line);
-  // Any other verdict counts the dropped seeds itself.
+  // Seeds are dropped when the time is up. A verdict other than a failure already mentions them.
   if (report.outcome.exitCode === 1) for (const line of describeDropped(totals)) terminal.note(line);
   for (const line of describeAvoided(result.avoidedCommands, options.workload)) terminal.note(line);
   if (report.outcome.exitCode !== 0) return;

@@ -66,7 +66,7 @@ export async function showSeed(
 export class Summaries {
   readonly #texts = new WeakMap<FinishedRun, readonly string[]>();
 
-  /** Replaces the earlier summary of the run, if it has one. */
+  /** Returns a function that appends text to the run's summary. Any earlier summary of the run is discarded. */
   collect(run: FinishedRun): (text: string) => void {
     this.#texts.delete(run);
     return (text) => void this.#texts.set(run, [...(this.#texts.get(run) ?? []), text]);

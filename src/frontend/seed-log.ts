@@ -16,10 +16,10 @@ export class SeedLog {
   readonly #start = performance.now();
   readonly #counts = { seeds: 0, failed: 0 };
   #next: number;
-  /** Whether the campaign reports its running seeds. If so, only `show` prints. */
+  /** Whether the campaign sends `seeds-running` events. If so, progress is printed only for those, by `show`. */
   #hasRunning = false;
 
-  /** `interval` is in milliseconds. `total` is null if only time limits the seeds. */
+  /** `interval` is in milliseconds. `total` is the number of seeds, or null if the campaign has only a time limit. */
   constructor(note: (text: string) => void, interval: number, total: number | null) {
     this.#note = note;
     this.#interval = interval;

@@ -99,7 +99,7 @@ async function runSweep(view: View, signal: AbortSignal): Promise<Result> {
   return { ...runResult(recordedOutcome(outcome, record), run, setup.store), repeatCommand: row.repeat };
 }
 
-/** Records the result of a shard so far, so that `merge` shows its findings even if the shard is killed. */
+/** Saves the partial result of a running shard, so that `merge` can show its findings even if the shard is killed. */
 function recordOpenShard(view: View, result: SweepResult): void {
   const { shard } = view.options;
   if (shard === undefined) return;
@@ -126,7 +126,10 @@ function writeResult(
   });
 }
 
-/** Returns the run that stands for the sweep. For a pass, it must not be the violation that a gateway's error has caused. */
+/**
+ * Returns the run whose report represents the whole sweep. A sweep can pass although an injected gateway error (HTTP 504)
+ * has caused a violation, so such a run is never chosen for a pass.
+ */
 const chooseShownRun = ({ saved, results, baseline }: SweepResult, { exitCode }: RunOutcome): FinishedRun =>
   saved.find(({ first }) => (exitCode === 1 ? failsSweep(first, results) : first.effect !== 'gateway'))?.run ??
   baseline;

@@ -21,7 +21,7 @@ export interface Terminal {
 /** Whether to use colors, by Node's rules. Output that is not a terminal has them only if FORCE_COLOR asks for them. */
 export const wantsColor = (variables: NodeJS.ProcessEnv, isTerminal: boolean): boolean =>
   (isTerminal || Boolean(variables['FORCE_COLOR'])) &&
-  // An empty variable counts as unset, but Node would take an empty FORCE_COLOR for a request.
+  // Drop empty variables, which count as unset here. Node would enable colors for an empty FORCE_COLOR.
   WriteStream.prototype.hasColors(Object.fromEntries(Object.entries(variables).filter(([, value]) => value !== '')));
 
 const escapeCiCommands = process.env['GITHUB_ACTIONS'] === 'true' ? withoutCommands : (text: string): string => text;

@@ -55,9 +55,12 @@ export interface ClientContext {
   readonly attemptTimeout: Duration;
   /** Timeout of the whole operation. */
   readonly operationTimeout: Duration;
-  /** Returns the most by which the clock faults so far can have moved a node's wall clock ahead. */
+  /** Returns how far the clock faults so far may have moved any node's wall clock ahead. */
   readonly clockLead?: (() => Duration) | undefined;
-  /** Called after each poll of a quiet point. `object` names one that still differs, or is undefined if none does. */
+  /**
+   * Called each time the workload `commands` has polled the nodes' dumps. `object` names a key or table that still
+   * differs, or is undefined if none does.
+   */
   readonly showDifference?: ((object: string | undefined) => void) | undefined;
 }
 

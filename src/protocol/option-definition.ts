@@ -30,8 +30,8 @@ export interface OptionDefinition {
    */
   readonly shareOf?: string;
   /**
-   * For workload options: set if a random value could ask for more than the system supports, such as deletes or large
-   * values. `explore` then leaves the option out when it draws the workload's numbers.
+   * For workload options: set if the option enables something that a system may not support, such as deletes or large
+   * values. `explore` then does not randomize it.
    */
   readonly isOptIn?: true;
   /** Whether non-integer values are allowed. Default: only if `fallback` is not an integer. */

@@ -251,8 +251,8 @@ interface StoreAccess {
   /** Returns the node's view of its own role. Rejects if the node is not serving. */
   inspect(connection: NodeConnection): Promise<Inspection>;
   /**
-   * Describes the user data that the node serves, such as `2 keys`. Resolves to null if it has none. `trustsFolder` is
-   * whether the path of the node's folder is unique to the run, so that data at that path is the run's own.
+   * Describes the user data that the node serves, such as `2 keys`. Resolves to null if it has none. If `trustsFolder` is
+   * set, the path of the node's folder is unique to this run, so data stored there does not count as a user's.
    */
   findUserData?(connection: NodeConnection, trustsFolder: boolean): Promise<string | null>;
   /** Called once all nodes are serving, with a connection to the first node. */

@@ -51,7 +51,7 @@ export async function recordExploration(recording: ExploreRecording, result: Exp
   return { ...runResult(recordedOutcome(report.outcome, record), run, setup.store), repeatCommand: repeat };
 }
 
-/** Records the result of a shard so far, so that `merge` shows its failures even if the shard is killed. */
+/** Saves the partial result of a running shard, so that `merge` can show its failures even if the shard is killed. */
 export function recordOpenShard(recording: ExploreRecording, result: ExploreResult): void {
   const { options, rows } = recording;
   const { shard } = options;
