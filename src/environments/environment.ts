@@ -63,7 +63,7 @@ export interface DiscoveryRequest {
   readonly logFolder: string;
   /** The start timeout that the user has set, as with `--timing start=60s`. */
   readonly start: Duration | undefined;
-  /** Whether discovery may write only to a store that it has shown to be its own, as in `Deployment`. */
+  /** Whether discovery must check that the store has no user data before writing to it. See `Deployment.needsOwnData`. */
   readonly needsOwnData?: boolean;
 }
 
@@ -122,7 +122,7 @@ export interface Deployment {
    * disks of their own.
    */
   readonly hasDiskFaults?: boolean;
-  /** Set if the workload deletes data, so that the start must fail unless the store is the run's own. */
+  /** Set if the workload deletes data. The start then fails if the store may have data that this run has not created. */
   readonly needsOwnData?: boolean;
   /** Whether the run injects clock faults. Applies only to stores run as local processes. */
   readonly hasClockFaults?: boolean;
@@ -147,8 +147,8 @@ export interface Deployment {
   /** Confirms faults with brief checks, which allows very short faults. Simulation only. */
   readonly quickChecks?: boolean;
   /**
-   * Whether a store or a node program is told where to write its assertions. Ignored for nodes that harness does not
-   * start itself, such as pods.
+   * Whether to collect Antithesis-style assertions, by telling each store or node program where to write them. Ignored
+   * for nodes that harness does not start itself, such as pods.
    */
   readonly collectsAssertions?: boolean | undefined;
   /** Decides what a simulated power loss keeps. Default: `ext4`. */

@@ -1,4 +1,4 @@
-/** Tests on the files in a node's folder, for the code that deletes or rewrites them after a run. */
+/** Inspects the files in a node's folder, for the code that deletes or redacts them after a run. */
 import { closeSync, existsSync, openSync, readFileSync, readSync } from 'node:fs';
 import { sampleLength, startsWithText } from '../core/logs/log-files.ts';
 

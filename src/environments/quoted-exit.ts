@@ -3,8 +3,8 @@ import { splitPosition } from '../core/observed/stack-trace.ts';
 import { readExit } from './read-exit.ts';
 
 /**
- * Reads an exit from the text of a finding that has no `exit`, such as the one about a node that hangs during its
- * restart. The text quotes the program's output in its indented lines.
+ * Parses an exit code and an error from the text of a finding that lacks the field `exit`, such as the finding for a node
+ * that hangs while restarting. The indented lines of the text are the program's output.
  */
 export function readQuotedExit(text: string): NodeExit {
   const { summary, position } = splitPosition(text);

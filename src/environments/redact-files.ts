@@ -20,8 +20,8 @@ import { hasSecrets, locateSecrets, redactDistinct, redactLog } from '../core/se
 import { isTextFile, readMountPoints } from './node-files.ts';
 
 /**
- * The logs that harness writes itself, which lose all secrets. Other files that are named like logs may be data, so
- * `[redacted]` replaces only the long secrets in them.
+ * The logs that harness writes itself, in which all secrets are redacted. Any other file that is named like a log may
+ * hold data, so only long secrets are redacted in it.
  */
 const ownLogs: ReadonlySet<string> = new Set(['node.log', 'client.log', 'stacks.txt']);
 
@@ -80,7 +80,7 @@ async function rewrite(path: string, change: (file: FileHandle) => Promise<unkno
 }
 
 async function redactText(path: string, redact: typeof redactLog): Promise<void> {
-  // With one character for each byte, the rest of the file stays as it is, whatever its encoding.
+  // Latin-1 maps each byte to one character, so all other bytes are preserved, whatever the file's real encoding.
   const text = await readFile(path, 'latin1');
   const clean = redact(text);
   if (clean !== text) await rewrite(path, (file) => file.truncate().then(() => file.writeFile(clean, 'latin1')));
@@ -103,7 +103,7 @@ function hidesText(content: Buffer): boolean {
   return false;
 }
 
-/** A small file can expand to any size, so decompression stops here. */
+/** The limit on decompressed data, because a small file can expand to any size. */
 const maxUnpackedBytes = 2 ** 28;
 const unreadable = 'it is compressed, and harness cannot search it for secrets';
 
@@ -125,7 +125,7 @@ async function unpack(path: string): Promise<Buffer | 'plain' | 'unreadable'> {
 
 /** Resolves to null if the file is damaged or too large, or has data after zero padding, which zlib would skip. */
 async function gunzipWhole(bytes: Buffer): Promise<Buffer | null> {
-  // This kind of flush accepts a truncated file, which a node leaves if it is killed while it rotates its log.
+  // Z_SYNC_FLUSH accepts a truncated file, which a node leaves behind if it is killed while it rotates its log.
   const options = { maxOutputLength: maxUnpackedBytes, finishFlush: constants.Z_SYNC_FLUSH, info: true };
   const result: unknown = await promisify(gunzip)(bytes, options).catch(() => null);
   if (result === null) return null;
@@ -135,8 +135,8 @@ async function gunzipWhole(bytes: Buffer): Promise<Buffer | null> {
 }
 
 /**
- * Treats the contents of a gzip file like an uncompressed file of that name. A file without secrets keeps its bytes.
- * Resolves to `masked` if secrets were overwritten with asterisks.
+ * Redacts the contents of a gzip file by the same rules as an uncompressed file. A file without secrets is left
+ * unchanged. Resolves to `masked` if secrets were overwritten with asterisks.
  */
 async function redactCompressed(
   path: string,
@@ -158,7 +158,7 @@ async function redactCompressed(
 }
 
 const chunkBytes = 2 ** 23;
-/** Each chunk also has the start of the next one, so that a secret on their border is found. */
+/** Consecutive chunks overlap by this many bytes, so that a secret that spans a boundary is found. */
 const overlapBytes = 2 ** 16;
 
 /** Overwrites the secrets in a file with asterisks, which keeps all offsets. Resolves to whether there were any. */

@@ -13,7 +13,10 @@ const pollIntervalMs = 20;
 const maxRereadBytes = 2 ** 18;
 const maxReadBytes = 2 ** 24;
 
-/** Receives lines, which lack a newline only if it was never written, and the milliseconds since the file's last change. */
+/**
+ * Receives new lines, and the milliseconds since the file last changed. A line lacks its newline only if none was
+ * written.
+ */
 export type AssertionReceiver = (text: string, ageMs: number) => void;
 
 class FollowedFile {
@@ -42,7 +45,7 @@ class FollowedFile {
     // A line that fills the whole buffer is passed on in parts, which count as malformed.
     const end = bytes.lastIndexOf('\n') + 1 || (bytes.length === maxReadBytes ? maxReadBytes : 0);
     this.#offset = start + end;
-    // A new process may have truncated the file before the last line of the previous one got its newline.
+    // Keep the previous process's unterminated last line if a restarted process has since truncated the file.
     const erased = bytes.includes(this.#unfinished) ? '' : this.#unfinished.toString();
     this.#unfinished = Buffer.from(bytes.subarray(end));
     if (bytes.length < maxReadBytes) this.#version = version;

@@ -42,12 +42,12 @@ function parse(line: string): Fields | null {
   return isObject(whole) && !Array.isArray(whole) ? whole : null;
 }
 
-/** Whether a text is the start of a message whose end is missing. */
+/** Whether a text is a truncated JSON object. */
 export const isUnfinished = (text: string): boolean => text.startsWith('{') && parse(text) === null;
 
 /**
- * Whether the line announces a version of the SDK for C++ before 0.5. Those versions never flush their file, so the last
- * lines are lost when the process ends.
+ * Whether the line is the version message of Antithesis's C++ SDK before 0.5. Those versions never flush their file, so
+ * the last lines are lost when the process ends.
  */
 export function announcesBuffering(line: string): boolean {
   const sdk = line.includes('"antithesis_sdk"') ? parse(line)?.['antithesis_sdk'] : null;

@@ -29,7 +29,7 @@ interface Writer {
   readonly lines: Lines;
   /** When the last bytes were written. */
   writtenAt: number;
-  /** Whether the end of a process has cut off a line. */
+  /** Set if a process has ended in the middle of writing a line. */
   hasCutLine?: true;
   bytes: number;
   malformed: number;
@@ -38,14 +38,14 @@ interface Writer {
   hasNativeLibrary?: true;
   /** Why harness has missed some of the lines, apart from a flood. */
   gap?: 'many-failures' | 'lost-connection' | 'unfinished-line' | 'buffering-sdk';
-  /** For each id, the time of the last recorded failure of the current incarnation. */
+  /** When each assertion, by id, was last recorded as failing since the node last started. */
   readonly failedAt: Map<string, number>;
 }
 
 export class AssertionLog {
   readonly #now: () => number;
   readonly #onFailure: (failure: Observation) => void;
-  /** The failures in the lines that had no newline when the run ended. */
+  /** The failed assertions in the lines that still lacked a newline when the run ended. */
   readonly #lastFailures: Observation[] = [];
   readonly #writers = new Map<string, Writer>();
   readonly #properties = new Map<string, Property>();
@@ -88,8 +88,8 @@ export class AssertionLog {
   }
 
   /**
-   * Reads the lines that have no newline yet, and lists their failures, the properties, and what could not be read. Empty
-   * if no program has written anything.
+   * Called at the end of a run. Returns the failed assertions in any unterminated last lines, the state of every
+   * assertion, and the output that could not be read. Empty if no program has written anything.
    */
   finalObservations(): readonly Observation[] {
     for (const [node, writer] of this.#writers) {
@@ -113,8 +113,8 @@ export class AssertionLog {
   }
 
   /**
-   * Reads the messages of one line. If an unfinished one is followed by another, its process has ended while writing it,
-   * and the next process has appended to the same file.
+   * Reads a line that holds several JSON messages. A truncated message before another one means that a process died while
+   * writing it, and its successor appended to the same file.
    */
   #readParts(node: string, writer: Writer, parts: readonly string[]): readonly Observation[] {
     return parts.flatMap((part, index) => {
@@ -124,7 +124,7 @@ export class AssertionLog {
     });
   }
 
-  /** Returns the failures in a line. */
+  /** Parses one line, and returns the failed assertions in it. */
   #read(node: string, writer: Writer, line: string): readonly Observation[] {
     const assertion = line.trim() === '' ? null : parseAssertionLine(line);
     if (assertion === null && announcesBuffering(line)) writer.gap = 'buffering-sdk';

@@ -125,7 +125,10 @@ export class Prober {
     this.#hasTriedMarkers = true;
   }
 
-  /** Discovery runs the definition's `setup` and writes markers, so it needs the same check for a user's data as a run. */
+  /**
+   * Returns the check that the store has no user data. Discovery needs it as a run does, because it calls the
+   * definition's `setup` and writes test keys.
+   */
   #checkOwnData(): OwnDataCheck {
     const ask = async (connection: NodeConnection) => (await this.#system.findUserData?.(connection, false)) ?? null;
     return new OwnDataCheck({
@@ -352,7 +355,7 @@ async function requireReady(system: StoreSystem, connection: NodeConnection): Pr
   if (reply.type === 'error' && !('redirect' in reply)) throw new Error(reply['text'] as string);
 }
 
-/** The nodes have no short names yet, so a refusal names the service and its port. */
+/** Names a node in an error message as `service:port`, because discovery has not assigned names such as n1 yet. */
 const nameOfPort = ({ service, port }: Port): NodeId => `${service}:${port}` as NodeId;
 
 const nameOf = ({ service }: Watched): string => service.name;

@@ -1,4 +1,4 @@
-/** The faults that containers cannot inject. `harness doctor` and the refusal of a run both take their reasons from here. */
+/** The faults that containers cannot inject, with the reasons that both `harness doctor` and a run's error message give. */
 import { type FaultSupport, explainUnsupported, unsupported } from '../capabilities.ts';
 import { engineMessage } from '../container-engine/engine-failure.ts';
 import { type EngineFacts, pauseAdvice } from '../container-engine/engine.ts';
@@ -51,9 +51,12 @@ export const noPause = (error: unknown, facts: EngineFacts): FaultSupport =>
 /** What the images and the engine of this machine support. */
 export interface MachineSupport {
   readonly hasFaketime: boolean;
-  /** Null if the kernel was not checked. The environment then offers no packet faults. */
+  /**
+   * Whether the kernel can delay packets and limit their rate. Null if that was not checked, which disables packet
+   * faults.
+   */
   readonly shaping: { readonly [Type in keyof typeof disciplines]: boolean } | null;
-  /** Null if containers can be paused, or if that was not checked. */
+  /** Why containers cannot be paused. Null if they can, or if that was not checked. */
   readonly noPause: FaultSupport | null;
 }
 

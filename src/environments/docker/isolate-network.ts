@@ -6,7 +6,10 @@ import { projectOf } from '../../protocol/store-accessors.ts';
 import { confinement } from './container-streams.ts';
 import type { RunContext } from './node-containers.ts';
 
-/** A read-only bind mount is not copied, so a Unix socket in it leads to a server on this machine. */
+/**
+ * Whether a read-only bind mount contains a Unix socket. Such a mount is not copied, so the socket leads to a server on
+ * the host.
+ */
 const hasSocket = (mount: ComposeMount): boolean =>
   mount.kind === 'bind' &&
   mount.isReadOnly &&
@@ -15,8 +18,8 @@ const hasSocket = (mount: ComposeMount): boolean =>
   ) === true;
 
 /**
- * Returns the routing rules that leave a container only its own network. The gateway lies in that network, but it is the
- * engine's host, so no connection to it may be opened. Those come from the ephemeral ports. Replies to clients still pass.
+ * Returns `ip rule` entries that let a container reach only its own network. That network's gateway is the engine's host,
+ * so outgoing connections to it are blocked too, by their ephemeral source ports. Replies to clients still pass.
  */
 const listRules = (gateway: string, clientPorts: readonly number[]): readonly string[] => [
   ...[...new Set(clientPorts)].map((port) => `sport ${port} lookup main`),
@@ -26,9 +29,11 @@ const listRules = (gateway: string, clientPorts: readonly number[]): readonly st
 ];
 
 /**
- * Adds routing rules to every container in the run's network, which also stall its open connections to other
- * hosts. An internal network would not do: it can only be chosen before the start, during which a project may download
- * packages, and with older engines it still reaches this machine. Resolves to false if a way out remains.
+ * Adds routing rules to every container in the run's network, which block new and existing connections to other hosts.
+ * Resolves to false if a way out remains.
+ *
+ * Docker's `internal` networks are no alternative. That setting cannot change after the start, and a project may download
+ * packages while it starts. With older engines, such a network also still reaches this machine.
  */
 export async function isolateNetwork(
   { deployment, parts, labels, network }: RunContext,

@@ -1,9 +1,9 @@
-/** Finds out whether a node's folder only points to data that lies elsewhere. */
+/** Detects links from a node's folder to files elsewhere, which could be a user's data. */
 import { lstatSync, readdirSync, realpathSync } from 'node:fs';
 import { join } from 'node:path';
 import { ignoreErrors } from '../../core/errors.ts';
 
-/** Whether no link in the folder or its subfolders leads out of it. A file with several hard links may do so. */
+/** Whether a folder tree has no symbolic link that leads out of it, and no file with several hard links, which might. */
 export function isSelfContained(folder: string): boolean {
   const check = (path: string, root: string): boolean => {
     const stats = lstatSync(path, { throwIfNoEntry: false });

@@ -67,7 +67,7 @@ export class StorePlatform extends LocalPlatform {
   };
   /** Each node's current folder, and the paths in it that were written from `files`. */
   readonly #folders = new Map<NodeId, { readonly content: string; readonly provided: readonly string[] }>();
-  /** Each node's first folder. The folders with which it rejoins lie in that one. */
+  /** Each node's original folder. A node that rejoins the cluster gets a fresh subfolder of it. */
   readonly #roots = new Map<NodeId, string>();
   readonly #roster: Roster;
   readonly members: NonNullable<NodePlatform['members']>;

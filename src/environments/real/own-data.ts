@@ -1,10 +1,10 @@
 /**
- * Keeps a workload that deletes data away from a store that is not the run's own. harness has started the nodes, but a node
- * may only forward to a server outside the run, as a connection pooler does, or may have opened a user's data folder.
+ * Prevents a destructive workload from deleting a user's real data. harness has started the nodes, but a node may be a
+ * proxy for a server outside the run, as a connection pooler is, or may have opened a user's data folder.
  *
- * The store is the run's own if it has no user data before the definition's `setup`, or if it still serves its data
- * once the nodes are cut off from everything outside the run. A simulation needs no such check, because its nodes are
- * always cut off.
+ * A store is safe to use if it is empty before the definition's `setup`, or if it still serves its data after the nodes
+ * have been cut off from everything outside the run. A simulation needs no such check, because its nodes are always cut
+ * off.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ForeignDataError, UsageError, clauseOf } from '../../core/errors.ts';
@@ -17,7 +17,7 @@ export interface OwnDataParts {
   readonly findUserData: (node: NodeId) => Promise<string | null>;
   /** Cuts all nodes off from everything outside the run, and resolves to false if that has failed. */
   readonly isolate: (() => Promise<boolean>) | undefined;
-  /** A node that has not answered is asked again after each of these pauses. It may still be syncing. */
+  /** The pauses between retries if a node does not answer, for example because it is still syncing. */
   readonly pausesMs?: readonly number[];
 }
 
@@ -26,7 +26,7 @@ type Finding = { readonly node: NodeId } & (
   | { readonly error: string; readonly isSlow: boolean }
 );
 
-/** A dump that times out suggests much data. */
+/** Whether a node may have user data. A timeout counts too, because a large database is slow to dump. */
 const suggestsData = (finding: Finding): boolean => 'data' in finding || finding.isSlow;
 
 export class OwnDataCheck implements SetupGuard {
@@ -39,7 +39,10 @@ export class OwnDataCheck implements SetupGuard {
     this.#parts = parts;
   }
 
-  /** A dump may fail until the setup has created its tables, so an error only postpones the decision. */
+  /**
+   * Checks the nodes before the definition's `setup`. A node that answers with an error is checked again afterward,
+   * because its dump may need tables that the setup creates.
+   */
   async beforeSetUp(nodes: readonly NodeId[]): Promise<void> {
     const findings = await this.#survey(nodes);
     if (findings.some(suggestsData)) await this.#requireIsolation(findings);
@@ -49,13 +52,19 @@ export class OwnDataCheck implements SetupGuard {
     return this.requireOwnData(nodes);
   }
 
-  /** Decides about every node that is not known to be empty. It may be called again with further nodes. */
+  /**
+   * Checks each node that is not yet known to be empty, and throws if it may have a user's data. May be called
+   * repeatedly.
+   */
   async requireOwnData(nodes: readonly NodeId[]): Promise<void> {
     const findings = this.#isIsolated ? [] : await this.#survey(nodes.filter((node) => !this.#cleared.has(node)));
     if (findings.length > 0) await this.#requireIsolation(findings);
   }
 
-  /** Returns if the nodes are cut off, and all that had data still answer. Their data then lies inside the run. */
+  /**
+   * Cuts the nodes off from the outside, and queries those with data again. If they still answer, their data is inside
+   * the run. Otherwise, or if they cannot be cut off, it throws a `ForeignDataError`.
+   */
   async #requireIsolation(findings: readonly Finding[]): Promise<void> {
     const withData = findings.filter(suggestsData);
     this.#isIsolated = (await this.#parts.isolate?.()) === true;

@@ -81,8 +81,8 @@ export interface NodePlatform {
   /** Returns the data folder that harness has created for a store's node, as the node sees it. */
   folderOf?(node: NodeId): string | undefined;
   /**
-   * Whether all data at the path of the node's folder is the run's own. Containers cannot tell, because they all have
-   * their folder at the same path, and so may a server outside the run.
+   * Whether a server that reports the node's folder as its data path must be this node. That is not so for containers:
+   * they all use the same path, and a server outside the run may use it too.
    */
   hasOwnFolder?(node: NodeId): boolean;
   /** Cuts all nodes off from everything outside the run, for the rest of the run. Resolves to false if it cannot. */
@@ -244,9 +244,10 @@ export class RealCluster implements Cluster {
       findUserData: async (node) => {
         const data = await this.#control
           .findUserData(node, trustsFolder(node))
-          // A mistake in the definition reaches the control connection only as text.
+          // Prefer the original UsageError for a mistake in the definition. The control connection passes on only its
+          // text.
           .catch((error: Error) => Promise.reject(this.#usageError ?? error));
-        // A client that connects only when it is used has now shown where it connects.
+        // Check the client's connections again, because a client that connects lazily has only now opened one.
         this.#requireClientInside();
         return data;
       },

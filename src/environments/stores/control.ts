@@ -105,8 +105,8 @@ export class Control {
   }
 
   /**
-   * Returns a phrase for the user data that a store's node serves, or null if it has none. With `trustsFolder`, data that
-   * the store reports to lie in the node's folder does not count.
+   * Describes the user data on a store's node, such as `2 keys`, or returns null if it has none. With `trustsFolder`,
+   * data does not count if the store says that it is stored in the folder that harness created for the node.
    */
   async findUserData(node: NodeId, trustsFolder: boolean): Promise<string | null> {
     const { data } = await this.#request(

@@ -69,7 +69,10 @@ export class StoreStartError extends UsageError {
   }
 }
 
-/** Checks the nodes that serve clients, and rejects if the start must not go on. */
+/**
+ * Checks that run before and after the definition's `setup`, on the nodes that serve clients. A rejection aborts the
+ * start.
+ */
 export interface SetupGuard {
   /** Receives only the nodes that are ready without the setup. */
   beforeSetUp(nodes: readonly NodeId[]): Promise<void>;

@@ -30,7 +30,9 @@ export async function supervisedCpuSeconds(): Promise<number> {
 /** Returns the CPU seconds of this process, and of its children that have ended. */
 export const cpuSecondsWithChildren = (): number => ownCpuSeconds() + childrenCpuSeconds('self');
 
-/** Returns the CPU seconds of all other running processes. In an enclosure, those are the store's. */
+/**
+ * Returns the CPU seconds of all other running processes. Inside harness's sandbox, those are only the store's processes.
+ */
 export function othersCpuSeconds(): number {
   const others = readdirSync('/proc').filter((name) => /^\d+$/.test(name) && Number(name) !== process.pid);
   const ticks = others.map(readProcStat).flatMap((stat) => stat?.slice(field.userTime, field.systemTime + 1) ?? []);

@@ -26,9 +26,11 @@ export interface ExportManifest {
   readonly sources: readonly HashedSources[];
 }
 
-/** The files and the variables from which some of the images, and their project, were made. */
+/**
+ * Hashes of the files and variables from which some exported images were built. They show when an export is out of date.
+ */
 export interface HashedSources {
-  /** The results of `listImageUses` for those images. */
+  /** The names of those images, as `listImageUses` returns them, such as `the service db`. */
   readonly uses: readonly string[];
   readonly files: readonly HashedFiles[];
   /** The hash of each variable's value, or null if it had none. */
@@ -39,15 +41,18 @@ export interface HashedSources {
 export interface HashedFiles {
   /** Relative to the project's folder, or to the folder of a definition's `build`. It is absolute if `host` is set. */
   readonly path: string;
-  /** The only machine on which the path means the same files. */
+  /**
+   * The hostname of the exporting machine, for a path such as /etc/localtime. The files are compared only on that
+   * machine.
+   */
   readonly host?: string | undefined;
   /** The lines of the .dockerignore that applies to the folder. */
   readonly ignored?: readonly string[] | undefined;
-  /** If set, only the files that match one of these patterns count. */
+  /** The source patterns of the Dockerfile, as in its COPY instructions. If set, only matching files are hashed. */
   readonly copied?: readonly string[] | undefined;
   /** The hash of each file, by its path within the folder. A single file has the empty path. */
   readonly hashes: readonly (readonly [path: string, hash: string])[];
-  /** Where new files and folders may appear without being a difference. */
+  /** Where a new file may appear without making the export out of date. `top` allows new entries directly in the folder. */
   readonly growth: 'nowhere' | 'top' | 'anywhere';
 }
 

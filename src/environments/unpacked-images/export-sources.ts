@@ -1,4 +1,7 @@
-/** Records what an export is made from, so that an export of an older state of the store is not taken for the store. */
+/**
+ * Hashes the sources of exported images, such as a Dockerfile, so that a stale export is not tested in place of the
+ * current code.
+ */
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
@@ -9,11 +12,11 @@ import { findChangedFile, hashFiles } from './source-files.ts';
 import type { Sources } from './list-sources.ts';
 import type { ImageRequest } from './unpacked-image.ts';
 
-/** Returns the folder from which the sources are found in any checkout. */
+/** Returns the folder to which source paths are relative, so that they also work in another checkout. */
 const baseOf = (request: ImageRequest): string =>
   'project' in request ? dirname(request.project.files[0] as string) : (request.build ?? process.cwd());
 
-/** `file` is the export. */
+/** Hashes the source files and variables. `file` is the path of the export itself, which is excluded. */
 export function hashSources({ files, variables }: Sources, request: ImageRequest, file: string): HashedSources {
   const base = baseOf(request);
   return {
@@ -23,7 +26,7 @@ export function hashSources({ files, variables }: Sources, request: ImageRequest
   };
 }
 
-/** Names a source that is present and differs, as in `the variable CACHE`. Returns undefined if there is none. */
+/** Names a file or variable that has changed since the export, such as `the variable CACHE`. Missing ones are ignored. */
 export function findChangedSource(hashed: HashedSources, request: ImageRequest, file: string): string | undefined {
   const base = baseOf(request);
   for (const [name, hash] of Object.entries(hashed.variables))

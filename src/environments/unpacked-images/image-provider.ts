@@ -28,7 +28,7 @@ export function configureImages(options: ProviderOptions): void {
   pullFlag = options.pull;
 }
 
-/** Returns the value of `--pull` of this thread's command. */
+/** Returns the value of `--pull` for the command that this thread is running. */
 export const configuredPull = (): string | undefined => pullFlag;
 
 let hostArchives: ImageArchives | undefined;

@@ -1,4 +1,4 @@
-/** Lists the files and the variables from which the images and the project of an export are made. */
+/** Lists the files and environment variables that exported images and their Compose project are built from. */
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { basename, isAbsolute, posix, resolve } from 'node:path';
 import { Add, Copy, DockerfileParser, ModifiableInstruction } from 'dockerfile-ast';
@@ -14,7 +14,7 @@ export interface Sources {
   readonly variables: readonly string[];
 }
 
-/** These describe the user or the checkout, so they are expected to differ where the export is used. */
+/** The variables that are not hashed, because they describe the user or the checkout, and differ on another machine. */
 const localVariables = new Set(['PWD', 'HOME', 'USER', 'UID', 'GID', 'PATH', 'HOSTNAME']);
 
 export async function listSources(request: ImageRequest): Promise<Sources> {
@@ -49,7 +49,10 @@ async function listProjectSources(project: ComposeProject): Promise<Sources> {
   };
 }
 
-/** A writable mount may hold a server's data, which is no source. Text files and files that Git tracks count as sources. */
+/**
+ * Lists the source files in a bind mount. A writable mount may hold a server's data, which must not be hashed. It counts
+ * only if it is a single text file, or as far as Git tracks its files.
+ */
 async function listMountSources(mount: ComposeMount): Promise<readonly FileSource[]> {
   if (mount.kind !== 'bind') return [];
   const { source: path, isReadOnly } = mount;
@@ -57,7 +60,8 @@ async function listMountSources(mount: ComposeMount): Promise<readonly FileSourc
   if (statSync(path, { throwIfNoEntry: false })?.isDirectory() !== true) return [];
   const { failed, stdout } = await execa('git', ['ls-files', '-z'], { cwd: path, reject: false, timeout: 60_000 });
   const tracked = new Set(failed ? [] : stdout.split('\0'));
-  // A hidden file, such as .gitkeep, often only keeps an empty folder for data in the repository.
+  // A folder with only hidden files, such as .gitkeep, is probably a placeholder for data, so files added later do not
+  // count.
   const all = listFiles({ path });
   const only = all.filter((name) => tracked.has(name));
   return [
@@ -65,7 +69,7 @@ async function listMountSources(mount: ComposeMount): Promise<readonly FileSourc
   ];
 }
 
-/** A context that is a URL or an image has no files here. */
+/** Lists the Dockerfile and the build contexts. A context that is a URL or an image has no local files. */
 function listBuildSources(build: BuildModel): readonly FileSource[] {
   const { context, dockerfile_inline: inline, additional_contexts: others = {} } = build;
   if (!isAbsolute(context)) return [];
@@ -84,8 +88,8 @@ const readLines = (path: string): readonly string[] =>
   existsSync(path) ? readFileSync(path, 'utf8').split(/\r?\n/) : [];
 
 /**
- * Returns the patterns of the files that a Dockerfile takes from its context. The others, such as the client, may change.
- * A variable in a pattern stands for any path.
+ * Returns the patterns of the files that a Dockerfile copies or mounts from its context. Other files, such as the test
+ * client, may change without affecting the image. A variable in a pattern matches any path.
  */
 function listCopied(dockerfile: string): readonly string[] {
   const patterns = DockerfileParser.parse(dockerfile)

@@ -1,4 +1,4 @@
-/** Hashes the files from which an export is made, and later finds one that has changed. */
+/** Hashes the source files of exported images, and later detects whether any of them has changed. */
 import { createHash } from 'node:crypto';
 import * as fs from 'node:fs';
 import { hostname } from 'node:os';
@@ -13,7 +13,7 @@ export interface FileSource extends Pick<HashedFiles, 'path' | 'ignored' | 'copi
   readonly only?: readonly string[];
 }
 
-/** `base` is the folder from which the source will be found in another checkout. `omitted` is the export's own path. */
+/** Hashes a file or folder. Its path is saved relative to `base`. `omitted` is the path of the export, which is skipped. */
 export function hashFiles({ only, ...source }: FileSource, base: string, omitted: string): HashedFiles {
   const { path } = source;
   const names = (only ?? listFiles(source)).filter((name) => join(path, name) !== omitted);
@@ -27,7 +27,8 @@ export function hashFiles({ only, ...source }: FileSource, base: string, omitted
     ...source,
     ...(isOfMachine ? { host: hostname() } : { path: relative(base, path) }),
     hashes,
-    // New files also appear at the top of the project's own folder, such as results, reports and the export itself.
+    // Allow new entries at the top of a folder that contains the working directory: results, reports and the export go
+    // there.
     growth: only !== undefined ? 'anywhere' : contains(path, process.cwd()) ? 'top' : 'nowhere',
   };
 }
@@ -52,7 +53,7 @@ const topOf = (name: string): string | undefined => name.split(sep)[0];
 
 const contains = (folder: string, path: string): boolean => topOf(relative(folder, path)) !== '..';
 
-/** Returns the paths within the source. A source that is a single file has the empty path. */
+/** Returns the files of a folder, relative to it. For a single file, it returns `['']`. */
 export function listFiles({ path, ignored = [], copied }: FileSource): readonly string[] {
   if (ignoreErrors(() => fs.statSync(path).isDirectory()) !== true) return [''];
   const isIgnored = matcher(ignored);
@@ -73,14 +74,16 @@ function matcher(patterns: readonly string[]): (path: string) => boolean {
   return (path) => rules.ignores(path);
 }
 
-/** Whether this is a folder of Git, of npm or of results. Those differ between checkouts of the same commit. */
+/** Whether this is a generated folder, such as .git, node_modules or harness's results. Those differ between checkouts. */
 const isGenerated = (path: string, entry: fs.Dirent): boolean =>
   ['.git', 'node_modules', '__pycache__'].includes(entry.name) ||
   (entry.isDirectory() && ['records', 'index.html'].every((name) => fs.existsSync(join(path, name))));
 
 const chunkBytes = 2 ** 16;
 
-/** Ignores the line ends of a text, because Git may change them. Returns null unless a regular file can be read. */
+/**
+ * Hashes a file, ignoring carriage returns in text, which Git may add. Returns null if it is not a readable regular file.
+ */
 function hashFile(path: string): string | null {
   return ignoreErrors(() => {
     if (!fs.statSync(path).isFile()) return null;
@@ -94,7 +97,7 @@ function hashFile(path: string): string | null {
   });
 }
 
-/** Like Git, this takes a file for a text if it has no zero byte near its start. An empty file is no text. */
+/** Whether a file is text by Git's rule: it has no zero byte near its start. An empty file does not count as text. */
 export function isTextFile(path: string): boolean {
   const [first] = ignoreErrors(() => fs.statSync(path).isFile()) === true ? readChunks(path) : [];
   return first?.includes(0) === false;

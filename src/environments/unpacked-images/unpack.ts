@@ -63,7 +63,10 @@ export async function unpackRoot(archive: AsyncIterable<Uint8Array>, root: strin
   for (const [path, target] of symlinks) createSymlink(root, path, target);
 }
 
-/** Calls `use`, then reads to the end. tar stops at the end marker, but the source checks its hash after the last byte. */
+/**
+ * Passes an archive to `use`, and then drains it. tar stops reading at its end marker, but the archive's hash is verified
+ * only after the last byte.
+ */
 async function readWhole(
   archive: AsyncIterable<Uint8Array>,
   use: (input: AsyncIterable<Uint8Array>) => Promise<void>,

@@ -123,9 +123,9 @@ export class ComposeContainers implements NodeContainers {
   }
 
   /**
-   * Keeps the services that have their own network namespace from starting again, and waits for the starts that are under
-   * way. Each start creates a namespace with a route to other hosts, which the service could use before a rule removes it.
-   * A node may still restart, because its sidecar keeps its namespace.
+   * Prepares for cutting the project off from other hosts. It blocks further starts of the services that are not nodes,
+   * and waits for the starts in progress. Each such start creates a new network namespace with a default route, which the
+   * service could use before a rule blocks it. Nodes may still restart, because their sidecars keep their namespaces.
    */
   async forbidNewRoutes(): Promise<void> {
     this.#forbidsNewRoutes = true;
@@ -319,8 +319,8 @@ export class ComposeContainers implements NodeContainers {
   }
 
   /**
-   * Whether the store cannot be judged after the service has failed. A node may need a service without declaring it, so
-   * that includes each service that the harness has kept down.
+   * Whether a failure of this service leaves the run without a verdict. That includes every service whose restart harness
+   * has blocked, because a node may need it without declaring a dependency.
    */
   #isVital(service: ComposeService): boolean {
     return this.#isNeeded(service) || this.#keptDown.has(service);

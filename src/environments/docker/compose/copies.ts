@@ -75,7 +75,10 @@ export async function copyToVolume(context: RunContext, volume: string, source: 
   return { file, isStale };
 }
 
-/** Engines on macOS give every user of a container the owner's access to a shared file. */
+/**
+ * Copies the owner's permissions to group and others. Engines on macOS give every container user that access to a mounted
+ * file.
+ */
 function shareAccess(entry: WriteEntry): void {
   if (entry.mode !== undefined) entry.mode |= ((entry.mode >> 6) & 0o7) * 0o11;
 }

@@ -1,6 +1,7 @@
 /**
- * Lists the further files and the variables that Compose reads for a project. Its output no longer names them, so this
- * reads the YAML. See https://docs.docker.com/reference/compose-file/.
+ * Lists the additional files, such as an `env_file`, and the environment variables that Compose reads for a project.
+ * Compose's resolved output no longer names them, so this parses the YAML. See
+ * https://docs.docker.com/reference/compose-file/.
  */
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
@@ -8,7 +9,10 @@ import { parse } from 'yaml';
 import { runCompose } from './program.ts';
 
 export interface FileInputs {
-  /** The absolute paths of the files of `include`, `extends`, `env_file` and `label_file`. They may not exist. */
+  /**
+   * The absolute paths that `include`, `extends`, `env_file` and `label_file` refer to. Some of these files may not
+   * exist.
+   */
   readonly files: ReadonlySet<string>;
   readonly variables: ReadonlySet<string>;
 }
@@ -31,7 +35,7 @@ interface ComposeFile {
   } | null;
 }
 
-/** `given` are the absolute paths of files that Compose has accepted. */
+/** `given` has the absolute paths of the project's Compose files, which Compose must already have validated. */
 export async function listFileInputs(given: readonly string[]): Promise<FileInputs> {
   const projectFolder = dirname(given[0] as string);
   const files = new Set<string>();
@@ -57,7 +61,8 @@ export async function listFileInputs(given: readonly string[]): Promise<FileInpu
       const paths = await locate(include.path, folder);
       const [own = dirname(paths[0] as string)] = await locate(include.project_directory, folder);
       const envFiles = await locate(include.env_file ?? resolve(own, '.env'), folder);
-      // The project's own .env is compared by variable, because it may also hold settings of the client.
+      // Skip the project's own .env. Only the variables that Compose uses are compared, because it may also configure the
+      // test client.
       for (const file of envFiles) if (file !== resolve(projectFolder, '.env')) addEnvFile(file);
       for (const file of paths) await visit(file, own);
     }
@@ -82,7 +87,10 @@ const listPassedOn = (variables: Variables | undefined): readonly string[] =>
     ? (variables as readonly string[]).filter((entry) => !entry.includes('='))
     : Object.entries(variables ?? {}).flatMap(([name, value]) => (value === null ? name : []));
 
-/** Has Compose replace the variables, by passing the texts as the command of a service. */
+/**
+ * Expands the variables in the texts exactly as Compose does, by passing the texts to it as the command of a dummy
+ * service.
+ */
 async function interpolate(texts: readonly string[], projectFolder: string): Promise<readonly string[]> {
   if (!texts.some((text) => text.includes('$'))) return texts;
   const json = await runCompose({

@@ -1,6 +1,7 @@
 /**
- * The network of the containers in an enclosure: one namespace for each address, and a bridge that connects them to each
- * other and to the clients. Namespaces are slow to create and to remove, so all clusters of the enclosure reuse them.
+ * The network for containers inside a sandbox (see enclosure.ts): one network namespace for each address, and a bridge
+ * that connects them to each other and to the clients. Namespaces are slow to create and to remove, so successive
+ * clusters in the sandbox reuse them.
  */
 import { UnsupportedError, clauseOf } from '../../../core/errors.ts';
 import type { ServerAddresses } from '../../../protocol/server-addresses.ts';
@@ -19,7 +20,7 @@ const ip = (commands: readonly string[], ...flags: readonly string[]): Promise<s
     );
   });
 
-/** `prefix` is the length of the subnet's mask. */
+/** Creates the bridge and any missing namespaces. `prefix` is the subnet's prefix length, such as `24`. */
 export async function connect({ servers, clients }: ServerAddresses, prefix: string): Promise<void> {
   if (!connected.has(clients))
     await ip(['link add name hosts type bridge', `addr add ${clients}/${prefix} dev hosts`, 'link set hosts up']);

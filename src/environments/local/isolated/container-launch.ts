@@ -1,4 +1,7 @@
-/** Turns the launch of a simulated container into the command that runs it untraced (`supervisor/native/isolation/container.c`). */
+/**
+ * Builds the command that runs a container of the simulation as a real, untraced process. See
+ * `supervisor/native/isolation/container.c`.
+ */
 import type { Container, ContainerSettings } from '../../simulation/server/container/container.ts';
 import { buildSupervisor } from '../../supervisor/supervisor-build.ts';
 import { eventKinds } from '../../supervisor/supervisor-channel.ts';
@@ -6,12 +9,12 @@ import type { ProcessLaunch } from '../process-launcher.ts';
 import { namespaceOf } from './bridge.ts';
 
 /**
- * An entry point that starts as root usually changes to another user, which only tracing can emulate. Official images
- * skip that step if they start as any other user, so root is replaced by `nobody`.
+ * Replaces root's uid and gid by those of `nobody`. An entry point that starts as root usually switches to another user,
+ * which works only under the simulation's tracing. Official images skip that switch if they do not start as root.
  */
 const withoutRoot = (ids: string): string => (ids.startsWith('0 ') ? '65534 65534' : ids);
 
-/** Finding the supervisor hashes its sources, so it is done only once. */
+/** The path of the supervisor binary. It is cached, because finding it hashes the supervisor's sources. */
 let supervisor: string | undefined;
 
 export function launchContainer(container: Container, address: string, settings: ContainerSettings): ProcessLaunch {

@@ -1,4 +1,7 @@
-/** The environment for a process that already runs in an enclosure. It starts a store's nodes beside that process. */
+/**
+ * The environment that harness uses when it runs inside a sandbox (see enclosure.ts). It starts a store's nodes in that
+ * sandbox.
+ */
 import { invariant } from '../../../core/errors.ts';
 import type { Deployment, Environment } from '../../environment.ts';
 import { RealCluster, startCluster } from '../../real/real-cluster.ts';
@@ -8,12 +11,12 @@ import { enclosedFaults } from './enclosure.ts';
 import { ImagePlatform } from './image-platform.ts';
 import { startInitialized } from './initialized-folders.ts';
 
-/** Nothing outlives an enclosure, so it needs no process that cleans up after it. */
+/** A stub for the cleanup process. The sandbox needs none, because no process or file outlives it. */
 const noJanitor = () => ({ pid: undefined, register: () => {}, forget: () => {}, close: async () => {} });
 
 /**
- * Without `images`, the nodes run this machine's programs. Their folders may be `copied` from an earlier cluster only if
- * all clusters have the same options.
+ * Returns the environment. If `images` is empty, the nodes run this machine's programs. With `copied`, a cluster may
+ * start from a copy of an earlier cluster's data folders, so all clusters must have the same options.
  */
 export const enclosed = (images: StoreImages, folders: 'copied' | 'empty'): Environment => ({
   name: 'local',

@@ -1,20 +1,26 @@
 /**
- * An enclosure is a set of namespaces for untraced processes, which the supervisor creates without root
+ * An _enclosure_ is a sandbox of Linux namespaces for real, untraced processes. The supervisor creates it without root
  * (`supervisor/native/isolation/enclosure.c`). Its processes reach no other host, use none of the machine's ports, and
- * write only to memory. They all end with its first command.
+ * write only to memory. They all end when the command that it was created for exits.
  */
 import { readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import type { Environment } from '../../environment.ts';
 import { buildSupervisor } from '../../supervisor/supervisor-build.ts';
 
-/** The nodes share one network and have no disks of their own, so only signals and the store's client inject faults. */
+/**
+ * The faults available in the sandbox. Its nodes share one network and have no disks of their own, so faults can come
+ * only from signals and from the store's client.
+ */
 export const enclosedFaults: Pick<Environment, 'faults' | 'limitations'> = {
   faults: new Set(['kill', 'pause', 'membership']),
   limitations: new Map([['kill:power', 'Isolated processes cannot lose power.']]),
 };
 
-/** Returns some of the cores that this process may use. The choice depends on its id, so that two searches rarely collide. */
+/**
+ * Picks `count` of the CPU cores that this process may use. The choice depends on the pid, so that two concurrent
+ * searches rarely pick the same cores.
+ */
 export function chooseCores(count: number): readonly number[] {
   const list = /^Cpus_allowed_list:\s*(.+)$/m.exec(readFileSync('/proc/self/status', 'utf8'))?.[1] ?? '';
   const cores = list.split(',').flatMap((range) => {

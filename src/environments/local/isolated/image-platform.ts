@@ -1,4 +1,4 @@
-/** Runs a store's servers inside an enclosure, in the images and at the addresses that the simulation gives them. */
+/** Runs a store's servers in a sandbox (see enclosure.ts), with the same images and addresses as in the simulation. */
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { UnsupportedError } from '../../../core/errors.ts';
@@ -32,7 +32,7 @@ export class ImagePlatform extends LocalPlatform {
   readonly #system: StoreSystem;
   readonly #compose: ComposeProject | undefined;
   readonly #roster: Roster;
-  /** The addresses and the containers of the nodes come first, followed by those of a project's other services. */
+  /** In this field and in `#containers`, the nodes come first, followed by the Compose project's other services. */
   readonly #addresses: ServerAddresses;
   readonly #containers: (Container | undefined)[];
 
@@ -53,7 +53,7 @@ export class ImagePlatform extends LocalPlatform {
       name: nodes[index] ?? compose?.services[index]?.name ?? '',
       address,
     }));
-    // The cache of copied mounts is read-only here, so no copy is kept.
+    // Copies of mounted folders are not cached for later runs, because the cache is read-only inside the sandbox.
     const scratch = { subfolder: (name: string) => this.#subfolder(name), beforeRemoval: () => {} };
     this.#containers = [...createContainers(hosts, compose, images, scratch)];
     this.members = { roster: this.#roster, all: () => nodes.map((node) => this.#describe(node)) };
@@ -84,7 +84,7 @@ export class ImagePlatform extends LocalPlatform {
     return this.#compose === undefined ? imageFolder : undefined;
   }
 
-  /** The containers have no route, and see none of the machine's files. */
+  /** Always succeeds, because these containers have no route to other hosts, and see none of the machine's files. */
   async isolate(): Promise<boolean> {
     return true;
   }

@@ -1,6 +1,7 @@
 /**
- * Starts the clusters of an enclosure from copies of initialized data folders, if that is much faster than a first start.
- * For example, PostgreSQL spends most of its first start in `initdb`. The nodes then start as after a graceful stop.
+ * Speeds up repeated runs in a sandbox by starting each cluster from a copy of already initialized data folders, if that
+ * is much faster than a first start. For example, PostgreSQL spends most of its first start in `initdb`. To the nodes, it
+ * looks like a restart after a graceful stop.
  */
 import { rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -11,7 +12,10 @@ import type { Deployment } from '../../environment.ts';
 import type { RealCluster } from '../../real/real-cluster.ts';
 import type { NodePorts } from '../store-platform.ts';
 
-/** Starts a cluster. With `ports`, its folders already have data, which names those ports. */
+/**
+ * Starts a cluster. `ports` is set if the folders are copies. The nodes must reuse those ports, which their data may
+ * refer to.
+ */
 type Start = (deployment: Deployment, ports?: NodePorts) => Promise<{ cluster: RealCluster; ports: NodePorts }>;
 
 interface Copy {
@@ -19,11 +23,14 @@ interface Copy {
   readonly ports: NodePorts;
 }
 
-/** If the first start takes less than this, trying a copy is not worth two more starts. */
+/** A store that starts faster than this is never copied, because making and timing a copy costs two more starts. */
 const minSlowStartMs = 2_000;
 const minSpeedup = 2;
 
-/** An enclosure runs one store with one set of options, so the number of nodes identifies a copy. Null means no copy. */
+/**
+ * The initialized folders by node count, or null if copying is not used. A sandbox runs only one store with one set of
+ * options, so the count is enough as a key.
+ */
 const copies = new Map<number, Copy | null>();
 
 /** All clusters use this folder, because a store may have written its path into its files. */
@@ -35,7 +42,7 @@ async function startFrom(copy: Copy | null, deployment: Deployment, start: Start
   rmSync(directory, { recursive: true, force: true });
   if (copy === null) return await start({ ...deployment, directory });
   await copyFolder(copy.folder, directory);
-  // The first start has already shown that the data is the run's own.
+  // Skip the check for user data: the first start has passed it, and the copy has only what that start created.
   return await start({ ...deployment, directory, needsOwnData: false }, copy.ports);
 }
 

@@ -1,4 +1,4 @@
-/** Starts the services of a Compose project in an enclosure, in the order of their dependencies. */
+/** Starts the services of a Compose project in a sandbox (see enclosure.ts), in the order of their dependencies. */
 import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { StartupError, ignoreErrors } from '../../../core/errors.ts';
@@ -18,7 +18,7 @@ interface Started {
   readonly at: number;
   /** Set for a service that is not a node. */
   readonly launcher?: ProcessLauncher;
-  /** Whether a node has answered a client, or another service has exited successfully. */
+  /** For a node, whether it has answered a client. For any other service, whether it has exited successfully. */
   isDone: boolean;
 }
 
@@ -30,7 +30,7 @@ export class IsolatedProject {
   readonly #startTimeout: Duration;
   readonly #order: StartOrder;
   readonly #started = new Map<string, Started>();
-  /** The services that are not nodes. */
+  /** The running processes of the services that are not nodes. */
   readonly #running = new Set<Incarnation>();
   #isClosed = false;
 
@@ -71,7 +71,7 @@ export class IsolatedProject {
     return error;
   }
 
-  /** The restart policy of a node does not apply here, so its first exit is a finding. */
+  /** Does nothing. Compose's restart policy is not applied to nodes here, so a node's first exit is reported. */
   async awaitRestarts(): Promise<void> {}
 
   async close(): Promise<void> {

@@ -33,7 +33,7 @@ import { UnreadMessages } from './unread-messages.ts';
 
 const protocols = [http2, http2FromServer, http, postgres, mysql, redis, mongodb, amqp, memcachedText, memcachedBinary];
 
-/** Part of the hash of every id. Saved scripts contain the ids, so it must not change. */
+/** A version number that is hashed into every message id. Saved scripts contain those ids, so it must not change. */
 const idVersion = 3;
 
 const maxNameLength = 70;

@@ -5,8 +5,8 @@ import { isJob } from '../../../../protocol/members.ts';
 import type { MountUse } from './container.ts';
 
 /**
- * Returns null if no other service can see or make a change to the mounted files. `sharedFolder` is the run's folder for
- * such volumes.
+ * Returns how a service shares a mount, or null if no other service can write its files or see this service's writes.
+ * `sharedFolder` is where the run keeps shared volumes.
  */
 export function findMountUse(
   { services }: ComposeProject,
@@ -28,7 +28,9 @@ export function findMountUse(
   };
 }
 
-/** Whether a service starts only after the job has finished. Compose has rejected cyclic dependencies. */
+/**
+ * Whether `service` starts only after `job` has completed, directly or transitively. Compose has already rejected cycles.
+ */
 const waitsFor = (services: readonly ComposeService[], service: ComposeService, job: ComposeService): boolean =>
   service.dependencies.some(({ service: name, condition }) =>
     name === job.name

@@ -64,9 +64,12 @@ export interface ParserContext {
   readonly rules: Rules;
 }
 
-/** The choices that determine the names of messages. `rules.ts` makes them for a run. */
+/**
+ * The settings that affect how the parsers name messages, and so the ids in saved scripts. `rules.ts` has the current
+ * ones.
+ */
 export interface Rules {
-  /** Whether the parsers go on reading replication streams and tunnels, instead of leaving them unread. */
+  /** Whether the parsers keep parsing after a connection turns into a replication stream or a tunnel. */
   readonly readsStreams: boolean;
   /**
    * Replaces the parts of a path or a key that are probably data: UUIDs, tokens, and parts with a digit or an at sign.
