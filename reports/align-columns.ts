@@ -1,8 +1,8 @@
 import { getBorderCharacters, table } from 'table';
 
 /**
- * Formats one line for each row, with two spaces between the columns. `alignments` is for the first columns, and the
- * others are aligned left. Cells must not contain control characters.
+ * Formats one line for each row, with two spaces between the columns. A column without an entry in `alignments` is
+ * aligned left. Cells must not contain control characters.
  */
 export function alignColumns(
   rows: readonly (readonly string[])[],

@@ -5,7 +5,10 @@ import type { Incident } from '../src/report/incident.ts';
 import type { RunReport } from '../src/report/run-report.ts';
 import { clip } from './wording.ts';
 
-/** Returns the evidence of an incident. Of several findings, only the first has any. */
+/**
+ * Returns the commands and dumps to show for an incident. If a run has several findings, such as crashes, only the first
+ * has any.
+ */
 export function findCommandEvidence(
   incident: Incident | undefined,
   { commandEvidence, incidents }: Pick<RunReport, 'commandEvidence' | 'incidents'>,
@@ -19,7 +22,7 @@ export function findCommandEvidence(
 export const listCommands = ({ steps }: CommandEvidence): readonly ShownCommand[] =>
   steps.filter((step) => step.type === 'command');
 
-/** Says which commands the evidence has, as in `7 of 447 commands, from those that name “a”`. */
+/** Says which of the run's commands are shown, as in `7 of 447 commands, from those that name “a”`. */
 export function describeChoice(evidence: CommandEvidence): string {
   const { commandCount, object } = evidence;
   const { length } = listCommands(evidence);

@@ -24,10 +24,13 @@ export const maxIncidentText = 900;
 
 const maxCommandLines = 20;
 
-/** The limits of the short list of commands, which stands for a run with too many steps. */
+/** The limits of the abridged list of commands, which the console prints if a run has too many steps to list. */
 const brief = { commands: 4, length: 160, answer: 80, raceLine: 240 } as const;
 
-/** Lists all steps of a short script. Of a longer run, it lists the suspects and the last related commands. */
+/**
+ * Lists all steps of a short script. For a longer run, it lists the likely culprits and the last commands before the
+ * failure.
+ */
 export function commandLines(run: RunReport): readonly string[] {
   const lines = run.commandSteps?.lines;
   const evidence = findCommandEvidence(run.incidents[0], run);
@@ -52,7 +55,7 @@ const scriptOutcomes = {
   undecided: 'could not tell whether the bug shows',
 };
 
-/** Says what the script of the bug report found, if harness has run it. */
+/** Says whether the shell script in bug-report.md reproduced the bug, if harness has run it. */
 export const scriptLines = ({ commandSteps }: RunReport): readonly string[] =>
   commandSteps?.scriptOutcome === undefined
     ? []

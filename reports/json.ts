@@ -13,7 +13,10 @@ export const jsonReport: Reporter = {
   },
 };
 
-/** Keeps only the messages to which the story refers. The run's folder has the others, and the commands, in files of their own. */
+/**
+ * Shrinks a report for results.json. It keeps only the network messages that the failure's explanation (`story`) refers
+ * to. The other messages and the commands are saved in separate files in the run's folder.
+ */
 function withStoryMessages({ requestTrace: _requestTrace, commandTexts: _commandTexts, ...run }: RunReport): RunReport {
   const { messageTrace: trace } = run;
   if (trace === undefined) return run;

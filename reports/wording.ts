@@ -115,7 +115,7 @@ export const faultName = ({
 /** Returns the number of operations that succeeded. The history also records a rejected command as `ok`. */
 export const countSuccesses = ({ ok, rejected = 0 }: Pick<Counts, 'ok' | 'rejected'>): number => ok - rejected;
 
-/** The calls of a run, in the unit that its user counts. */
+/** A run's totals in the unit that suits its workload: operations, commands or races. */
 interface CallSummary {
   readonly unit: 'operation' | 'command' | 'race';
   readonly total: number;
@@ -123,11 +123,11 @@ interface CallSummary {
   readonly success: 'ok' | 'accepted' | 'checked';
   /** The number of calls by outcome, such as `14 ok`. */
   readonly outcomes: readonly string[];
-  /** Whether the total says little without the workload's own figures, such as the number of comparisons. */
+  /** Whether a pass must also show the workload's own statistics, such as how many dumps were compared. */
   readonly needsFigures: boolean;
 }
 
-/** For the workload `commands`, only the commands count as calls, and the requests for dumps do not. */
+/** Counts a run's calls and their outcomes. For the workload `commands`, it counts commands, but not requests for dumps. */
 export function summarizeCalls({ counts, commandTally }: Pick<RunReport, 'counts' | 'commandTally'>): CallSummary {
   if (commandTally === undefined)
     return {

@@ -14,7 +14,7 @@ import { codeSpan } from '../rows/markdown.ts';
 
 type Run = Pick<RunReport, 'plan' | 'versions' | 'outcome' | 'incidents' | 'models' | 'findings' | 'commandEvidence'>;
 
-/** Unlike `codeBlock`, this keeps tabs, because a reader saves these blocks as files. */
+/** Formats a fenced code block. Unlike `codeBlock`, it keeps tabs, because readers save these blocks as files. */
 function block(text: string, language = 'text'): string {
   const body = printableLines(text.replaceAll('\r\n', '\n').replace(/\n$/, ''));
   const longest = (body.match(/`+/g) ?? []).reduce((max, { length }) => Math.max(max, length), 2);
@@ -105,7 +105,7 @@ function describeRace(race: RaceEvidence): readonly string[] {
 
 function describeResult({ models, findings, incidents, outcome }: Run, { rule }: CommandSteps): readonly string[] {
   const refutation = models.find(({ valid }) => valid === false)?.refutation;
-  // The text of such a finding ends with the last lines of the node's log.
+  // Quote the finding for a crash, because its text ends with the last lines of the node's log.
   const crash = findings.find(({ kind }) => exitFindings.includes(kind));
   const seen = [crash?.text, refutation?.sentence].filter((text) => text !== undefined);
   const expected = [
@@ -124,7 +124,7 @@ function describeResult({ models, findings, incidents, outcome }: Run, { rule }:
   ];
 }
 
-/** Explains only the terms that the steps use. */
+/** Explains the notation in the list of steps, such as `(kill n1)`, but only the terms that occur in it. */
 function explainSteps({ lines, notation }: CommandSteps): string {
   const terms = [
     ['(take dumps', 'A dump is all data that a node returns, once it has stopped changing.'],
@@ -177,7 +177,10 @@ function describeStarts({ starts, composeFiles }: StoreSetup): readonly string[]
 
 const folderMark = '@FOLDER@';
 
-/** An argument of several lines, such as a shell script, is shown once, because the nodes usually share it. */
+/**
+ * Formats the nodes' start commands. A multi-line argument, such as a shell script, is shown only once, as a separate
+ * file, because the nodes usually share it.
+ */
 function formatCommands(starts: readonly NodeSetup[]): readonly string[] {
   const texts = [
     ...new Set(
@@ -215,7 +218,10 @@ function formatCommands(starts: readonly NodeSetup[]): readonly string[] {
   ];
 }
 
-/** A script already shows how to send the commands and read the data, but it does not run the definition's `setup`. */
+/**
+ * Returns the section that quotes the store's definition. It is omitted if the report has a shell script, which shows the
+ * same, unless the definition has a `setup`, which the script does not run.
+ */
 function describeDefinition({ definition, hasOwnSetup }: StoreSetup, hasScript: boolean): readonly string[] {
   const files = Object.entries(definition);
   if (files.length === 0 || (hasScript && !hasOwnSetup)) return [];

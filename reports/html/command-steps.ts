@@ -4,7 +4,10 @@ import { findCommandEvidence, listCommands } from '../command-evidence.ts';
 import { findFirstViolation } from './incidents/section.ts';
 import { type Content, html } from './markup.ts';
 
-/** Returns null if the picture on the first screen already has all commands. */
+/**
+ * Renders the list of steps that lead to a failure. Returns null if the figure at the top of the page already shows all
+ * commands.
+ */
 export function commandStepsSection(run: RunReport): Content {
   const { commandSteps, outcome } = run;
   if (commandSteps === undefined || outcome.exitCode !== 1) return null;

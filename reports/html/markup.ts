@@ -41,7 +41,10 @@ export const escapeText = (text: string): string =>
     .join('')
     .replace(/[&<>"'`]/g, (character) => entities[character] as string);
 
-/** Returns a text in pieces that `html` does not truncate. It is for errors, of which the end may matter. */
+/**
+ * Splits a long text into pieces that are short enough for `html` not to truncate. Use it for errors, whose end may
+ * matter.
+ */
 export const longText = (text: string): readonly string[] =>
   clip(text, 4 * maxTextLength).match(new RegExp(`[^]{1,${maxTextLength / 2}}`, 'gu')) ?? [];
 

@@ -74,7 +74,7 @@ const options = (all: readonly (TimeSpan & { readonly at: number; readonly name:
         html`<option value="${from} ${to}">${formatTime(at * 1e9)}: ${clip(name, 60)}</option>`,
     );
 
-/** The menu lists each incident at the time that the rest of the report gives for it. */
+/** Renders the zoom controls. Their menu labels each incident with the same time as the rest of the report does. */
 function controls(run: RunReport, { faults, end }: PlottedRun): Markup {
   const incidents = run.incidents
     .map((incident) => ({ ...incidentSpan(incident), at: incidentTime(incident) / 1e9 }))

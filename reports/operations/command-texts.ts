@@ -5,10 +5,10 @@ import { type QuietPoint, findReply, readDump, runCommand } from '../../src/core
 import type { RunReport } from '../../src/report/run-report.ts';
 import { clip } from '../wording.ts';
 
-/** The length from which even a command or an error is cut. `history.jsonl` has the whole command. */
+/** The length at which a command or an error is truncated on the page. `history.jsonl` has the whole command. */
 export const maxCommandText = 10_000;
 
-/** Returns the text of a command or of a quiet point, and undefined for any other operation. */
+/** Returns the display text of a command or of a dump, and undefined for any other operation. */
 export function formatCommandOperation(operation: Operation, texts: RunReport['commandTexts']): string | undefined {
   const { f, id, type, output } = operation;
   if (texts === undefined) return undefined;

@@ -33,7 +33,7 @@ export function latencyCaption({ operations }: PlottedRun): string {
 
 /**
  * Returns a caption such as `p99 latency: 5.00 ms without faults, 3.30 s during faults.` As in the plot, an operation
- * belongs to the time of its invocation.
+ * counts as during a fault if it was invoked during one.
  */
 export function quantilesCaption({ operations, faults }: PlottedRun): string {
   const duringFaults = findDuringFaults(operations.invoked, faults);

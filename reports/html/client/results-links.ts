@@ -1,8 +1,8 @@
 import type { PageWindow } from './dom.ts';
 
 /**
- * Corrects the links to other pages of the results folder if this page was opened through `store/latest`. A browser does
- * not resolve that symbolic link, which is one level higher than the run's folder and than `store/TEST/latest`.
+ * Fixes the relative links to other pages if this page was opened through the symbolic link `store/latest`. The browser
+ * sees only the link's path, which is one level shallower than the run's real folder and than `store/TEST/latest`.
  */
 export function correctResultsLinks({ document, location }: PageWindow): void {
   const [parent = '', folder] = location.pathname.split('/').slice(-3, -1);

@@ -15,7 +15,8 @@ export function keepInAddress(page: PageWindow, state: ViewState): void {
   const write = (): void => {
     const { pathname, search, hash } = page.location;
     const query = formatQuery(search, state);
-    // A link to another section would keep the reader of a copied URL from seeing the filtered history.
+    // When the filter changes, drop a fragment that points to another section. A copied URL should open at the filtered
+    // history.
     const fragment = hasNewFilter && parseOperationId(hash) === null && hash !== '#operations' ? '' : hash;
     hasNewFilter = false;
     if (query !== search) page.history.replaceState(null, '', `${pathname}${query}${fragment}`);

@@ -8,9 +8,9 @@ import { describeChoice, describeShrinking, listCommands } from '../../command-e
 import { clip } from '../../wording.ts';
 import { type Content, type Markup, html, longText } from '../markup.ts';
 
-/** Further objects are folded, so that the commands are not far below on a phone. */
+/** Only this many differing objects are shown expanded, so that on a phone the commands below them stay within reach. */
 const maxOpenObjects = 3;
-/** The history has the whole command and the whole answer. */
+/** The lengths at which the figure truncates commands and replies. The history has them in full. */
 const maxLength = { suspect: 600, command: 160, answer: 200 } as const;
 
 export function commandFigure(evidence: CommandEvidence, incident: Incident, run: RunReport): Markup {
@@ -47,7 +47,10 @@ export function commandFigure(evidence: CommandEvidence, incident: Incident, run
   </figure>`;
 }
 
-/** Repeats the suspects above the dumps. Only a narrow screen shows them, because it has the list below the dumps. */
+/**
+ * Lists the commands that probably caused the failure above the dumps. Only narrow screens show this, because there the
+ * full list of commands comes after the dumps.
+ */
 function suspectSummary(evidence: CommandEvidence): Content {
   const suspects = listCommands(evidence).filter(({ suspicion }) => suspicion !== undefined);
   return (
@@ -92,7 +95,10 @@ function comparison({ replicas, objects }: DumpComparison): Markup {
 
 const missing = (span: number): Markup => html`<td rowspan="${span}"><mark class="missing">missing</mark></td>`;
 
-/** If one dump lacks the whole object, a single cell beside all rows says so. */
+/**
+ * Renders a row for each differing facet of an object. If one dump lacks the whole object, one "missing" cell spans all
+ * rows.
+ */
 function objectRows(rows: readonly FacetRow[]): Content {
   const lacking = [0, 1].find((side) => rows.every(({ values }) => values[side] === null));
   return rows.map(

@@ -4,7 +4,7 @@ import { describeRate, describeStart, formatOrder } from '../../race-text.ts';
 import { clip } from '../../wording.ts';
 import { type Markup, html } from '../markup.ts';
 
-/** The history has the whole commands and values. */
+/** The length at which the figure truncates commands and values. The history has them in full. */
 const maxLength = 400;
 
 const block = (title: string, lines: readonly string[]): Markup =>

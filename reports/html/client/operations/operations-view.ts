@@ -108,7 +108,8 @@ export class OperationsView {
   #count(): void {
     const all = this.#run.operations.length;
     const listed = this.#rows.operations.length;
-    // The operations of the workload `commands` include its dumps, so their number is not that of the commands.
+    // For the workload `commands`, the table also lists dumps. Say "rows", because the total exceeds the number of
+    // commands.
     const total = pluralize(all, this.#run.operations.f.names.includes(runCommand) ? 'row' : 'operation');
     this.#part('count').textContent = listed === all ? total : `${formatCount(listed)} of ${total}`;
     this.#part('empty').hidden = listed > 0;

@@ -47,7 +47,7 @@ export class RowView {
     const nodeName = node.names[node.index[index] as number] as string;
     const role = leadersAt(this.#run.leaders, time).find((leader) => leader.node === nodeName)?.role ?? '';
     const { mark, label } = displayOutcome(operations, index);
-    // A store's own command is shown without the name under which the history records it.
+    // Show a store's command, such as `SET a 1`, without the function name `runCommand` that the history records.
     const call = name === runCommand ? [text(index)] : [this.#part('f', name), text(index).slice(name.length)];
     const row = this.#row(time, this.#waiting('operation', index, time, next), [
       this.#cell('process', `process ${process[index]}`),
