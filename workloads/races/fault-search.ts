@@ -29,8 +29,8 @@ const faultsPerRound = 4;
 const maxCommands = 3;
 /** How many further faults a suspect race gets. */
 const maxRepeats = 40;
-/** How often each order runs before the first fault, and how often at most after an unexplained result. */
-const orderRuns = { first: 2, max: 2000 };
+/** How often each order runs before the first fault, and the most runs and calls after an unexplained result. */
+const orderRuns = { first: 2, max: 2000, calls: 5 };
 /**
  * The seconds for which a race repeats after its fault has started. The fault lasts up to half of that time. A race that waits
  * for a failover needs longer, and its fault lasts for the fraction `failover.held` of it.
@@ -134,9 +134,17 @@ export class FaultSearch {
     }
     if (hits === 0) return true;
     // The serial runs get as many chances to vary as the race has had, up to a limit.
-    const controlRuns = Math.min(orderRuns.max, Math.max(confirmation.runs, runs));
-    const control = yield* this.#calls.race(prepared.race, 'orders', controlRuns);
-    return control !== undefined && this.#plan.hasFailed?.() !== true;
+    return yield* this.#repeatOrders(prepared.race, Math.min(orderRuns.max, Math.max(confirmation.runs, runs)));
+  }
+
+  /** A call ends after about a minute, so a slow store needs several. Returns whether the run can go on. */
+  *#repeatOrders(race: Race, runs: number): Steps<boolean> {
+    for (let count = 0, left = runs; count < orderRuns.calls && left > 0; count++) {
+      const { record } = (yield* this.#calls.race(race, 'orders', Math.max(confirmation.runs, left))) ?? {};
+      if (record === undefined) return false;
+      left = record.variation === undefined ? left - record.runs : 0;
+    }
+    return this.#plan.hasFailed?.() !== true;
   }
 
   *#prepare(drawn: Race): Steps<Prepared | 'unfit' | 'ended'> {

@@ -5,7 +5,7 @@
 import { formatCount, pluralize } from '../../src/core/format.ts';
 import { groupBy } from '../../src/core/group-by.ts';
 import { sameJson } from '../../src/core/json.ts';
-import { type RaceRecord, confirmation, findLastSend } from '../../src/core/race.ts';
+import { type RaceRecord, type SerialRun, confirmation, findLastSend } from '../../src/core/race.ts';
 import { compareSerialRuns } from '../../src/core/races/orders.ts';
 import type { PastFault, RunContext } from '../../src/generators/workload.ts';
 import type { Judged } from './judged-calls.ts';
@@ -37,19 +37,22 @@ const hasEvidence = ({ record }: Judged): boolean =>
 const isInLastRun = ({ record }: Judged): boolean =>
   record.interruption !== undefined || record.results[0]?.data !== undefined;
 
-/** `control` is the record of the serial runs that were repeated after the unexplained results. */
+const countRuns = (records: readonly RaceRecord[]): number => records.reduce((sum, { runs }) => sum + runs, 0);
+
+/** `controls` are the records of the serial runs that were repeated after the unexplained results. */
 function ruleOn(
   calls: readonly Judged[],
   hits: readonly Judged[],
-  control: RaceRecord | undefined,
+  controls: readonly RaceRecord[],
 ): FaultyRace['ruling'] {
   const expected = hits[0]?.record.serialRuns;
   if (expected === undefined) return 'explained';
-  if (control?.variation !== undefined) return 'discarded';
-  if (control === undefined || control.runs < confirmation.runs) return 'unconfirmed';
-  if (control.serialRuns.some((one, index) => compareSerialRuns(one, expected[index]!) !== undefined))
-    return 'discarded';
-  const isBalanced = control.runs >= calls.reduce((sum, { record }) => sum + record.runs, 0);
+  if (controls.some(({ variation }) => variation !== undefined)) return 'discarded';
+  const controlRuns = countRuns(controls);
+  if (controlRuns < confirmation.runs) return 'unconfirmed';
+  const differs = (one: SerialRun, index: number): boolean => compareSerialRuns(one, expected[index]!) !== undefined;
+  if (controls.some(({ serialRuns }) => serialRuns.some(differs))) return 'discarded';
+  const isBalanced = controlRuns >= countRuns(calls.map(({ record }) => record));
   return hits.filter((call) => isBalanced || isInLastRun(call)).length >= confirmation.faults
     ? 'confirmed'
     : 'unconfirmed';
@@ -65,10 +68,12 @@ export function judgeFaultyRaces(
   const counted = trusted.filter((call) => hasEvidence(call) && listFaultsDuring(call, run).length > 0);
   const races = [...groupBy(counted, ({ race }) => JSON.stringify(race)).values()].map((calls): FaultyRace => {
     const hits = calls.filter((call) => call.hits > 0);
-    const control = judged.find(
-      ({ stage, race, runs }) => stage === 'orders' && runs >= confirmation.runs && sameJson(race, calls[0].race),
-    );
-    return { calls, hits, ruling: ruleOn(calls, hits, control?.record) };
+    const controls = judged
+      .filter(
+        ({ stage, race, runs }) => stage === 'orders' && runs >= confirmation.runs && sameJson(race, calls[0].race),
+      )
+      .map(({ record }) => record);
+    return { calls, hits, ruling: ruleOn(calls, hits, controls) };
   });
   return { races, lingering: all.length - trusted.length };
 }

@@ -11,6 +11,7 @@ import { traitsOf } from '../../../core/environment-traits.ts';
 import type { NodeId } from '../../../core/ids.ts';
 import type { Inspection } from '../../../core/inspection.ts';
 import { quantile } from '../../../core/quantile.ts';
+import { isRaceCommand } from '../../../core/race.ts';
 import { type Duration, type Instant, instant, nanoseconds, seconds } from '../../../core/time.ts';
 import { type FaultId, type FaultKind, isThreadStall } from '../../../environments/faults.ts';
 import { keepsMajorities, largestConnectedGroup } from '../../../nemesis/bounds.ts';
@@ -51,6 +52,11 @@ interface PendingFailover extends Failover {
   readonly confirmedAt: number;
 }
 
+interface Healing {
+  readonly at: Instant;
+  readonly kind: FaultKind;
+}
+
 export class TimingWatch implements Pacing {
   readonly #test: Test;
   readonly #timing: StoreTiming;
@@ -80,7 +86,7 @@ export class TimingWatch implements Pacing {
   /** The time that was spent waiting for a failover that did not come. */
   #lost = 0;
   /** Set from the end of the last active fault until the recovery. */
-  #healed: { readonly at: Instant; readonly kind: FaultKind } | null = null;
+  #healed: Healing | null = null;
   readonly #recoveredFrom = new Set<FaultKind>();
   /** The nodes that have not responded since a fault on them ended, or since they exited by themselves. */
   readonly #absent = new Map<string, 'healed' | 'exited'>();
@@ -318,6 +324,9 @@ export class TimingWatch implements Pacing {
     if (!this.#hasFaults && isOk) this.#servedProcesses.add(process);
     if (!isOk || effectsOf({ f, key, input, type: 'ok', output: outcome.value }).readOnly) return;
     this.#wroteAt = Math.max(this.#wroteAt, invokedAt);
+    // One call repeats a race for up to a minute, which must not count as time that the store needed to recover.
+    if (isRaceCommand(input) && this.#healed !== null && invokedAt >= this.#healed.at)
+      this.#endRecovery(this.#healed, invokedAt);
     const failover = this.#failover;
     const takeover = this.#takeover;
     if (
@@ -359,7 +368,10 @@ export class TimingWatch implements Pacing {
       this.#lost = roundTime(now - failover.since);
       if (this.#lost >= maxFailoverWait) this.#timing.record('failover', null);
     }
-    if (healed === null || this.#wroteAt < healed.at || !isReady()) return;
+    if (healed !== null && this.#wroteAt >= healed.at && isReady()) this.#endRecovery(healed, now);
+  }
+
+  #endRecovery(healed: Healing, now: Instant): void {
     this.#healed = null;
     this.#recoveredFrom.add(healed.kind);
     this.#timing.record('restart', Math.max(now - healed.at, this.#timing.current.restart ?? 0));
