@@ -100,5 +100,5 @@ it('holds a fault under load for as long as the request says', () => {
     stopAt: seconds(120),
     completed: [{ at: seconds(60), f: 'readDump', key: '', result: 'read-ok', request }],
   });
-  expect(faults.map(({ startAt, endAt }) => Math.round((endAt - startAt) / 1e9))).toEqual([8]);
+  expect(faults.map(({ startAt, endAt }) => Math.round((endAt! - startAt) / 1e9))).toEqual([8]);
 });
