@@ -34,10 +34,10 @@ const maxCommands = 3;
 /** How often a fault is repeated, at most, after it has led to a result that no serial order explains. */
 const maxRepeats = 40;
 /**
- * How many times each serial order runs: before the first fault (`first`), and at most after an anomaly (`max`). The
- * repetitions show whether the commands are deterministic.
+ * How many times each serial order runs: before the first fault (`first`), and at most after an anomaly (`max`), spread
+ * over at most `calls` calls. The repetitions show whether the commands are deterministic.
  */
-const orderRuns = { first: 2, max: 2000 };
+const orderRuns = { first: 2, max: 2000, calls: 5 };
 /**
  * For how many seconds a race keeps repeating after its fault has started. The fault lasts up to half of that time. The
  * range `failover` applies instead if the race starts late, so that another node can take over first. The fault then
@@ -151,9 +151,17 @@ export class FaultSearch {
     }
     if (hits === 0) return true;
     // Rule out nondeterministic commands: run each serial order as often as the race has run, up to a limit.
-    const controlRuns = Math.min(orderRuns.max, Math.max(confirmation.runs, runs));
-    const control = yield* this.#calls.race(prepared.race, 'orders', controlRuns);
-    return control !== undefined && this.#plan.hasFailed?.() !== true;
+    return yield* this.#repeatOrders(prepared.race, Math.min(orderRuns.max, Math.max(confirmation.runs, runs)));
+  }
+
+  /** A call ends after about a minute, so a slow store needs several. Returns whether the run can go on. */
+  *#repeatOrders(race: Race, runs: number): Steps<boolean> {
+    for (let count = 0, left = runs; count < orderRuns.calls && left > 0; count++) {
+      const { record } = (yield* this.#calls.race(race, 'orders', Math.max(confirmation.runs, left))) ?? {};
+      if (record === undefined) return false;
+      left = record.variation === undefined ? left - record.runs : 0;
+    }
+    return this.#plan.hasFailed?.() !== true;
   }
 
   *#prepare(drawn: Race): Steps<Prepared | 'unfit' | 'ended'> {
