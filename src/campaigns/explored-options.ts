@@ -1,4 +1,4 @@
-/** Draws the options that searches and sweeps vary, so that a short run reaches more of a system's code. */
+/** Picks random option values for `explore` and `sweep`, so that a short run reaches more of a system's code. */
 import type { Settings } from '../core/options/settings.ts';
 import type { Random } from '../core/random.ts';
 import { type Test, claimsOf } from '../run/plan/plan.ts';
@@ -8,9 +8,9 @@ export const isPinned = (set: Test['plan']['systemOptions'], { bug }: Pick<Test,
   Object.hasOwn(set, name) || Object.hasOwn(bug?.options ?? {}, name);
 
 /**
- * Draws system options. Only the values that an option lists in `explored` are drawn, because options determine what a
- * system claims. Options that a planted bug needs are not drawn, since other values may hide the bug. Each option keeps its
- * default with the probability `keepsDefault`.
+ * Picks random values for a system's options. Each option keeps its default with the probability `keepsDefault`.
+ * Otherwise it gets a value from its `explored` list, because an arbitrary value could change the system's guarantees.
+ * An option stays unchanged if the user has set it, or if a planted bug needs it and another value might hide the bug.
  */
 export const drawSystem = (
   set: Test['plan']['systemOptions'],

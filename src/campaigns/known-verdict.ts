@@ -12,8 +12,8 @@ export interface Tested {
   /** The options that differ from their defaults, such as `reads=lease`. Those that a search draws are not listed. */
   readonly options: string;
   /**
-   * For each option whose value is a file, the folder of that file, because `options` has only its name. If a known
-   * failure records no folder for an option, it matches a file of that name in any folder.
+   * The folder of each option whose value is a file. `options` holds only the file's name. If a known failure has no
+   * folder for such an option, a file with the same name in any folder counts as the same file.
    */
   readonly folders?: { readonly [option: string]: string } | undefined;
 }

@@ -15,10 +15,11 @@ export interface SearchPolicy {
   /** The probability that a seed's clock faults exceed the system's clock error bound. Ignored without a bound. */
   readonly beyondClockBound: number;
   /**
-   * Whether the search of a store has crash cases (explore/crash-cases.ts), and that of a protocol has these additions:
-   * - Some seeds use the `alternatives` of a system's options.
-   * - Some seeds are drawn as in `mixed`, which has more large clusters, disk faults and long faults.
-   * - Some seeds drop a protocol's repair messages (draw-repair-loss.ts).
+   * Whether the search adds more kinds of seed. For a store, some seeds crash a node at one chosen disk call
+   * (explore/crash-cases.ts). For a protocol:
+   * - Some seeds set a system option to one of its `alternatives`, which select another correct design.
+   * - Some seeds follow `--search mixed`, which has more large clusters, disk faults and long faults.
+   * - Some seeds lose the messages with which a lagging replica catches up (draw-repair-loss.ts).
    */
   readonly isDeep?: boolean;
 }

@@ -43,8 +43,9 @@ export interface SeedResult {
   /** Set if the seed failed. See `identifyInBuild`. */
   readonly identity?: string | undefined;
   /**
-   * Where the fault hit, if the run is a case of a sweep: the id of the disk call's site, or the two services whose
-   * message was affected. Empty for the sweep's baseline, which has no fault.
+   * Where a sweep injected this run's fault. For a disk fault, it identifies the kind of disk call and its place in the
+   * code. For a network fault, it names the two services that exchanged the message. It is empty for the sweep's
+   * fault-free run, and missing for an ordinary seed.
    */
   readonly place?: string;
   /** Set if the seed failed like an entry in the folder of failures. */
@@ -104,7 +105,10 @@ export const isRunaway = ({ findings }: Pick<SeedResult, 'findings'>): boolean =
 export const isStopped = ({ kind, coverage }: SeedResult): boolean =>
   kind === 'inconclusive' && coverage.some(({ name, met }) => name === 'whole run' && !met);
 
-/** Whether the run may have hung: a command timed out, or the server spun. A finding, such as a crash, takes precedence. */
+/**
+ * Whether the run may have hung: a command timed out, or the server was stuck in a busy loop. Always false if the run
+ * has a finding, such as a crash.
+ */
 export const mayHang = ({ commandTally, hasSpun, findings }: SeedResult): boolean =>
   findings.length === 0 && (commandTally?.unanswered?.growsWithData === true || hasSpun === true);
 
@@ -187,8 +191,8 @@ export function seedResult(
     provenVariants[name] = (provenVariants[name] ?? 0) + 1;
   }
   const { ok, fail, info, rejected } = counts;
-  // The claim of the workload `commands` is always decidable. An unknown verdict there means that the run tested too
-  // little.
+  // List the claims that no checker could decide. The workload `commands` has none: if its verdict is `unknown`, the
+  // run has only tested too little.
   const undecided =
     outcome.kind === 'inconclusive' && report.commandTally === undefined
       ? models.filter(({ judged, valid }) => judged && valid === 'unknown')

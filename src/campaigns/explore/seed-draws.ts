@@ -27,14 +27,14 @@ import { storeSeeds } from './tables/store-seeds.ts';
 import { listWorkloads } from './tables/store-workloads.ts';
 
 /**
- * A function that draws the request of a seed. `size` scales the length of the run, and applies only to a store (see
- * seed-sizes.ts). The properties are set only for a node program or a store, whose kinds of seed are listed in tables/.
- * `workloads` names the workloads that the seeds choose from.
+ * A function that draws the options of a seed's run. For a store, `size` scales the run's length: 2 doubles it (see
+ * seed-sizes.ts). `workloads` names the workloads that the seeds choose from. The function has the properties below
+ * only for a node program or a store.
  */
 export type Swarm = ((seed: number, size?: number) => PlanRequest) & {
   readonly rotation?: SeedRotation;
   readonly workloads?: readonly string[];
-  /** Whether the seeds would draw the workload `commands`, but the user's flags rule it out. */
+  /** Whether the search leaves out the workload `commands` only because the user's flags rule it out. */
   readonly omitsCommands?: boolean;
   /** Whether some seeds have the workload `commands` or `races`. */
   readonly hasCommands?: boolean;
@@ -105,8 +105,8 @@ export function createSwarm(
 }
 
 /**
- * Returns the kinds of seed for a store. The kinds `commands` and `races` are included only if its definition offers
- * them, so that the search does not list them as unavailable for every other store.
+ * Returns the kinds of seed that the search of a store chooses from. It includes `commands` and `races` only if the
+ * store's definition supports them. Otherwise the search would report both as unavailable for every ordinary store.
  */
 function chooseStoreSeeds(test: Test): readonly SeedKind[] {
   if (searchesOnlyCommands(test)) return [commandSeeds];

@@ -26,9 +26,9 @@ import { isOnlyShort } from './seed-sizes.ts';
 import { simulatedNemeses } from './tables/command-seeds.ts';
 
 /**
- * The fraction of the cores' time for seeds whose faults need the simulation, such as a power loss. It is limited
- * because a simulated seed can cost as much as twenty on isolated processes. Above the limit, seeds drop such faults,
- * unless the user has named them.
+ * The fraction of the cores' time that goes to seeds whose faults need the simulation, such as a power loss. One
+ * simulated seed can cost as much as twenty seeds on isolated processes. Once this fraction is used up, seeds run
+ * without such faults, unless the user has named them in `--nemesis`.
  */
 const simulatedShare = 0.15;
 
@@ -39,15 +39,15 @@ const simulatedShare = 0.15;
 const longFaultTime = 2;
 
 /**
- * Tracks how well the store runs in one place: in simulation, or on isolated processes. A miss is a seed that got no
- * verdict in this place, but got one in the other.
+ * Tracks whether seeds get verdicts in one environment: either the simulation or isolated processes. A seed counts as a
+ * miss if it got no verdict in this environment, and then got one in the other.
  */
 class Reliability {
   readonly #toleratedMisses: number;
   #verdicts = 0;
   #misses = 0;
 
-  /** `isUsable` turns false for good once the misses outnumber both `toleratedMisses` and the verdicts. */
+  /** `isUsable` becomes false, and stays false, once there are more misses than verdicts and more than `toleratedMisses`. */
   constructor(toleratedMisses: number) {
     this.#toleratedMisses = toleratedMisses;
   }
@@ -122,8 +122,8 @@ export class SeedPlaces {
   }
 
   /**
-   * Runs a seed on isolated processes if possible, and otherwise in simulation. Without a verdict, it may try the
-   * other.
+   * Runs a seed on isolated processes if possible, and otherwise in simulation. If the seed gets no verdict in one of
+   * these environments, it may be retried in the other.
    */
   async run(planned: PlannedRun, run: Run): Promise<PlacedResult> {
     const plain = withoutSimulatedFaults(planned);
@@ -158,8 +158,8 @@ export class SeedPlaces {
 
   async #simulateFirst(planned: PlannedRun, run: Run): Promise<PlacedResult> {
     const first = await orUsageError(this.#simulate(planned, run));
-    // Fall back to isolated processes only if no simulated seed has had a verdict yet. If one has, the simulation can
-    // run the store, and this seed may have found a bug.
+    // Retry on isolated processes only if the simulation has never given a verdict. A single verdict proves that the
+    // simulation can run the store, so a later seed that cannot finish may have hit a real bug.
     const isRefused =
       !this.#simulation.hasVerdict &&
       (first instanceof Error
@@ -209,9 +209,9 @@ export class SeedPlaces {
 }
 
 /**
- * Whether a result is final, so that the seed is not retried in simulation or on isolated processes. Some inconclusive
- * results are final too. A retry would not help a seed that was too short, and a passing retry could hide a failure
- * that was seen but not confirmed.
+ * Whether a result is final, so that the seed is not retried in another environment. Two kinds of inconclusive result
+ * are final too. If the seed was too short, a retry would not help. If it showed a failure that could not be confirmed,
+ * a passing retry would hide that failure.
  */
 const isDecided = ({ result, screened }: Pick<PlacedResult, 'result' | 'screened'>): boolean =>
   screened !== undefined || isConclusive(result) || isOnlyShort(result) || result.cutAt !== undefined;

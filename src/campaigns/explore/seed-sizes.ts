@@ -22,9 +22,9 @@ const maxSeedsOfShortSearch = 10;
 const maxUsualPace = 5;
 
 /**
- * Returns the factor by which a seed is longer or shorter than usual. `first` and `wanted` are the first seed and the
- * number of seeds over all shards, so sharding does not change a seed's size. With `--for` and no `--seeds`, the shards
- * start `seedsPerMachine` seeds apart, and each starts with small seeds.
+ * Returns the factor by which a seed's run is longer or shorter than usual. `first` is the first seed of the whole
+ * search, and `wanted` is its number of seeds, so sharding does not change the factor. With `--for` and no `--seeds`,
+ * the shards start `seedsPerMachine` seeds apart, and each shard starts with short runs.
  */
 export function sizeOf(seed: number, { first, wanted }: { readonly first: number; readonly wanted: number }): number {
   if (wanted <= maxSeedsOfShortSearch) return 1;
@@ -47,12 +47,12 @@ export function scaleTimeLimit(
   return Math.max(0.1, rounded(fixed + scale * (timeLimit - fixed)));
 }
 
-/** The name of a coverage goal of the workload `commands`. Small seeds may miss it, but at least one seed must meet it. */
+/** The name of a coverage goal of the workload `commands`. A short run may miss it, but at least one seed must meet it. */
 const enoughCommands = 'enough commands and comparisons';
 
 /**
- * The coverage goals that a short run may miss by chance. Over all its seeds, the search still needs a confirmed fault
- * of each nemesis, and a successful admin call.
+ * The coverage goals that a short run may miss by chance. The search as a whole must still meet them: each nemesis must
+ * inject a confirmed fault in some seed, and some admin call must succeed.
  */
 const chanceGoals: ReadonlySet<string> = new Set(['faults happened', 'admin calls succeeded']);
 
@@ -64,11 +64,11 @@ export const isOnlyShort = ({ kind, cause, coverage, commandTally, refusedToStar
   coverage.every(({ name, met }) => met || chanceGoals.has(name));
 
 /**
- * Turns the inconclusive result of a small seed into a pass, if the seed only had too few commands or faults. Coverage
- * is then required of the search as a whole.
+ * Lets a shortened seed (`isSmall`) pass if it was inconclusive only because it had too few commands or faults. The
+ * search as a whole must then meet the coverage goals.
  *
- * The search needs a confirmed fault of every nemesis that its results list. So if such a seed has injected some fault,
- * the nemeses that it had no time for are removed from its result, except for those that the user has `named`.
+ * A search passes only if each nemesis in its results has injected a confirmed fault. So if the seed has injected some
+ * fault, this removes the unused nemeses from its result. It keeps the nemeses that the user has `named`.
  */
 export function judgeSize(result: SeedResult, isSmall: boolean, named: readonly string[] = []): SeedResult {
   const { coverage, commandTally, proven } = result;

@@ -1,4 +1,6 @@
-/** Plans the runs of a search's seeds, and remembers for each seed which request repeats its result. */
+/**
+ * Plans and runs the seeds of a search. It remembers the options that produced each result, so that a run can be repeated.
+ */
 import { UnsupportedError } from '../../core/errors.ts';
 import type { PlanRequest } from '../../run/plan/expand.ts';
 import type { FinishedSeeds } from '../events.ts';
@@ -19,8 +21,8 @@ import { judgeSize } from './seed-sizes.ts';
 export interface SourceOptions {
   readonly swarm: Swarm;
   /**
-   * The first seed of this shard. The end of `--for` never shortens its run, and aborts it only if another seed has
-   * finished.
+   * The first seed of this shard. Unlike other seeds, it does not end early when the time of `--for` is up. It can be
+   * aborted as overdue, but only after another seed has finished.
    */
   readonly first: number;
   readonly memory: Pick<SearchMemory, 'avoidance' | 'requests'>;
@@ -29,21 +31,23 @@ export interface SourceOptions {
   readonly isResumed?: boolean;
   readonly sizeOf?: ((seed: number) => number) | undefined;
   /**
-   * Whether the system is a node program or a store. Only their seeds may get a second run (see follow-ups.ts), and
-   * take long enough to be worth ending early when `--for` is over.
+   * Whether the system is a node program or a store. If so, a seed that nearly showed a bug may run again (see
+   * follow-ups.ts). Such seeds are also slow, so they end early when the time of `--for` is up.
    */
   readonly isSupervised?: boolean;
   /** The nemeses that the user has named. */
   readonly named?: readonly string[] | undefined;
-  /** See `planFollowUp`. */
+  /**
+   * Whether a seed that ends with differing replicas may run again, to read from each leader in turn (see follow-ups.ts).
+   */
   readonly allowsTours?: boolean;
   /** Set if seeds may use isolated processes. */
   readonly places?: SeedPlaces | undefined;
 }
 
 /**
- * Whether a seed that was ended early by `--for` tested too little to count, for example because it had no fault yet. A
- * seed in which a node spun or made an unsupported system call still counts, because the early end did not cause that.
+ * Whether the time limit of `--for` ended a seed too early for it to count, for example before its first fault. A seed
+ * still counts if a node was stuck in a busy loop or made an unsupported system call. The early end did not cause that.
  */
 const isSpoiledByCut = (result: SeedResult): boolean =>
   result.kind === 'valid'
@@ -68,8 +72,8 @@ export class SeedSource {
   }
 
   /**
-   * Counts for the progress display, since this process started. A seed counts as soon as it finishes, whereas the
-   * search's totals wait for all lower seeds.
+   * The counts that the progress display shows. They cover the seeds that this process has run. A seed is counted here
+   * as soon as it finishes, whereas the search's totals include it only after all lower seeds have finished.
    */
   get finished(): FinishedSeeds {
     return { ...this.#counts, suspected: this.#options.places?.suspected ?? 0 };
@@ -78,20 +82,22 @@ export class SeedSource {
   get isolates(): RunnerOptions['isolates'] {
     const { places, swarm } = this.#options;
     const { workloads = [] } = swarm;
-    // Seeds of races keep the CPU busy, so running more at once only slows each one.
+    // The value `most` lets the pool run more seeds at once. That would only slow down the workload `races`, which is
+    // CPU-bound.
     return places && (workloads.length > 1 || workloads.includes('races') ? 'some' : 'most');
   }
 
   /**
-   * Returns the request of the run that produced the seed's result, which may be a second run and not the drawn one.
-   * Saving and shrinking a failure must use this request.
+   * Returns the request of the run that produced the seed's result. If the seed ran twice, for example to confirm a
+   * failure, this may differ from the request that it first drew. Use this request to save or shrink a failure.
    */
   readonly requestFor = (seed: number): PlanRequest =>
     this.#options.memory.requests.get(seed)?.request ?? this.#draw(seed);
 
   /**
-   * Returns the request from which the command that repeats a seed is printed. If the seed's result came from a
-   * recorded script, which flags cannot express, this is the request of the seed's first run.
+   * Returns the request to print as a command line, with which the user can repeat the seed. Flags cannot express a
+   * recorded script of commands and faults. So if a script produced the result, this returns the request of the seed's
+   * first run.
    */
   readonly commandRequestFor = (seed: number): PlanRequest =>
     this.#options.memory.requests.get(seed)?.screened ?? this.requestFor(seed);
@@ -110,7 +116,8 @@ export class SeedSource {
   async run(seed: number, run: Run, isRerun: boolean, endsAt: number | undefined): Promise<SeedResult> {
     const { first, cases, memory, isSupervised, sizeOf, named } = this.#options;
     const mayDrop = endsAt !== undefined;
-    // Never end a crash case early, because it might stop before the disk call at which it should crash.
+    // Some seeds crash the node at one chosen disk call (see crash-cases.ts). Never end those early, because they might
+    // not reach that call.
     const cutsAt = seed !== first && isSupervised === true && !cases.bySeed.has(seed) ? endsAt : undefined;
     if (isRerun) return withCase(cases, await run({ request: this.requestFor(seed), mayDrop }));
     const drawn = this.#draw(seed);
@@ -120,7 +127,8 @@ export class SeedSource {
     const result = withCase(cases, judgeSize(placed.result, size < 1 || cutAt !== undefined, named));
     if (cutAt !== undefined && isSpoiledByCut(result)) throw new Overdue(true);
     const request = cutAt === undefined ? placed.request : { ...placed.request, cutAt };
-    // Do not remember the request of a seed that passed on isolated processes. There are many, and none runs again.
+    // Do not remember the request if the seed ran on isolated processes and was valid. Such seeds are many, and never
+    // run again.
     if (request !== drawn && (result.trace !== null || result.kind !== 'valid'))
       memory.requests.set(seed, { request, screened: placed.screened });
     // After `--resume`, a seed may run a second time, so remove any entry from its earlier run.
@@ -148,8 +156,8 @@ export class SeedSource {
   }
 
   /**
-   * Runs a seed, and runs it again with another ending if it nearly showed a bug (see follow-ups.ts). Returns the
-   * second result if that is a failure, and otherwise the first.
+   * Runs a seed. If it nearly showed a bug, runs it again with an ending that may expose the bug, such as earlier final
+   * reads (see follow-ups.ts). Returns the second run's result if that run failed, and otherwise the first run's result.
    */
   async #runWithFollowUp(planned: PlannedRun, run: Run): Promise<PlacedResult> {
     const { isSupervised, allowsTours = false } = this.#options;

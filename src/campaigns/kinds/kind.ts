@@ -54,7 +54,7 @@ export interface Preparation {
   /** The request from which the seeds are drawn. */
   readonly request: PlanRequest;
   readonly measured: Calibration;
-  /** The report of a store's calibration run. */
+  /** The report of the short run that measured a store's timing before the search. */
   readonly report?: FinishedRun['report'];
   /** What was derived from the measurement. */
   readonly remarks: readonly Remark[];

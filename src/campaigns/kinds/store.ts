@@ -47,7 +47,8 @@ async function prepareSearch(setup: Setup, signal: AbortSignal): Promise<Prepara
   const nodeCount = setup.request.nodeCount ?? setup.catalogue.systems[setup.request.system]?.nodeCount;
   const completed = (): Test => planCalibration(setup, nodeCount ?? 3, 60 + inSeconds(maxFailoverWait));
   const test = completed();
-  // The workloads `commands` and `races` wait after each fault until the store has recovered, so skip the calibration.
+  // Do not measure the store's failover time for the workloads `commands` and `races`. They do not need it, because
+  // they wait after each fault until the store has recovered.
   if (loadOf(test).checksRecovery)
     return { request: { ...setup.request, nodeCount }, measured: unmeasured, remarks: [] };
   const { failover: given } = givenTiming({ ...test, plan: { ...test.plan, timing: setup.request.timing } });

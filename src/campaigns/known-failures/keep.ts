@@ -72,8 +72,8 @@ export function planEntry(folder: string, found: SavedSymptoms, options: KeepOpt
     tested: appliesTo({ tested }, found.tested) ? tested : [...tested, found.tested],
     symptoms: distinctSymptoms([...(known?.symptoms ?? []), ...found.symptoms]),
     script: open?.script,
-    // The entry may still have symptoms as an earlier version of harness named them. Stop matching those former names
-    // only if this run has shown every symptom of the entry under its current name.
+    // An earlier version of harness may have stored this entry's symptoms under old names. Keep accepting the old
+    // names, unless this run has shown all of the entry's symptoms under their current names.
     ...(known?.matchesAliases && !areAllAmong(recorded, found.symptoms) && { matchesAliases: true }),
   };
 }

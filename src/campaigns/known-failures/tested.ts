@@ -30,8 +30,9 @@ export function toTested({ system, workload }: Omit<Tested, 'options'>, set: str
 }
 
 /**
- * If a setting's value is a file, returns the file's folder, relative to the working directory or to `~` where possible.
- * Returns undefined for a relative path such as `bin/server`, which is already the same in every checkout.
+ * Returns the folder of the file that a setting names, such as `/opt/db` for `binary=/opt/db/server`. Where possible,
+ * the result is relative to the working directory or to `~`. Returns undefined if the value is not a file, or is a
+ * relative path such as `bin/server`, which is already the same in every checkout.
  */
 function findFolder(setting: string): string | undefined {
   const value = setting.replace(/^[^=]*=/, '');

@@ -1,7 +1,7 @@
 /**
- * Scores each planted bug, and generates systems/track-record.md from the scores. Each system has its own
- * section with the hash of the measured code. A scoreboard replaces only the sections of the systems that it measured,
- * so a change to one system does not require hours of measuring all the others.
+ * Scores how well harness finds each planted bug, and writes the scores to systems/track-record.md. Each system has its
+ * own section there, with a hash of the code that was measured. A new measurement replaces only the sections of the
+ * systems that it covered. A change to one system therefore does not require hours of measuring all the others.
  */
 import { formatPercentFloor, pluralize } from '../../core/format.ts';
 import { markdownTable } from './markdown-table.ts';

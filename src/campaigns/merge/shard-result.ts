@@ -25,7 +25,10 @@ export interface ShardResult {
   readonly wanted: number;
   readonly keepGoing: boolean;
   readonly checksDeterminism: boolean;
-  /** Set for `--fail-on unreached`. Only `merge` can apply that flag, because any shard may reach a given assertion. */
+  /**
+   * Set by `--fail-on unreached`, which requires that some seed reaches each of the system's assertions. That seed may
+   * be in any shard, so only `merge` can check this.
+   */
   readonly needsReach?: true;
   readonly seconds: number;
   readonly totals: SeedTotals;

@@ -58,8 +58,8 @@ export interface RealReplay {
 
 function planFaults(saved: SavedRun, failure: Failure | null, observer: Observer<RealReplayEvent>): RunPlan {
   const schedule = readFaultSchedule(saved);
-  // A workload such as `commands` triggers each fault itself, between its commands. The recorded times would not fit
-  // another run, so repeat the seed instead, which picks the same faults.
+  // A workload such as `commands` triggers each fault itself, between its commands. The recorded fault times would not
+  // line up with the commands of a new run. So run the same seed again, which picks the same faults.
   const repeatsSeed = !hasFixedFaults(saved.plan) && loadOf(resolve(saved.plan, saved.catalogue)).asksForFaults;
   observer.emit({ type: 'planned', schedule, failure, repeatsSeed });
   return repeatsSeed ? saved.plan : withSchedule(saved.plan, schedule, scheduleFile(saved));
@@ -81,7 +81,7 @@ export async function replayRealScript(
 }
 
 /**
- * Runs a script on real nodes until it fails, or until it has passed so often that its failure is unlikely to remain.
+ * Repeats a script on real nodes until a run fails, or until so many runs have passed that the bug is probably gone.
  * Only the last run stays in the results folder.
  */
 export async function repeatRealScript(

@@ -37,8 +37,8 @@ export type ReplayEvent =
 export type ReplayResult = { readonly kind: 'run'; readonly run: FinishedRun } | RealReplay;
 
 /**
- * Whether `replay` reports a single run: it does for a simulation, and for a script without `--repeat`. Otherwise it
- * reports in how many runs on real nodes the failure recurred.
+ * Whether `replay` reports the result of a single run. It does so for a simulated run, and for a script without
+ * `--repeat`. In all other cases, it reports how many of its runs on real nodes reproduced the failure.
  */
 export const hasOneResult = (plan: RunPlan, repeat: number): boolean =>
   traitsOf(plan.environment).isDeterministic || (scriptIn(plan) !== undefined && repeat === 1);

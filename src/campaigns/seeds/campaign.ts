@@ -143,8 +143,8 @@ async function runSimulated(
     isolates,
     onFailure: (result) => {
       found.add(result);
-      // A campaign normally waits for the lower seeds, so that it always reports the same failure. On isolated
-      // processes, the failing seeds vary anyway, so stop at once.
+      // A campaign normally waits for all lower seeds, so that it always reports the lowest failing seed. Runs on
+      // isolated processes are not deterministic, so waiting would not make the report repeatable. Stop at once.
       const { script, isolatedAs } = requestFor(result.seed);
       if ((script ?? isolatedAs) !== undefined && campaign.seeds.keepGoing !== true) onComplete?.();
     },

@@ -18,8 +18,8 @@ export const countMaxClusters = (cores: number): number =>
   Math.max(cores, Math.min(clustersPerCore.max * cores, Math.floor(process.availableMemory() / clusterBytes)));
 
 /**
- * Adjusts `slots.limit` to the idle time of the cores until the result is disposed. It never goes below its initial
- * value.
+ * Raises `slots.limit` while the cores are idle, and lowers it while they are busy, but never below its initial value.
+ * Dispose the returned object to stop this.
  */
 export function followIdleTime(slots: Slots, cores: number): Disposable {
   const { limit: min } = slots;

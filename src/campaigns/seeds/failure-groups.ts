@@ -15,8 +15,8 @@ export const groupFailures = (failures: readonly SeedResult[]): readonly Failure
 ];
 
 /**
- * Selects up to `count` failures, each from another group. Different symptoms come first. Failures that repeat a
- * symptom, but with another warning or at another site of a sweep, fill the rest.
+ * Selects up to `count` failures, at most one from each group. It first takes one failure for each symptom. It then adds
+ * failures that repeat a symptom but differ otherwise, for example in their warning or in where a sweep injected the fault.
  */
 export function selectExamples(failures: readonly SeedResult[], count: number): readonly SeedResult[] {
   const firsts = groupFailures(failures).map(([first]) => first);
@@ -25,8 +25,8 @@ export function selectExamples(failures: readonly SeedResult[], count: number): 
 }
 
 /**
- * Returns a key that is equal for the failures of one group. It includes where a sweep injected its fault (`place`),
- * because different recovery bugs mostly have the same symptom, a lost write.
+ * Returns the key by which failures are grouped. For a sweep, the key includes where the fault was injected (`place`).
+ * The symptom alone would merge different recovery bugs, because most of them show up as a lost write.
  */
 export const identifyGroup = (failure: Pick<SeedResult, 'identity' | 'warnings' | 'place' | 'like'>): string =>
   JSON.stringify([failure.identity, findMainWarning(failure)?.kind, failure.place, failure.like?.name]);

@@ -83,8 +83,9 @@ export class FirstRuns extends ScratchRuns {
   }
 
   /**
-   * Whether the seed has a recorded first run that can be saved. The file alone does not show that: worker threads also
-   * record crash cases, which must run again, and those files remain until `prune` removes them.
+   * Whether the seed's run was recorded, and can be saved without a rerun. It is not enough that `resultFile` exists. A
+   * worker also records a seed that crashes a node at a chosen disk call, although such a seed must run again. Its
+   * recording stays on disk until `prune` removes it.
    */
   has(result: SeedResult): boolean {
     return !mustRunAgain(result) && existsSync(join(this.orderFor(result.seed).path, resultFile));

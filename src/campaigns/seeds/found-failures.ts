@@ -28,8 +28,8 @@ export interface SavingOptions {
   readonly requestFor: (seed: number) => PlanRequest;
   readonly firstRuns: FirstRuns | undefined;
   /**
-   * Called with all failures so far, whenever the plan or the report of one has been written. Not called after
-   * `select`.
+   * Called each time the plan or the report of a failed run has been written. It receives all failures so far. The
+   * calls stop once `FoundFailures.select` has been called.
    */
   readonly onSaved: (saved: readonly SavedSeed[]) => void;
 }
@@ -102,8 +102,8 @@ export class FoundFailures implements AsyncDisposable {
       await (saving.done ??= this.#saveRun(saving, role));
       const { unfinished, ...one } = { ...saving.saved, result };
       if (lacksReports && one.run !== null) await observer.writeReports(one.run, role);
-      // If saving did not finish, the folder has only the run's plan. Keep it for a failure, which can be replayed from
-      // it.
+      // If saving did not finish, the folder holds only the run's plan. Keep the folder if the seed failed, because the
+      // plan is enough to replay the failure.
       if (unfinished !== undefined && !isFailing(result)) discardRun(store, unfinished);
       saved.push(unfinished !== undefined && isFailing(result) ? { ...one, unfinished } : one);
     }
@@ -134,7 +134,7 @@ export class FoundFailures implements AsyncDisposable {
     for (const result of this.#found.values()) {
       const saving = this.#savePlan(result);
       this.emit(result);
-      // Without a folder, the run is saved only at the end, which reports the error.
+      // If the run's folder could not be created, leave the run to `saveSelected`, which tries again and reports the error.
       if (saving.folder !== undefined) saving.done ??= this.#saveRun(saving, 'seed').then(() => this.#announce());
     }
     this.#announce();
@@ -147,7 +147,7 @@ export class FoundFailures implements AsyncDisposable {
   #savePlan(result: SeedResult): Saving {
     const known = this.#savings.get(result.seed);
     if (known !== undefined) return known;
-    // Ignore an error. Saving the whole run will hit the same error later, and report it.
+    // Ignore any error here. `saveRun` will hit the same error later, and report it.
     const folder = ignoreErrors(() => saveOnlyPlan(this.#setup, this.#requestFor(result.seed))) ?? undefined;
     const saving = { folder, saved: { result, run: null, error: null, ...(folder && { unfinished: folder }) } };
     this.#savings.set(result.seed, saving);

@@ -92,8 +92,8 @@ export class IsolatedWorker {
   }
 
   /**
-   * Ends the processes, and waits until they are gone. It first lets the worker exit by itself, because the CPU time of a
-   * killed enclosure is missing from what `time` and the benchmarks measure.
+   * Ends the child process and its servers, and waits until they are gone. The child gets time to exit by itself before
+   * it is killed, because `time` and the benchmarks do not see the CPU time of a killed child.
    */
   async close(): Promise<void> {
     const child = this.#process;

@@ -23,7 +23,7 @@ export interface OrderedRuns {
   readonly onResult: (result: SeedResult, number: number) => void;
   /** Called once all needed results have been reported, although later runs may still be active. */
   readonly onComplete?: (() => void) | undefined;
-  /** Called in place of `onResult` for a run that was dropped. */
+  /** Called instead of `onResult` for a run that has no result because the time of `--for` was up. */
   readonly onDropped?: (number: number) => void;
   /**
    * Receives the error that a run has thrown, but only if a failing result has been reported too. Otherwise
@@ -53,8 +53,8 @@ export async function runInOrder(
   let hasGap = false;
   let hasFailed = false;
   /**
-   * The runs that ran out of time and have not been passed to `onDropped` yet. A run that never started is passed on
-   * only if a later run did start.
+   * The runs that have no result because the time was up, and that still wait for their `onDropped` call. A run that
+   * never started gets that call only if a later run did start.
    */
   const dropped: number[] = [];
   const errors: unknown[] = [];

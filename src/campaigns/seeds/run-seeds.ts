@@ -8,7 +8,10 @@ export type RunSeed = (seed: number) => Promise<SeedResult>;
 export interface Seeds {
   readonly first: number;
   readonly count: number;
-  /** The totals that `--resume` has restored. Their seeds are skipped, except for those in `dropped`, which run again. */
+  /**
+   * The totals that `--resume` has restored. The seeds that they cover are skipped. The seeds in `earlier.dropped` did
+   * not finish in time, so they run again.
+   */
   readonly earlier?: SeedTotals;
   /** Whether to continue after a seed has failed. */
   readonly keepGoing?: boolean;
@@ -25,7 +28,7 @@ export interface Seeds {
   readonly isOutOfTime?: (() => boolean) | undefined;
   /** Called once the totals are final, although later seeds may still be running. */
   readonly onComplete?: (() => void) | undefined;
-  /** Called instead of `onResult` for a seed that was dropped, because it had not finished in time. */
+  /** Called instead of `onResult` for a seed that has no result because the time of `--for` was up. */
   readonly onDropped?: (totals: SeedTotals) => void;
 }
 

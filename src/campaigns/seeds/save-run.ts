@@ -1,6 +1,6 @@
 /**
- * Saves the run of one seed or case of a batch. A worker thread writes no results, so a run is saved by repeating it,
- * unless its first run was recorded.
+ * Saves one run of a search or a sweep in the results folder. A worker thread saves no results itself, so this module
+ * repeats the run. If the worker recorded the run in a temporary folder, this module moves that recording instead.
  */
 import { HarnessError, Interruption, messageOf } from '../../core/errors.ts';
 import type { FinishedRun } from '../../run/finish.ts';
@@ -22,7 +22,7 @@ export interface SavedSeed {
   readonly run: FinishedRun | null;
   /** Why the run folder is missing or incomplete; null if it is complete. */
   readonly error: string | null;
-  /** Set if `run` is the seed's first run, so that the failure has not been repeated. */
+  /** Set if `run` was recorded during the search. The seed was then not rerun, so its failure has been seen only once. */
   readonly isFirstRun?: true;
   /** Set if the rerun was interrupted or failed. The folder has the plan of the run, but no report. */
   readonly unfinished?: RunFolder;
@@ -59,8 +59,8 @@ export async function saveRun(setup: Setup, one: RunToSave, grace: GracePeriod):
 }
 
 /**
- * Runs the request again in `folder`, and writes its reports. A sweep case also gets a bug report for the store's
- * maintainers.
+ * Runs the request again, and writes the run's reports to `folder`. If the run belongs to a sweep, this also writes a
+ * bug report for the store's maintainers.
  */
 export async function repeatRun(
   setup: Setup,
@@ -73,7 +73,7 @@ export async function repeatRun(
   const own = { ...setup, folder, request: simulatedRequest };
   const plan = () => planTest(own, request.seed);
   const runIn = async (environment: Setup['chosen']['environment']): Promise<FinishedRun> => {
-    // The run gets no signal, because a partial run would have a different verdict.
+    // Pass a signal that never aborts, because an interrupted run would have a different verdict.
     const run = await runTest({ ...own, chosen: { ...own.chosen, environment } }, plan(), new AbortController().signal);
     if (isCase) saveSymptoms(setup, run, result.symptoms);
     await setup.observer.writeReports(run, role);
@@ -83,8 +83,9 @@ export async function repeatRun(
 }
 
 /**
- * Throws if a failed seed does not fail when it is rerun. There are two possible causes: the shortcuts in
- * shortcuts.ts caused the failure, or only the first run exceeded a resource limit.
+ * Throws if a failed seed does not fail again in its rerun. There are two possible causes. The first run may have
+ * exceeded a limit on CPU time or memory by chance. Or it failed only because it skipped message serialization to save
+ * time (see shortcuts.ts).
  */
 export function requireSameFailure(result: SeedResult, rerunExitCode: number | undefined): void {
   if (isRunaway(result) && (rerunExitCode ?? 1) !== 1)

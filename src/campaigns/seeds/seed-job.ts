@@ -23,7 +23,10 @@ export interface PlannedRun {
   readonly isolation?: Isolation | undefined;
   /** When the main phase ends at the latest, as a value of `Date.now()`. */
   readonly cutsAt?: number | undefined;
-  /** Whether a simulated run returns its commands and faults if it seems to have hung, so that the hang can be checked. */
+  /**
+   * Whether a simulated run that seems to hang returns a script of its commands and faults. Replaying it can confirm
+   * the hang.
+   */
   readonly reportsHang?: boolean;
   /** Whether the run may be aborted once the search has run too far past `--for` (see `Deadline`). */
   readonly mayDrop?: boolean;
@@ -43,18 +46,18 @@ export interface SeedJob extends PlannedRun {
 
 export interface RunResult extends SeedResult {
   /**
-   * The run's commands and faults, for a second run that confirms the result. Set if the run failed with the short
-   * timeouts of isolated processes, or seems to have hung.
+   * The run's commands and faults, which can be replayed to rule out a false positive. Set if the run seems to have
+   * hung, or if it failed on isolated processes, where timeouts are short.
    */
   readonly script?: Script;
 }
 
 /**
- * If the run failed or seems to have hung, adds a script of its commands and faults, with which a second run can
- * confirm that. For a hang, the script ends at the unanswered command.
+ * Adds a script of the run's commands and faults to the result, if the run failed or seems to have hung. Replaying the
+ * script can confirm the failure. For a hang, the script ends at the unanswered command.
  *
- * A run may continue after an already confirmed bug has changed an object, such as a Redis key. The script omits the
- * commands on such objects, because the later failure may be only a consequence of that bug.
+ * A run may go on after it has hit a bug that was confirmed earlier. The script omits the commands on any object that
+ * this bug has affected, such as a Redis key. A later failure on that object may be only a consequence of the same bug.
  */
 export function withScript(result: SeedResult, history: readonly HistoryEvent[], { plan }: Test): RunResult {
   if (!isFailing(result) && !mayHang(result)) return result;
@@ -72,7 +75,10 @@ export type SeedProgress = Pick<Progress, 'phase' | 'active' | 'outage'>;
 const progressIntervalMs = 500;
 const limits = { ...defaultCheckLimits, workers: 0, onlyClaims: true } as const;
 
-/** `plan` expands the request. It is called again once a store has started, because its client may change the result. */
+/**
+ * Returns the settings for the job's run. `plan` builds the test. It is called again once a store has started, because
+ * the test depends on the operations that the store's client supports, which may be unknown until then.
+ */
 export function settingsOf(
   { cutsAt }: SeedJob,
   plan: () => Test,

@@ -27,7 +27,7 @@ interface PoolWorker {
 
 export type SeedRunner = Pick<SeedWorker, 'run' | 'record' | 'trial'> & PoolWorker;
 
-/** Rejects with `Overdue` if the run was dropped. */
+/** Executes one run on a worker. Rejects with `Overdue` if the time of `--for` was up before the run had a result. */
 export type Run = (planned: PlannedRun) => Promise<RunResult>;
 
 export interface RunnerOptions {
@@ -137,9 +137,9 @@ export class SeedPool implements AsyncDisposable {
   }
 
   /**
-   * Returns one runner for each seed that may run at once. A runner takes a number, usually a seed, and runs the request
-   * that `requestFor` returns for that number. If `check` selects a run, the run is executed in one thread and then again
-   * in another, and the two traces are compared.
+   * Returns one runner for each seed that may run at the same time. A runner takes a number, usually a seed, and runs
+   * `requestFor(number)`. `check` selects the seeds whose determinism is checked. Each of those runs twice, in
+   * different threads, and the two traces are compared.
    */
   runners(
     requestFor: (seed: number) => PlanRequest,

@@ -179,7 +179,7 @@ export function toTotals({ properties, ...result }: SeedResult): SeedTotals {
   };
 }
 
-/** Merges two totals. `later` must cover higher seeds than `earlier`, or seeds that `earlier` has dropped. */
+/** Merges two totals. Each seed in `later` must be higher than those in `earlier`, or be listed in `earlier.dropped`. */
 export function mergeTotals(earlier: SeedTotals, later: SeedTotals): SeedTotals {
   if (earlier.count === 0) return later;
   if (later.count === 0) return earlier;

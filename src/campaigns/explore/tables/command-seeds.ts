@@ -40,8 +40,8 @@ export function findCommandTest(
 const nodeCounts = [1, 2, 2, 2, 3];
 
 /**
- * The nemeses that work in a cluster of any size. If the user names another one, such as `partition`, the seeds do not
- * draw a node count, but keep the one that was validated for that nemesis.
+ * The nemeses that work in a cluster of any size. If the user names any other nemesis, such as `partition`, the seeds
+ * do not vary the node count. They all use the count that harness has already validated for that nemesis.
  */
 const fitAnyCount: ReadonlySet<string> = new Set([everything, 'none', 'stop', 'admin', 'kill', 'power', 'pause']);
 
@@ -97,8 +97,8 @@ function scaleRounds(base: PlanRequest, test: Test, size: number): Settings {
 }
 
 /**
- * The number of races per round in a seed that also injects faults. It is low because such a seed runs in simulation,
- * where races are expensive, and most of its time should go to the faults.
+ * How many races (groups of concurrent commands) each round has if the seed also injects faults. The number is low
+ * because such a seed runs in simulation, where races are expensive, and most of its time should go to the faults.
  */
 const racesBetweenFaults = 15;
 
@@ -162,5 +162,5 @@ export const raceSeeds: SeedKind = {
   },
 };
 
-/** Whether the search runs only the workload `commands` or `races`, so that all its seeds come from `commandSeeds`. */
+/** Whether the workload of the whole search is `commands` or `races`. In both cases, `commandSeeds` draws every seed. */
 export const searchesOnlyCommands = (widest: Test): boolean => loadOf(widest).name === 'rounds';

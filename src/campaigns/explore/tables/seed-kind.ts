@@ -13,9 +13,14 @@ export interface SearchContext {
   readonly widest: Test;
   /** One test for each workload that a seed may draw. The first is `widest`. */
   readonly workloads: readonly Test[];
-  /** The test with the workload `commands`, if a seed may draw it. Only `commandSeeds` uses it. */
+  /**
+   * The user's request, planned with the workload `commands`. Set if seeds may use that workload. Only `commandSeeds`
+   * reads it.
+   */
   readonly commands?: Test | undefined;
-  /** The test with the workload `races`, if a seed may draw it. Only `raceSeeds` uses it. */
+  /**
+   * The user's request, planned with the workload `races`. Set if seeds may use that workload. Only `raceSeeds` reads it.
+   */
   readonly races?: Test | undefined;
   readonly policy: SearchPolicy;
   readonly measured: FailoverFacts;

@@ -186,7 +186,7 @@ const secondRecoveryProbability = 0.3;
 function withSecondRecovery(drawn: Partial<PlanRequest>, context: SearchContext, random: Random): Partial<PlanRequest> {
   const { base, widest } = context;
   const harmsFiles = drawn.nemesis?.some((name) => ['kill', 'power', 'disk'].includes(withoutVariant(name))) === true;
-  // A second recovery kills all nodes, which a user who named only a variant such as `kill:one` has not allowed.
+  // `--second-recovery` kills all nodes. A user who asked only for a variant such as `kill:one` has not allowed that.
   const mayKillAll = widest.plan.nemeses.some((name) => name === 'kill' || name === 'kill:all');
   const isPossible = mayKillAll && ownData.isMet(context) && survivalOf(widest) !== 'nothing';
   if (!harmsFiles || !isPossible || base.availability !== undefined || !random.chance(secondRecoveryProbability))

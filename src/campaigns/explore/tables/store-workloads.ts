@@ -34,7 +34,8 @@ export function listWorkloads(
   for (const workload of names)
     try {
       const test = expand({ ...request, workload, nemesis: ['none'], pattern: undefined });
-      // Skip a workload such as `commands`, which decides itself when faults happen. These seeds use a fault pattern.
+      // Skip a workload that triggers faults itself, such as `commands`. The workloads listed here must follow the
+      // fault schedule that a seed draws.
       if (loadOf(test).asksForFaults) continue;
       const isClaimed = areClaimsDecidable(test) && claimsOf(test).some((claim) => isEnforceable(claim, test));
       if (!isClaimed || tests.some((other) => addsNothingTo(other, test))) continue;
