@@ -10,7 +10,7 @@ export function startClock({ seconds }: TimeBudget, start: number = performance.
   return () => performance.now() >= end;
 }
 
-/** How long a search may run past `--for`, as a fraction of that time. It always gets at least `minOvertimeMs`. */
+/** How long a search may overrun the time limit `--for`, as a fraction of that limit. It gets at least `minOvertimeMs`. */
 const overtimeFraction = 0.1;
 const minOvertimeMs = 15_000;
 /** The part of the overtime that is left for stopping the workers, saving the failures and printing the result. */

@@ -61,7 +61,7 @@ export class JobThread<Request> {
 
 /** A worker thread that runs one seed or trial at a time. */
 export class SeedWorker extends JobThread<Job> {
-  /** The CPU time of the node programs and servers in all runs of this thread so far. */
+  /** The total CPU time of the systems under test that this thread has run as separate processes. */
   supervisedSeconds = 0;
 
   constructor(task: WorkerTask) {

@@ -39,8 +39,8 @@ export function loadCatalogue({
 }
 
 /**
- * Runs a job, and returns its result or its error. `hooks` names the compatibility hooks for runs saved in older
- * formats that the sender has installed. This worker installs the same ones.
+ * Runs a job, and returns its result or its error. `hooks` names the compatibility hooks that the parent thread has
+ * installed to read older saved runs. The worker installs them too.
  */
 export async function answerJob<Value>(
   hooks: readonly (keyof StoredHooks)[],

@@ -7,8 +7,8 @@ import { type Duration, instant, nanoseconds } from '../../core/time.ts';
 import { type RunPlan, paceIn } from '../../run/plan/plan.ts';
 
 /**
- * The time that a trial gives the store to recover, as a multiple of its failover time. If the run cuts off each leader
- * in turn (see tour.ts), the other nodes must serve again within half of that time.
+ * A shrinking trial gives the store this many times its failover time to recover. Some runs isolate each leader in turn
+ * (see tour.ts). The other nodes must then serve again within half of the recovery time.
  */
 const briefPaces = 5;
 

@@ -1,7 +1,9 @@
 /**
- * The shrinking passes for the workload `commands`. The full list is for a script with exact times, which is needed if
- * the failure depends on a power loss or a race. sequence-search.ts, which keeps only the order of the steps, reuses some
- * of the passes. Each trial has to start the store, so the passes that remove the most come first.
+ * The shrinking passes for the workload `commands`. Each trial has to start the store, so the passes that remove the most
+ * come first.
+ *
+ * `commandPasses` shrinks a script with exact times, which a failure needs if it depends on a power loss or a race.
+ * sequence-search.ts reuses some of the passes for scripts that keep only the order of their steps.
  */
 import { namesObject } from '../../core/command-syntax.ts';
 import type { Json } from '../../core/json.ts';
@@ -31,8 +33,8 @@ const callsOf = (name: string): Calls => ({
 export const commands: Calls = callsOf(runCommand);
 
 /**
- * The calls that dump the store's data, except the first. That one shows that the store has started, so it is never
- * removed.
+ * The calls that dump the store's data, except the first call. Shrinking keeps the first dump, because it shows that the
+ * store has started.
  */
 export const laterDumps: Calls = { ...commands, list: (candidate) => callsOf(readDump).list(candidate).slice(1) };
 
@@ -76,8 +78,8 @@ function delayLastFault(candidate: Candidate): Candidate {
 }
 
 /**
- * Tries to remove all faults, or else all but the last, together with the dumps before the last two. Most failures need
- * no more than a dump of the store's data, one fault such as a kill, and a second dump.
+ * Tries to keep only the first dump of the store's data and the last two, first with no fault and then with only the last
+ * fault. Most failures need only a dump, one fault such as a kill, and another dump.
  */
 async function keepLastRound(search: Search): Promise<void> {
   const { best } = search;
@@ -119,8 +121,8 @@ export async function keepLastCommands(search: Search, { remove }: Parts<CallAct
 }
 
 /**
- * Removes the last node, because the first one often has a fixed role, such as the primary. The workload `commands` must
- * keep exactly one client.
+ * Returns the candidate without its last node, and with the single client that the workload `commands` requires. The first
+ * node stays, because it often has a fixed role, such as the primary.
  */
 function withoutLastNode(candidate: Candidate): Candidate | null {
   const smaller = removeNode(candidate, candidate.nodes.length - 1);

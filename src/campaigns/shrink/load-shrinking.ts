@@ -13,7 +13,7 @@ import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
 
 interface LoadShrinking {
   /**
-   * Whether a run can be repeated from the order of its calls and faults alone, without their exact times. Such a run can
+   * Whether the order of the calls and faults is enough to repeat a run, without their exact times. If so, the run can
    * also be shrunk on real nodes.
    */
   readonly isSequence: boolean;

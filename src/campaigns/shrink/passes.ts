@@ -1,4 +1,7 @@
-/** The passes of the shrinker, which edit the calls, faults and disturbances of a run. Most use delta-debugging.ts. */
+/**
+ * The passes of the shrinker. They edit a run's calls, its faults and its disturbances (the simulation's background noise,
+ * such as a lost message or a clock offset). Most passes use delta-debugging.ts.
+ */
 import { noKey } from '../../core/ids.ts';
 import type { Json } from '../../core/json.ts';
 import { instant, milliseconds } from '../../core/time.ts';

@@ -25,14 +25,14 @@ export interface Place {
   readonly label: string;
   /** The plan of the original run, moved to this environment. */
   readonly plan: RunPlan;
-  /** The commands and faults of the original run, without the faults that are not tried in this environment. */
+  /** The script from which shrinking starts: the original run's commands, and the faults that suit this environment. */
   readonly original: Candidate;
   /** How many times to run the unshrunk script here before concluding that its failure does not recur. */
   readonly maxAttempts: number;
   readonly createRunner: (abandon: AbortSignal) => RunTrial;
 }
 
-/** Wraps `run` so that a trial that `abandon` cuts off is reported as not failing. */
+/** Wraps `run`. If the signal `abandon` fires during a trial, the wrapper returns at once and reports no failure. */
 const unlessAbandoned =
   (run: RunTrial, abandon: AbortSignal): RunTrial =>
   async (request) =>

@@ -1,6 +1,5 @@
 /**
- * The settings and possible results of shrinking a script, and the final run that saves the smallest script with its
- * reports.
+ * Defines the settings and results of shrinking. Also runs the smallest script one last time, to save it with its reports.
  */
 import type { HistoryEvent } from 'knossos-ts';
 import { formatRunSize } from '../../../reports/shrinkage.ts';
@@ -27,8 +26,8 @@ export interface ShrinkSettings extends SessionSettings {
   /** The report of the original run, if it has one. */
   readonly original?: Pick<RunReport, 'trace' | 'counts'> | null;
   /**
-   * The report and history of the original run. Set only if its commands can be rerun in order without their exact times,
-   * as those of the workload `commands` can.
+   * The report and history of the original run. Set only if the order of the calls is enough to repeat the run, as in the
+   * workload `commands`.
    */
   readonly recorded?: { readonly report: RunReport; readonly history: readonly HistoryEvent[] } | undefined;
   readonly pool: Pick<SeedPool, 'trialRunners'>;
@@ -52,8 +51,8 @@ export type ShrinkRunResult =
   /** The failure did not recur when the original run was repeated. */
   | { readonly kind: 'gone' }
   /**
-   * The shrunk run of a node program or a store was not reproducible in the simulation. `reason` consists of full
-   * sentences.
+   * The shrunk run did not fail again, because the simulation cannot repeat this system exactly. `reason` explains that to
+   * the user in full sentences.
    */
   | { readonly kind: 'unrepeatable'; readonly reason: string }
   /** The time limit or an interruption ended shrinking before any result had been shown to fail again. */

@@ -169,7 +169,10 @@ function groupsOf(faults: readonly ScriptedFault[]): readonly (readonly Scripted
   return groups;
 }
 
-/** Stricter than the usual 0.05, because the test is repeated after each iteration, which tries every removal once. */
+/**
+ * The p-value at which a fault counts as needed. It is below the usual 0.05, because the search repeats the significance
+ * test after every pass over the faults.
+ */
 const significanceLevel = 0.02;
 
 /**

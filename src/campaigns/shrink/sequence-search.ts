@@ -72,8 +72,8 @@ const pauses = {
 };
 
 /**
- * The dumps of the store's data that shrinking may remove: all but the first one and one that ends the script. That last
- * dump detects the wrong data, or gives a crash the time to be noticed.
+ * The dumps of the store's data that shrinking may remove. The first dump stays. So does a dump at the very end of the
+ * script, because it detects the wrong data, or leaves time to notice a crash.
  */
 const innerDumps: typeof laterDumps = {
   ...laterDumps,
@@ -81,8 +81,8 @@ const innerDumps: typeof laterDumps = {
 };
 
 /**
- * Removes the dumps before the last two, and the faults that precede both of those. The script's first dump and all
- * commands stay. Most failures need only two dumps of the store's data and the faults between them.
+ * Removes all dumps of the store's data except the first and the last two, and all faults before the second-to-last dump.
+ * The commands stay. Most failures need only two dumps and the faults between them.
  */
 function keepLastRound(candidate: Candidate): Candidate {
   const { actions } = candidate.script;
@@ -146,8 +146,8 @@ const removeNodes = (search: Search): Promise<void> =>
 const minRetrials = 6;
 
 /**
- * Removes faults, pauses, nodes, dumps and commands while the script still fails. `retry` runs a pass without the cache
- * of passed trials, so that a removal that missed the failure by chance gets another try.
+ * Removes faults, pauses, nodes, dumps and commands while the script still fails. A trial can miss the failure by chance,
+ * so `retry` repeats a shrinking pass without using the cached results of earlier trials.
  */
 async function reduce(
   search: Search,
@@ -206,7 +206,8 @@ export async function shrinkSequence(problem: SequenceProblem): Promise<ShrunkSe
       attempts,
     )(request).catch((error: unknown) => {
       if (!(error instanceof UsageError)) throw error;
-      // A store may rightly refuse to start with fewer nodes. After any other error, the candidate was not tested.
+      // A store may rightly refuse to start with fewer nodes. If the node count is unchanged, the error leaves the
+      // candidate untested, so the result may not be minimal.
       hasUndecided ||= request.plan.nodes.length === search.best.nodes.length;
       return { steps: 0, work: 1, failed: null };
     });

@@ -79,8 +79,8 @@ class CommandShrinker {
     for (const place of [isolated, simulated, real].filter((one) => one !== null)) {
       const result = await this.#shrinkIn(place);
       if (typeof result === 'object') return result;
-      // The shrunk script did not fail with the full timeouts, so the trials' short ones may have caused a false
-      // positive. Use longer timeouts from now on.
+      // The shrunk script failed with the trials' short timeouts, but not with the full ones. The store may just have been
+      // slow, so give later trials longer timeouts.
       if (result === 'unconfirmed' && place !== real) this.#waits = patient;
     }
     if (real === null || this.#waits === patient) return null;
@@ -144,8 +144,8 @@ class CommandShrinker {
       syntax: ((test.system as StoreSystem).commands as NonNullable<StoreSystem['commands']>).syntax,
       minNodes: shrinkingOf(test).minNodes(test),
     };
-    // The smallest script so far is saved during the search. `replay` cannot open isolated processes, so such a script
-    // names the environment of the original run instead.
+    // The search saves its smallest script as it goes, and each script names an environment. `harness replay` does not
+    // support isolated processes, so name the original run's environment in their place.
     const home = place === this.#places.isolated ? ((this.#places.real ?? this.#places.simulated) as Place) : place;
     const { warning } = await this.#session.search(
       `Repeating the commands ${place.label}`,
@@ -207,7 +207,7 @@ class CommandShrinker {
         ? { kind: 'unfinished' }
         : { kind: 'script', folder, size: found.size, error: unconfirmed };
     if (rate.failures === 0) return null;
-    // If the script fails only sometimes, a removal may have passed by chance, so the script is not known to be minimal.
+    // If the script fails only sometimes, a smaller script may have passed by chance. This one may then not be minimal.
     const isComplete = found.isComplete && rate.failures === rate.runs;
     const plan = this.#toPlan(place, { ...found, isComplete }, { rate });
     const environment = await this.#places.openReal(this.#original);

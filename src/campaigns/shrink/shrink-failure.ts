@@ -1,4 +1,6 @@
-/** Shrinks the first failure of a search, a sweep or a matrix cell, after its verdict is known. */
+/**
+ * Shrinks the first failure that `explore`, `sweep` or a cell of `matrix` has found. The verdict is already known by then.
+ */
 import { join } from 'node:path';
 import { summarizeShrunkRun } from '../../../reports/rows/summary.ts';
 import { messageOf } from '../../core/errors.ts';
@@ -38,13 +40,13 @@ export async function shrinkFailure(
 ): Promise<ShrunkFailure | null> {
   const { catalogue, store, observer, keepData } = setup;
   const failure = findFailure(report);
-  // A shared boot of a network sweep is saved as a script. The script's run has the same history as the boot but another
-  // trace hash, so the hashes of scripts are not compared.
+  // Do not compare trace hashes if the plan is a script. A network sweep may inject many faults into one run, and then
+  // save that run as a script. The script repeats the run's history, but has a different trace hash.
   const isRepeated = scriptIn(settings.plan) !== undefined || isRepeatedBy(result, report);
   const isRepeatable = isRepeated && result.isNondeterministic !== true;
   if (signal.aborted || failure === null || folder === null) return null;
-  // `result.place` is set for a case of a sweep. Its fault must hit one particular disk call or message, so it needs the
-  // simulation's exact times, and cannot be shrunk as a plain sequence of commands.
+  // Only failures from a sweep have a `result.place`. A sweep aims its fault at one particular disk call or message, so
+  // shrinking must keep the simulation's exact times, and not just the order of the commands.
   const isSequence = result.place === undefined && shrinkingOf(resolve(settings.plan, catalogue)).isSequence;
   if (!isRepeatable && !isSequence) return null;
   const recorded = isSequence ? { report, history } : undefined;

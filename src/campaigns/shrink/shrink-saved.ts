@@ -64,7 +64,7 @@ export async function shrinkSavedRun(
   const limit = timeLimit === undefined ? '' : ` for up to ${formatDuration(seconds(timeLimit))}`;
   note(observer, `Shrinking ${path}${limit}: ${describeFailure(failure)}.`);
   await using pool = new SeedPool(plan.environmentReason, jobs);
-  // If this run is itself a shrunk run, keep its link to the original run, and the original's size.
+  // If the input is already a shrunk run, link the result to the original run, not to the input.
   const from = plan.shrunk === undefined ? nameInStore(saved) : findOriginal(saved);
   const budget = timeLimit === undefined ? 'shrink' : Math.max(0.001, timeLimit - (performance.now() - start) / 1000);
   const recorded = shrinkingOf(test).isSequence ? (repeated ?? readRecorded(saved, test)) : undefined;

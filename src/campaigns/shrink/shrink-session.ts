@@ -18,8 +18,8 @@ import type { Budget } from './search.ts';
 
 export interface SessionSettings extends Pick<Setup, 'catalogue' | 'store' | 'keepData' | 'observer'> {
   /**
-   * How much shrinking may spend: either a time limit in seconds, or the name of a command such as `explore`. Each
-   * command has a fixed budget of simulated work (see trials/work.ts).
+   * The limit on shrinking. A number is a time limit in seconds. A command name, such as `explore`, selects that command's
+   * fixed amount of simulated work (see trials/work.ts).
    */
   readonly budget: ShrinkingCommand | number;
 }
@@ -45,8 +45,8 @@ export interface SearchResult {
 }
 
 /**
- * A unit of the shrinker's work budget takes about one CPU second. In case a system's steps are unusually slow, shrinking
- * also stops after this many wall-clock seconds for each unit of its budget.
+ * The wall-clock seconds that shrinking may take per unit of its work budget. A unit normally takes about one CPU second,
+ * so this limit stops only unusually slow systems.
  */
 const maxSecondsPerWork = 10;
 
@@ -55,17 +55,17 @@ const checkpointMs = 2_000;
 /** How long running trials get to finish after an abort, and after the time limit. They are then abandoned. */
 const graceMs = { abort: 500, timeLimit: 1_500 };
 /**
- * The search stops early enough to leave time for this many runs, but gives up at most half of the time limit for that.
- * Half of the reserved time is for the trials that verify the result, and the other half is for saving it.
+ * The search reserves time for this many runs at the end, but at most half of the time limit. Half of the reserve is for
+ * verifying the result, and half is for saving it.
  */
 const reservedRuns = 8;
 
 export class ShrinkSession implements Disposable {
-  /** Provides simulations that are cut off soon after Ctrl-C, or after the time limit. */
+  /** Provides a simulation whose runs are aborted soon after Ctrl-C or the time limit. */
   readonly grace: GracePeriod;
   /** Aborted by an interruption, or soon after the time limit. */
   readonly ended: AbortSignal;
-  /** Why the last plan could not be saved, or null. */
+  /** The error message if `save` could not write the latest plan. Otherwise null. */
   saveError: string | null = null;
   readonly #settings: SessionSettings;
   readonly #signal: AbortSignal;
@@ -163,8 +163,8 @@ export class ShrinkSession implements Disposable {
         onStage: (next) => void (state.stage = next),
         budget: {
           work: this.#work,
-          // Under a budget of work, the result must not depend on the machine's speed. The search therefore sees 0 until
-          // the time limit is reached.
+          // If the budget counts simulated work, the result must not depend on the machine's speed. So round the used
+          // fraction of the time down: it stays 0 until the time limit is reached.
           timeUsed: this.#work === Infinity ? timeUsed : () => Math.floor(timeUsed()),
           onWork: (used) => void (workUsed = Math.max(workUsed, used)),
         },

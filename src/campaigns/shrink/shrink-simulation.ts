@@ -56,9 +56,12 @@ const maxFineFaults = 16;
  */
 const limits = { scenarios: 0.5, reduce: 0.8, final: 0.9 };
 /**
- * The search for shorter runs has three steps. A step ends when the result has no more faults and operations than its
- * `goal`, after `work` units, or when the fraction `limit` of the whole budget is used. The fine-grained passes then
- * continue until `fineLimit`.
+ * The shrinker looks for shorter failing runs in three steps. A step ends as soon as one of these holds:
+ * - The best run has no more faults and operations than `goal`.
+ * - The step has spent `work` units of the budget.
+ * - Shrinking has spent the fraction `limit` of the whole budget.
+ *
+ * After each step, the fine-grained passes run until the fraction `fineLimit` is spent.
  */
 const searchSteps = [
   { goal: { faults: 3, operations: 10 }, work: 5, limit: 0.25, fineLimit: 0.45 },

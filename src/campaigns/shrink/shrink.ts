@@ -12,8 +12,8 @@ import { shrinkingOf } from './load-shrinking.ts';
 import type { ShrinkResult } from './shrink-result.ts';
 
 /**
- * Whether shrinking can turn the run into a script and edit its single calls. It can for a simulated run, and for a
- * workload such as `commands`. From any other run, it removes only faults and idle time.
+ * Whether shrinking can turn the run into a script and edit individual calls. This works for simulated runs, and for
+ * workloads such as `commands`. In all other runs, shrinking removes only faults and idle time.
  */
 export function shrinksScript({ plan, catalogue }: Pick<SavedRun, 'plan' | 'catalogue'>): boolean {
   const workload = catalogue.workloads[plan.workload];

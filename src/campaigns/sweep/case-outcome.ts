@@ -1,4 +1,7 @@
-/** Derives the outcome of a case from the result of its run. */
+/**
+ * Derives the outcome of a sweep's case, such as `passed` or `crashed`, from its run. A case tests one fault at one disk
+ * call or message.
+ */
 import type { Reaction } from '../../core/observed/fault-effects.ts';
 import { storedHooks } from '../../core/stored-hooks.ts';
 import type { FailureSymptom } from '../../report/failure-symptom.ts';
@@ -10,8 +13,8 @@ import { type PlannedCase, isMessageCase } from './stages.ts';
 import { type CaseOutcome, type CaseResult, isMessageResult, type CaseIdentity, isFinding } from './results.ts';
 
 /**
- * The values of `--fail-on` that a sweep passes on to the run of each case. The others, such as `crash` and `gateway`,
- * are applied by the sweep itself, to the cases' results.
+ * The values of `--fail-on` that a sweep forwards to each of its runs. The sweep applies the other values itself, such as
+ * `crash` and `gateway`, when it judges the results.
  */
 export const failOnInRuns: readonly FailOn[] = failOnChoices.filter((name) =>
   listFailOn(({ isInCase }) => isInCase === undefined).includes(name),
@@ -35,7 +38,7 @@ export function toCaseResult(one: PlannedCase, result: SeedResult): CaseResult {
       return ['undecided', reasons[0] ?? headline];
     if (asserted !== undefined) return ['crashed', asserted.text];
     const crash = effects.find((found): found is Reaction => found.kind === 'crashed');
-    // `reaction` describes a disk fault only until it was healed, so it would miss a crash during the recovery.
+    // For a disk fault, `reaction` covers only the time until the fault was healed. It would omit a later crash.
     if (crash !== undefined) return ['crashed', isMessageCase(one) ? reaction : crash.text];
     return [effects.some((found) => found.kind === 'exited') ? 'exited' : 'passed', reaction];
   })();
@@ -85,16 +88,13 @@ export function identifyCase(one: PlannedCase): CaseIdentity {
 }
 
 /**
- * Whether a network case was checked well enough to count. A case is short, so it need not have a successful call of
- * every client function; the baseline has already shown that each one works.
+ * Whether the run that tested a network fault checked enough to count. The run is short, so some client functions may
+ * never succeed in it. That is fine, because an earlier run without faults has shown that each one works.
  */
 export const hasCheckedClaims = ({ kind, undecidable, coverage, cause }: SeedResult): boolean =>
   kind === 'valid' ||
   (cause?.kind === 'coverage' && undecidable.length === 0 && coverage.every(({ met, f }) => met || f !== undefined));
 
-/**
- * Whether a case's run was conclusive, or would have been with a successful `delete`. Deletes are rare, so a short run
- * may have none.
- */
+/** Whether the run was conclusive, or lacked only a successful `delete`. Deletes are rare, so a short run may have none. */
 const lacksOnlyDeletes = (result: SeedResult): boolean =>
   isConclusive(result) || (hasCheckedClaims(result) && result.coverage.every(({ met, f }) => met || f === 'delete'));

@@ -18,9 +18,9 @@ import type { Stage } from '../cases/case-order.ts';
 import { type UnreadConnections, listUnreadConnections } from './network/unread-connections.ts';
 
 /**
- * The outcomes of a case, worst first. `crashed`, `refused` and `exited` say how a node reacted to a fault when no
- * loss of data was seen. `missed` means that the fault was not injected, because the node did not repeat the call or
- * the message.
+ * The possible outcomes of testing one fault in a sweep, worst first. `crashed`, `refused` (to start again) and `exited`
+ * describe how a node reacted when no data loss was seen. `missed` means that the fault was never injected, because the
+ * targeted disk call or message did not occur again.
  */
 export const caseOutcomes = ['failed', 'crashed', 'refused', 'undecided', 'missed', 'exited', 'passed'] as const;
 
@@ -62,8 +62,8 @@ interface CommonResult {
   /** The symptoms of the case's run, followed by that of the case itself. Set only if the case may show a bug. */
   readonly symptoms?: readonly FailureSymptom[];
   /**
-   * A key that is equal for cases with the same failure. For a failed case, it comes from `identifyInBuild`. For a node
-   * that crashed on an assertion without failing the run, it is the assertion's id.
+   * Cases with the same failure have the same identity. For a failed case, it describes the worst violation or the first
+   * finding (see `identifyInBuild`). If a node crashed on an assertion but the run did not fail, it is the assertion's id.
    */
   readonly identity?: string | undefined;
   /** Set if the case is like an entry in the folder of failures. */
@@ -72,13 +72,13 @@ interface CommonResult {
   /** Set if the case has symptoms, and its run could not have shown another failure. */
   readonly isUntested?: true;
   /**
-   * Events that did not fail the case's run, but are shown beside its outcome: assertions that harness could not read,
-   * and events that `--fail-on` can turn into a failure of the run.
+   * Tolerated problems, which the report shows beside the case's outcome. Each is either assertion output that harness
+   * could not read, or an event that fails a run only with `--fail-on`.
    */
   readonly excuses?: readonly Excuse[];
   /**
-   * A sentence that says why a sweep with this case cannot pass, even if every case has passed. It is set when a shard
-   * from an earlier version of harness has left messages untested.
+   * A sentence for the user that explains why the sweep cannot pass, even if all cases have passed. Set only in results
+   * from an earlier version of harness, if that version left messages untested.
    */
   readonly objection?: string;
   /** The saved run's path in the results folder. Only the first case of each finding is saved. */
@@ -147,9 +147,8 @@ export const isFinding = (one: CaseResult): boolean => findingOutcomes.includes(
 export const placeOfCase = (one: CaseResult): string => (isMessageResult(one) ? placeOf(one.message) : one.siteId);
 
 /**
- * Returns a key that is equal for the cases of one finding. Failed cases are grouped by the same rule as the failed seeds
- * of `explore`. Cases that inject a gateway's error 504 form separate findings, because they fail the sweep only with
- * `--fail-on gateway`.
+ * Returns the key that groups cases into findings. Failed cases are grouped as `explore` groups its failed seeds. Cases
+ * that inject an HTTP 504 from a gateway get their own groups, because they fail the sweep only with `--fail-on gateway`.
  */
 export function identifyFinding(one: CaseResult): string {
   const identity = one.identity ?? (one.outcome === 'failed' ? one.text : '');

@@ -35,8 +35,8 @@ export interface StageCost extends Pick<StagePlan, 'stage' | 'isSkipped'> {
 
 export interface StageRunnerOptions extends Pick<SweepResults, 'failOn'>, Omit<BootStageOptions, 'first'> {
   /**
-   * The first run of a network sweep, which has listed the messages for stage 1. That stage starts the system with the
-   * same settings. Null in a disk sweep.
+   * The first run of a network sweep, which discovered the messages that stage 1 targets. Stage 1 starts the system with
+   * this run's settings. Null in a disk sweep.
    */
   readonly first: BootStageOptions['first'] | null;
   readonly pool: SeedPool;

@@ -124,9 +124,9 @@ function listDoubts(results: SweepResults, why: string | undefined): readonly st
     reasons.push('In every case, a node refused to start after a fault at its first start, so no data was checked.');
   const lowShare = explainLowShare(decided, 'cases');
   if (lowShare !== undefined) reasons.push(lowShare, `Site ${open[0]?.siteId}: ${open[0]?.text}`);
-  // One network case with the verdict `unknown` is enough to make the sweep inconclusive, because it may hide a bug. For
-  // example, an invariant may have been violated at the deadline, while the checked value was still changing. The same
-  // goes for an undecided baseline run of stages 2 and 3, because none of their cases could then run.
+  // A single network case with the verdict `unknown` may hide a bug, so it makes the sweep inconclusive. For example, an
+  // invariant was violated at the deadline, but the checked value was still changing. Stages 2 and 3 start with a
+  // fault-free run (`concurrentCalls`). If that run is undecided, they test nothing, so the sweep is inconclusive too.
   const unknown = cases
     .filter(isMessageResult)
     .find((one) => one.outcome === 'undecided' && (one.kind === 'unknown' || one.siteId === concurrentCalls.id));
@@ -135,8 +135,8 @@ function listDoubts(results: SweepResults, why: string | undefined): readonly st
     reasons.push('The later stages did not run, because their first run has failed without a fault.');
   const messages = cases.filter(isMessageResult);
   reasons.push(...new Set(cases.flatMap(({ objection }) => objection ?? [])));
-  // On a connection whose protocol harness cannot parse, each client function that writes needs a case with a verdict.
-  // One shard has only some of those cases, so a sharded sweep is checked when it is merged.
+  // If a client function writes over a connection that harness cannot parse, at least one fault on its messages must have
+  // a verdict. A shard tests only some of the faults, so a sharded sweep gets this check when its shards are merged.
   if (why === undefined && results.shard === undefined)
     reasons.push(...explainUntestedWrites(messages.map((one) => ({ ...one, isJudged: !isOpen(one) }))));
   if (results.failOn?.includes('unread') === true && messages.some(({ message }) => message.unread !== undefined))

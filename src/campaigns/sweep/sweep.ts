@@ -40,7 +40,7 @@ export type SweepEvent =
    */
   | { readonly type: 'finding-saved'; readonly result: SweepResult }
   /**
-   * The test has been planned. `explored` has the values that the seed picked for the system's options, such as a low
+   * The test has been planned. `explored` lists the system options whose values were drawn from the seed, such as a low
    * snapshot threshold.
    */
   | { readonly type: 'planned'; readonly test: Test; readonly explored: Settings };

@@ -41,7 +41,8 @@ export function measureWaits(history: readonly HistoryEvent[], crashedAt = -1): 
   const answered = operations.filter(({ type }) => type === 'ok');
   const fatal = operations.findLast(({ f, invokedAt }) => f === runCommand && invokedAt <= crashedAt);
   const dying = fatal?.type === 'info' ? [Math.min(fatal.completedAt, crashedAt) - fatal.invokedAt] : [];
-  // The dumps that follow a command show how long the store goes on changing its data after a reply.
+  // A store may keep changing its data after it has replied to a command. Measure how long, from the dump that follows
+  // each command.
   const lags = operations.flatMap(({ f, type, output, invokedAt }, index) => {
     const point = f === readDump && type === 'ok' ? (output as unknown as QuietPoint) : undefined;
     return point?.end === 'agreed' && operations[index - 1]?.f === runCommand ? point.since - invokedAt : [];
@@ -55,8 +56,8 @@ export function measureWaits(history: readonly HistoryEvent[], crashedAt = -1): 
 }
 
 /**
- * The factor by which the timeouts grow if they turn out to be too short. It is also the ratio of the time that a trial
- * allows for a restart to the timeout `dump`.
+ * Timeouts that prove too short are multiplied by this factor. A trial also allows this many times `Waits.dump` for a node
+ * to restart.
  */
 const timeoutGrowth = 10;
 

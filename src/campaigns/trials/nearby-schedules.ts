@@ -108,7 +108,8 @@ function* nearbySchedules(
     };
     const moved = moveTimes(swapsNodes ? swapNodes(original, random) : original, scaleGaps(script, factorOf));
     const stretched = stretchTimeouts(plan, scale);
-    // A sequential script has few pauses to scale. Its timing and its leaders depend on the seed.
+    // A sequential script starts each step when the previous one ends, so scaling its few pauses changes little. Vary the
+    // seed too, which changes the timing and the elected leaders.
     const seed = script.isSequential === true ? script.seed + index + 1 : script.seed;
     const failed = { ...moved, script: { ...moved.script, seed, failedWith: listTiming(stretched) } };
     const nearby = { ...scriptedPlan(stretched, failed), stopsEarly: plan.stopsEarly };

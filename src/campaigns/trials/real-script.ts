@@ -1,12 +1,13 @@
 /**
- * The accepted probability of calling a bug fixed although it is still there. On real nodes, a script may fail only
- * some of the time, so it must pass several times.
+ * Repeats a script on real nodes to check whether its bug is fixed. There, a script may fail only some of the time, so it
+ * must pass several times.
  */
 import { pluralize } from '../../core/format.ts';
 import type { RunReport } from '../../report/run-report.ts';
 import { type RunPlan, scriptIn } from '../../run/plan/plan.ts';
 import type { FailureRate } from '../../run/plan/script.ts';
 
+/** The accepted probability of reporting a bug as fixed although it is still there. */
 const maxMissProbability = 0.01;
 /** Caps the number of runs, in case a user has edited the script's recorded failure rate to a tiny value. */
 const maxRuns = 500;

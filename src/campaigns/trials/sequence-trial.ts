@@ -27,11 +27,11 @@ export function withOwnNemeses(plan: RunPlan): RunPlan {
 }
 
 /**
- * Returns names for a run's first violation, by which shrinking recognizes the same bug in another run. The names leave
- * out which object, such as a key or a table, was affected.
+ * Returns names for a run's first violation. Shrinking compares them to recognize the same bug in another run. The names
+ * omit the affected object, such as a key or a table.
  *
- * If dumps differ in several ways, each difference gets a name. Their order, and which replica has an extra object,
- * depend on the leader, which varies between runs on real nodes.
+ * If two dumps of the store's data differ in several ways, each difference gets a name, because their order varies. A name
+ * also omits which replica has an extra object. Both depend on the leader, which varies between runs on real nodes.
  */
 export function nameViolations(report: RunReport, failure: Failure): readonly string[] {
   if (failure.kind !== 'violation') return [];
@@ -42,9 +42,9 @@ export function nameViolations(report: RunReport, failure: Failure): readonly st
 }
 
 /**
- * Whether a run shows the failure that is being shrunk. Random commands often hit several bugs, so a violation must
- * also have the name `violation` (see `nameViolations`). A crash during a restart matches whether the environment
- * reports it as an exit or as a failed restart.
+ * Whether a run shows the failure that is being shrunk. Random commands often hit several bugs, so one of the run's
+ * `nameViolations` must also equal `violation`. An exit and a failed restart count as the same failure, because an
+ * environment may report a crash during a restart as either.
  */
 export function showsSameFailure(
   report: RunReport,

@@ -43,7 +43,7 @@ export interface TrialResult {
   readonly work: number;
   /** Null if the run did not have the failure. */
   readonly failed: FailedTrial | null;
-  /** Set for a sequential script in which a command got no reply, whether or not that has failed the run. */
+  /** The command of a sequential script that got no reply, if any. It is set even if the run did not fail. */
   readonly unanswered?: Unanswered | undefined;
   /** The CPU time of the store's processes, to the last full second. Set only on isolated processes. */
   readonly serverSeconds?: number;

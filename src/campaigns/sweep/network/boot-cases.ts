@@ -1,6 +1,7 @@
 /**
- * Plans the cases of the first stage of a network sweep. These cases share boots: many of them run one after another in
- * one boot of the system, because a boot of a real application costs far more than a case.
+ * Plans the first stage of a network sweep. Each case of the stage tests one fault, such as a connection reset at the
+ * reply to `COMMIT`. Booting a real application costs far more than a case, so the sweep boots it once and then runs many
+ * cases in a row.
  */
 import { UsageError } from '../../../core/errors.ts';
 import { groupBy } from '../../../core/group-by.ts';
@@ -19,9 +20,9 @@ import { type MessageTarget, toTarget } from './message-target.ts';
 import { assignUnreadSites } from './assign-unread-sites.ts';
 
 /**
- * The situations through which each boot takes the system.
+ * The situations in which a network sweep injects faults. The sweep starts the system, and then creates them in turn.
  *
- * - `first`: the first calls after the boot, or on a new key.
+ * - `first`: the first calls after the start, or on a new key.
  * - `steady`: a call on a key that has been used before.
  * - `idle`: no call is in progress.
  * - `reconnect`: the first calls after a reset of all connections.
@@ -40,8 +41,8 @@ export interface BootCase extends MessageTarget {
   /** The case's position in the whole sweep, before the cases are divided among shards. */
   readonly order?: number;
   /**
-   * The situations in which the fault may hit the target message. Empty if the case targets no single message. `first`
-   * is a last resort for messages that occur nowhere else, because it may require a new boot.
+   * The situations, such as `idle`, in which the fault may hit its target message. Empty if the case has no single target.
+   * `first` may require booting the system again, so it is used only if the message occurs in no other situation.
    */
   readonly moments: readonly Moment[];
   /** Set if the fault must hit an occurrence of the site that may change durable data. */
@@ -52,15 +53,15 @@ export interface BootCase extends MessageTarget {
 
 export const isBootCase = (one: object): one is BootCase => 'moments' in one;
 
-/** Whether the message's receiver is a node. The test's clients and the other services cannot be killed. */
+/** Whether the message goes to a node. Only nodes can be killed, unlike the test's clients and other services. */
 export const hasNodeAsReceiver = ({ to, link }: SentMessage): boolean => to === link?.[1];
 
 interface Listed {
   readonly test: Test;
   readonly occurrences: readonly Occurrence[];
   /**
-   * The wall-clock duration of the run that discovered the message sites. That run made `cycles` cycles, each of which
-   * calls every client function once.
+   * The wall-clock duration of the sweep's first run, which discovered the kinds of message that the system sends. That
+   * run called every client function `cycles` times.
    */
   readonly seconds: number;
   readonly cycles: number;
@@ -103,8 +104,8 @@ export function planBootCases({ test, occurrences, ...listed }: Listed): readonl
 }
 
 /**
- * The estimated cost of a case besides its calls, as a fraction of a boot. Cases at the moment `first` cost the most,
- * because only a few of them fit in one boot.
+ * The estimated overhead of each kind of case, as a fraction of the cost of booting the system. A `first` case hits the
+ * first calls after a boot or on a new key. It costs the most, because a boot has room for only a few such cases.
  */
 const bootsPerCase = { first: 0.3, kill: 0.15, hold: 0.1, reset: 0.005, gateway: 0.005 };
 

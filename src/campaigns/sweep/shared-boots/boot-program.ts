@@ -19,9 +19,9 @@ import { type Work, hasOutgrownBoot } from './work.ts';
 export interface BootPlan {
   readonly cases: readonly BootCase[];
   /**
-   * The number of cycles without a new case after which the program moves on to the next moment. A cycle calls each
-   * client function once, for example a read and a write. Null in the run that lists the sites, which finds this number
-   * out.
+   * How long to keep calling the system while no case's target message appears. The unit is a cycle, which calls each
+   * client function once, for example a read and a write. Null in the sweep's first run, which discovers the messages and
+   * determines this number.
    */
   readonly cycles: number | null;
   /** Whether the run that lists the sites resets all connections once. */
@@ -66,8 +66,10 @@ const times = {
 };
 
 /**
- * The run that lists the sites ends once this many cycles and messages have shown no new site, or after `maxCalls`. It
- * counts messages instead of time, so that a slow application gets few calls, and all shards decide alike.
+ * Limits the sweep's first run, which discovers the kinds of message that the system sends. The run calls all client
+ * functions in a loop. It ends once `cycles` iterations and `messages` messages have brought no new kind, or after
+ * `maxCalls` calls. It counts messages instead of time, so that a slow application gets few calls, and all shards stop at
+ * the same point.
  */
 const listing = { cycles: 3, messages: 600, maxCalls: 150 };
 
@@ -84,11 +86,11 @@ export class BootProgram {
   /** The messages of the run that lists the sites. */
   readonly occurrences: Occurrence[] = [];
   /**
-   * The number of cycles through the client functions since the last case. The run that lists the sites has no cases, so
-   * there it counts all cycles.
+   * How often the program has called all client functions since it last ran a case. The sweep's first run only discovers
+   * messages and has no cases, so there the count is never reset.
    */
   cycles = 0;
-  /** The simulation steps of the cycles that have waited for a case's message, or listed the sites. */
+  /** The simulation steps spent calling the client functions, either to discover messages or to reach a fault's target. */
   steps = 0;
   /** Whether the program has left its pending cases to a new boot, because its checks have become too expensive. */
   isOutgrown = false;
@@ -184,9 +186,11 @@ export class BootProgram {
   }
 
   /**
-   * Calls each client function once, and injects the fault of the first armed case whose message is sent. The first cycle
-   * on a key arms the cases that need a new key. A message that changes durable data gets its faults only in a later
-   * cycle, when its key has data, which may also be cached.
+   * Calls each client function once. As soon as the system sends a message that a pending case targets, injects that
+   * case's fault.
+   *
+   * Cases that need a new key take priority in the first calls on each key. A message that changes durable data gets its
+   * fault only in later calls, when the key has data, which may also be cached.
    */
   *#attemptCycle(): Steps {
     if (this.#cyclesOnKey >= cyclesPerKey) this.#replaceKeys();

@@ -24,9 +24,9 @@ const minBootsPerPart = 5;
 const firstCasesPerBoot = 3;
 
 /**
- * Estimates the work from the first boot, which has listed the message sites. That boot took `all` simulation steps,
- * `inCycles` of them in its cycles through the client functions. A case takes about two cycles: one to reach its message,
- * and one to check the system afterward.
+ * Estimates the cost of booting the system and of testing one fault (a case), from the sweep's first run. That run took
+ * `all` simulation steps. It spent `inCycles` of them on `cycles` cycles, each of which calls every client function once.
+ * A case takes about two cycles: one to reach its target message, and one to check the system afterward.
  */
 export const estimateWork = (all: number, inCycles: number, cycles: number): Work => ({
   boot: uncountedStart + all - inCycles,

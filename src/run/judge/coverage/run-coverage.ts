@@ -36,9 +36,9 @@ export function findCoverage(
   const { operations, faults, marks, damaged } = injected;
   const ended = end !== undefined;
   const interrupted = end?.interrupted === true;
-  // Skip the coverage checks if a finding, such as a crash, ended the run early, because it explains the missing
-  // coverage. A node program's run ends at its first finding, and any run ends at an endless loop. A finding that was
-  // excused does not fail the run, so it is no reason to skip the checks.
+  // Skip the coverage checks if a failure ended the run early, because that failure explains the missing coverage. For
+  // example, a node program's run ends at its first crash, and any run ends at an endless loop. Tolerated crashes do not
+  // fail the run, so they are no reason to skip the checks.
   const hasLostNode = findings.some(({ kind, node }) => node !== '' && kind !== 'assertion');
   if (capabilitiesOf(system).endsAtFinding && hasLostNode) return [];
   if (findings.some(({ kind }) => kind === 'runaway')) return [];
@@ -60,12 +60,12 @@ export function findCoverage(
     const { script } = plan.pattern;
     const fix = mayPass ? checkFixCoverage(script, plan, end) : [];
     const required = faults.filter((one) => injected.mayRefuseMembership !== true || !isMembershipChange(one));
-    // A replayed script can normally pass without final reads. If it stalled and the stall was excused, they must
-    // succeed, because nothing else shows that the system has recovered.
+    // A replayed script can normally pass without final reads. But if the system stalled and harness tolerated the stall,
+    // the final reads must succeed, because nothing else shows that the system has recovered.
     const hasStalled = marks.some(({ mark }) => mark.mark === 'finding' && mark.kind === 'liveness');
     const served = mayPass && hasStalled ? [finalReadsServed(finalReads)] : [];
-    // A script may be too short to write to the nodes' volumes, so ignore the environment's coverage gaps, unless some
-    // node's assertions could not be read.
+    // The environment reports coverage gaps, for example that nothing was written to a node's volume. That is normal for a
+    // short script, so report the gaps only if harness could not read some node's assertions.
     const unread = observationsIn(marks).some(({ kind }) => kind === 'unread-assertions')
       ? listEnvironmentGaps(marks)
       : [];
@@ -106,8 +106,8 @@ export function findCoverage(
 }
 
 /**
- * Drops the unmet requirements that an operation succeeds during a fault, and that the final reads succeed. The workloads
- * `commands` and `races` may send nothing during a fault, and check the recovery themselves by dumping every node.
+ * Waives two coverage requirements: that an operation succeeds during a fault, and that the final reads succeed. The
+ * workloads `commands` and `races` may send nothing during a fault. They check recovery by dumping every node's data.
  */
 const withoutServing = (items: readonly Coverage[]): readonly Coverage[] =>
   items.filter(({ name, met }) => met || (name !== finalReadsItem && name !== servedItem));

@@ -48,7 +48,7 @@ export function checkScriptCoverage(
       },
     ];
   const commands = script.isSequential === true ? operations.filter(({ f }) => f === runCommand) : [];
-  // A command that the store rejects is `ok` here, because the fix for a bug may be to reject that command.
+  // An error reply from the store has the type `ok`, so it counts as an answer. A bug's fix may be to reject the command.
   if (
     commands.some(({ type }) => type === 'fail') ||
     (commands.length > 0 && commands.every(({ type }) => type !== 'ok'))

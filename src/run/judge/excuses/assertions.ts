@@ -20,8 +20,8 @@ interface ExcusedAssertion {
 }
 
 /**
- * The faults that may excuse a failed assertion, each with the words that introduce it in a report. They name no node,
- * because the fault may have hit another node than the one whose assertion failed.
+ * The kinds of fault after which a failed assertion may be tolerated, each with the opening words of its sentence in the
+ * report. The words name no node, because the fault may have hit one node and the assertion failed on another.
  */
 const introductions = {
   'disk-error': 'After a disk error',
@@ -65,8 +65,8 @@ function findCircumstance(
   if (corruptedIn(earlier).length > 0) return 'corruption';
   const all = [...unrecorded, ...earlier.map(({ begin }) => begin.fault)];
   if (test.system.kind === 'store' && exceedsSurvival(test, all)) return 'lost-data';
-  // An assertion may rely on an assumption of the system, such as a bound on the clock error. Excuse it if the faults
-  // have exceeded an assumption of every claim.
+  // An assertion may rely on an assumption of the system, such as a bound on the clock error. Tolerate its failure if the
+  // faults have voided all of the system's guarantees, by breaking an assumption of each.
   const exceeded = claimsOf(test).map((claim) => findExceededAssumption(claim, { ...run, faults: earlier }));
   return exceeded.length > 0 && !exceeded.includes(null) ? 'lost-data' : undefined;
 }
