@@ -18,11 +18,11 @@ export interface RunningSeed {
 export interface FinishedSeeds {
   seeds: number;
   failed: number;
-  /** The number of seeds that seem to have failed or hung, and are waiting for a second run to confirm that. */
+  /** The number of seeds that seem to have failed or hung. harness has yet to confirm this by running them again. */
   suspected: number;
   /** The number of client operations. Seeds of the workloads `commands` and `races` count in `comparisons` instead. */
   operations: number;
-  /** How often the workload `commands` has compared dumps of the store's data, plus the races that `races` has checked. */
+  /** The number of comparisons of data dumps in the workload `commands`, plus the number of races checked in `races`. */
   comparisons: number;
 }
 

@@ -53,7 +53,7 @@ export const maxLatency = 500;
 /** Plans the calibration run. Its seed is fixed, so that all shards of a campaign get the same result. */
 export function planCalibration(setup: Setup, nodeCount: number, timeLimit = 60): Test {
   const { system, source, workload, set, claim } = setup.request;
-  // The calibration injects its own faults, so it must not get the default nemeses of a workload.
+  // This run measures failover times by isolating nodes itself, so turn off the workload's default nemeses.
   const request = { system, source, workload, set, claim, seed: 1, nodeCount, rate: 2, timeLimit, nemesis: ['none'] };
   return planTest({ ...setup, request }, 1);
 }
@@ -328,7 +328,7 @@ export const rounded = (number: number): number => Number(number.toPrecision(2))
 /** The timeout that is assumed if the system's is unknown, in milliseconds. */
 export const defaultTimeout = 1000;
 
-/** Default values for a search that skips the calibration run, such as a search with the workload `commands`. */
+/** Defaults for a search that does not measure the system's timing first, such as one with the workload `commands`. */
 export const unmeasured: Calibration = {
   timeout: defaultTimeout,
   replacesLeader: false,

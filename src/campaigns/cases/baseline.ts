@@ -1,6 +1,7 @@
 /**
- * The run whose disk calls a sweep lists: the workload, each admin function on each node, and then a kill and a restart
- * of all nodes. Each case of the sweep repeats this run up to its own fault.
+ * A disk sweep starts with one run, the baseline, which records the store's disk calls. While the workload runs, the
+ * baseline calls each admin function (such as a compaction) on each node, and then kills and restarts all nodes. Each
+ * case of the sweep repeats the baseline up to one disk call, and injects a fault there.
  */
 import { join } from 'node:path';
 import { effectsOf, pairOperations } from 'knossos-ts';
@@ -30,8 +31,8 @@ export interface Baseline extends Listing {
   /** The calls of admin functions, such as a compaction: their nodes, and their times since the start of the main phase. */
   readonly adminCalls: readonly { readonly nodes: readonly string[]; readonly from: number; readonly to: number }[];
   /**
-   * Whether the workload detects lost data only by dumping the store's data before and after a restart, as `commands`
-   * does.
+   * Whether the workload's only check for lost data is to compare dumps of the store from before and after a restart. The
+   * workload `commands` works this way.
    */
   readonly comparesDumps: boolean;
   readonly pace: Pace;
@@ -39,8 +40,8 @@ export interface Baseline extends Listing {
 }
 
 /**
- * The workload settings that pad written values, such as `value-bytes`. They are ignored if the workload cannot pad its
- * values, or if the user has chosen a size.
+ * The workload settings that make written values larger, such as `value-bytes`. A sweep ignores them if the workload does
+ * not support large values, or if the user has set `value-bytes`.
  */
 type ValueSizes = Load['settings'];
 
@@ -60,8 +61,8 @@ const slowRecovery = seconds(2);
 
 /**
  * Returns the extra time that a run needs if the store restarts slowly: `count` times its recovery time, or 0 if it
- * recovers within 2 s. Client calls fail during a recovery, and a run is conclusive only if most calls outside its faults
- * succeed.
+ * recovers within 2 s. Clients get errors during a recovery. Without the extra time, too few operations would succeed,
+ * and the run would be inconclusive.
  */
 export const outlast = ({ recovery }: Pace, count: number): number => (recovery > slowRecovery ? count * recovery : 0);
 
@@ -75,7 +76,7 @@ const withMargin = (time: number): Duration => nanoseconds(Math.ceil(1.2 * time)
  */
 const minAdminCalls = 3;
 
-/** Many keys with few writes each, so that a later or concurrent write rarely hides a loss from the final reads. */
+/** Uses many keys with few writes each. A lost write is then rarely overwritten before the final reads can detect it. */
 const workloadSettings = { keys: 10, 'operations-per-key': 6, read: 10, write: 90, cas: 0 };
 
 /**
@@ -96,8 +97,8 @@ const valueSizes: readonly ValueSizes[] = [
 ];
 
 /**
- * Picks a value for each option of the system that lists `explored` values, such as a low snapshot threshold. The seed
- * decides which value. Options that the user has set are left alone.
+ * Uses the seed to pick values for the system's options, such as a low snapshot threshold. Each value comes from the
+ * option's `explored` list. Skips options that have no such list, or that the user has set.
  */
 export function drawExplored(setup: Setup): Settings {
   const { request } = setup;
@@ -106,8 +107,8 @@ export function drawExplored(setup: Setup): Settings {
 }
 
 /**
- * Runs the baseline, the run that lists a sweep's disk calls. It writes large values first, and falls back to smaller
- * ones if it does not pass.
+ * Runs the workload and records the store's disk calls. The clients write large values. If the run does not pass, it is
+ * repeated with smaller values.
  */
 export async function runBaseline(setup: Setup, signal: AbortSignal): Promise<Baseline> {
   let baseline = await runAtPace(setup, valueSizes[0] ?? {}, signal);
@@ -149,9 +150,9 @@ async function runAtPace(given: Setup, sizes: ValueSizes, signal: AbortSignal): 
 }
 
 /**
- * For a workload such as `commands`, delays the baseline's faults until all rounds have finished. A run without faults
- * measures how long that takes. The store's data after the last round is then known, and must survive every later crash.
- * After a crash in the middle of a command, it would be unclear what the data should be.
+ * Delays the faults until a workload such as `commands` has sent all its commands. A run without faults measures how long
+ * that takes. The store's data is then known, and must survive every later crash. After a crash in the middle of a
+ * command, the expected data would be unclear.
  */
 async function waitingForRounds(setup: Setup, signal: AbortSignal): Promise<Setup> {
   const { workload, plan } = planTest(setup, setup.request.seed);
@@ -161,7 +162,7 @@ async function waitingForRounds(setup: Setup, signal: AbortSignal): Promise<Setu
   const { run } = await runListing(setup, { request, end: 0 }, signal);
   const main = mainPhase(marksOf(run.history));
   const length = main === null ? 0 : inSeconds(nanoseconds(main.to - main.from));
-  // The next run has no fixed fault schedule, so its time limit is valid only if it exceeds the nemesis interval.
+  // The next run is planned before its faults are added. Planning then requires a time limit above the nemesis interval.
   const least = inSeconds(plan.nemesisInterval) + 1;
   return { ...setup, request: { ...loaded, timeLimit: Math.max(least, length) + (setup.request.timeLimit ?? 0) } };
 }
@@ -185,15 +186,15 @@ export const withFaults = (request: PlanRequest, faults: readonly ScriptedFault[
 });
 
 /**
- * Points the request at the `schedule.json` that a saved run writes into its `folder`. The command line that repeats the
- * run then names a file that exists.
+ * Sets the request's schedule file to the `schedule.json` in `folder`, where the run is saved. The command that harness
+ * prints for repeating the run then names a file that exists.
  */
 export const scheduleIn = (request: PlanRequest, folder: string): PlanRequest => ({
   ...request,
   schedule: request.schedule && { ...request.schedule, file: join(folder, 'schedule.json') },
 });
 
-/** The load of a sweep, unless the user has chosen another. A setting is ignored if the workload has no such option. */
+/** The default client load of a sweep. The user's options override it. Settings that the workload lacks are ignored. */
 interface Load extends Required<Pick<PlanRequest, 'rate' | 'concurrency'>> {
   readonly settings: { readonly [name: string]: number };
 }
@@ -256,7 +257,7 @@ function measurePace({ run: { report, history }, pace }: Baseline): Pace {
   const calls = report.faults.filter(({ kind, proof }) => kind === 'admin' && proof.held);
   const admin = Math.max(firstPace.admin, ...calls.map(({ begunAt, endedAt }) => (endedAt ?? begunAt) - begunAt));
   const { endedAt, writes } = report.faults.find(({ kind }) => kind === 'kill') ?? {};
-  // If no write succeeded after the restart, use the last successful read as the time by which the nodes had recovered.
+  // If no write succeeded after the restart, estimate the recovery time from the last successful read.
   const readAt = pairOperations(history).findLast(({ type }) => type === 'ok')?.completedAt ?? 0;
   const recovery = writes?.againAfter ?? Math.max(pace.recovery + pause, readAt - (endedAt ?? Infinity));
   return { admin: nanoseconds(admin), recovery: withMargin(recovery) };

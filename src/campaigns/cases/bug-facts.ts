@@ -28,8 +28,8 @@ import { createLogReader } from '../../run/history/node-logs.ts';
 const maxCrashLines = 16;
 
 /**
- * Collects the facts for the bug report of a run. `all` has the disk calls of all nodes. Returns null if the fault
- * affected no call.
+ * Collects the facts for the bug report of a run with a disk fault. The parameter `all` lists the disk calls of every
+ * node. Returns null if the fault hit no disk call.
  */
 export async function collectDiskFacts(
   test: Test,
@@ -48,14 +48,17 @@ export async function collectDiskFacts(
   return { ...facts, problem, hit, calls, trigger: findTrigger(hit, calls, facts.operations, run) };
 }
 
-/** Collects the facts for the bug report of a message fault or a repeated call. Returns null if the run has neither. */
+/**
+ * Collects the facts for the bug report of a run in which a fault hit a message, or a client's call was sent again.
+ * Returns null if neither happened.
+ */
 export async function collectNetworkFacts(test: Test, run: FinishedRun): Promise<NetworkBugFacts | null> {
   const { requestTrace: request, faults } = run.report;
   if (request?.[0] === undefined) return null;
   const effects = faults.flatMap((fault) => fault.effects ?? []);
   const fault = request.findLast((step) => step.kind === 'message' && step.effect !== undefined);
   const repeat = request.find((step) => step.kind === 'repeat' && step.isKey === true);
-  // Quote the log of the service that made the request, because its code has to handle the fault.
+  // The report quotes the log of the service that sent the request, because that service has to handle the fault.
   const caller = fault?.kind === 'message' ? (fault.sites[0]?.reply === undefined ? fault.from : fault.to) : undefined;
   const nodes = [
     effects.find(({ kind }) => kind === 'crashed')?.node,
@@ -122,9 +125,9 @@ function findTrigger(
   const served = since.find(({ type, completedAt }) => type === 'ok' && completedAt <= hit.at);
   const isAtSite = ({ site }: TimedCall): boolean => identifySite(site) === identifySite(hit.site);
   if (served === undefined && (restart !== undefined || since.length === 0)) return { kind: 'start', at: startedAt };
-  // Treat the latest admin function as the trigger even if it has returned, because its work may continue in the
-  // background. But if the clients' operations had already reached this call site before any admin function ran, treat
-  // the clients as the trigger.
+  // Decide what caused the disk call. Choose the latest admin function, such as a compaction, even if it has returned,
+  // because its work may continue in the background. But choose the clients if their operations had made the node run the
+  // same code before the first admin function.
   const admin = faults.filter(({ kind, begunAt }) => kind === 'admin' && begunAt >= startedAt && begunAt <= hit.at);
   const first = admin[0];
   const last = admin.at(-1);
@@ -163,8 +166,8 @@ function describeStart({ system, plan }: Test, node: NodeId): NodeStart {
 const maxFileBytes = 8192;
 
 /**
- * Returns the source code to quote: the test's short script and Compose files, and the functions of the store's
- * definition that the run called. A function is left out if one of those files contains it.
+ * Returns the source code that the bug report quotes: the test's scripts and Compose files (unless they are long), and
+ * the functions in the store's definition that the run called. Omits a function if a quoted file already contains it.
  */
 function listSources(
   { system, plan: { source } }: Test,

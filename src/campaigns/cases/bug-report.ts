@@ -16,9 +16,9 @@ import { collectDiskFacts, collectNetworkFacts } from './bug-facts.ts';
 import { listening } from './listing.ts';
 
 /**
- * Performs a run by calling `runIn`, and then writes its bug report. If the plan has a fault at a disk call, the run's
- * environment records all disk calls for the report. `plan` is a function because it is called again after the run: a
- * store's workload may be known only once its client has been loaded.
+ * Calls `runIn` to run a test, and then writes the run's bug report. If the test injects a fault at a disk call, all disk
+ * calls are recorded for the report. `plan` is a function so that the test can be planned again after the run: a store's
+ * workload may be unknown until its client has been loaded.
  */
 export async function withBugReport(
   setup: Setup,
@@ -27,8 +27,8 @@ export async function withBugReport(
   runIn: (environment: Environment) => Promise<FinishedRun>,
 ): Promise<FinishedRun> {
   const calls: TimedCall[] = [];
-  // To explain a failure, harness simulates the run a second time, in a deployment without a directory. Ignore that
-  // deployment, or each disk call would be listed twice.
+  // To explain a failure, harness simulates the run again. That repeat has `directory: null`. Ignore its disk calls, or
+  // the report would list each call twice.
   const run = await runIn(
     listCallProblems(plan().plan).length > 0
       ? listening(environment, ({ directory }) => (directory === null ? {} : { onCall: (call) => calls.push(call) }))
@@ -39,8 +39,8 @@ export async function withBugReport(
 }
 
 /**
- * Writes a bug report for a shrunk run, which is short enough to list all its writes. Shrinking does not record disk
- * calls, so a run with a disk fault is simulated once more.
+ * Writes a bug report for a failing run after shrinking, when the run is short enough for the report to list every write.
+ * Shrinking does not record disk calls, so this function simulates a run with a disk fault again to get them.
  */
 export async function reportShrunkCase(setup: Setup, shrunk: FinishedRun, signal: AbortSignal): Promise<void> {
   const { folder } = shrunk;

@@ -5,9 +5,11 @@
 import type { SweepCase } from './disk-cases.ts';
 
 /**
- * The stages of a disk sweep. Stage 1 covers every call site that is reached after the nodes' first start. Stage 2 has
- * the remaining variants of those cases. Stage 3 injects faults into the first start. If stages 1 and 2 started from
- * prepared data folders, stage 3 also repeats their cases from empty folders.
+ * A disk sweep runs its cases in three stages:
+ * 1. At least one fault at each place in the store's code that changes the disk, once the nodes have started.
+ * 2. The other faults at those places, such as the same fault on fewer nodes.
+ * 3. Faults during the nodes' first start. If stages 1 and 2 saved time by copying the data folders of an installed
+ *    store, stage 3 also repeats their cases with empty folders.
  */
 export const stageNumbers = [1, 2, 3] as const;
 
@@ -18,8 +20,8 @@ export interface StagedCase extends SweepCase {
 }
 
 /**
- * Spreads out similar cases, such as many writes to one log file. A case's rank grows by this much, so that it runs
- * later, for each earlier case with the same kind of call on the same file or from the same stack.
+ * Spreads out similar cases, such as many writes to one log file. A case's rank grows by this much for each similar case
+ * before it, so it runs later. Similar cases target the same kind of disk call, and share the file or the stack trace.
  */
 const repetitionPenalty = 0.25;
 
@@ -37,8 +39,8 @@ export function assignStages(cases: readonly SweepCase[]): readonly StagedCase[]
   const stageOf = (one: SweepCase): Stage => {
     const { problem, scope, siteId, isOtherContext, crashState } = one;
     if (isLast(one)) return 3;
-    // A hanging fsync is tested only in a cluster of several nodes. It is in stage 1 if only one node, such as the
-    // leader, makes that call.
+    // Only clusters of several nodes get a hanging fsync. The case belongs in stage 1 if a single node, such as the
+    // leader, calls this fsync.
     if (problem.effect === 'power-hung') return one.isOfOneNode && !isOtherContext ? 1 : 2;
     if (
       problem.failsRetry === true ||
@@ -68,7 +70,7 @@ function interleave(ranked: readonly StagedCase[]): readonly StagedCase[] {
   };
   const delayed = ranked.map((one) => {
     const { call, file, stack, functions } = one.problem.site;
-    // Ignore a stack without function names, because all calls of an interpreter have the same one.
+    // Ignore a stack trace without function names. In an interpreter, unrelated disk calls share such a trace.
     const keys = [`${call} file ${file}`, ...(functions.length === 0 ? [] : [`${call} stack ${stack}`])];
     return { ...one, rank: one.rank + repetitionPenalty * Math.max(...keys.map(countEarlier)) };
   });

@@ -1,6 +1,7 @@
 /**
- * Builds the symptom that identifies a failed disk case by its fault and its call site, such as ENOSPC on a write to the
- * log. A known failure matches only if its symptoms do, so it cannot hide a new bug at another call site.
+ * Describes a failure in a disk sweep by the fault and where it hit, such as ENOSPC on a write to the log. harness
+ * compares this description with those of known failures. A known bug therefore cannot hide a new bug at another place in
+ * the code.
  */
 import type { CallEffect, CallSite } from '../../core/observed/disk-calls.ts';
 import type { FailureSymptom } from '../../report/failure-symptom.ts';

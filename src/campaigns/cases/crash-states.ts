@@ -1,8 +1,8 @@
 /**
  * Predicts which crashes leave the same files behind, so that a sweep can postpone the duplicates. The model counts the
- * changes that survive each crash, by the rules of the simulation's `unsynced-changes.ts`. It ignores writes to
- * memory-mapped files and open connections, so a prediction may be wrong. It therefore only moves a case to a later
- * stage, and never drops one.
+ * changes that survive each crash, by the rules of the simulation's `unsynced-changes.ts`. It ignores open connections,
+ * and writes to memory-mapped files, so a prediction may be wrong. A sweep therefore runs the predicted duplicates later,
+ * but never skips them.
  */
 import type { CallEffect } from '../../core/observed/disk-calls.ts';
 import { groupBy } from '../../core/group-by.ts';
@@ -23,7 +23,7 @@ export function predictCrashStates({
   for (const [node, own] of groupBy(calls, (call) => call.node)) {
     const disk = new DiskModel();
     let acknowledged = 0;
-    // Everything that the first start wrote is flushed before the main phase, so the model ignores those calls.
+    // Skip the disk calls of the node's first start. Their changes are flushed before the main phase begins at time 0.
     for (const call of own.filter(({ at }) => at > 0)) {
       while ((acknowledgedAt[acknowledged] ?? Infinity) <= call.at) acknowledged++;
       disk.apply(call);
@@ -46,9 +46,9 @@ class DiskModel {
   writes = 0;
   durableNames = 0;
   durableWrites = 0;
-  /** The number of unsynced writes that become durable with the next commit of the file system's journal. */
+  /** The number of unsynced writes that the file system's next journal commit will make durable. */
   orderedWrites = 0;
-  /** The number of other unsynced writes, by path. */
+  /** For each path, the number of unsynced writes that are not counted in `orderedWrites`. */
   readonly #dirty = new Map<string, number>();
 
   apply({ site: { call }, path, target, size }: ListedCall): void {

@@ -19,8 +19,8 @@ import { predictCrashStates } from './crash-states.ts';
 import type { ListedCall } from './listing.ts';
 
 /**
- * The nodes that get a fault. `alone` means the only node of a one-node cluster. `one`, `majority` and `all` refer to
- * the nodes of the full-size cluster.
+ * Which nodes get a fault. `alone` is the node of a one-node cluster. In a larger cluster, the fault hits `one` node, a
+ * `majority`, or `all` nodes that make the disk call.
  */
 export type Scope = 'alone' | 'all' | 'one' | 'majority';
 
@@ -35,8 +35,8 @@ export interface SweepCase {
   /** Cases with a lower rank are more likely to find a bug. */
   readonly rank: number;
   /**
-   * Whether this case is a variant of another one: the fault and the site are the same, but the node made a different
-   * disk call just before.
+   * Whether this case is only a variant of another one. Both inject the same fault at the same place in the code, but
+   * after different disk calls.
    */
   readonly isOtherContext: boolean;
   /**
@@ -57,9 +57,9 @@ type Effect = Pick<CallProblem, 'effect' | 'persists' | 'failsRetry'>;
 type Ranks = { readonly [Call in CallSite['call']]?: number };
 
 /**
- * The faults that a sweep injects, with their rank for each kind of call. Lower ranks run first, and a kind that is not
- * listed has rank 3. Most known bugs are in the order of renames and removals (Pillai et al., OSDI 2014), and in
- * unchecked or retried errors (Rebello et al., ATC 2020).
+ * The faults that a sweep injects. `ranks` orders them by the disk call that they hit: a kill at a rename (0) runs before
+ * a kill at a write (1). The default rank is 3. Most known bugs come from misordered renames and removals (Pillai et al.,
+ * OSDI 2014), or from errors that are ignored or retried (Rebello et al., ATC 2020).
  */
 const effects: readonly (Effect & { readonly ranks: Ranks })[] = [
   { effect: 'kill', ranks: { rename: 0, remove: 0, truncate: 0, create: 1, write: 1 } },
@@ -84,7 +84,7 @@ const penalties = {
   scope: { alone: 0, all: 0.5, one: 1.5, majority: 2.5 },
   phase: { workload: 0, recovery: 0.75, start: 0 },
   otherContext: 1.25,
-  // A crash in a compaction or a snapshot comes early, because it leaves files that the store rarely has to recover from.
+  // A crash during a compaction or a snapshot gets priority. It leaves files that the store rarely has to recover from.
   crashInAdminCall: -1,
 };
 
@@ -94,8 +94,8 @@ type Phase = keyof typeof penalties.phase;
 const maxContexts = 4;
 
 /**
- * A fault is armed up to this long before its call, so that it still precedes the call when shrinking shifts the
- * timing.
+ * A fault starts waiting for its disk call up to this long in advance. It then still catches the call if shrinking makes
+ * the call happen earlier.
  */
 const maxLead = milliseconds(300);
 
@@ -126,9 +126,8 @@ export function planCases(baseline: Baseline, keepsUnsynced: boolean): readonly 
         // No store can be expected to complete its first start while an error persists.
         if (phase === 'start' && effect.persists === true) return [];
         const isRepeated = phase !== 'workload' && byPhase.has('workload');
-        // If the stack has no function names, as in an interpreter, calls from different places in the program share
-        // one site. Each context then probably stands for a different place, so no context is postponed as a mere
-        // variant.
+        // Without function names, as in an interpreter, different places in the program share one stack trace. Only the
+        // preceding disk call tells them apart. So do not postpone such cases as variants of each other.
         const isNamed = ofSite[0].site.functions.length > 0;
         // Target the latest call of each context, because the node then has the most data to lose.
         const byContext = groupBy(calls.toReversed(), ({ site, path }) => (isHang ? path : site.previous));
@@ -158,9 +157,9 @@ export function planCases(baseline: Baseline, keepsUnsynced: boolean): readonly 
 }
 
 /**
- * Returns the fsyncs that get a case in which they hang until the power fails: on each node, the first sync of each file
- * from each call site. A hang matters because the node keeps replicating data that it has not synced. That is riskiest
- * just after it has switched to a new file. A one-node cluster replicates nothing, so it gets no such cases.
+ * Selects the fsyncs that the sweep will hang until the power fails. For each node, file and stack trace, it takes the
+ * first fsync. During the hang, the node keeps replicating data that it has not synced. That is riskiest just after the
+ * node has switched to a new file. Selects none in a one-node cluster, which replicates nothing.
  */
 function listHangs({ nodes, calls }: Baseline): ReadonlySet<ListedCall> {
   const syncs = nodes.length === 1 ? [] : calls.filter(({ site, at }) => site.call === 'sync' && at > 0);
@@ -182,14 +181,14 @@ const minStallTime = 30;
 type Targets = readonly [latest: ListedCall, ...earlier: ListedCall[]];
 
 /**
- * Returns the scopes in which the site can get a fault. A scope is a set of nodes. Its `targets` have one entry per node:
- * the last call that the node made at this site.
+ * Returns the sets of nodes to inject a fault into, such as one node, a majority and all nodes. `latestFirst` lists disk
+ * calls from one place in the code. For each node of a set, `targets` holds the last of these calls that the node made.
  */
 function selectTargets(nodes: readonly NodeId[], latestFirst: Targets): readonly { scope: Scope; targets: Targets }[] {
   const [latest] = latestFirst;
   if (nodes.length === 1) return [{ scope: 'alone', targets: [latest] }];
   const others = [...groupBy(latestFirst, ({ node }) => node).values()].slice(1).map(([call]) => call);
-  // If only one node makes this call, for example the leader, no other node can get the fault, so the scope is `all`.
+  // Only one node, such as the leader, makes this disk call. That node is then `all` the nodes that the fault can hit.
   if (others.length === 0) return [{ scope: 'all', targets: [latest] }];
   const spare = Math.floor(nodes.length / 2);
   return [
@@ -200,17 +199,18 @@ function selectTargets(nodes: readonly NodeId[], latestFirst: Targets): readonly
 }
 
 /**
- * Plans a run that follows the baseline up to the fault, and then restarts the affected nodes. `all` has every call of
- * the site.
+ * Plans one case: a run that repeats the baseline up to the disk calls in `targets`, injects the fault there, and
+ * restarts the affected nodes. The parameter `all` lists every call from the same place in the code that the fault can
+ * hit.
  *
- * Some damage shows only later, so the run may go on after that recovery (see `--second-recovery`):
+ * Some damage shows only later, so the run may continue after that restart (see `--second-recovery`):
  *
- * - After a short write, the clients write again and all nodes restart. A store that appends new data after a partial
- *   record loses that data only in its next recovery.
- * - After a crash, the run then also deletes keys, calls the admin functions and restarts again. A leftover file may do
- *   harm only once a compaction has used it.
- * - The workload `commands` gets the further restart after every fault, because it compares the data before and after a
- *   restart.
+ * - After a short write, the clients write again and all nodes restart. If the store has appended new data after the
+ *   partial record, it loses that data only now.
+ * - After a crash, the run does the same. It then deletes keys, calls the admin functions and restarts the nodes again. A
+ *   leftover file may do harm only once a compaction has used it.
+ * - With the workload `commands`, the nodes restart a second time after every kind of fault, because that workload
+ *   compares the data before and after a restart.
  */
 function planCase(
   { request, pace, killedAt, comparesDumps }: Baseline,
@@ -229,22 +229,23 @@ function planCase(
   const occurrence = 1 + before.filter(({ at }) => at >= from).length;
   const problem = { type: 'call', site: first.site, occurrence, ...effect, ...(atStart && { atStart }) } as const;
   const nodes = targets.map(({ node }) => node).toSorted();
-  // An error may hit an admin function, so leave that function the time to finish before the restart.
   const isHang = effect.effect === 'power-hung';
+  // An injected error may hit an admin function, such as a compaction. Let that function finish before the restart.
   const settling = pause + (isHang ? hangTime : isCrashEffect(effect.effect) ? 0 : pace.admin);
-  // With `failsRetry`, the write leaves a partial record, and the damage might be limited to the next record. Restart
-  // early in that case. Otherwise the clients would overwrite that record's key, and so hide the loss.
+  // With `failsRetry`, a write stops halfway and leaves a partial record, which may corrupt only the next record. Restart
+  // soon, before the clients overwrite that record's key and hide the loss.
   const until = Math.max(pause, latest.at) + (effect.failsRetry === true ? pause / 4 : settling);
   const fault = schedule({ kind: 'disk', nodes, trouble: problem }, atStart ? 0 : from, until);
   const faults = [
     ...(request.schedule?.faults ?? []).filter(({ at }) => at <= latest.at),
     { ...fault, targets: `${fault.targets}: ${describeCallProblem(problem)}` },
   ];
-  // If the fault starts early, keep the clients running after the restart, because a run is conclusive only if it has
-  // operations outside its faults. Do so after a hung fsync too: a replica may acknowledge a few writes before it finds
-  // that it cannot follow the leader, and in a short run those writes would pass for progress.
-  // A fault that hits while the nodes recover from the baseline's kill causes a further recovery. If the store restarts
-  // slowly, the run needs extra time for that recovery, and for successful calls after it.
+  // Some runs need more time after the restart:
+  // - If the fault starts early, the run needs operations outside its faults, or it is inconclusive.
+  // - After a hung fsync, a replica may acknowledge a few writes before it finds that it cannot follow the leader. In a
+  //   short run, those writes would look like progress.
+  // - If the fault hits while the nodes recover from an earlier kill, they must recover again. A store that restarts
+  //   slowly needs `extra` time to do so, and to serve some operations afterward.
   const extra = latest.at > killedAt ? outlast(pace, 3) : 0;
   const end = extra + (from < pause || isHang ? until + pace.recovery + pause : until);
   const secondRecovery: PlanRequest['secondRecovery'] = isCrashEffect(effect.effect)

@@ -12,8 +12,8 @@ import { type SweepCase, planCases } from './disk-cases.ts';
 import { canPlan, canPrepare, tryBaseline } from './listing.ts';
 
 /**
- * Returns the cases for a one-node cluster, if any, and then those for the whole cluster. `whole` is the baseline of
- * the whole cluster, and must have passed.
+ * Returns the cases of a disk sweep: first those for a one-node cluster, if any, and then those for the full cluster.
+ * `whole` is the run that recorded the disk calls of the full cluster. It must have passed.
  */
 export async function listCases(
   setup: Setup,
@@ -33,7 +33,10 @@ export async function listCases(
   ];
 }
 
-/** Returns the cases of one cluster size. `empty` is its baseline from empty data folders. */
+/**
+ * Returns the cases for one node count. `empty` is the run that recorded the disk calls, starting with empty data
+ * folders.
+ */
 export async function listCasesOf(setup: Setup, empty: Baseline, signal: AbortSignal): Promise<readonly SweepCase[]> {
   const keepsUnsynced = survivalOf(planTest(setup, setup.request.seed)) === 'power';
   const cases = planCases(empty, keepsUnsynced);
@@ -43,8 +46,8 @@ export async function listCasesOf(setup: Setup, empty: Baseline, signal: AbortSi
   if (prepared === null) return cases;
   const fast = planCases(prepared, keepsUnsynced).filter(({ problem }) => problem.atStart !== true);
   const covered = new Set(fast.map(identifyFault));
-  // Keep the cases that start from empty folders too, because a freshly installed node may behave differently at the
-  // same site. If such a case has a faster copy, it runs in the last stage.
+  // The `fast` cases skip the store's installation. Keep the other cases too, because a freshly installed node may handle
+  // the same fault differently. A case runs in the sweep's last stage if a `fast` case injects the same fault.
   return [...fast, ...cases.map((one) => ({ ...one, hasPreparedCopy: covered.has(identifyFault(one)) }))];
 }
 

@@ -20,7 +20,10 @@ export interface ListedCall extends DiskCall {
   readonly at: number;
 }
 
-/** The times are in nanoseconds since the start of the main phase, and negative during the first start. */
+/**
+ * A run with its disk calls and messages. Their times are in nanoseconds since the start of the main phase, so they are
+ * negative while the nodes first start.
+ */
 export interface Listing {
   readonly request: PlanRequest;
   readonly nodes: readonly NodeId[];
@@ -54,8 +57,8 @@ export const listening = (
 
 interface ListingPlan extends Pick<RunSettings, 'director' | 'recorder'>, Pick<Listeners, 'onMessage'> {
   /**
-   * Builds the run's request. It is called a second time after the store has started, because the choice of workload
-   * depends on the functions that the connected client has.
+   * Builds the run's request. `runListing` calls it again after the store has started, because the workload depends on
+   * which functions the store's client offers.
    */
   readonly request: () => PlanRequest;
   /** Calls and messages from this time on are left out. It counts from the start of the main phase. */
@@ -74,7 +77,7 @@ export async function runListing(
   using grace = new GracePeriod(signal, test.system);
   const calls = [] as ListedCall[];
   const messages = [] as SentMessage[];
-  // The clock restarts at the first call or message, to leave out one-time work such as compiling the supervisor.
+  // `add` resets this time at the first disk call or message, to exclude one-time work such as compiling the supervisor.
   let startedAt = performance.now();
   const add = <T>(list: T[], item: T): void => {
     if (calls.length + messages.length === 0) startedAt = performance.now();

@@ -12,23 +12,22 @@ import { seeded } from '../../core/random.ts';
 import { type SeedResult, isFailing } from '../seed-result.ts';
 
 /**
- * The number of failures with one symptom that are needed before any kind of command is blamed for it. A kind can be
- * blamed if it was sent just before this many of them. One failure is enough for a kind that was the only suspect in
- * it, because several commands may share one bug.
+ * The search blames a kind of command, such as `HSET`, only after this many failures with the same symptom. The command
+ * must also have been sent just before this many of them. One is enough if no other kind was sent just before that
+ * failure, because several commands may share one bug.
  */
 const minFailures = 2;
 
 /**
- * The highest probability that a seed sends a blamed kind of command anyway. Some seeds must, because the blame may be
- * wrong, or the command may have a second bug. After n failures with one symptom, the probability is 1/n if that is
- * lower.
+ * A seed may still send a command that is blamed for a failure, because the blame may be wrong, or the command may have a
+ * second bug. After n failures with the same symptom, it does so with the probability 1/n, capped at this value.
  */
 const maxSendProbability = 0.25;
 
 /**
- * Limits on leaving out common commands, such as INSERT in SQL, without which a seed would test little. `usual` and
- * `max` are fractions of all commands that the store has accepted. A kind above `usual` is blamed only once it has
- * preceded `failures` failures. The kinds that one seed leaves out never exceed `max` together.
+ * These limits keep seeds from omitting common commands, such as INSERT in SQL, without which they would test little. If
+ * a kind makes up more than `usual` of all accepted commands, the search blames it only after it has preceded `failures`
+ * failures. The kinds that one seed omits may together make up at most `max` of all accepted commands.
  */
 const shares = { usual: 0.25, max: 0.5, failures: 5 };
 
@@ -52,8 +51,8 @@ export interface AvoidanceState {
   /** For each symptom, the kinds of command that are currently thought to cause it. */
   readonly blamed: Map<string | undefined, readonly string[]>;
   /**
-   * The kinds of command that the store has accepted in every seed so far, ignoring seeds with fewer than
-   * `minCommands`.
+   * The kinds of command that the store has accepted in every seed so far. Seeds that sent fewer than `minCommands`
+   * commands do not count.
    */
   universal?: readonly string[];
   /** The kinds of command that all others depend on, such as CREATE TABLE in SQL. They are never left out. */
@@ -106,7 +105,8 @@ export class AvoidedCommands {
   /** Adds the option `avoid` to the request of a seed, unless the user has set it. */
   apply(request: PlanRequest): PlanRequest {
     const { seed, workload, set = {} } = request;
-    // The later commands of a user's file depend on the earlier ones, so none is left out.
+    // With `--set file`, the commands come from the user's file. Leave none out, because later ones depend on earlier
+    // ones.
     const isChosen = ['avoid', 'file'].some((name) => name in set || `workload.${name}` in set);
     if ((workload !== 'commands' && workload !== 'races') || isChosen) return request;
     const kinds = this.#state.bySeed.get(seed) ?? this.#select(1 - seeded(seed).fork('avoid').unit());
@@ -136,9 +136,9 @@ export class AvoidedCommands {
   }
 
   /**
-   * Detects kinds of command that must not be left out, such as CREATE TABLE. If a seed sent almost nothing without
-   * failing, its generator lacked such a prerequisite. Each kind that it left out is then marked as needed, provided
-   * that the store accepted that kind in all seeds that sent enough commands.
+   * Detects prerequisites, such as CREATE TABLE, which seeds must not leave out. If a seed sent almost no commands and
+   * did not fail, it must have left out a prerequisite. This method then adds the kinds that the seed left out to
+   * `needed`, but only those that the store has accepted in every seed with at least `minCommands` commands.
    */
   #findNeeded(result: SeedResult, { counts }: CommandTally): void {
     if (counts.commands >= minCommands)

@@ -24,7 +24,7 @@ import { type SearchIdentity, describeChange } from './search-identity.ts';
 
 /** The progress of a search, summed over the original command and every `--resume` of it. */
 export interface SearchWork {
-  /** The totals of consecutive seeds, from the first seed of the shard on. */
+  /** The summed results of the finished seeds, starting at the shard's first seed and without gaps. */
   readonly totals: SeedTotals;
   /**
    * The number of crash cases (see crash-cases.ts) that crashed the node at the intended disk call and reached a
@@ -43,8 +43,8 @@ export interface SearchMemory {
   readonly examples: FirstExamples;
   readonly avoidance: AvoidanceState;
   /**
-   * For each seed whose result came from another run than the one it drew, the request of that run. An example is a
-   * second run that has confirmed a failure. See `PlacedResult` for the fields.
+   * A seed's result may come from a modified run, such as a rerun that confirmed its failure. This map holds the request
+   * of that run, by seed. `PlacedResult` describes the fields.
    */
   readonly requests: Map<number, { readonly request: PlanRequest; readonly screened: PlanRequest | undefined }>;
 }

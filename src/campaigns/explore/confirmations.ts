@@ -25,7 +25,7 @@ export interface PlacedResult {
   readonly result: SeedResult;
   /** The request of the run that gave the result. */
   readonly request: PlanRequest;
-  /** Set if the seed ran again from a script of its commands and faults. It is the request of the seed's first run. */
+  /** The request of the seed's first run. Set only if harness ran the seed's recorded commands and faults again. */
   readonly screened?: PlanRequest;
 }
 
@@ -42,8 +42,8 @@ export interface ConfirmationOptions {
 }
 
 /**
- * How long an unexpected dump of the store's data must persist, at first, before a seed on isolated processes fails.
- * Each false positive multiplies the wait by `waitGrowth`.
+ * On isolated processes, a seed fails if the store's data differs from the expected data for this long. This is the
+ * initial value. Each false positive multiplies it by `waitGrowth`.
  */
 const firstWait = seconds(2);
 const waitGrowth = 3;
@@ -62,11 +62,11 @@ const describeFailure = ({ reasons, headline }: SeedResult): string => reasons[0
 
 export class Confirmations {
   readonly #options: ConfirmationOptions;
-  /** The lowest seed in which each group of failures was confirmed. */
+  /** For each distinct failure (see `identifyGroup`), the lowest seed in which it was confirmed. */
   readonly #confirmed = new Map<string, number>();
   /**
-   * The confirmed violations in which the data changed on all replicas alike, such as `data changed (list items)`.
-   * Later seeds do not stop at these, so that they can find other bugs.
+   * The names of confirmed violations in which all replicas changed their data in the same way, such as
+   * `data changed (list items)`. Later seeds continue after such a violation, so that they can find other bugs.
    */
   readonly #knownChanges = new Set<string>();
   /**
@@ -91,7 +91,10 @@ export class Confirmations {
     return this.#turns.count;
   }
 
-  /** Tells the next seed on isolated processes how long to wait for the expected data, and which violations to run past. */
+  /**
+   * The settings for the next seed on isolated processes: how long it waits for the store to show the expected data, and
+   * which known violations do not end it.
+   */
   get screening(): Screening {
     return { givesUpAfter: this.#wait, known: [...this.#knownChanges] };
   }
@@ -107,9 +110,10 @@ export class Confirmations {
   }
 
   /**
-   * Reruns a seed that seems to have failed or hung, unless a lower seed has confirmed the same failure. Returns the
-   * seed's final result. `script` has the commands and faults of the first run, and `result` is the result of that run.
-   * @throws Overdue if the time is up, but only once the search has another failure to report.
+   * Reruns a seed that seems to have failed or hung, and returns its final result. Skips the rerun if the same failure is
+   * already confirmed for a seed with a lower number. `result` and `script` (commands and faults) come from the first
+   * run.
+   * @throws Overdue if the time of `--for` runs out and the search already has another failure to report.
    */
   async confirm(planned: IsolatedRun, result: SeedResult, script: Script, run: Run): Promise<PlacedResult> {
     const { request } = planned;
@@ -144,7 +148,7 @@ export class Confirmations {
       ? `A failure came after a known change of the data, and did not recur without it: ${describeFailure(first)}`
       : `A failure on isolated processes was not confirmed: ${describeFailure(first)}`;
     this.#note(request, doubt);
-    // A longer wait can explain a violation, but not a crash.
+    // The rerun had longer timeouts. If it passed, lag can explain the first run's violation, but not a node's crash.
     const mayPass = !followsKnown && first.findings.length === 0;
     return mayPass && !(second instanceof Error) && second.result.kind === 'valid'
       ? second
@@ -152,9 +156,8 @@ export class Confirmations {
   }
 
   /**
-   * Reruns only the failed race (a few concurrent commands) on a fresh cluster, so that the saved run has nothing else.
-   * The first run has already confirmed the failure, which does not depend on a timeout. So the rerun needs neither the
-   * simulation nor an idle machine.
+   * Reruns only the failed race (a few concurrent commands) on a fresh cluster, so that the saved run contains no other
+   * commands. Such a failure does not depend on a timeout, so the rerun needs neither the simulation nor an idle machine.
    */
   async #repeatRace(
     { request: first, isolation }: IsolatedRun,
@@ -185,8 +188,8 @@ export class Confirmations {
   }
 
   /**
-   * Runs `script` with the full timeouts: in simulation if possible, and, unless that fails, on isolated processes
-   * while no other seed runs. Of the two results, it prefers a failure to a pass, and a pass to an inconclusive one.
+   * Runs `script` again with the full timeouts, in simulation if possible. If that shows no failure, runs it on isolated
+   * processes while no other seed runs. Returns the last result, but prefers a simulated pass to an inconclusive run.
    */
   async #repeat({ request: first, isolation, mayDrop }: IsolatedRun, script: Script, run: Run): Promise<PlacedResult> {
     const used = [...new Set(faultsIn(script).map(({ nemesis }) => nemesis))];
@@ -214,8 +217,8 @@ export class Confirmations {
   async #repeatHang(planned: IsolatedRun, script: Script, run: Run): Promise<PlacedResult | null> {
     const { setup, maxCores, signal } = this.#options;
     const { request, isolation, mayDrop, cutsAt } = planned;
-    // The check takes longer than a search may run past `--for`. So if the search already has another failure to
-    // report, abort the check when the time is up.
+    // Checking for a hang could overrun `--for` by too much. So abort the check when the time is up, provided that the
+    // search already has another failure to report.
     const timeLeft = mayDrop === true && cutsAt !== undefined ? [Math.max(0, Math.ceil(cutsAt - Date.now()))] : [];
     const needless = AbortSignal.any([this.#isDecided.signal, ...timeLeft.map((ms) => AbortSignal.timeout(ms))]);
     const suspect = { test: planTest({ ...setup, request }, request.seed), script, images: isolation.images, maxCores };

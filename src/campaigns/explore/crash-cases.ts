@@ -23,8 +23,8 @@ import { defaultSearch, searches } from '../searches.ts';
 import { loadOf } from '../../run/plan/load.ts';
 
 /**
- * A run that crashes the node at one disk call. If the baseline (the run without faults that lists the disk calls)
- * fails by itself, it becomes the only case, and has no `siteId` or `problem`.
+ * A run that crashes the node at one disk call. The search first records the disk calls in a run without disk faults. If
+ * that run already fails, it becomes the only case, and has no `siteId` or `problem`.
  */
 export type CrashCase = Pick<SweepCase, 'request'> & Partial<Pick<SweepCase, 'siteId' | 'problem'>>;
 
@@ -41,8 +41,8 @@ export const noCrashCases: CrashCases = { bySeed: new Map(), total: 0 };
 const minSeeds = 10;
 
 /**
- * The calibration and the listing of crash cases together take about as long as `runs` calibration runs. If that
- * exceeds `fraction` of `--for`, the search runs no crash cases.
+ * Before its first seed, a search measures the store's timing in one run, and then lists the crash cases. Both together
+ * take about `runs` times as long as that run. If this exceeds `fraction` of `--for`, the search skips the crash cases.
  */
 const preparation = { runs: 3, fraction: 0.2 };
 
@@ -55,15 +55,15 @@ const caseFraction = 1 / 2;
 /**
  * Whether the seed at this offset from a shard's first seed may run a crash case. The first seed never does.
  *
- * Taking every second seed would starve some kinds of seed, because the kinds are assigned in a fixed cycle (see
- * `rotateKinds`). Multiples of the golden ratio give a pattern without a period instead.
+ * The seeds take turns through a fixed list of scenarios, such as partitions and membership changes (see `rotateKinds`).
+ * Taking every second seed could always displace the same scenarios. Multiples of the golden ratio have no such period.
  */
 const isSlot = (offset: number): boolean => ((offset * (1 + Math.sqrt(5))) / 2) % 1 >= 1 - caseFraction;
 
 /**
- * Runs the store once without faults to find its disk calls, and returns the crash cases for them. Returns none if the
- * store or the user's options rule them out. `calibrationWork` estimates the seconds that the calibration run took. It
- * is computed from simulated steps and not measured, so all shards agree on whether `--for` leaves enough time.
+ * Runs the store without disk faults to record its disk calls, and returns the crash cases for them. Returns none if the
+ * store or the user's options rule them out. `calibrationWork` estimates the seconds that it took to measure the store's
+ * timing. It is computed from simulated steps, so all shards agree on whether `--for` leaves enough time.
  */
 export async function listCrashCases(
   setup: Setup,
@@ -84,7 +84,7 @@ export async function listCrashCases(
   const drawn = { ...alone, request: { ...alone.request, set: { ...alone.request.set, ...drawExplored(alone) } } };
   const running = runBaseline(drawn, signal);
   const first = await running.catch(() => null);
-  // If the run without faults already fails, assign it to a seed, so that the search reports and shrinks that failure.
+  // If the run fails even without disk faults, assign it to a seed, so that the search reports and shrinks that failure.
   if (first?.run.report.outcome.exitCode === 1) return { bySeed: assignSeeds([first], range.first, shard), total: 1 };
   const baseline = await tryBaseline(setup, 'The search runs no crash cases on one node.', running);
   if (baseline === null) return noCrashCases;
@@ -109,8 +109,8 @@ export function assignSeeds<Case>(
 }
 
 /**
- * Returns the request with which `seed` runs a crash case. The simulation still uses the seed of the run that listed
- * the disk calls, so that the same calls occur.
+ * Returns the request that runs a crash case under the number `seed`. The simulation itself keeps the seed with which the
+ * disk calls were recorded, so that the same calls occur again.
  */
 export const requestOfCase = ({ request }: CrashCase, seed: number): PlanRequest => ({
   ...request,
@@ -133,7 +133,10 @@ export function withCase({ bySeed }: CrashCases, result: SeedResult): SeedResult
 export const isCoveredCase = (result: SeedResult): boolean =>
   result.place !== undefined && (isFailing(result) || isConclusive(result));
 
-/** Converts a search's request to that of `sweep disk --node-count 1`, so that both list the same cases for one seed. */
+/**
+ * Converts a search's request to the one that `sweep disk --node-count 1` would use. With the same seed, both commands
+ * then list the same cases.
+ */
 const toSweepRequest = (request: PlanRequest): PlanRequest => ({
   ...request,
   nodeCount: 1,
@@ -148,8 +151,8 @@ const toSweepRequest = (request: PlanRequest): PlanRequest => ({
 });
 
 /**
- * Whether `--nemesis` allows the whole nemesis `name`. A variant such as `kill:one` is not enough, because a crash of
- * the only node takes down the whole cluster.
+ * Whether `--nemesis` allows every variant of the nemesis `name`. `kill:one`, for example, is not enough, because killing
+ * the node of a one-node cluster kills all nodes.
  */
 const mayUse = ({ nemesis }: PlanRequest, name: string): boolean =>
   includesAll(nemesis) || nemesis?.includes(name) === true;

@@ -7,7 +7,7 @@ import type { PlanRequest } from '../../run/plan/expand.ts';
 
 const isFile = (path: string): boolean => ignoreErrors(() => statSync(path).isFile()) === true;
 
-/** Lists the files that define the system, the modules that they import by relative paths, and the files in `--set`. */
+/** Lists the files that define the system, their relative imports, and any files that `--set` options name. */
 export function listDefiningFiles({ source, set = {} }: Pick<PlanRequest, 'source' | 'set'>): readonly string[] {
   const files = new Set([source?.executable ?? source?.path, source?.config, source?.args].flatMap((one) => one ?? []));
   // The loop also visits the files that it adds.

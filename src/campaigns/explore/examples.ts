@@ -6,8 +6,8 @@ import { listKinds } from '../seeds/seed-totals.ts';
 const maxExamples = 8;
 
 /**
- * The first seed with each kind of excuse (a suspicious event that did not fail the run, such as a warning), and the
- * first with each reason for being inconclusive.
+ * The seeds that a search may save as examples. It keeps the first seed for each kind of suspicious event that did not
+ * fail the run, such as a node's warning. It also keeps the first seed for each reason why a run was inconclusive.
  */
 export type FirstExamples = Map<string, SeedResult>;
 
@@ -15,7 +15,7 @@ export class Examples {
   readonly #first: FirstExamples;
   readonly #includesUndecided: boolean;
 
-  /** The inconclusive and undecided seeds are examples only if `includesUndecided` is set. New ones are added to `first`. */
+  /** `includesUndecided` says whether seeds without a verdict count as examples. `add` stores the examples in `first`. */
   constructor(includesUndecided: boolean, first: FirstExamples = new Map()) {
     this.#first = first;
     this.#includesUndecided = includesUndecided;

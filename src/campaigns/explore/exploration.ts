@@ -77,8 +77,8 @@ export function judgeWithinBudget(totals: SeedTotals, gap: string | null): Explo
 }
 
 /**
- * Applies `--fail-on unreached`: the search is inconclusive if no seed reached one of the system's assertions. Call it
- * only on the result of all shards, because another shard may reach an assertion that this one missed.
+ * Applies `--fail-on unreached`: the search is inconclusive if the system has an assertion that no seed reached. Call
+ * this only on the merged result of all shards, because one shard may reach an assertion that another missed.
  */
 export function requireReach(exploration: Exploration): Exploration {
   if (exploration.properties === undefined)

@@ -175,8 +175,8 @@ async function runSearch(search: Search, pool: SeedPool, { emit }: Observer<Expl
   let { coveredCases } = state.work;
   let stoppedSeeds = 0;
   const saveProgress = (totals: SeedTotals): void => {
-    // A checkpoint normally needs all lower seeds to be finished. A failure on isolated processes aborts the lower
-    // seeds, and might not recur after `--resume`, so save the progress anyway.
+    // Normally, save only if no seed is missing from the totals. But a failure on isolated processes aborts the earlier
+    // seeds that are still running. Save despite that gap, because the failure might not recur after `--resume`.
     const hasEnded = source.isolates !== undefined && seeds.keepGoing !== true && totals.failures.length > 0;
     if (hasEnded || isConsecutive(totals, seeds.first))
       checkpoint?.update({ memory: state.memory, work: { totals, coveredCases, ...readTimes() } });
@@ -223,8 +223,8 @@ async function runSearch(search: Search, pool: SeedPool, { emit }: Observer<Expl
 }
 
 /**
- * Whether a search without failures saves some example seeds, such as an inconclusive one. Saving a seed means running
- * it again. Once `--for` is over, that is worthwhile only if the search did not pass, and the examples may show why.
+ * Whether a search without failures saves some example seeds, such as an inconclusive one. Saving a seed runs it again.
+ * After the time of `--for` is up, only a search that did not pass saves examples, because they may explain its verdict.
  */
 const savesExamples = ({ seeds, judge }: Campaign<Exploration>, totals: SeedTotals, signal: AbortSignal): boolean =>
   totals.failures.length === 0 &&
@@ -232,9 +232,9 @@ const savesExamples = ({ seeds, judge }: Campaign<Exploration>, totals: SeedTota
   (seeds.isOutOfTime?.() !== true || judge(totals).outcome.exitCode !== 0);
 
 /**
- * Creates the deadline that stops running seeds at the end of `--for`. Returns undefined without `--for`, or if the
- * time is already up. In the latter case, the search runs only its first seed, or the seeds that it had dropped before
- * `--resume`, and lets them finish.
+ * Creates the deadline that aborts unfinished seeds at the end of `--for`. Returns undefined without `--for`, or if the
+ * time is already up. A search that starts so late runs only its first seed or, with `--resume`, the seeds that the
+ * previous deadline aborted. It lets those seeds finish.
  */
 function startDeadline(search: Search, { isOutOfTime }: Seeds): Deadline | undefined {
   const { options, seeds, state } = search;
@@ -243,8 +243,8 @@ function startDeadline(search: Search, { isOutOfTime }: Seeds): Deadline | undef
 }
 
 /**
- * Whether the totals account for every seed from `first` to their last. Ctrl-C can leave a gap: if seed 7 has failed,
- * it counts although seed 5 was aborted. A checkpoint of such totals would make `--resume` skip seed 5.
+ * Whether the totals have no gap between the seed `first` and their highest seed. Ctrl-C can leave a gap: it may abort
+ * seed 5 after seed 7 has failed and been counted. A checkpoint of such totals would make `--resume` skip seed 5.
  */
 const isConsecutive = ({ last, count, dropped = [] }: SeedTotals, first: number): boolean =>
   Math.max(last, ...dropped) === first + count + dropped.length - 1;
@@ -258,8 +258,8 @@ function reportRunning({ running }: SeedPool, source: SeedSource, seeds: Seeds, 
 }
 
 /**
- * The maximum number of failures to save, one per symptom. It is lower if seeds are not recorded as they run, because
- * each failure must then run again.
+ * The maximum number of failing runs to save, one per symptom. If the search does not record seeds while they run, it
+ * must repeat each failure to save it, so it saves fewer.
  */
 const maxSavedRuns = ({ savesFirstRuns }: Kind): number => (savesFirstRuns ? maxKeptRuns : 3);
 

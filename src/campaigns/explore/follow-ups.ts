@@ -11,20 +11,21 @@ import type { PlanRequest } from '../../run/plan/expand.ts';
 import type { SeedResult } from '../seed-result.ts';
 
 /**
- * Returns the request of the second run, or null if the seed needs none. `allowsTours` says whether the second run may
- * read from each leader in turn. That needs two failovers in the calibration run, and liveness checks that the user has
- * not turned off.
+ * Returns the request for running a seed again with a different ending, or null if that would show nothing new.
+ * `allowsTours` says whether the new run may force failovers, to read from each leader in turn. It may if the system
+ * failed over twice while harness measured its timing, and the user has not turned off the liveness checks.
  */
 export function planFollowUp(
   drawn: PlanRequest,
   { lostCommitAfter, hasDifferingReplicas, leaderChanges }: SeedResult,
   allowsTours: boolean,
 ): PlanRequest | null {
-  // The second run must repeat the first up to the warning, but with a shorter time limit. Only under quorum churn does
-  // that leave the times of the faults unchanged. Skip the liveness phase, because its writes could hide the loss.
+  // A node has warned that a committed entry was lost. Repeat the run, but end its main phase at that warning. This works
+  // only with the fault pattern `churn`, because the others time their faults differently under a shorter time limit.
+  // Skip the liveness phase, because its writes could hide the loss.
   if (lostCommitAfter !== undefined && drawn.pattern?.name === 'churn')
     return { ...drawn, timeLimit: lostCommitAfter, liveness: false, recoveryTime: undefined, stallTime: undefined };
-  // Turning `liveness` on adds a tour only if the run has partitions and a change of leader.
+  // The liveness phase cuts off each leader in turn (a tour), but only in a run with partitions and a change of leader.
   const gainsTour = drawn.liveness !== true && drawn.nemesis?.includes('partition') === true && leaderChanges > 0;
   return hasDifferingReplicas && allowsTours && gainsTour ? { ...drawn, liveness: true } : null;
 }

@@ -1,7 +1,7 @@
 /**
- * Finds out whether a command without a reply has hung, or was only slow, as a SQL query on large tables can be. It
- * first shrinks the seed's commands with a short timeout, which leaves little data. It then runs the shrunk script with
- * a long timeout (see workloads/commands/hangs.ts).
+ * Finds out whether a command that got no reply has hung or was only slow, like a SQL query on large tables. The check
+ * first removes as many of the earlier commands as it can, using a short timeout, so that the store holds little data. It
+ * then runs the remaining commands with a long timeout (see workloads/commands/hangs.ts).
  */
 import { addAbortListener } from 'node:events';
 import { type CommandSupport, mayBeSlow, readDump, runCommand } from '../../core/store-commands.ts';
@@ -30,7 +30,7 @@ const timeouts = { min: seconds(16), max: seconds(300) };
 const maxLongRuns = 3;
 /** A server that uses the CPU for more than this fraction of the wait is computing, and not blocked. */
 const busyFraction = 0.2;
-/** If a timeout was too short to prove a hang, the next run uses the estimated necessary timeout times this factor. */
+/** If a timeout was too short to prove a hang, the next run estimates the required timeout and multiplies it by this. */
 const margin = 1.3;
 
 /** A script whose last command has hung, and the timeout with which a run shows that. */
@@ -62,7 +62,7 @@ export async function findHang(
   const dump = earlier.findLast(({ f }) => f === readDump);
   if (last === undefined || dump === undefined || mayBeSlow(syntax, last.value)) return null;
   const quick = earlier.filter(({ f, value }) => f !== runCommand || !mayBeSlow(syntax, value));
-  // The dump just before the last command shows how much data that command works on.
+  // Dump the store's data just before the last command, to see how much data that command works on.
   const actions = [...quick, { ...dump, at: last.at }, last];
 
   const worker = new IsolatedWorker(maxCores);

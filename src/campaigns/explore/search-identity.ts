@@ -33,7 +33,7 @@ export const describeChange = (before: SearchIdentity, now: SearchIdentity): str
   Object.entries(changes).find(([part]) => Reflect.get(before, part) !== Reflect.get(now, part))?.[1] ?? null;
 
 interface Given {
-  /** A key that is equal for commands that run the same seeds. */
+  /** Identifies the command-line flags that decide which seeds run. */
   readonly flags: string;
   readonly failures: string | undefined;
   readonly preparation: Preparation | undefined;

@@ -38,14 +38,11 @@ export interface SeedRange {
 }
 
 export type PlanningEvent =
-  /** `omitted` names the faults that `--nemesis all` leaves out, as soon as they are known. */
+  /** The search has been planned. `omitted` names the faults that `--nemesis all` leaves out, if they are known yet. */
   | {
       readonly type: 'planned';
       readonly range: SeedRange;
-      /**
-       * `requested` plans the test with only the user's options. `drawn` also has the options that the first seed
-       * draws.
-       */
+      /** Plans the test with only the user's options. The test in `drawn` adds the random options of the first seed. */
       readonly requested: () => Test;
       readonly drawn: Test;
       readonly omitted: string | null;
@@ -63,9 +60,9 @@ export type PlanningEvent =
   | { readonly type: 'cases-listed'; readonly cases: CrashCases };
 
 export interface SearchOptions extends ExploreOptions {
-  /** Gives every failure a trace hash, which may cost a second run. */
+  /** Whether every new failure must have a hash of its trace. A seed that failed without one runs again to compute it. */
   readonly hashesFailures?: boolean;
-  /** A key that is equal for commands that run the same seeds. A search saves checkpoints only if it is given. */
+  /** Identifies the command-line flags that decide which seeds run. Without this key, the search saves no checkpoints. */
   readonly flagsKey?: string | undefined;
 }
 
@@ -74,7 +71,7 @@ export interface Search {
   readonly setup: Setup;
   readonly kind: Kind;
   readonly range: SeedRange;
-  /** When the time of `for` started, on the clock of `performance.now`. */
+  /** The value of `performance.now()` at which the time budget of `--for` started. */
   readonly startedAt: number;
   /** The progress that `--resume` has restored, or an empty state for a new search. */
   readonly state: SearchState;
@@ -86,8 +83,8 @@ export interface Search {
 }
 
 /**
- * Returns a function that plans a seed's test with its drawn options, as they appear in the command that repeats the
- * seed.
+ * Returns a function that plans the test of a seed. The test has the seed's random options, exactly as harness prints
+ * them in the command for repeating that seed.
  */
 export const planSeed =
   ({ setup, seeds }: Search): ((seed: number) => Test) =>
@@ -115,7 +112,7 @@ export function planSearch(
   const range = chooseSeeds(options, request.seed, kind);
   const swarm = createSwarm(request, setup.chosen, catalogue, options.search);
   const state = createSearchState();
-  // Give this provisional source of seeds its own memory, because `--resume` may yet replace the search's.
+  // This `SeedSource` is temporary. Keep it from writing to `state.memory`, which `--resume` may still replace.
   const seeds = new SeedSource({ swarm, first: range.first, memory: createSearchState().memory, cases: noCrashCases });
   const search = { options, setup, kind, range, seeds, startedAt: 0, state, cases: noCrashCases };
   const requested = (): Test => planTest(setup, range.first);
@@ -145,7 +142,7 @@ function chooseSeeds({ seeds, shard, for: budget }: ExploreOptions, seed: number
   return { first: seed + skipped, count, wanted };
 }
 
-/** Measures a node program or a store, so that the seeds draw times that fit it. */
+/** Measures the timing of a node program or a store, such as its failover time. The seeds scale their faults to it. */
 export async function calibrate(
   search: Search,
   { emit }: Observer<PlanningEvent>,

@@ -46,8 +46,8 @@ const timeLimits = [5, 10, 10, 20];
 const concurrencies = ['1n', '2n', '2n', '3n'];
 
 /**
- * The probability that a seed of `--search deep` draws its options as `--search mixed` does. It is low because such a
- * seed costs two to three times as much as the others.
+ * The probability that `--search deep` uses the strategy `mixed` for a seed, which favors large clusters and long faults.
+ * It is low because such a seed costs two to three times as much as the others.
  */
 const mixedProbability = 0.08;
 
