@@ -1,4 +1,4 @@
-// Runs the code in docs/extending/adding-a-*.md in the current folder, where harness is installed. This mimics a user who writes
+// Runs the code in the guides adding-a-*.md in the current folder, where harness is installed. This mimics a user who writes
 // plugins in a separate repository: everything is imported from the package, and a configuration file registers the
 // plugins.
 import { execFileSync, spawnSync } from 'node:child_process';
@@ -9,8 +9,9 @@ const checkout = dirname(import.meta.dirname);
 const tool = (name) => join(checkout, 'node_modules/.bin', name);
 
 const files = ['guides.config.ts'];
-for (const guide of ['system', 'workload', 'nemesis', 'report']) {
-  const page = readFileSync(join(checkout, `docs/extending/adding-a-${guide}.md`), 'utf8');
+const guides = { systems: 'system', workloads: 'workload', nemeses: 'nemesis', reports: 'report' };
+for (const [folder, guide] of Object.entries(guides)) {
+  const page = readFileSync(join(checkout, `${folder}/adding-a-${guide}.md`), 'utf8');
   for (const [, path, code] of page.matchAll(/^```ts\n\/\/ (\S+\.ts)\n(.*?)^```$/gms)) {
     files.push(path);
     mkdirSync(dirname(path), { recursive: true });

@@ -42,9 +42,9 @@ const countInside = (formula: 'exact' | 'nakamoto'): number =>
 
 const page = `# Double-spend probability
 
-\`npm run bench:double-spend\` generates this page and the plot of the [lesson](lessons.md#double-spending).
+\`npm run bench:double-spend\` generates this page and the plot of the [lesson](../lessons.md#double-spending).
 
-Each row is ${formatCount(attacks)} simulated runs of the [ledger](../../systems/ledger/README.md), with one attack per run and the seeds 1 to ${formatCount(seed)} in order. An attack succeeds if its payment is confirmed, and an honest node later reports the coin as paid to the attacker. The two honest nodes need a minute per block, so network delays hardly matter.
+Each row is ${formatCount(attacks)} simulated runs of the [ledger](README.md), with one attack per run and the seeds 1 to ${formatCount(seed)} in order. An attack succeeds if its payment is confirmed, and an honest node later reports the coin as paid to the attacker. The two honest nodes need a minute per block, so network delays hardly matter.
 
 | attacker | confirmations | measured | interval | exact | Nakamoto |
 | --: | --: | --: | --: | --: | --: |

@@ -26,7 +26,7 @@ const firstSentence = (text: string): string => text.split(/(?<=\.) (?=[A-Z])|\n
 async function measureRow(name: string): Promise<readonly string[]> {
   const args = ['doctor', '--system', name, '--json'];
   const { exitCode, stdout, stderr } = await execa(join(root, 'bin/harness'), args, { cwd: root, reject: false });
-  const link = `[${name}](../../systems/stores/${name}/README.md)`;
+  const link = `[${name}](${name}/README.md)`;
   if (stdout === '') {
     const error = /^n\d+ (?:did not start|exited|was ended).*/m.exec(stderr)?.[0];
     if (error === undefined) throw new Error(`harness ${args.join(' ')} exited with ${exitCode}:\n${stderr}`);

@@ -36,7 +36,7 @@ export function page(all: readonly CaseResult[], method: string): string {
 
 function section(store: string, seen: readonly CaseResult[]): readonly string[] {
   const source = published[store];
-  const about = `[Claims and options](../../systems/stores/${store}/README.md).`;
+  const about = `[Claims and options](${store}/README.md).`;
   return [
     `## ${store}`,
     source === undefined ? about : `${about} See also: [${source.title}](${source.url}).`,

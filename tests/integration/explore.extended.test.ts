@@ -167,11 +167,11 @@ describe('harness bugs', () => {
     expect(err).toMatch(/campaign 1 of 2: NOT FOUND in [\d,]+ runs?/);
     expect(out).toContain('raft stale-read: not found in 2 of 2 campaigns.');
     expect(code).toBe(1);
-    expect(existsSync(project.path('docs'))).toBe(false);
+    expect(existsSync(project.path('systems'))).toBe(false);
   });
 
   it('does not update the track record with partial results, and discards results from different code', async () => {
-    mkdirSync(project.path('docs/reference'), { recursive: true });
+    mkdirSync(project.path('systems'), { recursive: true });
     writeFileSync(project.path('systems/track-record.md'), 'precious');
     const words = '--bug no-fsync --campaigns 1 --control-runs 2 --seed 1 --store part';
     const { err } = await bugs(words);

@@ -94,14 +94,14 @@ test('the job that explores etcd allows user namespaces first', () => {
   ]);
 });
 
-test('a job runs the commands in the README and the guide to CI', () => {
+test('a job runs the commands in the README and the guide for contributors', () => {
   const commands = steps.flatMap(({ run }) => run ?? []);
   expect(commands).toEqual([
     'npm ci',
     '.ci/nightly ${{ matrix.system }}',
     expect.stringMatching(/^\.\/bin\/harness explore /),
   ]);
-  const guide = readFileSync(join(root, 'docs/guides/ci.md'), 'utf8');
+  const guide = readFileSync(join(root, 'CONTRIBUTING.md'), 'utf8');
   expect(readFileSync(join(root, 'README.md'), 'utf8')).toContain('npm ci');
   expect(guide).toContain('.ci/nightly quorum');
   accessSync(join(root, '.ci/nightly'), constants.X_OK);

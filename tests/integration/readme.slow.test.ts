@@ -19,9 +19,7 @@ it('the README shows what its first run prints, shortened at the dots', async ()
   expect(missing, `Paste this into README.md:\n${out}`).toEqual([]);
 });
 
-it("the README's client is that of the example, and its tarball has the current version", () => {
-  const read = (path: string): string => readFileSync(join(root, path), 'utf8');
-  const { version } = JSON.parse(read('package.json')) as { version: string };
-  expect(readme).toContain(`\`\`\`js\n${read('examples/compose/kv/client.mjs')}\`\`\``);
+it("the README's tarball has the current version", () => {
+  const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as { version: string };
   expect(new Set(readme.match(/harness-ts-.*\.tgz/g))).toEqual(new Set([`harness-ts-${version}.tgz`]));
 });

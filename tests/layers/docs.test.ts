@@ -1,6 +1,6 @@
 /** Checks the docs: the files in the guides must compile and follow the layer rules, and references must resolve. */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { dirname, join, normalize } from 'node:path';
+import { dirname, join, matchesGlob, normalize } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { openOverlay, root, type Canary } from './program.ts';
 import { findImpurities } from './purity.ts';
@@ -21,7 +21,7 @@ const tree = readdirSync(root, { withFileTypes: true })
   )
   .filter((path) => !/(^|\/)(node_modules|dist)\//.test(path));
 const pages = tree.filter((path) => path.endsWith('.md'));
-const guides = pages.filter((page) => page.startsWith('docs/extending/adding-a-'));
+const guides = pages.filter((page) => page.includes('/adding-a-'));
 
 /** Returns the code blocks that are whole files. They start with a line such as `// nemeses/followers.ts`. */
 const extractFiles = (markdown: string): readonly Canary[] =>
@@ -59,9 +59,10 @@ describe('every page', () => {
 
   it('links to pages and headings that exist', () => {
     expect(pages.flatMap((page) => brokenLinks(page, read(page)))).toEqual([]);
-    expect(
-      brokenLinks('docs/guides/tutorial.md', '[a](no.md) [b](#nowhere) [c](../explanation/simulation.md#exploring)'),
-    ).toEqual(['docs/guides/tutorial.md: no.md', 'docs/guides/tutorial.md: #nowhere']);
+    expect(brokenLinks('docs/guides/tutorial.md', '[a](no.md) [b](#nowhere) [c](searching.md#shrinking)')).toEqual([
+      'docs/guides/tutorial.md: no.md',
+      'docs/guides/tutorial.md: #nowhere',
+    ]);
   });
 
   it('mentions only files that exist', () => {
@@ -84,12 +85,19 @@ describe('every page', () => {
 describe('the manual', () => {
   const manual = pages.filter((page) => page.startsWith('docs/') && page !== 'docs/README.md');
 
-  it('has four folders, and its index links to every page', () => {
+  it('has three folders, and its index links to every page', () => {
     const linked = relativeLinks(read('docs/README.md')).map((link) => join('docs', link.replace(/#.*/, '')));
     expect(manual.filter((page) => !linked.includes(page))).toEqual([]);
     expect([...new Set(manual.map(dirname))].toSorted()).toEqual(
-      ['explanation', 'extending', 'guides', 'reference'].map((folder) => `docs/${folder}`),
+      ['explanation', 'guides', 'reference'].map((folder) => `docs/${folder}`),
     );
+  });
+
+  it('stays short: at most 35 pages and 45,000 words', () => {
+    const texts = ['docs/README.md', ...manual].map(read);
+    expect(texts.length).toBeLessThanOrEqual(35);
+    expect(countWords(texts.join('\n'))).toBeLessThanOrEqual(45_000);
+    expect(countWords(read('README.md'))).toBeLessThanOrEqual(900);
   });
 
   it('has every page that a message, a comment or an example names', () => {
@@ -97,7 +105,9 @@ describe('the manual', () => {
     const files = [...tree, ...workflows].filter(
       (path) => /\.(?:[cm]?[jt]s|c|go|py|sh|ya?ml)$/.test(path) && !/^knossos-ts\/src\/|\.test\.ts$/.test(path),
     );
-    const named = files.flatMap((path) => read(path).match(/(?<![\w/])docs\/[\w/-]+\.md/g) ?? []);
+    const named = files.flatMap(
+      (path) => read(path).match(/(?<![\w/])(?:docs|bench|systems|workloads)\/[\w/-]+\.md/g) ?? [],
+    );
     expect(named).toContain('docs/guides/tutorial.md');
     expect(named.filter((page) => !pages.includes(page))).toEqual([]);
   });
@@ -125,10 +135,10 @@ describe('the README of a system', () => {
 });
 
 describe('the installed package', () => {
-  it('contains the target of every link in README.md and docs/', () => {
-    const manual = pages.filter((page) => page === 'README.md' || page.startsWith('docs/'));
-    expect(manual.filter(isPacked)).toEqual(expect.arrayContaining(['README.md', 'docs/reference/commands.md']));
-    expect(manual.flatMap((page) => unpackedLinks(page, read(page)))).toEqual([]);
+  it('contains the target of every link in its pages', () => {
+    const packed = pages.filter(isPacked);
+    expect(packed).toEqual(expect.arrayContaining(['README.md', 'docs/reference/commands.md', 'bench/README.md']));
+    expect(packed.flatMap((page) => unpackedLinks(page, read(page)))).toEqual([]);
   });
 
   it('lacks the sources, the excluded builds and the docs of the library', () => {
@@ -145,16 +155,13 @@ describe('the installed package', () => {
 /** Whether `npm pack` includes the path, according to `files` in package.json. npm always adds three more files. */
 function isPacked(path: string): boolean {
   const { files } = JSON.parse(read('package.json')) as { readonly files: readonly string[] };
-  const matches = (glob: string): boolean => {
-    const pattern = glob
-      .replaceAll('.', '\\.')
-      .replaceAll('*', '[^/]*')
-      .replaceAll(/\{(.*?)\}/g, (_match, names: string) => `(${names.replaceAll(',', '|')})`);
-    return new RegExp(`^${pattern}(/|$)`).test(path);
-  };
+  const matches = (glob: string): boolean => matchesGlob(path, glob) || matchesGlob(path, `${glob}/**`);
   const isExcluded = files.some((glob) => glob.startsWith('!') && matches(glob.slice(1)));
   return !isExcluded && ['README.md', 'LICENSE', 'package.json', ...files].some(matches);
 }
+
+/** The punctuation of tables and lists does not count. */
+const countWords = (text: string): number => text.split(/\s+/).filter((word) => /\w/.test(word)).length;
 
 const relativeLinks = (text: string): readonly string[] =>
   [...text.matchAll(/\]\((?!https?:)([^)]+)\)/g)].map((match) => match[1] ?? '');

@@ -4,7 +4,7 @@ import { catalogue } from '../../src/catalogue/built-in.ts';
 import { explainUnsupported, unsupported } from '../../src/environments/capabilities.ts';
 import { listDockerFaults, noDiscipline, noFaketime } from '../../src/environments/docker/docker-limitations.ts';
 import { local } from '../../src/environments/local/local.ts';
-import { findRefusal, kinds } from './fault-support-page.ts';
+import { findRefusal, kinds } from './fault-support.ts';
 
 const noPause = unsupported('pause', 'there is no freezer', 'Add one.');
 const bare = listDockerFaults({ hasFaketime: false, shaping: { delay: false, rate: false }, noPause });

@@ -2,12 +2,13 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { catalogue } from '../../src/catalogue/built-in.ts';
-import { faultSupportPage } from './fault-support-page.ts';
+import { stores } from '../../systems/stores/index.ts';
 import { root } from './program.ts';
 import {
   referencePage,
   regenerateCommand,
   withRecoveryTables,
+  withStoreOptions,
   withSystemList,
   withSystemTables,
 } from './reference-page.ts';
@@ -19,15 +20,14 @@ it('docs/reference/commands.md is up to date', async () => {
   ).toMatchFileSnapshot(join(root, 'docs/reference/commands.md'));
 });
 
-it('docs/reference/commands.md is up to date', async () => {
-  await expect(faultSupportPage(), `The page is stale. Regenerate it with: ${regenerateCommand}`).toMatchFileSnapshot(
-    join(root, 'docs/reference/commands.md'),
-  );
-});
-
 it.each([
   ['systems/README.md', withSystemList],
   ['docs/reference/verdicts.md', withRecoveryTables],
+  ...Object.values(stores)
+    .filter(({ options }) => options.length > 0)
+    .map(
+      (store) => [`systems/stores/${store.name}/README.md`, (page: string) => withStoreOptions(page, store)] as const,
+    ),
 ])('the tables in %s are up to date', async (page, withTables) => {
   const path = join(root, page);
   await expect(

@@ -53,7 +53,7 @@ function partitionSection(all: readonly CapMeasurement[]): readonly string[] {
       ]),
     ]),
     '',
-    `A system gave up _consistency_ if some history was not linearizable, and _availability_ on a side that served less than ${formatPercentFloor(minAvailable, 0)} of its reads or writes. Only the claims are guarantees: [other faults](../reference/consistency.md) may violate a model that held here. Option sets that match their defaults in claims, models and what they gave up have no row.`,
+    `A system gave up _consistency_ if some history was not linearizable, and _availability_ on a side that served less than ${formatPercentFloor(minAvailable, 0)} of its reads or writes. Only the claims are guarantees: [other faults](consistency.md) may violate a model that held here. Option sets that match their defaults in claims, models and what they gave up have no row.`,
   ];
 }
 

@@ -59,7 +59,7 @@ describe('batchReport', () => {
       2,
       0,
       [
-        'The check of anyMajorityServes was complete in 2 of 5 seeds. 2 seeds abandoned it, such as seed 3: a round took too long.',
+        'The check of anyMajorityServes was complete in 2 of 5 seeds. 2 seeds abandoned it, such as seed 3: one of its stages took too long.',
       ],
     ],
     [4, 0, ['The check of anyMajorityServes was complete in 4 of 5 seeds.']],
@@ -68,12 +68,12 @@ describe('batchReport', () => {
       2,
       [
         'Most checks of anyMajorityServes were abandoned.',
-        'The check of anyMajorityServes was complete in 1 of 5 seeds. 3 seeds abandoned it, such as seed 2: a round took too long.',
+        'The check of anyMajorityServes was complete in 1 of 5 seeds. 3 seeds abandoned it, such as seed 2: one of its stages took too long.',
       ],
     ],
   ])('with %d of 4 tours complete, exits with %d', (complete, exitCode, reasons) => {
     const tour = (seed: number) =>
-      ({ name: 'tour', ...(seed > complete && { gap: 'a round took too long' }) }) as const;
+      ({ name: 'tour', ...(seed > complete && { gap: 'one of its stages took too long' }) }) as const;
     const totals = addUp(seeds(5, (seed) => (seed === 5 ? {} : { checks: [tour(seed)] })));
     expect(batchReport(totals, 5, []).outcome).toMatchObject({ exitCode, reasons });
   });

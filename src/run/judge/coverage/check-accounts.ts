@@ -26,7 +26,10 @@ function accountForTour(observations: readonly Observation[]): CheckAccount {
   if (ofKind(observations, 'finished-tour').length > 0) return { name };
   const [abandoned] = ofKind(observations, 'abandoned-tour');
   if (abandoned === undefined) return { name, skipped: 'tour' };
-  return { name, gap: abandoned.because === 'no-leader' ? 'status showed no single leader' : 'a round took too long' };
+  return {
+    name,
+    gap: abandoned.because === 'no-leader' ? 'status showed no single leader' : 'one of its stages took too long',
+  };
 }
 
 function accountForConvergence(
@@ -74,8 +77,8 @@ export function accountForChecks(
 }
 
 /**
- * Returns a function that gives the reason why a recovery check, such as `converges`, was skipped or not enforced. One
- * such reason is that a node was still down.
+ * Returns a function that explains why a recovery check, such as `converges`, was skipped or not enforced. For example, a
+ * node may still have been down.
  */
 function explainChecks(
   test: Test,
@@ -84,7 +87,7 @@ function explainChecks(
   const recorded = marks.flatMap(({ mark }) => (mark.mark === 'phase' ? (mark.rulings ?? []) : []));
   const hasNodeDown =
     damaged.length > 0 || ofKind(observationsIn(marks), 'not-ready').some(({ silent }) => silent !== undefined);
-  // The history records that decision only for the checks that the run has reached. Compute it now for the others.
+  // The history records whether a check was enforced only if the run reached that check. Decide now for the others.
   const ruleNow = (check: CheckName): Ruling => {
     const isRealTime = !traitsOf(test.plan.environment).hasVirtualTime;
     const hasFindings = marks.some(({ mark }) => mark.mark === 'finding' && mark.node !== '');

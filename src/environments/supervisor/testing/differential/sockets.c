@@ -1,6 +1,6 @@
 // Sequences of calls on TCP, UDP and Unix sockets. After each call, poll and epoll report the state of every socket.
 //
-// The sequences avoid the differences that docs/reference/simulating-stores.md lists. Comments that start with
+// The sequences avoid the differences that src/environments/simulation/server/README.md lists. Comments that start with
 // "Listed" mark those places.
 #include "fuzzer.h"
 
