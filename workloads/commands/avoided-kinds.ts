@@ -12,9 +12,9 @@ export const isAvoided = (syntax: CommandSyntax, avoided: readonly string[], com
   avoided.length > 0 && listKindsIn(syntax, command).some((kind) => avoided.includes(kind));
 
 /**
- * Returns an error if `--set avoid` names a kind of command that is not in `kinds`, as after a typo. An empty `kinds`
- * accepts every name. The iteration stops once all names are found, because `kinds` may be produced by drawing random
- * commands.
+ * Returns an error if `--set avoid` has a name that is not in `kinds`, such as a misspelled `HSET`. If `kinds` is empty,
+ * every name is accepted. This stops reading `kinds` once it has seen all names, because the iterator may have to generate
+ * a random command for each item.
  */
 export function checkAvoided(avoided: readonly string[], kinds: Iterable<string>): Error | undefined {
   if (avoided.length === 0) return undefined;

@@ -21,8 +21,8 @@ import type { Outcome } from '../../src/protocol/outcomes.ts';
 export type Steps<Result = void> = Generator<Call | Duration, Result, Outcome>;
 
 /**
- * The time limit for the dumps before the first command. An empty store has nothing to replicate, so a `dump` hook whose
- * result keeps changing can be reported early.
+ * The timeout for dumping the empty store, before the first command. An empty store has nothing to replicate, so its dumps
+ * should settle quickly. If they keep changing, there is no reason to wait long before reporting the `dump` hook.
  */
 const maxFirstWait = seconds(15);
 
@@ -30,21 +30,23 @@ const maxFirstWait = seconds(15);
 export const retries: { readonly attempts: number; readonly pause: Duration } = { attempts: 20, pause: seconds(0.5) };
 
 /**
- * How long to keep dumping an idle store after its data has changed without a command, in seconds. Further changes point
- * to another writer, such as a background job, instead of a bug. `short` applies if the run's random commands have named
- * every changed key or table. Otherwise `long` applies, which outlasts a job that runs every minute. The pauses between
- * the dumps double up to `maxPause`.
+ * For how many seconds the client keeps dumping an idle store after its data has changed without a command. If the data
+ * changes again, the cause is probably another writer, such as a background job, and not a bug.
+ *
+ * - `short` applies if each changed key or table appears in one of the run's random commands.
+ * - `long` applies otherwise. It is long enough to catch a job that runs every minute.
+ * - The pause between two dumps doubles each time, up to `maxPause`.
  */
 const idleWatch = { short: 7, long: 63, maxPause: 16 };
 
-/** If the data changes this often without a command or a fault, another writer is assumed, such as a background job. */
+/** After this many changes without a command or a fault, the checker blames another writer, such as a background job. */
 export const minIdleChanges = 2;
 
 const dumpCall = (value: DumpRequest): Call => ({ f: readDump, key: noKey, value });
 
 /**
- * Whether all nodes gave equal, stable dumps, so that the run can go on. After a missing node or a divergence, every
- * later request for dumps would only wait for its timeout.
+ * Whether all nodes gave equal, stable dumps, so that the run can go on. If a node gave no dump or the replicas differ,
+ * going on is pointless: every later attempt to dump them would time out too.
  */
 export function isUsable(outcome: Outcome): boolean {
   if (outcome.type !== 'ok') return false;
@@ -64,7 +66,7 @@ export function hasInternalError(outcome: Outcome): boolean {
 export class Calls {
   /** The names of the objects in the latest dump. */
   names: readonly string[] = [];
-  /** The latest result of the store's optional `inspect` hook. The command generator receives it with each draw. */
+  /** The latest result of the store's optional `inspect` hook. It is an input for generating the next random command. */
   inspected: Json = null;
   hasReplicas = false;
   /** Whether no command has been sent since the latest dump. */
@@ -95,8 +97,9 @@ export class Calls {
   *send(command: Json): Steps<Outcome> {
     const outcome = yield { f: runCommand, key: noKey, value: command };
     this.isAfterDump = false;
-    // Leave out the commands of `--set file`. They name the user's real tables, which background jobs may write to as
-    // well, so a change there still needs the long watch (see `idleWatch`).
+    // `#sent` tells which tables the random commands use. After an unexpected change in such a table, the client waits only
+    // briefly for a background job to show itself (see `idleWatch`). Do not add the commands of `--set file`: they use the
+    // user's real tables, which background jobs may write to as well.
     if (!isFileCommand(command)) this.#sent.push(command);
     if (outcome.type === 'ok' && outcome.unrecorded !== undefined) this.inspected = outcome.unrecorded;
     return outcome;
@@ -119,16 +122,16 @@ export class Calls {
     this.names = Object.keys(digests);
     this.hasReplicas = groups > 0;
     if (!isUsable(outcome)) return false;
-    // Ask the checker about a change, because a fault or an earlier command without a reply may explain it.
+    // Ask the checker whether a change is a violation. A fault, or an earlier command without a reply, may explain it.
     const isSuspect = changes.length > 0 || Object.values(verified).some((problem) => problem !== null);
     const hasFailed = isSuspect && this.#hasFailed();
     if (changes.length === 0) return !hasFailed;
-    // Dumps that were polled until their timeout have already stayed the same for a long time, which rules out another
-    // writer.
+    // Watch the idle store for further changes, which would reveal another writer, such as a background job. Skip this if
+    // the dump was polled until its deadline, because the data has then already stayed the same for a long time.
     const needsWatch = end !== 'deadline' && (hasFailed || !this.#hasWatched);
     if ((needsWatch && !(yield* this.#watchFor(changes))) || hasFailed) return false;
-    // The run goes on after a bug that the search has already reported, but only if the store's integrity check still
-    // passes.
+    // `known` lists the bugs that `harness explore` has already reported. The run continues after such a bug, but only if
+    // the store's integrity check still passes.
     if (!this.#hasVerify || (this.#request.known ?? []).length === 0) return true;
     return isUsable(yield dumpCall({ ...this.#request, verifies: true })) && !this.#hasFailed();
   }

@@ -99,8 +99,8 @@ function isDumpRequest(value: unknown): boolean {
 }
 
 /**
- * A placeholder for a store's command hooks, so that the workload exists before a store is chosen. `forSystem` replaces
- * it.
+ * Empty command hooks, with which the workload can be created before a store is chosen. The workload's `forSystem` method
+ * later replaces them with the store's own hooks.
  */
 export const noSupport: CommandSupport = {
   syntax: { generator: () => () => null },

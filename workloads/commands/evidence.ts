@@ -97,8 +97,8 @@ function toShown(
 type TimedStep = readonly [at: number, step: EvidenceStep];
 
 /**
- * Merges the commands into one timeline with the dumps that show the violation, and with the last few faults that were
- * active between the first command and `end`.
+ * Builds a timeline, sorted by time, from three sources: the commands, the dumps that show the violation, and the last few
+ * faults between the first command and `end`.
  */
 function orderSteps(
   commands: readonly TimedStep[],
@@ -123,8 +123,8 @@ function orderSteps(
 }
 
 /**
- * Returns every difference in the dumps that show a violation, including the differences that are not reported as
- * violations of their own.
+ * Lists all differences between the dumps of a violation. Only the first few differences count as violations, but the
+ * report shows the others too.
  */
 function compare(breach: Breach | undefined): Pick<CommandEvidence, 'comparisons' | 'hasMoreDifferences'> {
   if (breach === undefined || !('difference' in breach)) return { comparisons: [] };

@@ -1,7 +1,7 @@
 /**
- * Decides whether a command that timed out on a healthy store is a violation. It is one if the command must always be
- * quick. A SQL statement may just be slow, because its time grows with its tables. It counts as a hang only in a shrunk
- * script that runs on a few rows.
+ * Decides whether it is a violation that a command timed out on a healthy store. It is a violation if the command must
+ * always be quick. A SQL statement, however, may just be slow, because it takes longer on larger tables. Its timeout counts
+ * as a hang only after shrinking has reproduced it with a few rows.
  */
 import type { Operation } from 'knossos-ts';
 import type { Json } from '../../src/core/json.ts';
@@ -27,9 +27,10 @@ export interface Silence {
   /**
    * What the timeout means:
    * - `overdue`: a violation, because this command must always be quick.
-   * - `hang`: a violation, because the store had too little data to explain the wait, or a second run will check that.
-   * - `possible-hang`: undecided, because the command's time grows with the data, as in SQL.
-   * - `slow`: no violation, because a correct store may take any time for this command.
+   * - `hang`: a violation, because the store had too little data to explain the wait. A search also reports a suspected
+   *   hang this way, because it repeats each failure to confirm it.
+   * - `possible-hang`: undecided, because the command takes longer on more data, as in SQL.
+   * - `slow`: no violation, because even a correct store may take arbitrarily long for this command.
    */
   readonly kind: 'overdue' | 'hang' | 'possible-hang' | 'slow';
   /** How long the command must go unanswered to count as a hang, in nanoseconds. */

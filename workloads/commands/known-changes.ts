@@ -17,22 +17,22 @@ export const isChange = (breach: Breach): breach is Change => breach.rule === 's
 
 export interface WithoutKnown {
   /**
-   * The checker's result without the bugs that were already reported. If the run has no other failure, the first of them
-   * stays.
+   * The checker's result, without the bugs that `harness explore` has already reported. If the run has failed only with
+   * such bugs, the result keeps the first one.
    */
   readonly ruling: Ruling;
   /** Whether the run has failed, but only with bugs that were already reported. */
   readonly isKnown: boolean;
   /**
-   * The keys or tables that an already reported bug has changed. Empty unless the run has another failure, which `ruling`
-   * reports.
+   * The keys or tables that were changed by a bug that `harness explore` has already reported. This is filled only if the
+   * run also has a new failure.
    */
   readonly knownObjects: readonly string[];
 }
 
 /**
- * Removes the violations that the search has already reported. `hasFinding` says whether the run has also failed outside
- * the rules of this workload, as with a crash.
+ * Removes the violations that `harness explore` has already reported. `hasFinding` is true if the run also has a failure
+ * that this workload does not check for, such as a crash.
  */
 export function skipKnownChanges(ruling: Ruling, support: CommandSupport, hasFinding: boolean): WithoutKnown {
   const isListed = (breach: Breach): boolean =>

@@ -28,8 +28,8 @@ function listAlwaysRejected(syntax: CommandSupport['syntax'], operations: readon
 }
 
 /**
- * Takes an entry of `mayDiffer` in the form `type.facet`, and appends the names of the objects of that type in the last
- * dump. The user can then see which of their own objects are not fully compared.
+ * Adds the names of the affected objects to an entry of `mayDiffer`, so that users see which of their objects are not fully
+ * compared. For example, `list.hits` becomes `list.hits (of a and b)` if the last dump has the lists `a` and `b`.
  */
 function withObjects(name: string, dumps: readonly Operation[]): string {
   const type = JSON.stringify(name.split('.', 1)[0]);
@@ -44,7 +44,7 @@ export function describeOmissions(
   dumps: readonly Operation[],
 ): string[] {
   const isFile = operations.some(({ input }) => isFileCommand(input));
-  // The store's list of omitted commands applies only to random commands, and not to `--set file`.
+  // The store declares which commands its random generator never sends. That list does not apply to `--set file`.
   const description = isFile ? undefined : operations.find(({ f, type }) => f === describeCommands && type === 'ok');
   const objects = dumps.flatMap((dump) => Object.values(pointOf(dump).digests));
   const lists = {

@@ -45,8 +45,9 @@ export interface RoundsPlan {
 const probabilities = { load: 0.3, verify: 0.25, singleCommands: 0.15 };
 const singleCommands = 6;
 /**
- * The commands during a fault are spread over a time between `minTime` and `maxTime`, in seconds. Each pause is `growth`
- * times as long as the one before, so that the commands overlap both a short resync and a slow failover.
+ * How the client paces its commands during a fault. It spreads them over a random time from `minTime` to `maxTime` seconds.
+ * Each pause is `growth` times as long as the one before. The dense early commands thus overlap a short resync, and the
+ * sparse late ones overlap a slow failover.
  */
 const load = { commands: 60, minTime: 0.1, maxTime: 3, growth: 1.08 };
 /**
@@ -76,7 +77,7 @@ class Rounds {
   }
 
   /**
-   * Dumps the data, sends a burst of random commands, and dumps it again. With `--set file`, it takes only the first
+   * Dumps the data, sends a burst of random commands, and dumps the data again. With `--set file`, it stops after the first
    * dump.
    */
   *playBurst(): Steps {
@@ -206,8 +207,8 @@ export const playBurst = (plan: RoundsPlan): CallGenerator =>
   toGenerator((random) => new Rounds(plan, random.fork(`burst ${random.unit()}`)).playBurst());
 
 /**
- * Returns the generator that dumps the nodes' data at the end of a run. It skips that dump if an earlier one has ended
- * the run, for example because the replicas differed, or if `hasFailed` returns true.
+ * Returns the generator that dumps the nodes' data at the end of a run. It does nothing if `hasFailed` returns true, or if
+ * an earlier dump has already stopped the run, for example because the replicas differed.
  */
 export function playLastQuietPoint({
   support,
@@ -224,9 +225,10 @@ export function playLastQuietPoint({
 }
 
 /**
- * Adapts a coroutine that yields calls and pauses to the interface of a workload's generator. Unlike other generators,
- * the result is stateful, because each call depends on the outcome of the previous one, and the store's command generator
- * has state too. It ignores a nemesis's request for an immediate call.
+ * Wraps a coroutine, which yields calls and pauses, as a workload generator.
+ *
+ * Other generators are immutable, but this one has state: each call depends on the outcome of the previous call, and the
+ * store's command generator has state too. If a nemesis asks for an immediate call (`isUrgent`), this generator makes none.
  */
 export function toGenerator(
   start: (random: Random) => Steps,

@@ -37,8 +37,8 @@ export type Breach = { readonly offending: Operation } & (
       readonly difference: Difference;
       readonly previous: Operation;
       /**
-       * What happened between the two dumps: the faults, and the commands that must not change data, such as rejected
-       * ones.
+       * The faults between the two dumps. `commands` has the commands between them. None of those may change the data, for
+       * example because the store rejected them.
        */
       readonly faults: readonly PastFault[];
       readonly commands: readonly Operation[];
@@ -55,13 +55,13 @@ export interface Ruling {
   readonly breaches: readonly Breach[];
   readonly counts: Comparisons;
   /**
-   * The first request for dumps that got no stable answer from all nodes, where that is no violation. For example, the
-   * replicas were still catching up at the timeout.
+   * The first dump in which the nodes did not all return stable, equal data, but for a reason that is no violation. For
+   * example, the replicas were still catching up when the dump timed out.
    */
   readonly unsettled: Operation | undefined;
   /**
-   * The command in `--set file` that has probably made every node refuse its dump, as by dropping a table that the dump
-   * reads.
+   * Set if every node answers the request for a dump with an error, and a command in `--set file` is the likely cause. For
+   * example, the command dropped a table that the dump reads.
    */
   readonly breakingCommand: Operation | undefined;
   /**
@@ -149,7 +149,8 @@ class Judge {
     const point = pointOf(dump);
     if (point.internal !== undefined && this.#judgeInternalError(dump, point.internal.node, point.internal.error))
       return;
-    // Ignore dumps that overlap a fault. If the polling has timed out, its whole duration must be free of faults.
+    // Ignore a dump if a fault was active while its data was read. Normally only the final period of stable data matters.
+    // If the client polled until its timeout, the whole time of polling matters.
     const quietSince = point.end === 'agreed' || point.end === 'caught-up' ? point.since : dump.invokedAt;
     if (this.#faultsIn(quietSince, dump.completedAt).length > 0) return;
     if (this.#faultsIn(0, dump.completedAt).some(({ isCovered }) => !isCovered)) return void this.counts.skipped++;
@@ -181,8 +182,8 @@ class Judge {
   }
 
   /**
-   * Reports a node that returned its data at the previous dump but refuses now. It is no violation if one of the missing
-   * nodes is allowed to stay down after its faults.
+   * Records a violation if a node returned its data for the previous dump, but answers with an error now. Records none if
+   * any node without a dump is allowed to stay down after its faults.
    */
   #judgeAbsence(dump: Operation): void {
     const { absent } = pointOf(dump);
@@ -208,8 +209,8 @@ class Judge {
     if (previous === undefined || !commands.every((one) => one.type === 'ok' && keepsDump(resultOf(one)))) return;
     const faults = this.#faultsIn(previous.completedAt, dump.completedAt);
     const { changes, digests } = pointOf(dump);
-    // The digests can differ although the client has reported no change, if it had no previous dump to compare with. It
-    // then did not wait for the old data to return, so the difference may be transient.
+    // The data differs from the previous dump, but the client has reported no change. This happens if the client did not
+    // have the previous dump. It then did not wait for the old data to reappear, so the difference may be transient.
     const isUnconfirmed = changes.length === 0 && !haveSameDigests(pointOf(previous).digests, digests);
     if (this.#lingering.length > 0 || isUnconfirmed) return void this.counts.skipped++;
     const rule = faults.length === 0 && commands.length > 0 ? 'rejected' : 'stable';
@@ -220,9 +221,11 @@ class Judge {
   }
 
   /**
-   * Whether a command with an unknown outcome, such as one that timed out, can no longer take effect after this dump.
-   * This holds if every node has restarted since. It also holds if the receiving node has restarted and a later write has
-   * reached all nodes, which shows that no forwarded copy is pending.
+   * Whether a command with an unknown outcome, such as a timeout, can no longer take effect after `dump`. That is true in
+   * two cases:
+   * - Every node has restarted since the command was sent.
+   * - The node that received the command has restarted, and a later write has reached all nodes. That write shows that no
+   *   forwarded copy of the command is still pending.
    */
   #hasEnded(command: Operation, dump: Operation): boolean {
     const crashes = this.#faultsIn(command.invokedAt, dump.completedAt).filter(

@@ -11,7 +11,8 @@ interface TimedStep {
   readonly at: number;
   readonly step: CommandStep;
   /**
-   * The step as a line of text, such as `(take dumps)`. Missing for the end of an admin call, which has nothing to heal.
+   * The step as a line of text, such as `(take dumps)`. The `heal` step of the nemesis `admin` has no line, because an
+   * admin call leaves nothing to heal.
    */
   readonly line?: string;
 }
@@ -30,7 +31,7 @@ export function listSteps(
   const dumps = operations.filter(({ f }) => f === readDump).slice(1);
   const timed = [
     ...commands.map((one) => fromCommand(syntax, one, nodes.length > 1, one === breach?.offending)),
-    // A request for dumps may first wait for a fault to heal, so the dumps date from its completion.
+    // Use the time at which a dump completed, because the client may first have waited for a fault to heal.
     ...dumps.map(({ completedAt }): TimedStep => ({ at: completedAt, step: { type: 'dump' }, line: '(take dumps)' })),
     ...faults.flatMap(fromFault),
   ].toSorted((one, other) => one.at - other.at);

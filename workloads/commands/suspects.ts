@@ -26,15 +26,18 @@ export interface Suspects {
 }
 
 const maxSuspects = 3;
-/** A script with at most this many commands has probably been shrunk to those that the failure needs. */
+/** If a run replays a script with at most this many commands, assume that shrinking has removed all irrelevant ones. */
 const maxShrunk = 10;
 
 const blame = (commands: readonly Operation[], reason: string): Suspects['reasons'] =>
   new Map(commands.toReversed().map((command) => [command, reason]));
 
 /**
- * Picks the commands that most likely caused a failure. `operations` is the history up to the failure, and `sent` are its
- * commands that reached a node. `breach` is the violation, or undefined for another failure, such as a crash.
+ * Picks the commands that most likely caused a failure.
+ *
+ * - `operations`: the history up to the failure.
+ * - `sent`: the commands in `operations` that reached a node.
+ * - `breach`: the violation, or undefined for another failure, such as a crash.
  */
 export function findSuspects(
   syntax: CommandSyntax,
@@ -92,8 +95,8 @@ function findForDifference(
     return { ...shown, reasons: blame(suspects, 'it must not change the data') };
   }
   const isShrunk = run.isScript && sent.length <= maxShrunk;
-  // Suspect the last command even if it does not mention the object, as a compaction does not. Shrinking would have
-  // removed it unless the failure needs it.
+  // After shrinking, the last command is a suspect even if it does not mention the key or table that differs. A compaction
+  // is an example. Shrinking would have removed the command if the failure did not need it.
   const last = isShrunk ? sent.slice(-1).filter((command) => !naming.includes(command)) : [];
   const keyless = blame(last, 'it was the last command');
   if (naming.length === 0) return { ...shown, reasons: keyless };
@@ -115,7 +118,8 @@ function rankNaming(
   const writer = naming.findLast(({ input }) => element !== undefined && namesObject(commandOf(input), element));
   if (writer !== undefined) return blame([writer], `it is the last command that names ${object} and ${element}`);
   if (isShrunk || facet === undefined) return blame(naming.slice(-1), `it is the last command that names ${object}`);
-  // A wrong value can survive many later commands, so list the last command of each of the most recent kinds.
+  // The last command need not be the culprit, because a wrong value can survive many later commands. So take the most
+  // recently used kinds of command, such as `HSET` and `HDEL`, and suspect the last command of each.
   const effective = naming.some(isAccepted) ? naming.filter(isAccepted) : naming;
   const kinds = groupBy(effective.toReversed(), ({ input }) => kindOfCommand(syntax, input as Json));
   const latest = [...kinds].slice(0, maxSuspects);

@@ -31,8 +31,8 @@ function listBursts(operations: readonly Operation[]): readonly (readonly Operat
 }
 
 /**
- * Returns the commands that a failure directly implicates, such as the one that got an internal error. After a crash,
- * `breach` is undefined, and this returns the last command without a reply.
+ * Returns the commands that are the obvious cause of a failure, such as the command that got an internal error. After a
+ * crash, `breach` is undefined, and the result is the last command without a reply.
  */
 function listEvident(breach: Breach | undefined, burst: readonly Operation[]): readonly Operation[] {
   if (breach === undefined) return burst.filter(({ type }) => type === 'info').slice(-1);

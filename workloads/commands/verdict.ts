@@ -23,7 +23,7 @@ import { listSteps } from './steps.ts';
 import { tallyCommands } from './tally.ts';
 import { type Ruling, applyRules, haveSameDigests, pointOf } from './rules.ts';
 
-/** A run with fewer accepted commands is inconclusive, unless it follows a script or sends a user's file. */
+/** The store must accept this many commands, or the run is inconclusive. A replayed script and `--set file` are exempt. */
 const minAccepted = 20;
 const maxSlowListed = 3;
 
@@ -75,8 +75,8 @@ export function judgeCommands(
     const otherNames = [...new Set(others.map((one) => describeBreach(one, support).name))].filter(
       (name) => name !== violation.name,
     );
-    // If the data changed without a command or a fault, the run must go on. A second such change would point to another
-    // writer, such as a background job, and cancel the violation.
+    // If the data changed without a command or a fault, the violation is only provisional, and the run must go on. If the
+    // data changes like this again, the checker withdraws it and blames another writer, such as a background job.
     const isIdle = breach.rule === 'stable' && breach.faults.length + breach.commands.length === 0;
     const details = { ...violation, otherNames, ...((isIdle || isKnown) && { isProvisional: true as const }) };
     const own = { ...tally, ...(isChange(breach) && { change: violation.name }) };
@@ -154,8 +154,8 @@ function findBrokenDump(syntax: CommandSupport['syntax'], { breakingCommand, uns
 }
 
 /**
- * Returns why the run is inconclusive if the store could not be asked which commands it has. The run then sends none. The
- * report lists the error of those calls separately.
+ * At its start, a run asks the store which commands it supports. If that has failed, the run sends no commands, and this
+ * returns the reason for the inconclusive verdict. The report shows the store's error elsewhere.
  */
 function findFailedDescribe(operations: readonly Operation[]): string | undefined {
   const last = operations.findLast(({ f }) => f === describeCommands);

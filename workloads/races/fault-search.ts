@@ -1,7 +1,7 @@
 /**
- * Generates the calls that run a race, a few concurrent commands, during a fault. The commands first run serially in
- * every order, which gives the allowed results. If the race then has another result, it is repeated under the same fault.
- * `faulty-races.ts` judges the results.
+ * Generates the calls that run races during faults. A race is a few commands that are sent concurrently. The commands first
+ * run serially in every order, which yields the allowed results. They then run concurrently during a fault. If that gives a
+ * result that is not allowed, the race and the fault are repeated. `faulty-races.ts` judges the results.
  */
 import {
   type FaultPlan,
@@ -31,27 +31,34 @@ const faultsPerRound = 4;
  * subset must first be run serially.
  */
 const maxCommands = 3;
-/** How often a fault is repeated, at most, after it has led to a result that no serial order explains. */
+/** If a fault leads to a result that no serial order explains, the fault is repeated up to this many times. */
 const maxRepeats = 40;
 /**
- * How many times each serial order runs: before the first fault (`first`), and at most after an anomaly (`max`), spread
- * over at most `calls` calls. The repetitions show whether the commands are deterministic.
+ * How many times each serial order of a race is run. The repetitions show whether its commands are deterministic.
+ *
+ * - `first`: the number of runs before the first fault.
+ * - `max`: the maximum number of runs after an anomaly.
+ * - `calls`: the maximum number of client calls for the runs after an anomaly.
  */
 const orderRuns = { first: 2, max: 2000, calls: 5 };
 /**
- * For how many seconds a race keeps repeating after its fault has started. The fault lasts up to half of that time. The
- * range `failover` applies instead if the race starts late, so that another node can take over first. The fault then
- * lasts for the fraction `failover.held` of the time.
+ * For how many seconds the client keeps repeating a race after the fault has started. There are two ranges:
+ *
+ * - `load` is the usual range. The fault lasts for up to half of the chosen time.
+ * - `failover` applies if the client delays the race, so that another node can take over first. The fault lasts for the
+ *   fraction `held` of the chosen time.
  */
 const load = { min: 0.2, max: 3 };
 const failover = { min: 2, max: 8, held: 0.8 };
 /** For how many seconds a race is already repeating when its fault starts, so that the fault can interrupt a command. */
 const lead = { min: 0.05, max: 0.25 };
-/** The longest wait after a fault for wrong data to correct itself. It caps `FaultPlan.dataTimeoutMs`. */
+/** A store may return wrong data while it recovers from a fault. This caps how long such data must persist to be reported. */
 const maxDataTimeout = seconds(20);
 /**
- * The probabilities of two variants on a cluster. With `readEverywhere`, all sessions send the same read, to find a stale
- * node. Among the other races, `wait` is the fraction that starts late in the fault, after a possible failover.
+ * The probabilities of two variants of a race on a cluster:
+ *
+ * - `readEverywhere`: all sessions send the same read, to find a node that serves stale data.
+ * - `wait`: the race starts well after the fault, when a failover may have happened. A `readEverywhere` race always does.
  */
 const probabilities = { readEverywhere: 0.5, wait: 0.4 };
 
@@ -111,8 +118,8 @@ export class FaultSearch {
   }
 
   /**
-   * Runs races during `faultsPerRound` faults, and returns whether the run can go on. On a cluster, all these faults
-   * share one race, because running its serial orders takes longer than a fault.
+   * Injects `faultsPerRound` faults, and runs a race during each. Returns whether the run can go on. On a cluster, the same
+   * race is used for all of these faults. A new race must first run in every serial order, which takes longer than a fault.
    */
   *play(draw: () => Race | undefined): Steps<boolean> {
     const faultsPerRace = this.#plan.nodeCount === 1 ? 1 : faultsPerRound;
@@ -150,11 +157,15 @@ export class FaultSearch {
       }
     }
     if (hits === 0) return true;
-    // Rule out nondeterministic commands: run each serial order as often as the race has run, up to a limit.
+    // The anomaly may only come from nondeterministic commands. To rule that out, run each serial order as many times as
+    // the commands have run concurrently, up to a limit.
     return yield* this.#repeatOrders(prepared.race, Math.min(orderRuns.max, Math.max(confirmation.runs, runs)));
   }
 
-  /** A call ends after about a minute, so a slow store needs several. Returns whether the run can go on. */
+  /**
+   * Runs each serial order of the race `runs` times. One client call stops after about a minute, so a slow store needs
+   * several calls. Returns whether the run can go on.
+   */
   *#repeatOrders(race: Race, runs: number): Steps<boolean> {
     for (let count = 0, left = runs; count < orderRuns.calls && left > 0; count++) {
       const { record } = (yield* this.#calls.race(race, 'orders', Math.max(confirmation.runs, left))) ?? {};
@@ -210,8 +221,7 @@ export class FaultSearch {
     if (!(yield* calls.dump({ ...request, ...held }))) return undefined;
     const fault: FaultPlan = {
       startsAfterMs: wait === undefined ? 0 : Math.round(1000 * (leadTime + wait)),
-      // By this time, the scheduler is holding back the clients until the fault has healed. The next race cannot overlap
-      // the fault.
+      // From this time on, the scheduler blocks the clients until the fault has healed, so the next race cannot overlap it.
       endsAfterMs: Math.round(1000 * (leadTime + loadTime)),
       dataTimeoutMs: Math.min(dump.within, maxDataTimeout) / 1e6,
       firstNode,

@@ -1,7 +1,9 @@
 /**
- * Judges the races that ran during faults. The exact timing of a fault cannot be repeated, so a race fails only on two
- * conditions. It gave results that no serial order explains during several faults, and its commands then proved
- * deterministic when they ran serially.
+ * Judges the races that ran during faults. The exact timing of a fault cannot be repeated, so a race fails only if both of
+ * these hold:
+ *
+ * - During several separate faults, the race gave a result that no serial order explains.
+ * - Afterwards, its commands proved to be deterministic when they ran serially.
  */
 import { formatCount, pluralize } from '../../src/core/format.ts';
 import { groupBy } from '../../src/core/group-by.ts';
@@ -23,8 +25,8 @@ export const listFaultsDuring = ({ operation }: Judged, { faults }: RunContext):
   faults.filter(({ begunAt, endedAt }) => begunAt < operation.completedAt && endedAt > operation.invokedAt);
 
 /**
- * Whether an unanswered command of the first call could still take effect during the `later` call. Only a restart of all
- * nodes in between rules that out.
+ * Takes two calls that each ran a race. Returns whether a command that got no reply in the earlier call could still take
+ * effect during the `later` call. This is ruled out only if all nodes have restarted in between.
  */
 function mayLinger({ operation, record }: Judged, later: Judged, { nodes, faults }: RunContext): boolean {
   if (record.interruption === undefined) return false;
@@ -41,8 +43,9 @@ const hasEvidence = ({ record }: Judged): boolean =>
   record.results.some(({ data, replies }) => data !== undefined || replies.some((reply) => 'value' in reply));
 
 /**
- * Whether the result comes from the last repetition of a race during its fault: the fault interrupted it, or the data was
- * read afterwards. That happens once per fault, whereas every repetition has a chance to give a wrong reply.
+ * A race repeats many times during one fault. This returns whether the result comes from the last repetition, which is the
+ * case if the fault interrupted it, or if the data was read after it. Such a result has only one chance per fault to be
+ * wrong by accident, whereas a wrong reply has a chance in every repetition.
  */
 const isInLastRun = ({ record }: Judged): boolean =>
   record.interruption !== undefined || record.results[0]?.data !== undefined;
@@ -50,8 +53,9 @@ const isInLastRun = ({ record }: Judged): boolean =>
 const countRuns = (records: readonly RaceRecord[]): number => records.reduce((sum, { runs }) => sum + runs, 0);
 
 /**
- * Decides whether a race's anomalies during faults are confirmed. `controls` have the results of running its commands
- * serially again afterwards. If those vary, the commands are nondeterministic, and the race is discarded.
+ * Decides whether the anomalies that a race showed during faults are confirmed. After an anomaly, the race's commands are
+ * run serially many times, and `controls` has those results. If they vary, the commands are nondeterministic, and the race
+ * is discarded.
  */
 function ruleOn(
   calls: readonly Judged[],
@@ -72,8 +76,10 @@ function ruleOn(
 }
 
 /**
- * Judges each race that ran during faults. `judged` must have all calls, including the serial runs. `lingering` counts
- * the calls that were ignored, because an earlier command without a reply could have taken effect during them.
+ * Judges each race that ran during faults. `judged` must contain all calls, including those that ran the commands serially.
+ *
+ * A call is ignored if an earlier command got no reply and could have taken effect during that call. The result's
+ * `lingering` is the number of ignored calls.
  */
 export function judgeFaultyRaces(
   judged: readonly Judged[],

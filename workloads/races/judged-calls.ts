@@ -29,9 +29,11 @@ function judgeCall(operation: Operation): Judged {
 }
 
 /**
- * Returns the races whose results count. A race that overlaps a fault counts only if it was meant to (stage `fault`). No
- * race counts after a call with an unknown outcome, or after a fault that the store need not survive, such as a corrupted
- * file.
+ * Returns the races whose results can be trusted. It leaves out:
+ *
+ * - A race that overlapped a fault by accident. The races of the stage `fault` overlap one on purpose, and are kept.
+ * - All races after a call with an unknown outcome.
+ * - All races after a fault that the store need not survive, such as a corrupted file.
  */
 export function judgeCalls(calls: readonly Operation[], { faults }: RunContext): readonly Judged[] {
   const end = Math.min(

@@ -1,4 +1,4 @@
-/** Makes the calls of the workload `races`, and keeps what the next race needs to know of their results. */
+/** Makes the calls of the workload `races`, and remembers what the next race needs, such as the names of the objects. */
 import type { Race, RaceCommand, RaceModel, RaceOutput, RaceRecord } from '../../src/core/race.ts';
 import { type RaceRuling, ruleOnRace } from '../../src/core/races/explain.ts';
 import { Calls, type Steps, hasInternalError, retries } from '../commands/calls.ts';
@@ -25,8 +25,8 @@ export class RaceCalls extends Calls {
   }
 
   /**
-   * Runs a race, and compares its results with the serial orders. Returns undefined if the whole run must end. It must
-   * after any unknown outcome, because a command without a reply could still arrive during a later race.
+   * Runs a race, and compares its results with the serial orders. Returns undefined if the whole test run must end. Any
+   * unknown outcome ends it, because a command without a reply could still arrive during a later race.
    */
   *race(race: Race, stage: RaceCommand['stage'], runs: number): Steps<Result | undefined> {
     for (let attempt = 0; attempt < retries.attempts; attempt++) {

@@ -38,9 +38,9 @@ function planSearch(support: CommandSupport, plan: WorkloadPlan): SearchPlan {
 }
 
 /**
- * Returns the generator that dumps all nodes at the end of the run, or before a last restart. It waits at most 1 s for
- * the data to settle, because that has already happened after the last race and after each fault. A run that has failed
- * takes no dump.
+ * Returns the generator that dumps all nodes at the end of the run, and before the cluster's final restart. The dumps need
+ * to stay unchanged for at most 1 s, because the data has already settled after the last race and after each fault. If the
+ * run has failed, the generator does nothing.
  */
 function playQuietPoint(support: CommandSupport, plan: WorkloadPlan): Generator {
   const dump = dumpRequest(plan);
@@ -81,8 +81,8 @@ function create(support: CommandSupport): Workload {
     hasRaces: true,
     property: {
       name: 'atomicity',
-      // The store's claim decides which results a race may have. The client maps it to a `RaceModel`, and the history
-      // records that model with each race.
+      // A store may claim any of these guarantees, and its claim decides which results of a race are allowed. The client
+      // translates the claim into a `RaceModel`, which the history records with each race.
       claimedAs: [
         'data-integrity',
         'linearizable',

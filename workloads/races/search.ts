@@ -31,7 +31,7 @@ const runs = {
   search: 8,
   /** While shrinking, how many times a smaller race is run before it is dropped for not showing the anomaly. */
   shrink: 150,
-  /** While confirming an anomaly, the maximum number of runs to wait for each recurrence. */
+  /** The search stops trying to confirm an anomaly if it recurs less often than once in this many runs. */
   confirm: 600,
 };
 /** The maximum number of smaller variants to try when shrinking one race. */
@@ -80,8 +80,8 @@ export class RaceSearch {
   *#examine(drawn: Race): Steps<boolean> {
     const first = yield* this.#calls.race(drawn, 'search', runs.search);
     if (first === undefined || first.hits === 0) return first !== undefined;
-    // A wrong order needs two sessions, but a single session may be enough to leave invalid data, such as a broken
-    // constraint.
+    // Shrinking must keep two sessions if the anomaly is a result that no serial order explains. If the anomaly is invalid
+    // data, such as a violated constraint, one session may be enough.
     const minSessions = first.unexplained[0]?.problem === undefined ? 2 : 1;
     let race = drawn;
     let runsPerHit = runs.confirm;
@@ -97,15 +97,15 @@ export class RaceSearch {
         if (result.hits === 0) continue;
         race = smaller;
         isSmaller = true;
-        // An anomaly that shows often needs few runs to confirm. The lower limit keeps a replay short if the anomaly does
-        // not occur in that simulation.
+        // If the anomaly appeared after a few runs, allow fewer runs for confirming it. This keeps a later replay short if
+        // the anomaly does not recur in it.
         runsPerHit = Math.min(runs.confirm, 4 * confirmation.runs * result.record.runs);
         break;
       }
     }
     const last = yield* this.#calls.race(race, 'confirm', runsPerHit);
-    // The shrunk race may be nondeterministic even when it runs serially, so that it proves nothing. Confirm the original
-    // race then.
+    // The shrunk race may give varying results even when its commands run serially. It then proves nothing, so try to
+    // confirm the original race instead.
     const isAstray = last?.isDiscarded === true && race !== drawn;
     return (isAstray ? yield* this.#calls.race(drawn, 'confirm', runs.confirm) : last)?.isConfirmed === false;
   }

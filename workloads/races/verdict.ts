@@ -24,13 +24,16 @@ import {
 import { type Judged, judgeCalls } from './judged-calls.ts';
 
 /**
- * To pass, a run needs this many races whose commands really overlapped in time, and this many whose result depended on
- * the order of the commands. With fewer, it is inconclusive.
+ * The minimum numbers of races that a run needs to pass. With fewer, it is inconclusive.
+ *
+ * - `overlapped`: races whose commands really overlapped in time.
+ * - `orderMattered`: races whose result depended on the order of the commands.
  */
 const minRaces = { overlapped: 20, orderMattered: 5 };
 
 export function judgeRaces(support: CommandSupport, operations: readonly Operation[], run: RunContext): PropertyResult {
-  // Drop the hooks that write a shell script and explain the notation in a bug report. They handle only single commands.
+  // Remove two hooks for bug reports, because they handle only single commands and not races. `script` writes a shell
+  // script that reproduces the bug, and `notation` explains how the commands are written.
   const syntax = { ...support.syntax };
   delete syntax.script;
   delete syntax.notation;
@@ -92,8 +95,8 @@ function hasOverlapped({ race, record }: Judged): boolean {
 }
 
 /**
- * Whether a race's result depends on the order of its sessions. This compares its first two serial runs, which have the
- * sessions in opposite orders.
+ * Whether the result of a race depends on which session goes first. The first two serial runs show this: one runs session A
+ * and then B, and the other runs B and then A.
  */
 const hasOrderMattered = ({
   race,

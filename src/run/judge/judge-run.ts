@@ -131,9 +131,11 @@ export async function judgeRun(
 }
 
 /**
- * Whether the history so far has a finding of these kinds, such as a stall or a crash, that no fault excuses. Only such a
- * finding may end a run before its remaining checks. A stall or divergence after a clock fault does not count yet if the
- * run will be repeated without clock faults to decide it.
+ * Whether the history so far has an unexcused finding of one of the `kinds`, such as a stall or a crash. A finding is
+ * excused if a fault explains it. Only an unexcused finding may end a run early.
+ *
+ * A stall or a divergence after a clock fault does not count yet if harness will repeat the run without clock faults. That
+ * repetition shows whether the clock was the cause.
  */
 export function hasUnexcusedFinding(
   recording: Pick<Recording, 'test' | 'events'>,
@@ -154,8 +156,8 @@ export function checkPropertySoFar(test: Test, events: Recording['events']): Pro
 }
 
 /**
- * Whether the history so far violates the workload's property for certain. A provisional violation does not count, such
- * as changed data that may yet turn out to come from a background job.
+ * Whether the history so far definitely violates the workload's property. A violation does not count if later events may
+ * cancel it. For example, an unexpected change of the data may turn out to come from a background job.
  */
 export function hasViolatedProperty(test: Test, events: Recording['events']): boolean {
   const result = checkPropertySoFar(test, events);
@@ -169,12 +171,13 @@ function countFailures(
   { models, findings }: Pick<RunReport, 'models' | 'findings'>,
   isComplete: boolean,
 ): AfterRefusals & { readonly coverage: readonly Coverage[] } {
-  // Check availability only if the run has no findings other than failed assertions. Another finding, such as a crash,
-  // may end the run early and abort the calls in progress. Corrupted nodes need not be available.
   const corruption = judgeCorruption(test, run, { models, findings });
+  // A corrupted node need not be available, so ignore its calls.
   const { damaged } = run;
   const operations =
     damaged.length === 0 ? run.operations : run.operations.filter(({ node = '' }) => !damaged.includes(node));
+  // A finding such as a crash may end the run early and abort the calls in progress, so availability is not checked then.
+  // A failed assertion does not prevent the check.
   const isChecked = isComplete && corruption.findings.every(({ kind }) => kind === 'assertion');
   const target = excuseRelayOutages(isChecked ? checkAvailability(operations, test.plan.availability) : [], run.marks);
   const refusals = excuseAfterRefusals(run.marks, corruption.models, [...corruption.findings, ...target.findings]);

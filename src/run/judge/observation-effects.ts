@@ -6,15 +6,15 @@ import type { RunPlan } from '../plan/plan.ts';
 import { type MarkEvent, observationsIn } from '../history/marks.ts';
 
 /**
- * None of these effects counts against the system.
+ * What an observation, such as an interruption or a node's exit, does to a run. No effect counts against the system.
  *
  * - `failure`: the run ends at once, and is inconclusive.
  * - `incomplete`: a phase was not completed, so the run is at best inconclusive.
  * - `gap`: the run tested too little to pass. A violation still counts.
- * - `remark`: shown with the verdict, in the console, on the page and in results.json.
- * - `console-only`: printed as a warning after the run, and not shown on the page.
- * - `evidence`: shown only by the check that needs it, or by a row of src/report/notices.ts. excuses/exits.ts may fail a
- *   run on an exit, and excuses/assertions.ts on a failed assertion.
+ * - `remark`: shown with the verdict, in the console, on the report page and in results.json.
+ * - `console-only`: printed as a warning after the run, and not shown on the report page.
+ * - `evidence`: has no effect by itself. A check or a notice (src/report/notices.ts) may use it and show it. For example,
+ *   excuses/exits.ts may fail a run because a node exited, and excuses/assertions.ts because an assertion failed.
  */
 type Effect = 'failure' | 'incomplete' | 'gap' | 'remark' | 'console-only' | 'evidence';
 

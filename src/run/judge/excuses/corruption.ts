@@ -52,9 +52,10 @@ export function judgeCorruption(
       notes: [],
     };
   }
-  // Excuse a node even if its corruption was not confirmed, because a file may still have changed. This cannot cause a
-  // false pass, because an unconfirmed fault makes the run inconclusive. Exits and failed assertions after a corruption
-  // have already been judged (exits.ts, assertions.ts). Any that remain fail because of `--fail-on`, so keep them.
+  // Excuse a node even if harness could not confirm its corruption, because a file may still have changed. This cannot
+  // cause a false pass, because an unconfirmed fault makes the run inconclusive.
+  // Do not excuse a failed assertion, or an exit that is attributed to the corruption. assertions.ts and exits.ts have
+  // already judged those, and have kept them only if `--fail-on` asks for it.
   const isExcused = ({ kind, node, at, exit }: FindingReport): boolean =>
     kind !== 'assertion' &&
     exit?.circumstances.includes('corruption') !== true &&

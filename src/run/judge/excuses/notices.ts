@@ -43,7 +43,7 @@ export function gatherEvidence(
         .filter((exit) => exit.at <= at && nodes.includes(exit.node))
         .map(({ node }) => ({ kind: 'kill', nodes: [nodeId(node)] }) as const),
     ]);
-  // The warning about an exit after a stall is left out, because exits.ts judges that exit.
+  // Skip the warning that a node exited after one of its threads was paused, because exits.ts judges that exit.
   const warnings = groupBy(
     warningsIn(marks).flatMap((one) =>
       one.kind === 'exit-after-stall' ? [] : { ...one, node: one.nodes.at(-1) ?? '' },

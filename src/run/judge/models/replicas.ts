@@ -44,13 +44,13 @@ interface Replicas {
 }
 
 /**
- * Checks whether the replicas converged. Returns null if their final values were never read. Nodes that did not respond
- * in the last pass over the replicas are left out.
+ * Checks whether the replicas converged. Returns null if their final values were never read. Ignores the nodes that did not
+ * respond the last time the replicas were read.
  *
  * - `isComplete`: the run was not cut short, so the replicas had time to converge.
  * - `onlyCompare`: compare the replicas only with each other, because they do not store the written values verbatim.
  * - `keepsKeys`: a key with an acknowledged write must still exist at the end.
- * - `excuse`: the reason why the replicas may differ.
+ * - `excuse`: if set, the replicas are allowed to differ, and this text says why.
  */
 export function checkConvergence(
   operations: readonly Operation[],

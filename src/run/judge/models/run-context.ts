@@ -29,8 +29,8 @@ export function describeRun(
 }
 
 /**
- * Returns the nodes that a fault has restarted. Besides a kill, a fault at a disk call, such as a failed fsync, restarts
- * the nodes that it has hit when it heals. It does not if it hit their first start.
+ * Returns the nodes that a fault has restarted. A kill restarts its targets. A fault in a disk call, such as a failed
+ * fsync, restarts the affected nodes when it heals. The exception is a disk fault during a node's first start.
  */
 function listRestarted({ begin: { fault }, proof, effects }: LoggedFault): readonly string[] {
   if (!proof.held) return [];

@@ -28,8 +28,8 @@ function readSource(path: string): string | undefined {
 export function describeSetup({ system, plan }: Test): StoreSetup | undefined {
   if (system.kind !== 'store') return undefined;
   const files = readDefinition(plan);
-  // Find out whether the user's files define the `setup` hook. Search only for its first line, because the module loader
-  // may have rewritten the references to imports in its body.
+  // Find out whether the `setup` hook comes from the user's files, by searching them for the hook's source code. Use only
+  // its first line, because the module loader may have rewritten imported names in the function's body.
   const setupStart = system.sources?.()['setup']?.split('\n', 1)[0];
   return {
     starts: listStarts(system, plan),
@@ -62,8 +62,8 @@ function listStarts(system: StoreSystem, plan: RunPlan): readonly NodeSetup[] {
   // work if the store's definition ignores the port that it is given.
   const moved = ignoreErrors(() => plan.nodes.map((node) => describeStart(system, plan, node, true)));
   if (moved?.every(usesPort) === true) return moved;
-  // The definition may throw without the environment variables of the original run. A saved run must still be checkable
-  // then.
+  // Ignore errors, so that a saved run can be checked again later. The store's definition may throw then, because the
+  // environment variables of the original run are missing.
   return ignoreErrors(() => plan.nodes.map((node) => describeStart(system, plan, node, false))) ?? [];
 }
 

@@ -145,8 +145,7 @@ function decide(input: OutcomeInput): Verdict | Omit<Verdict, 'headline'> {
   );
   const notes = input.notes.map(toReason);
   const reasons = [...groupFindings(findings).map(toFindingReason), ...unmet, ...notes];
-  // Drop the advice to raise `--set rounds` from a failed run. It stopped at the failure, so more rounds would not have
-  // run.
+  // If the run has failed, do not advise raising `--set rounds`. A run stops at its failure, so more rounds change nothing.
   const ofFailure = reasons.filter((reason) => !('advice' in reason && reason.advice?.includes(moreRounds)));
   if (listViolated(models).length > 0) return { kind: 'violated', exitCode: 1, reasons: ofFailure };
   if (findings.length > 0) return { kind: 'finding', exitCode: 1, reasons: ofFailure };
@@ -183,17 +182,17 @@ function isLateRecovery(gap: VerdictReason): boolean {
 }
 
 /**
- * Returns the verdict of a run that recovered too slowly after a clock fault, as when a clock that was set back delays an
- * election timer. The run was repeated without clock faults, and that control run was not late. The delay then fails
- * nothing, but the run passes only if the control run has passed too.
+ * Returns the verdict of a run that recovered too slowly after a clock fault. For example, setting a clock back can delay
+ * an election. Harness has repeated the run without clock faults, and this control run recovered in time. The slow recovery
+ * is therefore no failure, but the original run passes only if the control run has passed.
  */
 function judgeClockDelay(
   { subject, clockControl, checks }: OutcomeInput,
   gaps: readonly VerdictReason[],
   notes: readonly VerdictReason[],
 ): Verdict {
-  // Only the unsaved control run has the failure. This run is `unknown` instead of inconclusive, because a batch
-  // tolerates a few inconclusive runs, but cannot pass if any run is `unknown`.
+  // The control run has failed, but it is not saved, so there is no failure to show. Report `unknown` instead of
+  // inconclusive: a batch of seeds may pass with a few inconclusive runs, but never with an `unknown` one.
   if (clockControl === 'failed') {
     const headline = `Undecided: ${midSentence(subject)} failed in a control run without clock faults. To save such a failure, search without the clock nemesis.`;
     return { kind: 'unknown', exitCode: 2, headline, reasons: notes };
