@@ -172,7 +172,7 @@ function countFailures(
   isComplete: boolean,
 ): AfterRefusals & { readonly coverage: readonly Coverage[] } {
   const corruption = judgeCorruption(test, run, { models, findings });
-  // A corrupted node need not be available, so ignore its calls.
+  // A damaged node, such as one with a corrupted file, need not be available. Ignore the calls that went to it.
   const { damaged } = run;
   const operations =
     damaged.length === 0 ? run.operations : run.operations.filter(({ node = '' }) => !damaged.includes(node));
