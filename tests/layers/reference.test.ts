@@ -20,7 +20,7 @@ it('docs/reference/commands.md is up to date', async () => {
   ).toMatchFileSnapshot(join(root, 'docs/reference/commands.md'));
 });
 
-it.each([
+it.each<readonly [string, (page: string) => string]>([
   ['systems/README.md', withSystemList],
   ['docs/reference/verdicts.md', withRecoveryTables],
   ...Object.values(stores)

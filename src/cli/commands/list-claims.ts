@@ -53,11 +53,7 @@ export function listCap(flags: FlagValues, terminal: Terminal): Promise<number> 
   const other = name ?? ['claims', 'measured'].filter((flag) => flags[flag] === true).map((flag) => `--${flag}`)[0];
   if (other !== undefined)
     throw new UsageError(`--cap measures all systems on its own. Remove either ${other} or --cap.`);
-  return publish(
-    { flags: '--cap', path: 'systems/cap.md', measure: measureCap, format: capPage },
-    flags,
-    terminal,
-  );
+  return publish({ flags: '--cap', path: 'systems/cap.md', measure: measureCap, format: capPage }, flags, terminal);
 }
 
 /** A page of the project's docs that is generated from simulated runs. */
