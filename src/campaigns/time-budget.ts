@@ -10,7 +10,7 @@ export function startClock({ seconds }: TimeBudget, start: number = performance.
   return () => performance.now() >= end;
 }
 
-/** How long a search may overrun the time limit `--for`, as a fraction of that limit. It gets at least `minOvertimeMs`. */
+/** A search may exceed its time limit `--for` by this fraction, or by `minOvertimeMs` if that is longer. */
 const overtimeFraction = 0.1;
 const minOvertimeMs = 15_000;
 /** The part of the overtime that is left for stopping the workers, saving the failures and printing the result. */
@@ -18,8 +18,8 @@ const cleanupFraction = 0.2;
 const pollMs = 100;
 
 /**
- * Enforces `--for` on the seeds that are still running. At `endsAt`, they end their main phase early. When `overdue`
- * fires, some time later, the unfinished ones are dropped without a result.
+ * Enforces the time limit `--for` on the runs that are still in progress. At `endsAt`, a run may cut its main phase short.
+ * Some time later, the signal `overdue` fires, and the search abandons all unfinished runs.
  */
 export class Deadline implements Disposable {
   /** The end of `--for`, as a value of `Date.now()`, because all threads and processes share that clock. */

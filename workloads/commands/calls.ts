@@ -21,8 +21,8 @@ import type { Outcome } from '../../src/protocol/outcomes.ts';
 export type Steps<Result = void> = Generator<Call | Duration, Result, Outcome>;
 
 /**
- * The timeout for dumping the empty store, before the first command. An empty store has nothing to replicate, so its dumps
- * should settle quickly. If they keep changing, there is no reason to wait long before reporting the `dump` hook.
+ * The timeout for dumping the empty store, before the first command. It is short, because an empty store has nothing to
+ * replicate. If its dumps keep changing, the store's `dump` hook is probably wrong, and the user should learn that soon.
  */
 const maxFirstWait = seconds(15);
 
@@ -30,12 +30,12 @@ const maxFirstWait = seconds(15);
 export const retries: { readonly attempts: number; readonly pause: Duration } = { attempts: 20, pause: seconds(0.5) };
 
 /**
- * For how many seconds the client keeps dumping an idle store after its data has changed without a command. If the data
- * changes again, the cause is probably another writer, such as a background job, and not a bug.
+ * If the data changes without a command, the client watches the idle store by dumping it repeatedly. Further changes point
+ * to another writer, such as a background job, and not to a bug. All values are in seconds.
  *
- * - `short` applies if each changed key or table appears in one of the run's random commands.
- * - `long` applies otherwise. It is long enough to catch a job that runs every minute.
- * - The pause between two dumps doubles each time, up to `maxPause`.
+ * - `short`: how long to watch if the run's random commands have used every changed key or table.
+ * - `long`: how long to watch otherwise. It is long enough to catch a job that runs every minute.
+ * - `maxPause`: the longest pause between two dumps. The pause doubles until it reaches this value.
  */
 const idleWatch = { short: 7, long: 63, maxPause: 16 };
 
@@ -97,9 +97,8 @@ export class Calls {
   *send(command: Json): Steps<Outcome> {
     const outcome = yield { f: runCommand, key: noKey, value: command };
     this.isAfterDump = false;
-    // `#sent` tells which tables the random commands use. After an unexpected change in such a table, the client waits only
-    // briefly for a background job to show itself (see `idleWatch`). Do not add the commands of `--set file`: they use the
-    // user's real tables, which background jobs may write to as well.
+    // `#sent` identifies the tables that a background job is unlikely to write to (see `idleWatch`). Leave out the commands
+    // of `--set file`, because they use the user's real tables, which may well have background jobs.
     if (!isFileCommand(command)) this.#sent.push(command);
     if (outcome.type === 'ok' && outcome.unrecorded !== undefined) this.inspected = outcome.unrecorded;
     return outcome;
@@ -122,16 +121,16 @@ export class Calls {
     this.names = Object.keys(digests);
     this.hasReplicas = groups > 0;
     if (!isUsable(outcome)) return false;
-    // Ask the checker whether a change is a violation. A fault, or an earlier command without a reply, may explain it.
+    // Changed data is not always a violation, so ask the checker. A fault or an unanswered command may explain the change.
     const isSuspect = changes.length > 0 || Object.values(verified).some((problem) => problem !== null);
     const hasFailed = isSuspect && this.#hasFailed();
     if (changes.length === 0) return !hasFailed;
-    // Watch the idle store for further changes, which would reveal another writer, such as a background job. Skip this if
-    // the dump was polled until its deadline, because the data has then already stayed the same for a long time.
+    // Watch the idle store for further changes, which would reveal another writer, such as a background job. If `end` is
+    // `deadline`, there is no need: the data has already stayed the same for a long time.
     const needsWatch = end !== 'deadline' && (hasFailed || !this.#hasWatched);
     if ((needsWatch && !(yield* this.#watchFor(changes))) || hasFailed) return false;
-    // `known` lists the bugs that `harness explore` has already reported. The run continues after such a bug, but only if
-    // the store's integrity check still passes.
+    // The run continues past the bugs in `known`, which the search has already found. Such a bug may have damaged the
+    // store, so run the store's integrity check first.
     if (!this.#hasVerify || (this.#request.known ?? []).length === 0) return true;
     return isUsable(yield dumpCall({ ...this.#request, verifies: true })) && !this.#hasFailed();
   }

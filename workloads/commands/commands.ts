@@ -18,8 +18,8 @@ import { type RoundsPlan, playBurst, playLastQuietPoint, playRounds } from './ro
 import { judgeCommands } from './verdict.ts';
 
 /**
- * The default of `--set deadline`: for how many seconds the nodes' data must stay unchanged before it counts as settled.
- * A service gets longest, because it may finish its work long after it has replied.
+ * The default of `--set deadline`. The data counts as settled once it has not changed for this many seconds. A service
+ * needs the most time, because it may keep working long after it has replied.
  */
 const settlingTime = ({ isService, hasPosition }: CommandSupport): number => (isService ? 45 : hasPosition ? 0.02 : 1);
 

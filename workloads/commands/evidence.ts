@@ -31,8 +31,8 @@ const maxFaults = 3;
 const maxCommandLength = 2000;
 
 /**
- * Collects the dumps and commands to show for a violation (`breach`), and for a finding such as a crash. Returns
- * undefined if the run has neither.
+ * Collects the dumps and commands that the report shows for a failure. A run may have two failures: a violation (`breach`),
+ * and a finding such as a crash. Returns undefined if it has neither.
  */
 export function collectEvidence(
   syntax: CommandSyntax,
@@ -123,8 +123,8 @@ function orderSteps(
 }
 
 /**
- * Lists all differences between the dumps of a violation. Only the first few differences count as violations, but the
- * report shows the others too.
+ * Lists the differences between the dumps that show a violation. The checker uses only the first few differences, but the
+ * report also shows further ones.
  */
 function compare(breach: Breach | undefined): Pick<CommandEvidence, 'comparisons' | 'hasMoreDifferences'> {
   if (breach === undefined || !('difference' in breach)) return { comparisons: [] };

@@ -34,7 +34,7 @@ export function* playFile({ commands, skipped }: CommandFile, plan: FilePlan, ra
       if (!(yield* deliver(calls, value))) return;
       for (const ended of ends) session.delete(ended);
       if (name === undefined) continue;
-      // A map keeps the order of first insertion, but the commands must be repeated in the order of their last use.
+      // Delete the entry first, so that `set` moves it to the end. The commands are then resent in the order of last use.
       session.delete(name);
       session.set(name, value);
     }

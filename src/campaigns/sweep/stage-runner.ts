@@ -34,10 +34,7 @@ export interface StageCost extends Pick<StagePlan, 'stage' | 'isSkipped'> {
 }
 
 export interface StageRunnerOptions extends Pick<SweepResults, 'failOn'>, Omit<BootStageOptions, 'first'> {
-  /**
-   * The first run of a network sweep, which discovered the messages that stage 1 targets. Stage 1 starts the system with
-   * this run's settings. Null in a disk sweep.
-   */
+  /** The result of a network sweep's first run. Stage 1 reuses its settings to start the system. Null in a disk sweep. */
   readonly first: BootStageOptions['first'] | null;
   readonly pool: SeedPool;
   readonly findings: SavedFindings;

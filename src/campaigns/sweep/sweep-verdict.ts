@@ -43,7 +43,7 @@ function describeStages({ cases, stages = [], selectsSites, shard }: SweepResult
     const numbers = own.map(({ stage }) => stage);
     const isOne = numbers.length === 1;
     const name = isOne ? `Stage ${numbers[0]}` : `Stages ${numbers.slice(0, -1).join(', ')} and ${numbers.at(-1)}`;
-    // The later stages of a network sweep list their cases only when they start.
+    // This is 0 for stages 2 and 3 of a network sweep if they never started, because their cases are not known yet.
     const planned = sum(own.map((one) => one.planned));
     const count = planned === 0 ? '' : ` (${pluralize(planned, 'case')})`;
     if (status === 'skipped') return `${name} ${isOne ? 'was' : 'were'} not run${count}.`;
@@ -113,8 +113,8 @@ const isOpen = ({ outcome }: CaseResult): boolean => outcome === 'undecided' || 
  * means that it passes. `why` is the reason why the sweep ended early, if it did.
  */
 function listDoubts(results: SweepResults, why: string | undefined): readonly string[] {
-  // Ignore the cases that cannot fail the sweep, such as a gateway's error without `--fail-on gateway`. They count
-  // neither as undecided nor as decided.
+  // Count only the cases that can fail the sweep. For example, a case that injects an HTTP 504 can fail it only with
+  // `--fail-on gateway`.
   const cases = results.cases.filter(({ effect }) => failsSweep({ effect, outcome: 'failed' }, results));
   const open = cases.filter(isOpen);
   const unstarted = cases.filter(isUnstarted);
@@ -124,9 +124,9 @@ function listDoubts(results: SweepResults, why: string | undefined): readonly st
     reasons.push('In every case, a node refused to start after a fault at its first start, so no data was checked.');
   const lowShare = explainLowShare(decided, 'cases');
   if (lowShare !== undefined) reasons.push(lowShare, `Site ${open[0]?.siteId}: ${open[0]?.text}`);
-  // A single network case with the verdict `unknown` may hide a bug, so it makes the sweep inconclusive. For example, an
-  // invariant was violated at the deadline, but the checked value was still changing. Stages 2 and 3 start with a
-  // fault-free run (`concurrentCalls`). If that run is undecided, they test nothing, so the sweep is inconclusive too.
+  // In a network sweep, one undecided case is enough to make the sweep inconclusive if:
+  // - Its verdict is `unknown`, which may hide a bug. For example, a value was wrong at the deadline, but still changing.
+  // - It is `concurrentCalls`, the fault-free run before stages 2 and 3. Those stages test nothing unless it passes.
   const unknown = cases
     .filter(isMessageResult)
     .find((one) => one.outcome === 'undecided' && (one.kind === 'unknown' || one.siteId === concurrentCalls.id));
@@ -135,8 +135,8 @@ function listDoubts(results: SweepResults, why: string | undefined): readonly st
     reasons.push('The later stages did not run, because their first run has failed without a fault.');
   const messages = cases.filter(isMessageResult);
   reasons.push(...new Set(cases.flatMap(({ objection }) => objection ?? [])));
-  // If a client function writes over a connection that harness cannot parse, at least one fault on its messages must have
-  // a verdict. A shard tests only some of the faults, so a sharded sweep gets this check when its shards are merged.
+  // A write may use a connection whose protocol harness cannot parse. Require a verdict for at least one fault on that
+  // write's messages. A shard has only some of the faults, so this check waits until the shards are merged.
   if (why === undefined && results.shard === undefined)
     reasons.push(...explainUntestedWrites(messages.map((one) => ({ ...one, isJudged: !isOpen(one) }))));
   if (results.failOn?.includes('unread') === true && messages.some(({ message }) => message.unread !== undefined))
@@ -164,8 +164,8 @@ function describeFailures(failed: readonly CaseResult[], sites: string): string 
 }
 
 /**
- * Returns a sentence that says why the sweep is incomplete. Returns undefined if it is complete, or if `--for` ended it
- * after its first stage, which is allowed. `ran` is a phrase such as `120 of 300 cases`.
+ * Returns a sentence that says why the sweep is incomplete, or undefined if it is complete. A sweep that reaches the time
+ * limit `--for` counts as complete if it has finished stage 1. `ran` is a phrase such as `120 of 300 cases`.
  */
 function describeGap(results: SweepResults, ran: string): string | undefined {
   const { cases, planned, isOutOfTime, stages = [] } = results;

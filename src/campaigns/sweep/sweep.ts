@@ -35,8 +35,8 @@ import type { PlannedCase, StagePlan } from './stages.ts';
 export type SweepEvent =
   | StageEvent
   /**
-   * A case that may show a bug has been saved with its reports. `result` is the sweep so far: all cases of the finished
-   * stages, and the saved cases of the current stage.
+   * The sweep has saved the reports of a case that may show a bug. `result` has the results so far. Of the running stage,
+   * it includes only the saved cases.
    */
   | { readonly type: 'finding-saved'; readonly result: SweepResult }
   /**
@@ -129,8 +129,8 @@ export async function sweep(
 }
 
 /**
- * Runs the stages in `plans`, and then those whose cases are listed only afterward, such as stages 2 and 3 of a network
- * sweep. Returns the status of every stage.
+ * Runs all stages of a sweep, and returns the status of each. In a network sweep, `plans` has only stage 1. This function
+ * plans stages 2 and 3 after stage 1 has ended.
  */
 async function runStages(
   runner: StageRunner,

@@ -10,8 +10,11 @@ import { type RunPlan, scriptIn } from '../../run/plan/plan.ts';
 import type { Script } from '../../run/plan/script.ts';
 
 /**
- * The timeouts of a shrinking trial. `dump` is the time for the nodes to return equal dumps of their data. `settling`
- * is how long those dumps must then stay unchanged. `reply` is the time for a command's reply.
+ * The timeouts that a script runs with while it is being shrunk.
+ *
+ * - `dump`: how long the nodes may take to return equal dumps of their data.
+ * - `settling`: how long those dumps must then stay unchanged.
+ * - `reply`: how long the store may take to reply to a command.
  */
 export interface Waits {
   readonly dump: Duration;
@@ -19,7 +22,7 @@ export interface Waits {
   readonly reply: Duration;
 }
 
-/** A trial waits this many times as long as the slowest call that succeeded in the original run. */
+/** Each timeout is the longest time measured in the original run, multiplied by this factor. */
 const margin = 3;
 const minWait = seconds(1);
 const minSettling = seconds(0.1);
@@ -41,8 +44,7 @@ export function measureWaits(history: readonly HistoryEvent[], crashedAt = -1): 
   const answered = operations.filter(({ type }) => type === 'ok');
   const fatal = operations.findLast(({ f, invokedAt }) => f === runCommand && invokedAt <= crashedAt);
   const dying = fatal?.type === 'info' ? [Math.min(fatal.completedAt, crashedAt) - fatal.invokedAt] : [];
-  // A store may keep changing its data after it has replied to a command. Measure how long, from the dump that follows
-  // each command.
+  // A store may keep changing its data after it has replied to a command. Measure how long the data took to settle.
   const lags = operations.flatMap(({ f, type, output, invokedAt }, index) => {
     const point = f === readDump && type === 'ok' ? (output as unknown as QuietPoint) : undefined;
     return point?.end === 'agreed' && operations[index - 1]?.f === runCommand ? point.since - invokedAt : [];
@@ -56,8 +58,8 @@ export function measureWaits(history: readonly HistoryEvent[], crashedAt = -1): 
 }
 
 /**
- * Timeouts that prove too short are multiplied by this factor. A trial also allows this many times `Waits.dump` for a node
- * to restart.
+ * The factor by which `lengthen` raises timeouts that were too short. Also, a node gets `timeoutGrowth * Waits.dump` to
+ * restart.
  */
 const timeoutGrowth = 10;
 

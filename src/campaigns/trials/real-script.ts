@@ -39,8 +39,7 @@ export async function repeatUntilFailure<Run extends { readonly report: RunRepor
   const rate = scriptIn(plan)?.rate;
   const needed = countRunsToRuleOut(rate);
   let shown = await runOnce();
-  // The loop needs no check for Ctrl-C: the next run is then inconclusive or rejects, so the bug is not reported as
-  // fixed.
+  // The loop need not check for Ctrl-C. After Ctrl-C, `runOnce` throws or returns an inconclusive run, which ends the loop.
   for (let runs = 1; runs < needed && shown.report.outcome.exitCode === 0; runs++) shown = await runOnce();
   const hasPassed = shown.report.outcome.exitCode === 0;
   return { shown, account: hasPassed ? describePasses(needed, rate !== undefined && needed < maxRuns) : undefined };

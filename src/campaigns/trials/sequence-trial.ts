@@ -27,11 +27,11 @@ export function withOwnNemeses(plan: RunPlan): RunPlan {
 }
 
 /**
- * Returns names for a run's first violation. Shrinking compares them to recognize the same bug in another run. The names
- * omit the affected object, such as a key or a table.
+ * Describes a run's first violation by short names, so that shrinking can recognize the same bug in another run. The names
+ * leave out the affected key or table, and the affected replica.
  *
- * If two dumps of the store's data differ in several ways, each difference gets a name, because their order varies. A name
- * also omits which replica has an extra object. Both depend on the leader, which varies between runs on real nodes.
+ * If two dumps of the store's data differ in several ways, each difference gets a name. The first would not be enough,
+ * because their order depends on which node is the leader, and that varies between runs on real nodes.
  */
 export function nameViolations(report: RunReport, failure: Failure): readonly string[] {
   if (failure.kind !== 'violation') return [];
@@ -42,9 +42,9 @@ export function nameViolations(report: RunReport, failure: Failure): readonly st
 }
 
 /**
- * Whether a run shows the failure that is being shrunk. Random commands often hit several bugs, so one of the run's
- * `nameViolations` must also equal `violation`. An exit and a failed restart count as the same failure, because an
- * environment may report a crash during a restart as either.
+ * Whether a run shows the failure that is being shrunk. Random commands often hit several bugs, so if `violation` is set,
+ * the run must have a violation with that name. A node's exit and its failure to restart count as the same failure, because
+ * a crash during a restart may be reported as either.
  */
 export function showsSameFailure(
   report: RunReport,

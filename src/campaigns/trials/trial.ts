@@ -45,7 +45,7 @@ export interface TrialResult {
   readonly failed: FailedTrial | null;
   /** The command of a sequential script that got no reply, if any. It is set even if the run did not fail. */
   readonly unanswered?: Unanswered | undefined;
-  /** The CPU time of the store's processes, to the last full second. Set only on isolated processes. */
+  /** The CPU time that the store has used, sampled once a second. Only seeds/isolated-program.ts measures it. */
   readonly serverSeconds?: number;
 }
 

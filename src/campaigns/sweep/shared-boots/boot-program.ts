@@ -19,9 +19,8 @@ import { type Work, hasOutgrownBoot } from './work.ts';
 export interface BootPlan {
   readonly cases: readonly BootCase[];
   /**
-   * How long to keep calling the system while no case's target message appears. The unit is a cycle, which calls each
-   * client function once, for example a read and a write. Null in the sweep's first run, which discovers the messages and
-   * determines this number.
+   * After this many cycles without a case to run, the program stops calling the client functions in a loop. A cycle calls
+   * each function once, for example a read and a write. Null in the sweep's first run, which has no cases.
    */
   readonly cycles: number | null;
   /** Whether the run that lists the sites resets all connections once. */
@@ -66,10 +65,11 @@ const times = {
 };
 
 /**
- * Limits the sweep's first run, which discovers the kinds of message that the system sends. The run calls all client
- * functions in a loop. It ends once `cycles` iterations and `messages` messages have brought no new kind, or after
- * `maxCalls` calls. It counts messages instead of time, so that a slow application gets few calls, and all shards stop at
- * the same point.
+ * Decides when the sweep's first run stops. That run calls the client functions in a loop, to discover the kinds of message
+ * that the system sends. It stops when it has seen no new kind for `cycles` iterations and for `messages` messages. It also
+ * stops after `maxCalls` calls.
+ *
+ * The limits are counts and not times, so they do not depend on the machine's speed.
  */
 const listing = { cycles: 3, messages: 600, maxCalls: 150 };
 
@@ -85,10 +85,7 @@ export class BootProgram {
   readonly records: CaseRecord[] = [];
   /** The messages of the run that lists the sites. */
   readonly occurrences: Occurrence[] = [];
-  /**
-   * How often the program has called all client functions since it last ran a case. The sweep's first run only discovers
-   * messages and has no cases, so there the count is never reset.
-   */
+  /** How many times the program has called every client function. Each case resets this count to 0. */
   cycles = 0;
   /** The simulation steps spent calling the client functions, either to discover messages or to reach a fault's target. */
   steps = 0;
@@ -186,11 +183,11 @@ export class BootProgram {
   }
 
   /**
-   * Calls each client function once. As soon as the system sends a message that a pending case targets, injects that
-   * case's fault.
+   * Calls each client function once. If the system sends a message that a pending case targets, this injects the case's
+   * fault.
    *
-   * Cases that need a new key take priority in the first calls on each key. A message that changes durable data gets its
-   * fault only in later calls, when the key has data, which may also be cached.
+   * The first calls on a new key are reserved for the cases that need a new key, as long as any are pending. A fault on a
+   * durable write, such as a `COMMIT`, waits for later calls, because the key then has data, which may also be cached.
    */
   *#attemptCycle(): Steps {
     if (this.#cyclesOnKey >= cyclesPerKey) this.#replaceKeys();

@@ -24,9 +24,11 @@ const minBootsPerPart = 5;
 const firstCasesPerBoot = 3;
 
 /**
- * Estimates the cost of booting the system and of testing one fault (a case), from the sweep's first run. That run took
- * `all` simulation steps. It spent `inCycles` of them on `cycles` cycles, each of which calls every client function once.
- * A case takes about two cycles: one to reach its target message, and one to check the system afterward.
+ * Estimates how many simulation steps it takes to boot the system, and to test one fault.
+ *
+ * The arguments describe the sweep's first run. `all` is its total number of steps. It called every client function
+ * `cycles` times, which took `inCycles` steps. Testing a fault takes about two calls of every function: one to reach the
+ * target message, and one to check the system afterward.
  */
 export const estimateWork = (all: number, inCycles: number, cycles: number): Work => ({
   boot: uncountedStart + all - inCycles,

@@ -87,7 +87,7 @@ function explainChecks(
   const recorded = marks.flatMap(({ mark }) => (mark.mark === 'phase' ? (mark.rulings ?? []) : []));
   const hasNodeDown =
     damaged.length > 0 || ofKind(observationsIn(marks), 'not-ready').some(({ silent }) => silent !== undefined);
-  // The history records whether a check was enforced only if the run reached that check. Decide now for the others.
+  // If the run reached a check, the history says whether the check was enforced. Otherwise, this function works that out.
   const ruleNow = (check: CheckName): Ruling => {
     const isRealTime = !traitsOf(test.plan.environment).hasVirtualTime;
     const hasFindings = marks.some(({ mark }) => mark.mark === 'finding' && mark.node !== '');

@@ -36,9 +36,9 @@ export function findCoverage(
   const { operations, faults, marks, damaged } = injected;
   const ended = end !== undefined;
   const interrupted = end?.interrupted === true;
-  // Skip the coverage checks if a failure ended the run early, because that failure explains the missing coverage. For
-  // example, a node program's run ends at its first crash, and any run ends at an endless loop. Tolerated crashes do not
-  // fail the run, so they are no reason to skip the checks.
+  // Skip the coverage checks if a failure ended the run early, because the run then had no chance to meet them. For
+  // example, a node program's run ends at its first crash, and any run ends at an endless loop. A crash that harness
+  // tolerates does not count as a failure here.
   const hasLostNode = findings.some(({ kind, node }) => node !== '' && kind !== 'assertion');
   if (capabilitiesOf(system).endsAtFinding && hasLostNode) return [];
   if (findings.some(({ kind }) => kind === 'runaway')) return [];
@@ -64,8 +64,8 @@ export function findCoverage(
     // the final reads must succeed, because nothing else shows that the system has recovered.
     const hasStalled = marks.some(({ mark }) => mark.mark === 'finding' && mark.kind === 'liveness');
     const served = mayPass && hasStalled ? [finalReadsServed(finalReads)] : [];
-    // The environment reports coverage gaps, for example that nothing was written to a node's volume. That is normal for a
-    // short script, so report the gaps only if harness could not read some node's assertions.
+    // A short script often leaves coverage gaps, such as a volume that was never written to, so ignore them. The exception
+    // is a run in which harness could not read a node's assertion output: then report all of the environment's gaps.
     const unread = observationsIn(marks).some(({ kind }) => kind === 'unread-assertions')
       ? listEnvironmentGaps(marks)
       : [];

@@ -48,7 +48,7 @@ export function checkScriptCoverage(
       },
     ];
   const commands = script.isSequential === true ? operations.filter(({ f }) => f === runCommand) : [];
-  // An error reply from the store has the type `ok`, so it counts as an answer. A bug's fix may be to reject the command.
+  // An error reply counts as an answer (its type is `ok`), because a store may fix a bug by rejecting the command.
   if (
     commands.some(({ type }) => type === 'fail') ||
     (commands.length > 0 && commands.every(({ type }) => type !== 'ok'))

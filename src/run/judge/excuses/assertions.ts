@@ -20,8 +20,8 @@ interface ExcusedAssertion {
 }
 
 /**
- * The kinds of fault after which a failed assertion may be tolerated, each with the opening words of its sentence in the
- * report. The words name no node, because the fault may have hit one node and the assertion failed on another.
+ * After these kinds of fault, harness may tolerate a failed assertion. Each value starts the sentence that reports the
+ * assertion. It names no node, because the fault and the assertion may be on different nodes.
  */
 const introductions = {
   'disk-error': 'After a disk error',
@@ -57,7 +57,7 @@ function findCircumstance(
   { node, at }: ObservationOf<'failed-assertion'>,
 ): keyof typeof introductions | undefined {
   const earlier = run.faults.filter(({ begunAt }) => begunAt <= at);
-  // A disk fault during the nodes' first start appears in the history only later, so take such faults from the plan.
+  // A disk fault can be active while the nodes first start, before the history records it. Read such faults from the plan.
   const unrecorded = earlier.length === 0 ? listStartFaults(test.plan) : [];
   const lasting = [...unrecorded, ...listLastingFaults(earlier, at)];
   if (lasting.some((fault) => failsDiskCalls(fault) && affectedNodes(fault).some((one) => one === node)))
@@ -65,8 +65,8 @@ function findCircumstance(
   if (corruptedIn(earlier).length > 0) return 'corruption';
   const all = [...unrecorded, ...earlier.map(({ begin }) => begin.fault)];
   if (test.system.kind === 'store' && exceedsSurvival(test, all)) return 'lost-data';
-  // An assertion may rely on an assumption of the system, such as a bound on the clock error. Tolerate its failure if the
-  // faults have voided all of the system's guarantees, by breaking an assumption of each.
+  // An assertion may rely on an assumption of the system, such as a bound on the clock error. Tolerate the failure if the
+  // system no longer guarantees anything, because each of its guarantees needs an assumption that a fault has broken.
   const exceeded = claimsOf(test).map((claim) => findExceededAssumption(claim, { ...run, faults: earlier }));
   return exceeded.length > 0 && !exceeded.includes(null) ? 'lost-data' : undefined;
 }

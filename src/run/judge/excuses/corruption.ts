@@ -52,10 +52,10 @@ export function judgeCorruption(
       notes: [],
     };
   }
-  // Excuse a node even if harness could not confirm its corruption, because a file may still have changed. This cannot
-  // cause a false pass, because an unconfirmed fault makes the run inconclusive.
-  // Do not excuse a failed assertion, or an exit that is attributed to the corruption. assertions.ts and exits.ts have
-  // already judged those, and have kept them only if `--fail-on` asks for it.
+  // A node whose files were corrupted may crash. Tolerate that even if the corruption is unconfirmed, because a file may
+  // still have changed. An unconfirmed fault makes the run inconclusive, so this cannot cause a false pass.
+  // There are two exceptions: a failed assertion, and an exit that exits.ts has blamed on the corruption. After a
+  // corruption, these are in `findings` only if the user has asked for them with `--fail-on`.
   const isExcused = ({ kind, node, at, exit }: FindingReport): boolean =>
     kind !== 'assertion' &&
     exit?.circumstances.includes('corruption') !== true &&

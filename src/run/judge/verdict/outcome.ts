@@ -191,8 +191,8 @@ function judgeClockDelay(
   gaps: readonly VerdictReason[],
   notes: readonly VerdictReason[],
 ): Verdict {
-  // The control run has failed, but it is not saved, so there is no failure to show. Report `unknown` instead of
-  // inconclusive: a batch of seeds may pass with a few inconclusive runs, but never with an `unknown` one.
+  // The control run failed, which suggests a bug, but harness has not saved that run and cannot show it. Report `unknown`,
+  // because that keeps a whole search from passing. A search can still pass with a few inconclusive runs.
   if (clockControl === 'failed') {
     const headline = `Undecided: ${midSentence(subject)} failed in a control run without clock faults. To save such a failure, search without the clock nemesis.`;
     return { kind: 'unknown', exitCode: 2, headline, reasons: notes };
