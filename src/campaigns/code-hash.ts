@@ -24,7 +24,7 @@ export function hashCode(folders: readonly string[]): string {
 export function hashBuiltCode(): string {
   const root = fileURLToPath(new URL('../..', import.meta.url));
   const library = join(root, '..', 'knossos-ts', 'dist');
-  // An installed package has most modules only in its bundle.
+  // When harness is installed from npm, most of its code exists only as the bundle in `dist/program`.
   if (!existsSync(library)) return hashCode([join(root, 'program')]);
   const folders = ['src', 'systems', 'workloads', 'nemeses'].map((name) => join(root, name));
   return hashCode([...folders, library]);

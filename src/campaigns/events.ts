@@ -20,7 +20,7 @@ export interface FinishedSeeds {
   failed: number;
   /** The number of seeds that seem to have failed or hung. harness has yet to confirm this by running them again. */
   suspected: number;
-  /** The number of client operations. Seeds of the workloads `commands` and `races` count in `comparisons` instead. */
+  /** The number of client operations. Excludes the workloads `commands` and `races`, which report `comparisons`. */
   operations: number;
   /** The number of comparisons of data dumps in the workload `commands`, plus the number of races checked in `races`. */
   comparisons: number;
@@ -46,7 +46,9 @@ export type CampaignEvent =
   | { readonly type: 'program-line'; readonly line: ProgramLine }
   /** `count` is null if only time limits the seeds. */
   | { readonly type: 'seeds-started'; readonly count: number | null; readonly isSimulated: boolean }
-  /** Emitted every second while the seeds of a node program or a store run. `isLate` is set once `--for` is over. */
+  /**
+   * Emitted every second while a node program or a store is tested. `isLate` means that the `--for` time limit has passed.
+   */
   | {
       readonly type: 'seeds-running';
       readonly running: readonly RunningSeed[];

@@ -28,21 +28,15 @@ export interface Baseline extends Listing {
   readonly acknowledgedAt: readonly number[];
   /** When all nodes are killed, since the start of the main phase. */
   readonly killedAt: number;
-  /** The calls of admin functions, such as a compaction: their nodes, and their times since the start of the main phase. */
+  /** Where and when each admin function, such as a compaction, ran. Times count from the start of the main phase. */
   readonly adminCalls: readonly { readonly nodes: readonly string[]; readonly from: number; readonly to: number }[];
-  /**
-   * Whether the workload's only check for lost data is to compare dumps of the store from before and after a restart. The
-   * workload `commands` works this way.
-   */
+  /** Whether the workload detects lost data only by dumping the store before and after a restart, as `commands` does. */
   readonly comparesDumps: boolean;
   readonly pace: Pace;
   readonly sizes: ValueSizes;
 }
 
-/**
- * The workload settings that make written values larger, such as `value-bytes`. A sweep ignores them if the workload does
- * not support large values, or if the user has set `value-bytes`.
- */
+/** Workload settings that set the size of written values, such as `{ 'value-bytes': 6000 }`. */
 type ValueSizes = Load['settings'];
 
 export interface Pace {
@@ -60,9 +54,8 @@ const firstPace: Pace = { admin: milliseconds(500), recovery: seconds(1) };
 const slowRecovery = seconds(2);
 
 /**
- * Returns the extra time that a run needs if the store restarts slowly: `count` times its recovery time, or 0 if it
- * recovers within 2 s. Clients get errors during a recovery. Without the extra time, too few operations would succeed,
- * and the run would be inconclusive.
+ * Returns extra running time for a store that takes over 2 s to restart: its recovery time multiplied by `count`.
+ * Operations fail while a store restarts, and a run with too few successful operations is inconclusive.
  */
 export const outlast = ({ recovery }: Pace, count: number): number => (recovery > slowRecovery ? count * recovery : 0);
 
@@ -79,16 +72,13 @@ const minAdminCalls = 3;
 /** Uses many keys with few writes each. A lost write is then rarely overwritten before the final reads can detect it. */
 const workloadSettings = { keys: 10, 'operations-per-key': 6, read: 10, write: 90, cas: 0 };
 
-/**
- * The settings for the workload `commands`. It gets only a few rounds, because every case of the sweep runs them again
- * before it reaches its fault.
- */
+/** The workload `commands` sends only 3 rounds of commands here, because every test case of the sweep must repeat them. */
 const roundSettings = { rounds: 3, burst: 150 };
 
 /**
- * The sizes of written values, largest first. If the baseline does not pass with one, it tries the next, because a store
- * or its client may limit the size. Large values are worth trying: only a write that spans two disk blocks can be cut
- * short or torn, and only a still larger one overflows a store's buffers.
+ * The value sizes that a sweep tries, largest first. It falls back to smaller values because a store may reject large
+ * ones. Large values reach more bugs: only a write that spans two disk blocks can be torn, and a very large write
+ * overflows the store's buffers.
  */
 const valueSizes: readonly ValueSizes[] = [
   { 'value-bytes': 6000, 'large-value-bytes': 96_000 },
@@ -126,7 +116,7 @@ export async function runBaseline(setup: Setup, signal: AbortSignal): Promise<Ba
   return baseline;
 }
 
-/** Runs a baseline again, this time from copies of data folders in which the store is already installed. */
+/** Records the store's disk calls again. This time, the nodes start from data folders in which the store is installed. */
 export const runPrepared = (setup: Setup, { sizes }: Baseline, signal: AbortSignal): Promise<Baseline> =>
   runAtPace({ ...setup, request: { ...setup.request, prepared: true } }, sizes, signal);
 
@@ -150,9 +140,8 @@ async function runAtPace(given: Setup, sizes: ValueSizes, signal: AbortSignal): 
 }
 
 /**
- * Delays the faults until a workload such as `commands` has sent all its commands. A run without faults measures how long
- * that takes. The store's data is then known, and must survive every later crash. After a crash in the middle of a
- * command, the expected data would be unclear.
+ * Returns a setup whose faults start only after the workload has sent its last command. This applies to workloads that end
+ * by themselves, such as `commands`. If a node crashed during a command, the expected data would be unknown.
  */
 async function waitingForRounds(setup: Setup, signal: AbortSignal): Promise<Setup> {
   const { workload, plan } = planTest(setup, setup.request.seed);
@@ -162,7 +151,8 @@ async function waitingForRounds(setup: Setup, signal: AbortSignal): Promise<Setu
   const { run } = await runListing(setup, { request, end: 0 }, signal);
   const main = mainPhase(marksOf(run.history));
   const length = main === null ? 0 : inSeconds(nanoseconds(main.to - main.from));
-  // The next run is planned before its faults are added. Planning then requires a time limit above the nemesis interval.
+  // `planTest` rejects a time limit that is too short for a random fault. It sees this request before the scheduled faults
+  // replace the random ones.
   const least = inSeconds(plan.nemesisInterval) + 1;
   return { ...setup, request: { ...loaded, timeLimit: Math.max(least, length) + (setup.request.timeLimit ?? 0) } };
 }
@@ -186,8 +176,8 @@ export const withFaults = (request: PlanRequest, faults: readonly ScriptedFault[
 });
 
 /**
- * Sets the request's schedule file to the `schedule.json` in `folder`, where the run is saved. The command that harness
- * prints for repeating the run then names a file that exists.
+ * Points the request at `folder/schedule.json`, the saved list of the run's faults. harness prints this path in the
+ * command that repeats the run.
  */
 export const scheduleIn = (request: PlanRequest, folder: string): PlanRequest => ({
   ...request,
@@ -228,7 +218,7 @@ function planFaults({ system, plan: { nodes } }: Test, pace: Pace): readonly Scr
 async function listCalls(setup: Setup, sizes: ValueSizes, pace: Pace, signal: AbortSignal): Promise<Baseline> {
   const { seed, timeLimit } = setup.request;
   const faults = planFaults(planTest(setup, seed), pace);
-  // `--extra-load-time` prolongs the workload before the faults.
+  // In a disk sweep, `timeLimit` holds `--extra-load-time`: the clients run this much longer before the first fault.
   const delay = timeLimit === undefined ? 0 : seconds(timeLimit);
   const delayed = faults.map((one) => ({ ...one, at: instant(one.at + delay), until: instant(one.until + delay) }));
   const killedAt = delayed.at(-1)?.at ?? 0;

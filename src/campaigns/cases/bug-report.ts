@@ -16,9 +16,9 @@ import { collectDiskFacts, collectNetworkFacts } from './bug-facts.ts';
 import { listening } from './listing.ts';
 
 /**
- * Calls `runIn` to run a test, and then writes the run's bug report. If the test injects a fault at a disk call, all disk
- * calls are recorded for the report. `plan` is a function so that the test can be planned again after the run: a store's
- * workload may be unknown until its client has been loaded.
+ * Runs a test with `runIn`, and then writes its bug report. If the test injects a fault at a disk call, records all disk
+ * calls for the report. `plan` is called before and after the run, because a store's workload may be unknown until the run
+ * has loaded its client.
  */
 export async function withBugReport(
   setup: Setup,
@@ -39,8 +39,8 @@ export async function withBugReport(
 }
 
 /**
- * Writes a bug report for a failing run after shrinking, when the run is short enough for the report to list every write.
- * Shrinking does not record disk calls, so this function simulates a run with a disk fault again to get them.
+ * Writes the bug report for a failing run that has been shrunk. If the run has a disk fault, it is simulated once more,
+ * because the report needs its disk calls and shrinking does not record them.
  */
 export async function reportShrunkCase(setup: Setup, shrunk: FinishedRun, signal: AbortSignal): Promise<void> {
   const { folder } = shrunk;

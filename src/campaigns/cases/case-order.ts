@@ -5,11 +5,11 @@
 import type { SweepCase } from './disk-cases.ts';
 
 /**
- * A disk sweep runs its cases in three stages:
- * 1. At least one fault at each place in the store's code that changes the disk, once the nodes have started.
- * 2. The other faults at those places, such as the same fault on fewer nodes.
- * 3. Faults during the nodes' first start. If stages 1 and 2 saved time by copying the data folders of an installed
- *    store, stage 3 also repeats their cases with empty folders.
+ * A disk sweep runs its test cases in three stages:
+ * 1. At least one fault at each place in the store's code that changes the disk after startup.
+ * 2. The remaining faults at those places, such as the same fault on fewer nodes.
+ * 3. Faults during a node's first start. Also the slow copies of earlier cases: these install the store from scratch,
+ *    where the earlier case reused an installed data folder.
  */
 export const stageNumbers = [1, 2, 3] as const;
 
@@ -20,8 +20,8 @@ export interface StagedCase extends SweepCase {
 }
 
 /**
- * Spreads out similar cases, such as many writes to one log file. A case's rank grows by this much for each similar case
- * before it, so it runs later. Similar cases target the same kind of disk call, and share the file or the stack trace.
+ * Delays a test case by this much rank for each similar case ahead of it. Otherwise many writes to one log file, for
+ * example, would all be tested in a row.
  */
 const repetitionPenalty = 0.25;
 
@@ -39,8 +39,8 @@ export function assignStages(cases: readonly SweepCase[]): readonly StagedCase[]
   const stageOf = (one: SweepCase): Stage => {
     const { problem, scope, siteId, isOtherContext, crashState } = one;
     if (isLast(one)) return 3;
-    // Only clusters of several nodes get a hanging fsync. The case belongs in stage 1 if a single node, such as the
-    // leader, calls this fsync.
+    // `power-hung` blocks an fsync and then cuts the power. Test it early if only one node, such as the leader, makes this
+    // fsync call.
     if (problem.effect === 'power-hung') return one.isOfOneNode && !isOtherContext ? 1 : 2;
     if (
       problem.failsRetry === true ||

@@ -1,7 +1,7 @@
 /**
- * Describes a failure in a disk sweep by the fault and where it hit, such as ENOSPC on a write to the log. harness
- * compares this description with those of known failures. A known bug therefore cannot hide a new bug at another place in
- * the code.
+ * Describes a failure in a disk sweep by its fault and its location, such as ENOSPC on a write to the log. harness uses
+ * this description to recognize known failures. It includes the location so that a new bug elsewhere in the code is not
+ * mistaken for a known one.
  */
 import type { CallEffect, CallSite } from '../../core/observed/disk-calls.ts';
 import type { FailureSymptom } from '../../report/failure-symptom.ts';

@@ -12,8 +12,8 @@ import type { ListedCall } from './listing.ts';
 type States = { readonly [Effect in CallEffect]?: string };
 
 /**
- * Predicts the state that each kind of crash would leave behind right after each call. A state is a key that is equal
- * for two crashes if they leave the same files and the same acknowledged writes.
+ * For each disk call, predicts the result of a kill or a power loss right after it. Each prediction is a string. Two
+ * crashes get the same string if they leave the same files, and clients have seen the same writes acknowledged.
  */
 export function predictCrashStates({
   calls,
@@ -48,7 +48,7 @@ class DiskModel {
   durableWrites = 0;
   /** The number of unsynced writes that the file system's next journal commit will make durable. */
   orderedWrites = 0;
-  /** For each path, the number of unsynced writes that are not counted in `orderedWrites`. */
+  /** The number of unsynced writes to each file that a journal commit will not make durable. */
   readonly #dirty = new Map<string, number>();
 
   apply({ site: { call }, path, target, size }: ListedCall): void {

@@ -1,4 +1,4 @@
-/** Plans the cases of a sweep from the listed calls, and ranks them by how likely they are to find a bug. */
+/** Turns a store's recorded disk calls into test cases, each with one fault. Ranks the likeliest to find a bug first. */
 import { createHash } from 'node:crypto';
 import {
   type CallProblem,
@@ -35,8 +35,8 @@ export interface SweepCase {
   /** Cases with a lower rank are more likely to find a bug. */
   readonly rank: number;
   /**
-   * Whether this case is only a variant of another one. Both inject the same fault at the same place in the code, but
-   * after different disk calls.
+   * Whether another case injects the same fault at the same place in the code. The two differ in which disk call the node
+   * made just before.
    */
   readonly isOtherContext: boolean;
   /**
@@ -44,10 +44,7 @@ export interface SweepCase {
    * same key are duplicates, which can be postponed. Null for an error, a torn write and a hang.
    */
   readonly crashState: string | null;
-  /**
-   * Whether another case injects the same fault faster, by starting from data folders in which the store is already
-   * installed.
-   */
+  /** Whether a faster copy of this case exists. The copy skips the store's installation by reusing installed data folders. */
   readonly hasPreparedCopy?: boolean;
   /** The estimated wall-clock time. */
   readonly seconds: number;
@@ -57,9 +54,9 @@ type Effect = Pick<CallProblem, 'effect' | 'persists' | 'failsRetry'>;
 type Ranks = { readonly [Call in CallSite['call']]?: number };
 
 /**
- * The faults that a sweep injects. `ranks` orders them by the disk call that they hit: a kill at a rename (0) runs before
- * a kill at a write (1). The default rank is 3. Most known bugs come from misordered renames and removals (Pillai et al.,
- * OSDI 2014), or from errors that are ignored or retried (Rebello et al., ATC 2020).
+ * The faults that a sweep injects. `ranks` gives a fault's priority for each kind of disk call. Lower ranks run first, and
+ * the default is 3. The ranks favor the most common causes of known bugs: misordered renames and removals (Pillai et al.,
+ * OSDI 2014), and errors that are ignored or retried (Rebello et al., ATC 2020).
  */
 const effects: readonly (Effect & { readonly ranks: Ranks })[] = [
   { effect: 'kill', ranks: { rename: 0, remove: 0, truncate: 0, create: 1, write: 1 } },
@@ -90,19 +87,19 @@ const penalties = {
 
 type Phase = keyof typeof penalties.phase;
 
-/** A site's context is the disk call that the node made just before. A site is tested in at most this many contexts. */
+/**
+ * One place in the code may be reached after different disk calls, such as a write after an fsync or after a rename. A
+ * sweep tests at most this many of these contexts per place.
+ */
 const maxContexts = 4;
 
-/**
- * A fault starts waiting for its disk call up to this long in advance. It then still catches the call if shrinking makes
- * the call happen earlier.
- */
+/** A fault is armed up to this long before its disk call is expected, because shrinking may make the call happen earlier. */
 const maxLead = milliseconds(300);
 
 export const nameSite = (site: CallSite): string =>
   createHash('sha256').update(identifySite(site)).digest('hex').slice(0, 6);
 
-/** `keepsUnsynced` says whether the data must survive power losses and failed syncs. */
+/** Plans a sweep's test cases. Includes power losses and failed fsyncs only if `keepsUnsynced` is set. */
 export function planCases(baseline: Baseline, keepsUnsynced: boolean): readonly SweepCase[] {
   const phaseOf = ({ at }: ListedCall): Phase =>
     at <= 0 ? 'start' : at <= baseline.killedAt ? 'workload' : 'recovery';
@@ -126,10 +123,11 @@ export function planCases(baseline: Baseline, keepsUnsynced: boolean): readonly 
         // No store can be expected to complete its first start while an error persists.
         if (phase === 'start' && effect.persists === true) return [];
         const isRepeated = phase !== 'workload' && byPhase.has('workload');
-        // Without function names, as in an interpreter, different places in the program share one stack trace. Only the
-        // preceding disk call tells them apart. So do not postpone such cases as variants of each other.
+        // Cases with the same stack trace are usually near-duplicates, and are postponed. That is wrong if the trace has
+        // no function names: in an interpreter, unrelated code shares one trace.
         const isNamed = ofSite[0].site.functions.length > 0;
-        // Target the latest call of each context, because the node then has the most data to lose.
+        // Group the calls by the disk call that preceded them (for a hang, by file). The fault hits the latest call of
+        // each group, when the node has the most data to lose.
         const byContext = groupBy(calls.toReversed(), ({ site, path }) => (isHang ? path : site.previous));
         const contexts = [...byContext.values()].slice(0, maxContexts);
         // Among equal ranks, a rarely called site comes first, because other tests are the least likely to reach it.
@@ -181,14 +179,14 @@ const minStallTime = 30;
 type Targets = readonly [latest: ListedCall, ...earlier: ListedCall[]];
 
 /**
- * Returns the sets of nodes to inject a fault into, such as one node, a majority and all nodes. `latestFirst` lists disk
- * calls from one place in the code. For each node of a set, `targets` holds the last of these calls that the node made.
+ * Returns the alternatives for where to inject a fault: on all nodes, on one node, or on a majority. `latestFirst` holds
+ * the disk calls from one place in the code. Each chosen node gets the fault at its latest call.
  */
 function selectTargets(nodes: readonly NodeId[], latestFirst: Targets): readonly { scope: Scope; targets: Targets }[] {
   const [latest] = latestFirst;
   if (nodes.length === 1) return [{ scope: 'alone', targets: [latest] }];
   const others = [...groupBy(latestFirst, ({ node }) => node).values()].slice(1).map(([call]) => call);
-  // Only one node, such as the leader, makes this disk call. That node is then `all` the nodes that the fault can hit.
+  // Only one node, such as the leader, makes this disk call. The scope `all` means all nodes that make the call.
   if (others.length === 0) return [{ scope: 'all', targets: [latest] }];
   const spare = Math.floor(nodes.length / 2);
   return [
@@ -199,18 +197,17 @@ function selectTargets(nodes: readonly NodeId[], latestFirst: Targets): readonly
 }
 
 /**
- * Plans one case: a run that repeats the baseline up to the disk calls in `targets`, injects the fault there, and
- * restarts the affected nodes. The parameter `all` lists every call from the same place in the code that the fault can
- * hit.
+ * Plans one test case. The case repeats the recorded run up to the disk calls in `targets`, injects the fault there, and
+ * restarts the affected nodes. `all` holds the candidate disk calls, from which `targets` were chosen.
  *
- * Some damage shows only later, so the run may continue after that restart (see `--second-recovery`):
+ * Some damage shows only later, so the case may continue after the restart (see `--second-recovery`):
  *
- * - After a short write, the clients write again and all nodes restart. If the store has appended new data after the
- *   partial record, it loses that data only now.
- * - After a crash, the run does the same. It then deletes keys, calls the admin functions and restarts the nodes again. A
- *   leftover file may do harm only once a compaction has used it.
- * - With the workload `commands`, the nodes restart a second time after every kind of fault, because that workload
- *   compares the data before and after a restart.
+ * - After a short write, the clients write again and all nodes restart. This reveals whether the store loses data that it
+ *   appended after the partial record.
+ * - After a crash, the clients also write again and all nodes restart. The case then deletes keys, calls the admin
+ *   functions and restarts the nodes once more. A leftover file may do harm only once a compaction has used it.
+ * - With the workload `commands`, the nodes always restart a second time, because that workload compares the data before
+ *   and after a restart.
  */
 function planCase(
   { request, pace, killedAt, comparesDumps }: Baseline,
@@ -232,20 +229,19 @@ function planCase(
   const isHang = effect.effect === 'power-hung';
   // An injected error may hit an admin function, such as a compaction. Let that function finish before the restart.
   const settling = pause + (isHang ? hangTime : isCrashEffect(effect.effect) ? 0 : pace.admin);
-  // With `failsRetry`, a write stops halfway and leaves a partial record, which may corrupt only the next record. Restart
-  // soon, before the clients overwrite that record's key and hide the loss.
+  // `failsRetry` leaves half a record on disk, which may corrupt the next record. Restart soon, or the clients would
+  // overwrite the corrupted value and hide the loss.
   const until = Math.max(pause, latest.at) + (effect.failsRetry === true ? pause / 4 : settling);
   const fault = schedule({ kind: 'disk', nodes, trouble: problem }, atStart ? 0 : from, until);
   const faults = [
     ...(request.schedule?.faults ?? []).filter(({ at }) => at <= latest.at),
     { ...fault, targets: `${fault.targets}: ${describeCallProblem(problem)}` },
   ];
-  // Some runs need more time after the restart:
-  // - If the fault starts early, the run needs operations outside its faults, or it is inconclusive.
-  // - After a hung fsync, a replica may acknowledge a few writes before it finds that it cannot follow the leader. In a
-  //   short run, those writes would look like progress.
-  // - If the fault hits while the nodes recover from an earlier kill, they must recover again. A store that restarts
-  //   slowly needs `extra` time to do so, and to serve some operations afterward.
+  // Keep the clients running after the restart in three situations:
+  // - The fault starts early. A run is inconclusive unless some operations succeed while no fault is active.
+  // - An fsync hung. A replica may acknowledge a few more writes before it gets stuck, so a short run would miss the
+  //   stall.
+  // - The fault hits during the recovery from an earlier kill. A slow store needs `extra` time to recover a second time.
   const extra = latest.at > killedAt ? outlast(pace, 3) : 0;
   const end = extra + (from < pause || isHang ? until + pace.recovery + pause : until);
   const secondRecovery: PlanRequest['secondRecovery'] = isCrashEffect(effect.effect)

@@ -30,7 +30,7 @@ export interface Listing {
   readonly calls: readonly ListedCall[];
   readonly messages: readonly SentMessage[];
   readonly run: FinishedRun;
-  /** The wall-clock time from the first call or message to the end of the run. It estimates the cost of one case. */
+  /** How long the run took in wall-clock time. A sweep expects each of its test cases to take about as long. */
   readonly seconds: number;
 }
 
@@ -77,7 +77,7 @@ export async function runListing(
   using grace = new GracePeriod(signal, test.system);
   const calls = [] as ListedCall[];
   const messages = [] as SentMessage[];
-  // `add` resets this time at the first disk call or message, to exclude one-time work such as compiling the supervisor.
+  // `add` restarts this timer at the first disk call or message, so that one-time compilation is not measured.
   let startedAt = performance.now();
   const add = <T>(list: T[], item: T): void => {
     if (calls.length + messages.length === 0) startedAt = performance.now();
@@ -98,8 +98,9 @@ export async function runListing(
 }
 
 /**
- * Whether the cases should start from data folders in which the store is already installed. That pays off if the first
- * start makes most of the disk calls. The rule counts calls instead of measuring time, so that all shards decide alike.
+ * Whether a sweep should install the store once, and copy the data folders for each test case. That pays off if the first
+ * start makes most of the disk calls. Measured times would differ between machines, and all shards of a sweep must decide
+ * alike, so this counts calls.
  */
 export const canPrepare = (setup: Setup, { calls }: Listing): boolean =>
   2 * calls.filter(({ at }) => at <= 0).length > calls.length &&
@@ -115,7 +116,10 @@ export function canPlan(setup: Setup): boolean {
   }
 }
 
-/** Awaits an optional baseline. If it does not pass, tells the user `consequence` and the reason, and returns null. */
+/**
+ * Awaits a run that the caller can do without. If the run does not pass, returns null and shows the user `consequence`,
+ * such as "A cluster of one node is not swept."
+ */
 export async function tryBaseline<T extends Listing>(
   setup: Setup,
   consequence: string,

@@ -12,22 +12,22 @@ import { seeded } from '../../core/random.ts';
 import { type SeedResult, isFailing } from '../seed-result.ts';
 
 /**
- * The search blames a kind of command, such as `HSET`, only after this many failures with the same symptom. The command
- * must also have been sent just before this many of them. One is enough if no other kind was sent just before that
- * failure, because several commands may share one bug.
+ * A kind of command, such as `HSET`, is blamed once it has preceded this many failures with the same symptom. If the
+ * symptom has occurred this often, a kind is also blamed for being the only one sent just before one of the failures.
  */
 const minFailures = 2;
 
 /**
- * A seed may still send a command that is blamed for a failure, because the blame may be wrong, or the command may have a
- * second bug. After n failures with the same symptom, it does so with the probability 1/n, capped at this value.
+ * The maximum probability that a run still sends a command that is blamed for a failure. Some runs send it because the
+ * blame may be wrong, or the command may have a second bug.
  */
 const maxSendProbability = 0.25;
 
 /**
- * These limits keep seeds from omitting common commands, such as INSERT in SQL, without which they would test little. If
- * a kind makes up more than `usual` of all accepted commands, the search blames it only after it has preceded `failures`
- * failures. The kinds that one seed omits may together make up at most `max` of all accepted commands.
+ * Limits that keep common commands, such as INSERT in SQL, in the test:
+ * - `usual`: a kind of command is common if it exceeds this fraction of all accepted commands.
+ * - `failures`: a common kind is blamed only after it has preceded this many failures.
+ * - `max`: the kinds that a run leaves out make up at most this fraction of all accepted commands.
  */
 const shares = { usual: 0.25, max: 0.5, failures: 5 };
 
@@ -50,10 +50,7 @@ export interface AvoidanceState {
   readonly failuresBySymptom: Map<string | undefined, Suspects[]>;
   /** For each symptom, the kinds of command that are currently thought to cause it. */
   readonly blamed: Map<string | undefined, readonly string[]>;
-  /**
-   * The kinds of command that the store has accepted in every seed so far. Seeds that sent fewer than `minCommands`
-   * commands do not count.
-   */
+  /** The kinds of command that the store has accepted in every run so far, ignoring runs that sent almost no commands. */
   universal?: readonly string[];
   /** The kinds of command that all others depend on, such as CREATE TABLE in SQL. They are never left out. */
   readonly needed: Set<string>;
@@ -102,7 +99,7 @@ export class AvoidedCommands {
     this.#state.blamed.set(identity, failures.length < minFailures ? [] : this.#blame(failures));
   }
 
-  /** Adds the option `avoid` to the request of a seed, unless the user has set it. */
+  /** Sets the workload option `avoid`, which lists the commands that this run must not send. Keeps the user's own value. */
   apply(request: PlanRequest): PlanRequest {
     const { seed, workload, set = {} } = request;
     // With `--set file`, the commands come from the user's file. Leave none out, because later ones depend on earlier
@@ -114,7 +111,7 @@ export class AvoidedCommands {
     return kinds.length === 0 ? request : { ...request, set: { ...set, 'workload.avoid': kinds.join('+') } };
   }
 
-  /** Returns the kinds that a seed leaves out. `draw` is its random number between 0 and 1. */
+  /** Returns the kinds of command that one run leaves out. `draw` is a random number between 0 and 1. */
   #select(draw: number): readonly string[] {
     const { accepted, blamed, failuresBySymptom, needed } = this.#state;
     const kinds = [...blamed].flatMap(([symptom, own]) =>
@@ -136,9 +133,8 @@ export class AvoidedCommands {
   }
 
   /**
-   * Detects prerequisites, such as CREATE TABLE, which seeds must not leave out. If a seed sent almost no commands and
-   * did not fail, it must have left out a prerequisite. This method then adds the kinds that the seed left out to
-   * `needed`, but only those that the store has accepted in every seed with at least `minCommands` commands.
+   * Finds commands that others depend on, such as CREATE TABLE, and adds them to `needed`. A run that sent almost nothing
+   * without failing must have left one out. Of the kinds that this run left out, only those in `universal` qualify.
    */
   #findNeeded(result: SeedResult, { counts }: CommandTally): void {
     if (counts.commands >= minCommands)

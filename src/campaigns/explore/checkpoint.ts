@@ -24,12 +24,9 @@ import { type SearchIdentity, describeChange } from './search-identity.ts';
 
 /** The progress of a search, summed over the original command and every `--resume` of it. */
 export interface SearchWork {
-  /** The summed results of the finished seeds, starting at the shard's first seed and without gaps. */
+  /** The summed results of the finished seeds, up to the first seed that has not finished. */
   readonly totals: SeedTotals;
-  /**
-   * The number of crash cases (see crash-cases.ts) that crashed the node at the intended disk call and reached a
-   * verdict.
-   */
+  /** How many planned crashes, each at one chosen disk call, were injected and got a verdict (see crash-cases.ts). */
   readonly coveredCases: number;
   /** The time that counts against `--for`, which includes calibration. */
   readonly spentSeconds: number;
@@ -38,13 +35,13 @@ export interface SearchWork {
   readonly cpuSeconds: SeedPool['cpuSeconds'];
 }
 
-/** The state besides the totals that a search builds up from finished seeds. The search mutates it in place. */
+/** What a search has learned from its finished seeds, such as which commands to avoid. The search updates it in place. */
 export interface SearchMemory {
   readonly examples: FirstExamples;
   readonly avoidance: AvoidanceState;
   /**
-   * A seed's result may come from a modified run, such as a rerun that confirmed its failure. This map holds the request
-   * of that run, by seed. `PlacedResult` describes the fields.
+   * For each seed that ran differently than first planned, the request that produced its result. For example, a failure
+   * may have been confirmed in a rerun. `PlacedResult` describes the fields.
    */
   readonly requests: Map<number, { readonly request: PlanRequest; readonly screened: PlanRequest | undefined }>;
 }
@@ -68,7 +65,7 @@ export const createSearchState = (): SearchState => ({
 type Saved = SearchState & { readonly identity: SearchIdentity };
 
 const minPauseMs = 1_000;
-/** The pause after a write is this many times as long as the write, so that a large checkpoint does not slow a search. */
+/** After writing a checkpoint, wait 50 times as long as the write took, so that large checkpoints do not slow the search. */
 const pauseFactor = 50;
 
 export class Checkpoint {

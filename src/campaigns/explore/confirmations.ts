@@ -1,9 +1,9 @@
 /**
- * Rules out false positives among the failures found on isolated processes, which run the store without the simulation.
+ * Filters out false positives from runs on isolated processes, where the store runs in real time, outside the simulation.
  *
- * Such seeds run in real time on a busy machine and use short timeouts, so a replica that only lags can look like lost
- * data. A failure therefore counts only if the same commands and faults fail again with the full timeouts. The second
- * run is simulated if possible. If that does not show the failure, it uses isolated processes while no other seed runs.
+ * These runs share a busy machine and use short timeouts, so a lagging replica can look like lost data. A failure
+ * therefore counts only if it recurs with the same commands and faults, and with the full timeouts. harness first tries to
+ * reproduce it in simulation, and then on isolated processes while no other seed runs.
  */
 import { UsageError } from '../../core/errors.ts';
 import { type Duration, inSeconds, nanoseconds, seconds } from '../../core/time.ts';
@@ -25,7 +25,7 @@ export interface PlacedResult {
   readonly result: SeedResult;
   /** The request of the run that gave the result. */
   readonly request: PlanRequest;
-  /** The request of the seed's first run. Set only if harness ran the seed's recorded commands and faults again. */
+  /** The original request. Set only if harness replayed the run's commands and faults to confirm a failure. */
   readonly screened?: PlanRequest;
 }
 
@@ -50,8 +50,8 @@ const waitGrowth = 3;
 const maxWait = seconds(3600);
 
 /**
- * How often a search checks one kind of command for a hang (see hang-check.ts). A check takes about a minute. Two are
- * enough, because after two hangs most seeds stop sending that kind.
+ * The maximum number of times that a search investigates whether one kind of command hangs (see hang-check.ts). Each check
+ * takes about a minute. After two confirmed hangs, most runs stop sending that command anyway.
  */
 const maxHangChecks = 2;
 
@@ -65,8 +65,8 @@ export class Confirmations {
   /** For each distinct failure (see `identifyGroup`), the lowest seed in which it was confirmed. */
   readonly #confirmed = new Map<string, number>();
   /**
-   * The names of confirmed violations in which all replicas changed their data in the same way, such as
-   * `data changed (list items)`. Later seeds continue after such a violation, so that they can find other bugs.
+   * The names of confirmed bugs that change the data identically on all replicas, such as `data changed (list items)`.
+   * Later runs do not stop at these bugs, so that they can find others.
    */
   readonly #knownChanges = new Set<string>();
   /**
@@ -76,10 +76,10 @@ export class Confirmations {
   readonly #turns = new Slots(1);
   /** How often a missing reply was suspected to be a hang, by the kind of its command. */
   readonly #hangChecks = new Map<string, number>();
-  /** Aborted once a new failure is confirmed, which ends the search unless it has `--keep-going`. */
+  /** Aborts pending hang checks once the search has confirmed a new failure. Never fires with `--keep-going`. */
   readonly #isDecided = new AbortController();
   #wait: Duration = firstWait;
-  /** Whether a confirmed failure matches no known failure. The search then fails, whatever the other seeds show. */
+  /** Whether the search has confirmed a failure that is not on the list of known failures. */
   #hasNewFailure = false;
 
   constructor(options: ConfirmationOptions) {
@@ -91,10 +91,7 @@ export class Confirmations {
     return this.#turns.count;
   }
 
-  /**
-   * The settings for the next seed on isolated processes: how long it waits for the store to show the expected data, and
-   * which known violations do not end it.
-   */
+  /** The settings for the next real-time run: how long to wait for the expected data, and which known bugs to ignore. */
   get screening(): Screening {
     return { givesUpAfter: this.#wait, known: [...this.#knownChanges] };
   }
@@ -110,14 +107,13 @@ export class Confirmations {
   }
 
   /**
-   * Reruns a seed that seems to have failed or hung, and returns its final result. Skips the rerun if the same failure is
-   * already confirmed for a seed with a lower number. `result` and `script` (commands and faults) come from the first
-   * run.
-   * @throws Overdue if the time of `--for` runs out and the search already has another failure to report.
+   * Reruns a seed that seems to have failed or hung, and returns its final result. `result` and `script` (the commands and
+   * faults) come from the first run. Skips the rerun if an earlier seed has confirmed the same failure.
+   * @throws Overdue if the `--for` time limit passes and the search already has another failure to report.
    */
   async confirm(planned: IsolatedRun, result: SeedResult, script: Script, run: Run): Promise<PlacedResult> {
     const { request } = planned;
-    // Never skip the check of a possible hang. This command may only be slow, even if an earlier one really hung.
+    // An earlier hang does not confirm this one, because this command may only be slow.
     const isConfirmed = (): boolean =>
       !mayHang(result) && (this.#confirmed.get(identifyGroup(result)) ?? Infinity) < request.seed;
     if (isConfirmed()) return { result, request };
@@ -148,7 +144,8 @@ export class Confirmations {
       ? `A failure came after a known change of the data, and did not recur without it: ${describeFailure(first)}`
       : `A failure on isolated processes was not confirmed: ${describeFailure(first)}`;
     this.#note(request, doubt);
-    // The rerun had longer timeouts. If it passed, lag can explain the first run's violation, but not a node's crash.
+    // A passing rerun shows that the first run's timeouts were too short. But short timeouts cannot explain a crashed
+    // node.
     const mayPass = !followsKnown && first.findings.length === 0;
     return mayPass && !(second instanceof Error) && second.result.kind === 'valid'
       ? second
@@ -156,8 +153,8 @@ export class Confirmations {
   }
 
   /**
-   * Reruns only the failed race (a few concurrent commands) on a fresh cluster, so that the saved run contains no other
-   * commands. Such a failure does not depend on a timeout, so the rerun needs neither the simulation nor an idle machine.
+   * Reruns a failed race, which is a few concurrent commands, by itself on a fresh cluster. The saved run then contains
+   * only those commands. Machine load cannot cause a false failure here, because the check does not depend on a timeout.
    */
   async #repeatRace(
     { request: first, isolation }: IsolatedRun,
@@ -199,7 +196,7 @@ export class Confirmations {
       this.add(result);
       return { result, request: planned.request };
     };
-    // A script of races has thousands of commands, which would take minutes in simulation.
+    // Do not simulate the workload `races`. It sends thousands of commands, which would take minutes.
     const attempt =
       this.#options.maySimulate() && first.workload !== 'races'
         ? await orUsageError(runOnce({ request: { ...request, isolatedAs: undefined } }))
@@ -211,14 +208,13 @@ export class Confirmations {
   }
 
   /**
-   * Shrinks the commands before a missing reply, and returns the failed result if the shrunk script hangs in two fresh
-   * runs. Otherwise returns null.
+   * Checks whether an unanswered command really hangs. Removes as many earlier commands as possible, and runs the rest
+   * again. Returns the failed result if the command hangs in two fresh runs, and otherwise null.
    */
   async #repeatHang(planned: IsolatedRun, script: Script, run: Run): Promise<PlacedResult | null> {
     const { setup, maxCores, signal } = this.#options;
     const { request, isolation, mayDrop, cutsAt } = planned;
-    // Checking for a hang could overrun `--for` by too much. So abort the check when the time is up, provided that the
-    // search already has another failure to report.
+    // A hang check is slow. Abort it at the `--for` time limit if the search already has another failure to report.
     const timeLeft = mayDrop === true && cutsAt !== undefined ? [Math.max(0, Math.ceil(cutsAt - Date.now()))] : [];
     const needless = AbortSignal.any([this.#isDecided.signal, ...timeLeft.map((ms) => AbortSignal.timeout(ms))]);
     const suspect = { test: planTest({ ...setup, request }, request.seed), script, images: isolation.images, maxCores };
