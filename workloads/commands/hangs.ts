@@ -1,7 +1,6 @@
 /**
- * Decides whether it is a violation that a command timed out on a healthy store. It is a violation if the command must
- * always be quick. A SQL statement, however, may just be slow, because it takes longer on larger tables. Its timeout counts
- * as a hang only after shrinking has reproduced it with a few rows.
+ * Decides whether a command's timeout on a healthy store is a violation. By default, every command must be quick. A SQL
+ * statement, however, may just be slow on a large table. It is proven to hang only if it also times out on a few rows.
  */
 import type { Operation } from 'knossos-ts';
 import type { Json } from '../../src/core/json.ts';
@@ -17,8 +16,8 @@ import { seconds } from '../../src/core/time.ts';
 import type { RunContext } from '../../src/generators/workload.ts';
 
 /**
- * To count as a hang, a command must go unanswered for at least `min`, and for `factor` times as long as all earlier
- * commands of the run took together.
+ * How long a command must go unanswered to count as hung. The threshold is the total duration of all earlier commands,
+ * multiplied by `factor`, but at least `min`.
  */
 const hangTime = { min: seconds(15), factor: 100 };
 
@@ -27,9 +26,9 @@ export interface Silence {
   /**
    * What the timeout means:
    * - `overdue`: a violation, because this command must always be quick.
-   * - `hang`: a violation, because the store had too little data to explain the wait. A search also reports a suspected
-   *   hang this way, because it repeats each failure to confirm it.
-   * - `possible-hang`: undecided, because the command takes longer on more data, as in SQL.
+   * - `hang`: a violation, because the store had too little data to explain the wait. `harness explore` also uses this kind
+   *   for an unproven hang, which it then checks in another run.
+   * - `possible-hang`: undecided, because the command may only be slow on this much data, as in SQL.
    * - `slow`: no violation, because even a correct store may take arbitrarily long for this command.
    */
   readonly kind: 'overdue' | 'hang' | 'possible-hang' | 'slow';
@@ -53,7 +52,7 @@ export function judgeSilence(
   const isExempt = ({ input }: Operation): boolean => mayBeSlow(syntax, input as Json);
   if (isExempt(command)) return as('slow');
   if (syntax.isSmallDump === undefined || syntax.mayBeSlow === false) return as('overdue');
-  // The command may be queued behind an earlier one.
+  // The previous command got no reply either. It may still be running, and this command may only be waiting for it.
   if (others.at(-1)?.type === 'info') return as('slow');
 
   const dumps = earlier.filter(({ f, type }) => f === readDump && type === 'ok');

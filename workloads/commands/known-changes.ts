@@ -9,24 +9,18 @@ import type { Breach, Ruling } from './rules.ts';
 
 type Change = Extract<Breach, { readonly rule: 'stable' | 'rejected' }>;
 
-/**
- * Whether the violation is data that changed although no command should have changed it. The replicas still agree with
- * each other then, so the run can go on and compare later dumps with the changed one.
- */
+/** Whether the violation is an unexpected change of the data. The replicas still agree, so the run can go on. */
 export const isChange = (breach: Breach): breach is Change => breach.rule === 'stable' || breach.rule === 'rejected';
 
 export interface WithoutKnown {
   /**
-   * The checker's result, without the bugs that `harness explore` has already reported. If the run has failed only with
-   * such bugs, the result keeps the first one.
+   * The checker's result, without the bugs that `harness explore` has already reported. If `isKnown` is true, the first of
+   * those bugs stays in the result, so that the run still fails.
    */
   readonly ruling: Ruling;
   /** Whether the run has failed, but only with bugs that were already reported. */
   readonly isKnown: boolean;
-  /**
-   * The keys or tables that were changed by a bug that `harness explore` has already reported. This is filled only if the
-   * run also has a new failure.
-   */
+  /** The keys or tables affected by bugs that were already reported. Empty unless the run also has a new failure. */
   readonly knownObjects: readonly string[];
 }
 
@@ -38,8 +32,8 @@ export function skipKnownChanges(ruling: Ruling, support: CommandSupport, hasFin
   const isListed = (breach: Breach): boolean =>
     isChange(breach) &&
     (breach.offending.input as unknown as DumpRequest).known?.includes(describeBreach(breach, support).name) === true;
-  // One bug often changes several keys or tables. If the first change in a dump is a known bug, skip all changes in that
-  // dump.
+  // One bug often changes several keys or tables at once, so group the changes by the dump that revealed them. Skip a whole
+  // group if its first change has already been reported.
   const groups = [...groupBy(ruling.breaches.filter(isChange), ({ offending }) => offending).values()];
   const known = groups.filter(([first]) => isListed(first));
   const skipped = new Set<Breach>(known.flat());

@@ -28,8 +28,8 @@ function listAlwaysRejected(syntax: CommandSupport['syntax'], operations: readon
 }
 
 /**
- * Adds the names of the affected objects to an entry of `mayDiffer`, so that users see which of their objects are not fully
- * compared. For example, `list.hits` becomes `list.hits (of a and b)` if the last dump has the lists `a` and `b`.
+ * The store's `mayDiffer` lists properties that are not compared, such as `list.hits`. This appends the names of the
+ * affected objects: `list.hits (of a and b)`, if the last dump has the lists `a` and `b`.
  */
 function withObjects(name: string, dumps: readonly Operation[]): string {
   const type = JSON.stringify(name.split('.', 1)[0]);
@@ -44,7 +44,8 @@ export function describeOmissions(
   dumps: readonly Operation[],
 ): string[] {
   const isFile = operations.some(({ input }) => isFileCommand(input));
-  // The store declares which commands its random generator never sends. That list does not apply to `--set file`.
+  // The store lists the commands that are never drawn at random. Ignore that list with `--set file`, because the user's
+  // file may contain any command.
   const description = isFile ? undefined : operations.find(({ f, type }) => f === describeCommands && type === 'ok');
   const objects = dumps.flatMap((dump) => Object.values(pointOf(dump).digests));
   const lists = {
@@ -80,7 +81,10 @@ function countNames(names: readonly string[]): readonly string[] {
 
 const unreadableDigest = JSON.stringify(unreadable);
 
-/** Lists each facet of each dumped object, such as the `rows` of a table, and whether the store allowed reading it. */
+/**
+ * Lists the facets in the dumps. A facet is one property of an object, such as the `rows` of a table. `isRead` is false if
+ * the store refused to return it.
+ */
 const listFacets = (dumps: readonly Operation[]) =>
   dumps
     .flatMap((dump) => Object.entries(pointOf(dump).digests))

@@ -1,8 +1,13 @@
 /**
- * Generates the rounds of the workload `commands`. A round has a burst of commands, a quiet point, one fault, and another
- * quiet point. At a quiet point, the client stops sending and dumps every node's data until the dumps stop changing. In
- * some rounds the commands continue during the fault, and a failover and a restart follow. One client makes all calls, so
- * no command is in flight during a quiet point.
+ * Generates the rounds of the workload `commands`. A round has four steps:
+ *
+ * 1. Send a burst of commands.
+ * 2. Dump every node's data until the dumps stop changing. This step is called a quiet point.
+ * 3. Inject one fault. Some rounds keep sending commands during the fault. If the store has replicas, those rounds then
+ *    force a failover and restart all nodes.
+ * 4. Dump the data again.
+ *
+ * One client makes all calls, so no command is in flight during a dump.
  */
 import { UsageError, messageOf } from '../../src/core/errors.ts';
 import type { Json } from '../../src/core/json.ts';
@@ -39,15 +44,18 @@ export interface RoundsPlan {
 }
 
 /**
- * The probabilities that a round keeps sending commands during its fault (`load`), runs the store's integrity check
- * (`verify`), or dumps the data between single commands to see whether a rejected one took effect (`singleCommands`).
+ * The probability of each optional step of a round:
+ *
+ * - `load`: keep sending commands during the fault.
+ * - `verify`: run the store's integrity check.
+ * - `singleCommands`: send a few commands with dumps between them, to see whether a rejected command changes the data.
  */
 const probabilities = { load: 0.3, verify: 0.25, singleCommands: 0.15 };
 const singleCommands = 6;
 /**
- * How the client paces its commands during a fault. It spreads them over a random time from `minTime` to `maxTime` seconds.
- * Each pause is `growth` times as long as the one before. The dense early commands thus overlap a short resync, and the
- * sparse late ones overlap a slow failover.
+ * During a fault, the client spreads its commands over a random time of `minTime` to `maxTime` seconds. The pause between
+ * commands is multiplied by `growth` each time. Most commands thus arrive early, during a replica's quick resync, and a
+ * few arrive late, during a slow failover.
  */
 const load = { commands: 60, minTime: 0.1, maxTime: 3, growth: 1.08 };
 /**
@@ -77,8 +85,8 @@ class Rounds {
   }
 
   /**
-   * Dumps the data, sends a burst of random commands, and dumps the data again. With `--set file`, it stops after the first
-   * dump.
+   * Dumps the data, sends a burst of random commands, and dumps the data again. With `--set file`, it only dumps the data
+   * once, because the run must send no random commands.
    */
   *playBurst(): Steps {
     const { support, file, maxBurst } = this.#plan;
@@ -148,9 +156,8 @@ class Rounds {
   }
 
   /**
-   * Forces a failover, and then restarts all nodes. A replica that caught up while commands were arriving may have them
-   * in memory, but not on its disk. Restarting the replica alone hides that, because it copies the data from its leader
-   * again. It must become the leader first.
+   * Forces a failover, and then restarts all nodes, to find writes that a replica holds only in memory. Without the
+   * failover, the restarted replica would copy those writes from the leader again, which would hide the loss.
    */
   *#restartFromReplica(): Steps<boolean> {
     return (yield* this.#calls.dump({ event: 'failover' })) && (yield* this.#calls.dump({ event: 'restart' }));
@@ -200,15 +207,15 @@ export const playRounds = (plan: RoundsPlan): CallGenerator =>
   );
 
 /**
- * Returns the generator that runs after the cluster has recovered from the faults, and before it is restarted once more.
- * It dumps the data, sends a burst of commands, and dumps the data again.
+ * Returns the generator for the phase just before the cluster's final restart, when all faults have healed. It dumps the
+ * data, sends a burst of commands, and dumps the data again.
  */
 export const playBurst = (plan: RoundsPlan): CallGenerator =>
   toGenerator((random) => new Rounds(plan, random.fork(`burst ${random.unit()}`)).playBurst());
 
 /**
- * Returns the generator that dumps the nodes' data at the end of a run. It does nothing if `hasFailed` returns true, or if
- * an earlier dump has already stopped the run, for example because the replicas differed.
+ * Returns the generator that dumps the nodes' data at the end of a run. It skips the dump if the run has already failed, or
+ * if its own previous dump was unusable, for example because a node did not answer.
  */
 export function playLastQuietPoint({
   support,
@@ -225,10 +232,10 @@ export function playLastQuietPoint({
 }
 
 /**
- * Wraps a coroutine, which yields calls and pauses, as a workload generator.
+ * Turns a coroutine into a workload generator. The coroutine yields calls and pauses, and receives each call's outcome.
  *
- * Other generators are immutable, but this one has state: each call depends on the outcome of the previous call, and the
- * store's command generator has state too. If a nemesis asks for an immediate call (`isUrgent`), this generator makes none.
+ * The result is mutable, unlike other workload generators, because a coroutine has state. It ignores requests for an
+ * immediate call (`isUrgent`).
  */
 export function toGenerator(
   start: (random: Random) => Steps,

@@ -36,16 +36,14 @@ export type Breach = { readonly offending: Operation } & (
       readonly rule: 'stable' | 'rejected';
       readonly difference: Difference;
       readonly previous: Operation;
-      /**
-       * The faults between the two dumps. `commands` has the commands between them. None of those may change the data, for
-       * example because the store rejected them.
-       */
+      /** The faults that were active between the dumps `previous` and `offending`. */
       readonly faults: readonly PastFault[];
+      /** The commands between the two dumps. None may change the data, for example because the store rejected them. */
       readonly commands: readonly Operation[];
     }
   | { readonly rule: 'replicas'; readonly difference: QuietPoint['differences'][number] }
   | { readonly rule: 'verify' | 'internal'; readonly node: string; readonly text: string }
-  /** A node has stopped returning its data. If that followed some commands and no fault, `command` is the likely cause. */
+  /** A node has stopped returning its data. `command` is set if a command is the likely cause. */
   | { readonly rule: 'absent'; readonly node: string; readonly text: string; readonly command: Operation | undefined }
   | { readonly rule: 'unanswered'; readonly isHang: boolean }
 );
@@ -54,10 +52,7 @@ export interface Ruling {
   /** In the order of the history. */
   readonly breaches: readonly Breach[];
   readonly counts: Comparisons;
-  /**
-   * The first dump in which the nodes did not all return stable, equal data, but for a reason that is no violation. For
-   * example, the replicas were still catching up when the dump timed out.
-   */
+  /** The first dump that was inconclusive, for example because the replicas were still catching up when it timed out. */
   readonly unsettled: Operation | undefined;
   /**
    * Set if every node answers the request for a dump with an error, and a command in `--set file` is the likely cause. For
@@ -98,7 +93,7 @@ export function applyRules(operations: readonly Operation[], run: RunContext, sy
 
 class Judge {
   readonly breaches: Breach[] = [];
-  /** The changes that happened without a command or a fault, at most one for each two consecutive dumps. */
+  /** The changes of the data that happened without a command or a fault. Each dump contributes at most one. */
   readonly idleChanges: Difference[] = [];
   breakingCommand: Operation | undefined;
   readonly counts = { stable: 0, idle: 0, replicas: 0, rejected: 0, verify: 0, skipped: 0 };
@@ -125,8 +120,8 @@ class Judge {
       const result = resultOf(command);
       if (isRejected(result) && result.isInternal === true)
         this.#judgeInternalError(command, command.node ?? 'The store', result.rejected);
-      // In the workload `races`, an `ok` operation can contain commands with an unknown outcome. Those may have gone to
-      // any node, and may still take effect.
+      // In the workload `races`, one operation sends several commands. Even if the operation is `ok`, one of them may have
+      // gone unanswered. That command may still take effect, on any node.
       const { record } = command.output as Partial<RaceOutput>;
       if (record?.interruption === undefined) return;
       const { node: _, ...anywhere } = command;
@@ -149,8 +144,8 @@ class Judge {
     const point = pointOf(dump);
     if (point.internal !== undefined && this.#judgeInternalError(dump, point.internal.node, point.internal.error))
       return;
-    // Ignore a dump if a fault was active while its data was read. Normally only the final period of stable data matters.
-    // If the client polled until its timeout, the whole time of polling matters.
+    // Ignore a dump that overlaps a fault. The client polls the nodes repeatedly. If it got a clear result, only the time
+    // since the data last changed must be free of faults. If it timed out, all of the polling must be.
     const quietSince = point.end === 'agreed' || point.end === 'caught-up' ? point.since : dump.invokedAt;
     if (this.#faultsIn(quietSince, dump.completedAt).length > 0) return;
     if (this.#faultsIn(0, dump.completedAt).some(({ isCovered }) => !isCovered)) return void this.counts.skipped++;
@@ -182,14 +177,14 @@ class Judge {
   }
 
   /**
-   * Records a violation if a node returned its data for the previous dump, but answers with an error now. Records none if
-   * any node without a dump is allowed to stay down after its faults.
+   * Handles a dump in which some nodes are missing. It is a violation if a node returned its data for the previous dump,
+   * but refuses the request now.
    */
   #judgeAbsence(dump: Operation): void {
     const { absent } = pointOf(dump);
     const served = this.#previous === undefined ? [] : pointOf(this.#previous).nodes;
     const refusing = absent.find(({ node, isRefused }) => isRefused && served.includes(node));
-    // The other nodes may be unable to serve without a node that is allowed to stay down.
+    // A node may stay down after some faults, such as a disk error. The other nodes may be unable to serve without it.
     if (refusing === undefined || absent.some(({ node }) => this.#run.mayStayDown(node)))
       return void (this.unsettled ??= dump);
     const hadFault = this.#faultsIn(this.#previous?.completedAt ?? 0, dump.completedAt).length > 0;
@@ -209,8 +204,8 @@ class Judge {
     if (previous === undefined || !commands.every((one) => one.type === 'ok' && keepsDump(resultOf(one)))) return;
     const faults = this.#faultsIn(previous.completedAt, dump.completedAt);
     const { changes, digests } = pointOf(dump);
-    // The data differs from the previous dump, but the client has reported no change. This happens if the client did not
-    // have the previous dump. It then did not wait for the old data to reappear, so the difference may be transient.
+    // The client lists a difference in `changes` only after it has waited for the old data to return. A difference that is
+    // not listed may therefore be temporary.
     const isUnconfirmed = changes.length === 0 && !haveSameDigests(pointOf(previous).digests, digests);
     if (this.#lingering.length > 0 || isUnconfirmed) return void this.counts.skipped++;
     const rule = faults.length === 0 && commands.length > 0 ? 'rejected' : 'stable';

@@ -11,8 +11,7 @@ interface TimedStep {
   readonly at: number;
   readonly step: CommandStep;
   /**
-   * The step as a line of text, such as `(take dumps)`. The `heal` step of the nemesis `admin` has no line, because an
-   * admin call leaves nothing to heal.
+   * The step as a line of text, such as `(take dumps)`. Missing for the end of an `admin` fault, which has nothing to undo.
    */
   readonly line?: string;
 }

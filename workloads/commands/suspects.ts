@@ -19,14 +19,14 @@ import { type Breach, isAccepted } from './rules.ts';
 export interface Suspects {
   /** The commands that are worth showing, in the order of the history. */
   readonly candidates: readonly Operation[];
-  /** The key or table that differs, if `candidates` was narrowed to the commands that mention it. */
+  /** The key or table in which the dumps differ. Set only if `candidates` is limited to the commands that mention it. */
   readonly object?: string;
   /** The suspects, the most likely first, each with a clause that says why it is one. */
   readonly reasons: ReadonlyMap<Operation, string>;
 }
 
 const maxSuspects = 3;
-/** If a run replays a script with at most this many commands, assume that shrinking has removed all irrelevant ones. */
+/** A replay with at most this many commands counts as fully shrunk: the failure is assumed to need each of them. */
 const maxShrunk = 10;
 
 const blame = (commands: readonly Operation[], reason: string): Suspects['reasons'] =>
@@ -63,8 +63,8 @@ export function findSuspects(
 }
 
 /**
- * Strips the position, such as `users.sql:12`, from a command of `--set file`. It could be mistaken for the name of a
- * table.
+ * A command from `--set file` carries its source location, such as `users.sql:12`. This removes the location, so that
+ * `users` is not mistaken for a table name.
  */
 const commandOf = (input: unknown): Json => (isFileCommand(input) ? input.command : (input as Json));
 
@@ -118,8 +118,8 @@ function rankNaming(
   const writer = naming.findLast(({ input }) => element !== undefined && namesObject(commandOf(input), element));
   if (writer !== undefined) return blame([writer], `it is the last command that names ${object} and ${element}`);
   if (isShrunk || facet === undefined) return blame(naming.slice(-1), `it is the last command that names ${object}`);
-  // The last command need not be the culprit, because a wrong value can survive many later commands. So take the most
-  // recently used kinds of command, such as `HSET` and `HDEL`, and suspect the last command of each.
+  // A wrong value can survive many later commands, so the last command need not be the culprit. Suspect the last command of
+  // each kind instead, such as the last `HSET` and the last `HDEL`.
   const effective = naming.some(isAccepted) ? naming.filter(isAccepted) : naming;
   const kinds = groupBy(effective.toReversed(), ({ input }) => kindOfCommand(syntax, input as Json));
   const latest = [...kinds].slice(0, maxSuspects);

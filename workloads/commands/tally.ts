@@ -31,8 +31,8 @@ function listBursts(operations: readonly Operation[]): readonly (readonly Operat
 }
 
 /**
- * Returns the commands that are the obvious cause of a failure, such as the command that got an internal error. After a
- * crash, `breach` is undefined, and the result is the last command without a reply.
+ * Returns the commands that obviously caused a failure, such as the command that got an internal error. If the failure is a
+ * crash, `breach` is undefined. The cause is then taken to be the last command that got no reply.
  */
 function listEvident(breach: Breach | undefined, burst: readonly Operation[]): readonly Operation[] {
   if (breach === undefined) return burst.filter(({ type }) => type === 'info').slice(-1);

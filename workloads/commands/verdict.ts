@@ -75,8 +75,8 @@ export function judgeCommands(
     const otherNames = [...new Set(others.map((one) => describeBreach(one, support).name))].filter(
       (name) => name !== violation.name,
     );
-    // If the data changed without a command or a fault, the violation is only provisional, and the run must go on. If the
-    // data changes like this again, the checker withdraws it and blames another writer, such as a background job.
+    // The data may have changed without a command or a fault. Such a violation is provisional, and the run goes on. If it
+    // happens again, the checker withdraws the violation and blames another writer, such as a background job.
     const isIdle = breach.rule === 'stable' && breach.faults.length + breach.commands.length === 0;
     const details = { ...violation, otherNames, ...((isIdle || isKnown) && { isProvisional: true as const }) };
     const own = { ...tally, ...(isChange(breach) && { change: violation.name }) };
@@ -133,7 +133,7 @@ function findPossibleHang(
 ): string | undefined {
   if (unsettled === undefined) return undefined;
   const earlier = commands.filter(({ called }) => called < unsettled.called);
-  // The later commands were only queued behind the first one.
+  // If several commands in a row timed out, blame the first. The others were only waiting for it.
   const command = earlier
     .slice(earlier.findLastIndex(({ type }) => type === 'ok') + 1)
     .find(({ type, invokedAt, completedAt }) => type === 'info' && completedAt - invokedAt >= timeout);

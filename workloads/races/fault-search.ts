@@ -1,7 +1,7 @@
 /**
- * Generates the calls that run races during faults. A race is a few commands that are sent concurrently. The commands first
- * run serially in every order, which yields the allowed results. They then run concurrently during a fault. If that gives a
- * result that is not allowed, the race and the fault are repeated. `faulty-races.ts` judges the results.
+ * Generates the calls that test races during faults. A race is a few commands that are sent concurrently. The client first
+ * sends the commands one at a time, in every order, to learn the allowed results. It then sends them concurrently during a
+ * fault. If the result is not allowed, it repeats the race and the fault. `faulty-races.ts` judges the results.
  */
 import {
   type FaultPlan,
@@ -34,31 +34,31 @@ const maxCommands = 3;
 /** If a fault leads to a result that no serial order explains, the fault is repeated up to this many times. */
 const maxRepeats = 40;
 /**
- * How many times each serial order of a race is run. The repetitions show whether its commands are deterministic.
+ * To check that a race's commands are deterministic, the client repeats each serial order of them.
  *
- * - `first`: the number of runs before the first fault.
- * - `max`: the maximum number of runs after an anomaly.
- * - `calls`: the maximum number of client calls for the runs after an anomaly.
+ * - `first`: the number of repetitions before the first fault.
+ * - `max`: the maximum number of repetitions after an anomaly.
+ * - `calls`: the repetitions after an anomaly may be split over at most this many client calls.
  */
 const orderRuns = { first: 2, max: 2000, calls: 5 };
 /**
- * For how many seconds the client keeps repeating a race after the fault has started. There are two ranges:
+ * The client repeats a race until a random time after the start of the fault. These are the ranges of that time, in
+ * seconds:
  *
- * - `load` is the usual range. The fault lasts for up to half of the chosen time.
- * - `failover` applies if the client delays the race, so that another node can take over first. The fault lasts for the
- *   fraction `held` of the chosen time.
+ * - `load` is the usual range. The fault lasts for up to half of the time.
+ * - `failover` is for a race that first waits for a failover. The fault lasts for the time multiplied by `held`.
  */
 const load = { min: 0.2, max: 3 };
 const failover = { min: 2, max: 8, held: 0.8 };
-/** For how many seconds a race is already repeating when its fault starts, so that the fault can interrupt a command. */
+/** The client starts repeating a race this many seconds before the fault, so that the fault can interrupt a command. */
 const lead = { min: 0.05, max: 0.25 };
-/** A store may return wrong data while it recovers from a fault. This caps how long such data must persist to be reported. */
+/** A recovering store may briefly return wrong data. The client waits at most this long for such data to become correct. */
 const maxDataTimeout = seconds(20);
 /**
  * The probabilities of two variants of a race on a cluster:
  *
  * - `readEverywhere`: all sessions send the same read, to find a node that serves stale data.
- * - `wait`: the race starts well after the fault, when a failover may have happened. A `readEverywhere` race always does.
+ * - `wait`: the client delays the race, to give the cluster time to fail over. It always delays a `readEverywhere` race.
  */
 const probabilities = { readEverywhere: 0.5, wait: 0.4 };
 
@@ -72,14 +72,17 @@ interface Prepared {
 /** When a race runs, relative to the start of its fault. All times are in seconds. */
 interface Timing {
   readonly loadTime: number;
-  /** If set, the race starts only this long after the fault, when another node may have taken over. */
+  /**
+   * The delay from the start of the fault to the start of the race, which leaves time for a failover. Undefined if the race
+   * starts before the fault.
+   */
   readonly wait: number | undefined;
   readonly firstNode: number;
 }
 
 /**
- * Cuts a race down to `maxCommands` commands, by keeping the first ones of each session. If the store's isolation level
- * is weaker than serializable, they all go into one session, because concurrent sessions need not match a serial order.
+ * Shortens a race to `maxCommands` commands, by keeping the first ones of each session. If the store is not serializable,
+ * this also merges the sessions into one. Otherwise even a correct result might match no serial order.
  */
 function fitToFault({ setup, sessions }: Race, model: RaceModel): Race {
   const length = Math.floor(maxCommands / sessions.length);
@@ -118,8 +121,8 @@ export class FaultSearch {
   }
 
   /**
-   * Injects `faultsPerRound` faults, and runs a race during each. Returns whether the run can go on. On a cluster, the same
-   * race is used for all of these faults. A new race must first run in every serial order, which takes longer than a fault.
+   * Injects `faultsPerRound` faults, and runs a race during each. Returns whether the run can go on. On a cluster, these
+   * faults share one race to save time, because each new race must first be run in every serial order.
    */
   *play(draw: () => Race | undefined): Steps<boolean> {
     const faultsPerRace = this.#plan.nodeCount === 1 ? 1 : faultsPerRound;
@@ -135,8 +138,8 @@ export class FaultSearch {
   }
 
   /**
-   * Injects the faults while no command runs, and compares the dumps around each. This is the fallback for a race that
-   * cannot be judged during a fault, such as a nondeterministic one.
+   * Injects faults while the client is idle, and compares the data before and after each fault. This is the fallback if a
+   * race cannot be judged during a fault, for example because its commands are nondeterministic.
    */
   *#injectWhileIdle(faults: number): Steps<boolean> {
     for (let count = 0; count < faults; count++)
@@ -157,14 +160,14 @@ export class FaultSearch {
       }
     }
     if (hits === 0) return true;
-    // The anomaly may only come from nondeterministic commands. To rule that out, run each serial order as many times as
-    // the commands have run concurrently, up to a limit.
+    // Nondeterministic commands could also explain the anomaly. To rule that out, repeat each serial order as often as the
+    // race was repeated.
     return yield* this.#repeatOrders(prepared.race, Math.min(orderRuns.max, Math.max(confirmation.runs, runs)));
   }
 
   /**
-   * Runs each serial order of the race `runs` times. One client call stops after about a minute, so a slow store needs
-   * several calls. Returns whether the run can go on.
+   * Repeats each serial order of the race `runs` times. Returns whether the test run can go on. A client call has a time
+   * limit of about a minute, so the repetitions may take several calls on a slow store.
    */
   *#repeatOrders(race: Race, runs: number): Steps<boolean> {
     for (let count = 0, left = runs; count < orderRuns.calls && left > 0; count++) {
@@ -202,7 +205,8 @@ export class FaultSearch {
   *#runOrders(race: Race): Steps<RaceRecord | 'unfit' | 'ended'> {
     const { record } = (yield* this.#calls.race(race, 'orders', orderRuns.first)) ?? {};
     if (record === undefined) return 'ended';
-    // After a failover, only a linearizable store must still have every acknowledged command.
+    // A cluster that does not claim linearizability may lose acknowledged commands in a failover, so its races cannot be
+    // judged during a fault.
     const isPromised = record.survivesFailovers === true || this.#plan.nodeCount === 1;
     return isPromised && record.variation === undefined && record.isCutShort !== true ? record : 'unfit';
   }
@@ -221,7 +225,7 @@ export class FaultSearch {
     if (!(yield* calls.dump({ ...request, ...held }))) return undefined;
     const fault: FaultPlan = {
       startsAfterMs: wait === undefined ? 0 : Math.round(1000 * (leadTime + wait)),
-      // From this time on, the scheduler blocks the clients until the fault has healed, so the next race cannot overlap it.
+      // If the fault lasts longer than this, the scheduler holds back the client's next call until the fault has healed.
       endsAfterMs: Math.round(1000 * (leadTime + loadTime)),
       dataTimeoutMs: Math.min(dump.within, maxDataTimeout) / 1e6,
       firstNode,

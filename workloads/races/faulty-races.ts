@@ -25,8 +25,8 @@ export const listFaultsDuring = ({ operation }: Judged, { faults }: RunContext):
   faults.filter(({ begunAt, endedAt }) => begunAt < operation.completedAt && endedAt > operation.invokedAt);
 
 /**
- * Takes two calls that each ran a race. Returns whether a command that got no reply in the earlier call could still take
- * effect during the `later` call. This is ruled out only if all nodes have restarted in between.
+ * Whether a command that got no reply in an earlier race could still take effect during the race `later`. Only a restart of
+ * all nodes between the two races rules that out.
  */
 function mayLinger({ operation, record }: Judged, later: Judged, { nodes, faults }: RunContext): boolean {
   if (record.interruption === undefined) return false;
@@ -35,17 +35,14 @@ function mayLinger({ operation, record }: Judged, later: Judged, { nodes, faults
   return !nodes.every((node) => between.some(({ restarted }) => restarted.includes(node)));
 }
 
-/**
- * Whether the race got a reply, or its data could be read. A result with neither matches every serial order, and tests
- * nothing.
- */
+/** Whether the race left anything to check: a reply to one of its commands, or the store's data afterward. */
 const hasEvidence = ({ record }: Judged): boolean =>
   record.results.some(({ data, replies }) => data !== undefined || replies.some((reply) => 'value' in reply));
 
 /**
- * A race repeats many times during one fault. This returns whether the result comes from the last repetition, which is the
- * case if the fault interrupted it, or if the data was read after it. Such a result has only one chance per fault to be
- * wrong by accident, whereas a wrong reply has a chance in every repetition.
+ * The client repeats a race many times during one fault. This returns whether the recorded result was seen at the end: the
+ * fault interrupted the race, or the client read the final data. That happens only once per fault, so nondeterminism has
+ * few chances to cause a false positive there.
  */
 const isInLastRun = ({ record }: Judged): boolean =>
   record.interruption !== undefined || record.results[0]?.data !== undefined;
@@ -53,9 +50,8 @@ const isInLastRun = ({ record }: Judged): boolean =>
 const countRuns = (records: readonly RaceRecord[]): number => records.reduce((sum, { runs }) => sum + runs, 0);
 
 /**
- * Decides whether the anomalies that a race showed during faults are confirmed. After an anomaly, the race's commands are
- * run serially many times, and `controls` has those results. If they vary, the commands are nondeterministic, and the race
- * is discarded.
+ * Decides whether a race's anomalies during faults are real. `controls` has the results of repeating the same commands
+ * serially. If those results vary, the commands are nondeterministic, and the race is discarded.
  */
 function ruleOn(
   calls: readonly Judged[],

@@ -31,7 +31,7 @@ function judgeCall(operation: Operation): Judged {
 /**
  * Returns the races whose results can be trusted. It leaves out:
  *
- * - A race that overlapped a fault by accident. The races of the stage `fault` overlap one on purpose, and are kept.
+ * - A race that overlapped a fault by accident. A race that was meant to run during a fault is kept.
  * - All races after a call with an unknown outcome.
  * - All races after a fault that the store need not survive, such as a corrupted file.
  */

@@ -6,8 +6,8 @@ import { Calls, type Steps, hasInternalError, retries } from '../commands/calls.
 export type Result = RaceRuling & { readonly record: RaceRecord };
 
 /**
- * While an anomaly is being confirmed, the wait for the data to settle is this many times `--set settle`. Otherwise slow
- * background work could be mistaken for a race condition.
+ * After a race, the client waits `--set settle` seconds for the data to settle. When it confirms an anomaly, it multiplies
+ * that wait by this factor, so that slow background work is not mistaken for a race condition.
  */
 const confirmingSettleFactor = 5;
 

@@ -38,9 +38,8 @@ function planSearch(support: CommandSupport, plan: WorkloadPlan): SearchPlan {
 }
 
 /**
- * Returns the generator that dumps all nodes at the end of the run, and before the cluster's final restart. The dumps need
- * to stay unchanged for at most 1 s, because the data has already settled after the last race and after each fault. If the
- * run has failed, the generator does nothing.
+ * Returns the generator that dumps all nodes, both before the cluster's final restart and at the end of the run. It accepts
+ * a dump that has been stable for 1 s, because the data has already settled after the last race or fault.
  */
 function playQuietPoint(support: CommandSupport, plan: WorkloadPlan): Generator {
   const dump = dumpRequest(plan);

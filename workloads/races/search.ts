@@ -29,9 +29,9 @@ export interface SearchPlan extends FaultSearchPlan {
 const runs = {
   /** How many times a newly drawn race is run, unless it gives a result that no serial order explains. */
   search: 8,
-  /** While shrinking, how many times a smaller race is run before it is dropped for not showing the anomaly. */
+  /** How many times shrinking runs a smaller variant of a race. If the anomaly never appears, it rejects the variant. */
   shrink: 150,
-  /** The search stops trying to confirm an anomaly if it recurs less often than once in this many runs. */
+  /** To confirm an anomaly, the client repeats the race. It gives up if the anomaly is rarer than one in this many runs. */
   confirm: 600,
 };
 /** The maximum number of smaller variants to try when shrinking one race. */
@@ -97,8 +97,8 @@ export class RaceSearch {
         if (result.hits === 0) continue;
         race = smaller;
         isSmaller = true;
-        // If the anomaly appeared after a few runs, allow fewer runs for confirming it. This keeps a later replay short if
-        // the anomaly does not recur in it.
+        // An anomaly that appeared quickly should also recur quickly, so give up on confirming it sooner. A replay in which
+        // the anomaly is gone then ends sooner too.
         runsPerHit = Math.min(runs.confirm, 4 * confirmation.runs * result.record.runs);
         break;
       }

@@ -32,8 +32,7 @@ import { type Judged, judgeCalls } from './judged-calls.ts';
 const minRaces = { overlapped: 20, orderMattered: 5 };
 
 export function judgeRaces(support: CommandSupport, operations: readonly Operation[], run: RunContext): PropertyResult {
-  // Remove two hooks for bug reports, because they handle only single commands and not races. `script` writes a shell
-  // script that reproduces the bug, and `notation` explains how the commands are written.
+  // Remove the hooks `script` and `notation`. They write parts of a bug report, and handle only single commands, not races.
   const syntax = { ...support.syntax };
   delete syntax.script;
   delete syntax.notation;
@@ -192,8 +191,8 @@ const describeQuietFaults = (judged: readonly Judged[], { nodes }: RunContext): 
     : [];
 
 /**
- * Returns why the run is inconclusive if most races were discarded, for example because their replies contain timestamps.
- * `example` is empty, or one sentence about such a race.
+ * Returns why the run is inconclusive if most races could not be judged, for example because their replies contain
+ * timestamps. `example` holds at most one sentence, which describes one of those races.
  */
 const findManyDiscards = ({ checked, discarded }: RaceCounts, example: readonly string[]): string | undefined =>
   discarded > checked
