@@ -124,9 +124,8 @@ async function composeFinder(
 ): Promise<Finder> {
   const { name } = defined;
   const apply = await readComposeOrigin(defined, origin);
-  // When harness runs inside its control container, it cannot reach Docker. The harness process on the host has then
-  // done the discovery already, and has handed over the result. An archive from `harness export` contains the result
-  // too.
+  // Reuse a list of the nodes if one exists. Inside the control container, harness cannot reach Docker, so the harness
+  // process on the host supplies the list. An archive from `harness export` also contains one.
   const entries = findHandover()?.services[name] ?? listed ?? (await findExportedProject())?.entries;
   return {
     draft: apply(entries ?? []),

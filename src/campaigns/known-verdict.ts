@@ -12,8 +12,8 @@ export interface Tested {
   /** The options that differ from their defaults, such as `reads=lease`. Those that a search draws are not listed. */
   readonly options: string;
   /**
-   * The folder of each option whose value is a file. `options` holds only the file's name. If a known failure has no
-   * folder for such an option, a file with the same name in any folder counts as the same file.
+   * The folders of the files that options name. For `binary=/opt/db/server`, this holds `{ binary: '/opt/db' }`, and
+   * `options` holds `binary=server`. If a known failure omits the folder, only the file names are compared.
    */
   readonly folders?: { readonly [option: string]: string } | undefined;
 }

@@ -44,7 +44,7 @@ export type RunOptions = StoreOption &
     set: Settings;
     /** The planted bug to enable. */
     bug: string;
-    /** With false, the system's own assertions are ignored. For a protocol, that works only in simulation. */
+    /** Set to false to ignore the system's own assertions. If the system is a protocol, false requires simulation. */
     assertions: boolean;
     /** The consistency model to check in place of the system's own claim. */
     claim: string;
@@ -142,14 +142,14 @@ export type TestOptions = RunOptions &
     /** A file with the exact faults to inject, such as a run's `schedule.json`. */
     schedule: Path;
     /**
-     * Tests whether the store can recover a second time. With `restart`, the run writes more data after the first
-     * recovery, and restarts the nodes. With `all`, it then also writes, deletes old keys, calls the admin functions
-     * and restarts the nodes again.
+     * Restarts the store after it has recovered from the faults, to test that it can recover again.
+     * - `restart`: the run writes more data, and restarts the nodes.
+     * - `all`: as `restart`. The run then writes, deletes old keys, calls the admin functions and restarts again.
      */
     secondRecovery: 'all' | 'restart';
     /**
-     * Ends the main phase after this time. Unlike a lower `timeLimit`, it leaves the faults before that time unchanged.
-     * `explore` prints this option in the command for a seed that it ended early because `--for` was over.
+     * Stops the main phase after this many seconds. Until then, the run injects the same faults as a full run, which a
+     * shorter `timeLimit` does not guarantee. Use it to repeat a run that `explore` stopped at the end of `--for`.
      */
     cutAt: Seconds;
     /** Swaps nodes so that each fault of the schedule hits the same roles. */
@@ -175,13 +175,13 @@ export type ExploreOptions = Omit<RunOptions, 'failOn'> &
     search: 'deep' | 'focused' | 'mixed' | 'bursts' | 'classic';
     /** With `sim`, every seed is simulated. By default, most seeds of the workload `commands` use isolated processes. */
     env: 'sim';
-    /** How long the seeds run. */
+    /** The time budget of the whole search. */
     for: TimeBudget;
     /** The number of CPUs to use. Default: all. */
     jobs: number;
     /** The part of the seeds to run, such as `2/5`. */
     shard: Shard;
-    /** Continues an interrupted search in the results folder, if its options and its build are the same. */
+    /** Continues an interrupted search from its checkpoint. Needs the same options, system and version of harness. */
     resume: boolean;
     /** Continues after a failure. */
     keepGoing: boolean;

@@ -1,6 +1,6 @@
 /**
- * The search strategies that `--search` selects. For a node program or a store, a strategy only determines which kinds
- * of seed are used, out of those in explore/tables/.
+ * The search strategies that `--search` selects. For a node program or a store, the tables in explore/tables/ define the
+ * kinds of run, and a strategy only chooses among them.
  */
 import type { PlanRequest } from '../run/plan/expand.ts';
 import type { Test } from '../run/plan/plan.ts';
@@ -15,11 +15,11 @@ export interface SearchPolicy {
   /** The probability that a seed's clock faults exceed the system's clock error bound. Ignored without a bound. */
   readonly beyondClockBound: number;
   /**
-   * Whether the search adds more kinds of seed. For a store, some seeds crash a node at one chosen disk call
+   * Whether the search includes extra kinds of run. For a store, some runs crash a node at a chosen disk call
    * (explore/crash-cases.ts). For a protocol:
-   * - Some seeds set a system option to one of its `alternatives`, which select another correct design.
-   * - Some seeds follow `--search mixed`, which has more large clusters, disk faults and long faults.
-   * - Some seeds lose the messages with which a lagging replica catches up (draw-repair-loss.ts).
+   * - Some runs test another correct design of the protocol (see `alternatives` in option-definition.ts).
+   * - Some runs use the strategy `mixed`, in which large clusters, disk faults and long faults are more common.
+   * - Some runs lose the messages that a lagging replica needs to catch up (draw-repair-loss.ts).
    */
   readonly isDeep?: boolean;
 }

@@ -43,9 +43,9 @@ export interface SeedResult {
   /** Set if the seed failed. See `identifyInBuild`. */
   readonly identity?: string | undefined;
   /**
-   * Where a sweep injected this run's fault. For a disk fault, it identifies the kind of disk call and its place in the
-   * code. For a network fault, it names the two services that exchanged the message. It is empty for the sweep's
-   * fault-free run, and missing for an ordinary seed.
+   * Identifies the disk call or connection that this run's fault targets, as in a sweep. A disk call is identified by its
+   * kind and its code location, and a connection by its two services. Empty for a sweep's fault-free run. Missing if the
+   * run has no such target.
    */
   readonly place?: string;
   /** Set if the seed failed like an entry in the folder of failures. */
@@ -80,11 +80,11 @@ export interface SeedResult {
   readonly hasSpun?: true;
   /** Set if the two runs of the seed took different steps. */
   readonly isNondeterministic?: true;
-  /** The seconds after which the main phase was cut short, because the time of the search was up. */
+  /** Set if the search ran out of time and stopped this run early: how many seconds the main phase lasted. */
   readonly cutAt?: number;
   /**
-   * Set if `explore --seed N` alone would not repeat this run, for example because the search had shortened it. The
-   * printed command must then spell out all options.
+   * Set if `explore --seed N` would not repeat this run, for example because the search shortened the run. Harness then
+   * prints a command with all of the run's options instead.
    */
   readonly needsFullCommand?: true;
   readonly trace: RunReport['trace'];
@@ -191,8 +191,8 @@ export function seedResult(
     provenVariants[name] = (provenVariants[name] ?? 0) + 1;
   }
   const { ok, fail, info, rejected } = counts;
-  // List the claims that no checker could decide. The workload `commands` has none: if its verdict is `unknown`, the
-  // run has only tested too little.
+  // List the claims that no checker could decide. Skip this for the workload `commands`, where the verdict `unknown` only
+  // means that the run tested too little.
   const undecided =
     outcome.kind === 'inconclusive' && report.commandTally === undefined
       ? models.filter(({ judged, valid }) => judged && valid === 'unknown')

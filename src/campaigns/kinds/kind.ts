@@ -26,7 +26,7 @@ export interface Kind {
   readonly savesUndecidedSeed: boolean;
   /** Whether a search records each seed as it runs. Worthwhile if running a failure again would cost far more. */
   readonly savesFirstRuns: boolean;
-  /** Whether a search starts with shortened runs, to give early verdicts. Worthwhile if a full seed may take minutes. */
+  /** Whether the first runs of a search are shorter, so that results come early. Useful if a full run may take minutes. */
   readonly startsSmall?: true;
   /** Whether a search runs a seed a second time before its verdict, because the simulation may not repeat it. */
   readonly runsTwice: (seed: { readonly isFirst: boolean; readonly hasFailed: boolean }) => boolean;

@@ -30,8 +30,8 @@ export interface EntryFile {
   /** `file` is relative to the entry. The script has symptoms of its own, because shrinking can change them. */
   readonly script?: { readonly file: string; readonly symptoms: readonly FailureSymptom[] } | undefined;
   /**
-   * Set if an earlier version of harness wrote this entry. That version may have used other names for symptoms, so a
-   * new failure is compared with the entry under both its current name and its old one (`FailureSymptom.alias`).
+   * Set if this known failure may use the symptom names of harness 1.0. The comparison with a new failure then also tries
+   * that failure's old name (`FailureSymptom.alias`).
    */
   readonly matchesAliases?: true | undefined;
 }

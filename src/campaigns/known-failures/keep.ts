@@ -72,8 +72,8 @@ export function planEntry(folder: string, found: SavedSymptoms, options: KeepOpt
     tested: appliesTo({ tested }, found.tested) ? tested : [...tested, found.tested],
     symptoms: distinctSymptoms([...(known?.symptoms ?? []), ...found.symptoms]),
     script: open?.script,
-    // An earlier version of harness may have stored this entry's symptoms under old names. Keep accepting the old
-    // names, unless this run has shown all of the entry's symptoms under their current names.
+    // The entry may still use the symptom names of harness 1.0. Remove the flag only if this run has shown every symptom
+    // in the entry, which proves that all the names are current.
     ...(known?.matchesAliases && !areAllAmong(recorded, found.symptoms) && { matchesAliases: true }),
   };
 }

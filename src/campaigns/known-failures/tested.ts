@@ -12,8 +12,8 @@ import type { Tested } from '../known-verdict.ts';
 const absoluteFolder = /(?<==)\/.*\/(?=.)/;
 
 /**
- * Describes what a run has tested, as the entry of a known failure stores it. `set` lists the options that differ from
- * their defaults, as in `a=1, b=2`. The result omits secrets, so that the entry can be committed.
+ * Builds the record of a run's system, workload and options that a known failure stores. `set` lists the non-default
+ * options, as in `a=1, b=2`. The record omits secrets, because users commit it.
  */
 export function toTested({ system, workload }: Omit<Tested, 'options'>, set: string): Tested {
   const settings = set.split(', ').filter((one) => !one.endsWith(`=${secretReference(one.split('=', 1).join())}`));
@@ -30,9 +30,9 @@ export function toTested({ system, workload }: Omit<Tested, 'options'>, set: str
 }
 
 /**
- * Returns the folder of the file that a setting names, such as `/opt/db` for `binary=/opt/db/server`. Where possible,
- * the result is relative to the working directory or to `~`. Returns undefined if the value is not a file, or is a
- * relative path such as `bin/server`, which is already the same in every checkout.
+ * Returns the folder in a setting, such as `/opt/db` for `binary=/opt/db/server`. Where possible, the result is relative
+ * to the working directory or to `~`. Returns undefined if the setting names no file, or has a relative path such as
+ * `bin/server`. Such a path is already the same in every checkout.
  */
 function findFolder(setting: string): string | undefined {
   const value = setting.replace(/^[^=]*=/, '');

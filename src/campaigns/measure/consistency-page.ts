@@ -1,4 +1,4 @@
-/** Generates systems/consistency.md, which compares the claims of each option set with measurements. */
+/** Generates systems/consistency.md, which compares each system's claimed consistency with what its runs showed. */
 import { formatPercentFloor } from '../../core/format.ts';
 import { inSeconds } from '../../core/time.ts';
 import type { Availability, ServedCounts } from '../../run/facts/availability.ts';

@@ -40,8 +40,8 @@ export const identifyFlags = (flags: ShardResult['asked']): string =>
   JSON.stringify(Object.entries(flags).toSorted(([one], [other]) => (one < other ? -1 : 1)));
 
 /**
- * Marks the saved results of earlier runs of this shard as outdated, when the shard starts over. Otherwise, if the new
- * run were killed, `merge` would report the old verdict, which may be for another build of the system.
+ * Marks a shard's saved results as outdated. Call it when the shard starts over. If the new attempt is killed, `merge`
+ * must not report the old verdict, because the system may have changed since then.
  */
 export function supersedeShard(store: string, shard: Shard, asked: ShardResult['asked']): void {
   for (const record of readRecords(store).filter(isShard)) {

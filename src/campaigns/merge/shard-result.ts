@@ -26,8 +26,8 @@ export interface ShardResult {
   readonly keepGoing: boolean;
   readonly checksDeterminism: boolean;
   /**
-   * Set by `--fail-on unreached`, which requires that some seed reaches each of the system's assertions. That seed may
-   * be in any shard, so only `merge` can check this.
+   * Set by `--fail-on unreached`: each assertion in the system must be reached in at least one run. Only `merge` can check
+   * that, because it needs the runs of all shards.
    */
   readonly needsReach?: true;
   readonly seconds: number;
@@ -36,7 +36,7 @@ export interface ShardResult {
   readonly isOutOfTime?: boolean;
   /** The hash of the system's programs, images and definition. Missing if it is unknown, as for a sweep. */
   readonly systemHash?: string | undefined;
-  /** Set once the shard has started again from its first seed, so that `merge` ignores this result. */
+  /** Set if this result is outdated, because the shard has since started over. `merge` then ignores it. */
   readonly isSuperseded?: true;
   /** The outcome of the fault-free run. Set only if the program never worked, in which case no seed was run. */
   readonly neverWorked?: RunReport['outcome'] | undefined;

@@ -57,8 +57,8 @@ function distinct(all: readonly StoredShard[]): readonly StoredShard[] {
 }
 
 /**
- * Returns `shard` with the run folders that an `earlier` execution of the same shard has saved. Without this, those
- * folders would be listed as separate tests.
+ * Adds the run folders of an `earlier` attempt at the same shard to `shard`. Otherwise they would be listed as separate
+ * tests.
  */
 function withRunsOf(earlier: StoredShard | undefined, shard: StoredShard): StoredShard {
   const [row] = shard.record.rows;

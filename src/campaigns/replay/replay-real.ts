@@ -40,10 +40,7 @@ export type RealReplayEvent =
       readonly type: 'planned';
       readonly schedule: RecordedSchedule;
       readonly failure: Failure | null;
-      /**
-       * Whether the replay picks its faults from the original seed again, instead of injecting them at the recorded
-       * times.
-       */
+      /** True if the replay runs the original seed again. False if it injects the recorded faults at their recorded times. */
       readonly repeatsSeed: boolean;
     }
   /** `number` counts from 1. */

@@ -37,8 +37,8 @@ export type ReplayEvent =
 export type ReplayResult = { readonly kind: 'run'; readonly run: FinishedRun } | RealReplay;
 
 /**
- * Whether `replay` reports the result of a single run. It does so for a simulated run, and for a script without
- * `--repeat`. In all other cases, it reports how many of its runs on real nodes reproduced the failure.
+ * Whether `replay` reports one run's verdict, as it does for a simulated run or for a script without `--repeat`. Otherwise
+ * it reports how many of its attempts reproduced the failure.
  */
 export const hasOneResult = (plan: RunPlan, repeat: number): boolean =>
   traitsOf(plan.environment).isDeterministic || (scriptIn(plan) !== undefined && repeat === 1);

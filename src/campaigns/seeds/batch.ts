@@ -49,7 +49,7 @@ export const representativeSeed = (
 
 const minConclusiveFraction = 0.8;
 
-/** Returns why a batch cannot pass with this fraction of conclusive runs, or undefined if it can. */
+/** Returns the message to report if too few runs were conclusive. `share` is the fraction that were. */
 export const explainLowShare = (share: number, units: 'seeds' | 'cases'): string | undefined =>
   share >= minConclusiveFraction
     ? undefined

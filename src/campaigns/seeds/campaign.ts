@@ -27,16 +27,15 @@ export interface Campaign<Report extends BatchReport> extends Pick<RunnerOptions
   readonly judge: (totals: SeedTotals) => Report;
   /** Simulation only: selects the seeds that are run twice. */
   readonly determinism?: DeterminismCheck;
-  /** Simulation only: selects the seeds to save. `first` is the result of the lowest seed that finished, if any. */
+  /** Simulation only: selects the runs to save. `first` is the finished run with the lowest seed number, or null. */
   readonly selectSeedsToSave: (totals: SeedTotals, first: SeedResult | null) => readonly SeedResult[];
   /** Simulation only: whether each seed is recorded as it runs, so that a failure need not run again to be saved. */
   readonly savesFirstRuns?: boolean;
   /** Called with each seed's result, and with the totals so far, which already include it. */
   readonly onResult?: (result: SeedResult, totals: SeedTotals) => void;
   /**
-   * Simulation only: called whenever a failure has been saved while the campaign is still running. It receives the
-   * result that the campaign would report if it were interrupted now, which includes the failure even if lower seeds
-   * have not finished.
+   * Simulation only: called each time a failure is saved during the campaign. It receives the campaign's result so far.
+   * That result includes the failure, even if runs with lower seed numbers are still in progress.
    */
   readonly onSaved?: (result: CampaignResult<Report>) => void;
   /**
@@ -102,8 +101,8 @@ export async function runCampaign<Report extends BatchReport>(
 }
 
 /**
- * Whether a saved failure may be reported yet. A seed that exceeded a limit on CPU time or memory may have done so by
- * chance, so it counts only once it has failed again.
+ * Whether a saved failure is certain enough to report. A run can exceed its CPU time or memory limit by chance, so such a
+ * failure counts only if the rerun fails too.
  */
 const isConfirmed = ({ result, run }: SavedSeed): boolean =>
   run === null ? !isRunaway(result) : run.report.outcome.exitCode === 1;

@@ -15,8 +15,8 @@ export const groupFailures = (failures: readonly SeedResult[]): readonly Failure
 ];
 
 /**
- * Selects up to `count` failures, at most one from each group. It first takes one failure for each symptom. It then adds
- * failures that repeat a symptom but differ otherwise, for example in their warning or in where a sweep injected the fault.
+ * Selects up to `count` failures that differ from each other. Failures with different symptoms come first. If there is
+ * room, it adds failures that differ only in a detail, such as a node's warning or the location of the fault.
  */
 export function selectExamples(failures: readonly SeedResult[], count: number): readonly SeedResult[] {
   const firsts = groupFailures(failures).map(([first]) => first);

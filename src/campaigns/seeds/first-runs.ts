@@ -34,8 +34,9 @@ const resultFile = 'finished.v8';
 export const maxKeptRuns = 20;
 
 /**
- * Whether a failure must be rerun to be saved, even if its first run was recorded. A seed that exceeded a limit on CPU
- * time may have done so by chance. A case of a disk sweep needs its disk calls recorded for the bug report.
+ * Whether saving this failure needs a rerun, even if the run was recorded. There are two such cases:
+ * - The run exceeded its CPU time or memory limit. That can happen by chance, so a rerun must confirm it.
+ * - Its fault targeted a chosen place, such as one disk call. The rerun collects details for the bug report.
  */
 const mustRunAgain = (result: SeedResult): boolean => isRunaway(result) || result.place !== undefined;
 
@@ -83,9 +84,8 @@ export class FirstRuns extends ScratchRuns {
   }
 
   /**
-   * Whether the seed's run was recorded, and can be saved without a rerun. It is not enough that `resultFile` exists. A
-   * worker also records a seed that crashes a node at a chosen disk call, although such a seed must run again. Its
-   * recording stays on disk until `prune` removes it.
+   * Whether the seed's run was recorded, and can be saved without a rerun. A recording alone is not enough: workers also
+   * record some runs that `mustRunAgain` rejects, and `prune` deletes those recordings only later.
    */
   has(result: SeedResult): boolean {
     return !mustRunAgain(result) && existsSync(join(this.orderFor(result.seed).path, resultFile));
@@ -101,7 +101,7 @@ export class FirstRuns extends ScratchRuns {
     for (const name of readdirSync(path)) renameSync(join(path, name), join(folder.path, name));
     const { report } = finished;
     const { program, customResultsFolder } = this.#saving;
-    // A scripted run is repeated with `harness replay FOLDER`, so update its command for the new folder.
+    // If the run executes a script, its command is `harness replay FOLDER`. The folder has moved, so update the command.
     const command =
       report.planCommand === undefined ? report.command : replayCommand(folder.name, program, customResultsFolder);
     return { ...finished, folder, report: { ...report, name: folder.name, command } };

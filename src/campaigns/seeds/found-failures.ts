@@ -1,6 +1,6 @@
 /**
- * Saves the runs of a simulated campaign. A failure is emitted and saved as soon as it is found, because the campaign may
- * go on for hours, and the process may be killed in that time.
+ * Saves the runs of a simulated campaign. It reports and saves each failure at once, because the campaign may run for
+ * hours and be killed before it ends.
  */
 import { ignoreErrors } from '../../core/errors.ts';
 import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
@@ -28,8 +28,8 @@ export interface SavingOptions {
   readonly requestFor: (seed: number) => PlanRequest;
   readonly firstRuns: FirstRuns | undefined;
   /**
-   * Called each time the plan or the report of a failed run has been written. It receives all failures so far. The
-   * calls stop once `FoundFailures.select` has been called.
+   * Called with all failures so far, each time a failure's plan or report is written to disk. It is not called after
+   * `FoundFailures.select`.
    */
   readonly onSaved: (saved: readonly SavedSeed[]) => void;
 }
@@ -37,7 +37,7 @@ export interface SavingOptions {
 interface Saving {
   /** Undefined if the plan could not be written. */
   readonly folder: RunFolder | undefined;
-  /** The state of the save so far. Its `run` is null until `done` resolves. */
+  /** What has been saved so far. `saved.run` is null until `done` resolves. */
   saved: SavedSeed;
   done?: Promise<void>;
 }
@@ -91,7 +91,10 @@ export class FoundFailures implements AsyncDisposable {
     for (const result of results) this.#savePlan(result);
   }
 
-  /** Saves the selected runs, and removes all others. The seed `featured` explains the verdict, so it gets every report. */
+  /**
+   * Saves the runs that were given to `select`, and deletes the folders of all others. `featured` is the seed of the main
+   * failure. Only its run gets the full set of reports.
+   */
   async saveSelected(featured: number | undefined): Promise<readonly SavedSeed[]> {
     const { store, observer } = this.#setup;
     const saved: SavedSeed[] = [];

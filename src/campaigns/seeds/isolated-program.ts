@@ -24,7 +24,7 @@ import { type WorkerMessage, answerJob, loadCatalogue } from './serve-jobs.ts';
 
 interface IsolatedSeed extends SeedJob {
   readonly isolation: Isolation;
-  /** The command that started harness, for the commands that messages suggest. */
+  /** How the user started harness, such as `npx harness`. Error messages use it when they suggest a command. */
   readonly program: string;
 }
 
@@ -78,10 +78,10 @@ onUnownedError((error) => {
   process.exit(1);
 });
 
-// The parent closes the channel to end this process, which must not send another message after that.
+// The parent closes the IPC channel to stop this process. Exit at once, so that nothing is sent on the closed channel.
 process.on('disconnect', () => process.exit(0));
 
-// The parent kills this process if it stays silent, because a blocked event loop would stop all its seeds.
+// Send heartbeats. If they stop, the parent kills this process, because a blocked event loop stalls all runs in it.
 setInterval(() => void sendMessage('alive'), 1000);
 
 for await (const message of getEachMessage()) {

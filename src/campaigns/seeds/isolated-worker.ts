@@ -103,8 +103,8 @@ export class IsolatedWorker {
   }
 
   /**
-   * Copies a recorded run from the child's in-memory file system to the disk. The copy may fail, because the child
-   * deletes runs that are not worth keeping.
+   * Copies a recorded run from the child's in-memory file system to the disk. A failed copy is ignored, because the child
+   * may already have deleted a recording that is not needed.
    */
   async #copyOut(from: string, to: string): Promise<void> {
     removeFolder(to);

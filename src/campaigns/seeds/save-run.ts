@@ -1,6 +1,6 @@
 /**
- * Saves one run of a search or a sweep in the results folder. A worker thread saves no results itself, so this module
- * repeats the run. If the worker recorded the run in a temporary folder, this module moves that recording instead.
+ * Saves one run of a search or a sweep in the results folder. If a worker recorded the run in a temporary folder, this
+ * module moves the recording. Otherwise it repeats the run to produce the files.
  */
 import { HarnessError, Interruption, messageOf } from '../../core/errors.ts';
 import type { FinishedRun } from '../../run/finish.ts';
@@ -59,8 +59,8 @@ export async function saveRun(setup: Setup, one: RunToSave, grace: GracePeriod):
 }
 
 /**
- * Runs the request again, and writes the run's reports to `folder`. If the run belongs to a sweep, this also writes a
- * bug report for the store's maintainers.
+ * Repeats a run, and writes its reports to `folder`. For a run of a sweep, it also writes a bug report for the store's
+ * maintainers.
  */
 export async function repeatRun(
   setup: Setup,
@@ -83,9 +83,9 @@ export async function repeatRun(
 }
 
 /**
- * Throws if a failed seed does not fail again in its rerun. There are two possible causes. The first run may have
- * exceeded a limit on CPU time or memory by chance. Or it failed only because it skipped message serialization to save
- * time (see shortcuts.ts).
+ * Throws if a run failed but its rerun did not. That has two possible causes:
+ * - The first run exceeded its CPU time or memory limit by chance.
+ * - The first run skipped message serialization for speed (see shortcuts.ts), and that changed its behavior.
  */
 export function requireSameFailure(result: SeedResult, rerunExitCode: number | undefined): void {
   if (isRunaway(result) && (rerunExitCode ?? 1) !== 1)

@@ -23,10 +23,7 @@ export interface PlannedRun {
   readonly isolation?: Isolation | undefined;
   /** When the main phase ends at the latest, as a value of `Date.now()`. */
   readonly cutsAt?: number | undefined;
-  /**
-   * Whether a simulated run that seems to hang returns a script of its commands and faults. Replaying it can confirm
-   * the hang.
-   */
+  /** Whether to set `RunResult.script` if this simulated run seems to hang. A replay of that script can confirm the hang. */
   readonly reportsHang?: boolean;
   /** Whether the run may be aborted once the search has run too far past `--for` (see `Deadline`). */
   readonly mayDrop?: boolean;
@@ -40,7 +37,7 @@ export interface Isolation {
 }
 
 export interface SeedJob extends PlannedRun {
-  /** Where and how to record the run, so that a failure can be saved without a rerun. Undefined if it is not recorded. */
+  /** Tells the worker where and how to record the run, so that saving a failure needs no rerun. Omit it to record nothing. */
   readonly order?: RecordingOptions | undefined;
 }
 
@@ -53,11 +50,11 @@ export interface RunResult extends SeedResult {
 }
 
 /**
- * Adds a script of the run's commands and faults to the result, if the run failed or seems to have hung. Replaying the
- * script can confirm the failure. For a hang, the script ends at the unanswered command.
+ * If the run failed or seems to have hung, adds a script of its commands and faults to the result. A replay of the script
+ * can confirm the failure. For a hang, the script ends at the unanswered command.
  *
- * A run may go on after it has hit a bug that was confirmed earlier. The script omits the commands on any object that
- * this bug has affected, such as a Redis key. A later failure on that object may be only a consequence of the same bug.
+ * The script omits commands on objects, such as Redis keys, that an already confirmed bug has changed. Otherwise the
+ * replay might only find that bug again.
  */
 export function withScript(result: SeedResult, history: readonly HistoryEvent[], { plan }: Test): RunResult {
   if (!isFailing(result) && !mayHang(result)) return result;
@@ -69,15 +66,15 @@ export function withScript(result: SeedResult, history: readonly HistoryEvent[],
   return { ...result, script: { ...script, actions: script.actions.filter((action) => !isKnown(action)) } };
 }
 
-/** What a worker reports about twice a second while it runs a node program or a store. */
+/** The progress of a run of a node program or a store. A worker sends it about twice a second. */
 export type SeedProgress = Pick<Progress, 'phase' | 'active' | 'outage'>;
 
 const progressIntervalMs = 500;
 const limits = { ...defaultCheckLimits, workers: 0, onlyClaims: true } as const;
 
 /**
- * Returns the settings for the job's run. `plan` builds the test. It is called again once a store has started, because
- * the test depends on the operations that the store's client supports, which may be unknown until then.
+ * Returns the settings for the job's run. `plan` builds the test. For a store, `plan` may be called again after startup,
+ * because harness may learn only then which operations the store's client supports.
  */
 export function settingsOf(
   { cutsAt }: SeedJob,

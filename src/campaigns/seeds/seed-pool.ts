@@ -36,8 +36,8 @@ export interface RunnerOptions {
   /** Like `signal`, but aborts only the runs with `mayDrop`. It fires once the search has run too far past `--for`. */
   readonly overdue?: AbortSignal | undefined;
   /**
-   * How many of the seeds run on isolated processes, where they mostly wait. The pool then runs more seeds than it has
-   * cores.
+   * Set if runs use isolated processes instead of the simulation. Such runs mostly wait, so the pool starts several per
+   * core. With `most`, it adds still more while the cores are idle.
    */
   readonly isolates?: 'most' | 'some' | undefined;
   /** Called as soon as a seed has failed, before the seed is rerun to compare traces. */
@@ -45,8 +45,8 @@ export interface RunnerOptions {
   /** Returns where to record the first run of a seed. By default, nothing is recorded. */
   readonly orderFor?: ((seed: number) => RecordingOptions) | undefined;
   /**
-   * Produces a seed's result by calling `run`, perhaps several times. Default: one simulation of the seed's request.
-   * With `isRerun`, it must repeat the run that gave the seed's first result.
+   * Computes the result for one seed. It may call `run` several times. Default: simulates the seed once. If `isRerun` is
+   * true, the seed already has a result, and the function must repeat the run that produced it.
    */
   readonly runSeed?: ((seed: number, run: Run, isRerun: boolean) => Promise<SeedResult>) | undefined;
 }
@@ -55,7 +55,7 @@ export interface RunnerOptions {
 class Workers<Worker extends PoolWorker> {
   /** Includes the workers that have been discarded. */
   readonly started = new Set<Worker>();
-  /** One entry for each further job that a worker can take, so a worker may appear several times. */
+  /** The workers that can take a job. A worker with room for three more jobs appears three times. */
   #idle: Worker[] = [];
   readonly #start: () => Worker;
   readonly #maxJobs: number;
@@ -80,8 +80,8 @@ class Workers<Worker extends PoolWorker> {
       this.#idle.push(worker);
       return value;
     } catch (error) {
-      // Discard the worker if it may still be busy or have crashed. Keep a worker that runs several jobs at once,
-      // unless the job was aborted, because closing it would end the other jobs too.
+      // The job failed or was aborted, so the worker may have crashed or still be busy. Discard it. The exception is a
+      // failed job on a shared worker: closing that worker would also end its other jobs.
       const isDiscarded = signal.aborted || this.#maxJobs === 1;
       this.#idle = isDiscarded ? this.#idle.filter((other) => other !== worker) : [...this.#idle, worker];
       if (isDiscarded) await worker.close();
@@ -102,8 +102,8 @@ export class SeedPool implements AsyncDisposable {
   readonly #otherThreads: Workers<SeedRunner>;
   readonly #sharedEnclosures: Workers<IsolatedWorker>;
   /**
-   * Workers that run one cluster at a time. They take the stores that run from container images, whose nodes have fixed
-   * addresses, and the runs that need the machine to themselves.
+   * Workers for the runs that cannot share a worker. Such a run either needs the whole machine, or uses container images,
+   * whose nodes have fixed addresses.
    */
   readonly #enclosures: Workers<IsolatedWorker>;
   /** Limits the number of active runs. A run takes one slot, or all of them if it needs the machine to itself. */
@@ -124,7 +124,7 @@ export class SeedPool implements AsyncDisposable {
     this.#processors = new Slots(this.#size);
   }
 
-  /** The CPU time since the pool was created: that of this process, and that of the seeds' other processes. */
+  /** The CPU time since the pool was created. `own` covers this process, and `supervised` the processes of the runs. */
   get cpuSeconds(): { readonly own: number; readonly supervised: number } {
     const supervised = this.#workers.reduce((sum, { supervisedSeconds = 0 }) => sum + supervisedSeconds, 0);
     return { own: ownCpuSeconds() - this.#cpuBefore, supervised };
@@ -137,9 +137,9 @@ export class SeedPool implements AsyncDisposable {
   }
 
   /**
-   * Returns one runner for each seed that may run at the same time. A runner takes a number, usually a seed, and runs
-   * `requestFor(number)`. `check` selects the seeds whose determinism is checked. Each of those runs twice, in
-   * different threads, and the two traces are compared.
+   * Returns one function for each run that may be active at the same time. Each function takes a number, usually a seed,
+   * and runs `requestFor(number)`. `check` selects seeds to run twice, in different threads. Comparing their two traces
+   * detects nondeterminism.
    */
   runners(
     requestFor: (seed: number) => PlanRequest,

@@ -63,8 +63,8 @@ export interface SeedTotals {
   readonly figures: Figures;
   readonly leaderChanges: number;
   /**
-   * How many seeds had a leader change, a stalled thread or a successful admin call. Missing if any seed did not record
-   * that.
+   * Three counts of runs: with a leader change, with a stalled thread, and with a successful admin call. Missing if some
+   * of the merged totals lack these counts.
    */
   readonly reached?: Reached | undefined;
   /**
@@ -90,8 +90,8 @@ export interface SeedTotals {
   /** The reasons why seeds were inconclusive, in order of first occurrence. */
   readonly doubts: readonly InconclusiveReason[];
   /**
-   * The suspicious events that did not count as failures, such as warnings, in order of first occurrence. Failed seeds
-   * are not included.
+   * Counts the suspicious events that did not fail a run, such as a node's warning, in order of first occurrence. Events
+   * in failed runs are not counted.
    */
   readonly excuses?: readonly ExcuseCount[] | undefined;
   /**
