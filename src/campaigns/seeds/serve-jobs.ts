@@ -39,8 +39,8 @@ export function loadCatalogue({
 }
 
 /**
- * Runs a job, and returns its result or its error. `hooks` names the compatibility hooks that the parent thread has
- * installed to read older saved runs. The worker installs them too.
+ * Runs a job in a worker thread, and returns its result or its error. First installs `hooks`, the adapters for runs that
+ * an older version of harness saved, so that the worker reads such runs as its parent does.
  */
 export async function answerJob<Value>(
   hooks: readonly (keyof StoredHooks)[],

@@ -7,8 +7,8 @@ import { type Duration, instant, nanoseconds } from '../../core/time.ts';
 import { type RunPlan, paceIn } from '../../run/plan/plan.ts';
 
 /**
- * A shrinking trial gives the store this many times its failover time to recover. Some runs isolate each leader in turn
- * (see tour.ts). The other nodes must then serve again within half of the recovery time.
+ * A shrinking trial waits this many failover times for the store to recover. The wait needs a margin, because the check in
+ * tour.ts isolates the leader and allows only half of the wait for the failover.
  */
 const briefPaces = 5;
 

@@ -39,8 +39,8 @@ export const commands: Calls = callsOf(runCommand);
 export const laterDumps: Calls = { ...commands, list: (candidate) => callsOf(readDump).list(candidate).slice(1) };
 
 /**
- * Wraps `remove` so that it also cuts the removed actions' time out of the script: the next remaining action moves up. A
- * simulated store uses CPU time even while it is idle, so the gaps would slow down every later trial.
+ * Wraps `remove` so that it also closes the gap that the removed actions leave: all later actions start earlier. Gaps slow
+ * down every trial, because a simulated store uses CPU time even while it is idle.
  */
 const withTheirTime = <Part>(
   list: Parts<Part>['list'],
@@ -67,8 +67,8 @@ const timedDumps = withTheirTime(laterDumps.list, removeCalls);
 const timedFaults = withTheirTime(faults.list, removeFaults);
 
 /**
- * The pause that is inserted before the last fault, so that the preceding dump of the store's data finishes first. After
- * an edit, that dump may end later than it did, and the checker ignores a dump that overlaps a fault.
+ * Shrinking delays the last fault by this much, so that the store can first finish dumping its data. An edit can make the
+ * dump end later, and the checker ignores a dump that overlaps a fault.
  */
 const faultDelay = milliseconds(500);
 
@@ -78,8 +78,8 @@ function delayLastFault(candidate: Candidate): Candidate {
 }
 
 /**
- * Tries to keep only the first dump of the store's data and the last two, first with no fault and then with only the last
- * fault. Most failures need only a dump, one fault such as a kill, and another dump.
+ * Most failures need only a dump of the store's data, one fault, and another dump. This pass therefore removes all dumps
+ * except the first and the last two. It tries the result without faults, and then with only the last fault.
  */
 async function keepLastRound(search: Search): Promise<void> {
   const { best } = search;
@@ -94,9 +94,8 @@ async function keepLastRound(search: Search): Promise<void> {
 }
 
 /**
- * Lists the commands that do not mention `object`, the object (such as a Redis key) whose data differed between two
- * dumps. Returns an empty list if no command mentions it. The failure may still need these commands, for example if the
- * object was renamed.
+ * Lists the commands that do not mention `object`, such as the Redis key that had wrong data. They are probably unrelated
+ * to the failure, but may matter if the key was renamed. The list is empty if no command mentions `object`.
  */
 export function listUnrelatedCommands(candidate: Candidate, object: string | undefined): readonly CallAction[] {
   const all = commands.list(candidate);
@@ -121,8 +120,8 @@ export async function keepLastCommands(search: Search, { remove }: Parts<CallAct
 }
 
 /**
- * Returns the candidate without its last node, and with the single client that the workload `commands` requires. The first
- * node stays, because it often has a fixed role, such as the primary.
+ * Removes the last node. The first node is a worse choice, because it often has a fixed role, such as the primary. The
+ * result has one client, as the workload `commands` requires.
  */
 function withoutLastNode(candidate: Candidate): Candidate | null {
   const smaller = removeNode(candidate, candidate.nodes.length - 1);

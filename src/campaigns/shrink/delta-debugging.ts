@@ -12,8 +12,8 @@ export interface Parts<Part> {
 }
 
 /**
- * Tries to remove all parts at once, then each half, each quarter and so on. Keeps each removal after which the run still
- * fails. Stops before the list would split into more than `maxChunks` chunks.
+ * Tries to remove all parts at once, then each half, each quarter and so on. A removal is kept if the run still fails.
+ * `maxChunks` limits the splitting: with 4, for example, it stops after the quarters.
  */
 export async function removeChunks<Part>(
   search: Search,

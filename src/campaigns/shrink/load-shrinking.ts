@@ -13,7 +13,7 @@ import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
 
 interface LoadShrinking {
   /**
-   * Whether the order of the calls and faults is enough to repeat a run, without their exact times. If so, the run can
+   * Whether a run can be repeated from the order of its calls and faults alone, without their exact times. Such a run can
    * also be shrunk on real nodes.
    */
   readonly isSequence: boolean;
@@ -47,8 +47,8 @@ const rounds: LoadShrinking = {
     test.system.kind === 'store' && test.system.commands !== undefined
       ? commandPasses(test.system.commands.syntax)
       : continuous.passes(test),
-  // The checks of the dumps hold for any number of nodes. But a store whose definition fixes its node count or its
-  // members may not start with fewer.
+  // This workload's checks are valid for any number of nodes. But a store may need all its nodes to start if its
+  // definition sets a node count or lists its members.
   minNodes: ({ system, plan }) =>
     system.nodeCount === undefined && membersOf(system).length === 0 ? 1 : plan.nodes.length,
   // Random commands often hit several bugs in one run. Require the same anomaly, so that shrinking stays with one bug.

@@ -25,7 +25,7 @@ export interface Place {
   readonly label: string;
   /** The plan of the original run, moved to this environment. */
   readonly plan: RunPlan;
-  /** The script from which shrinking starts: the original run's commands, and the faults that suit this environment. */
+  /** The script that shrinking starts from. It has the original run's commands, but may omit some of its faults. */
   readonly original: Candidate;
   /** How many times to run the unshrunk script here before concluding that its failure does not recur. */
   readonly maxAttempts: number;
@@ -44,8 +44,8 @@ const toKill = (action: InjectAction): InjectAction =>
     : action;
 
 /**
- * Turns each power loss into a kill, because many failures need only the restart. Then removes every fault for which
- * `keeps` returns false.
+ * Replaces each power loss with a process kill, because many failures need only a restart. Then filters the faults with
+ * `keeps`.
  */
 function restrictFaults(original: Candidate, keeps: (fault: Fault) => boolean): Candidate {
   const killed = replaceActions(original, (action) => [action.type === 'inject' ? toKill(action) : action]);
@@ -63,8 +63,8 @@ const needsOnlySignals = (fault: Fault): boolean =>
 
 export class Places implements AsyncDisposable {
   /**
-   * Local processes in Linux namespaces. Null if this machine cannot run harness's process supervisor or create user
-   * namespaces. The simulation needs both too.
+   * Runs the nodes as local processes in Linux namespaces. Null if this machine does not support that, or if the failure
+   * is an endless loop or allocation.
    */
   readonly isolated: Place | null;
   readonly simulated: Place | null;
@@ -79,8 +79,8 @@ export class Places implements AsyncDisposable {
     const { plan, pool, failure, catalogue } = settings;
     const isReal = !traitsOf(plan.environment).isDeterministic;
     const hasNamespaces = findLimitation('store') === null;
-    // Do not rerun an endless loop or allocation on isolated processes. Only the simulation detects one, and stops it
-    // before it harms the machine.
+    // An endless loop or allocation could harm the machine. Only the simulation can detect and stop one, so do not rerun
+    // such a failure on local processes.
     const isRunaway = isLoop(failure);
     this.#settings = settings;
     this.#signal = signal;
@@ -95,9 +95,8 @@ export class Places implements AsyncDisposable {
     const simulated: Place = {
       label: 'in simulation',
       plan: { ...plan, environment: 'sim', environmentReason },
-      // For a run that was simulated, drop the faults that need exact timing: disk faults, thread stalls and message
-      // faults. If the failure needs one, it does not recur here, and shrink-run.ts shrinks the script with exact times
-      // instead.
+      // If the original run was simulated, remove the faults that need exact timing, such as disk faults. If the failure
+      // then disappears, shrink-run.ts falls back to a script with exact times.
       original: isReal ? original : restrictFaults(original, (fault) => !needsExactTimes(fault)),
       maxAttempts: 1,
       createRunner: (abandon) => pool.trialRunners(abandon)[0] as RunTrial,

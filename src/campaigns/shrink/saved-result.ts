@@ -26,8 +26,8 @@ export interface ShrinkSettings extends SessionSettings {
   /** The report of the original run, if it has one. */
   readonly original?: Pick<RunReport, 'trace' | 'counts'> | null;
   /**
-   * The report and history of the original run. Set only if the order of the calls is enough to repeat the run, as in the
-   * workload `commands`.
+   * The report and history of the original run. Set only for workloads such as `commands`, whose calls can be rerun in
+   * order without their exact times.
    */
   readonly recorded?: { readonly report: RunReport; readonly history: readonly HistoryEvent[] } | undefined;
   readonly pool: Pick<SeedPool, 'trialRunners'>;
@@ -39,8 +39,8 @@ export type ShrinkRunResult =
   /** Shrinking succeeded. The reports of the shrunk run have not been written yet. */
   | { readonly kind: 'shrunk'; readonly run: FinishedRun }
   /**
-   * A smaller script was found, but an interruption, the time limit or `error` prevented its final run. The folder
-   * contains the script and no reports.
+   * Shrinking found a smaller script, but could not finish the run that writes its reports. The cause is an interruption,
+   * the time limit or `error`. `folder` contains only the script.
    */
   | {
       readonly kind: 'script';
@@ -55,7 +55,7 @@ export type ShrinkRunResult =
    * the user in full sentences.
    */
   | { readonly kind: 'unrepeatable'; readonly reason: string }
-  /** The time limit or an interruption ended shrinking before any result had been shown to fail again. */
+  /** Shrinking was interrupted or ran out of time before it had reproduced the failure. */
   | { readonly kind: 'unfinished' };
 
 export const unconfirmed = 'Its failure has not been confirmed with the full waiting times.';

@@ -170,8 +170,8 @@ function groupsOf(faults: readonly ScriptedFault[]): readonly (readonly Scripted
 }
 
 /**
- * The p-value at which a fault counts as needed. It is below the usual 0.05, because the search repeats the significance
- * test after every pass over the faults.
+ * A fault counts as necessary for the failure if its p-value is at most this. The threshold is stricter than the usual
+ * 0.05, because testing the same fault repeatedly raises the chance of a false positive.
  */
 const significanceLevel = 0.02;
 

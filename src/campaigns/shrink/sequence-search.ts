@@ -55,8 +55,8 @@ export const measureSequence = (candidate: Candidate, duration: number): RunSize
 });
 
 /**
- * Lists and removes the pauses between the script's actions. A pause has no object of its own, so the action that follows
- * it stands for it.
+ * Lists and removes the pauses in a script. A pause is only a time gap between two actions, so `list` returns the action
+ * after each gap.
  */
 const pauses = {
   list: ({ script: { actions } }: Candidate) => actions.filter(({ at }, index) => at > (actions[index - 1]?.at ?? 0)),
@@ -72,8 +72,8 @@ const pauses = {
 };
 
 /**
- * The dumps of the store's data that shrinking may remove. The first dump stays. So does a dump at the very end of the
- * script, because it detects the wrong data, or leaves time to notice a crash.
+ * The dumps of the store's data that shrinking may remove. This excludes the first dump. It also excludes a dump that ends
+ * the script, which is needed to reveal wrong data or to give harness time to notice a crash.
  */
 const innerDumps: typeof laterDumps = {
   ...laterDumps,
@@ -113,8 +113,11 @@ function listUnlike(candidate: Candidate, last: Json): readonly CallAction[] {
 }
 
 /**
- * Lists the scripts to try first, from the smallest guess to the unchanged original. The guesses drop the pauses, then
- * also the early dumps and faults, and then also the commands that seem unrelated to the failure.
+ * Lists the scripts from which shrinking may start, smallest first:
+ * 1. Script 2 without the commands that seem unrelated to the failure.
+ * 2. Script 3 without its early faults and data dumps.
+ * 3. The original without its pauses.
+ * 4. The original.
  */
 function listStarts({ original, object, lastCommand }: SequenceProblem): readonly Candidate[] {
   const hurried = pauses.remove(original, pauses.list(original));
@@ -140,14 +143,14 @@ const removeNodes = (search: Search): Promise<void> =>
   );
 
 /**
- * The minimum number of trials that try again to remove the remaining commands, because a trial can miss the failure by
- * chance. With two commands left, for example, each removal is retried three times.
+ * A trial can pass by chance, which makes a command look necessary. Shrinking therefore retries the removals, with at
+ * least this many trials in total. With two commands left, for example, it retries each removal three times.
  */
 const minRetrials = 6;
 
 /**
- * Removes faults, pauses, nodes, dumps and commands while the script still fails. A trial can miss the failure by chance,
- * so `retry` repeats a shrinking pass without using the cached results of earlier trials.
+ * Removes faults, pauses, nodes, data dumps and commands for as long as the script still fails. `retry` repeats a
+ * shrinking pass, in case one of its trials missed the failure by chance.
  */
 async function reduce(
   search: Search,
@@ -196,8 +199,8 @@ export async function shrinkSequence(problem: SequenceProblem): Promise<ShrunkSe
   );
   const found = await first.findFirst(requests);
   if (found === null) return null;
-  // If the unshrunk script needed several attempts to fail, the failure is flaky. Each smaller script then gets several
-  // attempts too, because one passing run would prove little.
+  // If the original script failed only on a retry, the failure is flaky. One passing run then proves little, so run each
+  // smaller script several times.
   const attempts = 1 + 2 * Math.max(0, found.request.index + 1 - starts.length);
   let hasUndecided = false;
   const fresh: RunTrial = (request) =>
@@ -206,15 +209,14 @@ export async function shrinkSequence(problem: SequenceProblem): Promise<ShrunkSe
       attempts,
     )(request).catch((error: unknown) => {
       if (!(error instanceof UsageError)) throw error;
-      // A store may rightly refuse to start with fewer nodes. If the node count is unchanged, the error leaves the
-      // candidate untested, so the result may not be minimal.
+      // A `UsageError` is expected if a node was removed, because the store may need all its nodes. Otherwise we do not
+      // know whether this candidate fails, so the result may not be minimal.
       hasUndecided ||= request.plan.nodes.length === search.best.nodes.length;
       return { steps: 0, work: 1, failed: null };
     });
   const [cached] = withoutRepeats([fresh]) as [RunTrial];
   let runner = cached;
-  // Outside the simulation, a trial can miss the failure by chance, which would keep a command that is not needed. A
-  // retry therefore bypasses the cache of passed trials.
+  // Outside the simulation, a trial can pass by chance. A retry must then run it again, and not use its cached result.
   const retry = async (pass: () => Promise<void>): Promise<void> => {
     runner = traitsOf(plan.environment).isDeterministic ? cached : fresh;
     await pass();

@@ -1,8 +1,9 @@
 /**
- * Shrinks a failure of the workload `commands`, whether it was found in simulation or on real nodes. The commands and
- * faults are read from the history, and rerun one after another in the cheapest environment in which the failure recurs.
- * Those trials use short timeouts, so their result may be a false positive. It is accepted only once a saved run with the
- * full timeouts has failed in the same way, in simulation if possible.
+ * Shrinks a failure of the workload `commands`, found in simulation or on real nodes. It reads the commands and faults
+ * from the history, and reruns them in order in the cheapest environment that reproduces the failure.
+ *
+ * The trials use short timeouts, so a slow store can look like a failing one. A final run with the normal timeouts must
+ * therefore confirm the result, in simulation if possible.
  */
 import { operationsIn } from 'knossos-ts';
 import { UsageError, messageOf } from '../../core/errors.ts';
@@ -33,8 +34,8 @@ import type { ShrinkSession } from './shrink-session.ts';
 type Settings = ShrinkSettings & { readonly recorded: NonNullable<ShrinkSettings['recorded']> };
 
 /**
- * The number of seeds with which a script that was shrunk outside the simulation is tried in it. One seed may not be
- * enough, because the failure may need a certain node to be the leader.
+ * How many seeds to try when confirming in simulation a script that was shrunk elsewhere. One seed may not be enough,
+ * because the failure may depend on which node is the leader.
  */
 const simulatedSeeds = 3;
 /** To measure how often a script fails on real nodes, it is run 20 times, or until it has failed 5 times. */
@@ -97,7 +98,7 @@ class CommandShrinker {
     const seeds = place === simulated ? 1 : simulatedSeeds;
     const inSimulation =
       simulated && (await this.#tolerate(simulated, () => this.#confirmInSimulation(simulated, found, seeds)));
-    // A failure from real nodes is confirmed on those nodes, unless the simulation has reproduced it.
+    // If the failure was found on real nodes and the simulation has not reproduced it, confirm it on the real nodes.
     const isSimulated = inSimulation?.kind === 'shrunk' || (inSimulation !== null && place === simulated);
     const result = real === null || isSimulated ? inSimulation : await this.#confirmOnRealNodes(real, found);
     if (result === null) this.#session.discard();
@@ -144,8 +145,8 @@ class CommandShrinker {
       syntax: ((test.system as StoreSystem).commands as NonNullable<StoreSystem['commands']>).syntax,
       minNodes: shrinkingOf(test).minNodes(test),
     };
-    // The search saves its smallest script as it goes, and each script names an environment. `harness replay` does not
-    // support isolated processes, so name the original run's environment in their place.
+    // A saved script names the environment in which to replay it. `harness replay` cannot use isolated processes, so a
+    // script that is shrunk on them names the original run's environment instead.
     const home = place === this.#places.isolated ? ((this.#places.real ?? this.#places.simulated) as Place) : place;
     const { warning } = await this.#session.search(
       `Repeating the commands ${place.label}`,
@@ -236,8 +237,8 @@ class CommandShrinker {
 }
 
 /**
- * Returns the command at which the store failed: the last one before the violation, or the one that got no reply because
- * the store crashed.
+ * Returns the command at which the store failed. For a violation, this is the last command before it. For a crash, it is
+ * the command that got no reply.
  */
 function findLastCommand({ report, history }: Settings['recorded'], failure: Failure): Json | undefined {
   const until = findFailureEnd(report, failure);

@@ -40,13 +40,13 @@ export async function shrinkFailure(
 ): Promise<ShrunkFailure | null> {
   const { catalogue, store, observer, keepData } = setup;
   const failure = findFailure(report);
-  // Do not compare trace hashes if the plan is a script. A network sweep may inject many faults into one run, and then
-  // save that run as a script. The script repeats the run's history, but has a different trace hash.
+  // Check that the saved run repeated the first run, unless it is a script. A network sweep may save a run as a script,
+  // which gives the same history but different simulation steps, so the check would wrongly fail.
   const isRepeated = scriptIn(settings.plan) !== undefined || isRepeatedBy(result, report);
   const isRepeatable = isRepeated && result.isNondeterministic !== true;
   if (signal.aborted || failure === null || folder === null) return null;
-  // Only failures from a sweep have a `result.place`. A sweep aims its fault at one particular disk call or message, so
-  // shrinking must keep the simulation's exact times, and not just the order of the commands.
+  // `result.place` is set if a sweep found the failure. A sweep injects its fault at one exact disk call or message, so
+  // rerunning the commands in order, without their times, would not reproduce it.
   const isSequence = result.place === undefined && shrinkingOf(resolve(settings.plan, catalogue)).isSequence;
   if (!isRepeatable && !isSequence) return null;
   const recorded = isSequence ? { report, history } : undefined;

@@ -28,8 +28,8 @@ import { type ShrinkResult, giveUp } from './shrink-result.ts';
 import { shrinkRun } from './shrink-run.ts';
 
 /**
- * Shrinks a saved run or a script file. `known` is the failure that its saved results show. If it is null, there are no
- * results, and the run is first repeated to find its failure.
+ * Shrinks a saved run or a script file. `known` is the failure according to the saved report. If it is null, the function
+ * first repeats the run to see how it fails.
  */
 export async function shrinkSavedRun(
   saved: SavedRun,

@@ -18,8 +18,8 @@ import type { Budget } from './search.ts';
 
 export interface SessionSettings extends Pick<Setup, 'catalogue' | 'store' | 'keepData' | 'observer'> {
   /**
-   * The limit on shrinking. A number is a time limit in seconds. A command name, such as `explore`, selects that command's
-   * fixed amount of simulated work (see trials/work.ts).
+   * How long shrinking may take. A number is a time limit in seconds. A harness command, such as `explore`, stands for
+   * that command's default budget, which counts simulated work instead of time (see trials/work.ts).
    */
   readonly budget: ShrinkingCommand | number;
 }
@@ -55,13 +55,13 @@ const checkpointMs = 2_000;
 /** How long running trials get to finish after an abort, and after the time limit. They are then abandoned. */
 const graceMs = { abort: 500, timeLimit: 1_500 };
 /**
- * The search reserves time for this many runs at the end, but at most half of the time limit. Half of the reserve is for
- * verifying the result, and half is for saving it.
+ * The search stops early enough to leave time for this many runs, which verify and save the result. This reserve is at
+ * most half of the time limit.
  */
 const reservedRuns = 8;
 
 export class ShrinkSession implements Disposable {
-  /** Provides a simulation whose runs are aborted soon after Ctrl-C or the time limit. */
+  /** Provides a simulation that aborts its runs shortly after Ctrl-C, or shortly after the time limit. */
   readonly grace: GracePeriod;
   /** Aborted by an interruption, or soon after the time limit. */
   readonly ended: AbortSignal;
@@ -86,8 +86,8 @@ export class ShrinkSession implements Disposable {
   }
 
   /**
-   * Saves a plan in a new folder, in case the process is killed, and removes the previous folder. If saving fails, keeps
-   * the previous folder and returns null.
+   * Saves the plan in a new folder, so that progress survives if harness is killed. Then removes the previously saved
+   * folder. If saving fails, it keeps that folder and returns null.
    */
   save(plan: RunPlan): RunFolder | null {
     const { store, catalogue } = this.#settings;
@@ -115,9 +115,8 @@ export class ShrinkSession implements Disposable {
   }
 
   /**
-   * Calls the shrinking algorithm `shrink`, while showing its progress and saving its smallest run so far every 2 s.
-   * `stage` is the first text of the progress line. The signal that `createRunners` gets is aborted when the running
-   * trials must stop.
+   * Runs the shrinking algorithm `shrink`. Meanwhile, it shows a progress line, which initially reads `stage`, and saves
+   * the smallest failing run every 2 s. The signal `abandon` tells the running trials to stop.
    */
   async search(
     stage: string,
@@ -153,7 +152,7 @@ export class ShrinkSession implements Disposable {
       if (timeUsed() < 1) return observer.emit({ type: 'shrinking-progressed', progress });
       if (endedAt === null) observer.emit({ type: 'progress-ended' });
       endedAt ??= performance.now();
-      // It is safe to abandon the running trials, because the search ignores results once its time is up.
+      // The search is over and ignores further results. Stop the running trials after a short grace period.
       const lastAt = signal.aborted ? endedAt + graceMs.abort : start + timeLimitMs - reserveMs / 2 + graceMs.timeLimit;
       if (performance.now() >= lastAt) abandon.abort();
     }, tickMs);
@@ -163,8 +162,8 @@ export class ShrinkSession implements Disposable {
         onStage: (next) => void (state.stage = next),
         budget: {
           work: this.#work,
-          // If the budget counts simulated work, the result must not depend on the machine's speed. So round the used
-          // fraction of the time down: it stays 0 until the time limit is reached.
+          // The search uses `timeUsed` to decide when to move on. With a budget of simulated work, its result must not
+          // depend on the machine's speed, so report 0 until the time limit is reached.
           timeUsed: this.#work === Infinity ? timeUsed : () => Math.floor(timeUsed()),
           onWork: (used) => void (workUsed = Math.max(workUsed, used)),
         },

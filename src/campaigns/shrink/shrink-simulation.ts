@@ -56,12 +56,13 @@ const maxFineFaults = 16;
  */
 const limits = { scenarios: 0.5, reduce: 0.8, final: 0.9 };
 /**
- * The shrinker looks for shorter failing runs in three steps. A step ends as soon as one of these holds:
- * - The best run has no more faults and operations than `goal`.
- * - The step has spent `work` units of the budget.
- * - Shrinking has spent the fraction `limit` of the whole budget.
+ * The shrinker also tries other runs, in the hope that one has the same failure and is smaller. It does so in three steps.
+ * A step ends as soon as one of these holds:
+ * - The smallest failing run is within `goal`.
+ * - The step has used `work` units of the budget.
+ * - Shrinking as a whole has used the fraction `limit` of the budget.
  *
- * After each step, the fine-grained passes run until the fraction `fineLimit` is spent.
+ * After each step, the `fine` passes shrink the smallest run. They stop at the fraction `fineLimit` of the budget.
  */
 const searchSteps = [
   { goal: { faults: 3, operations: 10 }, work: 5, limit: 0.25, fineLimit: 0.45 },

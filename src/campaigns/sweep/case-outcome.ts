@@ -13,8 +13,8 @@ import { type PlannedCase, isMessageCase } from './stages.ts';
 import { type CaseOutcome, type CaseResult, isMessageResult, type CaseIdentity, isFinding } from './results.ts';
 
 /**
- * The values of `--fail-on` that a sweep forwards to each of its runs. The sweep applies the other values itself, such as
- * `crash` and `gateway`, when it judges the results.
+ * The values of `--fail-on` that apply to each single run of a sweep. The other values, such as `crash`, apply only when
+ * the sweep computes its overall verdict.
  */
 export const failOnInRuns: readonly FailOn[] = failOnChoices.filter((name) =>
   listFailOn(({ isInCase }) => isInCase === undefined).includes(name),
@@ -38,7 +38,7 @@ export function toCaseResult(one: PlannedCase, result: SeedResult): CaseResult {
       return ['undecided', reasons[0] ?? headline];
     if (asserted !== undefined) return ['crashed', asserted.text];
     const crash = effects.find((found): found is Reaction => found.kind === 'crashed');
-    // For a disk fault, `reaction` covers only the time until the fault was healed. It would omit a later crash.
+    // For a disk fault, use the crash's own text. `reaction` ends when the fault is healed, and the crash may come later.
     if (crash !== undefined) return ['crashed', isMessageCase(one) ? reaction : crash.text];
     return [effects.some((found) => found.kind === 'exited') ? 'exited' : 'passed', reaction];
   })();
@@ -88,13 +88,13 @@ export function identifyCase(one: PlannedCase): CaseIdentity {
 }
 
 /**
- * Whether the run that tested a network fault checked enough to count. The run is short, so some client functions may
- * never succeed in it. That is fine, because an earlier run without faults has shown that each one works.
+ * Whether a run with a network fault did enough checking to pass. It may pass even if some client function, such as
+ * `read`, never succeeded. The run is short, and an earlier run without faults has shown that every function works.
  */
 export const hasCheckedClaims = ({ kind, undecidable, coverage, cause }: SeedResult): boolean =>
   kind === 'valid' ||
   (cause?.kind === 'coverage' && undecidable.length === 0 && coverage.every(({ met, f }) => met || f !== undefined));
 
-/** Whether the run was conclusive, or lacked only a successful `delete`. Deletes are rare, so a short run may have none. */
+/** Whether the run was conclusive, or would have been if a `delete` had succeeded. A short run may have no delete. */
 const lacksOnlyDeletes = (result: SeedResult): boolean =>
   isConclusive(result) || (hasCheckedClaims(result) && result.coverage.every(({ met, f }) => met || f === 'delete'));

@@ -42,7 +42,7 @@ export class SavedFindings implements AsyncDisposable {
    */
   #saving = Promise.resolve();
 
-  /** `onSaved` is called each time a case has been run again and saved with its reports. */
+  /** Calls `onSaved` each time it has finished saving a run that may show a bug, with the run's reports. */
   constructor(setup: Setup, signal: AbortSignal, onSaved: () => void) {
     this.#onSaved = onSaved;
     this.#setup = setup;

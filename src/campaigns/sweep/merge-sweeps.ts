@@ -10,8 +10,8 @@ const orderOf = (one: CaseResult): number => (isMessageResult(one) ? one.order :
 interface ShardOfSweep {
   readonly sweep?: SweepResults | undefined;
   /**
-   * The verdict of a shard that stopped before it could list its cases, for example because its baseline run failed. Its
-   * `sweep.planned` is then 0.
+   * Set if the shard stopped before it had planned which faults to test, for example because the store failed even without
+   * faults. It holds the shard's verdict, and `sweep.planned` is then 0.
    */
   readonly neverWorked?: RunOutcome | undefined;
 }

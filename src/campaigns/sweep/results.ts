@@ -1,6 +1,6 @@
 /**
- * The results of a sweep's cases, and their grouping into findings: cases that fail alike at the same call site, or
- * between the same two services. The results are plain data, so that shards can save them.
+ * The results of a sweep. Each case tests one fault. A finding groups the cases that fail in the same way at the same
+ * place: one disk call in the store's code, or one pair of services. The results are plain data, so shards can save them.
  */
 import type { CallProblem, CallSite } from '../../core/observed/disk-calls.ts';
 import { groupBy } from '../../core/group-by.ts';
@@ -18,9 +18,10 @@ import type { Stage } from '../cases/case-order.ts';
 import { type UnreadConnections, listUnreadConnections } from './network/unread-connections.ts';
 
 /**
- * The possible outcomes of testing one fault in a sweep, worst first. `crashed`, `refused` (to start again) and `exited`
- * describe how a node reacted when no data loss was seen. `missed` means that the fault was never injected, because the
- * targeted disk call or message did not occur again.
+ * The possible outcomes of testing one fault in a sweep, worst first. The less obvious ones are:
+ * - `crashed`, `exited`: a node crashed or exited, but no data loss was seen.
+ * - `refused`: a node refused to start again, but no data loss was seen.
+ * - `missed`: the fault was never injected, because the run did not reach the targeted disk call or message.
  */
 export const caseOutcomes = ['failed', 'crashed', 'refused', 'undecided', 'missed', 'exited', 'passed'] as const;
 
@@ -46,7 +47,7 @@ export const isMessageResult = (one: CaseResult): one is MessageResult => 'messa
 
 interface CommonResult {
   readonly siteId: string;
-  /** The stage in which the case ran, if that is known. */
+  /** The stage of the sweep (1, 2 or 3) that tested this fault, if known. */
   readonly stage?: Stage;
   readonly outcome: CaseOutcome;
   /** The kind of the run's verdict, such as `violated`. */
@@ -62,8 +63,8 @@ interface CommonResult {
   /** The symptoms of the case's run, followed by that of the case itself. Set only if the case may show a bug. */
   readonly symptoms?: readonly FailureSymptom[];
   /**
-   * Cases with the same failure have the same identity. For a failed case, it describes the worst violation or the first
-   * finding (see `identifyInBuild`). If a node crashed on an assertion but the run did not fail, it is the assertion's id.
+   * A key that is equal for cases with the same failure. For a failed run, it comes from `identifyInBuild`. If a node
+   * crashed on an assertion without failing the run, it is the assertion's id.
    */
   readonly identity?: string | undefined;
   /** Set if the case is like an entry in the folder of failures. */
@@ -72,13 +73,13 @@ interface CommonResult {
   /** Set if the case has symptoms, and its run could not have shown another failure. */
   readonly isUntested?: true;
   /**
-   * Tolerated problems, which the report shows beside the case's outcome. Each is either assertion output that harness
-   * could not read, or an event that fails a run only with `--fail-on`.
+   * Problems that did not fail the run, but that the report still shows. These are events that count as failures only with
+   * `--fail-on`, and assertion output that harness could not parse.
    */
   readonly excuses?: readonly Excuse[];
   /**
-   * A sentence for the user that explains why the sweep cannot pass, even if all cases have passed. Set only in results
-   * from an earlier version of harness, if that version left messages untested.
+   * Set only in results from an older version of harness that left some messages untested. The sweep then cannot pass, and
+   * this text tells the user why.
    */
   readonly objection?: string;
   /** The saved run's path in the results folder. Only the first case of each finding is saved. */
@@ -147,8 +148,8 @@ export const isFinding = (one: CaseResult): boolean => findingOutcomes.includes(
 export const placeOfCase = (one: CaseResult): string => (isMessageResult(one) ? placeOf(one.message) : one.siteId);
 
 /**
- * Returns the key that groups cases into findings. Failed cases are grouped as `explore` groups its failed seeds. Cases
- * that inject an HTTP 504 from a gateway get their own groups, because they fail the sweep only with `--fail-on gateway`.
+ * Returns a key that is equal for cases that should be reported together. Cases that inject an HTTP 504 are kept apart
+ * from the others, because they fail the sweep only with `--fail-on gateway`.
  */
 export function identifyFinding(one: CaseResult): string {
   const identity = one.identity ?? (one.outcome === 'failed' ? one.text : '');

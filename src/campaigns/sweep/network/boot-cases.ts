@@ -1,7 +1,6 @@
 /**
- * Plans the first stage of a network sweep. Each case of the stage tests one fault, such as a connection reset at the
- * reply to `COMMIT`. Booting a real application costs far more than a case, so the sweep boots it once and then runs many
- * cases in a row.
+ * Plans the test cases for the first stage of a network sweep. A case tests one fault, such as a connection reset at the
+ * reply to `COMMIT`. Starting a real application is slow, so this stage starts it once and runs many cases in a row.
  */
 import { UsageError } from '../../../core/errors.ts';
 import { groupBy } from '../../../core/group-by.ts';
@@ -20,12 +19,12 @@ import { type MessageTarget, toTarget } from './message-target.ts';
 import { assignUnreadSites } from './assign-unread-sites.ts';
 
 /**
- * The situations in which a network sweep injects faults. The sweep starts the system, and then creates them in turn.
+ * The situations in which a network sweep injects faults. The sweep drives the system through each of them.
  *
- * - `first`: the first calls after the start, or on a new key.
- * - `steady`: a call on a key that has been used before.
+ * - `first`: the clients make their first calls after startup, or their first calls on a new key.
+ * - `steady`: a client makes a call on a key that has been used before.
  * - `idle`: no call is in progress.
- * - `reconnect`: the first calls after a reset of all connections.
+ * - `reconnect`: the clients make their first calls after a reset of all connections.
  */
 export type Moment = 'first' | 'steady' | 'idle' | 'reconnect';
 
@@ -41,11 +40,11 @@ export interface BootCase extends MessageTarget {
   /** The case's position in the whole sweep, before the cases are divided among shards. */
   readonly order?: number;
   /**
-   * The situations, such as `idle`, in which the fault may hit its target message. Empty if the case has no single target.
-   * `first` may require booting the system again, so it is used only if the message occurs in no other situation.
+   * The situations, such as `idle`, in which the sweep may inject this fault. Empty if the fault targets no particular
+   * message. `first` is a last resort, because it may require a restart of the system.
    */
   readonly moments: readonly Moment[];
-  /** Set if the fault must hit an occurrence of the site that may change durable data. */
+  /** Whether the fault must hit a message that may change durable data. Other messages of the same kind are then skipped. */
   readonly isDurable: boolean;
   /** Set if the case has no fault, and instead repeats the calls of an idempotent function. */
   readonly repeats?: { readonly f: string; readonly when: PlannedRepeat };
@@ -53,15 +52,15 @@ export interface BootCase extends MessageTarget {
 
 export const isBootCase = (one: object): one is BootCase => 'moments' in one;
 
-/** Whether the message goes to a node. Only nodes can be killed, unlike the test's clients and other services. */
+/** Whether the receiver is a node. A fault can kill a node, but not a test client or another service. */
 export const hasNodeAsReceiver = ({ to, link }: SentMessage): boolean => to === link?.[1];
 
 interface Listed {
   readonly test: Test;
   readonly occurrences: readonly Occurrence[];
   /**
-   * The wall-clock duration of the sweep's first run, which discovered the kinds of message that the system sends. That
-   * run called every client function `cycles` times.
+   * The wall-clock duration of the sweep's first run, which records the kinds of message that the system sends. In that
+   * run, the number of calls to each client function is `cycles`.
    */
   readonly seconds: number;
   readonly cycles: number;
@@ -81,7 +80,7 @@ export function planBootCases({ test, occurrences, ...listed }: Listed): readonl
     const later = [...new Set(targets.flatMap(({ moment }) => (moment === 'first' ? [] : moment)))];
     const { site } = all[0];
     const isKillable = mayKill && site.reply !== undefined && durable.some(({ message }) => hasNodeAsReceiver(message));
-    // Delaying a reply to the test's client would change nothing.
+    // The fault `hold` delays a message. It is pointless for a reply to a test client.
     const isHeld = durable.length > 0 && site.to !== testClients;
     const hasGateway = site.to !== testClients && all.some((one) => one.site.isHttpReply === true);
     const applies = { reset: true, kill: isKillable, hold: isHeld, gateway: hasGateway };
@@ -104,12 +103,13 @@ export function planBootCases({ test, occurrences, ...listed }: Listed): readonl
 }
 
 /**
- * The estimated overhead of each kind of case, as a fraction of the cost of booting the system. A `first` case hits the
- * first calls after a boot or on a new key. It costs the most, because a boot has room for only a few such cases.
+ * The estimated extra time for testing one fault, as a fraction of the time to start the system. `first` is for any fault
+ * that must hit the first calls after startup or on a new key. It costs the most, because only a few such faults can be
+ * tested before the system must restart.
  */
 const bootsPerCase = { first: 0.3, kill: 0.15, hold: 0.1, reset: 0.005, gateway: 0.005 };
 
-/** Starting and stopping the system is assumed to cost as much as this many cycles through the client functions. */
+/** Starting and stopping the system is assumed to take as long as calling every client function this many times. */
 const cyclesPerBoot = 30;
 
 /** Ranks a case; lower ranks run first. Losing the reply to a durable write exposes most known bugs, so it is first. */
