@@ -9,8 +9,8 @@ export const isPinned = (set: Test['plan']['systemOptions'], { bug }: Pick<Test,
 
 /**
  * Picks random values for a system's options. Each option keeps its default with the probability `keepsDefault`.
- * Otherwise it gets a value from its `explored` list, because an arbitrary value could change the system's guarantees.
- * An option stays unchanged if the user has set it, or if a planted bug needs it and another value might hide the bug.
+ * Otherwise it gets one of the values that the system declares safe to try (`explored`). Other values could change the
+ * system's guarantees. Options that the user has set, or that a planted bug needs, never change.
  */
 export const drawSystem = (
   set: Test['plan']['systemOptions'],

@@ -23,8 +23,8 @@ import { defaultSearch, searches } from '../searches.ts';
 import { loadOf } from '../../run/plan/load.ts';
 
 /**
- * A run that crashes the node at one disk call. The search first records the disk calls in a run without disk faults. If
- * that run already fails, it becomes the only case, and has no `siteId` or `problem`.
+ * A run that crashes the node at one disk call. To learn the disk calls, the search first runs the store without disk
+ * faults. If the store fails even then, that run is the only `CrashCase`, and it has no `siteId` or `problem`.
  */
 export type CrashCase = Pick<SweepCase, 'request'> & Partial<Pick<SweepCase, 'siteId' | 'problem'>>;
 
@@ -37,33 +37,37 @@ export interface CrashCases {
 
 export const noCrashCases: CrashCases = { bySeed: new Map(), total: 0 };
 
-/** A search with fewer seeds than this runs no crash cases, because listing them costs as much as several seeds. */
+/** A search with fewer seeds than this skips the crash cases, because preparing them takes as long as several seeds. */
 const minSeeds = 10;
 
 /**
- * Before its first seed, a search measures the store's timing in one run, and then lists the crash cases. Both together
- * take about `runs` times as long as that run. If this exceeds `fraction` of `--for`, the search skips the crash cases.
+ * A search skips the crash cases if its preparation would take more than `fraction` of the time limit `--for`.
+ *
+ * The preparation has two steps: one run measures the store's timing, and another records its disk calls. The estimate
+ * for both steps is the duration of the first step multiplied by `runs`.
  */
 const preparation = { runs: 3, fraction: 0.2 };
 
 /**
- * The fraction of the seeds that run a crash case. A case costs about half as much as another seed, so the cases take
- * about a third of the CPU time.
+ * The fraction of a search's runs that are crash cases. A crash case costs about half as much as an ordinary run, so the
+ * crash cases take about a third of the CPU time.
  */
 const caseFraction = 1 / 2;
 
 /**
- * Whether the seed at this offset from a shard's first seed may run a crash case. The first seed never does.
+ * Whether a crash case may replace the ordinary run at position `offset` in a shard. Position 0 is never replaced.
  *
- * The seeds take turns through a fixed list of scenarios, such as partitions and membership changes (see `rotateKinds`).
- * Taking every second seed could always displace the same scenarios. Multiples of the golden ratio have no such period.
+ * Ordinary runs repeat a fixed list of scenarios, such as partitions (see `rotateKinds`). If crash cases replaced every
+ * second run, some scenarios might never run. The golden ratio gives a pattern that does not repeat.
  */
 const isSlot = (offset: number): boolean => ((offset * (1 + Math.sqrt(5))) / 2) % 1 >= 1 - caseFraction;
 
 /**
- * Runs the store without disk faults to record its disk calls, and returns the crash cases for them. Returns none if the
- * store or the user's options rule them out. `calibrationWork` estimates the seconds that it took to measure the store's
- * timing. It is computed from simulated steps, so all shards agree on whether `--for` leaves enough time.
+ * Runs the store to record its disk calls, and returns the runs that crash it at those calls. Returns no runs if the
+ * store or the user's options rule them out.
+ *
+ * `calibrationWork` estimates how many seconds harness spent measuring the store's timing. It must not come from a clock,
+ * because every shard must make the same decision on whether `--for` leaves time for the crashes.
  */
 export async function listCrashCases(
   setup: Setup,
@@ -84,7 +88,8 @@ export async function listCrashCases(
   const drawn = { ...alone, request: { ...alone.request, set: { ...alone.request.set, ...drawExplored(alone) } } };
   const running = runBaseline(drawn, signal);
   const first = await running.catch(() => null);
-  // If the run fails even without disk faults, assign it to a seed, so that the search reports and shrinks that failure.
+  // The store has failed even without disk faults. Return this run as the only case, so that the search reports and
+  // shrinks the failure.
   if (first?.run.report.outcome.exitCode === 1) return { bySeed: assignSeeds([first], range.first, shard), total: 1 };
   const baseline = await tryBaseline(setup, 'The search runs no crash cases on one node.', running);
   if (baseline === null) return noCrashCases;
@@ -92,7 +97,10 @@ export async function listCrashCases(
   return { bySeed: assignSeeds(all, range.first, shard), total: all.length };
 }
 
-/** Distributes the cases evenly over the shards, and assigns this shard's cases to seeds after `first` (see `isSlot`). */
+/**
+ * Deals the crash cases out to the shards, and returns this shard's cases. Each key is the seed whose ordinary run the
+ * case replaces. `first` is the shard's first seed.
+ */
 export function assignSeeds<Case>(
   all: readonly Case[],
   first: number,
@@ -109,8 +117,8 @@ export function assignSeeds<Case>(
 }
 
 /**
- * Returns the request that runs a crash case under the number `seed`. The simulation itself keeps the seed with which the
- * disk calls were recorded, so that the same calls occur again.
+ * Returns the request for a crash case. `seed` only numbers the run within the search. The simulation reuses the random
+ * seed of the run that recorded the disk calls, so that the store makes the same calls again.
  */
 export const requestOfCase = ({ request }: CrashCase, seed: number): PlanRequest => ({
   ...request,
@@ -119,8 +127,8 @@ export const requestOfCase = ({ request }: CrashCase, seed: number): PlanRequest
 });
 
 /**
- * If the seed ran a crash case, adds the site of its disk call to the result. The failure is then grouped, saved and
- * compared with known failures just as in `harness sweep disk`.
+ * If `result` comes from a crash case, adds where in the store's code the crash happened. The search then groups and
+ * saves a failure in the same way as `harness sweep disk`.
  */
 export function withCase({ bySeed }: CrashCases, result: SeedResult): SeedResult {
   const own = bySeed.get(result.seed);
@@ -151,8 +159,8 @@ const toSweepRequest = (request: PlanRequest): PlanRequest => ({
 });
 
 /**
- * Whether `--nemesis` allows every variant of the nemesis `name`. `kill:one`, for example, is not enough, because killing
- * the node of a one-node cluster kills all nodes.
+ * Whether `--nemesis` allows the nemesis `name` without restriction. For example, `kill` counts but `kill:one` does not:
+ * a crash case kills its only node, and thus the whole cluster.
  */
 const mayUse = ({ nemesis }: PlanRequest, name: string): boolean =>
   includesAll(nemesis) || nemesis?.includes(name) === true;
@@ -172,8 +180,9 @@ function allowsCases(request: PlanRequest, alone: Setup): boolean {
 }
 
 /**
- * Selects the cases that crash the node, most promising first. It drops those in the sweep's last stage, such as
- * crashes during the first start, and those that would leave the same files and acknowledged writes as an earlier case.
+ * Selects the cases that crash the node, most promising first. Skips low-priority cases (stage 3 in case-order.ts), such
+ * as a crash during the node's first start. Also skips duplicates: crashes that leave the same files and the same
+ * acknowledged writes.
  */
 function selectCrashes(cases: readonly SweepCase[], mayLosePower: boolean): readonly SweepCase[] {
   const crashes = cases.filter(({ problem: { effect } }) => (mayLosePower ? isCrashEffect(effect) : effect === 'kill'));

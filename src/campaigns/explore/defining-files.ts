@@ -30,7 +30,8 @@ export async function listLibraries(files: readonly string[]): Promise<readonly 
   const programs = files
     .filter((file) => isFile(file) && (statSync(file).mode & 0o111) !== 0)
     .map((one) => resolve(one));
-  // `ldd` fails for a script, and still lists the libraries of the other files. Without `ldd`, there is no output.
+  // Ignore errors. `ldd` fails if one file is a script, but it still prints the libraries of the other files. If `ldd` is
+  // not installed, the output is empty.
   const { stdout = '' } = programs.length === 0 ? {} : await execa('ldd', programs, { reject: false, timeout: 30_000 });
   return [...(stdout.match(/(?<= => )\/.*(?= \(0x)/g) ?? []), ...findLockFiles(process.cwd())];
 }

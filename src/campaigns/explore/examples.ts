@@ -6,8 +6,8 @@ import { listKinds } from '../seeds/seed-totals.ts';
 const maxExamples = 8;
 
 /**
- * The seeds that a search may save as examples. It keeps the first seed for each kind of suspicious event that did not
- * fail the run, such as a node's warning. It also keeps the first seed for each reason why a run was inconclusive.
+ * The runs that a search without failures may save for the user to inspect. Each key is a kind of warning, or a reason
+ * why a run was inconclusive. The value is the first run that showed it.
  */
 export type FirstExamples = Map<string, SeedResult>;
 
@@ -15,7 +15,7 @@ export class Examples {
   readonly #first: FirstExamples;
   readonly #includesUndecided: boolean;
 
-  /** `includesUndecided` says whether seeds without a verdict count as examples. `add` stores the examples in `first`. */
+  /** If `includesUndecided` is true, runs without a verdict also count as examples. The map `first` receives the examples. */
   constructor(includesUndecided: boolean, first: FirstExamples = new Map()) {
     this.#first = first;
     this.#includesUndecided = includesUndecided;

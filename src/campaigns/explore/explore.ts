@@ -68,10 +68,7 @@ export interface ExploreResult extends CampaignResult<Exploration> {
    * verdict.
    */
   readonly coveredCases: number;
-  /**
-   * The kinds of command, such as `HSET`, that some seeds did not send because they seemed to trigger a frequent
-   * failure.
-   */
+  /** The commands, such as `HSET`, that the search suspected of causing a frequent failure, and so left out of some runs. */
   readonly avoidedCommands: readonly string[];
   /** The run that decided the outcome in place of the seeds. */
   readonly neverWorked: FinishedRun | undefined;
@@ -175,8 +172,8 @@ async function runSearch(search: Search, pool: SeedPool, { emit }: Observer<Expl
   let { coveredCases } = state.work;
   let stoppedSeeds = 0;
   const saveProgress = (totals: SeedTotals): void => {
-    // Normally, save only if no seed is missing from the totals. But a failure on isolated processes aborts the earlier
-    // seeds that are still running. Save despite that gap, because the failure might not recur after `--resume`.
+    // `--resume` assumes that the finished seeds are consecutive, so normally save only if they are. A failure on
+    // isolated processes aborts all other seeds, which can leave a gap. Save anyway, because the failure might not recur.
     const hasEnded = source.isolates !== undefined && seeds.keepGoing !== true && totals.failures.length > 0;
     if (hasEnded || isConsecutive(totals, seeds.first))
       checkpoint?.update({ memory: state.memory, work: { totals, coveredCases, ...readTimes() } });
@@ -223,8 +220,8 @@ async function runSearch(search: Search, pool: SeedPool, { emit }: Observer<Expl
 }
 
 /**
- * Whether a search without failures saves some example seeds, such as an inconclusive one. Saving a seed runs it again.
- * After the time of `--for` is up, only a search that did not pass saves examples, because they may explain its verdict.
+ * Whether a search without failures should save example runs, such as an inconclusive one. Saving a run repeats it, which
+ * takes time. So once `--for` has expired, the search saves examples only if it must explain why it did not pass.
  */
 const savesExamples = ({ seeds, judge }: Campaign<Exploration>, totals: SeedTotals, signal: AbortSignal): boolean =>
   totals.failures.length === 0 &&
@@ -232,9 +229,8 @@ const savesExamples = ({ seeds, judge }: Campaign<Exploration>, totals: SeedTota
   (seeds.isOutOfTime?.() !== true || judge(totals).outcome.exitCode !== 0);
 
 /**
- * Creates the deadline that aborts unfinished seeds at the end of `--for`. Returns undefined without `--for`, or if the
- * time is already up. A search that starts so late runs only its first seed or, with `--resume`, the seeds that the
- * previous deadline aborted. It lets those seeds finish.
+ * Creates the deadline that aborts unfinished runs when the time limit `--for` expires. Returns undefined if there is no
+ * limit. Also returns undefined if the limit has already expired, so that the few runs that still start can finish.
  */
 function startDeadline(search: Search, { isOutOfTime }: Seeds): Deadline | undefined {
   const { options, seeds, state } = search;
@@ -258,8 +254,8 @@ function reportRunning({ running }: SeedPool, source: SeedSource, seeds: Seeds, 
 }
 
 /**
- * The maximum number of failing runs to save, one per symptom. If the search does not record seeds while they run, it
- * must repeat each failure to save it, so it saves fewer.
+ * The maximum number of failing runs to save, one per symptom. The maximum is higher if the search records every run
+ * (`savesFirstRuns`), because it then need not repeat a run to save it.
  */
 const maxSavedRuns = ({ savesFirstRuns }: Kind): number => (savesFirstRuns ? maxKeptRuns : 3);
 

@@ -11,21 +11,21 @@ import type { PlanRequest } from '../../run/plan/expand.ts';
 import type { SeedResult } from '../seed-result.ts';
 
 /**
- * Returns the request for running a seed again with a different ending, or null if that would show nothing new.
- * `allowsTours` says whether the new run may force failovers, to read from each leader in turn. It may if the system
- * failed over twice while harness measured its timing, and the user has not turned off the liveness checks.
+ * Returns the request for repeating a run with a different ending, or null if a repeat would show nothing new.
+ * `allowsTours` says whether the repeat may force failovers, so that it can read from each leader in turn.
  */
 export function planFollowUp(
   drawn: PlanRequest,
   { lostCommitAfter, hasDifferingReplicas, leaderChanges }: SeedResult,
   allowsTours: boolean,
 ): PlanRequest | null {
-  // A node has warned that a committed entry was lost. Repeat the run, but end its main phase at that warning. This works
-  // only with the fault pattern `churn`, because the others time their faults differently under a shorter time limit.
-  // Skip the liveness phase, because its writes could hide the loss.
+  // A node has warned that a committed entry was lost. Repeat the run, but stop the workload at that warning. Skip the
+  // liveness check, because its writes could hide the loss. This needs the fault pattern `churn`: with any other pattern,
+  // a shorter time limit would move the faults.
   if (lostCommitAfter !== undefined && drawn.pattern?.name === 'churn')
     return { ...drawn, timeLimit: lostCommitAfter, liveness: false, recoveryTime: undefined, stallTime: undefined };
-  // The liveness phase cuts off each leader in turn (a tour), but only in a run with partitions and a change of leader.
+  // The replicas may differ without any client noticing. The liveness check can expose that, because it cuts off each
+  // leader in turn and reads from the next. It does so only if the run has partitions and its leader has changed.
   const gainsTour = drawn.liveness !== true && drawn.nemesis?.includes('partition') === true && leaderChanges > 0;
   return hasDifferingReplicas && allowsTours && gainsTour ? { ...drawn, liveness: true } : null;
 }

@@ -22,7 +22,7 @@ import type { RunTrial } from '../trials/trial.ts';
 
 const failureOf = ({ workload }: Test): Failure => ({ kind: 'violation', model: (workload.property as Property).name });
 const shortWaits: Waits = { dump: seconds(1), settling: seconds(0.1), reply: seconds(1) };
-/** The budget for shrinking the commands of one possible hang. `work` is in seconds. */
+/** Limits how long the check may spend on removing commands. `work` is an estimate of CPU seconds (see trials/work.ts). */
 const budget = { work: 90, timeUsed: () => 0 };
 
 /** The range of timeouts for running the shrunk script. The first run uses `min`. */
@@ -30,7 +30,7 @@ const timeouts = { min: seconds(16), max: seconds(300) };
 const maxLongRuns = 3;
 /** A server that uses the CPU for more than this fraction of the wait is computing, and not blocked. */
 const busyFraction = 0.2;
-/** If a timeout was too short to prove a hang, the next run estimates the required timeout and multiplies it by this. */
+/** A safety factor. The check estimates how long it must wait to prove a hang, and multiplies the estimate by this. */
 const margin = 1.3;
 
 /** A script whose last command has hung, and the timeout with which a run shows that. */
@@ -103,8 +103,8 @@ async function waitForReply(plan: RunPlan, failure: Failure, runTrial: RunTrial)
     const times = { attemptTimeout: timeout, operationTimeout: nanoseconds(2 * timeout) };
     const { failed, unanswered, serverSeconds = 0 } = await runTrial({ plan: { ...plan, ...times }, failure });
     if (unanswered === undefined || (failed === null && unanswered.minWait <= timeout)) return null;
-    // On a busy machine, a slow command may get only part of a core. Extend the wait accordingly: twice for half a
-    // core.
+    // On a busy machine, a slow command may get only part of a core. If it gets half a core, for example, wait twice as
+    // long.
     const share = Math.min(1, seconds(serverSeconds) / timeout);
     const needed = unanswered.minWait / (share > busyFraction ? share : 1);
     if (failed !== null && needed <= timeout) return timeout;

@@ -42,7 +42,7 @@ interface Given {
 export async function identifySearch(setup: Setup, given: Given, signal: AbortSignal): Promise<SearchIdentity> {
   const { flags, failures, preparation } = given;
   const files = await hashBinaries(listDefiningFiles(setup.request));
-  // Variables can change a Compose project without a change of its files.
+  // Hash each Compose service's settings too. Environment variables can change them while the files stay the same.
   const { services = [] } = projectOf(planTest(setup, setup.request.seed).system) ?? {};
   const settings = services.map(({ entrypoint, command, environment }) =>
     JSON.stringify([entrypoint, command, environment]),

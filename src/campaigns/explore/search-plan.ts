@@ -42,7 +42,7 @@ export type PlanningEvent =
   | {
       readonly type: 'planned';
       readonly range: SeedRange;
-      /** Plans the test with only the user's options. The test in `drawn` adds the random options of the first seed. */
+      /** Returns the test with only the user's options. In contrast, `drawn` also has the first seed's random options. */
       readonly requested: () => Test;
       readonly drawn: Test;
       readonly omitted: string | null;
@@ -60,7 +60,7 @@ export type PlanningEvent =
   | { readonly type: 'cases-listed'; readonly cases: CrashCases };
 
 export interface SearchOptions extends ExploreOptions {
-  /** Whether every new failure must have a hash of its trace. A seed that failed without one runs again to compute it. */
+  /** Whether the result of each new failure must include a hash of the run's trace. If it is missing, the run is repeated. */
   readonly hashesFailures?: boolean;
   /** Identifies the command-line flags that decide which seeds run. Without this key, the search saves no checkpoints. */
   readonly flagsKey?: string | undefined;
@@ -82,10 +82,7 @@ export interface Search {
   readonly rotation?: SeedRotation | undefined;
 }
 
-/**
- * Returns a function that plans the test of a seed. The test has the seed's random options, exactly as harness prints
- * them in the command for repeating that seed.
- */
+/** Returns a function that maps a seed to its test, including the options that were chosen at random for that seed. */
 export const planSeed =
   ({ setup, seeds }: Search): ((seed: number) => Test) =>
   (seed: number): Test =>
@@ -112,7 +109,7 @@ export function planSearch(
   const range = chooseSeeds(options, request.seed, kind);
   const swarm = createSwarm(request, setup.chosen, catalogue, options.search);
   const state = createSearchState();
-  // This `SeedSource` is temporary. Keep it from writing to `state.memory`, which `--resume` may still replace.
+  // Give this `SeedSource` a separate `memory`, because `--resume` may later replace `state.memory` with a saved one.
   const seeds = new SeedSource({ swarm, first: range.first, memory: createSearchState().memory, cases: noCrashCases });
   const search = { options, setup, kind, range, seeds, startedAt: 0, state, cases: noCrashCases };
   const requested = (): Test => planTest(setup, range.first);
@@ -192,7 +189,8 @@ async function openCheckpoint(
 ): Promise<Pick<Search, 'state' | 'checkpoint'>> {
   if (flags === undefined) return { state };
   const identity = await identifySearch(setup, { flags, failures, preparation }, signal);
-  // After Ctrl-C, the identity may lack some of the store's programs. Do not overwrite a good checkpoint with it.
+  // Ctrl-C may have interrupted `identifySearch` before it found all of the store's programs. Save no checkpoint then,
+  // because it could overwrite a good one.
   if (signal.aborted) return { state };
   const checkpoint = new Checkpoint(setup, shard, identity);
   return { state: (resume === true ? checkpoint.load() : null) ?? state, checkpoint };

@@ -27,9 +27,8 @@ import { storeSeeds } from './tables/store-seeds.ts';
 import { listWorkloads } from './tables/store-workloads.ts';
 
 /**
- * A function that draws the options of a seed's run. For a store, `size` scales the run's length: 2 doubles it (see
- * seed-sizes.ts). `workloads` names the workloads that the seeds choose from. The function has the properties below
- * only for a node program or a store.
+ * A function that picks the random options for one seed. For a store, `size` multiplies the length of the run. The
+ * properties are set only if the system is a node program or a store. `workloads` lists the workloads that may be picked.
  */
 export type Swarm = ((seed: number, size?: number) => PlanRequest) & {
   readonly rotation?: SeedRotation;
@@ -105,8 +104,8 @@ export function createSwarm(
 }
 
 /**
- * Returns the kinds of seed that the search of a store chooses from. It includes `commands` and `races` only if the
- * store's definition supports them. Otherwise the search would report both as unavailable for every ordinary store.
+ * Returns the scenarios for searching a store. Omits the workloads `commands` and `races` unless the store supports them,
+ * so that `--verbose` does not list them as skipped for every other store.
  */
 function chooseStoreSeeds(test: Test): readonly SeedKind[] {
   if (searchesOnlyCommands(test)) return [commandSeeds];

@@ -26,9 +26,9 @@ import { isOnlyShort } from './seed-sizes.ts';
 import { simulatedNemeses } from './tables/command-seeds.ts';
 
 /**
- * The fraction of the cores' time that goes to seeds whose faults need the simulation, such as a power loss. One
- * simulated seed can cost as much as twenty seeds on isolated processes. Once this fraction is used up, seeds run
- * without such faults, unless the user has named them in `--nemesis`.
+ * The maximum fraction of CPU time for runs whose faults need the simulation, such as a power loss. One simulated run can
+ * cost as much as twenty runs on isolated processes. While the search is over this limit, new runs omit such faults,
+ * unless the user has named them in `--nemesis`.
  */
 const simulatedShare = 0.15;
 
@@ -39,15 +39,15 @@ const simulatedShare = 0.15;
 const longFaultTime = 2;
 
 /**
- * Tracks whether seeds get verdicts in one environment: either the simulation or isolated processes. A seed counts as a
- * miss if it got no verdict in this environment, and then got one in the other.
+ * Decides whether the search should keep using an environment (the simulation or isolated processes). It counts verdicts
+ * and misses. A miss is a run that reached no verdict in this environment, but reached one when retried in the other.
  */
 class Reliability {
   readonly #toleratedMisses: number;
   #verdicts = 0;
   #misses = 0;
 
-  /** `isUsable` becomes false, and stays false, once there are more misses than verdicts and more than `toleratedMisses`. */
+  /** The search abandons the environment for good once its misses exceed both `toleratedMisses` and its verdicts. */
   constructor(toleratedMisses: number) {
     this.#toleratedMisses = toleratedMisses;
   }
@@ -64,7 +64,7 @@ class Reliability {
     if (this.isUsable) this.#verdicts++;
   }
 
-  /** Counts a seed that got a verdict only in the other place. Returns true if that turns `isUsable` false. */
+  /** Counts a run that reached a verdict only in the other environment. Returns true if this one has just become unusable. */
   addMiss(): boolean {
     const wasUsable = this.isUsable;
     this.#misses++;
@@ -88,7 +88,7 @@ class SimulatedTime {
     return this.#running < allowed && this.#spentMs <= allowed * (performance.now() - this.#startedAt);
   }
 
-  /** Counts the time until the result is disposed. */
+  /** Starts timing one simulated run. Dispose of the returned object when the run ends. */
   start(): Disposable {
     const startedAt = performance.now();
     this.#running++;
@@ -158,8 +158,8 @@ export class SeedPlaces {
 
   async #simulateFirst(planned: PlannedRun, run: Run): Promise<PlacedResult> {
     const first = await orUsageError(this.#simulate(planned, run));
-    // Retry on isolated processes only if the simulation has never given a verdict. A single verdict proves that the
-    // simulation can run the store, so a later seed that cannot finish may have hit a real bug.
+    // Retry on isolated processes only if the simulation seems unable to run this store. If an earlier simulated run
+    // reached a verdict, the simulation works, and this run may have hit a real bug.
     const isRefused =
       !this.#simulation.hasVerdict &&
       (first instanceof Error

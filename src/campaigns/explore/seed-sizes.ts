@@ -13,7 +13,7 @@ import { seedsPerMachine } from './exploration.ts';
 const small = 0.3;
 const firstSmallSeeds = 6;
 const laterSizes = [small, 1, 2, 2];
-/** A search with at most this many seeds has no small ones, because it would test too little as a whole. */
+/** A search with at most this many seeds runs them all at the usual length. Shorter runs would test too little. */
 const maxSeedsOfShortSearch = 10;
 /**
  * If a store's failover takes more than this many seconds, its seeds get fewer faults, so that they do not run too
@@ -22,9 +22,11 @@ const maxSeedsOfShortSearch = 10;
 const maxUsualPace = 5;
 
 /**
- * Returns the factor by which a seed's run is longer or shorter than usual. `first` is the first seed of the whole
- * search, and `wanted` is its number of seeds, so sharding does not change the factor. With `--for` and no `--seeds`,
- * the shards start `seedsPerMachine` seeds apart, and each shard starts with short runs.
+ * Returns the factor by which a seed's run is longer or shorter than usual. `first` and `wanted` are the first seed and
+ * the number of seeds of the whole search, not of one shard. A seed thus gets the same factor with and without sharding.
+ *
+ * In a search that only `--for` limits, the shards start `seedsPerMachine` apart. The modulo gives each of them short
+ * runs first.
  */
 export function sizeOf(seed: number, { first, wanted }: { readonly first: number; readonly wanted: number }): number {
   if (wanted <= maxSeedsOfShortSearch) return 1;
@@ -32,7 +34,7 @@ export function sizeOf(seed: number, { first, wanted }: { readonly first: number
 }
 
 /**
- * Shortens the drawn time limit for a small seed, or for a store with slow failovers, but leaves time for one whole
+ * Shortens a run's time limit if `size` is below 1, or if the store fails over slowly. Always leaves time for one whole
  * fault. `pace` is the store's failover time in seconds.
  */
 export function scaleTimeLimit(
@@ -64,11 +66,11 @@ export const isOnlyShort = ({ kind, cause, coverage, commandTally, refusedToStar
   coverage.every(({ name, met }) => met || chanceGoals.has(name));
 
 /**
- * Lets a shortened seed (`isSmall`) pass if it was inconclusive only because it had too few commands or faults. The
- * search as a whole must then meet the coverage goals.
+ * Lets a shortened run (`isSmall`) pass if it was inconclusive only because it had too few commands or faults. The search
+ * as a whole must still have enough of both.
  *
- * A search passes only if each nemesis in its results has injected a confirmed fault. So if the seed has injected some
- * fault, this removes the unused nemeses from its result. It keeps the nemeses that the user has `named`.
+ * A search cannot pass if its results list a nemesis that never injected a fault. A short run may not get to every
+ * nemesis. So if it injected any fault, its result omits the unused nemeses, except those that the user has `named`.
  */
 export function judgeSize(result: SeedResult, isSmall: boolean, named: readonly string[] = []): SeedResult {
   const { coverage, commandTally, proven } = result;

@@ -21,8 +21,8 @@ import { judgeSize } from './seed-sizes.ts';
 export interface SourceOptions {
   readonly swarm: Swarm;
   /**
-   * The first seed of this shard. Unlike other seeds, it does not end early when the time of `--for` is up. It can be
-   * aborted as overdue, but only after another seed has finished.
+   * The first seed of this shard. Its run is not shortened when `--for` expires, so that the search gets at least one
+   * result.
    */
   readonly first: number;
   readonly memory: Pick<SearchMemory, 'avoidance' | 'requests'>;
@@ -31,8 +31,8 @@ export interface SourceOptions {
   readonly isResumed?: boolean;
   readonly sizeOf?: ((seed: number) => number) | undefined;
   /**
-   * Whether the system is a node program or a store. If so, a seed that nearly showed a bug may run again (see
-   * follow-ups.ts). Such seeds are also slow, so they end early when the time of `--for` is up.
+   * Whether the system is a node program or a store. Runs of such systems are slow, so they end early when `--for`
+   * expires. They may also be repeated if they nearly showed a bug (see follow-ups.ts).
    */
   readonly isSupervised?: boolean;
   /** The nemeses that the user has named. */
@@ -46,8 +46,9 @@ export interface SourceOptions {
 }
 
 /**
- * Whether the time limit of `--for` ended a seed too early for it to count, for example before its first fault. A seed
- * still counts if a node was stuck in a busy loop or made an unsupported system call. The early end did not cause that.
+ * Whether to discard a run that ended early because `--for` expired. For example, a run that ended before its first fault
+ * has tested nothing. A run is kept if a node was stuck in a busy loop or made an unsupported system call, because more
+ * time would not have helped.
  */
 const isSpoiledByCut = (result: SeedResult): boolean =>
   result.kind === 'valid'
@@ -82,8 +83,8 @@ export class SeedSource {
   get isolates(): RunnerOptions['isolates'] {
     const { places, swarm } = this.#options;
     const { workloads = [] } = swarm;
-    // The value `most` lets the pool run more seeds at once. That would only slow down the workload `races`, which is
-    // CPU-bound.
+    // With `most`, the pool starts extra runs, because it expects them to be mostly idle. The workload `races` is
+    // CPU-bound, so extra runs would only slow it down.
     return places && (workloads.length > 1 || workloads.includes('races') ? 'some' : 'most');
   }
 
@@ -95,9 +96,8 @@ export class SeedSource {
     this.#options.memory.requests.get(seed)?.request ?? this.#draw(seed);
 
   /**
-   * Returns the request to print as a command line, with which the user can repeat the seed. Flags cannot express a
-   * recorded script of commands and faults. So if a script produced the result, this returns the request of the seed's
-   * first run.
+   * Returns the request that harness prints as a command line, so that the user can repeat the seed. If harness confirmed
+   * a failure by replaying a recorded script, this is the request of the original run. Flags cannot express a script.
    */
   readonly commandRequestFor = (seed: number): PlanRequest =>
     this.#options.memory.requests.get(seed)?.screened ?? this.requestFor(seed);
@@ -127,8 +127,8 @@ export class SeedSource {
     const result = withCase(cases, judgeSize(placed.result, size < 1 || cutAt !== undefined, named));
     if (cutAt !== undefined && isSpoiledByCut(result)) throw new Overdue(true);
     const request = cutAt === undefined ? placed.request : { ...placed.request, cutAt };
-    // Do not remember the request if the seed ran on isolated processes and was valid. Such seeds are many, and never
-    // run again.
+    // Remember a changed request, so that the run can be repeated. Skip runs that passed on isolated processes (they have
+    // no trace). There are many of them, and they are never repeated.
     if (request !== drawn && (result.trace !== null || result.kind !== 'valid'))
       memory.requests.set(seed, { request, screened: placed.screened });
     // After `--resume`, a seed may run a second time, so remove any entry from its earlier run.

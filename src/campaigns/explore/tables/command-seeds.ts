@@ -40,8 +40,8 @@ export function findCommandTest(
 const nodeCounts = [1, 2, 2, 2, 3];
 
 /**
- * The nemeses that work in a cluster of any size. If the user names any other nemesis, such as `partition`, the seeds
- * do not vary the node count. They all use the count that harness has already validated for that nemesis.
+ * The nemeses that work with any number of nodes. If the user names another one, such as `partition`, the search does not
+ * vary the number of nodes, because that nemesis might not work in a smaller cluster.
  */
 const fitAnyCount: ReadonlySet<string> = new Set([everything, 'none', 'stop', 'admin', 'kill', 'power', 'pause']);
 
@@ -135,7 +135,10 @@ export const commandSeeds: SeedKind = {
   draw,
 };
 
-/** The number of races in a seed of `races`, if the search also draws other workloads. They take a few seconds. */
+/**
+ * The number of races (groups of concurrent commands) per run if the search also uses other workloads. Such a run takes
+ * a few seconds.
+ */
 const racesInMixedSearch = 50;
 
 /** The seeds that run the workload `races`. They inject no faults, so a search with `--nemesis kill`, say, skips them. */

@@ -13,14 +13,9 @@ export interface SearchContext {
   readonly widest: Test;
   /** One test for each workload that a seed may draw. The first is `widest`. */
   readonly workloads: readonly Test[];
-  /**
-   * The user's request, planned with the workload `commands`. Set if seeds may use that workload. Only `commandSeeds`
-   * reads it.
-   */
+  /** The user's test with its workload set to `commands`. Undefined if the search does not use that workload. */
   readonly commands?: Test | undefined;
-  /**
-   * The user's request, planned with the workload `races`. Set if seeds may use that workload. Only `raceSeeds` reads it.
-   */
+  /** The user's test with its workload set to `races`. Undefined unless the search may mix that workload with others. */
   readonly races?: Test | undefined;
   readonly policy: SearchPolicy;
   readonly measured: FailoverFacts;

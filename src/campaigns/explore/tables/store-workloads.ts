@@ -34,8 +34,8 @@ export function listWorkloads(
   for (const workload of names)
     try {
       const test = expand({ ...request, workload, nemesis: ['none'], pattern: undefined });
-      // Skip a workload that triggers faults itself, such as `commands`. The workloads listed here must follow the
-      // fault schedule that a seed draws.
+      // Skip a workload that decides by itself when faults happen, such as `commands`. For the workloads in this list,
+      // the search chooses the fault schedule.
       if (loadOf(test).asksForFaults) continue;
       const isClaimed = areClaimsDecidable(test) && claimsOf(test).some((claim) => isEnforceable(claim, test));
       if (!isClaimed || tests.some((other) => addsNothingTo(other, test))) continue;
