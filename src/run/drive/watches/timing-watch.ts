@@ -325,7 +325,7 @@ export class TimingWatch implements Pacing {
     if (!isOk || effectsOf({ f, key, input, type: 'ok', output: outcome.value }).readOnly) return;
     this.#wroteAt = Math.max(this.#wroteAt, invokedAt);
     // One call repeats a race for up to a minute, which must not count as time that the store needed to recover.
-    if (isRaceCommand(input) && this.#healed !== null && invokedAt >= this.#healed.at)
+    if (isRaceCommand(input) && input.fault === undefined && this.#healed !== null && invokedAt >= this.#healed.at)
       this.#endRecovery(this.#healed, invokedAt);
     const failover = this.#failover;
     const takeover = this.#takeover;

@@ -4,15 +4,23 @@
  * fault, so nothing overwrites the race's data before it is read.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { FaultPlan, Race, RaceModel, RaceRecord, RaceRun } from '../../../core/race.ts';
+import { sameJson } from '../../../core/json.ts';
+import type { FaultPlan, Race, RaceModel, RaceRecord, RaceRun, Reply } from '../../../core/race.ts';
 import { explain, indexRuns } from '../../../core/races/explain.ts';
-import { isSameReply, isUnknown, listChanges } from '../../../core/races/orders.ts';
+import { isRefusal, isSameReply, isUnknown, listChanges } from '../../../core/races/orders.ts';
 import type { RaceRunner } from './race-runner.ts';
 
 type Runner = Pick<RaceRunner<unknown, unknown>, 'tryEmpty' | 'tryReset' | 'tryAtOnce' | 'tryRead' | 'hasTimedOut'>;
 
 /** The pauses after a failed reset or setup, and between two reads of the data. */
 const pauseMs = { reset: 20, read: 200 };
+
+/**
+ * Whether a command of the setup got the reply that it had got before the fault. A refusal must also have the same text: a
+ * command that fails halfway may change the data, but one that is refused for lack of a leader does not.
+ */
+const hasSameEffect = (reply: Reply, expected: Reply): boolean =>
+  isRefusal(reply) ? sameJson(reply, expected) : isSameReply(reply, expected);
 
 /**
  * Adds the store's final data to a run. It polls until the data matches a serial order, because a restarted node may
@@ -56,7 +64,7 @@ export async function raceUnderFault(
     last = undefined;
     const replies = await runner.tryReset();
     isInterrupted = replies === 'unknown';
-    if (typeof replies === 'string' || !replies.every((reply, index) => isSameReply(reply, setupReplies[index]!))) {
+    if (typeof replies === 'string' || !replies.every((reply, index) => hasSameEffect(reply, setupReplies[index]!))) {
       await sleep(pauseMs.reset);
       continue;
     }
