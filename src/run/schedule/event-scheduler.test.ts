@@ -102,3 +102,14 @@ it('holds a fault under load for as long as the request says', () => {
   });
   expect(faults.map(({ startAt, endAt }) => Math.round((endAt! - startAt) / 1e9))).toEqual([8]);
 });
+
+it('releases the clients if the run ends during a fault', () => {
+  const { pausedUntil } = run({
+    nemeses: [nemesis('pause', ['one'])],
+    seed: 1,
+    waitsForWorkload: true,
+    stopAt: seconds(61),
+    completed: [{ at: seconds(60), f: 'readDump', key: '', result: 'read-ok', request: { event: 'quiet' } }],
+  });
+  expect(pausedUntil).toBe(seconds(61));
+});

@@ -88,6 +88,12 @@ export class EventScheduler extends FaultScheduler<Stage> {
     this.poll.open(effects);
   }
 
+  /** Also releases the clients, which would otherwise wait for the end of a fault that this call has already ended. */
+  override stop(now: Instant, effects: ScheduleEffects): void {
+    super.stop(now, effects);
+    effects.pauseClients(now);
+  }
+
   protected endStage(now: Instant, stage: Stage, effects: ScheduleEffects): void {
     this.stage = null;
     if (stage.kind === 'loading') return this.#holdClients(now, effects);
