@@ -1,27 +1,11 @@
-import { expect, it, vi } from 'vitest';
-import { stores } from '../../../systems/stores/index.ts';
-import { catalogue } from '../../catalogue/built-in.ts';
+import { expect, it } from 'vitest';
 import type { CallSite } from '../../core/observed/disk-calls.ts';
-import { runBaseline } from '../cases/baseline.ts';
-import { simulated } from '../environments.ts';
 import { identifyGroup } from '../seeds/failure-groups.ts';
 import { fakeSeedResult } from '../testing/seed-results.ts';
-import { type CrashCase, assignSeeds, isCoveredCase, listCrashCases, withCase } from './crash-cases.ts';
+import { type CrashCase, assignSeeds, hasTimeForCases, isCoveredCase, withCase } from './crash-cases.ts';
 
-vi.mock(import('../cases/baseline.ts'), { spy: true });
-
-it.each([
-  [100, 0],
-  [200, 1],
-])('with --for %is and a calibration of 10 s, a search runs %i baselines for its cases', async (seconds, count) => {
-  vi.mocked(runBaseline).mockReset().mockRejectedValue(new Error('no cluster'));
-  const request = { system: 'etcd', seed: 1, nemesis: ['all'] };
-  const setup = { request, chosen: simulated(), catalogue: { ...catalogue, systems: stores }, observer: { emit() {} } };
-  const range = { first: 1, wanted: 1000 };
-  await listCrashCases(setup as never, { for: { seconds } } as never, range, 10, new AbortController().signal).catch(
-    () => null,
-  );
-  expect(runBaseline).toHaveBeenCalledTimes(count);
+it('after a calibration of 10 s, a search lists its cases with --for 200s and without --for, but not with --for 100s', () => {
+  expect([200, undefined, 100].map((seconds) => hasTimeForCases(10, seconds))).toEqual([true, true, false]);
 });
 
 const cases = Array.from({ length: 200 }, (_, index) => index);

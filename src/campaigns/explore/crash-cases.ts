@@ -62,6 +62,10 @@ const caseFraction = 1 / 2;
  */
 const isSlot = (offset: number): boolean => ((offset * (1 + Math.sqrt(5))) / 2) % 1 >= 1 - caseFraction;
 
+/** Whether the time of `--for` allows the runs that list the crash cases. Both arguments are in seconds. */
+export const hasTimeForCases = (calibrationWork: number, budget: number = Infinity): boolean =>
+  preparation.runs * calibrationWork <= preparation.fraction * budget;
+
 /**
  * Runs the store to record its disk calls, and returns the runs that crash it at those calls. Returns no runs if the
  * store or the user's options rule them out.
@@ -80,7 +84,7 @@ export async function listCrashCases(
   if (
     searches[search].isDeep !== true ||
     range.wanted < minSeeds ||
-    preparation.runs * calibrationWork > preparation.fraction * (budget?.seconds ?? Infinity) ||
+    !hasTimeForCases(calibrationWork, budget?.seconds) ||
     !canPlan(alone) ||
     !allowsCases(setup.request, alone)
   )
