@@ -33,7 +33,8 @@ export const retries: { readonly attempts: number; readonly pause: Duration } = 
  * If the data changes without a command, the client watches the idle store by dumping it repeatedly. Further changes point
  * to another writer, such as a background job, and not to a bug. All values are in seconds.
  *
- * - `short`: how long to watch if the run's random commands have used every changed key or table.
+ * - `short`: how long to watch if the change affects only keys or tables that the run's random commands have used.
+ *   Another writer is unlikely to use those.
  * - `long`: how long to watch otherwise. It is long enough to catch a job that runs every minute.
  * - `maxPause`: the longest pause between two dumps. The pause doubles until it reaches this value.
  */

@@ -236,7 +236,7 @@ class Judge {
   }
 
   /**
-   * Whether the store was obliged to answer this operation. It was not in these cases:
+   * Whether the store was obliged to answer this operation. The store is excused in these cases:
    * - An earlier fault, such as a clock jump or a disk error, may have slowed down even a correct store.
    * - A node had crashed. The crash is reported separately.
    * - The operation was still open when the run ended, so it proves nothing. Its `completedAt` is Infinity.

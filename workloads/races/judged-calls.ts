@@ -6,8 +6,8 @@ import type { RunContext } from '../../src/generators/workload.ts';
 import { isAccepted } from '../commands/rules.ts';
 
 /**
- * A completed call that ran a race, with its results and their comparison with the serial orders. `runs` is the requested
- * number of repetitions, and `record.runs` the actual number.
+ * One race from the history. It has the race's results, and says how many of them match no serial order. `runs` is the
+ * requested number of repetitions, and `record.runs` the actual number.
  */
 export interface Judged extends RaceCommand, RaceRuling {
   readonly operation: Operation;

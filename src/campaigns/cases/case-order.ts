@@ -8,8 +8,8 @@ import type { SweepCase } from './disk-cases.ts';
  * A disk sweep runs its test cases in three stages:
  * 1. At least one fault at each place in the store's code that changes the disk after startup.
  * 2. The remaining faults at those places, such as the same fault on fewer nodes.
- * 3. Faults during a node's first start. Also the slow copies of earlier cases: these install the store from scratch,
- *    where the earlier case reused an installed data folder.
+ * 3. Faults during a node's first start. This stage also repeats the earlier cases that reused an installed data
+ *    folder. It installs the store from scratch for them, which is slower.
  */
 export const stageNumbers = [1, 2, 3] as const;
 

@@ -117,7 +117,7 @@ export class AvoidedCommands {
     const kinds = [...blamed].flatMap(([symptom, own]) =>
       draw > Math.min(maxSendProbability, 1 / (failuresBySymptom.get(symptom)?.length ?? 1)) ? own : [],
     );
-    // With several symptoms, many kinds may be blamed. Limit their total, so that the seed still has enough to send.
+    // Each failure adds kinds of command that later runs leave out. Limit their total, so that enough commands remain.
     let left = shares.max * this.#countAccepted();
     const fits = (kind: string): boolean => {
       const count = accepted.get(kind) ?? 0;

@@ -47,7 +47,10 @@ class Reliability {
   #verdicts = 0;
   #misses = 0;
 
-  /** The search abandons the environment for good once its misses exceed both `toleratedMisses` and its verdicts. */
+  /**
+   * A miss is a run that gets no verdict in this environment. The search stops using the environment once it has had more than
+   * `toleratedMisses` misses, and more misses than runs with a verdict.
+   */
   constructor(toleratedMisses: number) {
     this.#toleratedMisses = toleratedMisses;
   }

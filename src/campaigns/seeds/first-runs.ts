@@ -84,8 +84,8 @@ export class FirstRuns extends ScratchRuns {
   }
 
   /**
-   * Whether the seed's run was recorded, and can be saved without a rerun. A recording alone is not enough: workers also
-   * record some runs that `mustRunAgain` rejects, and `prune` deletes those recordings only later.
+   * Whether the seed's run can be saved without running it again. Its recording must exist, and `mustRunAgain` must be false.
+   * Both are checked, because an unusable recording stays on disk until `prune` deletes it.
    */
   has(result: SeedResult): boolean {
     return !mustRunAgain(result) && existsSync(join(this.orderFor(result.seed).path, resultFile));

@@ -1,12 +1,13 @@
 /** Tests the committed consistency page against the current registries. */
 import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { claimsTable, formatMinNodes } from '../../campaigns/measure/claims-table.ts';
 import { listOptionSets } from '../../campaigns/measure/measure.ts';
 import { catalogue } from '../../catalogue/built-in.ts';
 import { listCommand } from './list.ts';
 
-const page = readFileSync(new URL('../../../systems/consistency.md', import.meta.url), 'utf8');
+const page = readFileSync(join(import.meta.dirname, '../../../systems/consistency.md'), 'utf8');
 
 /** Returns the system and options of each table row. */
 const rowsOf = (lines: readonly string[]): readonly string[] =>
