@@ -19,7 +19,9 @@ it('a failure in containers is shrunk without root, from an export', needs(whyNo
 
   const { code, out, err } = await runner.harness('shrink');
   expect([code, out]).toEqual([1, expect.stringContaining('to 0 faults and 1 command')]);
-  expect(err).toContain('Removing commands and faults on isolated processes');
+  // Progress is printed at intervals, so a short stage may not appear. Both stages name where they run.
+  expect(err).toMatch(/(Repeating the commands|Removing commands and faults) on isolated processes/);
+  expect(err).not.toContain('The commands cannot run on isolated processes');
   expect(err).not.toContain('Removing commands and faults in simulation');
   expect(JSON.parse(readFileSync(runner.path('store/latest/script.json'), 'utf8')).plan.environment).toBe('sim');
 });
