@@ -191,6 +191,14 @@ test('likelyCause receives the violation and the options', () => {
   expect(cause((...given) => JSON.stringify(given))).toBe(JSON.stringify([violation, { lease: 2 }]));
 });
 
+test('a violation after a power loss points to survives, unless the store has declared it', () => {
+  const afterPowerLoss = { ...violation, faults: ['kill', 'power'] };
+  expect(findLikelyCause({ name: 'mykv' }, afterPowerLoss, {})).toContain("add survives: 'kill'");
+  expect(findLikelyCause({ name: 'mykv', survives: 'power' }, afterPowerLoss, {})).toBeUndefined();
+  expect(findLikelyCause({ name: 'mykv' }, { ...afterPowerLoss, writtenAfterPowerLoss: true }, {})).toBeUndefined();
+  expect(findLikelyCause({ name: 'mykv' }, violation, {})).toBeUndefined();
+});
+
 test.each([undefined, null, false, ''])('%j means no cause', (nothing) => {
   expect(cause(() => nothing)).toBeUndefined();
 });

@@ -63,14 +63,24 @@ export function storeClaims(
   ].map((claim) => ({ ...claim, assumes: { ...claim.assumes, ...assumed } }));
 }
 
-/** Calls the store's `likelyCause`. It never throws, because a faulty hint must not prevent the report. */
+/** Points to `survives` after a power loss, because a store that omits the field is expected to survive one. */
+const suggestSurvival = ({ faults, writtenAfterPowerLoss }: Violation): string | undefined =>
+  faults.includes('power') && writtenAfterPowerLoss !== true
+    ? "A node lost power, which discards data that was not synced. If the store does not promise to sync before it replies, add survives: 'kill' to its definition."
+    : undefined;
+
+/**
+ * Returns a hint for a violation, from the store's `likelyCause` if it has one. It never throws, because a faulty hint
+ * must not prevent the report.
+ */
 export function findLikelyCause(
-  store: Pick<StoreDefinition, 'name' | 'likelyCause'>,
+  store: Pick<StoreDefinition, 'name' | 'likelyCause' | 'survives'>,
   violation: Violation,
   options: Options,
 ): string | undefined {
+  if (store.likelyCause === undefined) return store.survives === undefined ? suggestSurvival(violation) : undefined;
   try {
-    const cause: unknown = store.likelyCause?.(violation, options);
+    const cause: unknown = store.likelyCause(violation, options);
     if (cause instanceof Promise) cause.catch(() => {});
     if (!cause) return undefined;
     if (typeof cause === 'string') return cause;

@@ -130,15 +130,18 @@ function wordBreach(breach: Breach, { syntax }: CommandSupport, quoting: Quoting
         sentence: `The integrity check failed on ${breach.node}: ${quoting.error(breach.text)}`,
       };
     case 'absent': {
-      const { node, text, command } = breach;
+      const { node, text, hasAnswered, command } = breach;
       const name = 'node stopped serving';
-      if (command === undefined)
+      if (!hasAnswered)
         return {
           ...base,
           name,
           sentence: `${node} gave no dump for ${time}, although no fault was active: ${quoting.error(text)}`,
         };
-      const sentence = `${node} answered, but refused its dump for ${time}: ${quoting.error(text)}. No fault had occurred since its last dump. The likely cause is the command “${quote(command)}”.`;
+      const refusal = `${node} answered, but refused its dump for ${time}: ${quoting.error(text)}.`;
+      if (command === undefined)
+        return { ...base, name, sentence: `${refusal} It had returned its data before, and no fault was active.` };
+      const sentence = `${refusal} No fault had occurred since its last dump. The likely cause is the command “${quote(command)}”.`;
       const hint =
         'If the store may rightly refuse that request after this command, let dump handle the error, or do not draw the command.';
       return { ...base, name, sentence, hint, others: [command] };

@@ -84,6 +84,25 @@ test('a run is inconclusive if commands were sent during its only fault', () => 
   });
 });
 
+test('a run is inconclusive if the store need not survive its only fault, and names that fault', () => {
+  const commands = Array.from({ length: 30 }, () => command());
+  const steps = [dump('[]'), ...commands, dump('[1]'), stop({ isCovered: false }), changed];
+  expect(judge(steps, { isScript: false })).toMatchObject({
+    valid: 'unknown',
+    summary: expect.stringContaining('no dump was compared after “stop n1”'),
+  });
+});
+
+test.each([
+  [true, 'n2 answered, but refused its dump'],
+  [false, 'n2 gave no dump'],
+])('a missing dump after a fault says whether the node answered (%s)', (hasAnswered, text) => {
+  const absent = [{ ...down.absent[0], hasAnswered }];
+  expect(judge([...start, stop(), dump('[1]', { ...down, absent })])).toMatchObject({
+    violation: { sentence: expect.stringContaining(text) },
+  });
+});
+
 test('a run in which no command changes the dump is inconclusive', () => {
   const steps = [dump('[]'), ...Array.from({ length: 30 }, () => command()), dump('[]')];
   expect(judge(steps, { isScript: false })).toMatchObject({

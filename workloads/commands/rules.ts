@@ -43,8 +43,17 @@ export type Breach = { readonly offending: Operation } & (
     }
   | { readonly rule: 'replicas'; readonly difference: QuietPoint['differences'][number] }
   | { readonly rule: 'verify' | 'internal'; readonly node: string; readonly text: string }
-  /** A node has stopped returning its data. `command` is set if a command is the likely cause. */
-  | { readonly rule: 'absent'; readonly node: string; readonly text: string; readonly command: Operation | undefined }
+  /**
+   * A node has stopped returning its data. `hasAnswered` is true if it replied with an error, such as "no such table".
+   * `command` is set if a command is the likely cause.
+   */
+  | {
+      readonly rule: 'absent';
+      readonly node: string;
+      readonly text: string;
+      readonly hasAnswered: boolean;
+      readonly command: Operation | undefined;
+    }
   | { readonly rule: 'unanswered'; readonly isHang: boolean }
 );
 
@@ -188,10 +197,11 @@ class Judge {
     if (refusing === undefined || absent.some(({ node }) => this.#run.mayStayDown(node)))
       return void (this.unsettled ??= dump);
     const hadFault = this.#faultsIn(this.#previous?.completedAt ?? 0, dump.completedAt).length > 0;
-    const command = findLikelyCommand(refusing.hasAnswered && !hadFault ? this.#commands : [], refusing.error);
+    const { node, error: text, hasAnswered = false } = refusing;
+    const command = findLikelyCommand(hasAnswered && !hadFault ? this.#commands : [], text);
     // A command in `--set file` may legitimately drop a table that the dump reads. Every node then refuses its dump.
     if (command === undefined || !isFileCommand(command.input) || pointOf(dump).nodes.length > 0)
-      this.breaches.push({ rule: 'absent', offending: dump, node: refusing.node, text: refusing.error, command });
+      this.breaches.push({ rule: 'absent', offending: dump, node, text, hasAnswered, command });
     else if (this.unsettled === undefined) {
       this.unsettled = dump;
       this.breakingCommand = command;

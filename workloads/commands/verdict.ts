@@ -208,8 +208,11 @@ function findGap(
 
 function findNoComparison({ counts }: Pick<Ruling, 'counts'>, { faults }: RunContext): string | undefined {
   if (faults.length === 0 || counts.stable > 0) return undefined;
+  const uncovered = faults.find(({ isCovered }) => !isCovered);
+  if (uncovered !== undefined)
+    return `no dump was compared after “${uncovered.label}”, because the store need not keep its data through that fault. Leave it out of --nemesis`;
   return counts.skipped > 0
-    ? 'every comparison across a fault was skipped, after a command with an unknown outcome or a fault that the claims do not cover. Throw Refused for a rejected command, or raise --set rounds'
+    ? 'every comparison across a fault was skipped, after a command with an unknown outcome. Throw Refused for a rejected command, or raise --set rounds'
     : 'no dump could be compared with one from before a fault. Raise --set rounds';
 }
 

@@ -34,8 +34,9 @@ export class ProgressMeter {
     const hasAnswered = isRetrying || run.pendingDifference !== undefined;
     const isDown = !hasAnswered && this.#lastCompletion - this.#lastOk >= seconds(3);
     const outage = isDown ? this.#describeOutage(run, world.now()) : this.#describeLongCall(run, world.now());
+    const hasReplicas = run.test.plan.nodes.length > 1;
     const convergenceLeft =
-      phase === 'end' ? 0 : (run.enteredAt + (run.convergenceWait ?? 0) - world.now()) / seconds(1);
+      phase === 'end' || !hasReplicas ? 0 : (run.enteredAt + (run.convergenceWait ?? 0) - world.now()) / seconds(1);
     return {
       phase,
       counts: run.operations.counts,
