@@ -1,4 +1,7 @@
-/** The wording that the console and the page share for a failure of the workload `commands`. */
+/**
+ * Text that the console and the HTML report share for a failure of the `commands` workload, which sends commands such
+ * as `SET a 1` to a store and compares snapshots (dumps) of its data.
+ */
 import type { CommandEvidence, ShownCommand } from '../src/core/command-evidence.ts';
 import { formatCount, pluralize } from '../src/core/format.ts';
 import type { Incident } from '../src/report/incident.ts';
@@ -6,8 +9,8 @@ import type { RunReport } from '../src/report/run-report.ts';
 import { clip } from './wording.ts';
 
 /**
- * Returns the commands and dumps to show for an incident. If a run has several findings, such as crashes, only the first
- * has any.
+ * Returns the commands and data snapshots to show for a failure. If a run has several failures that are not consistency
+ * violations, such as two crashes, this returns undefined for all but the earliest.
  */
 export function findCommandEvidence(
   incident: Incident | undefined,

@@ -1,9 +1,12 @@
-/** The wording that the console, the page and the bug report share for a race that has failed. */
+/**
+ * Text that the console, the HTML report and the bug report share for a failed race test. Such a test runs commands on
+ * concurrent sessions, and compares the result with those of running the same commands serially.
+ */
 import type { RaceEvidence, RaceStep } from '../src/core/command-evidence.ts';
 import { formatCount, pluralize } from '../src/core/format.ts';
 import { clip } from './wording.ts';
 
-/** The console lists this many orders, and this many characters of each value. */
+/** The console lists at most `orders` serial orders of the commands, and truncates each value to `value` characters. */
 const brief = { orders: 6, value: 80 };
 
 export const formatOrder = (order: readonly string[]): string => (order.length === 0 ? 'no command' : order.join(', '));

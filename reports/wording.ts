@@ -123,7 +123,7 @@ interface CallSummary {
   readonly success: 'ok' | 'accepted' | 'checked';
   /** The number of calls by outcome, such as `14 ok`. */
   readonly outcomes: readonly string[];
-  /** Whether a pass must also show the workload's own statistics, such as how many dumps were compared. */
+  /** Whether the console prints the workload's statistics, such as the number of snapshots compared, even on a pass. */
   readonly needsFigures: boolean;
 }
 

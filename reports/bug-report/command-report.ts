@@ -105,7 +105,7 @@ function describeRace(race: RaceEvidence): readonly string[] {
 
 function describeResult({ models, findings, incidents, outcome }: Run, { rule }: CommandSteps): readonly string[] {
   const refutation = models.find(({ valid }) => valid === false)?.refutation;
-  // Quote the finding for a crash, because its text ends with the last lines of the node's log.
+  // If a node crashed, quote the description of the crash, because it ends with the last lines of the node's log.
   const crash = findings.find(({ kind }) => exitFindings.includes(kind));
   const seen = [crash?.text, refutation?.sentence].filter((text) => text !== undefined);
   const expected = [
@@ -219,8 +219,9 @@ function formatCommands(starts: readonly NodeSetup[]): readonly string[] {
 }
 
 /**
- * Returns the section that quotes the store's definition. It is omitted if the report has a shell script, which shows the
- * same, unless the definition has a `setup`, which the script does not run.
+ * Returns the section that quotes the code with which the test talks to the store. The section is omitted if the report
+ * has a shell script that sends the same commands. It is kept if the code has a `setup` function, because the script
+ * does not run that.
  */
 function describeDefinition({ definition, hasOwnSetup }: StoreSetup, hasScript: boolean): readonly string[] {
   const files = Object.entries(definition);

@@ -47,7 +47,10 @@ export const flags = { impossible: 1, stale: 2, rejected: 4 } as const;
 /** Whether a bit mask of `flags` marks an incorrect response. */
 export const isAnomalous = (marked: number): boolean => (marked & (flags.impossible | flags.stale)) !== 0;
 
-/** The ids of the operations that are impossible or stale. */
+/**
+ * The ids of the operations to highlight. `impossible` has those whose results violate a consistency model, and `stale`
+ * has the reads that returned an overwritten value.
+ */
 export type Marks = Readonly<Record<'impossible' | 'stale', ReadonlySet<number>>>;
 
 /**

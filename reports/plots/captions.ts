@@ -96,7 +96,7 @@ function sortedValues(
   return wanted;
 }
 
-/** Returns 1 for each of the sorted times at which a fault was active, and 0 for the others. */
+/** Returns an array with 1 for each of `times` at which a fault was active, and 0 otherwise. `times` must be sorted. */
 function findDuringFaults(times: Float64Array, faults: readonly FaultSpan[]): Uint8Array {
   const found = new Uint8Array(times.length);
   for (const { from, to } of faults) found.fill(1, lowerBound(times, from), lowerBound(times, to ?? Infinity));

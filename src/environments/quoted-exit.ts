@@ -3,8 +3,9 @@ import { splitPosition } from '../core/observed/stack-trace.ts';
 import { readExit } from './read-exit.ts';
 
 /**
- * Parses an exit code and an error from the text of a finding that lacks the field `exit`, such as the finding for a node
- * that hangs while restarting. The indented lines of the text are the program's output.
+ * Parses an exit code and an error from a failure's description, such as one that contains `exited with code 1`. Use it
+ * for failures without a structured `exit` field, such as a node that hangs while restarting. The indented lines of the
+ * text are the program's output.
  */
 export function readQuotedExit(text: string): NodeExit {
   const { summary, position } = splitPosition(text);

@@ -30,7 +30,10 @@ export function keepInAddress(page: PageWindow, state: ViewState): void {
   page.addEventListener('popstate', writeSoon);
 }
 
-/** Scrolls to the section that the query applies to, unless the URL has a fragment. Call it once the views are drawn. */
+/**
+ * Scrolls to the history if the URL's query string sets a filter, or to the plots if it sets only a time range. Does
+ * nothing if the URL has a fragment. Call it once the views are drawn.
+ */
 export function revealQuery({ document, location }: PageWindow, { filter, range, whole }: ViewState): void {
   const isFiltered = Object.values(filter).some((value) => value !== null && value !== '');
   if (location.hash !== '' || (!isFiltered && range === whole)) return;

@@ -1,4 +1,7 @@
-/** Renders the picture of a failure of the workload `commands`: the dumps that differ, beside the commands before them. */
+/**
+ * Renders the figure for a failure of the `commands` workload. It shows two snapshots (dumps) of the store's data that
+ * differ, next to the commands that ran before them.
+ */
 import type { CommandEvidence, DumpComparison, EvidenceStep } from '../../../src/core/command-evidence.ts';
 import { formatCount, pluralize } from '../../../src/core/format.ts';
 import type { FacetRow, MarkedText } from '../../../src/core/store-commands.ts';
@@ -96,8 +99,8 @@ function comparison({ replicas, objects }: DumpComparison): Markup {
 const missing = (span: number): Markup => html`<td rowspan="${span}"><mark class="missing">missing</mark></td>`;
 
 /**
- * Renders a row for each differing facet of an object. If one dump lacks the whole object, one "missing" cell spans all
- * rows.
+ * Renders a row for each property that differs between two snapshots of an object, such as a table's rows or a key's
+ * expiry. If one snapshot lacks the whole object, a single "missing" cell spans all rows.
  */
 function objectRows(rows: readonly FacetRow[]): Content {
   const lacking = [0, 1].find((side) => rows.every(({ values }) => values[side] === null));

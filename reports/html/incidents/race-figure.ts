@@ -1,4 +1,7 @@
-/** Renders the picture of a race that has failed: a lane for each session, and below them a row for each serial order. */
+/**
+ * Renders the figure for concurrent commands that gave a wrong result. It has a column for each client session, and
+ * below them a row for each order in which the commands could have run serially.
+ */
 import type { RaceEvidence, RaceStep } from '../../../src/core/command-evidence.ts';
 import { describeRate, describeStart, formatOrder } from '../../race-text.ts';
 import { clip } from '../../wording.ts';

@@ -19,7 +19,8 @@ export interface CallSite {
   /** The program's functions, innermost first. Empty without symbols, and for interpreters. */
   readonly functions: readonly string[];
   /**
-   * The hashes that an earlier release computed for this site, so that its saved scripts still match. See `storedHooks`.
+   * The values of `stack` and `code` as an earlier release computed them. They let a fault script saved by that release
+   * find this call site. See `storedHooks`.
    */
   readonly alias?: Pick<CallSite, 'stack' | 'code'>;
   /** The node's previous call, such as `sync wal/*.log`. It tells callers apart that the stack does not. */

@@ -14,8 +14,8 @@ const maxRereadBytes = 2 ** 18;
 const maxReadBytes = 2 ** 24;
 
 /**
- * Receives new lines, and the milliseconds since the file last changed. A line lacks its newline only if none was
- * written.
+ * Receives the lines appended to a file, and the milliseconds since the file last changed. The last line lacks a
+ * newline only if the program did not write one.
  */
 export type AssertionReceiver = (text: string, ageMs: number) => void;
 

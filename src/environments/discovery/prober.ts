@@ -48,7 +48,7 @@ export interface RunningMembers {
   aliases(): AddressMap;
   /** Whether a job or a health check is pending. */
   isStarting(): Promise<boolean>;
-  /** Cuts all members off from everything outside the project, and resolves to false if that has failed. */
+  /** Blocks traffic between the project's services and all other hosts. Resolves to false if that fails. */
   isolate?(): Promise<boolean>;
 }
 
@@ -126,7 +126,7 @@ export class Prober {
   }
 
   /**
-   * Returns the check that the store has no user data. Discovery needs it as a run does, because it calls the
+   * Creates the check that the store holds no user data. Discovery could damage such data, because it calls the
    * definition's `setup` and writes test keys.
    */
   #checkOwnData(): OwnDataCheck {

@@ -3,7 +3,10 @@ import { lstatSync, readdirSync, realpathSync } from 'node:fs';
 import { join } from 'node:path';
 import { ignoreErrors } from '../../core/errors.ts';
 
-/** Whether a folder tree has no symbolic link that leads out of it, and no file with several hard links, which might. */
+/**
+ * Whether all data under a folder belongs to it alone. Returns false if a symbolic link points outside the folder, or
+ * if a file has several hard links, because one of them could be outside.
+ */
 export function isSelfContained(folder: string): boolean {
   const check = (path: string, root: string): boolean => {
     const stats = lstatSync(path, { throwIfNoEntry: false });

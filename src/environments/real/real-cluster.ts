@@ -81,8 +81,8 @@ export interface NodePlatform {
   /** Returns the data folder that harness has created for a store's node, as the node sees it. */
   folderOf?(node: NodeId): string | undefined;
   /**
-   * Whether a server that reports the node's folder as its data path must be this node. That is not so for containers:
-   * they all use the same path, and a server outside the run may use it too.
+   * Whether the path of the node's data folder is unique, so that a server that reports this path must be this node. It
+   * is not unique in containers: they all use the same path, and a server outside the run may use it too.
    */
   hasOwnFolder?(node: NodeId): boolean;
   /** Cuts all nodes off from everything outside the run, for the rest of the run. Resolves to false if it cannot. */

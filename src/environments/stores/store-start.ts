@@ -74,7 +74,7 @@ export class StoreStartError extends UsageError {
  * start.
  */
 export interface SetupGuard {
-  /** Receives only the nodes that are ready without the setup. */
+  /** Receives only the nodes that can become ready before `setup` has run. */
   beforeSetUp(nodes: readonly NodeId[]): Promise<void>;
   afterSetUp(nodes: readonly NodeId[]): Promise<void>;
 }

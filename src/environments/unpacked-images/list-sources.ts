@@ -50,8 +50,8 @@ async function listProjectSources(project: ComposeProject): Promise<Sources> {
 }
 
 /**
- * Lists the source files in a bind mount. A writable mount may hold a server's data, which must not be hashed. It counts
- * only if it is a single text file, or as far as Git tracks its files.
+ * Lists the source files in a bind mount. A writable mount may hold a server's data, which must not be hashed. For such
+ * a mount, this lists only the files that Git tracks, or the mount itself if it is a single text file.
  */
 async function listMountSources(mount: ComposeMount): Promise<readonly FileSource[]> {
   if (mount.kind !== 'bind') return [];

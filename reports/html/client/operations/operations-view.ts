@@ -108,8 +108,8 @@ export class OperationsView {
   #count(): void {
     const all = this.#run.operations.length;
     const listed = this.#rows.operations.length;
-    // For the workload `commands`, the table also lists dumps. Say "rows", because the total exceeds the number of
-    // commands.
+    // The `commands` workload also has a row for each snapshot of the data. Label the total "rows", because it is
+    // higher than the number of commands that the rest of the report gives.
     const total = pluralize(all, this.#run.operations.f.names.includes(runCommand) ? 'row' : 'operation');
     this.#part('count').textContent = listed === all ? total : `${formatCount(listed)} of ${total}`;
     this.#part('empty').hidden = listed > 0;

@@ -319,8 +319,8 @@ export class ComposeContainers implements NodeContainers {
   }
 
   /**
-   * Whether a failure of this service leaves the run without a verdict. That includes every service whose restart harness
-   * has blocked, because a node may need it without declaring a dependency.
+   * Whether a failure of this service makes the test inconclusive. That is also the case for any service that harness
+   * has kept from restarting, because a node may need it without declaring a dependency.
    */
   #isVital(service: ComposeService): boolean {
     return this.#isNeeded(service) || this.#keptDown.has(service);

@@ -61,8 +61,8 @@ export async function listFileInputs(given: readonly string[]): Promise<FileInpu
       const paths = await locate(include.path, folder);
       const [own = dirname(paths[0] as string)] = await locate(include.project_directory, folder);
       const envFiles = await locate(include.env_file ?? resolve(own, '.env'), folder);
-      // Skip the project's own .env. Only the variables that Compose uses are compared, because it may also configure the
-      // test client.
+      // Skip the project's own .env, because it may also configure the test client. Only the variables that Compose
+      // uses from it are checked for changes.
       for (const file of envFiles) if (file !== resolve(projectFolder, '.env')) addEnvFile(file);
       for (const file of paths) await visit(file, own);
     }

@@ -7,7 +7,7 @@ import { UnsupportedError, clauseOf } from '../../../core/errors.ts';
 import type { ServerAddresses } from '../../../protocol/server-addresses.ts';
 import { runTool } from '../../real/run-tool.ts';
 
-/** The addresses that have a namespace, and the clients' address once the bridge exists. */
+/** The IP addresses that are already set up: each server's in its own namespace, and the clients' on the bridge. */
 const connected = new Set<string>();
 
 export const namespaceOf = (address: string): string => `/run/netns/${address}`;

@@ -1,6 +1,6 @@
 /**
- * Builds the command that runs a container of the simulation as a real, untraced process. See
- * `supervisor/native/isolation/container.c`.
+ * Builds the command that runs a server from its container image as an ordinary process, without the system call
+ * tracing that the simulation uses. See `supervisor/native/isolation/container.c`.
  */
 import type { Container, ContainerSettings } from '../../simulation/server/container/container.ts';
 import { buildSupervisor } from '../../supervisor/supervisor-build.ts';

@@ -15,8 +15,9 @@ import { startInitialized } from './initialized-folders.ts';
 const noJanitor = () => ({ pid: undefined, register: () => {}, forget: () => {}, close: async () => {} });
 
 /**
- * Returns the environment. If `images` is empty, the nodes run this machine's programs. With `copied`, a cluster may
- * start from a copy of an earlier cluster's data folders, so all clusters must have the same options.
+ * Returns an environment that starts nodes in the current sandbox. If `images` is empty, the nodes run programs
+ * installed on this machine. If `folders` is `copied`, a cluster may start from a copy of an earlier cluster's data
+ * folders, so all clusters must have the same options.
  */
 export const enclosed = (images: StoreImages, folders: 'copied' | 'empty'): Environment => ({
   name: 'local',

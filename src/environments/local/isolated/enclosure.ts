@@ -9,8 +9,8 @@ import type { Environment } from '../../environment.ts';
 import { buildSupervisor } from '../../supervisor/supervisor-build.ts';
 
 /**
- * The faults available in the sandbox. Its nodes share one network and have no disks of their own, so faults can come
- * only from signals and from the store's client.
+ * The faults available in the sandbox. Its nodes share one network and have no disks of their own. That leaves killing
+ * and pausing them with signals, and changing the cluster's membership through the store's client.
  */
 export const enclosedFaults: Pick<Environment, 'faults' | 'limitations'> = {
   faults: new Set(['kill', 'pause', 'membership']),

@@ -71,7 +71,7 @@ const isProxyVariable = (name: string): boolean => /_proxy$/i.test(name);
 
 interface Caller {
   readonly receiver: ClientReceiver;
-  /** The node of each unanswered attempt. A client may call several nodes at once. */
+  /** Maps the id of each pending request to the node it was sent to. A client may call several nodes at once. */
   readonly nodes: Map<number, string>;
   endCall: () => void;
 }

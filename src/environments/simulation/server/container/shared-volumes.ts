@@ -42,7 +42,7 @@ const waitsFor = (services: readonly ComposeService[], service: ComposeService, 
 const sharingKey = (mount: ComposeMount): string | null =>
   mount.kind === 'volume' ? mount.name : mount.kind === 'bind' ? mount.source : null;
 
-/** Returns the mounted part of a volume, with a slash at both ends. */
+/** Returns the mounted subfolder of a volume with a slash at both ends, such as `/logs/`, or `/` for all of it. */
 const subpath = (mount: ComposeMount): string =>
   posix.join('/', mount.kind === 'volume' ? (mount.subpath ?? '') : '', '/');
 

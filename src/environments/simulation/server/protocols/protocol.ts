@@ -65,8 +65,8 @@ export interface ParserContext {
 }
 
 /**
- * The settings that affect how the parsers name messages, and so the ids in saved scripts. `rules.ts` has the current
- * ones.
+ * The settings that affect how the protocol parsers name network messages. Saved fault scripts identify messages by ids
+ * derived from those names, so a change here affects them. `rules.ts` has the current settings.
  */
 export interface Rules {
   /** Whether the parsers keep parsing after a connection turns into a replication stream or a tunnel. */

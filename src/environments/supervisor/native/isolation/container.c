@@ -1,7 +1,7 @@
 // Runs a server in the root file system of its image, without tracing it. It must be started inside an enclosure.
 //
-// Only tracing can emulate several users in a namespace that has one. The server therefore runs as the one user that
-// harness names, and that user owns every file.
+// The user namespace maps only one user, and emulating others requires system call tracing. The server therefore runs
+// as the single user that harness passes in, and that user owns every file.
 #include "isolation.h"
 
 #include <fcntl.h>
@@ -12,7 +12,8 @@
 #include <sys/mount.h>
 #include <unistd.h>
 
-// The server's variables have this prefix until it starts, so that those such as LD_PRELOAD do not affect this program.
+// The server's environment variables carry this prefix until it starts, so that a variable such as LD_PRELOAD does not
+// affect the supervisor.
 #define VARIABLE_PREFIX "HARNESS_IMAGE_"
 
 enum { DECIMAL = 10, FIXED_ARGUMENTS = 3, WORDS_PER_EVENT = 3 };
@@ -22,11 +23,12 @@ static void enter_network(const char *path) {
   if (network < 0 || setns(network, CLONE_NEWNET) != 0) fail("setns");
   // As in Docker, any user may listen on any port.
   enclosure_write("/proc/sys/net/ipv4/ip_unprivileged_port_start", "0");
-  // Later clusters reuse this namespace, and must find its ports free.
+  // Disable TIME_WAIT, because later clusters reuse this network namespace and must find its ports free.
   enclosure_write("/proc/sys/net/ipv4/tcp_max_tw_buckets", "0");
 }
 
-// Applies the events that describe an image to a simulation, and returns the words after them.
+// Reads the container's root file system, mounts and user from the arguments, and returns the command after `--`. Each
+// setting takes three arguments: the kind, number and text of the event that sets it in a simulation.
 static char *const *read_events(char *const words[]) {
   for (; strcmp(words[0], "--") != 0; words += WORDS_PER_EVENT) {
     const long kind = strtol(words[0], NULL, DECIMAL);

@@ -23,7 +23,8 @@ void enclosure_write(const char *path, const char *text) {
   close(file);
 }
 
-// Gives the user and the host the names that a simulated server sees. A file that the machine lacks stays missing.
+// Mounts the simulation's versions of /etc/passwd, /etc/hosts and similar files, so that a server sees the same user
+// and host names as it does there. A file that the machine lacks stays missing.
 static void replace_identity_files(void) {
   static const char *const targets[] = {"/etc/passwd", "/etc/group", "/etc/hosts", "/etc/nsswitch.conf"};
   for (size_t i = 0; i < COUNT(targets); i++) {

@@ -62,7 +62,7 @@ const char *network_fixed_file(const char *path);
 
 // Sets the ids that the caller gets in its new user namespace.
 void users_choose_ids(uid_t user, gid_t group);
-// Names further capabilities that users_drop_capabilities leaves to the program.
+// Sets additional Linux capabilities, such as CAP_NET_ADMIN, that users_drop_capabilities will not drop.
 void users_keep_capabilities(uint32_t mask);
 // Enters a new user namespace and a new mount namespace.
 bool users_enter_namespace(void);
@@ -97,7 +97,7 @@ void directory_enter(const char *directory, const char *program);
 
 // enclosure.c
 
-// A command that a signal has ended exits with this number plus that of the signal, as in a shell.
+// As in a shell, a command killed by a signal exits with this number plus the signal's, such as 137 for SIGKILL.
 enum { SIGNAL_EXIT_BASE = 128 };
 
 // With `has_containers`, the command may create network namespaces, and start containers in them.
@@ -106,8 +106,8 @@ void enclosure_write(const char *path, const char *text);
 
 // container.c
 
-// The arguments are the path of a network namespace, the server's folder, its host name, the kind, number and text of
-// each event that describes its image, `--`, and the command.
+// Runs a server in its container image. The arguments are the path of a network namespace, the server's folder, its
+// host name, the image's settings (see read_events in container.c), `--`, and the command.
 _Noreturn void container_run(char *const arguments[]);
 
 // disk-location.c
