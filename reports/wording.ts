@@ -127,7 +127,9 @@ interface CallSummary {
   readonly needsFigures: boolean;
 }
 
-/** Counts a run's calls and their outcomes. For the workload `commands`, it counts commands, but not requests for dumps. */
+/**
+ * Counts a run's calls and their outcomes. For the workload `commands`, it counts commands, but not requests for dumps.
+ */
 export function summarizeCalls({ counts, commandTally }: Pick<RunReport, 'counts' | 'commandTally'>): CallSummary {
   if (commandTally === undefined)
     return {

@@ -18,7 +18,9 @@ export interface PageContent {
   readonly isServed?: boolean;
   /** The text of the skip link for keyboard users. */
   readonly skipLink: string;
-  /** The run's path in the results folder, if the page belongs to a run. The logo then links to the index of all runs. */
+  /**
+   * The run's path in the results folder, if the page belongs to a run. The logo then links to the index of all runs.
+   */
   readonly runName?: string;
   /** The breadcrumb next to the logo. */
   readonly breadcrumb: string;

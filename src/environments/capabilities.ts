@@ -38,7 +38,9 @@ export const unsupported = (fault: string, seen: string, advice: string): FaultS
   advice,
 });
 
-/** Returns the error message for a run that requests an unsupported fault. It gives the same reason as `harness doctor`. */
+/**
+ * Returns the error message for a run that requests an unsupported fault. It gives the same reason as `harness doctor`.
+ */
 export const explainUnsupported = ({ seen, advice }: FaultSupport): string =>
   `${withPeriod(capitalize(seen))} ${advice}`;
 

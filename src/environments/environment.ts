@@ -63,7 +63,9 @@ export interface DiscoveryRequest {
   readonly logFolder: string;
   /** The start timeout that the user has set, as with `--timing start=60s`. */
   readonly start: Duration | undefined;
-  /** Whether discovery must check that the store has no user data before writing to it. See `Deployment.needsOwnData`. */
+  /**
+   * Whether discovery must check that the store has no user data before writing to it. See `Deployment.needsOwnData`.
+   */
   readonly needsOwnData?: boolean;
 }
 
@@ -122,7 +124,9 @@ export interface Deployment {
    * disks of their own.
    */
   readonly hasDiskFaults?: boolean;
-  /** Set if the workload deletes data. The start then fails if the store may have data that this run has not created. */
+  /**
+   * Set if the workload deletes data. The start then fails if the store may have data that this run has not created.
+   */
   readonly needsOwnData?: boolean;
   /** Whether the run injects clock faults. Applies only to stores run as local processes. */
   readonly hasClockFaults?: boolean;

@@ -14,8 +14,8 @@ export function isTextFile(path: string): boolean {
 }
 
 /**
- * Reads the mount points from the mount table; see proc(5). A mount in a node's folder may hold a user's files. Comparing
- * devices is not enough to find it, because a bind mount may have the same device as its parent.
+ * Reads the mount points from the mount table; see proc(5). A mount in a node's folder may hold a user's files.
+ * Comparing devices is not enough to find it, because a bind mount may have the same device as its parent.
  */
 export function readMountPoints(table: string = '/proc/self/mountinfo'): ReadonlySet<string> {
   const lines = existsSync(table) ? readFileSync(table, 'utf8').split('\n') : [];

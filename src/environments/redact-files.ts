@@ -1,4 +1,6 @@
-/** Removes secrets from the files that a store and its client have written, because people share those with the report. */
+/**
+ * Removes secrets from the files that a store and its client have written, because people share those with the report.
+ */
 import {
   type FileHandle,
   chmod,
@@ -26,10 +28,11 @@ import { isTextFile, readMountPoints } from './node-files.ts';
 const ownLogs: ReadonlySet<string> = new Set(['node.log', 'client.log', 'stacks.txt']);
 
 /**
- * Rewrites the files in a folder and its subfolders, but leaves mounts and symbolic links alone. The nodes must be down.
- * A compressed file that cannot be searched is deleted. With `sparesData`, only text logs change, so that the store
- * can still open its data.
- * @returns a sentence for each data file that has changed, and for each file that was deleted or may still have a secret.
+ * Rewrites the files in a folder and its subfolders, but leaves mounts and symbolic links alone. The nodes must be
+ * down. A compressed file that cannot be searched is deleted. With `sparesData`, only text logs change, so that the
+ * store can still open its data.
+ * @returns a sentence for each data file that has changed, and for each file that was deleted or may still have a
+ * secret.
  */
 export async function redactFiles(folder: string, sparesData: boolean): Promise<readonly string[]> {
   const root = hasSecrets() ? await realpath(folder).catch(() => null) : null;

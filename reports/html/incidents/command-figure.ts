@@ -11,7 +11,9 @@ import { describeChoice, describeShrinking, listCommands } from '../../command-e
 import { clip } from '../../wording.ts';
 import { type Content, type Markup, html, longText } from '../markup.ts';
 
-/** Only this many differing objects are shown expanded, so that on a phone the commands below them stay within reach. */
+/**
+ * Only this many differing objects are shown expanded, so that on a phone the commands below them stay within reach.
+ */
 const maxOpenObjects = 3;
 /** The lengths at which the figure truncates commands and replies. The history has them in full. */
 const maxLength = { suspect: 600, command: 160, answer: 200 } as const;

@@ -48,7 +48,8 @@ export function filterResults(page: PageWindow): void {
     if (shown !== null) shown.textContent = isAll ? '' : `${visible.length} of ${results.length}`;
   };
   for (const control of controls) control.addEventListener('input', update);
-  // After Back, the browser restores the values of the controls later than this script runs, and without an input event.
+  // After Back, the browser restores the values of the controls later than this script runs, and without an input
+  // event.
   page.addEventListener('pageshow', update);
   bar.hidden = false;
   update();

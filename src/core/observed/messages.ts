@@ -45,7 +45,9 @@ export interface SeenSite extends MessageSite {
   readonly isHttpReply?: true | undefined;
 }
 
-/** Whether an observed message is of the kind that a fault targets (`site`), such as a certain request from n1 to n2. */
+/**
+ * Whether an observed message is of the kind that a fault targets (`site`), such as a certain request from n1 to n2.
+ */
 export function isSite(seen: SeenSite, site: MessageSite): boolean {
   if (site.unread === undefined) return seen.id === site.id || storedHooks.sites?.hasAlias(seen, site.id) === true;
   const isSameWay = seen.from === site.from && seen.to === site.to && seen.reply === site.reply;

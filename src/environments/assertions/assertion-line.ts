@@ -31,8 +31,8 @@ export const splitMessages = (line: string): readonly string[] =>
 const stringsAndNumbers = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*|[+-]?\b(?:nan|inf|infinity)\b/gi;
 
 /**
- * Turns the numbers that `JSON.parse` would refuse or round into strings. Python writes `NaN` and `Infinity`, C++ writes
- * `nan` and `inf`, and an id may be a 64-bit integer.
+ * Turns the numbers that `JSON.parse` would refuse or round into strings. Python writes `NaN` and `Infinity`, C++
+ * writes `nan` and `inf`, and an id may be a 64-bit integer.
  */
 const quoteNumbers = (line: string): string =>
   line.replaceAll(stringsAndNumbers, (token) => (/^(?:-?\d{16,}|[+-]?[a-z]+)$/i.test(token) ? `"${token}"` : token));

@@ -113,8 +113,8 @@ export class AssertionLog {
   }
 
   /**
-   * Reads a line that holds several JSON messages. A truncated message before another one means that a process died while
-   * writing it, and its successor appended to the same file.
+   * Reads a line that holds several JSON messages. A truncated message before another one means that a process died
+   * while writing it, and its successor appended to the same file.
    */
   #readParts(node: string, writer: Writer, parts: readonly string[]): readonly Observation[] {
     return parts.flatMap((part, index) => {

@@ -1,4 +1,6 @@
-/** The faults that containers cannot inject, with the reasons that both `harness doctor` and a run's error message give. */
+/**
+ * The faults that containers cannot inject, with the reasons that both `harness doctor` and a run's error message give.
+ */
 import { type FaultSupport, explainUnsupported, unsupported } from '../capabilities.ts';
 import { engineMessage } from '../container-engine/engine-failure.ts';
 import { type EngineFacts, pauseAdvice } from '../container-engine/engine.ts';

@@ -18,8 +18,8 @@ const hasSocket = (mount: ComposeMount): boolean =>
   ) === true;
 
 /**
- * Returns `ip rule` entries that let a container reach only its own network. That network's gateway is the engine's host,
- * so outgoing connections to it are blocked too, by their ephemeral source ports. Replies to clients still pass.
+ * Returns `ip rule` entries that let a container reach only its own network. That network's gateway is the engine's
+ * host, so outgoing connections to it are blocked too, by their ephemeral source ports. Replies to clients still pass.
  */
 const listRules = (gateway: string, clientPorts: readonly number[]): readonly string[] => [
   ...[...new Set(clientPorts)].map((port) => `sport ${port} lookup main`),
@@ -32,8 +32,8 @@ const listRules = (gateway: string, clientPorts: readonly number[]): readonly st
  * Adds routing rules to every container in the run's network, which block new and existing connections to other hosts.
  * Resolves to false if a way out remains.
  *
- * Docker's `internal` networks are no alternative. That setting cannot change after the start, and a project may download
- * packages while it starts. With older engines, such a network also still reaches this machine.
+ * Docker's `internal` networks are no alternative. That setting cannot change after the start, and a project may
+ * download packages while it starts. With older engines, such a network also still reaches this machine.
  */
 export async function isolateNetwork(
   { deployment, parts, labels, network }: RunContext,

@@ -31,7 +31,8 @@ export async function supervisedCpuSeconds(): Promise<number> {
 export const cpuSecondsWithChildren = (): number => ownCpuSeconds() + childrenCpuSeconds('self');
 
 /**
- * Returns the CPU seconds of all other running processes. Inside harness's sandbox, those are only the store's processes.
+ * Returns the CPU seconds of all other running processes. Inside harness's sandbox, those are only the store's
+ * processes.
  */
 export function othersCpuSeconds(): number {
   const others = readdirSync('/proc').filter((name) => /^\d+$/.test(name) && Number(name) !== process.pid);

@@ -27,7 +27,8 @@ export interface ExportManifest {
 }
 
 /**
- * Hashes of the files and variables from which some exported images were built. They show when an export is out of date.
+ * Hashes of the files and variables from which some exported images were built. They show when an export is out of
+ * date.
  */
 export interface HashedSources {
   /** The names of those images, as `listImageUses` returns them, such as `the service db`. */
@@ -52,7 +53,9 @@ export interface HashedFiles {
   readonly copied?: readonly string[] | undefined;
   /** The hash of each file, by its path within the folder. A single file has the empty path. */
   readonly hashes: readonly (readonly [path: string, hash: string])[];
-  /** Where a new file may appear without making the export out of date. `top` allows new entries directly in the folder. */
+  /**
+   * Where a new file may appear without making the export out of date. `top` allows new entries directly in the folder.
+   */
   readonly growth: 'nowhere' | 'top' | 'anywhere';
 }
 

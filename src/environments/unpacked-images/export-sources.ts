@@ -26,7 +26,9 @@ export function hashSources({ files, variables }: Sources, request: ImageRequest
   };
 }
 
-/** Names a file or variable that has changed since the export, such as `the variable CACHE`. Missing ones are ignored. */
+/**
+ * Names a file or variable that has changed since the export, such as `the variable CACHE`. Missing ones are ignored.
+ */
 export function findChangedSource(hashed: HashedSources, request: ImageRequest, file: string): string | undefined {
   const base = baseOf(request);
   for (const [name, hash] of Object.entries(hashed.variables))

@@ -62,8 +62,8 @@ export async function readManifest(file: string): Promise<ExportManifest> {
 }
 
 /**
- * Returns a source of images that reads an export instead of using a container engine. It rejects an image whose sources
- * have changed.
+ * Returns a source of images that reads an export instead of using a container engine. It rejects an image whose
+ * sources have changed.
  */
 export async function exportedImages(file: string, progress: (line: string) => void): Promise<ImageArchives> {
   const { images, architecture, createdAt, sources } = await readManifest(file);

@@ -13,7 +13,9 @@ export interface FileSource extends Pick<HashedFiles, 'path' | 'ignored' | 'copi
   readonly only?: readonly string[];
 }
 
-/** Hashes a file or folder. Its path is saved relative to `base`. `omitted` is the path of the export, which is skipped. */
+/**
+ * Hashes a file or folder. Its path is saved relative to `base`. `omitted` is the path of the export, which is skipped.
+ */
 export function hashFiles({ only, ...source }: FileSource, base: string, omitted: string): HashedFiles {
   const { path } = source;
   const names = (only ?? listFiles(source)).filter((name) => join(path, name) !== omitted);
@@ -74,7 +76,9 @@ function matcher(patterns: readonly string[]): (path: string) => boolean {
   return (path) => rules.ignores(path);
 }
 
-/** Whether this is a generated folder, such as .git, node_modules or harness's results. Those differ between checkouts. */
+/**
+ * Whether this is a generated folder, such as .git, node_modules or harness's results. Those differ between checkouts.
+ */
 const isGenerated = (path: string, entry: fs.Dirent): boolean =>
   ['.git', 'node_modules', '__pycache__'].includes(entry.name) ||
   (entry.isDirectory() && ['records', 'index.html'].every((name) => fs.existsSync(join(path, name))));
@@ -82,7 +86,8 @@ const isGenerated = (path: string, entry: fs.Dirent): boolean =>
 const chunkBytes = 2 ** 16;
 
 /**
- * Hashes a file, ignoring carriage returns in text, which Git may add. Returns null if it is not a readable regular file.
+ * Hashes a file, ignoring carriage returns in text, which Git may add. Returns null if it is not a readable regular
+ * file.
  */
 function hashFile(path: string): string | null {
   return ignoreErrors(() => {

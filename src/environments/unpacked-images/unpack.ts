@@ -64,8 +64,8 @@ export async function unpackRoot(archive: AsyncIterable<Uint8Array>, root: strin
 }
 
 /**
- * Passes an archive to `use`, and then drains it. tar stops reading at its end marker, but the archive's hash is verified
- * only after the last byte.
+ * Passes an archive to `use`, and then drains it. tar stops reading at its end marker, but the archive's hash is
+ * verified only after the last byte.
  */
 async function readWhole(
   archive: AsyncIterable<Uint8Array>,

@@ -124,8 +124,9 @@ export class ComposeContainers implements NodeContainers {
 
   /**
    * Prepares for cutting the project off from other hosts. It blocks further starts of the services that are not nodes,
-   * and waits for the starts in progress. Each such start creates a new network namespace with a default route, which the
-   * service could use before a rule blocks it. Nodes may still restart, because their sidecars keep their namespaces.
+   * and waits for the starts in progress. Each such start creates a new network namespace with a default route, which
+   * the service could use before a rule blocks it. Nodes may still restart, because their sidecars keep their
+   * namespaces.
    */
   async forbidNewRoutes(): Promise<void> {
     this.#forbidsNewRoutes = true;

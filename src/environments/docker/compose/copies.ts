@@ -76,8 +76,8 @@ export async function copyToVolume(context: RunContext, volume: string, source: 
 }
 
 /**
- * Copies the owner's permissions to group and others. Engines on macOS give every container user that access to a mounted
- * file.
+ * Copies the owner's permissions to group and others. Engines on macOS give every container user that access to a
+ * mounted file.
  */
 function shareAccess(entry: WriteEntry): void {
   if (entry.mode !== undefined) entry.mode |= ((entry.mode >> 6) & 0o7) * 0o11;

@@ -9,8 +9,8 @@ import type { ProcessLaunch } from '../process-launcher.ts';
 import { namespaceOf } from './bridge.ts';
 
 /**
- * Replaces root's uid and gid by those of `nobody`. An entry point that starts as root usually switches to another user,
- * which works only under the simulation's tracing. Official images skip that switch if they do not start as root.
+ * Replaces root's uid and gid by those of `nobody`. An entry point that starts as root usually switches to another
+ * user, which works only under the simulation's tracing. Official images skip that switch if they do not start as root.
  */
 const withoutRoot = (ids: string): string => (ids.startsWith('0 ') ? '65534 65534' : ids);
 

@@ -1,7 +1,7 @@
 /**
- * Speeds up repeated runs in a sandbox by starting each cluster from a copy of already initialized data folders, if that
- * is much faster than a first start. For example, PostgreSQL spends most of its first start in `initdb`. To the nodes, it
- * looks like a restart after a graceful stop.
+ * Speeds up repeated runs in a sandbox by starting each cluster from a copy of already initialized data folders, if
+ * that is much faster than a first start. For example, PostgreSQL spends most of its first start in `initdb`. To the
+ * nodes, it looks like a restart after a graceful stop.
  */
 import { rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

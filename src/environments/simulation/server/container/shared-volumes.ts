@@ -29,7 +29,8 @@ export function findMountUse(
 }
 
 /**
- * Whether `service` starts only after `job` has completed, directly or transitively. Compose has already rejected cycles.
+ * Whether `service` starts only after `job` has completed, directly or transitively. Compose has already rejected
+ * cycles.
  */
 const waitsFor = (services: readonly ComposeService[], service: ComposeService, job: ComposeService): boolean =>
   service.dependencies.some(({ service: name, condition }) =>
