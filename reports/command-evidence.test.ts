@@ -22,6 +22,7 @@ const evidence: CommandEvidence = {
     { type: 'command', id: 3, node: 'n1', text: 'rename a b', outcome: 'rejected', answer: 'b exists' },
     { type: 'dump', id: 5, showsFailure: false },
     { type: 'fault', label: 'stop n1' },
+    { type: 'healing', label: 'start n1' },
     { type: 'dump', id: 7, showsFailure: true },
   ],
 };
@@ -48,6 +49,7 @@ test('the picture marks every difference, and lists the commands with the fault 
       "n1> rename a b rejected: b exists",
       "Dump “Before”",
       "stop n1 Fault:",
+      "start n1 End of the fault:",
       "Dump “After”",
     ]
   `);
@@ -72,6 +74,7 @@ test('the console lists the commands of a run that has not been shrunk', () => {
       "n1> push a <b> (suspect)",
       "n1> rename a b (rejected: b exists)",
       "(stop n1)",
+      "(start n1)",
       "“harness shrink” reduces the commands to those that the failure needs.",
     ]
   `);

@@ -40,7 +40,7 @@ export function commandLines(run: RunReport): readonly string[] {
   const commands = listCommands(evidence);
   const suspects = commands.filter(({ suspicion }) => suspicion !== undefined);
   const kept = new Set<EvidenceStep>([...new Set([...suspects, ...commands.toReversed()])].slice(0, brief.commands));
-  const steps = evidence.steps.filter((step) => step.type === 'fault' || kept.has(step));
+  const steps = evidence.steps.filter((step) => step.type === 'fault' || step.type === 'healing' || kept.has(step));
   const shown = { ...evidence, steps };
   return [
     sanitize(`${describeChoice(shown)}:`),
@@ -62,7 +62,7 @@ export const scriptLines = ({ commandSteps }: RunReport): readonly string[] =>
     : [`The shell script in bug-report.md ${scriptOutcomes[commandSteps.scriptOutcome]}.`];
 
 function formatStep(step: EvidenceStep): readonly string[] {
-  if (step.type !== 'command') return step.type === 'fault' ? [sanitize(`(${step.label})`)] : [];
+  if (step.type !== 'command') return step.type === 'dump' ? [] : [sanitize(`(${step.label})`)];
   const { node, text, outcome, answer = '', suspicion } = step;
   const remarks = [
     ...{ accepted: [], rejected: [`rejected: ${sanitize(answer, brief.answer)}`], unanswered: ['no reply'] }[outcome],

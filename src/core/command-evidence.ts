@@ -76,6 +76,8 @@ export interface DumpComparison {
 export type EvidenceStep =
   | ShownCommand
   | { readonly type: 'fault'; readonly label: string }
+  /** The end of a fault, with a label such as `start n2`. */
+  | { readonly type: 'healing'; readonly label: string }
   /** `id` is that of the operation in the history. */
   | { readonly type: 'dump'; readonly id: number; readonly showsFailure: boolean };
 

@@ -289,9 +289,9 @@ describe('the evidence', () => {
     return (breach ?? finding)?.steps.map((step) =>
       step.type === 'command'
         ? [step.text, step.suspicion ?? []].flat().join(': ')
-        : step.type === 'fault'
-          ? step.label
-          : 'dump',
+        : step.type === 'dump'
+          ? 'dump'
+          : step.label,
     );
   }
 
@@ -303,6 +303,7 @@ describe('the evidence', () => {
       'sort a: it is the last sort that names a',
       'dump',
       'stop n1',
+      'start n1',
       'dump',
     ]);
   });
@@ -313,6 +314,7 @@ describe('the evidence', () => {
       'compact: it was the last command',
       'dump',
       'stop n1',
+      'start n1',
       'dump',
     ]);
   });

@@ -22,6 +22,7 @@ import {
 } from '../../src/core/store-commands.ts';
 import type { RunContext } from '../../src/generators/workload.ts';
 import { type Breach, pointOf } from './rules.ts';
+import { nameHealing } from './steps.ts';
 import { type Suspects, findSuspects } from './suspects.ts';
 
 /** The report of a failure lists all commands if the run has at most this many. Otherwise it lists `maxChosen` of them. */
@@ -98,7 +99,7 @@ type TimedStep = readonly [at: number, step: EvidenceStep];
 
 /**
  * Builds a timeline, sorted by time, from three sources: the commands, the dumps that show the violation, and the last few
- * faults between the first command and `end`.
+ * faults between the first command and `end`, each with its healing.
  */
 function orderSteps(
   commands: readonly TimedStep[],
@@ -118,6 +119,10 @@ function orderSteps(
       .filter(({ f }) => f === readDump)
       .map((dump): TimedStep => [dump.completedAt, { type: 'dump', id: dump.id, showsFailure: dump === dumps.at(-1) }]),
     ...faults.map(({ begunAt, label }): TimedStep => [begunAt, { type: 'fault', label }]),
+    ...faults.flatMap((fault): TimedStep[] => {
+      const label = nameHealing(fault);
+      return label !== undefined && isEarlier(fault.healingAt) ? [[fault.healingAt, { type: 'healing', label }]] : [];
+    }),
   ];
   return timed.toSorted(([one], [other]) => one - other).map(([, step]) => step);
 }

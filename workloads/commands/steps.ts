@@ -78,10 +78,22 @@ function fromCommand(syntax: CommandSyntax, operation: Operation, namesNode: boo
   };
 }
 
-function fromFault({ label, nemesis, variant, nodes, begunAt, healingAt, restarted }: PastFault): TimedStep[] {
+/**
+ * Says how a fault was healed, as in `start n2`. Returns undefined for an `admin` fault, which has nothing to undo.
+ */
+export function nameHealing({ label, nemesis, restarted }: PastFault): string | undefined {
+  if (nemesis === 'admin') return undefined;
+  return restarted.length > 0 ? `start ${restarted.join(', ')}` : `heal ${label}`;
+}
+
+function fromFault(past: PastFault): TimedStep[] {
+  const { label, nemesis, variant, nodes, begunAt, healingAt } = past;
   const fault = { nemesis, variant, nodes };
   const start: TimedStep = { at: begunAt, step: { type: 'inject', ...fault }, line: `(${label})` };
   if (healingAt === Infinity) return [start];
-  const line = restarted.length > 0 ? `(start ${restarted.join(', ')})` : `(heal ${label})`;
-  return [start, { at: healingAt, step: { type: 'heal', ...fault }, ...(nemesis !== 'admin' && { line }) }];
+  const healing = nameHealing(past);
+  return [
+    start,
+    { at: healingAt, step: { type: 'heal', ...fault }, ...(healing !== undefined && { line: `(${healing})` }) },
+  ];
 }

@@ -167,7 +167,7 @@ const hasChanged = (dumps: readonly Operation[]): boolean =>
 
 const findLowCount = (accepted: number): string | undefined =>
   accepted < minAccepted
-    ? `the store accepted only ${pluralize(accepted, 'command')}, and ${minAccepted} are needed`
+    ? `the store accepted only ${pluralize(accepted, 'command')}, and ${minAccepted} are needed. Raise --time-limit, or draw more commands that the store accepts`
     : undefined;
 
 /**

@@ -136,6 +136,7 @@ function nameDump(showsFailure: boolean, compared: DumpComparison | undefined): 
 
 function step(one: EvidenceStep, compared: DumpComparison | undefined): Markup {
   if (one.type === 'fault') return html`<li class="event"><b>Fault:</b> ${one.label}</li>`;
+  if (one.type === 'healing') return html`<li class="event"><b>End of the fault:</b> ${one.label}</li>`;
   if (one.type === 'dump') {
     const text = nameDump(one.showsFailure, compared);
     return html`<li class="event"><a href="#operation-${one.id}" data-go="${one.id}">${text}</a></li>`;
