@@ -14,7 +14,7 @@ const data = '/var/lib/postgresql/data';
 /** The images by name, which is also the name of their top layer. */
 const images = {
   debian: { tags: ['bookworm-slim'], config: { Cmd: ['bash'] } },
-  node: { tags: ['22-slim', '24-bookworm-slim'], config: { Entrypoint, Cmd: ['node'] } },
+  node: { tags: ['26-slim', '26-bookworm-slim'], config: { Entrypoint, Cmd: ['node'] } },
   etcd: { tags: ['3'], config: { Cmd: ['etcd'], ExposedPorts: { '2379/tcp': {}, '2380/tcp': {} } } },
   redis: {
     tags: ['7'],
