@@ -38,12 +38,18 @@ export interface IsolatedRun {
   readonly cpuSeconds: number;
 }
 
+/**
+ * The path of the supervisor's executable, which the parent passes. This process has another user id and another TMPDIR,
+ * so without HOME it would miss the parent's cache, and compile the supervisor again.
+ */
+const supervisor = process.argv[2] as string;
+
 async function runTrial(trial: TrialRequest, images: StoreImages) {
   const { system, source } = trial.plan;
   const catalogue = await loadCatalogue({ system, source: source ?? undefined });
   let serverSeconds = 0;
   using _ = setInterval(() => (serverSeconds = Math.max(serverSeconds, othersCpuSeconds())), 1000);
-  const result = await runSequenceTrial(trial, enclosed(images, 'copied'), catalogue);
+  const result = await runSequenceTrial(trial, enclosed(supervisor, images, 'copied'), catalogue);
   return { ...result, serverSeconds };
 }
 
@@ -61,7 +67,7 @@ async function runSeed(job: IsolatedSeed, send: Send): Promise<IsolatedRun> {
   const setup = { request, chosen: simulated(), catalogue: await loadCatalogue(request) };
   const plan = (): Test => withScreening(planTest(setup, request.seed), screening);
   const own = settingsOf(job, plan, (progress) => send({ progress }));
-  const settings = { ...own, program, environment: enclosed(images, 'empty') };
+  const settings = { ...own, program, environment: enclosed(supervisor, images, 'empty') };
   // This process may record several seeds at once.
   const path = join(tmpdir(), `run-${request.seed}`);
   const finished = order === undefined ? await run(settings) : await recordFirstRun({ ...order, path }, settings);

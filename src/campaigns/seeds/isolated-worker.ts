@@ -11,6 +11,7 @@ import { storedHooks } from '../../core/stored-hooks.ts';
 import { enclose } from '../../environments/local/isolated/enclosure.ts';
 import { bundledPath } from '../../environments/os/compiled-path.ts';
 import type { StoreImages } from '../../environments/simulation/server/container/store-images.ts';
+import { buildSupervisor } from '../../environments/supervisor/supervisor-build.ts';
 import { programName } from '../installation.ts';
 import { removeFolder } from '../scratch-runs.ts';
 import { isFailing } from '../seed-result.ts';
@@ -24,7 +25,7 @@ import { type WorkerMessage, type WorkerReply, toError } from './serve-jobs.ts';
  * stop. The child exits when its IPC channel closes.
  */
 const spawn = (hasContainers: boolean, maxCores: number | undefined) =>
-  execa(...enclose([process.execPath, bundledPath('isolated-program')], hasContainers, maxCores), {
+  execa(...enclose([process.execPath, bundledPath('isolated-program'), buildSupervisor()], hasContainers, maxCores), {
     ipc: true,
     stdin: 'ignore',
     stdout: 'ignore',

@@ -3,7 +3,6 @@
  * tracing that the simulation uses. See `supervisor/native/isolation/container.c`.
  */
 import type { Container, ContainerSettings } from '../../simulation/server/container/container.ts';
-import { buildSupervisor } from '../../supervisor/supervisor-build.ts';
 import { eventKinds } from '../../supervisor/supervisor-channel.ts';
 import type { ProcessLaunch } from '../process-launcher.ts';
 import { namespaceOf } from './bridge.ts';
@@ -14,10 +13,13 @@ import { namespaceOf } from './bridge.ts';
  */
 const withoutRoot = (ids: string): string => (ids.startsWith('0 ') ? '65534 65534' : ids);
 
-/** The path of the supervisor binary. It is cached, because finding it hashes the supervisor's sources. */
-let supervisor: string | undefined;
-
-export function launchContainer(container: Container, address: string, settings: ContainerSettings): ProcessLaunch {
+/** `supervisor` is the path of the supervisor's executable. */
+export function launchContainer(
+  supervisor: string,
+  container: Container,
+  address: string,
+  settings: ContainerSettings,
+): ProcessLaunch {
   const { launch, events } = container.launch(settings);
   const { path, args, variables = {} } = launch;
   const words = events.flatMap(({ kind, number, data }) => [
@@ -25,7 +27,6 @@ export function launchContainer(container: Container, address: string, settings:
     String(number),
     kind === eventKinds.user ? withoutRoot(String(data)) : String(data),
   ]);
-  supervisor ??= buildSupervisor();
   return {
     command: [
       supervisor,

@@ -17,9 +17,9 @@ const noJanitor = () => ({ pid: undefined, register: () => {}, forget: () => {},
 /**
  * Returns an environment that starts nodes in the current sandbox. If `images` is empty, the nodes run programs
  * installed on this machine. If `folders` is `copied`, a cluster may start from a copy of an earlier cluster's data
- * folders, so all clusters must have the same options.
+ * folders, so all clusters must have the same options. `supervisor` is the executable that starts a server in its image.
  */
-export const enclosed = (images: StoreImages, folders: 'copied' | 'empty'): Environment => ({
+export const enclosed = (supervisor: string, images: StoreImages, folders: 'copied' | 'empty'): Environment => ({
   name: 'local',
   ...enclosedFaults,
   async deploy(deployment, signal) {
@@ -27,7 +27,7 @@ export const enclosed = (images: StoreImages, folders: 'copied' | 'empty'): Envi
     invariant(system.kind === 'store', () => 'only a store runs in an enclosure');
     if (images.size > 0)
       return await startCluster(
-        () => new RealCluster(deployment, new ImagePlatform(deployment, system, images, noJanitor)),
+        () => new RealCluster(deployment, new ImagePlatform(deployment, system, images, supervisor, noJanitor)),
         signal,
       );
     const start = async (placed: Deployment, earlierPorts?: NodePorts) => {

@@ -32,6 +32,7 @@ export class ImagePlatform extends LocalPlatform {
   readonly #system: StoreSystem;
   readonly #compose: ComposeProject | undefined;
   readonly #roster: Roster;
+  readonly #supervisor: string;
   /** In this field and in `#containers`, the nodes come first, followed by the Compose project's other services. */
   readonly #addresses: ServerAddresses;
   readonly #containers: (Container | undefined)[];
@@ -40,6 +41,7 @@ export class ImagePlatform extends LocalPlatform {
     deployment: Deployment,
     system: StoreSystem,
     images: StoreImages,
+    supervisor: string,
     janitor: () => LocalPlatform['janitor'],
   ) {
     super(deployment, countOpenFiles(deployment), janitor);
@@ -47,6 +49,7 @@ export class ImagePlatform extends LocalPlatform {
     const compose = projectOf(system);
     this.#system = system;
     this.#compose = compose;
+    this.#supervisor = supervisor;
     this.#roster = new Roster(nodes, upgradeFrom);
     this.#addresses = assignAddresses(nodes.length, compose);
     const hosts = this.#addresses.servers.map((address, index) => ({
@@ -119,7 +122,7 @@ export class ImagePlatform extends LocalPlatform {
     const container = this.#containers[index] as Container;
     if (incarnation === 1)
       container.create(service, (mount) => findMountUse(compose, service, mount, this.#subfolder('shared-volumes')));
-    return launchContainer(container, this.#addresses.servers[index] as string, service);
+    return launchContainer(this.#supervisor, container, this.#addresses.servers[index] as string, service);
   }
 
   #launchNode(self: NodeId, incarnation: number): ProcessLaunch {
@@ -141,7 +144,7 @@ export class ImagePlatform extends LocalPlatform {
         this.#containers[index] = this.#containers[index]?.replace(this.#subfolder(`root-${index}-${incarnation}`));
       this.#containers[index]?.create(settings);
     }
-    return launchContainer(this.#containers[index] as Container, this.#hostOf(self), settings);
+    return launchContainer(this.#supervisor, this.#containers[index] as Container, this.#hostOf(self), settings);
   }
 
   #hostOf(node: NodeId): string {
