@@ -18,6 +18,13 @@ describe('runTwice', () => {
     expect(await runTwice(one, thread(hash('x'), common))(5)).toEqual({ ...(await one.run(5)), compared: true });
   });
 
+  it('keeps a pass if the second run is interrupted, but not if it breaks', async () => {
+    const one = thread(hash('x'), common);
+    const other = { ...one, run: () => Promise.reject(new Error('stopped')) };
+    expect(await runTwice(one, other, undefined, AbortSignal.abort())(5)).toEqual(await one.run(5));
+    await expect(runTwice(one, other, undefined, new AbortController().signal)(5)).rejects.toThrow('stopped');
+  });
+
   it('reports a finding with the first step that differs', async () => {
     const found = await runTwice(
       thread(hash('x'), [...common, step(3.5e6, 'now 17')]),

@@ -41,18 +41,25 @@ export interface DeterminismCheck {
 
 /**
  * Runs the selected seeds in both threads. Different traces are a finding, unless a limitation of the harness explains
- * them.
+ * them. If `signal` interrupts the second run, the result of the first one stands.
  */
 export const runTwice =
-  (first: SeedThread, second: SeedThread, check: DeterminismCheck = { runsTwice: () => true }): RunSeed =>
+  (
+    first: SeedThread,
+    second: SeedThread,
+    check: DeterminismCheck = { runsTwice: () => true },
+    signal?: AbortSignal,
+  ): RunSeed =>
   async (seed) => {
     const one = await first.run(seed);
     if (!check.runsTwice(one)) return one;
-    // Remember a failure, so that it is reported even if the second run does not finish, for example after an
-    // interruption.
+    // Remember a failure, so that it is reported even if a later run throws.
     let failed = isFailing(one) ? one : null;
     try {
-      const other = await second.run(seed);
+      const other = await second
+        .run(seed)
+        .catch((error: unknown) => (signal?.aborted === true ? null : Promise.reject(error)));
+      if (other === null) return one;
       failed ??= isFailing(other) ? other : null;
       if (one.trace === null || other.trace === null)
         throw new HarnessError(`Seed ${seed} produced no trace to compare.`);

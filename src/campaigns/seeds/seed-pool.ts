@@ -176,7 +176,7 @@ export class SeedPool implements AsyncDisposable {
     // Remove the listener limit, because each running seed adds a listener to the signal.
     setMaxListeners(0, signal, unlessOverdue);
     if (isolates === 'most') this.#limiter ??= followIdleTime(this.#slots, this.#size);
-    const runner = runTwice(thread(this.#threads, false), thread(this.#otherThreads, true), check);
+    const runner = runTwice(thread(this.#threads, false), thread(this.#otherThreads, true), check, signal);
     const counts = { most: countMaxClusters(this.#size), some: this.#slots.limit, none: this.#size };
     return Array.from({ length: counts[isolates ?? 'none'] }, () => runner);
   }
