@@ -20,6 +20,15 @@ const isCredential = (name: string): boolean =>
   // The password settings of Redis and Valkey.
   /^-*(?:requirepass|masterauth|primaryauth)$/.test(name);
 
+/** A shorter value, such as `none` or `1234`, also occurs where it is no credential. */
+const minLiteralLength = 6;
+
+/** Returns the credentials that a text assigns in quotes, such as `hunter2` in `const password = 'hunter2'`. */
+export const findQuotedCredentials = (text: string): readonly string[] =>
+  [...text.matchAll(assignment)]
+    .flatMap(({ 2: name = '', 4: value = '' }) => (isCredential(name) && /^["']/.test(value) ? value.slice(1, -1) : []))
+    .filter(({ length }) => length >= minLiteralLength);
+
 export function hideCredentials(text: string): string {
   const masked = text
     .replaceAll(/(-----BEGIN [A-Z ]*PRIVATE KEY-----)[^]*?(?=-----END)/gi, `$1${mask}`)

@@ -34,16 +34,28 @@ export const hidePaths = (text: string): string =>
     commonPath.test(`${path}/`) || !existsSync(start) ? path : `/path/to/${basename(path)}`,
   );
 
-export const hidePrivateText = (text: string): string => hidePaths(hideSecrets(text));
+const hideValues = (text: string, values: readonly string[]): string =>
+  values.reduce(
+    (rest, value) => rest.replaceAll(new RegExp(`(?<![a-zA-Z0-9])${RegExp.escape(value)}(?![a-zA-Z0-9])`, 'g'), mask),
+    text,
+  );
+
+/** `credentials` are values that another file has shown to be secret. They are removed wherever they are a whole word. */
+export const hidePrivateText = (text: string, credentials: readonly string[] = []): string =>
+  hidePaths(hideValues(hideSecrets(text), credentials));
 
 /** Whether the value of a variable or a flag with this name is a secret. */
 const namesSecret = (name: string): boolean => /^[\w-]+$/.test(name) && hideSecrets(`${name} x`).endsWith(mask);
 
-/** The program loses its folder, so that the reader's `PATH` decides which version runs. */
-export function hideStartDetails(start: NodeSetup): NodeSetup {
+/**
+ * The program loses its folder, so that the reader's `PATH` decides which version runs. See `hidePrivateText` for
+ * `credentials`.
+ */
+export function hideStartDetails(start: NodeSetup, credentials: readonly string[] = []): NodeSetup {
   const { command, environment, files, folder } = start;
   const isOnHost = (start.image ?? start.build) === undefined;
-  const hide = isOnHost ? hidePrivateText : hideSecrets;
+  const hide = (text: string): string =>
+    isOnHost ? hidePrivateText(text, credentials) : hideValues(hideSecrets(text), credentials);
   const hideWord = (word: string, index: number): string => {
     if (index === 0) return isOnHost && !word.startsWith(folder) ? basename(word) : word;
     const previous = command[index - 1] ?? '';

@@ -6,6 +6,7 @@ import { readFileSync } from 'node:fs';
 import { basename, dirname, resolve } from 'node:path';
 import type { NodeSetup, StoreSetup } from '../../../core/command-steps.ts';
 import { ignoreErrors } from '../../../core/errors.ts';
+import { findQuotedCredentials } from '../../../core/hide-credentials.ts';
 import type { NodeId } from '../../../core/ids.ts';
 import { describeServer } from '../../../protocol/server-addresses.ts';
 import { launchNode, membersOf, projectOf } from '../../../protocol/store-accessors.ts';
@@ -31,10 +32,14 @@ export function describeSetup({ system, plan }: Test): StoreSetup | undefined {
   // Find out whether the `setup` hook comes from the user's files, by searching them for the hook's source code. Use only
   // its first line, because the module loader may have rewritten imported names in the function's body.
   const setupStart = system.sources?.()['setup']?.split('\n', 1)[0];
+  // The definition may write its password into a node's files, under a name that does not reveal it, such as `rootpw`.
+  const credentials = [...files.values()].flatMap(findQuotedCredentials);
   return {
-    starts: listStarts(system, plan),
+    starts: listStarts(system, plan, credentials),
     composeFiles: (projectOf(system)?.files ?? []).map((path) => basename(path)),
-    definition: Object.fromEntries([...files].map(([path, text]) => [basename(path), hidePrivateText(text)])),
+    definition: Object.fromEntries(
+      [...files].map(([path, text]) => [basename(path), hidePrivateText(text, credentials)]),
+    ),
     hasOwnSetup: setupStart !== undefined && files.values().some((text) => text.includes(setupStart)),
   };
 }
@@ -56,15 +61,19 @@ function readDefinition({ source }: RunPlan): ReadonlyMap<string, string> {
 const usesPort = ({ client, command, environment, files }: NodeSetup): boolean =>
   JSON.stringify([command, environment, files]).includes(client.split(':')[1] ?? '');
 
-function listStarts(system: StoreSystem, plan: RunPlan): readonly NodeSetup[] {
+function listStarts(system: StoreSystem, plan: RunPlan, credentials: readonly string[]): readonly NodeSetup[] {
   if (system.origin.kind !== 'launched') return listServices(system);
+  const describeAll = (movesPorts: boolean): readonly NodeSetup[] | null =>
+    ignoreErrors(() =>
+      plan.nodes.map((node) => hideStartDetails(describeStart(system, plan, node, movesPorts), credentials)),
+    );
   // Prefer a different port for each node, so that a reproduction script can run all nodes on one address. That does not
   // work if the store's definition ignores the port that it is given.
-  const moved = ignoreErrors(() => plan.nodes.map((node) => describeStart(system, plan, node, true)));
+  const moved = describeAll(true);
   if (moved?.every(usesPort) === true) return moved;
   // Ignore errors, so that a saved run can be checked again later. The store's definition may throw then, because the
   // environment variables of the original run are missing.
-  return ignoreErrors(() => plan.nodes.map((node) => describeStart(system, plan, node, false))) ?? [];
+  return describeAll(false) ?? [];
 }
 
 function listServices(system: StoreSystem): readonly NodeSetup[] {
@@ -96,7 +105,7 @@ function describeStart(system: StoreSystem, plan: RunPlan, node: NodeId, movesPo
     }),
   );
   const copies = [...scripts].flatMap(([word, text]) => (text === undefined ? [] : [[basename(word), text] as const]));
-  return hideStartDetails({
+  return {
     node,
     folder,
     client: addresses.clientOf(node),
@@ -107,5 +116,5 @@ function describeStart(system: StoreSystem, plan: RunPlan, node: NodeId, movesPo
     files: { ...Object.fromEntries(copies), ...files },
     ...(image !== undefined && { image }),
     ...(build !== undefined && { build: basename(build) }),
-  });
+  };
 }
