@@ -20,14 +20,20 @@ const isCredential = (name: string): boolean =>
   // The password settings of Redis and Valkey.
   /^-*(?:requirepass|masterauth|primaryauth)$/.test(name);
 
-/** A shorter value, such as `none` or `1234`, also occurs where it is no credential. */
-const minLiteralLength = 6;
+/**
+ * Whether a value is unlikely to occur as ordinary text: it has six characters including a digit, or twelve of any
+ * kind. A password such as `postgres` may also be the name of a program, and `--verbose` is a flag.
+ */
+const isDistinctive = (value: string): boolean => !value.startsWith('-') && value.length >= (/\d/.test(value) ? 6 : 12);
 
-/** Returns the credentials that a text assigns in quotes, such as `hunter2` in `const password = 'hunter2'`. */
+/**
+ * Returns the distinctive credentials that a text assigns in quotes, such as `hunter2` in
+ * `const password = 'hunter2'`.
+ */
 export const findQuotedCredentials = (text: string): readonly string[] =>
   [...text.matchAll(assignment)]
     .flatMap(({ 2: name = '', 4: value = '' }) => (isCredential(name) && /^["']/.test(value) ? value.slice(1, -1) : []))
-    .filter(({ length }) => length >= minLiteralLength);
+    .filter(isDistinctive);
 
 export function hideCredentials(text: string): string {
   const masked = text

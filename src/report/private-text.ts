@@ -34,13 +34,13 @@ export const hidePaths = (text: string): string =>
     commonPath.test(`${path}/`) || !existsSync(start) ? path : `/path/to/${basename(path)}`,
   );
 
+/** Masks the longest value first, because a shorter one may be a part of it. */
 const hideValues = (text: string, values: readonly string[]): string =>
-  values.reduce(
-    (rest, value) => rest.replaceAll(new RegExp(`(?<![a-zA-Z0-9])${RegExp.escape(value)}(?![a-zA-Z0-9])`, 'g'), mask),
-    text,
-  );
+  values
+    .toSorted((one, other) => other.length - one.length)
+    .reduce((rest, value) => rest.replaceAll(value, mask), text);
 
-/** `credentials` are values that another file has shown to be secret. They are removed wherever they are a whole word. */
+/** `credentials` are the passwords found in the store's definition. They are masked wherever they occur. */
 export const hidePrivateText = (text: string, credentials: readonly string[] = []): string =>
   hidePaths(hideValues(hideSecrets(text), credentials));
 
@@ -48,8 +48,8 @@ export const hidePrivateText = (text: string, credentials: readonly string[] = [
 const namesSecret = (name: string): boolean => /^[\w-]+$/.test(name) && hideSecrets(`${name} x`).endsWith(mask);
 
 /**
- * The program loses its folder, so that the reader's `PATH` decides which version runs. See `hidePrivateText` for
- * `credentials`.
+ * Masks the secrets and the local paths in a node's start details. It also reduces the program's path to its name, so
+ * that the reader's `PATH` decides which version runs.
  */
 export function hideStartDetails(start: NodeSetup, credentials: readonly string[] = []): NodeSetup {
   const { command, environment, files, folder } = start;

@@ -43,15 +43,18 @@ test('a script that the command names becomes a file of the node, and the defini
 test("a password of the definition is also removed from the nodes' commands and files", () => {
   using folder = mkdtempDisposableSync(join(tmpdir(), 'store-setup-'));
   const path = join(folder.path, 'store.mjs');
-  writeFileSync(path, "const PASSWORD = 'hunter+2', token = 'none'; bind('admin', 'hunter+2');");
+  writeFileSync(
+    path,
+    "const PASSWORD = 'hunter+2', token = 'hunter+2x', pass = 'postgres'; bind('admin', 'hunter+2');",
+  );
   const origin = launched(() => ({
-    command: ['server', '-w', 'hunter+2', '-d', 'none'],
+    command: ['server', '-whunter+2x', '-d', 'postgres'],
     environment: { BIND: 'admin:hunter+2' },
     files: { 'server.conf': 'rootpw hunter+2' },
   }));
   const setup = describe(origin, { flag: 'system', path })!;
   expect(JSON.stringify(setup)).not.toContain('hunter');
-  expect(setup.starts[0]?.command).toEqual(['server', '-w', '[redacted]', '-d', 'none']);
+  expect(setup.starts[0]?.command).toEqual(['server', '-w[redacted]', '-d', 'postgres']);
 });
 
 test("a command that ignores its port keeps the store's own", () => {
