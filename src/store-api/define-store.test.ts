@@ -191,8 +191,9 @@ test('likelyCause receives the violation and the options', () => {
   expect(cause((...given) => JSON.stringify(given))).toBe(JSON.stringify([violation, { lease: 2 }]));
 });
 
-test('a violation after a power loss points to survives, unless the store has declared it', () => {
-  const afterPowerLoss = { ...violation, faults: ['kill', 'power'] };
+test('a loss after a power loss points to survives, unless the store has declared it', () => {
+  const afterPowerLoss = { ...violation, faults: ['kill', 'power'], anomaly: 'lost write' };
+  expect(findLikelyCause({ name: 'mykv' }, { ...afterPowerLoss, anomaly: 'write skew (G2-item)' }, {})).toBeUndefined();
   expect(findLikelyCause({ name: 'mykv' }, afterPowerLoss, {})).toContain("add survives: 'kill'");
   expect(findLikelyCause({ name: 'mykv', survives: 'power' }, afterPowerLoss, {})).toBeUndefined();
   expect(findLikelyCause({ name: 'mykv' }, { ...afterPowerLoss, writtenAfterPowerLoss: true }, {})).toBeUndefined();

@@ -4,6 +4,7 @@ import { redact } from '../core/secrets.ts';
 import { type Claim, plainClaim, survivalAssumptions } from '../protocol/claim.ts';
 import { commandFunctions, runCommand } from '../core/store-commands.ts';
 import type { Violation } from '../protocol/system.ts';
+import { followsPowerLoss } from '../protocol/violation-kinds.ts';
 import type { StoreDefinition, Options } from './definition.ts';
 import { claimedIsolation, claimedModels, claimedSurvival, normalizeOptions } from './options.ts';
 import { type OwnFunctions, listOwnFunctions } from './own-functions.ts';
@@ -63,9 +64,12 @@ export function storeClaims(
   ].map((claim) => ({ ...claim, assumes: { ...claim.assumes, ...assumed } }));
 }
 
-/** Points to `survives` after a power loss, because a store that omits the field is expected to survive one. */
-const suggestSurvival = ({ faults, writtenAfterPowerLoss }: Violation): string | undefined =>
-  faults.includes('power') && writtenAfterPowerLoss !== true
+/**
+ * Suggests `survives: 'kill'` if a power loss may have erased or damaged the data. Without `survives`, harness expects
+ * the data to survive power losses.
+ */
+const suggestSurvival = (violation: Violation): string | undefined =>
+  followsPowerLoss(violation) || (violation.model === 'data-integrity' && violation.faults.includes('power'))
     ? "A node lost power, which discards data that was not synced. If the store does not promise to sync before it replies, add survives: 'kill' to its definition."
     : undefined;
 

@@ -4,7 +4,7 @@ import type { Json } from '../../../src/core/json.ts';
 import { unknownVersion } from '../../../src/protocol/store-node.ts';
 import type { ClientDefinition, StoreAddress, ExtendedStoreClient } from '../../../src/store-api/definition.ts';
 import { Refused } from '../../../src/store-api/failures.ts';
-import { isStaleRead } from '../evidence.ts';
+import { isStaleRead } from '../../../src/protocol/violation-kinds.ts';
 import { expectGreeting } from '../greeting.ts';
 import { library } from '../library.ts';
 import { authenticate, connectTimeoutMs, fromVariables, loginOptions } from '../login.ts';

@@ -3,7 +3,7 @@ import type { MongoClientOptions } from 'mongodb';
 import { UsageError } from '../../../src/core/errors.ts';
 import { unknownVersion } from '../../../src/protocol/store-node.ts';
 import type { ClientDefinition, StoreAddress } from '../../../src/store-api/definition.ts';
-import { isLoss, isStaleRead, isWriteSkew } from '../evidence.ts';
+import { isLoss, isStaleRead, isWriteSkew } from '../../../src/protocol/violation-kinds.ts';
 import { library } from '../library.ts';
 import { authenticate, connectTimeoutMs, databaseOption, fromVariables, loginOptions } from '../login.ts';
 import { optional } from '../optional.ts';

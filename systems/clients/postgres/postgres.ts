@@ -9,7 +9,7 @@ import type {
   StoreClient,
 } from '../../../src/store-api/definition.ts';
 import { Redirect } from '../../../src/store-api/failures.ts';
-import { isFailoverLoss } from '../evidence.ts';
+import { isFailoverLoss } from '../../../src/protocol/violation-kinds.ts';
 import { databaseOption, loginOptions } from '../login.ts';
 import { firstAnswer, optional } from '../optional.ts';
 import { atPrimary } from '../primary.ts';

@@ -8,7 +8,7 @@ import type {
 } from '../../../src/store-api/definition.ts';
 import type { Violation } from '../../../src/protocol/system.ts';
 import { Redirect, isRedirect } from '../../../src/store-api/failures.ts';
-import { isFailoverLoss, isStaleRead } from '../evidence.ts';
+import { isFailoverLoss, isStaleRead } from '../../../src/protocol/violation-kinds.ts';
 import { loginOptions } from '../login.ts';
 import { firstAnswer, optional } from '../optional.ts';
 import { listAddresses } from '../../../src/store-api/reach.ts';

@@ -6,7 +6,7 @@ import { ignoreErrors, messageOf } from '../../../src/core/errors.ts';
 import type { Json } from '../../../src/core/json.ts';
 import type { ClientDefinition, StoreAddress, ExtendedStoreClient } from '../../../src/store-api/definition.ts';
 import { Refused } from '../../../src/store-api/failures.ts';
-import { isCasRace } from '../evidence.ts';
+import { isCasRace } from '../../../src/protocol/violation-kinds.ts';
 import { library } from '../library.ts';
 import type { Login } from '../../../src/protocol/store-node.ts';
 import { authenticate, connectTimeoutMs, fromVariables, loginOptions } from '../login.ts';

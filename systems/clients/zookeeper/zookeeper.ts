@@ -7,7 +7,7 @@ import type { Json } from '../../../src/core/json.ts';
 import { type Endpoint, unknownVersion } from '../../../src/protocol/store-node.ts';
 import type { ClientDefinition, StoreAddress, StoreClient } from '../../../src/store-api/definition.ts';
 import { Refused } from '../../../src/store-api/failures.ts';
-import { isStaleRead } from '../evidence.ts';
+import { isStaleRead } from '../../../src/protocol/violation-kinds.ts';
 import { library } from '../library.ts';
 import { connectTimeoutMs } from '../login.ts';
 import { listAddresses } from '../../../src/store-api/reach.ts';

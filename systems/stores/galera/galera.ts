@@ -2,7 +2,7 @@
 import type { Json } from '../../../src/core/json.ts';
 import { defineStore } from '../../../src/store-api/define-store.ts';
 import type { DefinedStore } from '../../../src/store-api/defined-store.ts';
-import { isStaleRead, lacksSnapshot } from '../../clients/evidence.ts';
+import { isStaleRead, lacksSnapshot } from '../../../src/protocol/violation-kinds.ts';
 import { type MysqlClient, mysql } from '../../clients/mysql/mysql.ts';
 import { transact, transactionOptions } from '../../clients/sql.ts';
 import { isStartedByHarness, password, withLogin, withVariables } from '../password.ts';

@@ -2,7 +2,7 @@
 import { UsageError } from '../../../src/core/errors.ts';
 import { defineStore } from '../../../src/store-api/define-store.ts';
 import type { DefinedStore } from '../../../src/store-api/defined-store.ts';
-import { followsPowerLoss, isCasRace, isStaleRead } from '../../clients/evidence.ts';
+import { followsPowerLoss, isCasRace, isStaleRead } from '../../../src/protocol/violation-kinds.ts';
 import { nats as client, readsOption } from '../../clients/nats/nats.ts';
 
 const replicas = 3;

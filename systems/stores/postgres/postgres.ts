@@ -2,7 +2,7 @@
 import type { AnyTransactionModel } from '../../../src/protocol/guarantees.ts';
 import { defineStore } from '../../../src/store-api/define-store.ts';
 import type { DefinedStore } from '../../../src/store-api/defined-store.ts';
-import { isLongFork, isStaleRead, isWriteSkew, lacksSnapshot } from '../../clients/evidence.ts';
+import { isLongFork, isStaleRead, isWriteSkew, lacksSnapshot } from '../../../src/protocol/violation-kinds.ts';
 import { execute } from '../../clients/postgres/connection.ts';
 import { postgres as client, readsOption } from '../../clients/postgres/postgres.ts';
 import { transactionOptions } from '../../clients/sql.ts';

@@ -1,7 +1,7 @@
 /** The durability options of Redis with Sentinel and of Redis Cluster. */
 import type { Violation } from '../../../src/protocol/system.ts';
 import type { Options, StoreDefinition } from '../../../src/store-api/definition.ts';
-import { followsPowerLoss } from '../../clients/evidence.ts';
+import { followsPowerLoss } from '../../../src/protocol/violation-kinds.ts';
 import { waitOption } from '../../clients/redis/redis.ts';
 
 export const durabilityOptions: NonNullable<StoreDefinition['options']> = {

@@ -2,7 +2,7 @@
  * Predicates on violations, which the clients of several stores use to decide whether to suggest a likely cause. A
  * suggestion that the violation does not support would mislead the user.
  */
-import type { Violation } from '../../src/protocol/system.ts';
+import type { Violation } from './system.ts';
 
 export const isStaleRead = ({ anomaly }: Violation): boolean => anomaly === 'stale read';
 
