@@ -34,7 +34,7 @@ export async function showReplay(options: ReplayArguments, terminal: Terminal, {
   // The API always passes the reporter `console`.
   if (options.reporter?.some((name) => name !== 'console') === true || options.pastResults !== undefined)
     throw new UsageError(
-      `${path ?? 'The latest run'} has no known failures, which ${options.pastResults === undefined ? '--reporter' : '--past-results'} needs. Add one with harness keep.`,
+      `${options.pastResults === undefined ? '--reporter' : '--past-results'} needs a folder with known failures, and ${path ?? 'the latest run'} is not one. harness keep adds a failure to such a folder.`,
     );
   const saved = await openPlacedRun(path, options);
   const { json = false, repeat = 1 } = options;

@@ -140,7 +140,11 @@ function wordBreach(breach: Breach, { syntax }: CommandSupport, quoting: Quoting
         };
       const refusal = `${node} answered, but refused its dump for ${time}: ${quoting.error(text)}.`;
       if (command === undefined)
-        return { ...base, name, sentence: `${refusal} It had returned its data before, and no fault was active.` };
+        return {
+          ...base,
+          name,
+          sentence: `${refusal} It had returned its data before. No fault was active during this request.`,
+        };
       const sentence = `${refusal} No fault had occurred since its last dump. The likely cause is the command “${quote(command)}”.`;
       const hint =
         'If the store may rightly refuse that request after this command, let dump handle the error, or do not draw the command.';

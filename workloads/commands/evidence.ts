@@ -99,7 +99,7 @@ type TimedStep = readonly [at: number, step: EvidenceStep];
 
 /**
  * Builds a timeline, sorted by time, from three sources: the commands, the dumps that show the violation, and the last few
- * faults between the first command and `end`, each with its healing.
+ * faults between the first command and `end`. A fault's healing is listed if it came before `end`.
  */
 function orderSteps(
   commands: readonly TimedStep[],

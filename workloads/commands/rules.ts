@@ -38,7 +38,7 @@ export type Breach = { readonly offending: Operation } & (
       readonly previous: Operation;
       /** The faults that were active between the dumps `previous` and `offending`. */
       readonly faults: readonly PastFault[];
-      /** The commands between the two dumps. None may change the data, for example because the store rejected them. */
+      /** The commands between the two dumps. They should not have changed the data: the store rejected them, or they only read. */
       readonly commands: readonly Operation[];
     }
   | { readonly rule: 'replicas'; readonly difference: QuietPoint['differences'][number] }

@@ -167,7 +167,7 @@ const hasChanged = (dumps: readonly Operation[]): boolean =>
 
 const findLowCount = (accepted: number): string | undefined =>
   accepted < minAccepted
-    ? `the store accepted only ${pluralize(accepted, 'command')}, and ${minAccepted} are needed. Raise --time-limit, or draw more commands that the store accepts`
+    ? `the store accepted only ${pluralize(accepted, 'command')}, and ${minAccepted} are needed. Raise --time-limit or --set rounds, or generate more valid commands`
     : undefined;
 
 /**
@@ -210,7 +210,7 @@ function findNoComparison({ counts }: Pick<Ruling, 'counts'>, { faults }: RunCon
   if (faults.length === 0 || counts.stable > 0) return undefined;
   const uncovered = faults.find(({ isCovered }) => !isCovered);
   if (uncovered !== undefined)
-    return `no dump was compared after “${uncovered.label}”, because the store need not keep its data through that fault. Leave it out of --nemesis`;
+    return `no dump was compared after “${uncovered.label}”, because the store need not keep its data through that fault. Run without that fault`;
   return counts.skipped > 0
     ? 'every comparison across a fault was skipped, after a command with an unknown outcome. Throw Refused for a rejected command, or raise --set rounds'
     : 'no dump could be compared with one from before a fault. Raise --set rounds';

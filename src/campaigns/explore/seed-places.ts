@@ -67,7 +67,10 @@ class Reliability {
     if (this.isUsable) this.#verdicts++;
   }
 
-  /** Counts a run that reached a verdict only in the other environment. Returns true if this one has just become unusable. */
+  /**
+   * Counts a seed that got no verdict in this environment, such as the simulation, but got one in the other, such as
+   * isolated processes. Returns true if the search now stops using this environment.
+   */
   addMiss(): boolean {
     const wasUsable = this.isUsable;
     this.#misses++;

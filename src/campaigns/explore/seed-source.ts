@@ -38,7 +38,8 @@ export interface SourceOptions {
   /** The nemeses that the user has named. */
   readonly named?: readonly string[] | undefined;
   /**
-   * Whether a seed that ends with differing replicas may run again, to read from each leader in turn (see follow-ups.ts).
+   * Whether a seed that ends with differing replicas may run again with forced failovers. That lets clients read from
+   * other replicas once they lead (see follow-ups.ts).
    */
   readonly allowsTours?: boolean;
   /** Set if seeds may use isolated processes. */
@@ -83,8 +84,8 @@ export class SeedSource {
   get isolates(): RunnerOptions['isolates'] {
     const { places, swarm } = this.#options;
     const { workloads = [] } = swarm;
-    // With `most`, the pool starts extra runs, because it expects them to be mostly idle. The workload `races` is
-    // CPU-bound, so extra runs would only slow it down.
+    // `most` means that most seeds run on isolated processes. Those usually wait, so the pool then starts more seeds
+    // whenever a core is idle. The workload `races` keeps the cores busy, so more seeds at once would only slow it down.
     return places && (workloads.length > 1 || workloads.includes('races') ? 'some' : 'most');
   }
 

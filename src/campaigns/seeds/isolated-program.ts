@@ -39,8 +39,8 @@ export interface IsolatedRun {
 }
 
 /**
- * The path of the supervisor's executable, which the parent passes. This process has another user id and another TMPDIR,
- * so without HOME it would miss the parent's cache, and compile the supervisor again.
+ * The parent passes the path of the supervisor's executable. This process has another user id and TMPDIR. If HOME is
+ * unset, it would therefore look in a different cache, and compile the supervisor again.
  */
 const supervisor = process.argv[2] as string;
 

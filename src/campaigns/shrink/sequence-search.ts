@@ -113,11 +113,9 @@ function listUnlike(candidate: Candidate, last: Json): readonly CallAction[] {
 }
 
 /**
- * Lists the scripts from which shrinking may start, smallest first:
- * 1. Script 2 without the commands that seem unrelated to the failure.
- * 2. Script 3 without its early faults and data dumps.
- * 3. The original without its pauses.
- * 4. The original.
+ * Lists the scripts from which shrinking may start, smallest first. They are made by cutting the original in three
+ * steps: first its pauses, then its early faults and data dumps, and then the commands that seem unrelated to the
+ * failure. The original comes last.
  */
 function listStarts({ original, object, lastCommand }: SequenceProblem): readonly Candidate[] {
   const hurried = pauses.remove(original, pauses.list(original));

@@ -183,8 +183,8 @@ function isLateRecovery(gap: VerdictReason): boolean {
 
 /**
  * Returns the verdict of a run that recovered too slowly after a clock fault. For example, setting a clock back can delay
- * an election. Harness has repeated the run without clock faults, and this control run recovered in time. The slow recovery
- * is therefore no failure, but the original run passes only if the control run has passed.
+ * an election. Harness has made a control run with the same seed but without clock faults, which recovered in time. The
+ * slow recovery is therefore no failure. The verdict is a pass only if the control run also passed all other checks.
  */
 function judgeClockDelay(
   { subject, clockControl, checks }: OutcomeInput,
