@@ -129,31 +129,38 @@ function wordBreach(breach: Breach, { syntax }: CommandSupport, quoting: Quoting
         name: 'failed integrity check',
         sentence: `The integrity check failed on ${breach.node}: ${quoting.error(breach.text)}`,
       };
-    case 'absent': {
-      const { node, text, hasAnswered, command } = breach;
-      const name = 'node stopped serving';
-      if (!hasAnswered)
-        return {
-          ...base,
-          name,
-          sentence: `${node} gave no dump for ${time}, although no fault was active: ${quoting.error(text)}`,
-        };
-      const refusal = `${node} answered, but refused its dump for ${time}: ${quoting.error(text)}.`;
-      if (command === undefined)
-        return {
-          ...base,
-          name,
-          sentence: `${refusal} It had returned its data before. No fault was active during this request.`,
-        };
-      const sentence = `${refusal} No fault had occurred since its last dump. The likely cause is the command “${quote(command)}”.`;
-      const hint =
-        'If the store may rightly refuse that request after this command, let dump handle the error, or do not draw the command.';
-      return { ...base, name, sentence, hint, others: [command] };
-    }
+    case 'absent':
+      return {
+        offending,
+        name: 'node stopped serving',
+        ...wordAbsence(breach, time, quoting.error(breach.text), quote),
+      };
     case 'unanswered':
   }
   const circumstances = breach.isHang ? 'it had little data and no fault' : 'no fault was active';
   const sentence = `${offending.node ?? 'The store'} did not answer within ${time}, although ${circumstances}. The command was “${quote(offending)}”.`;
   const name = `${breach.isHang ? 'hang' : 'unanswered command'} (${kindOfCommand(syntax, offending.input as Json)})`;
   return { ...base, name, sentence, isOverdue: true };
+}
+
+/** Describes a node that has not returned its data for `time`. `error` is the text of its last error. */
+function wordAbsence(
+  { node, hasAnswered, command }: Extract<Breach, { readonly rule: 'absent' }>,
+  time: string,
+  error: string,
+  quote: (command: Operation) => string,
+): Pick<PropertyViolation, 'sentence' | 'hint' | 'others'> {
+  if (!hasAnswered)
+    return { sentence: `${node} gave no dump for ${time}, although no fault was active: ${error}`, others: [] };
+  const refusal = `${node} answered, but refused its dump for ${time}: ${error}.`;
+  if (command === undefined)
+    return {
+      sentence: `${refusal} It had returned its data before. No fault was active during this request.`,
+      others: [],
+    };
+  return {
+    sentence: `${refusal} No fault had occurred since its last dump. The likely cause is the command “${quote(command)}”.`,
+    hint: 'If the store may rightly refuse that request after this command, let dump handle the error, or do not draw the command.',
+    others: [command],
+  };
 }
