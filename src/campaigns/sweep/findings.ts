@@ -98,7 +98,10 @@ export class SavedFindings implements AsyncDisposable {
   }
 }
 
-/** Saves the symptoms of all cases of a finding with each of its runs, so that one entry can cover the whole finding. */
+/**
+ * Writes into each saved run the symptoms of all cases that failed in the same way. If the user adds that run to the
+ * known failures, it then matches all of those cases.
+ */
 export function saveSymptoms({ cases, tested }: SweepResults, store: string): void {
   for (const finding of listFindings(cases)) {
     const symptoms = distinctSymptoms(finding.flatMap((one) => one.symptoms ?? []));

@@ -1,4 +1,6 @@
-/** Runs the baseline of a disk sweep or of a network sweep, and plans the stages from what it lists. */
+/**
+ * Runs the system once to list its disk calls or messages (the baseline), and plans the sweep's stages from that list.
+ */
 import type { FinishedRun } from '../../run/finish.ts';
 import type { PlanRequest } from '../../run/plan/expand.ts';
 import { survivalOf } from '../../run/plan/plan.ts';
@@ -30,8 +32,8 @@ export interface FirstRun {
   /** May be called only if the run has passed. */
   readonly planStages: () => Promise<ReturnType<typeof planStages>>;
   /**
-   * Set if the options ask for stages that need a baseline of their own. That baseline has concurrent clients, and is
-   * costly for a slow application, so it runs only when the first stage has ended.
+   * Plans stages 2 and 3 of a network sweep, if the options ask for them. They need another run to list the messages of
+   * concurrent clients. That run is costly for a slow application, so it starts only when stage 1 has ended.
    */
   readonly planLaterStages?: () => Promise<readonly StagePlan[]>;
 }
@@ -53,7 +55,8 @@ async function listDiskCalls(setup: Setup, options: DiskSweepOptions, signal: Ab
 async function listMessages(setup: Setup, options: NetworkSweepOptions, signal: AbortSignal): Promise<FirstRun> {
   const boot = await runFirstBoot(setup, options, signal);
   const hasLaterStages = options.stages !== 1;
-  // Some messages occur only with concurrent clients, so a site is unknown only once all stages have been listed.
+  // Checks that `--site` and `--skip-site` match something. This must wait until all stages have been planned, because
+  // some messages occur only with concurrent clients.
   const checkSites = (cases: readonly PlannedCase[]): void => {
     const [selected, skipped] = [options.site, options.skipSite].map((texts) => findUnknownSite(cases, texts));
     const advice = hasLaterStages ? '' : ' If only concurrent clients cause that message, remove --stages 1.';

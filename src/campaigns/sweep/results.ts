@@ -37,9 +37,9 @@ export interface DiskResult extends CommonResult, Pick<CallProblem, 'effect' | '
 interface MessageResult extends CommonResult {
   readonly message: MessageSite;
   readonly effect: CaseEffect;
-  /** For a case of the first stage: its position among those of all shards. */
+  /** The case's position in the whole sweep, before the cases are divided among shards. Set only in stage 1. */
   readonly order?: number;
-  /** Set if the site's messages are unread, and calls of a function that writes cause them. */
+  /** Set if harness cannot parse the targeted messages, and a client's write operation causes them. */
   readonly isOfWrite?: true;
 }
 
@@ -58,19 +58,25 @@ interface CommonResult {
   readonly fault: string | null;
   /** The headline of a failure, or the reason for another outcome. */
   readonly text: string;
-  /** Set if the outcome is from a shared boot, because another case has had the same in a run of its own. */
+  /**
+   * Set if the outcome was seen only in a run with other faults. The case was not rerun alone, because a similar case
+   * had already confirmed the same symptom.
+   */
   readonly isUnconfirmed?: true;
-  /** The symptoms of the case's run, followed by that of the case itself. Set only if the case may show a bug. */
+  /**
+   * The data for matching the case against known failures: the symptoms of its run, and then one that names its fault,
+   * site and outcome. Set only if the case may show a bug.
+   */
   readonly symptoms?: readonly FailureSymptom[];
   /**
    * A key that is equal for cases with the same failure. For a failed run, it comes from `identifyInBuild`. If a node
    * crashed on an assertion without failing the run, it is the assertion's id.
    */
   readonly identity?: string | undefined;
-  /** Set if the case is like an entry in the folder of failures. */
+  /** The known failure in the user's `--failures` folder that this case resembles, if any. */
   readonly like?: Likeness | undefined;
   readonly unlike?: RunOutcome['unlike'];
-  /** Set if the case has symptoms, and its run could not have shown another failure. */
+  /** Set if the case failed, and its run tested too little to rule out a second, different failure. */
   readonly isUntested?: true;
   /**
    * Problems that did not fail the run, but that the report still shows. These are events that count as failures only with
@@ -175,7 +181,7 @@ export const listFindings = (cases: readonly CaseResult[]): readonly CaseGroup[]
 
 const rankLikeness = ({ like }: CaseResult): number => (like === undefined ? 0 : like.isTolerated ? 2 : 1);
 
-/** Puts new findings first. Among equals, those that assume a gateway come last. */
+/** Sorts new failures before known ones. Within each group, the cases that inject an HTTP 504 come last. */
 export const compareByLikeness = (one: CaseResult, other: CaseResult): number =>
   rankLikeness(one) - rankLikeness(other) || Number(one.effect === 'gateway') - Number(other.effect === 'gateway');
 
@@ -193,5 +199,5 @@ export const sum = (numbers: readonly number[]): number => numbers.reduce((total
 export const countSites = (cases: readonly Pick<CaseResult, 'siteId'>[]): number =>
   new Set(cases.map(({ siteId }) => siteId)).size;
 
-/** False for the result that stands for a failed boot. */
+/** Whether the result belongs to one fault. False for a failed run with many faults that none of them explains. */
 export const hasSite = ({ siteId }: CaseResult): boolean => siteId !== wholeBoot.id;

@@ -86,7 +86,10 @@ export class StageRunner {
     return true;
   }
 
-  /** A failed boot counts as a further case, so that its result does not make up for a case that has not run. */
+  /**
+   * Counts the planned cases of a stage. A failed run that no single fault explains adds an extra result, so it is
+   * counted too. Otherwise that result could hide that a planned case has not run.
+   */
   #countPlanned({ stage, cases }: StagePlan): number {
     return cases.length + this.cases.filter((one) => one.stage === stage && !hasSite(one)).length;
   }
@@ -105,8 +108,9 @@ export class StageRunner {
   }
 
   /**
-   * The findings are saved only at the end, in the planned order. Each is thus shown by its most promising case,
-   * whichever boot reached that, and whether or not the sweep has shards.
+   * Runs the cases that share runs of the system, which are those of a network sweep's stage 1. Their failures are
+   * saved only at the end, in the planned order. Each bug is thus reported with its highest-ranked case, no matter
+   * which run reached that case first, or whether the sweep has shards.
    */
   async #runPacked(all: readonly PlannedCase[]): Promise<readonly CaseResult[]> {
     const { first, findings } = this.#options;
@@ -147,7 +151,10 @@ export class StageRunner {
     return results;
   }
 
-  /** If the sweep already has findings, the error is only a note, so that the findings are still shown. */
+  /**
+   * Rethrows the error, unless the sweep has found possible bugs. It then only prints a note, so that they are
+   * reported.
+   */
   reportError(error: unknown, hasFindings: boolean = this.#options.findings.list().length > 0): undefined {
     if (!hasFindings) throw error;
     note(this.#options.observer, `The remaining cases could not be run. ${messageOf(error)}`);

@@ -62,9 +62,11 @@ export function planStages(
   all: readonly AnyCase[],
   { site, skipSite = [], shard, stages = Infinity }: Selection,
 ): { readonly plans: readonly StagePlan[]; readonly listId: string } {
-  // Select the sites before assigning stages. Otherwise a crash at a selected site could be postponed as the duplicate
-  // of a crash that is not run. A failed baseline of the later stages always counts, because none of their
-  // sites could then be tested.
+  // Filter by site before assigning stages. Otherwise a selected crash could be moved to a later stage as the duplicate
+  // of a crash that the filter then removes.
+  //
+  // Always keep `concurrentCalls`. It means that the run before stages 2 and 3 did not pass, so no site of those stages
+  // could be tested.
   const wanted = all.filter(
     (one) =>
       one.siteId === concurrentCalls.id ||

@@ -35,8 +35,8 @@ import type { PlannedCase, StagePlan } from './stages.ts';
 export type SweepEvent =
   | StageEvent
   /**
-   * The sweep has saved the reports of a case that may show a bug. `result` has the results so far. Of the running stage,
-   * it includes only the saved cases.
+   * The sweep has saved the reports of a case that may show a bug. `result` has all cases of the finished stages, but
+   * only the saved cases of the stage that is still running.
    */
   | { readonly type: 'finding-saved'; readonly result: SweepResult }
   /**
@@ -51,7 +51,10 @@ export interface SweepResult {
   /** The run that lists the sites. If it has not passed, it is saved, and no case was run. */
   readonly baseline: FinishedRun;
   readonly hasBaselinePassed: boolean;
-  /** The first case of each finding (one kind of bad outcome at one place), with the worst outcome first. */
+  /**
+   * The saved cases, worst outcome first. Of the cases that fail in the same way at the same disk call, or between the
+   * same two services, only the first is saved.
+   */
   readonly saved: readonly SavedCase[];
   /** The shrunk run of the first saved case, or of a baseline that has failed. */
   readonly shrunk: ShrunkFailure | null;
@@ -143,7 +146,7 @@ async function runStages(
   const onError = (error: unknown): undefined => (signal.aborted ? undefined : runner.reportError(error));
   const later = goesOn ? await first.planLaterStages?.().catch(onError) : undefined;
   if (later !== undefined && !signal.aborted) await runner.run(later, false);
-  // The later stages of a network sweep have no list of cases unless they have started.
+  // A network sweep plans stages 2 and 3 only when they start. If they never did, report them with 0 planned cases.
   const unlisted = first.boot === null || (later !== undefined && !signal.aborted) ? [] : stageNumbers.slice(1);
   return [
     ...runner.stages,
@@ -177,8 +180,9 @@ async function reportBaseline(
   const again = signal.aborted
     ? first.run
     : await repeatRun(setup, { result: original, request, folder: saveOnlyPlan(setup, request) }, grace);
-  // The saved run may pass although the baseline did not. A node program gets a simulated disk only in runs that list
-  // its disk calls, and a script has to meet fewer conditions. In that case, report the original baseline.
+  // The saved run may pass although the baseline did not, and then the baseline is reported instead. The two can differ
+  // because a node program gets a simulated disk only in the baseline, and because a run that is replayed from a script
+  // has to meet fewer conditions to pass.
   const baseline = again.report.outcome.exitCode === 0 ? first.run : again;
   const common = { setup, results: noResults, baseline, saved: [], seconds: secondsSince(start) };
   const result = { ...common, hasBaselinePassed: first.hasPassed, shrunk: null };

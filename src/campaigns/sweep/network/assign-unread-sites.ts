@@ -1,7 +1,9 @@
 /**
- * Turns the unread messages of a listing into sites. Messages with the same cause and position may still be different
- * requests, such as an insert and an update, so they are divided at the widest gaps between their sizes. Each site keeps
- * its ranges of sizes, so a saved script needs no listing to find its message.
+ * Groups the messages that harness cannot parse (unread messages) into sites: kinds of message that a fault can target.
+ * They are first grouped by cause and position, such as "the second message that a `write` call causes". Such a group
+ * may still mix different requests, such as an insert and an update, so it is split at the widest gaps between the
+ * message sizes. Each site stores its size ranges, so a saved script can find its message without the run that
+ * discovered it.
  */
 import { groupBy } from '../../../core/group-by.ts';
 import type { SeenSite } from '../../../core/observed/messages.ts';
@@ -19,7 +21,10 @@ interface Occurrence {
   readonly site: SeenSite;
 }
 
-/** Messages that are to share a site. `path` has the number of their range for each size that has been divided. */
+/**
+ * A group of messages of similar size. The group is split by several sizes in turn, such as that of the request and
+ * that of the reply. `path` has the index of the size range that these messages fell into at each split.
+ */
 interface Part<T> {
   readonly members: readonly [T, ...T[]];
   readonly sizes: UnreadSite['sizes'];
@@ -27,17 +32,18 @@ interface Part<T> {
 }
 
 /**
- * The limits on the number of ranges. Without a position, only the sizes tell a worker's requests apart, so they get
- * more ranges. Replies get two: the shortest kind, which is often empty, and all others.
+ * The maximum number of size ranges into which a group of messages is split. If the position of a request among its
+ * neighbors is unknown, as for a background worker, only its size identifies it, so it gets more ranges. Replies get
+ * two: the shortest kind, which is often empty, and all others.
  */
 const maxRanges = { request: 4, requestWithoutPosition: 8, previous: 3, reply: 2 };
 
-/** A smaller difference is taken for different data in the same request, such as a longer number. */
+/** Whether two sizes differ enough to be different requests, and not just different data, such as a longer number. */
 const isGap = (low: number, high: number): boolean => high - low > Math.max(3, 0.08 * low);
 
 /**
- * Returns the occurrences, in which each unread message has the id and the ranges of its site. `isRoutine` says whether
- * a message was sent neither at first use nor after a reset.
+ * Returns the same messages, with a site id and size ranges added to each one that harness cannot parse. `isRoutine`
+ * returns whether a message was sent in normal operation, and not on first use or after a connection reset.
  */
 export function assignUnreadSites<T extends Occurrence>(
   all: readonly T[],
@@ -48,7 +54,8 @@ export function assignUnreadSites<T extends Occurrence>(
   const named = all.map((one) => {
     const { id, unread } = one.site;
     if (unread?.isConnecting === true && !routine.has(id)) return { ...one, site: toHandshake(one.site, unread) };
-    // A timer that has fired during a call only once is taken for a coincidence, such as a heartbeat.
+    // If a timer sent this message during a client's call only once, assume that the call was unrelated, as it is for a
+    // heartbeat.
     const isCoincidence = unread?.cause?.kind === 'timer' && byId.get(id)?.length === 1;
     return isCoincidence ? { ...one, site: withCause(one.site, unread, { kind: 'timer' }) } : one;
   });
@@ -69,8 +76,8 @@ export function assignUnreadSites<T extends Occurrence>(
 }
 
 /**
- * An unread message that is sent only on a new connection, and not routinely, counts as a handshake. Its site has no
- * cause, because it is a matter of timing whether a call or a timer makes a service reconnect.
+ * Marks an unparsed message as a handshake. This applies if it is sent only on new connections, and never in normal
+ * operation. Its cause is dropped, because timing decides whether a call or a timer makes a service reconnect.
  */
 const toHandshake = (site: SeenSite, unread: UnreadSite): SeenSite => ({
   ...withCause(site, unread),
@@ -97,7 +104,8 @@ function divide<T extends Occurrence>(part: Part<T>, name: SizeName): readonly P
     .slice(0, limit - 1)
     .map(({ cut }) => cut)
     .toSorted((one, other) => one - other);
-  // The previous message would only lengthen the name if it tells nothing apart.
+  // If the size of the preceding message does not split the group, leave it out. It would only lengthen the site's
+  // name.
   if (name === 'previous' && cuts.length === 0) return [{ ...part, path: [...part.path, 0] }];
   const ranges = groupBy(sorted, (one) => cuts.filter((cut) => cut < sizeOf(one)).length);
   return Array.from(ranges, ([index, members]) => {

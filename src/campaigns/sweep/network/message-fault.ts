@@ -25,7 +25,9 @@ export const toMessageFault = (
   fault: { kind: 'packets', links, weather: problem },
 });
 
-/** Returns the request with timeouts that outlast a hold of `hold` seconds, unless the user has set them. */
+/**
+ * Returns the request with timeouts that outlast a message delay of `hold` seconds. Keeps timeouts that the user set.
+ */
 export function withTimeouts(request: PlanRequest, hold: number): PlanRequest {
   const { attemptTimeout = hold + 10, operationTimeout = Math.max(attemptTimeout, hold + 10) } = request;
   return { ...request, attemptTimeout, operationTimeout };

@@ -12,13 +12,15 @@ import { isReadOnly } from '../../../protocol/key-value.ts';
 import type { PlanRequest } from '../../../run/plan/expand.ts';
 import type { Test } from '../../../run/plan/plan.ts';
 
-/** `none` means that the case injects no fault. The `request` of its site then says what the clients do instead. */
+/**
+ * `none` means that the case injects no fault. `site.request` then describes what it tests, such as a repeated call.
+ */
 export type CaseEffect = MessageEffect | 'none';
 
 export interface MessageTarget {
   readonly siteId: string;
   readonly problem: { readonly type: 'message'; readonly site: MessageSite; readonly effect: CaseEffect };
-  /** Set if the site's messages are unread, and calls of a function that writes cause them. */
+  /** Set if harness cannot parse the targeted messages, and a client's write operation causes them. */
   readonly isOfWrite?: true;
   /** The estimated wall-clock time. */
   readonly seconds: number;
@@ -27,7 +29,7 @@ export interface MessageTarget {
 export const onlyReads = ({ workload }: Test, f: string): boolean =>
   workload.updates?.includes(f) === false || isReadOnly({ f, key: noKey, value: null });
 
-/** Returns the target of a fault at a site, given all occurrences of that site. */
+/** Describes the fault `effect` at one kind of message. `occurrences` has all observed messages of that kind. */
 export function toTarget(
   test: Test,
   occurrences: readonly [{ readonly site: SeenSite }, ...{ readonly site: SeenSite }[]],
@@ -42,7 +44,10 @@ export function toTarget(
   };
 }
 
-/** Stands for the first run of the later stages. It becomes a case if it does not pass. */
+/**
+ * A placeholder site for the run with concurrent clients that precedes stages 2 and 3. If that run does not pass, it is
+ * reported as a case at this site.
+ */
 export const concurrentCalls: MessageSite = {
   id: 'load',
   from: '',
@@ -50,7 +55,7 @@ export const concurrentCalls: MessageSite = {
   request: 'several clients called at once, without a fault',
 };
 
-/** Stands for a boot of the first stage. It becomes a case if it fails, and no single case is found to cause that. */
+/** A placeholder site for a run that tested many faults and failed, if no single fault was found to be the cause. */
 export const wholeBoot: MessageSite = { id: 'boot', from: '', to: '', request: 'a whole boot, not a single message' };
 
 /** Returns a clause that says what happens in a case. */

@@ -45,8 +45,9 @@ const times = {
 const load = { rate: 10, concurrency: '2n', settings: { keys: 2, 'operations-per-key': 1_000 } };
 
 /**
- * Each fault is tried on up to this many messages of a site, because its harm may depend on the data. A site of unread
- * messages may also hide a rare request among a common one of the same size, so it gets more.
+ * Each fault is tried on up to this many messages of the same kind, because its harm may depend on the data. Messages
+ * that harness cannot parse (`unread`) get more tries: they are grouped by size, so a rare request may hide among
+ * common ones of the same size.
  */
 const maxOccurrences = { read: 3, unread: 10 };
 
@@ -104,7 +105,7 @@ const scheduleAt = (problem: MessageProblem, links: readonly Link[], at: number,
   until: instant(until),
 });
 
-/** Only stage 1 replaces replies by a gateway's error. */
+/** The faults of stages 2 and 3. They exclude `gateway`, which replaces a reply with an HTTP 504 in stage 1 only. */
 type Effect = Exclude<MessageEffect, 'gateway'>;
 
 type Occurrence = SentMessage & { readonly link: Link; readonly site: SeenSite };

@@ -1,7 +1,7 @@
 /**
- * The connections of a network sweep that no parser could read. Different requests on such a connection may share a
- * site, and only one of them gets each fault. A pass therefore has to name these connections, and to meet one more
- * condition on them.
+ * Tracks the unread connections of a network sweep: those whose protocol harness cannot parse. Different requests on
+ * such a connection may look alike, and then only one of them gets each fault. A sweep that passes therefore names
+ * these connections. It must also have tested a fault on each write operation that uses one.
  */
 import { groupBy } from '../../../core/group-by.ts';
 import type { MessageSite } from '../../../core/observed/messages.ts';
@@ -38,7 +38,10 @@ export function listUnreadConnections(sites: readonly MessageSite[]): UnreadConn
   return { count: connections.length, connections };
 }
 
-/** Returns a sentence for each writing operation that uses an unread connection, but has had no judged fault on it. */
+/**
+ * Returns a sentence for each write operation that uses a connection that harness cannot parse, if no fault at the
+ * operation's messages on that connection got a verdict.
+ */
 export function explainUntestedWrites(cases: readonly UnreadCase[]): readonly string[] {
   const uses = groupBy(
     cases.filter(({ isOfWrite }) => isOfWrite === true),

@@ -1,7 +1,8 @@
 /**
- * What happens in one boot. The program takes the system through the moments of `cases.ts`, with one call at a time.
- * Whenever a message of a pending case is sent, that case gets its fault, and the program waits until the system has
- * recovered before it arms the other cases again. The run that lists the sites follows the same program without cases.
+ * Drives one boot: a run of the system in which a network sweep tests many faults (cases) in a row. It makes one call
+ * at a time, leaves the system idle, and resets all connections (see `Moment`). When the system sends a message that a
+ * pending case targets, the program injects that case's fault, and waits for recovery before it goes on to the next
+ * case. The sweep's first run takes the same steps without cases, to discover the kinds of message.
  */
 import { operationsIn } from 'knossos-ts';
 import { testClients } from '../../../core/observed/messages.ts';
@@ -23,27 +24,30 @@ export interface BootPlan {
    * each function once, for example a read and a write. Null in the sweep's first run, which has no cases.
    */
   readonly cycles: number | null;
-  /** Whether the run that lists the sites resets all connections once. */
+  /** Whether the sweep's first run resets all connections once, to discover the messages sent while reconnecting. */
   readonly listsReconnect?: boolean;
   /** How long the system is left idle, so that its timers fire. */
   readonly idle: Duration;
   readonly hold: Duration;
-  /** If set, the boot stops once its checks have grown so much that a new boot is cheaper. */
+  /**
+   * The estimated cost of a restart. If set, the run stops once it has so much data to check after each case that
+   * restarting the system is cheaper.
+   */
   readonly work?: Work | undefined;
-  /** Asked between cases, once the first one has run. */
+  /** Returns whether to end the run early. It is called between cases, but not before the first case has finished. */
   readonly shouldStop?: (() => boolean) | undefined;
   readonly onCase?: ((one: BootCase) => void) | undefined;
 }
 
-/** A case that has run. Its period starts where that of the previous case ends. */
+/** A case that has run. It covers the period from the end of the previous case to the end of its own checks. */
 export interface CaseRecord {
   readonly case: BootCase;
-  /** The moment at which the case's message was sent, if it has one. */
+  /** The situation, such as `idle`, in which the targeted message was sent. Empty if the case targets no message. */
   readonly moments: readonly Moment[];
-  /** The range of the period's events in the history. */
+  /** The case's events are `history.slice(from, to)`. */
   readonly from: number;
   readonly to: number;
-  /** The range of the period's faults among those of the run. The case's own fault is the last. */
+  /** The range of indexes in the run's faults that were injected during this case. The case's own fault is the last. */
   readonly faults: readonly [from: number, to: number];
   /** The index in the history after which the reads that checked the case start. */
   readonly checkedFrom: number;
@@ -54,9 +58,12 @@ export interface CaseRecord {
 const times = {
   /** The pause after a call, in which its background work starts. */
   gap: milliseconds(100),
-  /** The pause after a fault at a durable message, in which retries in the background take effect. */
+  /** The pause after a fault at a message such as `COMMIT`, which lets retries in the background take effect. */
   aftermath: seconds(2),
-  /** The last part of a hold, in which the other clients call. Leases expire even while the clients are idle. */
+  /**
+   * While a message is delayed, the other clients make calls only in this last part of the delay. Earlier calls are not
+   * needed, because leases expire even while the clients are idle.
+   */
   endOfHold: seconds(3),
   /** How long the services get to reconnect after a reset of all connections. */
   reconnect: seconds(3),
@@ -83,7 +90,7 @@ export class BootProgram {
   readonly clients: SerialClients;
   readonly faults: CaseFaults;
   readonly records: CaseRecord[] = [];
-  /** The messages of the run that lists the sites. */
+  /** The messages that the services have sent. Collected only in the sweep's first run. */
   readonly occurrences: Occurrence[] = [];
   /** How many times the program has called every client function. Each case resets this count to 0. */
   cycles = 0;
@@ -94,11 +101,14 @@ export class BootProgram {
   readonly #controls: RunControls;
   readonly #plan: BootPlan;
   readonly #pending: Set<BootCase>;
-  /** The time that the system has for its background work, if the workload allows for any. It then has no keys. */
+  /**
+   * How long the system may take to finish background work, such as queued jobs. Undefined if the workload has no such
+   * work. A workload with a deadline has no keys.
+   */
   readonly #deadline: Duration | undefined;
-  /** The simulation steps of each successful pass of the final reads. */
+  /** How many simulation steps each successful round of the final reads took. The cost grows as the cases add data. */
   readonly #checks: number[] = [];
-  /** Null while a case is being checked. */
+  /** The situation that the program is creating, such as `idle`. Null while it completes and checks a case. */
   #moment: Moment | null = null;
   #cyclesOnKey = 0;
   #isWarm = false;
@@ -126,8 +136,12 @@ export class BootProgram {
 
   *run(): Steps {
     yield* this.#plan.cycles === null ? this.#list() : this.#runCases(this.#plan.cycles);
-    // A run in which no call succeeded outside a fault, or no job ever ran, would be inconclusive. But a further call
-    // could also repair what the last case has left undone, for example by waking a worker.
+    // Call each function once more if that has not happened since the last fault. The verdict would be inconclusive if
+    // no call had succeeded without a fault, or if no job had ever run.
+    //
+    // Skip these calls if the system did not recover from the last fault, because they could hide the damage, for
+    // example by waking a stuck worker. The exception is `needsJob`: the fault hit the very first calls, so no job may
+    // have run yet.
     const last = this.records.at(-1);
     const needsJob = last?.moments[0] === 'first' && this.#controls.test.workload.sharesState !== true;
     const hasClosed = this.cycles > 0;
@@ -157,18 +171,19 @@ export class BootProgram {
   }
 
   *#runCases(cycles: number): Steps {
-    // Without keys, a site of first use occurs only in the first call at each node.
+    // Some messages are sent only on first use. If the workload has no keys, there is no new key to trigger them again,
+    // so look for them only until each node has had its first call.
     const firstCycles = this.#deadline === undefined ? cycles : this.clients.servers.length;
     const wants = (moment: Moment, limit: number): boolean => this.#select(moment).length > 0 && this.cycles < limit;
     while (wants('steady', cycles) || wants('first', firstCycles)) yield* this.#attemptCycle();
-    // A slow worker may send its steady messages only once the clients are idle.
+    // Keep the `steady` cases armed while idle, because a slow worker may handle a call only after the clients stop.
     yield* this.#repeat(['idle', 'steady'], () => this.#idle());
     yield* this.#repeat(['reconnect'], () => this.#reconnect());
     for (const one of this.#pending)
       if (one.moments.length === 0 && !this.#isStopped) yield* this.#runWithoutMessage(one);
   }
 
-  /** Repeats the steps for as long as they reach a pending case of these moments. */
+  /** Repeats the steps until they trigger no further fault. Only the cases of the `wanted` situations are armed. */
   *#repeat(wanted: readonly [Moment, ...Moment[]], steps: () => Steps): Steps {
     while (this.#select(...wanted).length > 0) {
       if (!this.#isWarm) yield* this.#cycle();
@@ -197,7 +212,8 @@ export class BootProgram {
     const isFirst = this.#cyclesOnKey === 0;
     const cases = isFirst ? onNewKey : [...first, ...steady];
     if (yield* this.#attempt(isFirst ? 'first' : 'steady', cases, this.#cycle())) return;
-    // Every later case follows a check of the invariants, whose reads may fill caches. So does the first one.
+    // The invariants are checked after each case, and those reads may fill caches. Check them here too, so that the
+    // first case starts from the same state as the later ones.
     if (isFirst && this.#controls.test.workload.sharesState === true) yield* this.#awaitWork(0, nanoseconds(0));
     this.cycles++;
     this.#cyclesOnKey++;
@@ -226,7 +242,8 @@ export class BootProgram {
     faults.fired = null;
     this.#current = one;
     if (one === null) {
-      // The search for the next message may take long, and the cases so far need no more than the final reads.
+      // Check here too whether to stop, because reaching the next targeted message may take long. The finished cases
+      // need only the final reads to get their results.
       this.#isStopped ||= this.records.length > 0 && this.#plan.shouldStop?.() === true;
       return false;
     }
@@ -267,7 +284,7 @@ export class BootProgram {
     yield times.reconnect;
   }
 
-  /** A service may reconnect at once, so its cases are armed as soon as the reset has been healed. */
+  /** Resets all connections, and arms the cases in `armed` right afterward, because a service may reconnect at once. */
   *#resetAllConnections(armed: readonly BootCase[] = []): Steps {
     this.faults.resetAllConnections();
     this.faults.heal();
@@ -275,7 +292,10 @@ export class BootProgram {
     yield times.gap;
   }
 
-  /** Lets other clients use the same key while a message is held, after every shorter lease has expired. */
+  /**
+   * Waits while a message is delayed. Near the end of the delay, when any shorter lease has expired, other clients make
+   * calls on the same key, to compete with the delayed call.
+   */
   *#hold(): Steps {
     const { hold } = this.#plan;
     const end = Math.min(times.endOfHold, hold / 2);
@@ -312,8 +332,9 @@ export class BootProgram {
     const check = this.#deadline === undefined ? this.#awaitService(one) : this.#awaitWork(from, this.#deadline);
     const { hasSettled, checkedFrom } = yield* check;
     let isUsable = hasSettled;
-    // One lost job does not spoil the other cases, unless the next job without a fault is lost too. That job is left out
-    // while sites of first use remain, because it would use them up.
+    // This case has left a job unfinished. Test with one more job, without a fault, whether the system still works, and
+    // go on to the other cases if so. Skip that test after a fault in the first calls: other cases may target messages
+    // that are sent only on first use, and the extra job would use those up.
     if (!hasSettled && this.#deadline !== undefined && test.workload.sharesState !== true && this.#pending.size > 1) {
       const next = journal.events.length;
       isUsable =
@@ -337,7 +358,10 @@ export class BootProgram {
     this.#current = null;
   }
 
-  /** Reads the case's key until the system serves again. After a durable message, it then writes the key again too. */
+  /**
+   * Reads the case's key until the system serves again. If the fault hit a message that changes durable data, such as
+   * `COMMIT`, it then calls every function once more, so that the key is also written again.
+   */
   *#awaitService({ isDurable }: BootCase): Steps<Check> {
     const { functions } = this.clients;
     const reads = functions.filter((f) => this.clients.onlyReads(f));
@@ -348,8 +372,9 @@ export class BootProgram {
   }
 
   /**
-   * Repeats the workload's final reads until they show the work that the calls since the event `from` have asked for.
-   * Otherwise a later fault could hide a loss, for example by restarting a worker that hangs.
+   * Repeats the workload's final reads until they show that all work, such as submitted jobs, is done. `from` is the
+   * index in the history of the first call that counts. The check cannot wait until the end of the run, because a later
+   * fault could hide a loss, for example by restarting a worker that hangs.
    */
   *#awaitWork(from: number, deadline: Duration): Steps<Check> {
     const { journal, test, countSteps } = this.#controls;

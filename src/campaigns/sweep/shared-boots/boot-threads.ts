@@ -14,11 +14,13 @@ const program = new URL('../../../../program/boot-worker.js', import.meta.url);
 /** How often a worker is told whether its boot must end. */
 const pollMs = 20;
 
-/** The command's own thread is the first choice, and a worker starts only when the other threads are busy. */
+/**
+ * A pool of threads that run the system. It prefers the main thread, and starts a worker only if all others are busy.
+ */
 export class BootThreads implements AsyncDisposable {
   readonly #setup: Setup;
   readonly #workers = new Map<number, JobThread<WorkerBoot>>();
-  /** The numbers of the idle threads. The command's own thread is 0. */
+  /** The numbers of the idle threads. The main thread is 0. */
   readonly #idle: Set<number>;
   readonly #waiting: { readonly isUrgent: boolean; readonly start: (thread: number) => void }[] = [];
   readonly #tasks: Promise<unknown>[] = [];

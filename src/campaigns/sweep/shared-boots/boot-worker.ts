@@ -1,4 +1,6 @@
-/** The entry point of a worker thread that runs the boots of a network sweep, one at a time. */
+/**
+ * The entry point of a worker thread for a network sweep. Each job, a boot, starts the system and tests many faults.
+ */
 import type { MessagePort } from 'node:worker_threads';
 import { adoptFolders } from '../../../environments/simulation/server/prepared-folders.ts';
 import { simulated } from '../../environments.ts';
@@ -7,9 +9,13 @@ import { type BootJob, runCheckedBoot } from './checked-boot.ts';
 
 export interface WorkerBoot extends BootJob {
   readonly store: string;
-  /** The prepared data folders of the command's thread. Only a worker's first job has them. */
+  /**
+   * The initialized data folders from which nodes start, exported by the main thread. Null after a worker's first job.
+   */
   readonly folders: Uint8Array | null;
-  /** Carries the index of each finished case to the command's thread, and a `BootState` back. */
+  /**
+   * The worker sends the index of each finished case through this port, and the main thread sends `BootState` updates.
+   */
   readonly port: MessagePort;
 }
 

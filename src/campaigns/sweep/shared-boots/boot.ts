@@ -1,4 +1,7 @@
-/** Runs one boot of the first stage of a network sweep, without saving it, and records it as a script. */
+/**
+ * Runs one boot: it starts the system once, and tests a series of network faults on it. The run is not saved, but is
+ * recorded as a script that can repeat it.
+ */
 import { inSeconds, seconds } from '../../../core/time.ts';
 import type { SentMessage } from '../../../environments/environment.ts';
 import type { Director } from '../../../run/drive/director.ts';
@@ -16,7 +19,7 @@ import { type Setup, planTest } from '../../run-test.ts';
 import { type BootPlan, BootProgram } from './boot-program.ts';
 import { perform } from './pacing.ts';
 
-/** Whether the boot has checked the claims, and found no violation. */
+/** Whether the run has checked the system's guarantees, and found no violation. */
 export const hasKeptClaims = ({ run }: Pick<Boot, 'run'>): boolean => hasCheckedClaims(seedResult(run, []));
 
 export interface Boot extends Pick<BootProgram, 'records' | 'occurrences' | 'cycles' | 'steps' | 'isOutgrown'> {
@@ -29,8 +32,8 @@ export interface Boot extends Pick<BootProgram, 'records' | 'occurrences' | 'cyc
 }
 
 /**
- * `request` is called again once the store has started, because the choice of workload depends on the functions that the
- * connected client has.
+ * Starts the system, and runs the cases of `plan`. `request` is a function because it is evaluated again once the store
+ * has started: the choice of workload depends on the functions that the connected client has.
  */
 export async function runBoot(
   setup: Setup,
@@ -55,7 +58,7 @@ export async function runBoot(
   };
   const startedAt = performance.now();
   const onMessage = (message: SentMessage): void => program?.observe(message);
-  // The program collects the messages itself, so the listing covers no time.
+  // With `end: 0`, `runListing` collects no messages. `BootProgram` collects them itself, through `onMessage`.
   const { run } = await runListing(setup, { request: directed, end: 0, onMessage, director, recorder }, signal);
   program?.close();
   const script = {

@@ -14,12 +14,14 @@ import { type BootCase, hasNodeAsReceiver } from '../network/boot-cases.ts';
 export class CaseFaults {
   /** The cases that wait for their messages. The first message that matches one of them disarms all. */
   armed: readonly BootCase[] = [];
-  /** The case whose fault has been injected, until the director resets it. */
+  /**
+   * The case whose fault has just been injected. `BootProgram` sets this back to null when it has noticed the fault.
+   */
   fired: BootCase | null = null;
   readonly #controls: RunControls;
   /** For each injected fault, the earliest time from which it would have hit the same message. */
   readonly #armedFrom: Instant[] = [];
-  /** The messages that were sent within the last `lead`, in order. */
+  /** The messages of the last 300 ms (`lead`), oldest first. */
   readonly #recent: SentMessage[] = [];
   #lastChangeAt: number;
 
@@ -66,8 +68,9 @@ export class CaseFaults {
   }
 
   /**
-   * Corrects the recording of the run. A fault was injected while its message was being sent, which a script cannot do.
-   * The script injects it a little earlier, and the fault then waits for the message.
+   * Moves each fault in the recorded script to a slightly earlier time. The original run injected the fault while its
+   * target message was being sent, which a script cannot do. In a replay, the fault starts earlier and waits for the
+   * message.
    */
   armEarlier(script: Script): Script {
     const times = this.#armedFrom.values();

@@ -1,4 +1,7 @@
-/** Runs a boot with cases, and finds its suspects. The job and the result are plain data, so any thread can do that. */
+/**
+ * Tests a series of network faults (cases) in one run, and finds the cases that may have done harm. The job and the
+ * result are plain data, so this can run in a worker thread.
+ */
 import type { PlanRequest } from '../../../run/plan/expand.ts';
 import type { Setup } from '../../run-test.ts';
 import type { BootPlan, CaseRecord } from './boot-program.ts';
@@ -28,7 +31,7 @@ export interface CheckedRecord extends CaseRecord {
 
 export interface CheckedBoot extends Pick<Boot, 'run' | 'request' | 'isOutgrown'> {
   readonly records: readonly CheckedRecord[];
-  /** Whether the cases that are no suspects have passed even if the boot has not. */
+  /** Whether the cases without `isSuspect` passed a separate check. If so, they pass even if the whole run failed. */
   readonly areOthersChecked: boolean;
 }
 

@@ -1,4 +1,4 @@
-/** The first boot of a network sweep. It has no cases, and lists the messages between the services. */
+/** The first run of a network sweep. It discovers which messages the services send, so that faults can target them. */
 import { operationsIn } from 'knossos-ts';
 import { UsageError } from '../../../core/errors.ts';
 import { groupBy } from '../../../core/group-by.ts';
@@ -16,15 +16,16 @@ import { type Boot, hasKeptClaims, runBoot } from './boot.ts';
 import { type Work, estimateWork } from './work.ts';
 
 export interface FirstBoot extends Boot {
-  /** The request and the plan of the other boots. */
+  /** `base` and `plan` are the settings for the later runs, which inject the faults. */
   readonly base: PlanRequest;
   readonly plan: Omit<BootPlan, 'cases'>;
   readonly work: Work;
 }
 
 /**
- * Whether the other boots can build on this one. It is too short for the usual minimum number of successful calls, but
- * each function must have worked once. Otherwise its messages would be missing from the sweep.
+ * Whether the sweep's first run is good enough to plan the faults from. It is too short for the usual minimum number of
+ * successful calls, but each client function must have succeeded once. Otherwise that function's messages would be
+ * missing from the sweep.
  */
 export function hasListedSites(boot: Boot): boolean {
   const calls = groupBy(operationsIn(boot.run.history), ({ f }) => f);
@@ -34,12 +35,12 @@ export function hasListedSites(boot: Boot): boolean {
 /** The default of `--rare-message-wait`, in seconds. It outlasts the common periods of heartbeats and cleanup tasks. */
 const defaultIdleTime = 31;
 
-/** A hold needs a client for the held call, and some for the calls that compete with it. */
+/** A fault that delays a message blocks one client, and further clients must make the calls that compete with it. */
 const minClients = 4;
 
 /**
- * Starts from prepared data folders and resets all connections once. If that boot does not pass, it is repeated from
- * empty folders, and then without the reset.
+ * Runs the system to discover its messages. The first attempt starts from already initialized data folders, and resets
+ * all connections once. If it does not pass, the second starts from empty folders, and the third also omits the reset.
  */
 export async function runFirstBoot(
   setup: Setup,
@@ -71,11 +72,17 @@ const startsEmpty = 'Each boot starts from empty data folders, because a run fro
 const omitsReconnecting =
   'The messages of reconnecting are not swept, because a run with a reset of all connections did not pass.';
 
-/** Some projects cannot be prepared. Any other mistake shows again in the boot from empty folders. */
+/**
+ * Some projects cannot start from initialized data folders, which causes a `UsageError`. Ignoring it hides no other
+ * mistake, because the next attempt, from empty folders, would throw that error again.
+ */
 const ignoreUsageError = (error: unknown): null | Promise<never> =>
   error instanceof UsageError ? null : Promise.reject(error);
 
-/** One key is in use at a time, so that all calls of a case meet. A transaction needs two. */
+/**
+ * Makes the workload use one key at a time, so that all calls around a fault touch the same data. A workload of
+ * transactions gets two keys.
+ */
 function withSerialLoad(setup: Setup): PlanRequest {
   const { workload, plan } = planTest(setup, setup.request.seed);
   const settings = { keys: keyType(workload) === undefined ? 2 : 1, 'operations-per-key': 1_000 };

@@ -1,4 +1,4 @@
-/** Lets a director be written as a sequence of steps in virtual time: a generator function that yields how long to wait. */
+/** Runs a generator function as a sequence of steps in virtual time. The function yields how long to wait each time. */
 import { type Duration, milliseconds, nanoseconds } from '../../../core/time.ts';
 import type { RunControls } from '../../../run/drive/director.ts';
 
@@ -7,8 +7,9 @@ export type Steps<Result = void> = Generator<Duration, Result, void>;
 const pollInterval = milliseconds(20);
 
 /**
- * The steps start this much later than the health checks, whose times are multiples of 100 ms. If a call coincided with a
- * health check, the unread messages of both would get the call as their cause.
+ * The steps are offset by this much from the health checks, which run at multiples of 100 ms. harness attributes a
+ * message that it cannot parse to the call or health check that caused it. If both happened at the same instant, it
+ * would attribute all their messages to the call.
  */
 const startDelay = milliseconds(7);
 

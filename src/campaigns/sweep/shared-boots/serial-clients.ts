@@ -20,7 +20,7 @@ export interface SentCall {
 
 export interface NextCall {
   readonly f: string;
-  /** The input to prefer, if the workload draws it at all. */
+  /** The preferred input of the call. Another one is used if the workload's generator does not produce this value. */
   readonly value?: Call['value'];
   readonly repeat?: PlannedRepeat;
 }
@@ -98,7 +98,10 @@ export class SerialClients implements Generator {
     });
   }
 
-  /** Returns the distinct calls of the workload's final phase. Only for a workload that has a deadline. */
+  /**
+   * Returns the distinct reads that the workload makes at the end of a run. Use it only for a workload that waits for
+   * background work, such as `jobs`.
+   */
   listFinalReads(): readonly Call[] {
     const { workload, plan } = this.#controls.test;
     const threads = [{ index: 0, process: processId(0), home: plan.nodes[0] as NodeId }];

@@ -1,7 +1,8 @@
 /**
- * Runs the first stage of a network sweep. Its cases share boots, but a shared boot only raises suspicions: each suspect
- * runs again on its own, and that run decides. Boots run in parallel, but are judged one at a time and in a fixed order,
- * so the results do not depend on the number of threads.
+ * Runs the first stage of a network sweep. To save startup time, it tests many faults (cases) in one run of the system
+ * (a boot). A case that seems to do harm there is a suspect: it runs again alone, and that run decides its result.
+ * Boots run in parallel, but are judged one at a time in a fixed order, so the results do not depend on the number of
+ * threads.
  */
 import { addAbortListener, setMaxListeners } from 'node:events';
 import { pluralize } from '../../../core/format.ts';
@@ -23,9 +24,12 @@ import type { FirstBoot } from './first-boot.ts';
 import { divideCases } from './work.ts';
 
 export type BootStageEvent =
-  /** `number` counts all boots of the stage. A boot that confirms a suspicion has `suspect`. */
+  /**
+   * The system is being started for the `number`th time in this stage. `suspect` is set if the purpose of this run is
+   * to confirm that one case does harm.
+   */
   | { readonly type: 'boot-started'; readonly number: number; readonly cases: number; readonly suspect?: BootCase }
-  /** A case has had its fault for the first time. Its result follows when its boot has ended. */
+  /** A case's fault has been injected for the first time. Its result is known only when the whole run has ended. */
   | { readonly type: 'case-tried'; readonly one: BootCase }
   | { readonly type: 'case-confirmed'; readonly result: CaseResult };
 
@@ -56,17 +60,20 @@ const maxFinishingMs = 60_000;
 export class BootStage {
   /** The cases that have a result. A case has none if the sweep has ended early. */
   readonly results: Map<BootCase, BootCaseResult> = new Map();
-  /** The failures that were not traced to a case, by their finding. */
+  /** The failed runs that could not be blamed on a single fault, keyed by `identifyFinding`. */
   readonly failedBoots: Map<string, BootCaseResult> = new Map();
   readonly #options: BootStageOptions;
   readonly #threads: BootThreads;
   /** Ends the boots that are still running after an error. */
   readonly #ended = new AbortController();
   readonly #tried = new Set<BootCase>();
-  /** The most promising case that is a finding on its own, by its place and symptom. */
+  /**
+   * The cases that also did harm when run alone. For each pair of services and symptom, such as a crash, the map has
+   * the case that comes first in the planned order.
+   */
   readonly #confirmed = new Map<string | undefined, BootCaseResult>();
   #boots = 0;
-  /** How often the stage may still halve the cases of a boot. */
+  /** How many more times the stage may split a run's cases in half to find the case that kept the run from passing. */
   #halvings = 0;
 
   constructor(options: BootStageOptions) {
@@ -84,16 +91,20 @@ export class BootStage {
     return this.#options.isOutOfTime?.() === true || this.#options.signal.aborted;
   }
 
-  /** Boots until every case has run, or until a boot reaches none of the remaining ones. May be called only once. */
+  /**
+   * Starts the system as often as needed to run all cases. Gives up on the remaining cases if a run sends none of the
+   * messages that they target. May be called only once.
+   */
   async run(cases: readonly BootCase[]): Promise<void> {
     await using _ = this.#threads;
-    // This is enough to isolate two cases.
+    // Allow two complete binary searches, each of which can find one harmful case.
     this.#halvings = 2 * Math.ceil(Math.log2(cases.length));
     await this.#start(cases)().finally(() => this.#ended.abort());
   }
 
   #start(cases: readonly BootCase[], minParts?: number): Judging {
-    // A gateway's error may not fail the sweep, so it must not contribute to the failure of another fault's boot.
+    // Cases that inject an HTTP 504 fail the sweep only with `--fail-on gateway`. Run them apart from the other cases,
+    // so that their harm is not blamed on another fault.
     const parts = [...groupBy(cases, isGateway).values()]
       .flatMap((own) => divideCases(own, this.#options.first.work, minParts))
       .map((part) => this.#startPart(part));
@@ -105,13 +116,15 @@ export class BootStage {
   #startPart(cases: readonly BootCase[]): Judging {
     const startRest = ({ records, isOutgrown }: CheckedBoot): Judging => {
       const left = cases.filter((one) => !records.some((record) => record.case === one));
-      // Later boots will be outgrown after as many cases, so dividing the rest costs no further boot.
+      // If this run stopped because its checks had become too slow (`isOutgrown`), later runs will stop after about as
+      // many cases. Splitting the remaining cases into parallel runs of that size therefore adds no startups.
       return this.#start(left, isOutgrown ? Math.round(left.length / records.length) : 1);
     };
     let rest: Judging | undefined;
     const running = this.#threads.use(false, async (run) => {
       const boot = this.#mustStop ? null : await this.#boot(run, cases);
-      // The remaining cases need not wait for this boot's turn, unless it has shown harm. Explaining that comes first.
+      // If this run showed no harm, start its remaining cases at once, without waiting until it is judged. Otherwise,
+      // finding the cause of the harm comes first.
       const isHarmless = boot !== null && hasKeptClaims(boot) && !boot.records.some(({ isSuspect }) => isSuspect);
       if (isHarmless && boot.records.length > 0) rest = startRest(boot);
       return boot;
@@ -125,8 +138,9 @@ export class BootStage {
   }
 
   /**
-   * Returns null if the boot was cut short, because its history then proves nothing. Ctrl-C therefore lets a shared boot
-   * that has finished a case end as under `--for`: after its current case, and with its final reads.
+   * Starts the system and runs the cases. Returns null if the run was aborted, because its history then proves nothing.
+   * To keep the results of finished cases, Ctrl-C lets a run that has any complete its current case and its final
+   * reads, as the time limit `--for` does. A run that confirms a `suspect` is aborted at once.
    */
   async #boot(run: RunBoot, cases: readonly BootCase[], suspect?: BootCase): Promise<CheckedBoot | null> {
     const { first, observer, signal: interrupt } = this.#options;
@@ -162,7 +176,8 @@ export class BootStage {
       const symptom = violation ?? (haveOthersPassed && hasSettled && hasCrashed ? 'crash' : undefined);
       return symptom && JSON.stringify([placeOf(one.problem.site), symptom, isGateway(one)]);
     };
-    // Only suspects with the same key depend on each other's results.
+    // Suspects with the same symptom between the same two services are rerun in turn, because confirming one may save
+    // the runs of the others. Different groups run in parallel.
     const ranked = suspects.toSorted((one, other) => orderOf(one.case) - orderOf(other.case));
     const confirming = [...groupBy(ranked, (one) => keyOf(one) ?? one).values()].map((group) =>
       this.#threads.use(true, async (run) => {
@@ -177,7 +192,10 @@ export class BootStage {
     if (isFailing(boot.run.report.outcome)) await this.#explainFailure(boot, harmful);
   }
 
-  /** Looks for the case that has kept a boot without suspects from passing. Cases that do not run again are undecided. */
+  /**
+   * Handles a run that did not pass although no case looks harmful: reruns each half of its cases to find the cause.
+   * Once the limit on such splits is reached, records the cases as undecided instead.
+   */
   async #bisect(boot: CheckedBoot): Promise<void> {
     const cases = boot.records.map((record) => record.case);
     if (this.#halvings-- > 0) return await this.#start(cases, 2)();
@@ -189,9 +207,10 @@ export class BootStage {
   }
 
   /**
-   * Runs a suspect on its own. One bug often shows in many cases, and a boot for each would take longer than the rest of
-   * the stage. A case therefore needs none if another has confirmed the same `key`: the same symptom at the same place.
-   * A failure is reported with its most promising case, so that one is always confirmed.
+   * Reruns a case alone, to confirm the harm that it seemed to do in a shared run. One bug often shows in many cases,
+   * and rerunning them all would take longer than the rest of the stage. The rerun is therefore skipped if another case
+   * has confirmed the same `key`: the same symptom between the same two services. The exception is a failure whose case
+   * comes earlier in the planned order, because the report shows the earliest case.
    */
   async #confirm(run: RunBoot, record: CheckedRecord, boot: CheckedBoot, key: string | undefined): Promise<void> {
     const one = record.case;
@@ -209,7 +228,8 @@ export class BootStage {
         isUntested,
       });
       this.results.set(one, { ...recorded, result: { ...recorded.result, isUnconfirmed: true } });
-      // If only one of the two cases is like a known failure, they are separate findings, and each needs its own run.
+      // Skip the rerun only if both cases match the same known failure, or neither matches one. Otherwise they are
+      // reported separately, and each needs its own run.
       if (recorded.result.like?.name === alike.result.like?.name) return;
     }
     // When the time is up, one finding is enough.
@@ -221,8 +241,9 @@ export class BootStage {
   }
 
   /**
-   * Reports the failures of a boot that no case causes alone. `harmful` has the cases in which harm was seen. If such a
-   * case has passed on its own, it runs again together with the earlier cases that have passed too.
+   * Reports the failures of a shared run that no single fault reproduces. `harmful` has the cases that showed harm in
+   * that run. If one of them did not fail alone, it is rerun after the earlier cases that did not fail either, because
+   * the bug may need several faults.
    */
   async #explainFailure(boot: CheckedBoot, harmful: readonly CheckedRecord[]): Promise<void> {
     const hasFailed = (record: CheckedRecord): boolean => this.results.get(record.case)?.result.outcome === 'failed';
@@ -238,14 +259,18 @@ export class BootStage {
       if (shared !== null && isFailing(shared.run.report.outcome)) this.#recordSharedRun(record.case, shared);
     }
     const failed = boot.records.filter(hasFailed).flatMap((one) => this.results.get(one.case)?.result ?? []);
-    // Known failures explain the boot's failure only if they have all of its symptoms.
+    // A new failure of a case is taken to explain why the shared run failed. Failures that the user already knows
+    // explain it only if together they have all of the run's symptoms.
     const known = failed.flatMap(({ symptoms = [] }) => symptoms);
     const isExplained =
       failed.some(({ like }) => like === undefined) || areAllAmong(boot.run.report.symptoms ?? [], known);
     if (!isExplained) this.#recordSharedRun(harmful[0]?.case, boot);
   }
 
-  /** Reports the failure of a boot with this case. It is the boot's own if no case is given, or the boot has missed it. */
+  /**
+   * Records the failure of a shared run as the result of the case `one`. If `one` is undefined or did not run, records
+   * it as a failure of the whole run instead.
+   */
   #recordSharedRun(one: BootCase | undefined, boot: CheckedBoot): void {
     const record = boot.records.find((other) => other.case === one);
     if (record === undefined) return this.#recordFailedBoot(boot);
@@ -257,7 +282,11 @@ export class BootStage {
     this.#options.observer.emit({ type: 'case-confirmed', result });
   }
 
-  /** Keeps the first boot of each finding, which is the smallest if a bisection has repeated the failure. */
+  /**
+   * Records a failed run that cannot be blamed on a single fault. If several runs fail in the same way, only the first
+   * one recorded is kept. During a bisection that is the run with the fewest faults, because the halves of a run are
+   * recorded before the run itself.
+   */
   #recordFailedBoot(boot: CheckedBoot): void {
     const run = seedResult(boot.run, []);
     const one = toWholeBootCase(boot.records.some((record) => isGateway(record.case)) ? 'gateway' : 'none');
@@ -280,7 +309,7 @@ export class BootStage {
     return recorded;
   }
 
-  /** `record` is undefined if the boot has not reached the case. */
+  /** Stores the result of a case. `record` is undefined if the run never injected the case's fault. */
   #record(one: BootCase, boot: CheckedBoot, record?: CheckedRecord, verdict?: Partial<SeedResult>): BootCaseResult {
     const faults = record === undefined ? [] : boot.run.report.faults.slice(...record.faults);
     const whole = seedResult({ ...boot.run, report: { ...boot.run.report, faults } }, []);

@@ -1,6 +1,7 @@
 /**
- * Finds the cases of a boot that may have done harm. A run's verdict names only one violation, so each case's operations
- * are checked apart from the others. The result is only a suspicion: a run of the case on its own decides.
+ * A network sweep tests many faults (cases) in one run of the system (a boot). This module finds the cases that may
+ * have done harm, the suspects. A run's verdict names only one violation, so each case's operations are checked
+ * separately. Each suspect must still be confirmed in a run of its own.
  */
 import { type HistoryEvent, type Operation, operationsIn } from 'knossos-ts';
 import { keysOfCall } from '../../../generators/final-reads.ts';
@@ -21,7 +22,7 @@ export interface Suspects {
   readonly violations: ReadonlyMap<CaseRecord, string>;
   /** The cases in which a node has crashed. */
   readonly crashed: readonly CaseRecord[];
-  /** Whether the other cases were checked apart from these, so that they have passed even if the boot has not. */
+  /** Whether the cases that are not suspects passed a separate check. If so, they pass even if the whole run failed. */
   readonly areOthersChecked: boolean;
 }
 
@@ -37,7 +38,7 @@ export async function findSuspects({ test, run, records }: Boot): Promise<Suspec
     const name = await nameViolations(test, events);
     if (name !== '') violations.set(record, name);
   }
-  // A broken invariant ends the boot, so the boot's verdict is about its last case.
+  // The run stops at the first case that breaks an invariant, so blame the run's violation on its last case.
   const last = records.at(-1);
   const verdict = nameViolated(report.models);
   if (sharesState && last?.hasSettled === false && verdict !== '') violations.set(last, verdict);
@@ -89,7 +90,10 @@ function separateCases(
   return parts;
 }
 
-/** Returns an empty string if the events satisfy the claims. They must have one mark, which starts the final phase. */
+/**
+ * Checks the events, and returns the names of the violations, or an empty string if there are none. The events must
+ * include exactly one event of the nemesis: the mark that starts the final phase.
+ */
 async function nameViolations(test: Test, events: readonly HistoryEvent[]): Promise<string> {
   const operations = operationsIn(events);
   const finalFrom = events.findIndex(({ process }) => process === 'nemesis');
@@ -106,10 +110,12 @@ const nameViolated = (models: readonly ModelReport[]): string =>
     .join();
 
 /**
- * Finds the violations that earlier indeterminate operations would hide. An invariant must allow for both outcomes of
- * such an operation. If it had no effect, it therefore leaves room for a later operation to take effect twice. This
- * function gives each indeterminate operation an outcome with which the invariants hold after its case, and checks the
- * later cases against that. If both outcomes fit, either may hide a violation, so there is one pass for each.
+ * Returns the cases whose violations are hidden by earlier indeterminate operations. For example, if a deposit timed
+ * out and had no effect, the invariant still allows for it, so a later deposit could be applied twice unnoticed.
+ *
+ * This function assumes for each indeterminate operation an outcome (`ok` or `fail`) that satisfies the invariants at
+ * the end of its case, and checks the later cases under that assumption. If both outcomes fit, either may hide a
+ * violation, so one pass prefers `fail` and another prefers `ok`.
  */
 function findMaskedViolations(
   { workload }: Test,

@@ -1,6 +1,6 @@
 /**
- * Decides which cases share a boot. Work is counted in simulation steps instead of time, so that the decisions are the
- * same on every machine, and for any number of threads.
+ * Decides which faults (cases) a network sweep tests in the same run of the system (a boot). Costs are counted in
+ * simulation steps instead of time, so that the decisions are the same on every machine, and for any number of threads.
  */
 import { groupBy } from '../../../core/group-by.ts';
 import type { BootCase } from '../network/boot-cases.ts';
@@ -12,15 +12,17 @@ export interface Work {
 }
 
 /**
- * A start consists mostly of computation, such as loading code, which takes hardly any steps. It is assumed to cost as
- * much as this many, which take 5 to 10 CPU seconds.
+ * The number of steps added to the estimated cost of starting the system. Startup is mostly computation, such as
+ * loading code, which takes time but hardly any simulation steps. This many steps take 5 to 10 CPU seconds.
  */
 const uncountedStart = 20_000;
 
-/** A part costs a further boot, so its cases must have the work of this many boots. */
+/**
+ * Each parallel group of cases has to start the system, so its cases must cost at least as much as this many startups.
+ */
 const minBootsPerPart = 5;
 
-/** About this many cases of the moment `first` fit in one boot. */
+/** One run can test about this many faults that must hit the first calls after startup, or on a new key. */
 const firstCasesPerBoot = 3;
 
 /**
@@ -47,10 +49,11 @@ export function divideCases(cases: readonly BootCase[], work: Work, minParts = 1
 }
 
 /**
- * Whether the pending cases should move to a new boot. Each case adds data, so a check that reads all data gets more
- * expensive, and the work of a boot grows with the square of its cases. `checks` has the steps of each check so far.
- * Their growth must have cost as much as a boot, so that boots at most double the cost, and a new boot must save that
- * much too.
+ * Whether to restart the system before the `pending` remaining cases. Each case adds data, so the check after each case
+ * gets slower, and the cost of a run grows quadratically. `checks` has the steps of each check so far.
+ *
+ * Two conditions must hold. The slowdown so far has cost more than a restart, so that restarts at most double the total
+ * cost. And the remaining cases would save more than the restart costs.
  */
 export function hasOutgrownBoot(checks: readonly number[], pending: number, work: Work): boolean {
   const growth = checks.map((steps) => steps - (checks[0] ?? 0));

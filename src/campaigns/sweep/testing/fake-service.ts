@@ -25,7 +25,9 @@ import { simulated } from '../../environments.ts';
 import type { Setup } from '../../run-test.ts';
 import type { Moment, BootCase } from '../network/boot-cases.ts';
 
-/** Returns a site whose id is its request. By default, it is a durable reply of the database. */
+/**
+ * Returns a kind of message named `id`. By default, it is the database's reply to a request that changes durable data.
+ */
 export const site = (id: string, more: Partial<SeenSite> = {}): SeenSite => ({
   id,
   from: 'db',
@@ -78,9 +80,9 @@ export class FakeService implements Cluster {
   readonly virtualTime: Cluster['virtualTime'];
   /** The faults that have hit their messages. */
   readonly hits: string[] = [];
-  /** The number of the next updates that are acknowledged, but have no effect. */
+  /** How many of the next updates the service acknowledges but drops. */
   losses = 0;
-  /** The seconds for which the next update waits in the background. */
+  /** The next update is acknowledged at once, but takes effect only after this many seconds. */
   backlog = 0;
   refuses: (call: RequestBody) => boolean = () => false;
   /** Whether the service leaves a message out. */
